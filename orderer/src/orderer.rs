@@ -21,7 +21,7 @@ use crate::service::ClientService;
 use crate::{Config, Credentials, Error};
 
 /// Deliver streams at once, as in Fabric.
-const STREAMS: usize = 2500;
+const STREAMS: usize = 8192;
 /// How long calls may go on while the node stops.
 const GRACE: Duration = Duration::from_secs(2);
 

@@ -126,8 +126,8 @@ pub(crate) const MAX_RESULT_BYTES: usize = 8 << 20;
 pub(crate) const RANGE_BATCH: usize = 100;
 /// How many arguments a call may have.
 pub(crate) const MAX_ARGS: usize = 10_000;
-/// Broadcast streams to one orderer that are kept open while unused.
-pub(crate) const IDLE_BROADCAST_STREAMS: usize = 1024;
+/// Broadcast streams to one orderer that are kept open while unused; each holds one of its places, which all peers share.
+pub(crate) const IDLE_BROADCAST_STREAMS: usize = 256;
 
 // === impl PeerConfig ===
 

@@ -9,7 +9,6 @@ mod commit_status;
 mod endorse;
 mod endorsers;
 mod evaluate;
-mod in_turn;
 mod layouts;
 mod plan;
 mod submit;

@@ -9,7 +9,7 @@ use std::{
 
 use bytes::Bytes;
 use carecord_channel::policy::Need;
-use carecord_comm::with_details;
+use carecord_comm::{InTurn, with_details};
 use carecord_proto::{
     common::Envelope,
     gateway::{EndorseRequest, EndorseResponse, ErrorDetail},
@@ -24,7 +24,6 @@ use super::{
     answer::Failure,
     endorsers::{Endorser, endorsers},
     in_time,
-    in_turn::InTurn,
     layouts::{need, no_metadata},
     plan::{Differs, PeerIndex, Plan},
 };

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use carecord_comm::with_details;
+use carecord_comm::{InTurn, with_details};
 use carecord_proto::{
     gateway::{EvaluateRequest, EvaluateResponse},
     proposal::Target,
@@ -13,7 +13,6 @@ use tonic::{Code, Status};
 use super::{
     answer::result,
     endorsers::{Endorser, endorsers},
-    in_turn::InTurn,
     no_config,
 };
 use crate::{endorser::Purpose, peer::Peer};

@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use carecord_comm::with_details;
+use carecord_comm::{InTurn, with_details};
 use carecord_proto::{
     common::{Envelope, Status as OrdererStatus},
     envelope,
@@ -14,7 +14,7 @@ use carecord_proto::{
 };
 use tonic::{Code, Status};
 
-use super::{in_turn::InTurn, no_config};
+use super::no_config;
 use crate::{
     channel::Channel,
     orderers::{Candidate, Orderer},

@@ -5,6 +5,7 @@
 mod attestation;
 mod client;
 mod commit_status;
+mod crowd;
 mod deliver;
 mod discovery;
 mod endorser;

@@ -11,16 +11,16 @@ use std::{
 use bytes::Bytes;
 use carecord_monitoring::GrpcMetrics;
 use hyper::body::{Body as HttpBody, Frame, Incoming, SizeHint};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::{Code, Status, body::Body, codegen::http, service::Routes};
 use tower::Service;
 
 use crate::{
     Limits,
     fairness::{ActiveCall, ConnectionShare},
-    inbound::{Inbound, Question, Terms},
-    limits::MAX_COUNTED_METHODS,
+    inbound::{Inbound, Question, Terms, discard},
+    limits::{ENDING_CALLS, MAX_COUNTED_METHODS},
     messages::MessageCounter,
+    places::{Places, Stage, Taken},
     presence::PROBE,
     status::code_name,
 };
@@ -47,7 +47,8 @@ const UNARY: &str = "/carecord.vault.Vault/PutWraps";
 /// What all connections of a server share to answer calls.
 pub(crate) struct Calls {
     routes: Routes,
-    limits: HashMap<&'static str, (Arc<Semaphore>, usize)>,
+    limits: HashMap<&'static str, Arc<Places>>,
+    ending: Arc<Places>,
     request_timeout: Duration,
     inbound: Inbound,
     metrics: Option<GrpcMetrics>,
@@ -82,8 +83,7 @@ struct Answer {
 
 /// A call's place: in its service, in its connection's share of it, and as a sign of use.
 struct Place {
-    _service: Option<OwnedSemaphorePermit>,
-    _share: Option<OwnedSemaphorePermit>,
+    _taken: [Option<Taken>; 2],
     _call: ActiveCall,
 }
 
@@ -95,10 +95,19 @@ impl Calls {
         let limits = limits
             .calls_per_service
             .iter()
-            .map(|(service, limit)| (*service, (Arc::new(Semaphore::new(*limit)), *limit)))
+            .map(|(service, limit)| (*service, Places::new(service, *limit)))
             .collect();
         let inbound = Inbound::default();
-        Self { routes, limits, request_timeout, inbound, metrics, methods: RwLock::default() }
+        let ending = Places::new("gateway.Gateway", ENDING_CALLS);
+        Self {
+            routes,
+            limits,
+            ending,
+            request_timeout,
+            inbound,
+            metrics,
+            methods: RwLock::default(),
+        }
     }
 
     pub(crate) fn connection(&self) -> OpenConnection {
@@ -120,7 +129,12 @@ impl Calls {
         }
         let place = match self.place(path, share) {
             Ok(place) => place,
-            Err(status) => return status.into_http(),
+            Err(status) => {
+                if !sends_stream(path) {
+                    discard(request.into_body()).await;
+                }
+                return status.into_http();
+            }
         };
         let meter = self.metrics.as_ref().map(|metrics| Meter::begin(metrics, self.method(path)));
         let counted = meter
@@ -149,18 +163,20 @@ impl Calls {
 
     fn place(&self, path: &str, share: &ConnectionShare) -> Result<Place, Status> {
         let service = path.split('/').nth(1).unwrap_or_default();
-        let refused = |limit: usize| {
-            tracing::warn!(service, limit, "too many calls at once");
-            Status::unknown(format!(
-                "too many requests for /{service}, exceeding concurrency limit ({limit})"
-            ))
+        let place = |_taken| Ok(Place { _taken, _call: share.activity.begin() });
+        let (Some(own), Some(all)) = (share.services.get(service), self.limits.get(service)) else {
+            return place([None, None]);
         };
-        let _share = share.place(service).map_err(refused)?;
-        let of_service = self.limits.get(service).map(|(permits, limit)| {
-            Arc::clone(permits).try_acquire_owned().map_err(|_| refused(*limit))
-        });
-        let _service = of_service.transpose()?;
-        Ok(Place { _service, _share, _call: share.activity.begin() })
+        let (stage, now) = (Stage::of(path), Instant::now());
+        let full = match own.take(stage, now).map(|own| (own, all.take(stage, now))) {
+            Some((own, Some(all))) => return place([Some(own), Some(all)]),
+            Some(_) => all,
+            None => own,
+        };
+        match (stage == Stage::Ending).then(|| self.ending.take(stage, now)).flatten() {
+            None => Err(full.turn_away(now)),
+            further => place([further, None]),
+        }
     }
 
     fn method(&self, path: &str) -> Arc<Method> {

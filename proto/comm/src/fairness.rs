@@ -10,12 +10,9 @@ use std::{
     time::Duration,
 };
 
-use tokio::{
-    sync::{Notify, OwnedSemaphorePermit, Semaphore},
-    time::Instant,
-};
+use tokio::{sync::Notify, time::Instant};
 
-use crate::{Limits, inbound::ConnectionInbound, limits::CONNECTION_SHARE_DIVISOR};
+use crate::{Limits, inbound::ConnectionInbound, limits::CONNECTION_SHARE_DIVISOR, places::Places};
 
 /// Counts the open connections of each address.
 pub(crate) struct Addresses {
@@ -31,7 +28,7 @@ pub(crate) struct AddressPlace {
 
 /// What one connection may still take of each limited service, and whether it is in use.
 pub(crate) struct ConnectionShare {
-    services: HashMap<&'static str, (Arc<Semaphore>, usize)>,
+    pub(crate) services: HashMap<&'static str, Arc<Places>>,
     pub(crate) activity: Arc<Activity>,
     pub(crate) inbound: ConnectionInbound,
 }
@@ -101,18 +98,11 @@ fn network_of(address: IpAddr) -> IpAddr {
 impl ConnectionShare {
     pub(crate) fn new(limits: &Limits) -> Self {
         let share = |(service, places): &(&'static str, usize)| {
-            let share = places.div_ceil(CONNECTION_SHARE_DIVISOR);
-            (*service, (Arc::new(Semaphore::new(share)), share))
+            (*service, Places::new(service, places.div_ceil(CONNECTION_SHARE_DIVISOR)))
         };
         let services = limits.calls_per_service.iter().map(share).collect();
         let (activity, inbound) = (Arc::new(Activity::new()), ConnectionInbound::default());
         Self { services, activity, inbound }
-    }
-
-    /// A place of `service` for this connection; `Err` with its share if that is used up.
-    pub(crate) fn place(&self, service: &str) -> Result<Option<OwnedSemaphorePermit>, usize> {
-        let Some((places, share)) = self.services.get(service) else { return Ok(None) };
-        Arc::clone(places).try_acquire_owned().map(Some).map_err(|_| *share)
     }
 }
 

@@ -21,7 +21,7 @@ use tonic::Status;
 
 use crate::limits::{
     CONNECTION_INBOUND_BYTES, INBOUND_WAIT, MAX_MESSAGE_BYTES, MAX_SEEK_BYTES, MIN_INBOUND_RATE,
-    SERVER_INBOUND_BYTES, UNCOUNTED_MESSAGE_BYTES,
+    REFUSED_WAIT, SERVER_INBOUND_BYTES, UNCOUNTED_MESSAGE_BYTES,
 };
 use crate::messages::{MessageCounter, Piece};
 
@@ -67,6 +67,17 @@ pub(crate) struct Question<F> {
     room: Option<Room>,
     /// A piece that waits until there is room for the message that begins in it.
     waiting: Option<(Wait, Frame<Bytes>)>,
+}
+
+/// Reads to its end a request that is turned away. HTTP/2 takes data for a call that has ended as an error, and ends a connection
+/// that has had many.
+pub(crate) async fn discard(mut body: Incoming) {
+    let reading = async {
+        while let Some(Ok(_)) = std::future::poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await
+        {
+        }
+    };
+    let _ = timeout(REFUSED_WAIT, reading).await;
 }
 
 // === impl Inbound ===

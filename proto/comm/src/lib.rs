@@ -11,9 +11,11 @@ mod fairness;
 mod gathered;
 mod https;
 mod identity;
+mod in_turn;
 mod inbound;
 pub mod limits;
 mod messages;
+mod places;
 mod presence;
 mod server;
 pub mod status;
@@ -55,7 +57,9 @@ pub use fairness::Connection;
 pub use generated::*;
 pub use https::HttpsClient;
 pub use identity::TlsIdentity;
+pub use in_turn::InTurn;
 pub use limits::{Limits, MAX_MESSAGE_BYTES};
+pub use places::come_again;
 pub use presence::Presence;
 pub use server::{
     PeerCertificate, Server, ServerHandle, deadline, peer_address, peer_certificate,

@@ -38,6 +38,18 @@ pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) const CLOSE_GRACE: Duration = Duration::from_secs(5);
 /// One connection gets one part in this many of a service's places, rounded up.
 pub(crate) const CONNECTION_SHARE_DIVISOR: usize = 2;
+/// While callers are turned away, transactions begin only in one part in this many of the places, ...
+pub(crate) const CROWD_DIVISOR: usize = 3;
+/// ... unless none could for so long: then the places are held by calls that only wait.
+pub(crate) const CROWD_PATIENCE: Duration = Duration::from_secs(5);
+/// Callers who are turned away are told to come again so far apart, not sooner than the second and not later than the third.
+pub(crate) const RETURN_DISTANCE: Duration = Duration::from_millis(3);
+pub(crate) const RETURN_MIN: Duration = Duration::from_millis(250);
+pub(crate) const RETURN_MAX: Duration = Duration::from_secs(30);
+/// Further places of a server, for calls that end a transaction.
+pub(crate) const ENDING_CALLS: usize = 16_384;
+/// How long the rest of a request that is turned away is waited for.
+pub(crate) const REFUSED_WAIT: Duration = Duration::from_millis(500);
 /// One address gets one part in this many of a server's connections, ...
 const ADDRESS_SHARE_DIVISOR: usize = 4;
 /// ... but at least this many: several nodes and clients may share a host.
@@ -88,11 +100,11 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// A peer's limits: Fabric's defaults, but more for the gateway, since one connection gets only a share and clients
-    /// that wait for a commit hold a place for as long as they wait.
+    /// A peer's limits: more than Fabric's, since one connection gets only a share, clients that wait for a commit hold a place
+    /// for as long as they wait, and what several gateways have let in must find room at an endorser.
     pub fn peer() -> Self {
         let calls_per_service =
-            vec![("protos.Endorser", 2500), ("protos.Deliver", 2500), ("gateway.Gateway", 2000)];
+            vec![("protos.Endorser", 8000), ("protos.Deliver", 2500), ("gateway.Gateway", 2000)];
         Self { calls_per_service, ..Self::default() }
     }
 

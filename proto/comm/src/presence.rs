@@ -17,6 +17,8 @@ pub(crate) const PROBE: &str = "/carecord.Presence/Probe";
 const PATIENCE: Duration = Duration::from_millis(500);
 /// Probes of a silent node come at twice the distance each time, up to this.
 const DISTANCE_MAX: Duration = Duration::from_secs(8);
+/// How often a node is found silent before a call to it is given up.
+const LOOKS: usize = 3;
 
 /// What is known of whether the other end of a connection answers.
 #[derive(Debug)]
@@ -54,6 +56,20 @@ impl Presence {
             if self.is_silent() {
                 return;
             }
+        }
+    }
+
+    /// What `call` answers, unless the node stays silent for about two seconds: for who can do without it, and asks no other.
+    pub async fn unless_silent<T>(&self, call: impl Future<Output = T>) -> Option<T> {
+        let lasting = async {
+            for _ in 0..LOOKS {
+                self.silence().await;
+            }
+        };
+        tokio::select! {
+            biased;
+            answer = call => Some(answer),
+            () = lasting => None,
         }
     }
 
