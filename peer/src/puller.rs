@@ -70,7 +70,7 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
             {
                 continue;
             }
-            let before = channel.ledger().height();
+            let (before, begun) = (channel.ledger().height(), tokio::time::Instant::now());
             let Err(left) = follow(&peer, &channel, orderer, was_unreached).await;
             was_unreached = matches!(left, Left::Unreached);
             if let Left::Stop(stop @ (Stop::Halted(reason) | Stop::Storage(reason))) = &left {
@@ -101,7 +101,8 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
             if channel.ledger().height() > before {
                 pause = PAUSES.0;
             }
-            tokio::time::sleep(pause).await;
+            // From the start of the attempt: a source that was followed for long is replaced at once.
+            tokio::time::sleep_until(begun + pause).await;
             pause = (pause * 2).min(PAUSES.1);
         }
         if channel.bundle().orderer().is_none() {

@@ -44,13 +44,7 @@ fn the_remedy_for_a_taken_port_helps_and_the_others_find_the_node_that_moved() {
     network.write("note.txt", &"a note");
     let add = || network.attempt("record add note.txt --as alice");
     add().unwrap();
-    // Now nothing is ordered without the orderer that moved. Peers differ until each has found another one.
+    // Now nothing is ordered without the orderer that moved.
     network.run("network down --node orderer2");
-    let is_early =
-        |it: &Result<_, String>| it.as_ref().is_err_and(|said| said.contains("answer differently"));
-    std::iter::repeat_with(add)
-        .take(10)
-        .find(|it| !is_early(it))
-        .expect("the peers agree")
-        .unwrap();
+    add().unwrap();
 }

@@ -108,9 +108,14 @@ async fn send(
             let set = joined(indices.iter().map(|index| &parts[*index])).to_bytes();
             let set = PushedSet { tx_id: tx_id.to_owned(), height, private_set: set };
             let (peer, channel) = (Arc::clone(peer), Arc::clone(channel));
+            let has_others = indices.iter().all(|index| parts[*index].has_others());
             under_way.push(async move {
-                let address = remote.node.address.clone();
-                let pushed = peer.pushers().push(&peer, channel.id(), remote, set).await;
+                let address = &remote.node.address;
+                let pushed = tokio::select! {
+                    biased;
+                    pushed = peer.pushers().push(&peer, channel.id(), Arc::clone(&remote), set) => pushed,
+                    () = remote.presence.silence(), if has_others => Err("it is silent".to_owned()),
+                };
                 (indices, pushed.map_err(|reason| format!("{address}: {reason}")))
             });
         }
@@ -192,6 +197,12 @@ impl Part {
         let wave = collection.maximum_peers.max(required);
         let (acknowledged, under_way) = (0, 0);
         Ok(Self { namespace, set, required, wave, is_own, candidates, acknowledged, under_way })
+    }
+
+    /// Whether all that is required could be had from peers that were not asked yet.
+    fn has_others(&self) -> bool {
+        self.acknowledged + self.candidates.iter().filter(|it| it.answers()).count()
+            >= self.required
     }
 
     /// Counts peers that have pushed the very set here, as another endorser does: they need not be sent it.
