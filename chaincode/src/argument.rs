@@ -141,6 +141,12 @@ impl Argument for Raw {
     }
 }
 
+impl<T: Schema + serde::de::DeserializeOwned> Argument for Vec<T> {
+    fn parse(raw: &[u8], name: &str) -> Result<Self, ContractError> {
+        parse_json(raw, name)
+    }
+}
+
 impl Reply for Raw {
     fn payload(self) -> Result<Bytes, ContractError> {
         Ok(self.0)

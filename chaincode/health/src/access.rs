@@ -60,6 +60,25 @@ pub struct Request<'a> {
 pub fn access_granted(event: &[u8], request: &Request<'_>) -> Result<RecordAccess, NotGranted> {
     let evidence: RecordAccess =
         serde_json::from_slice(event).map_err(|_| NotGranted::Malformed)?;
+    granted(evidence, request)
+}
+
+/// The same of a committed `ChartAccess` event, whose records all have to be permitted to this reader and key.
+pub fn chart_granted(
+    event: &[u8],
+    (reader, recipient): (&KeyHash, &Kid),
+    now: i64,
+) -> Result<Vec<RecordAccess>, NotGranted> {
+    let all: Vec<RecordAccess> =
+        serde_json::from_slice(event).map_err(|_| NotGranted::Malformed)?;
+    let each = |evidence: RecordAccess| {
+        let record = &evidence.record.clone();
+        granted(evidence, &Request { record, reader, recipient, now })
+    };
+    all.into_iter().map(each).collect()
+}
+
+fn granted(evidence: RecordAccess, request: &Request<'_>) -> Result<RecordAccess, NotGranted> {
     if evidence.form != EVIDENCE_FORM {
         return Err(NotGranted::Malformed);
     }
@@ -162,6 +181,11 @@ pub fn names_content(state: &dyn Committed, record: &Id, version: u64, cid: &Con
 /// The content of a record's current version.
 pub fn current_content(state: &dyn Committed, record: &Id) -> Option<ContentId> {
     read::<Record>(state, &records::keys::record(record)).ok().map(|record| record.cid)
+}
+
+/// The data key of a record's current version.
+pub fn current_data_key(state: &dyn Committed, record: &Id) -> Option<Id> {
+    read::<Record>(state, &records::keys::record(record)).ok().map(|record| record.data_key)
 }
 
 /// The organisation whose people made a record: its content's home.

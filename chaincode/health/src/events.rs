@@ -17,6 +17,8 @@ pub use crate::telemetry::events::*;
 
 /// An attempt to open a record, permitted or denied: [`RecordAccess`].
 pub const RECORD_ACCESS: &str = "RecordAccess";
+/// A patient opened several of their own records: a list of [`RecordAccess`].
+pub const CHART_ACCESS: &str = "ChartAccess";
 /// A record or a version of one was added: [`RecordChange`].
 pub const RECORD_ADDED: &str = "RecordAdded";
 /// See [`RECORD_ADDED`].

@@ -36,6 +36,10 @@ pub(super) fn write(play: &mut Play<'_>) -> Result<(), String> {
 pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     let record = |c: &mut Cast| args![c.id("record"), "TREAT"];
     play.by("specialist").denies().call("records:Open", record)?;
+    play.by("specialist").denies().call("records:OpenAndGet", record)?;
+    play.by("patient").call("records:OpenMine", |c| args![json!([c.id("record")])])?;
+    let specialist = |c: &mut Cast| args![c.id("specialist"), "", "10"];
+    play.by("patient").own().free(&["specialist"]).call("records:ListClosedTo", specialist)?;
     play.by("specialist").denies().call("consent:Check", record)?;
     play.by("specialist").call("records:Get", record)?;
     play.by("specialist").call("records:History", record)?;

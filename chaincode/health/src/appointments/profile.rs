@@ -1,6 +1,6 @@
 //! Who may offer what: an organisation vouches for specialties, a practitioner says how they work.
 
-use carecord_chaincode::{Argument, Context, ContractError, Schema, codes, parse_json, serde_json};
+use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     appointments::{
@@ -24,27 +24,11 @@ const DAY_MINUTES: u32 = 24 * 60;
 /// Highest price of a minute, minor units.
 const RATE_MAX: u64 = 1_000_000_000;
 
-/// A list of specialties as one argument.
-#[derive(Debug)]
-pub(super) struct Specialties(Vec<Specialty>);
-
-impl Schema for Specialties {
-    fn schema() -> serde_json::Value {
-        Vec::<Specialty>::schema()
-    }
-}
-
-impl Argument for Specialties {
-    fn parse(raw: &[u8], name: &str) -> Result<Self, ContractError> {
-        parse_json(raw, name).map(Self)
-    }
-}
-
 /// `Qualify(practitionerId, specialties)`: an empty list takes back what was vouched for.
 pub(super) fn qualify(
     context: &mut Context<'_>,
     practitioner: Id,
-    specialties: Specialties,
+    specialties: Vec<Specialty>,
 ) -> Result<(), ContractError> {
     let org = person::admin_org(context)?.msp;
     let found = person::find(context, &practitioner)?.filter(|p| p.role == Role::Practitioner);
@@ -54,7 +38,6 @@ pub(super) fn qualify(
     if found.msp != org {
         return Err(error::FOREIGN.because("the practitioner belongs to another organisation"));
     }
-    let Specialties(specialties) = specialties;
     let twice = (1..specialties.len()).any(|i| specialties[..i].contains(&specialties[i]));
     if specialties.len() > SPECIALTIES_MAX || twice {
         let reason = format!("up to {SPECIALTIES_MAX} specialties, each once");

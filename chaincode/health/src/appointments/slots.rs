@@ -1,6 +1,6 @@
 //! Slots: published and taken back by their practitioner.
 
-use carecord_chaincode::{Argument, Context, ContractError, Schema, codes, parse_json, serde_json};
+use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     appointments::{
@@ -23,27 +23,10 @@ const SLOT_SECONDS_MIN: i64 = 5 * 60;
 /// How far ahead slots can be published.
 const AHEAD_SECONDS_MAX: i64 = 366 * 24 * 3600;
 
-/// A list of slots as one argument.
-#[derive(Debug)]
-pub(super) struct NewSlots(Vec<NewSlot>);
-
-impl Schema for NewSlots {
-    fn schema() -> serde_json::Value {
-        Vec::<NewSlot>::schema()
-    }
-}
-
-impl Argument for NewSlots {
-    fn parse(raw: &[u8], name: &str) -> Result<Self, ContractError> {
-        parse_json(raw, name).map(Self)
-    }
-}
-
 /// `PublishSlots(slots)`: in order of time, none overlapping another of the practitioner.
-pub(super) fn publish(context: &mut Context<'_>, slots: NewSlots) -> Result<(), ContractError> {
+pub(super) fn publish(context: &mut Context<'_>, slots: Vec<NewSlot>) -> Result<(), ContractError> {
     let practitioner = person::caller(context)?;
     let families = families(context, &practitioner.id)?;
-    let NewSlots(slots) = slots;
     check(&slots, context.now())?;
     check_calendar(context, &practitioner.id, &slots)?;
     let count = u32::try_from(slots.len()).expect("at most a hundred");

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use carecord_chaincode::{Argument, Context, ContractError, codes, json_object, serde_json};
+use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     claims::{Claimed, record_tag},
@@ -38,22 +38,6 @@ json_object! {
     }
 }
 
-/// A list of tags as one argument.
-#[derive(Debug)]
-pub(super) struct Tags(Vec<Id>);
-
-impl carecord_chaincode::Schema for Tags {
-    fn schema() -> serde_json::Value {
-        Vec::<Id>::schema()
-    }
-}
-
-impl Argument for Tags {
-    fn parse(raw: &[u8], name: &str) -> Result<Self, ContractError> {
-        carecord_chaincode::parse_json(raw, name).map(Self)
-    }
-}
-
 /// `Recipients(patientId, tags)`: the patient, and everyone who could read such a record now.
 ///
 /// A hospital may hand in as a claim what it wrote without a tag, and has no key to it by then. So insurers whom the patient
@@ -61,15 +45,15 @@ impl Argument for Tags {
 pub(super) fn recipients(
     context: &mut Context<'_>,
     patient: Id,
-    tags: Tags,
+    tags: Vec<Id>,
 ) -> Result<Vec<Recipient>, ContractError> {
     let author = person::caller(context)?;
-    if tags.0.len() > TAGS_MAX {
+    if tags.len() > TAGS_MAX {
         return Err(codes::VALUE.because("a record has at most 16 tags").at("/tags"));
     }
     // An id that no record and no grant has: the draft is judged by its tags alone.
     let id = Id::new("0".repeat(32)).expect("32 hex digits");
-    let draft = Facts { id, tags: tags.0, created: context.now(), withdrawn: false };
+    let draft = Facts { id, tags, created: context.now(), withdrawn: false };
     let owner = writable_patient(context, &author, &patient, &draft)?;
     let mut billed = draft.clone();
     if draft.tags.is_empty() && author.role == Role::Practitioner {
@@ -132,23 +116,29 @@ fn readers(
     people.insert(patient.clone(), owner);
     let grants = all_grants(context, &patient)?;
     let now = context.now();
-    let reads = |subject: &Subject, reader: &Reader| {
-        purposes_of(subject.role).iter().any(|&purpose| {
-            let (owner, record) =
-                (&patient, if purpose == Purpose::Payment { billed } else { draft });
-            let question = Question { reader, owner, record, verb: Verb::Read, purpose, now };
-            decide(&question, &grants).decision == Decision::Permit
-        })
-    };
     let mut recipients = Vec::new();
     for subject in people.into_values().filter(|subject| subject.active) {
         let reader = lookup::reader(context, &subject, &patient)?;
-        if reads(&subject, &reader) {
+        if reads(&reader, (&patient, &grants), (draft, billed), now) {
             let key = subject.encryption_key.filter(|key| key.revoked.is_none());
             recipients.extend(key.map(|key| Recipient { subject: subject.id, key }));
         }
     }
     Ok(recipients)
+}
+
+/// Whether a patient's grants let somebody read a record for any purpose of their role.
+pub(crate) fn reads(
+    reader: &Reader,
+    (owner, grants): (&Id, &[Grant]),
+    (record, billed): (&Facts, &Facts),
+    now: i64,
+) -> bool {
+    purposes_of(reader.role).iter().any(|&purpose| {
+        let record = if purpose == Purpose::Payment { billed } else { record };
+        let question = Question { reader, owner, record, verb: Verb::Read, purpose, now };
+        decide(&question, grants).decision == Decision::Permit
+    })
 }
 
 fn candidates(

@@ -14,7 +14,7 @@ const AUTHORITIES: &[&str] = &["hospital-admin", "regulator"];
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("records", "encrypted records and who opened them");
-    moving(permitting(keeping(reading(writing(contract)))))
+    moving(permitting(keeping(reading(opening(writing(contract))))))
 }
 
 fn keeping(contract: Contract) -> Contract {
@@ -209,7 +209,7 @@ fn writing(contract: Contract) -> Contract {
         )
 }
 
-fn reading(contract: Contract) -> Contract {
+fn opening(contract: Contract) -> Contract {
     contract
         .function(
             Function::submit(
@@ -222,6 +222,32 @@ fn reading(contract: Contract) -> Contract {
             .errors(&[PERSON])
             .events(&[RECORD_ACCESS]),
         )
+        .function(
+            Function::submit(
+                "OpenAndGet",
+                "does what Open does, and answers the record's entry too if it is permitted",
+                &["recordId", "purpose"],
+                open::open_and_get,
+            )
+            .roles(READERS)
+            .errors(&[PERSON])
+            .events(&[RECORD_ACCESS]),
+        )
+        .function(
+            Function::submit(
+                "OpenMine",
+                "opens up to 100 of the calling patient's records at once",
+                &["recordIds"],
+                open::open_mine,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, codes::VALUE])
+            .events(&[CHART_ACCESS]),
+        )
+}
+
+fn reading(contract: Contract) -> Contract {
+    contract
         .function(
             Function::evaluate(
                 "Get",
@@ -251,6 +277,16 @@ fn reading(contract: Contract) -> Contract {
             )
             .roles(PATIENT)
             .errors(&[PERSON, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
+                "ListClosedTo",
+                "lists the calling patient's records that no grant lets somebody read",
+                &["subjectId", "after", "limit"],
+                list::closed_to,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, LIMIT, codes::VALUE]),
         )
         .function(
             Function::evaluate(

@@ -6,9 +6,10 @@ use crate::{
     claims::Claimed,
     consent::{
         decision::{Facts, Question, decide},
-        lists::granting_patient,
+        lists::{granting_patient, reads},
         lookup,
     },
+    error,
     ids::Id,
     model::{Record, Subject},
     page::{self, PAGE_MAX, Page},
@@ -45,6 +46,32 @@ pub(super) fn mine(
         items.extend(context.get::<Record>(&keys::record(&id))?);
     }
     Ok(Page { items, next: listed.next })
+}
+
+/// `ListClosedTo(subjectId, after, limit)`: a page of `ListMine` without what that person has a key to by right. Hidden or not
+/// makes no difference: it may be shown again.
+pub(super) fn closed_to(
+    context: &mut Context<'_>,
+    subject: Id,
+    after: String,
+    limit: u32,
+) -> Result<Page<Record>, ContractError> {
+    let owner = person::caller(context)?.id;
+    let subject = person::find(context, &subject)?;
+    let subject = subject.ok_or_else(|| error::ABSENT.because("no such person"))?;
+    let reader = lookup::reader(context, &subject, &owner)?;
+    let grants = lookup::grants_for(context, &owner, &reader)?;
+    let claimed = match grants.iter().any(|grant| grant.revoked.is_none()) {
+        true => Claimed::of(context, &owner)?,
+        false => Claimed::default(),
+    };
+    let mut page = mine(context, after, limit)?;
+    page.items.retain(|record| {
+        let record = Facts { withdrawn: false, ..Facts::from(record) };
+        let billed = claimed.mark(record.clone());
+        !(subject.active && reads(&reader, (&owner, &grants), (&record, &billed), context.now()))
+    });
+    Ok(page)
 }
 
 /// `ListForMe(purpose, after, limit)`; a bookmark is `patient~record`.

@@ -25,6 +25,7 @@ pub(crate) use contract::contract;
 pub use custody::Custody;
 pub use holds::{ALONE_SECONDS, HOLDS_MAX, LegalHold};
 pub use keepers::KEEPERS;
-pub use limits::{TAGS_MAX, VERSIONS_MAX};
+pub use limits::{OPENED_MAX, TAGS_MAX, VERSIONS_MAX};
+pub use open::Attempt;
 pub use retention::{Kept, NewRetention, Retention};
 pub use transfer::Move;

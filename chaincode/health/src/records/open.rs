@@ -1,6 +1,6 @@
 //! Opening a record: the attempt, the decision, the trace of both, and the evidence for the vault.
 
-use carecord_chaincode::{Context, ContractError};
+use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     access::{ACCESS_SECONDS_MAX, EVIDENCE_FORM},
@@ -10,25 +10,70 @@ use crate::{
         lookup,
     },
     error,
-    events::{RECORD_ACCESS, RecordAccess},
+    events::{CHART_ACCESS, RECORD_ACCESS, RecordAccess},
     ids::{Id, Kid},
     model::{Record, Subject, Version},
     person,
-    records::keys,
+    records::{keys, limits::OPENED_MAX},
     vocabulary::{Decision, Purpose, Verb},
 };
 
+json_object! {
+    /// What came of an attempt to open a record.
+    pub struct Attempt {
+        /// The evidence.
+        pub access: RecordAccess,
+        /// The record's entry; absent on a denial.
+        pub record: Option<Record>,
+    }
+}
+
 /// `Open(recordId, purpose)`: never an error for want of consent, always a trace.
-///
-/// A reader without a usable encryption key is denied: nothing could be released to them.
 pub(super) fn open(
     context: &mut Context<'_>,
     id: Id,
     purpose: Purpose,
 ) -> Result<RecordAccess, ContractError> {
+    Ok(open_and_get(context, id, purpose)?.access)
+}
+
+/// `OpenAndGet(recordId, purpose)`. A function of its own, since released clients refuse a further field in what `Open` answers.
+pub(super) fn open_and_get(
+    context: &mut Context<'_>,
+    id: Id,
+    purpose: Purpose,
+) -> Result<Attempt, ContractError> {
     let reader = person::caller(context)?;
-    let found = find(context, &reader, &id, purpose)?;
-    let key = usable_key(&reader);
+    let attempt = attempt(context, &reader, id, purpose)?;
+    context.event(RECORD_ACCESS, &attempt.access)?;
+    Ok(attempt)
+}
+
+/// `OpenMine(recordIds)`: all or none, each with its entry in the trail.
+pub(super) fn open_mine(context: &mut Context<'_>, ids: Vec<Id>) -> Result<(), ContractError> {
+    let patient = person::caller(context)?;
+    if !(1..=OPENED_MAX).contains(&ids.len()) {
+        let reason = format!("1 to {OPENED_MAX} records are opened at once");
+        return Err(codes::VALUE.because(reason).at("/recordIds"));
+    }
+    let mut evidence = Vec::with_capacity(ids.len());
+    for id in ids {
+        let Attempt { access, record } = attempt(context, &patient, id, Purpose::PatientRequest)?;
+        record.filter(|record| record.owner == patient.id).ok_or_else(absent)?;
+        evidence.push(access);
+    }
+    context.event(CHART_ACCESS, &evidence)
+}
+
+/// Decides, and writes the trail. A reader without a usable encryption key is denied: nothing could be released to them.
+fn attempt(
+    context: &mut Context<'_>,
+    reader: &Subject,
+    id: Id,
+    purpose: Purpose,
+) -> Result<Attempt, ContractError> {
+    let found = find(context, reader, &id, purpose)?;
+    let key = usable_key(reader);
     let at = context.now();
     let (patient, home, grants) = match &found {
         None => (None, None, vec![]),
@@ -49,23 +94,23 @@ pub(super) fn open(
         from: at,
         expires: at,
     };
-    if let (Some((record, verdict, epoch)), Some(kid)) = (found, key)
+    if let (Some((record, verdict, epoch)), Some(kid)) = (&found, key)
         && verdict.decision == Decision::Permit
     {
         evidence.decision = Decision::Permit;
         evidence.version = record.version;
-        evidence.data_key = Some(record.data_key);
+        evidence.data_key = Some(record.data_key.clone());
         evidence.recipient = Some(kid);
-        evidence.epoch = epoch;
+        evidence.epoch = *epoch;
         evidence.from = verdict.from;
         evidence.expires = at.saturating_add(ACCESS_SECONDS_MAX).min(verdict.until);
     }
     let entry = Entry {
         act: Act::Open,
         object: id,
-        actor: reader.id,
+        actor: reader.id.clone(),
         on_behalf_of: None,
-        org: reader.msp,
+        org: reader.msp.clone(),
         patient,
         purpose: Some(purpose),
         decision: evidence.decision,
@@ -74,8 +119,8 @@ pub(super) fn open(
         tx: context.tx_id().to_owned(),
     };
     audit::write(context, &entry, home.as_ref())?;
-    context.event(RECORD_ACCESS, &evidence)?;
-    Ok(evidence)
+    let permitted = found.filter(|_| evidence.decision == Decision::Permit);
+    Ok(Attempt { access: evidence, record: permitted.map(|(record, ..)| record) })
 }
 
 /// `Get(recordId, purpose)`.
