@@ -78,6 +78,8 @@ pub struct Report {
     pub verify_us: f64,
     /// Cores of the machine.
     pub cores: usize,
+    /// Calls that a crowded peer turned away before it began them.
+    pub turned_away: u64,
     /// Calls that failed.
     pub errors: u64,
     /// How often each kind of failure came.
@@ -115,6 +117,7 @@ impl Report {
             share_of_limit: rate / limit::transactions_per_second(verify_us, cores),
             verify_us,
             cores,
+            turned_away: tally.turned_away,
             errors: tally.errors.values().sum(),
             error_kinds: tally.errors,
         }

@@ -1,6 +1,7 @@
 //! Keeping a number of calls under way and noting how each ended.
 
-use std::collections::BTreeMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap};
 use std::future::Future;
 use std::time::{Duration, Instant};
 
@@ -18,6 +19,9 @@ pub(super) const CHAINCODE: &str = "bench";
 const USUAL_KEY: &str = "p256";
 /// A network that has only failed for so long is not asked again.
 const PATIENCE: Duration = Duration::from_millis(if cfg!(test) { 100 } else { 20_000 });
+/// So many callers are there from the first moment; further ones come this far apart.
+const CALLERS_AT_ONCE: u64 = 1024;
+const CALLERS_DISTANCE_US: u64 = 500;
 
 /// How a call ended that the network answered as it should.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,6 +43,8 @@ pub(super) struct Tally {
     pub(super) refused: u64,
     /// Calls that were denied as they had to be, by a transaction.
     pub(super) denied: u64,
+    /// Calls that a crowded peer turned away; their callers came again when they were told to.
+    pub(super) turned_away: u64,
     /// Failures by kind.
     pub(super) errors: BTreeMap<String, u64>,
     /// From the first call to the last answer.
@@ -59,7 +65,7 @@ pub(super) fn clients(session: &Session, plan: &Plan) -> Outcome<Vec<Contract>> 
     let mut contracts = Vec::new();
     for node in nodes {
         for user in users(session, &node.organisation, plan.mixed_keys)? {
-            let gateway = session.gateway(user, Some(&node.name))?;
+            let gateway = session.gateway(user, Some(&node.name))?.without_waiting();
             contracts.push(gateway.network(&plan.channel).contract(CHAINCODE));
         }
     }
@@ -100,23 +106,34 @@ async fn run_while<F: Future<Output = Result<End, Error>>>(
             (begun.elapsed(), result)
         }
     };
-    let mut tally = Tally::default();
-    let mut under_way = FuturesUnordered::new();
-    let mut number = 0;
-    while (under_way.len() < in_flight) && goes_on(number) {
-        under_way.push(timed(number));
-        number += 1;
-    }
-    let mut answered = begun;
-    while let Some((took, result)) = under_way.next().await {
+    let arrival = |caller: u64| {
+        let later = caller.saturating_sub(CALLERS_AT_ONCE) * CALLERS_DISTANCE_US;
+        Reverse(begun + Duration::from_micros(later))
+    };
+    let mut waiting: BinaryHeap<_> = (0..in_flight as u64).map(arrival).collect();
+    let (mut tally, mut under_way) = (Tally::default(), FuturesUnordered::new());
+    let (mut number, mut answered) = (0, begun);
+    loop {
+        let due = waiting.peek().filter(|_| goes_on(number) && answered.elapsed() < PATIENCE);
+        let ended = match due.copied() {
+            Some(Reverse(due)) if due <= Instant::now() => {
+                waiting.pop();
+                under_way.push(timed(number));
+                number += 1;
+                continue;
+            }
+            Some(Reverse(due)) => tokio::select! {
+                biased;
+                Some(ended) = under_way.next() => Some(ended),
+                () = tokio::time::sleep_until(due.into()) => continue,
+            },
+            None => under_way.next().await,
+        };
+        let Some((took, result)) = ended else { break };
         if result.is_ok() {
             answered = Instant::now();
         }
-        tally.note(took, result);
-        if goes_on(number) && answered.elapsed() < PATIENCE {
-            under_way.push(timed(number));
-            number += 1;
-        }
+        waiting.push(Reverse(Instant::now() + tally.note(took, result)));
     }
     tally.elapsed = begun.elapsed();
     tally
@@ -144,7 +161,13 @@ fn users<'a>(
 // === impl Tally ===
 
 impl Tally {
-    fn note(&mut self, took: Duration, result: Result<End, Error>) {
+    /// Answers how long the caller waits before the next call.
+    fn note(&mut self, took: Duration, result: Result<End, Error>) -> Duration {
+        let unbegun = result.as_ref().err().filter(|error| !error.is_unsure());
+        if let Some(wait) = unbegun.and_then(Error::come_again) {
+            self.turned_away += 1;
+            return wait;
+        }
         match result {
             Ok(End::Done) => {
                 self.latencies_us.push(u32::try_from(took.as_micros()).unwrap_or(u32::MAX));
@@ -153,6 +176,7 @@ impl Tally {
             Ok(End::Denied) => self.denied += 1,
             Err(error) => *self.errors.entry(kind(&error)).or_default() += 1,
         }
+        Duration::ZERO
     }
 }
 

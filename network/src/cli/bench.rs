@@ -140,6 +140,7 @@ fn people(report: &Report) -> String {
         ["per second".to_owned(), format!("{:.1}", report.committed_per_second)],
         ["answered".to_owned(), report.committed.to_string()],
         ["in flight".to_owned(), report.in_flight.to_string()],
+        ["turned away".to_owned(), report.turned_away.to_string()],
         [
             "latency".to_owned(),
             format!(

@@ -13,6 +13,7 @@ mod dangers;
 mod discover_cli;
 mod followed;
 mod generated;
+mod growth;
 mod health;
 mod leaving;
 mod operations;

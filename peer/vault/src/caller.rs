@@ -6,8 +6,9 @@ use carecord_channel::SignedData;
 use carecord_channel::policy::dsl;
 use carecord_health::ids::KeyHash;
 use carecord_proto::carecord::vault::{
-    CustodianHeader, DeleteWrapsHeader, ErasuresHeader, GetHeader, ProveHeader, PutHeader,
-    PutWrapsHeader, RefusalsHeader, ReleaseShareHeader, ReleaseWrapHeader, SignedRequest,
+    ChartHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader, GetHeader, ProveHeader,
+    PutHeader, PutWrapsHeader, RefusalsHeader, ReleaseShareHeader, ReleaseWrapHeader,
+    SignedRequest,
 };
 use carecord_proto::common::msp_role::MspRoleType;
 use prost::Message;
@@ -135,6 +136,7 @@ header! {
     ReleaseWrapHeader = "ReleaseWrap",
     ReleaseShareHeader = "ReleaseShare",
     DeleteWrapsHeader = "DeleteWraps",
+    ChartHeader = "Chart",
     CustodianHeader = "Custodian",
     RefusalsHeader = "Refusals",
     ProveHeader = "Prove",

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::SystemTime;
 
+use carecord_comm::Presence;
 use carecord_comm::vault::vault_client::VaultClient;
 use carecord_health::ids::ContentId;
 use carecord_proto::carecord::vault::{
@@ -33,6 +34,9 @@ pub(crate) enum Copy {
 impl VaultService {
     /// Has a vault prove its copy, and sends it one if it has none, or a damaged one.
     pub(crate) async fn copy_at(&self, neighbour: &Neighbour, kept: &Kept) -> Result<Copy, Error> {
+        if self.0.silent.lock().get(&neighbour.address).is_some_and(Presence::is_silent) {
+            return Ok(Copy::Unreachable);
+        }
         let inner = Arc::clone(&self.0);
         let cid = kept.cid.clone();
         let stored = tokio::task::spawn_blocking(move || inner.contents.stored(cid.as_str()));
@@ -41,7 +45,12 @@ impl VaultService {
         let block = random()? % blocks.max(1);
         let asked = self.0.prove_request(neighbour, kept, block)?;
         let mut client = VaultClient::new(neighbour.connection.clone());
-        let answer = tokio::time::timeout(ANSWER_PATIENCE, client.prove(asked)).await;
+        let answer = tokio::time::timeout(ANSWER_PATIENCE, client.prove(asked));
+        let presence = Presence::new(neighbour.connection.clone());
+        let Some(answer) = presence.unless_silent(answer).await else {
+            self.0.silent.lock().insert(neighbour.address.clone(), presence);
+            return Ok(Copy::Unreachable);
+        };
         match answer {
             Ok(Ok(answer)) if shows(answer.get_ref(), block, stored.tree()) => Ok(Copy::Proven),
             Ok(Ok(_)) => self.send_copy(neighbour, kept, stored).await,

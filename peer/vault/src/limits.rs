@@ -29,6 +29,8 @@ pub const TRANSFERS_PER_CALLER: usize = 64;
 pub const TRANSFER_PAUSE_MAX: std::time::Duration = std::time::Duration::from_secs(20);
 /// Wraps stored by one request.
 pub const WRAPS_PER_REQUEST: usize = 1_000;
+/// Records whose wraps one request finds or deletes.
+pub const RECORDS_PER_REQUEST: usize = 10_000;
 /// Lengths of `enc` and `ciphertext` of each suite: X25519 with a 32-byte key under AES-256-GCM.
 pub const WRAP_LENGTHS: &[(u32, usize, usize)] = &[(SUITE_X25519_AES256GCM, 32, 32 + 16)];
 /// Receipts in one answer about an erased record.
@@ -49,6 +51,10 @@ pub const WRAPS_PER_SWEEP: usize = 10_000;
 pub const RANGE_MAX: usize = 10_000;
 /// How often contents that no record names are looked for.
 pub const SWEEP_PAUSE: std::time::Duration = std::time::Duration::from_secs(600);
+/// A sweep reads everything, so however many records are erased, the next one waits so many times as long as it took, ...
+pub const SWEEP_REST: u32 = 20;
+/// ... up to this.
+pub const SWEEP_REST_MAX: std::time::Duration = std::time::Duration::from_secs(60);
 /// How long a round of proofs between vaults may take to begin again, unless the operator says otherwise.
 pub const REPAIR_PAUSE: std::time::Duration = std::time::Duration::from_secs(600);
 /// How long another vault may take to answer a question.

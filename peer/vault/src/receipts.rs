@@ -53,7 +53,8 @@ pub fn verify(signed: &SignedReceipt, bundle: &Bundle) -> Result<Receipt, NoRece
     }
 }
 
-fn hash(request: &SignedRequest) -> Bytes {
+/// By which a receipt names the request that was served.
+pub(crate) fn hash(request: &SignedRequest) -> Bytes {
     sha256(&[&request.request]).to_vec().into()
 }
 
@@ -64,7 +65,7 @@ impl Inner {
     pub(crate) fn receipt(
         &self,
         channel: &str,
-        request: Option<&SignedRequest>,
+        request_hash: Option<&Bytes>,
         what: What,
     ) -> Result<SignedReceipt, Error> {
         let signer = self.ledger.signer();
@@ -74,7 +75,7 @@ impl Inner {
             identity: signer.serialized(),
             vault: self.name.clone(),
             timestamp: now(),
-            request_hash: request.map(hash).unwrap_or_default(),
+            request_hash: request_hash.cloned().unwrap_or_default(),
             what: Some(what),
         }
         .encode_to_vec();

@@ -19,8 +19,8 @@ use crate::{Error, Store};
 
 const PREFIX: &str = "d/";
 const DAY: i64 = 24 * 3600;
-/// Stands for the records of a caller who was refused more of them on a day than are told apart.
-const MORE: &str = "00000000000000000000000000000000";
+/// Stands for the records of a caller who was refused more of them on a day than are told apart, or many at once.
+pub(crate) const MORE: &str = "00000000000000000000000000000000";
 
 /// Why a key was not handed out.
 #[derive(Debug, thiserror::Error)]

@@ -136,6 +136,8 @@ impl VaultService {
 
     /// Looks after the copies of everything that this vault keeps.
     pub async fn replicate(&self) -> Result<Round, Error> {
+        // Their connections may have been replaced.
+        self.0.silent.lock().clear();
         let mut round = Round::default();
         let mut after = String::new();
         loop {

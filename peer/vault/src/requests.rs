@@ -1,5 +1,6 @@
 //! What a request for a wrap, or to delete some, must satisfy: checks first, disk second.
 
+use bytes::Bytes;
 use carecord_health::access::{self, NotGranted};
 use carecord_health::events::{RECORD_ACCESS, RecordAccess};
 use carecord_health::ids::{Id, KeyHash, Kid};
@@ -10,6 +11,8 @@ use carecord_proto::carecord::vault::{
 
 use crate::Error;
 use crate::caller::{self, Verified, key_hash};
+use crate::once::Once;
+use crate::receipts::hash;
 use crate::refusals::Reason;
 use crate::service::{Inner, now};
 use crate::wraps::Which;
@@ -47,37 +50,49 @@ impl Inner {
     }
 
     fn wrap(&self, asked: &Asked<'_>) -> Result<Wrap, Reason> {
-        let evidence = self.permitted(asked)?;
-        let data_key = evidence.data_key.as_ref().ok_or(Reason::Nothing)?;
-        let sealed_to = |kid: &Kid| self.store.get(asked.channel, asked.record, data_key, kid);
-        let wrap = match sealed_to(asked.recipient)? {
-            Some(wrap) => wrap,
-            // From before the reader changed keys, or by somebody who had not heard of it.
-            None => {
-                let former = access::former_key(&self.state(asked.channel), asked.by);
-                sealed_to(&former.ok_or(Reason::Nothing)?)?.ok_or(Reason::Nothing)?
-            }
-        };
-        match self.store.use_once(asked.channel, asked.tx_id, asked.now)? {
-            true => Ok(wrap),
-            false => Err(Reason::Used),
-        }
+        let wrap = self.stored_for(asked, &self.permitted(asked)?)?.ok_or(Reason::Nothing)?;
+        self.use_up(asked).map(|()| wrap)
     }
 
-    /// The evidence of a committed access by who asks, if it permits and still holds; the ledger is this vault's own peer's.
-    pub(crate) fn permitted(&self, asked: &Asked<'_>) -> Result<RecordAccess, Reason> {
-        let Asked { channel, record, recipient, by, now, .. } = *asked;
-        let committed = self.ledger.valid_transaction(channel, asked.tx_id);
+    /// The wrap that a permit is for.
+    pub(crate) fn stored_for(
+        &self,
+        asked: &Asked<'_>,
+        evidence: &RecordAccess,
+    ) -> Result<Option<Wrap>, Error> {
+        let Some(data_key) = &evidence.data_key else { return Ok(None) };
+        let sealed_to = |kid: &Kid| self.store.get(asked.channel, &evidence.record, data_key, kid);
+        if let Some(wrap) = sealed_to(asked.recipient)? {
+            return Ok(Some(wrap));
+        }
+        // From before the reader changed keys, or by somebody who had not heard of it.
+        let former = access::former_key(&self.state(asked.channel), asked.by);
+        former.as_ref().map_or(Ok(None), sealed_to)
+    }
+
+    /// An access serves once.
+    pub(crate) fn use_up(&self, asked: &Asked<'_>) -> Result<(), Reason> {
+        let is_first = self.store.use_once(asked.channel, asked.tx_id, asked.now)?;
+        if is_first { Ok(()) } else { Err(Reason::Used) }
+    }
+
+    /// The event of this name in a committed transaction of who asks; the ledger is this vault's own peer's.
+    pub(crate) fn event(&self, asked: &Asked<'_>, name: &str) -> Result<Bytes, Reason> {
+        let committed = self.ledger.valid_transaction(asked.channel, asked.tx_id);
         let committed = committed.ok_or(Reason::NoTransaction)?;
-        if key_hash(&committed.creator)? != *by {
+        if key_hash(&committed.creator)? != *asked.by {
             return Err(Reason::OtherSigner);
         }
-        let event = committed
-            .event
-            .filter(|event| event.chaincode_id == HEALTH && event.event_name == RECORD_ACCESS);
-        let event = event.ok_or(NotGranted::Malformed)?;
+        let event = committed.event.filter(|it| it.chaincode_id == HEALTH && it.event_name == name);
+        Ok(event.ok_or(NotGranted::Malformed)?.payload)
+    }
+
+    /// The evidence of a committed access by who asks, if it permits and still holds.
+    pub(crate) fn permitted(&self, asked: &Asked<'_>) -> Result<RecordAccess, Reason> {
+        let Asked { channel, record, recipient, by, now, .. } = *asked;
+        let event = self.event(asked, RECORD_ACCESS)?;
         let asked = access::Request { record, reader: by, recipient, now };
-        let evidence = access::access_granted(&event.payload, &asked)?;
+        let evidence = access::access_granted(&event, &asked)?;
         access::still_granted(&self.state(channel), &evidence)?;
         Ok(evidence)
     }
@@ -90,26 +105,40 @@ impl Inner {
         let once = caller.once();
         let DeleteWrapsHeader { channel_id, record_id, recipient_kid, data_key_id, .. } =
             caller.header;
-        let record = id(record_id)?;
-        if !access::may_delete_wraps(&self.state(&channel_id), &record, &caller.key) {
-            return Err(Error::Denied);
-        }
-        let recipient = unless_empty(recipient_kid, kid)?;
-        let held = access::held_keys(&self.ranged(&channel_id), &record, now());
-        if held.iter().any(|kid| recipient.as_ref().is_none_or(|named| named == kid)) {
-            return Err(Error::OnHold);
-        }
-        let data_key = unless_empty(data_key_id, id)?;
+        let record = [id(record_id)?];
+        let (recipient, data_key) =
+            (unless_empty(recipient_kid, kid)?, unless_empty(data_key_id, id)?);
         let which = Which { recipient: recipient.as_ref(), data_key: data_key.as_ref() };
-        let deleted = self.store.delete((&channel_id, &record), which, (&once, now()))?;
-        let deletion = Deletion {
+        let deletion = self.delete((&channel_id, &record), which, &once)?.swap_remove(0);
+        let deleted = deletion.deleted;
+        let receipt = self.receipt(&channel_id, Some(&hash(signed)), What::Deletion(deletion))?;
+        Ok(DeleteWrapsResponse { deleted, receipt: Some(receipt) })
+    }
+
+    /// Deletes wraps of the caller's records, or none if one may not go; answers what each record's receipt would say.
+    pub(crate) fn delete(
+        &self,
+        (channel, records): (&str, &[Id]),
+        which: Which<'_>,
+        once: &Once,
+    ) -> Result<Vec<Deletion>, Error> {
+        for record in records {
+            if !access::may_delete_wraps(&self.state(channel), record, &once.caller) {
+                return Err(Error::Denied);
+            }
+            let held = access::held_keys(&self.ranged(channel), record, now());
+            if held.iter().any(|kid| which.recipient.is_none_or(|named| named == kid)) {
+                return Err(Error::OnHold);
+            }
+        }
+        let deleted = self.store.delete((channel, records), which, (once, now()))?;
+        let deletion = |(record, deleted): (&Id, u32)| Deletion {
             record_id: record.to_string(),
-            recipient_kid: recipient.as_ref().map(Kid::to_string).unwrap_or_default(),
-            data_key_id: data_key.as_ref().map(Id::to_string).unwrap_or_default(),
+            recipient_kid: which.recipient.map(Kid::to_string).unwrap_or_default(),
+            data_key_id: which.data_key.map(Id::to_string).unwrap_or_default(),
             deleted,
         };
-        let receipt = self.receipt(&channel_id, Some(signed), What::Deletion(deletion))?;
-        Ok(DeleteWrapsResponse { deleted, receipt: Some(receipt) })
+        Ok(records.iter().zip(deleted).map(deletion).collect())
     }
 
     pub(crate) fn verify<H: caller::Header>(

@@ -1,13 +1,15 @@
 //! The gRPC service `carecord.vault.Vault`: one function for each call, checks first, disk second.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use carecord_comm::Presence;
 use carecord_comm::vault::vault_server::Vault;
 use carecord_proto::carecord::vault::{
-    CustodianResponse, DeleteWrapsResponse, ErasuresResponse, GetResponse, ProveResponse,
-    PutRequest, PutResponse, PutWrapsResponse, RefusalsResponse, ReleaseWrapResponse,
-    SignedRequest, put_request,
+    ChartResponse, CustodianResponse, DeleteWrapsResponse, ErasuresResponse, GetResponse,
+    ProveResponse, PutRequest, PutResponse, PutWrapsResponse, RefusalsResponse,
+    ReleaseWrapResponse, SignedRequest, put_request,
 };
 use carecord_sealing::EncryptionKey;
 use parking_lot::Mutex;
@@ -15,7 +17,7 @@ use tokio::sync::{Notify, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Response, Status, Streaming};
 
-use crate::limits::{CHUNKS_WAITING, SWEEP_PAUSE, TRANSFER_PAUSE_MAX};
+use crate::limits::{CHUNKS_WAITING, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX};
 use crate::outgoing::Outgoing;
 use crate::replicate::Fresh;
 use crate::sweep::Swept;
@@ -43,6 +45,8 @@ pub(crate) struct Inner {
     pub(crate) looked_at: Mutex<String>,
     /// Contents that are named since the copies were looked after.
     pub(crate) fresh: Fresh,
+    /// Neighbours that fell silent since the last round of copies began, by their addresses.
+    pub(crate) silent: Mutex<HashMap<String, Presence>>,
     pub(crate) metrics: VaultMetrics,
     /// Told when there is something to sweep before its time.
     due: Notify,
@@ -76,6 +80,7 @@ impl VaultService {
             settled,
             looked_at: Mutex::default(),
             fresh,
+            silent: Mutex::default(),
             metrics,
             due,
         }))
@@ -87,14 +92,16 @@ impl VaultService {
             tracing::warn!("contents that no record names are never removed, as configured");
         }
         loop {
+            let begun = std::time::Instant::now();
             if let Err(status) = self.sweep(now()).await {
                 tracing::warn!(reason = status.message(), "contents could not be looked through");
             }
+            tokio::time::sleep((begun.elapsed() * SWEEP_REST).min(SWEEP_REST_MAX)).await;
             let _ = tokio::time::timeout(SWEEP_PAUSE, self.0.due.notified()).await;
         }
     }
 
-    /// Has [`Self::keep_clean`] look through the contents at once: the ledger has erased a record.
+    /// Has [`Self::keep_clean`] look through the contents before its time: the ledger has erased a record.
     pub fn sweep_soon(&self) {
         self.0.due.notify_one();
     }
@@ -245,6 +252,14 @@ impl Vault for VaultService {
     ) -> Result<Response<DeleteWrapsResponse>, Status> {
         let signed = request.into_inner();
         self.serve("delete_wraps", move |inner| inner.delete_wraps(&signed)).await
+    }
+
+    async fn chart(
+        &self,
+        request: Request<SignedRequest>,
+    ) -> Result<Response<ChartResponse>, Status> {
+        let signed = request.into_inner();
+        self.serve("chart", move |inner| inner.chart(&signed)).await
     }
 
     async fn custodian(

@@ -7,8 +7,9 @@ use carecord_health::access::{self, Committed, Ranged};
 use carecord_health::ids::{Id, Kid};
 use carecord_proto::carecord::vault::Wrap;
 use prost::Message;
+use rocksdb::WriteBatch;
 
-use crate::limits::WRAPS_PER_SWEEP;
+use crate::limits::{BATCH_KEYS, WRAPS_PER_SWEEP};
 use crate::service::Inner;
 use crate::wraps::Which;
 use crate::{Error, Ledger};
@@ -62,10 +63,13 @@ impl Inner {
             }
             Ok(ControlFlow::Continue(()))
         })?;
-        for (channel, record, data_key, recipient) in &stale {
-            let which = Which { recipient: Some(recipient), data_key: Some(data_key) };
-            let _writing = self.store.writing();
-            self.store.delete_rows(channel, record, which)?;
+        for some in stale.chunks(BATCH_KEYS) {
+            let (_writing, mut batch) = (self.store.writing(), WriteBatch::default());
+            for (channel, record, data_key, recipient) in some {
+                let which = Which { recipient: Some(recipient), data_key: Some(data_key) };
+                self.store.delete_rows((channel, record), which, &mut batch)?;
+            }
+            self.store.write(batch)?;
         }
         self.store.compact_deleted()?;
         if !stale.is_empty() {

@@ -20,7 +20,7 @@ use std::ops::ControlFlow;
 use std::path::Path;
 
 use parking_lot::{Mutex, MutexGuard};
-use rocksdb::{DB, DBRecoveryMode, Options, ReadOptions, WriteBatch, WriteOptions};
+use rocksdb::{DB, DBRecoveryMode, Options, PrefixRange, ReadOptions, WriteBatch, WriteOptions};
 
 use crate::Error;
 use crate::claims::Usage;
@@ -45,7 +45,7 @@ pub struct Store {
 // === impl Store ===
 
 impl Store {
-    /// Opens the database, forgets what nobody can repeat any more, and ends deletes that a crash cut short.
+    /// Opens the database, and forgets what nobody can repeat any more. Deletes that a crash cut short are left to the first sweep.
     pub fn open(path: &Path, now: i64) -> Result<Self, Error> {
         let mut options = Options::default();
         options.create_if_missing(true);
@@ -66,7 +66,6 @@ impl Store {
         *store.writes.lock() = Remembered::read(&store, now)?;
         *store.usage.lock() = Usage::read(&store)?;
         store.forget(now)?;
-        store.compact_deleted()?;
         Ok(store)
     }
 
@@ -93,12 +92,11 @@ impl Store {
     ) -> Result<(), Error> {
         let mut options = ReadOptions::default();
         options.fill_cache(false);
+        // Else the search for a next row walks over all deleted ones behind the range.
+        options.set_iterate_range(PrefixRange(prefix));
         let mut rows = self.db.raw_iterator_opt(options);
         rows.seek(from);
         while let Some((key, value)) = rows.item() {
-            if !key.starts_with(prefix.as_bytes()) {
-                return Ok(());
-            }
             let Ok(key) = std::str::from_utf8(key) else { return Err(Error::Damaged) };
             if each(key, value)?.is_break() {
                 return Ok(());

@@ -1,7 +1,6 @@
 //! What may be stored: wraps of a committed record's data keys, this vault's share of each, for keys that the ledger knows.
 
-use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_health::access::{self, Committed, Passing};
 use carecord_health::ids::{Id, KeyHash, Kid, MspId};
@@ -10,9 +9,10 @@ use carecord_proto::carecord::vault::{PutWrapsHeader, SignedRequest, Wrap};
 use crate::Error;
 use crate::caller::Verified;
 use crate::limits::{WRAP_LENGTHS, WRAPS_PER_REQUEST};
+use crate::once::Once;
 use crate::requests::{id, kid, unless_empty};
 use crate::service::{Inner, now};
-use crate::wraps::Named;
+use crate::wraps::{Mark, Named, Storing};
 
 /// A wrap, or a share of one, and whose key it is for.
 type Offered = (Id, Named);
@@ -22,7 +22,7 @@ struct Offer<'a> {
     state: &'a dyn Committed,
     record: &'a Id,
     by: &'a KeyHash,
-    referral: Option<Id>,
+    referral: Option<&'a Id>,
 }
 
 // === impl Inner ===
@@ -36,25 +36,41 @@ impl Inner {
             return Err(Error::TooManyWraps);
         }
         let (record, referral) = (id(record_id)?, unless_empty(referral_id, id)?);
-        let state = self.state(&channel_id);
-        let wraps = wraps.into_iter().map(offered).collect::<Result<Vec<_>, _>>()?;
-        let offer = Offer { state: &state, record: &record, by: &caller.key, referral };
-        offer.check(&wraps, &self.organisation()?)?;
-        self.check_disk(0)?;
-        let wraps: Vec<Named> = wraps.into_iter().map(|(_, named)| named).collect();
-        // Only the owner may replace a wrap that is there: nobody else can take a reader's key away.
-        let is_owner = access::may_delete_wraps(&state, &record, &caller.key);
-        let held = LazyCell::new(|| access::held_keys(&self.ranged(&channel_id), &record, now()));
-        let place = (channel_id.as_str(), &record);
-        let may_replace = |data_key: &Id, recipient: &Kid| {
-            Ok(is_owner && !self.is_last_held(place, data_key, recipient, &held)?)
-        };
-        self.store.put(place, &wraps, &may_replace, (&once, now()), &self.limits)?;
+        let wraps = BTreeMap::from([(record.clone(), wraps)]);
+        self.store_wraps(&channel_id, wraps, referral.as_ref(), &once)?;
         // The record is committed, so its content counts against nobody any more.
-        match access::current_content(&state, &record) {
+        match access::current_content(&self.state(&channel_id), &record) {
             Some(cid) => self.settle(&cid),
             None => Ok(()),
         }
+    }
+
+    /// Stores wraps of some records, all or none.
+    pub(crate) fn store_wraps(
+        &self,
+        channel: &str,
+        by_record: BTreeMap<Id, Vec<Wrap>>,
+        referral: Option<&Id>,
+        once: &Once,
+    ) -> Result<(), Error> {
+        let (state, own, by) = (self.state(channel), self.organisation()?, &once.caller);
+        let mut checked = BTreeMap::new();
+        for (record, wraps) in by_record {
+            let wraps = wraps.into_iter().map(offered).collect::<Result<Vec<_>, _>>()?;
+            Offer { state: &state, record: &record, by, referral }.check(&wraps, &own)?;
+            let wraps: Vec<Named> = wraps.into_iter().map(|(_, named)| named).collect();
+            let mark = Mark { by_owner: access::may_delete_wraps(&state, &record, by) };
+            checked.insert(record, (wraps, mark));
+        }
+        self.check_disk(0)?;
+        // Only the owner may replace a wrap that is there: nobody else can take a reader's key away.
+        let may_replace = |record: &Id, data_key: &Id, recipient: &Kid| {
+            let (_, Mark { by_owner }) = checked[record];
+            Ok(by_owner && !self.is_last_held((channel, record), data_key, recipient)?)
+        };
+        let all =
+            checked.iter().map(|(record, (wraps, mark))| Storing { record, wraps, mark: *mark });
+        self.store.put(channel, &Vec::from_iter(all), &may_replace, (once, now()), &self.limits)
     }
 
     /// Whether a legal hold keeps this wrap: there is none to an earlier key of the owner's, from which it could be made again.
@@ -63,8 +79,8 @@ impl Inner {
         (channel, record): (&str, &Id),
         data_key: &Id,
         recipient: &Kid,
-        held: &[Kid],
     ) -> Result<bool, Error> {
+        let held = access::held_keys(&self.ranged(channel), record, now());
         let Some(at) = held.iter().position(|kid| kid == recipient) else { return Ok(false) };
         for earlier in &held[at + 1..] {
             if self.store.get(channel, record, data_key, earlier)?.is_some() {

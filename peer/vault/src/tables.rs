@@ -1,7 +1,8 @@
 //! Deleted wraps leave the disk: the files in which their bytes may lie are written anew, and then looked for.
 //!
 //! RocksDB does not say whether a compaction failed, and keeps a file for as long as somebody reads it. So nothing counts
-//! as gone before its files are; until then a note stays, by which the next delete, sweep or start goes on.
+//! as gone before its files are; until then a note stays, by which the next delete or sweep goes on. Each
+//! rewriting serves all notes that there are.
 
 use std::ops::ControlFlow;
 use std::path::PathBuf;
@@ -35,38 +36,45 @@ impl Store {
         batch.put(note(channel, record), self.db.latest_sequence_number().to_be_bytes());
     }
 
-    /// Takes the bytes of a record's deleted wraps off the disk; [`Error::NotGone`] if some are still there.
-    pub(crate) fn compact_record(&self, channel: &str, record: &Id) -> Result<(), Error> {
-        let note = note(channel, record);
-        if self.has(&note)? && !self.compact(&[note])? { Err(Error::NotGone) } else { Ok(()) }
-    }
-
-    /// Does what earlier deletes have left to do. What still cannot be done is told to the log, and stops nobody.
-    pub(crate) fn compact_deleted(&self) -> Result<(), Error> {
-        let mut notes = Vec::new();
-        self.each(PREFIX, |key, _| {
-            notes.push(key.to_owned());
-            Ok(ControlFlow::Continue(()))
-        })?;
-        if !notes.is_empty() && !self.compact(&notes)? {
-            tracing::error!(records = notes.len(), "{}", Error::NotGone);
+    /// Takes the bytes of these records' deleted wraps off the disk; [`Error::NotGone`] if some are still there.
+    pub(crate) fn compact_records(&self, channel: &str, records: &[Id]) -> Result<(), Error> {
+        let _compaction = self.compactions.lock();
+        for record in records {
+            if self.has(&note(channel, record))? {
+                return if self.compact()? { Ok(()) } else { Err(Error::NotGone) };
+            }
         }
         Ok(())
     }
 
-    /// Writes anew what some notes are about, and forgets them once all old files are gone; tells whether they are.
-    fn compact(&self, notes: &[String]) -> Result<bool, Error> {
+    /// Does what earlier deletes have left to do. What still cannot be done is told to the log, and stops nobody.
+    pub(crate) fn compact_deleted(&self) -> Result<(), Error> {
         let _compaction = self.compactions.lock();
-        let before = notes.iter().map(|note| self.db.get(note)).collect::<Result<Vec<_>, _>>()?;
-        let ranges: Vec<_> = notes.iter().map(|note| wraps_of(note)).collect();
+        if !self.compact()? {
+            tracing::error!("{}", Error::NotGone);
+        }
+        Ok(())
+    }
+
+    /// Writes anew what the notes are about, and forgets them once all old files are gone; tells whether they are.
+    fn compact(&self) -> Result<bool, Error> {
+        let mut notes = Vec::new();
+        self.each(PREFIX, |key, value| {
+            notes.push((key.to_owned(), value.to_vec()));
+            Ok(ControlFlow::Continue(()))
+        })?;
+        if notes.is_empty() {
+            return Ok(true);
+        }
+        let ranges: Vec<_> = notes.iter().map(|(note, _)| wraps_of(note)).collect();
         if !self.rewrite(&ranges)? {
             return Ok(false);
         }
         let _writing = self.writing();
         let mut batch = WriteBatch::default();
-        for (note, before) in notes.iter().zip(before) {
+        for (note, before) in notes {
             // A delete that came meanwhile has written its own note over this one.
-            if self.db.get(note)? == before {
+            if self.db.get(&note)? == Some(before) {
                 batch.delete(note);
             }
         }

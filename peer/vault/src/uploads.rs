@@ -15,6 +15,7 @@ use crate::contents::{self, Incoming};
 use crate::copies::Kept;
 use crate::limits::{CONTENT_BYTES_MAX, SETTLE_PAUSE};
 use crate::outgoing::Outgoing;
+use crate::receipts::hash;
 use crate::requests::id;
 use crate::service::{Inner, now};
 use crate::transfers::Place;
@@ -89,7 +90,7 @@ impl Inner {
             version: claim.version,
         };
         let receipt =
-            self.receipt(&claim.channel, Some(&upload.request), What::Custody(custody))?;
+            self.receipt(&claim.channel, Some(&hash(&upload.request)), What::Custody(custody))?;
         Ok(PutResponse { cid: claim.cid.to_string(), size: claim.size, receipt: Some(receipt) })
     }
 

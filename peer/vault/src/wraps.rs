@@ -22,6 +22,24 @@ const ALL: &str = "*";
 /// A wrap with its checked names.
 pub(crate) type Named = (Id, Kid, Wrap);
 
+/// Wraps of one record that are to be stored.
+pub(crate) struct Storing<'a> {
+    pub(crate) record: &'a Id,
+    pub(crate) wraps: &'a [Named],
+    pub(crate) mark: Mark,
+}
+
+/// What a row holds behind its wrap, as further fields of the same message.
+#[derive(Clone, Copy, Message)]
+pub(crate) struct Mark {
+    /// The record's owner made it, and need not make it again.
+    #[prost(bool, tag = "100")]
+    pub(crate) by_owner: bool,
+}
+
+/// Whether the wrap of a record, a data key and a reader's key may make way for another.
+pub(crate) type MayReplace<'a> = dyn Fn(&Id, &Id, &Kid) -> Result<bool, Error> + 'a;
+
 /// Which wraps of a record a delete means.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Which<'a> {
@@ -52,18 +70,35 @@ impl Which<'_> {
 // === impl Store ===
 
 impl Store {
-    /// Stores wraps of a record, all or none. One that is there for the same data key and reader's key stays as it is, unless
-    /// `may_replace` says of these two that it may go.
+    /// Stores wraps of different records, all or none. One that is there for the same data key and reader's key stays as it is,
+    /// unless `may_replace` says that it may go.
     pub(crate) fn put(
         &self,
-        (channel, record): (&str, &Id),
-        wraps: &[Named],
-        may_replace: &dyn Fn(&Id, &Kid) -> Result<bool, Error>,
+        channel: &str,
+        all: &[Storing<'_>],
+        may_replace: &MayReplace<'_>,
         (once, now): (&Once, i64),
         limits: &Limits,
     ) -> Result<(), Error> {
         let mut batch = WriteBatch::default();
         let mut writing = self.writing();
+        for storing in all {
+            let added = self.add_rows(channel, storing, may_replace, once, &mut batch)?;
+            self.room_for(channel, storing.record, &added, limits)?;
+        }
+        writing.admit(self, once, now, &mut batch)?;
+        self.write(batch)
+    }
+
+    /// Answers how many of the rows are new, for each data key.
+    fn add_rows<'a>(
+        &self,
+        channel: &str,
+        &Storing { record, wraps, mark }: &Storing<'a>,
+        may_replace: &MayReplace<'_>,
+        once: &Once,
+        batch: &mut WriteBatch,
+    ) -> Result<HashMap<&'a Id, usize>, Error> {
         let mut new = HashSet::new();
         let mut added = HashMap::<&Id, usize>::new();
         for (data_key, recipient, wrap) in wraps {
@@ -75,13 +110,11 @@ impl Store {
             if !is_there && new.insert(key.clone()) {
                 *added.entry(data_key).or_default() += 1;
             }
-            if !is_there || may_replace(data_key, recipient)? {
-                batch.put(key, wrap.encode_to_vec());
+            if !is_there || may_replace(record, data_key, recipient)? {
+                batch.put(key, [wrap.encode_to_vec(), mark.encode_to_vec()].concat());
             }
         }
-        self.room_for(channel, record, &added, limits)?;
-        writing.admit(self, once, now, &mut batch)?;
-        self.write(batch)
+        Ok(added)
     }
 
     /// Refuses what would exceed the number of wraps of the record or of one of its versions.
@@ -146,6 +179,18 @@ impl Store {
         Ok(value.and_then(|bytes| Wrap::decode(bytes.as_slice()).ok()))
     }
 
+    /// Whether there is such a wrap, and the record's owner made it.
+    pub(crate) fn has_owners(
+        &self,
+        channel: &str,
+        record: &Id,
+        data_key: &Id,
+        recipient: &Kid,
+    ) -> Result<bool, Error> {
+        let value = self.db.get_pinned(wrap_key(channel, record, data_key, recipient))?;
+        Ok(value.is_some_and(|bytes| Mark::decode(&*bytes).is_ok_and(|mark| mark.by_owner)))
+    }
+
     /// Notes that an access transaction was used; false if it was used before.
     pub(crate) fn use_once(&self, channel: &str, tx_id: &str, now: i64) -> Result<bool, Error> {
         let key = format!("u/{channel}/{tx_id}");
@@ -159,60 +204,55 @@ impl Store {
         Ok(true)
     }
 
-    /// Deletes a record's wraps, for one reader or all, of one version or all; answers how many there were.
+    /// Deletes wraps of records, for one reader or all, of one version or all; answers how many each had.
     ///
     /// The bytes leave the disk with it: what holds them is written anew before the answer. If that fails the answer is
     /// [`Error::NotGone`], and asking once more ends it. A delete that finds nothing costs one small write.
     pub(crate) fn delete(
         &self,
-        (channel, record): (&str, &Id),
+        (channel, records): (&str, &[Id]),
         which: Which<'_>,
         (once, now): (&Once, i64),
-    ) -> Result<u32, Error> {
+    ) -> Result<Vec<u32>, Error> {
         let mut writing = self.writing();
         let mut batch = WriteBatch::default();
         writing.admit(self, once, now, &mut batch)?;
-        let tombstone = which.tombstone(channel, record);
-        let earlier = self.db.get(&tombstone)?.and_then(|row| Moment::from_bytes(&row));
-        let latest = earlier.map_or(once.at, |earlier| earlier.max(once.at));
-        batch.put(tombstone, latest.to_bytes());
+        let mut deleted = Vec::with_capacity(records.len());
+        for record in records {
+            let tombstone = which.tombstone(channel, record);
+            let earlier = self.db.get(&tombstone)?.and_then(|row| Moment::from_bytes(&row));
+            let latest = earlier.map_or(once.at, |earlier| earlier.max(once.at));
+            batch.put(tombstone, latest.to_bytes());
+            deleted.push(self.delete_rows((channel, record), which, &mut batch)?);
+        }
         self.write(batch)?;
-        let deleted = self.delete_rows(channel, record, which)?;
         drop(writing);
-        self.compact_record(channel, record)?;
+        self.compact_records(channel, records)?;
         Ok(deleted)
     }
 
-    /// Deletes in batches: neither values nor all keys are held at a time.
+    /// Adds deletes to `batch`, with the note that bytes are to be rewritten, and writes it whenever it is full. The caller
+    /// holds [`Store::writing`], and writes the rest.
     pub(crate) fn delete_rows(
         &self,
-        channel: &str,
-        record: &Id,
+        (channel, record): (&str, &Id),
         which: Which<'_>,
+        batch: &mut WriteBatch,
     ) -> Result<u32, Error> {
         let prefix = range(channel, record);
-        let mut batch = WriteBatch::default();
         let mut deleted = 0;
         self.each(&prefix, |key, _| {
             if which.means(&key[prefix.len()..]) {
                 batch.delete(key);
+                self.note_deleted(channel, record, batch);
                 deleted += 1;
             }
             if batch.len() >= BATCH_KEYS {
-                self.delete_batch(channel, record, std::mem::take(&mut batch))?;
+                self.write(std::mem::take(batch))?;
             }
             Ok(ControlFlow::Continue(()))
         })?;
-        if !batch.is_empty() {
-            self.delete_batch(channel, record, batch)?;
-        }
         Ok(deleted)
-    }
-
-    /// One batch of deletes, with the note that bytes are to be rewritten.
-    fn delete_batch(&self, channel: &str, record: &Id, mut batch: WriteBatch) -> Result<(), Error> {
-        self.note_deleted(channel, record, &mut batch);
-        self.write(batch)
     }
 
     /// Forgets uses that no evidence lives long enough to repeat, and deletes that no request is older than.

@@ -169,6 +169,8 @@ codes! {
     Deadline = "CR-GW-006", Timeout;
     /// The caller may not do this.
     Refused = "CR-GW-007", Denied;
+    /// A gateway has too many callers.
+    Crowded = "CR-GW-008", Unreachable;
     /// A peer or orderer does not deliver blocks.
     Deliver = "CR-DLV-001", Failed;
     /// The ledger has no such block or transaction.

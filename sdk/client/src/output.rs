@@ -7,7 +7,7 @@ use comfy_table::{ContentArrangement, Table, presets};
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
-use crate::error::Failure;
+use crate::error::{Failure, Outcome};
 
 const SPINNER_INTERVAL: Duration = Duration::from_millis(80);
 /// Width of the column with the names of steps.
@@ -59,6 +59,18 @@ impl Output {
             Format::Table => table(),
         };
         line(&mut std::io::stdout().lock(), &text);
+    }
+
+    /// Prints JSON in either format, as it is made; a failure if it could not be written whole.
+    pub fn document(self, value: &impl Serialize) -> Outcome<()> {
+        let mut out = std::io::BufWriter::new(std::io::stdout().lock());
+        let written = serde_json::to_writer_pretty(&mut out, value).map_err(std::io::Error::from);
+        match written.and_then(|()| writeln!(out)).and_then(|()| out.flush()) {
+            Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
+                Err(Failure::file("standard output".as_ref(), &error))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Prints text for people; in JSON mode nothing.

@@ -9,7 +9,7 @@ mod retry;
 use std::collections::BTreeMap;
 use std::net::{TcpStream, ToSocketAddrs};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use carecord_comm::tls::TlsIdentity;
@@ -28,12 +28,17 @@ pub use retry::{is_passing, retry};
 
 /// How long a node may take to accept a connection.
 const PROBE: Duration = Duration::from_millis(500);
+/// People of one organisation who reach gateways and vaults over connections of their own. Further ones share these: who acts is
+/// told by each request's signature.
+const CARRIERS_MAX: usize = 8;
 
 /// An open network folder.
 pub struct Session {
     dir: NetworkDir,
     file: NetworkFile,
     connections: Mutex<BTreeMap<(String, PathBuf), Channel>>,
+    /// By organisation.
+    carriers: Mutex<BTreeMap<String, Vec<UserEntry>>>,
 }
 
 // === impl Session ===
@@ -43,7 +48,7 @@ impl Session {
     pub fn open(dir: &Path) -> Outcome<Self> {
         let dir = NetworkDir::new(dir)?;
         let file = dir.read()?;
-        Ok(Self { dir, file, connections: Mutex::new(BTreeMap::new()) })
+        Ok(Self { dir, file, connections: Mutex::default(), carriers: Mutex::default() })
     }
 
     /// Its folder.
@@ -59,8 +64,7 @@ impl Session {
     /// The connection of `user` to `node`'s client address, which shows the user's own TLS certificate; one for each
     /// user and node, made when first used.
     pub fn connect(&self, node: &NodeEntry, user: &UserEntry) -> Outcome<Channel> {
-        let mut connections =
-            self.connections.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         let ends = (node.name.clone(), user.tls_certificate_file.clone());
         if let Some(channel) = connections.get(&ends) {
             return Ok(channel.clone());
@@ -68,6 +72,20 @@ impl Session {
         let channel = dial_as(node, user)?;
         connections.insert(ends, channel.clone());
         Ok(channel)
+    }
+
+    /// A connection to `node` for signed requests of `user`; it may show a colleague's TLS certificate.
+    pub(crate) fn shared(&self, node: &NodeEntry, user: &UserEntry) -> Outcome<Channel> {
+        let mut all = self.carriers.lock().unwrap_or_else(PoisonError::into_inner);
+        let carriers = all.entry(user.organisation.clone()).or_default();
+        if carriers.contains(user) {
+            return self.connect(node, user);
+        }
+        if carriers.len() < CARRIERS_MAX {
+            return self.connect(node, user).inspect(|_| carriers.push(user.clone()));
+        }
+        let spread: usize = user.name.bytes().map(usize::from).sum();
+        self.connect(node, &carriers[spread % CARRIERS_MAX])
     }
 
     /// The keys of `user`.
@@ -81,22 +99,17 @@ impl Session {
         Ok(Arc::new(identity))
     }
 
-    /// `user` at the gateway of `node`, or of a peer of the user's own organisation that is up.
+    /// `user` at the gateway of `node`, or of whichever peer of the user's own organisation answers.
     pub fn gateway(&self, user: &UserEntry, node: Option<&str>) -> Outcome<Gateway> {
-        let node = match node {
-            Some(name) => self.file.node(name)?,
-            None => self.home(&user.organisation)?,
-        };
-        Ok(Gateway::new(self.connect(node, user)?, self.signer(user)?))
-    }
-
-    /// The first peer of an organisation that takes connections; the first of all where none does, so that a failure names it.
-    fn home(&self, organisation: &str) -> Outcome<&NodeEntry> {
-        let first = self.file.peer_of(organisation)?;
-        let peers = self.file.nodes_of("peer").filter(|it| it.organisation == organisation);
-        let peers: Vec<&NodeEntry> = peers.collect();
-        let up = || peers.iter().copied().find(|it| takes_connections(it));
-        Ok(if peers.len() > 1 { up().unwrap_or(first) } else { first })
+        let at = |node| Ok(Gateway::new(self.shared(node, user)?, self.signer(user)?));
+        if let Some(name) = node {
+            return at(self.file.node(name)?);
+        }
+        let first = self.file.peer_of(&user.organisation)?;
+        self.file
+            .nodes_of("peer")
+            .filter(|peer| peer.organisation == first.organisation && peer.name != first.name)
+            .try_fold(at(first)?, |gateway, peer| Ok(gateway.or_at(self.shared(peer, user)?)))
     }
 }
 

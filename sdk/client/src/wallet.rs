@@ -92,6 +92,13 @@ impl Wallet {
 
     /// Puts the next key, which is registered, in the place of the present one, and keeps that.
     pub fn exchange(user: &UserEntry) -> Outcome<()> {
+        Self::use_next(user)?;
+        let next = folder(user).join(NEXT_FILE);
+        std::fs::remove_file(&next).map_err(|error| Failure::file(&next, &error))
+    }
+
+    /// The same, but it stays the next one too: an exchange that is broken off now goes on with it.
+    pub(crate) fn use_next(user: &UserEntry) -> Outcome<()> {
         let [next, present, former] =
             [NEXT_FILE, ENCRYPTION_FILE, FORMER_FILE].map(|name| folder(user).join(name));
         if !next.exists() {
@@ -107,7 +114,7 @@ impl Wallet {
             replace_secret(&former, &old.to_bytes())?;
             replace_secret(&present, &new.to_bytes())?;
         }
-        std::fs::remove_file(&next).map_err(|error| Failure::file(&next, &error))
+        Ok(())
     }
 
     /// The secret by which `user` de-identifies what they give of `patient` to studies: the same each time.
@@ -133,6 +140,11 @@ impl Wallet {
                 .at(path.display())
                 .hint("restore it from a backup")
         })
+    }
+
+    /// Whether this is its present key.
+    pub(crate) fn has(&self, key: &EncryptionKey) -> bool {
+        self.encryption.public() == key.public()
     }
 
     /// The id under which the ledger knows the person.
@@ -189,7 +201,7 @@ impl Session {
         let mut peers = BTreeMap::new();
         for member in members {
             let node = self.file().peer_of(member)?;
-            let channel = self.connect(node, user)?;
+            let channel = self.shared(node, user)?;
             let address = node.address.clone();
             peers.insert(node.msp_id.clone(), PeerAt { channel, address });
         }

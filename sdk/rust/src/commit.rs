@@ -1,14 +1,17 @@
 //! The last step: what became of a submitted transaction.
 
+use std::time::Duration;
+
 use carecord_proto::gateway::{CommitStatusRequest, SignedCommitStatusRequest};
 use carecord_proto::protos::TxValidationCode;
 use prost::Message;
 
 use crate::followed::Told;
-use crate::gateway::request;
 use crate::{Error, Network};
 
 const STEP: &str = "commit status";
+/// How long a stream of blocks is waited for where another peer could be asked: its own may be silent.
+const STREAM_PATIENCE: Duration = Duration::from_secs(1);
 
 /// A submitted transaction whose place on the ledger is awaited.
 #[derive(Clone)]
@@ -51,10 +54,15 @@ impl Commit {
     /// Waits until the gateway's peer has committed the transaction, valid or not.
     pub async fn status(&self) -> Result<Status, Error> {
         if let Some(told) = self.told.clone() {
-            let late = |_| tonic::Status::deadline_exceeded("the transaction is not committed yet");
-            let told = tokio::time::timeout(self.network.gateway.deadlines.commit_status, told);
-            match told.await.map_err(late).map_err(|status| Error::gateway(STEP, status))? {
-                Ok(status) if status.code == TxValidationCode::Valid => return Ok(status),
+            let gateway = &self.network.gateway;
+            let is_only = !gateway.lines.are_several();
+            let patience = if is_only { gateway.deadlines.commit_status } else { STREAM_PATIENCE };
+            match tokio::time::timeout(patience, told).await {
+                Ok(Ok(status)) if status.code == TxValidationCode::Valid => return Ok(status),
+                Err(_) if is_only => {
+                    let late = "the transaction is not committed yet";
+                    return Err(Error::gateway(STEP, tonic::Status::deadline_exceeded(late)));
+                }
                 // Only the gateway says why one is not valid; and the stream may have ended.
                 _ => {}
             }
@@ -73,8 +81,9 @@ impl Commit {
         let signature = gateway.sign(&message)?;
         let signed = SignedCommitStatusRequest { request: message.into(), signature };
         let answer = gateway
-            .client()
-            .commit_status(request(signed, gateway.deadlines.commit_status))
+            .call(&signed, gateway.deadlines.commit_status, |mut peer, it| async move {
+                peer.commit_status(it).await
+            })
             .await
             .map_err(|status| Error::gateway(STEP, status))?;
         let cause = carecord_comm::cause(&answer);

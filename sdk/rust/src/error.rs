@@ -121,6 +121,13 @@ impl Error {
         use tonic::Code::{Cancelled, DeadlineExceeded, Unavailable};
         matches!(self, Self::Gateway { status, .. }
             if [Unavailable, DeadlineExceeded, Cancelled].contains(&status.code()) || is_broken(status))
+            || self.come_again().is_some()
+    }
+
+    /// When to come again, if a crowded peer turned the call away.
+    pub fn come_again(&self) -> Option<std::time::Duration> {
+        let Self::Gateway { status, .. } = self else { return None };
+        carecord_comm::come_again(status)
     }
 
     /// Whether a transaction was sent of which nobody said what became of it: it may be ordered still.
@@ -133,7 +140,7 @@ impl Error {
     pub fn is_retryable(&self) -> bool {
         match self {
             Self::Gateway { step, status, .. } => {
-                *step != "submit" && status.code() == tonic::Code::Unavailable
+                !self.is_unsure() && status.code() == tonic::Code::Unavailable
                     || is_broken(status) && ["evaluate", "endorse"].contains(step)
             }
             Self::Commit { code, .. } => matches!(
@@ -148,6 +155,11 @@ impl Error {
 /// Whether the connection broke: no server said it, and tonic has no code for it. A deadline of ours has one.
 pub(crate) fn is_broken(status: &tonic::Status) -> bool {
     status.code() == tonic::Code::Unknown && std::error::Error::source(status).is_some()
+}
+
+/// Whether no connection came to be, or it broke; a peer that says `Unavailable` itself is there.
+pub(crate) fn is_cut_off(status: &tonic::Status) -> bool {
+    std::error::Error::source(status).is_some()
 }
 
 fn detail_text(details: &[ErrorDetail]) -> String {
@@ -177,6 +189,7 @@ mod tests {
             ("submit", Status::unavailable("no orderers"), false),
             ("endorse", Status::unavailable("no peer"), true),
             ("commit status", broken(), false),
+            ("commit status", Status::unavailable("no peer"), false),
             ("endorse", late(), false),
             ("endorse", said(), false),
         ] {

@@ -13,6 +13,7 @@ use futures::{Stream, StreamExt, TryStreamExt};
 use prost::Message;
 use tonic::transport::Channel;
 
+use crate::gateway::client;
 use crate::{Error, Network};
 
 /// Where a stream of events begins.
@@ -61,7 +62,9 @@ pub(crate) async fn chaincode_events(
     let signature = gateway.sign(&message)?;
     let signed = SignedChaincodeEventsRequest { request: message.into(), signature };
     let failed = |status| Error::gateway("chaincode events", status);
-    let stream = gateway.client().chaincode_events(signed).await.map_err(failed)?.into_inner();
+    let signed = &signed;
+    let open = |peer| async move { client(peer).chaincode_events(signed.clone()).await };
+    let stream = gateway.lines.ask(open).await.map_err(failed)?.into_inner();
     Ok(stream
         .map_ok(|answer| BlockEvents { block: answer.block_number, events: answer.events })
         .map_err(failed))
@@ -72,8 +75,9 @@ pub(crate) async fn blocks(
     network: &Network,
     start: Start,
 ) -> Result<impl Stream<Item = Result<DeliverResponse, Error>> + use<>, Error> {
-    let seek = seek(network, start)?;
-    let stream = deliver(network).deliver(seek).await.map_err(failed)?.into_inner();
+    let seek = &seek(network, start)?;
+    let open = |peer| async move { deliver(peer).deliver(kept_open(seek.clone())).await };
+    let stream = network.gateway.lines.ask(open).await.map_err(failed)?.into_inner();
     Ok(stream.map_err(failed))
 }
 
@@ -82,8 +86,9 @@ pub(crate) async fn filtered_blocks(
     network: &Network,
     start: Start,
 ) -> Result<impl Stream<Item = Result<DeliverResponse, Error>> + use<>, Error> {
-    let seek = seek(network, start)?;
-    let stream = deliver(network).deliver_filtered(seek).await.map_err(failed)?.into_inner();
+    let seek = &seek(network, start)?;
+    let open = |peer| async move { deliver(peer).deliver_filtered(kept_open(seek.clone())).await };
+    let stream = network.gateway.lines.ask(open).await.map_err(failed)?.into_inner();
     Ok(stream.map_err(failed))
 }
 
@@ -91,12 +96,12 @@ fn failed(status: tonic::Status) -> Error {
     Error::gateway("deliver", status)
 }
 
-fn deliver(network: &Network) -> DeliverClient<Channel> {
-    DeliverClient::new(network.gateway.channel.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES)
+fn deliver(peer: Channel) -> DeliverClient<Channel> {
+    DeliverClient::new(peer).max_decoding_message_size(MAX_MESSAGE_BYTES)
 }
 
-/// The signed request for blocks without end; it stays open, as the official SDKs keep it.
-fn seek(network: &Network, start: Start) -> Result<impl Stream<Item = Envelope> + use<>, Error> {
+/// The signed request for blocks without end.
+fn seek(network: &Network, start: Start) -> Result<Envelope, Error> {
     let header = SeekHeader {
         channel_id: network.name.clone(),
         creator: network.gateway.signer.serialized(),
@@ -110,8 +115,12 @@ fn seek(network: &Network, start: Start) -> Result<impl Stream<Item = Envelope> 
     };
     let payload = carecord_proto::envelope::seek_payload(header, &seek);
     let signature = network.gateway.sign(&payload)?;
-    let seek = futures::stream::iter([Envelope { payload, signature }]);
-    Ok(seek.chain(futures::stream::pending()))
+    Ok(Envelope { payload, signature })
+}
+
+/// As the official SDKs keep it.
+fn kept_open(seek: Envelope) -> impl Stream<Item = Envelope> {
+    futures::stream::iter([seek]).chain(futures::stream::pending())
 }
 
 // === impl Start ===

@@ -1,15 +1,18 @@
-//! A connection to one peer's gateway on behalf of one identity.
+//! The gateway of an organisation's peers, on behalf of one identity.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_comm::gateway::gateway_client::GatewayClient;
+use carecord_comm::{MAX_MESSAGE_BYTES, come_again};
 use carecord_msp::Signer;
+use prost::Message;
 use tonic::transport::Channel;
+use tonic::{Request, Status};
 
 use crate::Network;
+use crate::lines::Lines;
 
 /// How long each step may take before the client gives up.
 #[derive(Clone, Copy, Debug)]
@@ -27,7 +30,8 @@ pub struct Deadlines {
 /// A connection to a gateway; cheap to clone.
 #[derive(Clone)]
 pub struct Gateway {
-    pub(crate) channel: Channel,
+    pub(crate) lines: Arc<Lines>,
+    comes_again: bool,
     pub(crate) signer: Arc<dyn Signer>,
     pub(crate) deadlines: Deadlines,
 }
@@ -37,7 +41,20 @@ pub struct Gateway {
 impl Gateway {
     /// Acts as `signer` over `channel`, with the official SDKs' deadlines.
     pub fn new(channel: Channel, signer: Arc<dyn Signer>) -> Self {
-        Self { channel, signer, deadlines: Deadlines::default() }
+        let lines = Arc::new(Lines::to(channel));
+        Self { lines, comes_again: true, signer, deadlines: Deadlines::default() }
+    }
+
+    /// The same with one more peer of the organisation, which is asked when those before are gone or silent for a second.
+    /// A transaction that reaches both commits once.
+    pub fn or_at(self, channel: Channel) -> Self {
+        Self { lines: Arc::new(self.lines.and(channel)), ..self }
+    }
+
+    /// A call that a crowded peer turns away comes again when it was told to, if its deadline allows. With this it fails at
+    /// once, and [`Error::come_again`](crate::Error::come_again) tells when.
+    pub fn without_waiting(self) -> Self {
+        Self { comes_again: false, ..self }
     }
 
     /// The same connection with other deadlines.
@@ -60,10 +77,33 @@ impl Gateway {
         &self.signer
     }
 
-    pub(crate) fn client(&self) -> GatewayClient<Channel> {
-        GatewayClient::new(self.channel.clone())
-            .max_decoding_message_size(MAX_MESSAGE_BYTES)
-            .max_encoding_message_size(MAX_MESSAGE_BYTES)
+    /// One call within a deadline that the server sees too.
+    pub(crate) async fn call<M: Message + Clone, T, F: Future<Output = Result<T, Status>>>(
+        &self,
+        message: &M,
+        deadline: Duration,
+        method: impl Fn(GatewayClient<Channel>, Request<M>) -> F,
+    ) -> Result<T, Status> {
+        let bytes = message.encoded_len();
+        if bytes > MAX_MESSAGE_BYTES {
+            return Err(Status::out_of_range(format!(
+                "the message has {bytes} bytes, and a peer takes {MAX_MESSAGE_BYTES}"
+            )));
+        }
+        let begun = Instant::now();
+        let left = || deadline.saturating_sub(begun.elapsed());
+        let send = |channel| {
+            let mut request = Request::new(message.clone());
+            request.set_timeout(left());
+            method(client(channel), request)
+        };
+        loop {
+            let answer = self.lines.ask(&send).await;
+            match answer.as_ref().err().and_then(come_again) {
+                Some(wait) if self.comes_again && wait < left() => tokio::time::sleep(wait).await,
+                _ => return answer,
+            }
+        }
     }
 
     pub(crate) fn sign(&self, bytes: &[u8]) -> Result<Bytes, crate::Error> {
@@ -82,9 +122,6 @@ impl Default for Deadlines {
     }
 }
 
-/// A request with a deadline that the server sees too.
-pub(crate) fn request<T>(message: T, deadline: Duration) -> tonic::Request<T> {
-    let mut request = tonic::Request::new(message);
-    request.set_timeout(deadline);
-    request
+pub(crate) fn client(channel: Channel) -> GatewayClient<Channel> {
+    GatewayClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES)
 }

@@ -18,6 +18,7 @@ mod followed;
 mod gateway;
 pub mod health;
 pub mod keys;
+mod lines;
 mod network;
 pub mod proof;
 mod proposal;

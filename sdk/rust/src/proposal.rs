@@ -9,7 +9,6 @@ use carecord_proto::proposal::{Request, build_request};
 use carecord_proto::protos::SignedProposal;
 use prost::Message;
 
-use crate::gateway::request;
 use crate::{Error, Network, Transaction};
 
 /// Random bytes in a nonce, as all Fabric clients use.
@@ -120,8 +119,9 @@ impl Proposal {
             target_organizations: self.organisations,
         };
         let answer = gateway
-            .client()
-            .evaluate(request(message, gateway.deadlines.evaluate))
+            .call(&message, gateway.deadlines.evaluate, |mut peer, it| async move {
+                peer.evaluate(it).await
+            })
             .await
             .map_err(|status| Error::gateway("evaluate", status))?
             .into_inner();
@@ -138,8 +138,9 @@ impl Proposal {
             endorsing_organizations: self.organisations,
         };
         let answer = gateway
-            .client()
-            .endorse(request(message, gateway.deadlines.endorse))
+            .call(&message, gateway.deadlines.endorse, |mut peer, it| async move {
+                peer.endorse(it).await
+            })
             .await
             .map_err(|status| Error::gateway("endorse", status))?
             .into_inner();

@@ -8,7 +8,6 @@ use carecord_proto::gateway::SubmitRequest;
 use tonic::{Code, Status};
 
 use crate::error::is_broken;
-use crate::gateway::request;
 use crate::{Commit, Error, Network};
 
 /// How often a signed transaction is handed over while no orderer answers, and the pause between. A gateway asks all orderers for
@@ -63,8 +62,11 @@ impl Transaction {
         let commit = Commit::expected(self.network.clone(), &self.tx_id);
         let mut tries = 1;
         loop {
-            let message = request(message.clone(), gateway.deadlines.submit);
-            match gateway.client().submit(message).await {
+            let sent =
+                gateway.call(&message, gateway.deadlines.submit, |mut peer, it| async move {
+                    peer.submit(it).await
+                });
+            match sent.await {
                 Ok(_) => return Ok(commit),
                 Err(status) if is_unheard(&status) && tries < SUBMIT_TRIES => tries += 1,
                 Err(status) => return Err(Error::gateway("submit", status)),

@@ -1,5 +1,6 @@
 //! The vault of one organisation: store and fetch ciphertexts, store, release and delete wraps.
 
+mod chart;
 mod custody;
 mod large;
 mod proof;
@@ -20,6 +21,7 @@ use tonic::transport::Channel;
 
 use crate::Error;
 
+pub use chart::RECORDS_PER_REQUEST;
 pub use large::Sent;
 pub use proof::Shown;
 
@@ -90,7 +92,7 @@ impl Vault {
         let cid = content::id(sealed);
         let chunks = sealed.chunks(CHUNK_BYTES).map(Bytes::copy_from_slice);
         let chunks: Vec<_> = chunks.map(put_request::Part::Chunk).collect();
-        let put = async || {
+        let put = || async {
             let header = self.put_header(&cid, sealed.len() as u64, named_by)?;
             let parts = std::iter::once(header).chain(chunks.iter().cloned());
             let parts: Vec<_> = parts.map(|part| PutRequest { part: Some(part) }).collect();
@@ -143,7 +145,7 @@ impl Vault {
         offset: u64,
         length: u64,
     ) -> Result<tonic::Streaming<GetResponse>, Error> {
-        let get = async || {
+        let get = || async {
             let Fresh { timestamp, nanos, nonce } = fresh()?;
             let header = GetHeader {
                 channel_id: self.channel_id.clone(),
@@ -285,8 +287,8 @@ impl Vault {
 
 /// Repeats a transfer that the vault had no place for, a few times and later each time; signed anew, since a signature
 /// serves once.
-async fn patiently<T>(
-    mut call: impl AsyncFnMut() -> Result<Result<T, tonic::Status>, Error>,
+async fn patiently<T, F: Future<Output = Result<Result<T, tonic::Status>, Error>>>(
+    call: impl Fn() -> F,
 ) -> Result<T, Error> {
     let mut pause = BUSY_PAUSE;
     for _ in 1..BUSY_TRIES {

@@ -32,12 +32,13 @@ fn put(store: &Store, wraps: &[Named], at: i64) -> Result<(), Error> {
 }
 
 fn put_within(store: &Store, wraps: &[Named], at: i64, limits: &Limits) -> Result<(), Error> {
-    store.put((CHANNEL, &id('a')), wraps, &|_, _| Ok(false), (&once(at), at), limits)
+    let storing = Storing { record: &id('a'), wraps, mark: Mark::default() };
+    store.put(CHANNEL, &[storing], &|_, _, _| Ok(false), (&once(at), at), limits)
 }
 
 fn delete(store: &Store, recipient: Option<&Kid>, at: i64) -> u32 {
     let which = Which { recipient, data_key: None };
-    store.delete((CHANNEL, &id('a')), which, (&once(at), at)).unwrap()
+    store.delete((CHANNEL, &[id('a')]), which, (&once(at), at)).unwrap()[0]
 }
 
 fn get(store: &Store, recipient: usize) -> Option<Wrap> {
@@ -63,17 +64,20 @@ fn a_deleted_wrap_is_gone_and_so_are_its_bytes() {
 }
 
 #[test]
-fn a_delete_that_a_crash_cut_short_is_ended_at_the_next_start() {
+fn a_delete_that_a_crash_cut_short_is_ended_by_the_next_sweep_and_holds_no_start_up() {
     let dir = tempfile::tempdir().unwrap();
     let secret = "the-wrapped-bytes-of-a-key";
     let store = Store::open(dir.path(), 0).unwrap();
     put(&store, &[(id('d'), kid(1), wrap(secret))], 1).unwrap();
     store.db.flush().unwrap();
     // As `delete`, up to where it would rewrite the tables.
-    assert_eq!(store.delete_rows(CHANNEL, &id('a'), Which::default()).unwrap(), 1);
+    let mut batch = WriteBatch::default();
+    assert_eq!(store.delete_rows((CHANNEL, &id('a')), Which::default(), &mut batch).unwrap(), 1);
+    store.write(batch).unwrap();
     drop(store);
+    let store = Store::open(dir.path(), 1).unwrap();
     assert!(on_disk(dir.path(), secret));
-    drop(Store::open(dir.path(), 1).unwrap());
+    store.compact_deleted().unwrap();
     assert!(!on_disk(dir.path(), secret));
 }
 
@@ -85,13 +89,13 @@ fn a_wrap_whose_bytes_are_still_in_a_file_is_not_reported_gone() {
     put(&store, &[(id('d'), kid(1), wrap(secret))], 1).unwrap();
     store.db.flush().unwrap();
     let reading = store.db.raw_iterator();
-    let record = id('a');
+    let record = [id('a')];
     let delete = |at| store.delete((CHANNEL, &record), Which::default(), (&once(at), at));
     assert!(matches!(delete(2), Err(Error::NotGone)));
     assert!(on_disk(dir.path(), secret));
     assert_eq!(get(&store, 1), None, "it serves nobody any more");
     drop(reading);
-    assert_eq!(delete(3).unwrap(), 0);
+    assert_eq!(delete(3).unwrap(), [0]);
     assert!(!on_disk(dir.path(), secret));
 }
 
@@ -102,7 +106,7 @@ fn a_version_can_be_deleted_without_the_others() {
     put(&store, &[(id('d'), kid(1), wrap("w")), (id('e'), kid(1), wrap("w"))], 1).unwrap();
     let (old, record) = (id('e'), id('a'));
     let which = Which { recipient: None, data_key: Some(&old) };
-    assert_eq!(store.delete((CHANNEL, &record), which, (&once(2), 2)).unwrap(), 1);
+    assert_eq!(store.delete((CHANNEL, &[record]), which, (&once(2), 2)).unwrap(), [1]);
     assert!(get(&store, 1).is_some());
     let older = put(&store, &[(id('e'), kid(2), wrap("w"))], 2);
     assert!(matches!(older, Err(Error::DeletedSince)), "{older:?}");
@@ -116,8 +120,8 @@ fn only_who_may_replace_replaces_a_wrap_that_is_there() {
     let put = |text: &str, may_replace: bool| {
         let (named, limits) = ([(id('d'), kid(1), wrap(text))], Limits::default());
         let request = (&once(1), 1);
-        let may_replace = |_: &Id, _: &Kid| Ok(may_replace);
-        store.put((CHANNEL, &id('a')), &named, &may_replace, request, &limits).unwrap();
+        let storing = Storing { record: &id('a'), wraps: &named, mark: Mark { by_owner: true } };
+        store.put(CHANNEL, &[storing], &|_, _, _| Ok(may_replace), request, &limits).unwrap();
         get(&store, 1).unwrap().ciphertext
     };
     assert_eq!(put("first", false), "first");

@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should stop")]
 
 mod attacks;
+mod chart;
 mod contents;
 mod copies;
 mod emergency;

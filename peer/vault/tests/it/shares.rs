@@ -49,7 +49,7 @@ impl Scene {
     }
 
     /// The data key for somebody, in shares as the keepers get them.
-    fn shares_for(&self, reader: &Person) -> Vec<Wrap> {
+    pub(crate) fn shares_for(&self, reader: &Person) -> Vec<Wrap> {
         let (dek, public) = (&self.record.data_key, reader.encryption.public());
         let whole = wrap::wrap(&self.key, dek, self.binding(), &reader.kid, public).unwrap();
         let whole = Wrap { recipient_id: reader.id.clone(), ..whole };
@@ -57,7 +57,7 @@ impl Scene {
     }
 
     /// Stores each keeper's share for the patient.
-    async fn store(&self) {
+    pub(crate) async fn store(&self) {
         for ((_, vault), share) in self.keepers.iter().zip(self.shares_for(&self.patient)) {
             self.put(vault, &self.author, share, "").await.unwrap();
         }

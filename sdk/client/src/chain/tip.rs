@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use carecord_comm::Presence;
 use carecord_proto::block as wire;
 use carecord_proto::common::BlockchainInfo;
 use prost::Message;
@@ -32,15 +33,16 @@ pub async fn height(session: &Session, node: &NodeEntry, channel: &str) -> Outco
     Ok(tip(session, node, channel).await?.height)
 }
 
-/// The same; none if the node is away.
+/// The same; none if the node is away or silent.
 async fn height_if_there(
     session: &Session,
     node: &NodeEntry,
     channel: &str,
 ) -> Outcome<Option<u64>> {
-    match height(session, node, channel).await {
-        Err(failure) if failure.code() == Code::GatewayUnreachable.text() => Ok(None),
-        height => height.map(Some),
+    let presence = Presence::new(session.connect(node, session.file().admin(&node.organisation)?)?);
+    match presence.unless_silent(height(session, node, channel)).await {
+        Some(Err(failure)) if failure.code() == Code::GatewayUnreachable.text() => Ok(None),
+        height => height.transpose(),
     }
 }
 

@@ -3,6 +3,7 @@
 mod mandate;
 mod proof;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use carecord_channel::Bundle;
@@ -154,14 +155,31 @@ async fn export(trail: &Trail, output: Output) -> Outcome<()> {
     let person = trail.caller.person(&session).await?;
     let channel = trail.caller.chain.channel(&session)?;
     let entries = trail.entries(&session, &person).await?;
-    let events = entries.iter().map(|entry| audit_event(entry, channel));
-    let resources: Vec<Value> = events
-        .chain(entries.iter().filter_map(provenance))
-        .map(|resource| json!({"resource": resource}))
-        .collect();
-    let bundle = json!({"resourceType": "Bundle", "type": "collection", "entry": resources});
-    output.result(&bundle, || format!("{bundle:#}"));
-    Ok(())
+    let entry = Resources { entries: &entries, channel };
+    let bundle = Collection { resource_type: "Bundle", r#type: "collection", entry };
+    output.document(&bundle)
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Collection<'a> {
+    resource_type: &'a str,
+    r#type: &'a str,
+    entry: Resources<'a>,
+}
+
+/// A bundle's entries, each made when it is written: a resource takes a hundred times the memory of its entry in the trail.
+struct Resources<'a> {
+    entries: &'a [Entry],
+    channel: &'a str,
+}
+
+impl Serialize for Resources<'_> {
+    fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let events = self.entries.iter().map(|entry| audit_event(entry, self.channel));
+        let all = events.chain(self.entries.iter().filter_map(provenance));
+        to.collect_seq(all.map(|resource| BTreeMap::from([("resource", resource)])))
+    }
 }
 
 /// The word that stands for a value in JSON.

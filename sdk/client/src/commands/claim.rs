@@ -11,7 +11,7 @@ mod tray;
 
 use clap::{Args, Subcommand};
 
-use crate::commands::acting::{Acting, By, Nothing, Thing};
+use crate::commands::acting::{Acting, By, Nothing};
 use crate::error::Outcome;
 use crate::output::Output;
 
@@ -42,7 +42,7 @@ enum Command {
     /// Ask for another decision.
     Appeal(By<provider::Appeal>),
     /// As an insurer, let a claim be paid that has flags, as one has that the patient did not sign for.
-    Clear(By<Thing>),
+    Clear(By<insurer::Flagged>),
     /// As an insurer, pay what is decided, each practitioner at once.
     Remit(By<insurer::BooksAt>),
 }

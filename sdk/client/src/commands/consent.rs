@@ -15,7 +15,7 @@ use serde_json::json;
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{By, Nothing, Thing, meant};
+use crate::commands::acting::{Acting, By, Nothing, Thing, meant};
 use crate::commands::record::parse_id;
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
@@ -55,6 +55,8 @@ enum Command {
         #[arg(long)]
         may_refer: bool,
     },
+    /// Hand on the keys that a grant's reader lacks, after `grant` or `approve` was interrupted.
+    Complete(By<Thing>),
     /// End a grant; keys that were made for it are deleted.
     Revoke {
         #[command(flatten)]
@@ -104,6 +106,7 @@ impl Consent {
             Command::Revoke { caller, grant } => {
                 caller.placed(revoke(&caller, grant.as_deref(), output).await)
             }
+            Command::Complete(by) => by.act(output, complete).await,
             Command::List { caller } => caller.placed(list(&caller, output).await),
             Command::Import(by) => by.act(output, fhir::import).await,
             Command::Export(by) => by.act(output, fhir::export).await,
@@ -143,7 +146,7 @@ async fn grant(caller: &Caller, to: &str, what: &What, output: Output) -> Outcom
     let keyless = person.hand_on_covered(&grant, Purpose::PatientRequest).await;
     let keyless = keyless.map_err(|error| {
         from_sdk(&error)
-            .hint("the grant holds; `carecord key rewrap` hands the keys on that are missing")
+            .hint("the grant holds; `carecord consent complete` hands the keys on that are missing")
     })?;
     output.result(&json!({"schema": "carecord.grant/v1", "grant": grant}), || {
         let purposes: Vec<&str> = grant.purposes.iter().map(|purpose| purpose.as_str()).collect();
@@ -151,6 +154,20 @@ async fn grant(caller: &Caller, to: &str, what: &What, output: Output) -> Outcom
         format!("grant {id} lets {to} read for {days} days, for {}", purposes.join(", "))
     });
     keyless.iter().for_each(|record| output.note(&left_out(record)));
+    Ok(())
+}
+
+async fn complete(me: &Acting, thing: Thing) -> Outcome<()> {
+    let mut grants = me.ask(async |person| person.my_grants().await).await?;
+    grants.retain(|it| {
+        it.effect == Effect::Permit && it.revoked.is_none() && it.until > now_unix_s()
+    });
+    grants.retain(|it| matches!(it.grantee, Grantee::Subject { .. }));
+    let grant = meant("grant", grants, |grant| grant.id.to_string(), thing.id.as_deref())?;
+    let own = Purpose::PatientRequest;
+    let keyless = me.ask(async |person| person.hand_on_covered(&grant, own).await).await?;
+    keyless.iter().for_each(|record| me.note(&left_out(record)));
+    me.show("grant", &grant);
     Ok(())
 }
 

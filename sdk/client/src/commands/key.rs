@@ -108,6 +108,9 @@ impl Key {
 async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     let _alone = Wallet::alone(&me.user)?;
     let next = Wallet::next(&me.user)?;
+    if Wallet::open(&me.user)?.has(&next) {
+        me.note("an exchange that was interrupted is brought to its end; for a further key, run this again");
+    }
     // Vaults keep what is sealed to the last two keys: nothing may be left that only the former one opens.
     let mut waits = 0..WAITS;
     let closed = loop {
@@ -126,11 +129,13 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
             "its author can run `carecord key rewrap`; if nobody can open it, `carecord record retract` takes it out of the way",
         ));
     }
-    let person = me.change(async |person| person.rotate_key(next.clone()).await).await?;
-    Wallet::exchange(&me.user)?;
+    me.change(async |person| person.rotate_key(next.clone()).await).await?;
+    Wallet::use_next(&me.user)?;
+    let person = me.session.person(&me.user, &me.channel)?;
     for record in retry(|| person.reseal()).await.map_err(|error| from_sdk(&error))? {
         me.note(&left_out(&record));
     }
+    Wallet::exchange(&me.user)?;
     me.show("key", &person.kid());
     me.note("who lets you read records seals them to it by `carecord key rewrap`, before you exchange it again");
     Ok(())

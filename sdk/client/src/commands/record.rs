@@ -1,14 +1,16 @@
 //! `carecord record`.
 
-use std::io::{Read, Write};
+mod files;
+
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use carecord_health::ids::{Id, MspId};
 use carecord_health::model::{Record as Entry, RecordStatus};
 use carecord_health::vocabulary::Role;
-use carecord_sdk::health::Person;
+use carecord_sdk::health::{Erased, Person};
 use clap::{Args, Subcommand};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::clock::moment;
 use crate::codes::Code;
@@ -18,11 +20,6 @@ use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
 use crate::wallet::Wallet;
-
-/// Larger contents are split by their writer.
-const CONTENT_BYTES_MAX: u64 = 256 << 20;
-/// The name that stands for standard input and output.
-const STANDARD_STREAM: &str = "-";
 
 /// A command of the group `record`.
 #[derive(Debug, Args)]
@@ -60,8 +57,9 @@ enum Command {
     Erase {
         #[command(flatten)]
         caller: Caller,
-        /// The record's id.
-        record: String,
+        /// The record's id; with several, the same command goes on where it was interrupted.
+        #[arg(required = true)]
+        record: Vec<String>,
     },
     /// What keeps a record from being erased, and until when.
     Kept {
@@ -133,8 +131,7 @@ async fn add(caller: &Caller, patient: Option<&str>, file: &Path, output: Output
             );
         }
     };
-    let content = read_content(file)?;
-    let record = person.add_record(&patient, &content).await.map_err(|error| from_sdk(&error))?;
+    let record = files::add(&person, &patient, file).await?;
     output.result(&json!({"schema": "carecord.record/v1", "record": record}), || {
         format!("record {} is stored: {} bytes sealed as {}", record.id, record.size, record.cid)
     });
@@ -158,46 +155,62 @@ async fn open(
         }
     };
     let purpose = purpose.purpose(caller.role(&session)?)?;
-    let opened = person.open_record(&id, purpose).await.map_err(|error| from_sdk(&error))?;
-    match out.filter(|path| *path != Path::new(STANDARD_STREAM)) {
+    let tx_id = match out.filter(|path| *path != Path::new(files::STANDARD_STREAM)) {
         Some(path) => {
-            std::fs::write(path, &opened.content).map_err(|error| Failure::file(path, &error))?;
+            let (bytes, tx_id) = files::open(&person, (&id, purpose), path).await?;
             let value = json!({
-                "schema": "carecord.access/v1", "record": id, "tx_id": opened.tx_id,
-                "bytes": opened.content.len(), "out": path,
+                "schema": "carecord.access/v1", "record": id, "tx_id": tx_id,
+                "bytes": bytes, "out": path,
             });
-            output
-                .result(&value, || format!("{} bytes in {}", opened.content.len(), path.display()));
+            output.result(&value, || format!("{bytes} bytes in {}", path.display()));
+            tx_id
         }
         None => {
+            let opened =
+                person.open_record(&id, purpose).await.map_err(|error| from_sdk(&error))?;
             let mut out = std::io::stdout().lock();
             // The reader at the other end of a pipe may have had enough.
             let _ = out.write_all(&opened.content).and_then(|()| out.flush());
+            opened.tx_id
         }
-    }
-    output.note(&format!("this access is on the ledger: transaction {}", opened.tx_id));
+    };
+    output.note(&format!("this access is on the ledger: transaction {tx_id}"));
     Ok(())
 }
 
-async fn erase(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
+async fn erase(caller: &Caller, records: &[String], output: Output) -> Outcome<()> {
     let session = caller.open()?;
     let person = caller.person(&session).await?;
-    let erased = person.erase(&parse_id(record)?).await.map_err(|error| from_sdk(&error))?;
-    let orgs = |orgs: Vec<&MspId>| orgs.iter().map(ToString::to_string).collect::<Vec<_>>();
-    let receipts = orgs(erased.receipts.iter().map(|(org, _)| org).collect());
-    let silent = orgs(erased.silent.iter().collect());
-    let value = json!({
-        "schema": "carecord.erasure/v1", "tombstone": erased.tombstone,
-        "receipts": receipts, "silent": silent,
-    });
-    output.result(&value, || {
-        let mut text = format!("record {record} is erased; receipts of {}", receipts.join(", "));
-        if !silent.is_empty() {
-            text += &format!("; {} will delete when back", silent.join(", "));
-        }
-        text
+    let ids = records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;
+    if let [only] = ids.as_slice() {
+        let (value, text) = told(&person.erase(only).await.map_err(|error| from_sdk(&error))?);
+        output.result(&value, || text);
+        return Ok(());
+    }
+    let erased = person.erase_all(&ids).await.map_err(|error| {
+        from_sdk(&error).hint("records are erased in their order up to this failure; `carecord record list` shows what is left")
+    })?;
+    let (values, texts): (Vec<Value>, Vec<String>) = erased.iter().map(told).unzip();
+    output.result(&json!({"schema": "carecord.erasures/v1", "erasures": values}), || {
+        texts.join("\n")
     });
     Ok(())
+}
+
+/// An erasure for programs, and for people.
+fn told(Erased { tombstone, receipts, silent }: &Erased) -> (Value, String) {
+    let receipts: Vec<&str> = receipts.iter().map(|(org, _)| org.as_str()).collect();
+    let silent: Vec<&str> = silent.iter().map(MspId::as_str).collect();
+    let mut text =
+        format!("record {} is erased; receipts of {}", tombstone.record, receipts.join(", "));
+    if !silent.is_empty() {
+        text += &format!("; {} will delete when back", silent.join(", "));
+    }
+    let value = json!({
+        "schema": "carecord.erasure/v1", "tombstone": tombstone,
+        "receipts": receipts, "silent": silent,
+    });
+    (value, text)
 }
 
 async fn retract(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
@@ -285,22 +298,6 @@ fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
         me.show("record", &Entry { hidden, ..record });
         Ok(())
     }
-}
-
-fn read_content(file: &Path) -> Outcome<Vec<u8>> {
-    let failed = |error: std::io::Error| Failure::file(file, &error);
-    let mut content = Vec::new();
-    let mut limited: Box<dyn Read> = if file == Path::new(STANDARD_STREAM) {
-        Box::new(std::io::stdin().take(CONTENT_BYTES_MAX + 1))
-    } else {
-        Box::new(std::fs::File::open(file).map_err(failed)?.take(CONTENT_BYTES_MAX + 1))
-    };
-    limited.read_to_end(&mut content).map_err(failed)?;
-    if content.len() as u64 > CONTENT_BYTES_MAX {
-        let cause = format!("a record takes at most {CONTENT_BYTES_MAX} bytes");
-        return Err(Failure::new(Code::Argument, cause).at(file.display()));
-    }
-    Ok(content)
 }
 
 /// A record's or grant's id as it stands on the ledger.

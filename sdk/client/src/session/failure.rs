@@ -29,6 +29,10 @@ pub fn from_sdk(error: &Error) -> Failure {
     if let Some(refused) = error.refused() {
         return of_refused(refused);
     }
+    if let Some(wait) = error.come_again() {
+        let hint = format!("give the command again in {} s", wait.as_secs() + 1);
+        return Failure::new(Code::Crowded, error).hint(hint);
+    }
     match error {
         Error::Gateway { step, status, details } => {
             let detail = details.first().map(|detail| detail.message.as_str());

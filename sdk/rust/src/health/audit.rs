@@ -8,6 +8,7 @@ use carecord_proto::carecord::attestation::{AttestRequest, Proof, SignedStatemen
 use carecord_proto::carecord::privdata::{Header, SignedRequest};
 use carecord_proto::common::Block;
 use prost::Message;
+use tonic::Status;
 
 use super::{Person, json};
 use crate::proof::{ORGANISATIONS_MIN, VERSION};
@@ -65,10 +66,14 @@ impl Person {
             statements: Vec::new(),
         };
         let mut missing = None;
-        for peer in self.peers.values() {
-            match attest(network, peer, number).await {
-                Ok(statement) => proof.statements.push(statement),
-                Err(error) => missing = Some(error),
+        for (org, peer) in self.organisations()?.iter().zip(self.peers.values()) {
+            match self.presence_of(org)?.unless_silent(attest(network, peer, number)).await {
+                Some(Ok(statement)) => proof.statements.push(statement),
+                Some(Err(error)) => missing = Some(error),
+                None => {
+                    missing =
+                        Some(Error::gateway("attest", Status::unavailable("a peer is silent")))
+                }
             }
         }
         match missing {

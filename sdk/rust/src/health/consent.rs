@@ -89,15 +89,8 @@ impl Person {
     /// Deletes a reader's wraps from the vaults, but for records that a grant covers still. May be repeated.
     pub async fn take_keys_back(&self, reader: &Id) -> Result<(), Error> {
         let Some(key) = self.subject(reader).await?.encryption_key else { return Ok(()) };
-        for record in self.my_records().await? {
-            let readers: Vec<Recipient> =
-                self.agreed("consent:RecipientsOf", &[record.id.to_string()]).await?;
-            if readers.iter().any(|other| other.subject == *reader) {
-                continue;
-            }
-            self.delete_wraps(&record, key.registration.kid.as_str()).await?;
-        }
-        Ok(())
+        let closed = self.agreed_list("records:ListClosedTo", &[reader.to_string()]).await?;
+        self.delete_wraps(&closed, &key.registration.kid).await
     }
 
     /// The caller's grants, newest and ended ones included.

@@ -20,10 +20,12 @@ use carecord_sealing::custody::{NEEDED, Of, Receiver, join_released, seal_shares
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
+use super::chart::kept_by;
 use super::identity::verified_key;
 use super::records::{Access, Opened, binding};
 use super::{Person, json, parse, random_id};
 use crate::seal::DataKey;
+use crate::vault::RECORDS_PER_REQUEST;
 use crate::{Contract, Error};
 
 /// A broken glass.
@@ -115,18 +117,25 @@ impl Person {
     /// again, they are stored again.
     pub async fn set_emergency(&self, preset: &EmergencyPreset) -> Result<(), Error> {
         let _: EmergencyPreset = self.submit("consent:SetEmergency", [json(preset)]).await?;
-        for record in self.my_records().await? {
-            if preset.mode != EmergencyMode::Forbid {
-                self.repair_wraps(&record.id, Purpose::PatientRequest).await?;
-                continue;
-            }
-            for keeper in &record.keepers {
-                let Some(key) = self.custodian(keeper).await? else { continue };
-                let vault = self.vault(keeper)?;
-                let kid = key.registration.kid.as_str();
-                // A vault that is away drops its share when it sees the preset; nothing is released meanwhile.
-                match vault.delete_wraps(record.id.as_str(), Some(kid)).await {
-                    Err(error) if !error.is_retryable() => return Err(error),
+        let records = self.my_records().await?;
+        if preset.mode == EmergencyMode::Forbid {
+            return self.delete_emergency_shares(&records).await;
+        }
+        for record in records {
+            self.repair_wraps(&record.id, Purpose::PatientRequest).await?;
+        }
+        Ok(())
+    }
+
+    /// A vault that is away drops its shares when it sees the preset; nothing is released meanwhile.
+    async fn delete_emergency_shares(&self, records: &[Record]) -> Result<(), Error> {
+        for keeper in &self.organisations()? {
+            let Some(key) = self.custodian(keeper).await? else { continue };
+            let (vault, kid) = (self.vault(keeper)?, key.registration.kid.as_str());
+            for ids in kept_by(keeper, records).chunks(RECORDS_PER_REQUEST) {
+                let deleted = vault.delete_many(ids.to_vec(), Some(kid));
+                match self.presence_of(keeper)?.unless_silent(deleted).await {
+                    Some(Err(error)) if !error.is_retryable() => return Err(error),
                     _ => {}
                 }
             }

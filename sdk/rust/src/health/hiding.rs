@@ -17,7 +17,7 @@ impl Person {
         let readers = self.readers(record).await?;
         self.contract.submit("records:Hide", [record.id.to_string()]).await?;
         for kid in readers.values() {
-            self.delete_wraps(record, kid.as_str()).await?;
+            self.delete_wraps(std::slice::from_ref(record), kid).await?;
         }
         Ok(())
     }

@@ -4,8 +4,6 @@
 //! what a vault lacks when it opens a record, and stores it again.
 
 use std::collections::BTreeSet;
-use std::future::Future;
-use std::time::Duration;
 
 use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Record;
@@ -15,16 +13,12 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
 use super::Person;
+use super::chart::SealTo;
+use super::quorum::{LAST_PATIENCE, enough};
 use super::records::binding;
 use crate::seal::DataKey;
 use crate::wrap::{self, NEEDED};
 use crate::{Commit, Error};
-
-/// How long the last vault is waited for once the others have answered.
-const LAST_PATIENCE: Duration = Duration::from_secs(1);
-/// How often a vault that does not answer is asked to delete, and the pause between.
-const DELETE_TRIES: u32 = 3;
-const DELETE_PAUSE: Duration = Duration::from_millis(200);
 
 /// By what right wraps are stored, and which transaction the vaults' peers must know first.
 #[derive(Clone, Copy)]
@@ -81,7 +75,8 @@ impl Person {
             }
         };
         let keepers = record.keepers.iter().enumerate().filter(|(_, keeper)| at.contains(keeper));
-        most(keepers.map(store), needed).await
+        let calls = keepers.map(store).enumerate().collect();
+        enough(calls, |done| done.len() >= needed).await.map(drop)
     }
 
     /// The data key that the keepers release for a committed access: of the first two that agree.
@@ -123,19 +118,22 @@ impl Person {
     /// The data key, if the newest answer makes it with one of the others, or is the whole.
     fn joined(&self, record: &Record, answers: &Answers<'_>) -> Option<DataKey> {
         let ((_, newest), others) = answers.shares.split_last()?;
-        let open = |wrap: &Wrap| {
-            let mut keys = std::iter::once(&self.encryption).chain(&self.former);
-            keys.find_map(|key| wrap::unwrap(wrap, binding(record), key).ok())
-        };
+        let open = |wrap: &Wrap| self.unwrapped(record, wrap);
         match record.keepers.len() {
             1 => open(newest),
             _ => others.iter().find_map(|(_, other)| open(&wrap::join(other, newest).ok()?)),
         }
     }
 
+    /// The data key in a whole wrap to the caller's present key, or to the one before.
+    pub(super) fn unwrapped(&self, record: &Record, wrap: &Wrap) -> Option<DataKey> {
+        let mut keys = std::iter::once(&self.encryption).chain(&self.former);
+        keys.find_map(|key| wrap::unwrap(wrap, binding(record), key).ok())
+    }
+
     /// Stores every reader's wraps again where the caller's own share is missing or wrong; a failure leaves it to the next time.
     async fn mend(&self, (record, key): (&Record, &DataKey), answers: &Answers<'_>, tx_id: &str) {
-        let own = self.own_wrap(record, key);
+        let own = self.own_key().wrap(record, key);
         let own = own.map(|own| wrap::in_shares(&own, key, record.keepers.len()));
         let is_wrong = |share: &Wrap| {
             own.as_ref()
@@ -150,10 +148,13 @@ impl Person {
         }
     }
 
-    fn own_wrap(&self, record: &Record, key: &DataKey) -> Result<Wrap, Error> {
-        let kid = self.kid();
-        let public = self.encryption.public();
-        Ok(wrap::wrap(key, record.data_key.as_str(), binding(record), kid.as_str(), public)?)
+    /// The caller's present key.
+    pub(super) fn own_key(&self) -> SealTo {
+        SealTo {
+            person: self.id.clone(),
+            kid: self.kid(),
+            public: self.encryption.public().to_vec(),
+        }
     }
 
     /// Wraps the data key of a record to the caller's own key; `tx_id` is what the vaults' peers must know first.
@@ -162,7 +163,7 @@ impl Person {
         (record, key): (&Record, &DataKey),
         tx_id: &str,
     ) -> Result<(), Error> {
-        let own = Wrap { recipient_id: self.id.to_string(), ..self.own_wrap(record, key)? };
+        let own = self.own_key().wrap(record, key)?;
         self.store_wraps((record, key), &[own], Under { tx_id, referral: "" }).await
     }
 
@@ -206,47 +207,12 @@ impl Person {
         }
     }
 
-    /// Deletes the wraps of a record to one key from its keepers' vaults; at most one share of them is left, which opens nothing.
-    ///
-    /// A vault that is away drops its share itself when it is back and its ledger knows that the consent has ended.
-    pub(super) async fn delete_wraps(&self, record: &Record, kid: &str) -> Result<(), Error> {
-        let delete = |keeper| async move {
-            let vault = self.vault(keeper)?;
-            for _ in 1..DELETE_TRIES {
-                match vault.delete_wraps(record.id.as_str(), Some(kid)).await {
-                    Err(error) if error.is_retryable() => tokio::time::sleep(DELETE_PAUSE).await,
-                    answer => return answer.map(drop),
-                }
-            }
-            vault.delete_wraps(record.id.as_str(), Some(kid)).await.map(drop)
-        };
-        let needed = record.keepers.len().saturating_sub(1).max(1);
-        most(record.keepers.iter().map(delete), needed).await
-    }
-
     /// Waits until an organisation's peer has committed a transaction: its vault believes no other ledger.
     pub(super) async fn known_at(&self, org: &MspId, tx_id: &str) -> Result<(), Error> {
-        Commit::new(self.network_at(org)?, tx_id).wait_valid().await.map(drop)
-    }
-}
-
-/// Awaits all calls, but the last ones only for a moment once `needed` of them have succeeded; fewer are a failure.
-async fn most<F: Future<Output = Result<(), Error>>>(
-    calls: impl Iterator<Item = F>,
-    needed: usize,
-) -> Result<(), Error> {
-    let mut calls: FuturesUnordered<F> = calls.collect();
-    let (mut done, mut failure) = (0, None);
-    loop {
-        let next = match done >= needed {
-            true => tokio::time::timeout(LAST_PATIENCE, calls.next()).await.unwrap_or(None),
-            false => calls.next().await,
-        };
-        match next {
-            Some(Ok(())) => done += 1,
-            Some(Err(error)) => failure = Some(error),
-            None if done >= needed => return Ok(()),
-            None => return Err(failure.unwrap_or(Error::Answer("a record without keepers"))),
+        match Commit::new(self.network_at(org)?, tx_id).wait_valid().await {
+            // What became of it is known: only this vault cannot be used.
+            Err(Error::Gateway { status, .. }) => Err(Error::gateway("vault", *status)),
+            known => known.map(drop),
         }
     }
 }
@@ -264,33 +230,5 @@ impl<'a> Answers<'a> {
                 self.failure = Some(error);
             }
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    async fn call(number: u8) -> Result<(), Error> {
-        match number {
-            0 => std::future::pending().await,
-            1 => Ok(()),
-            _ => Err(Error::NoRandomness),
-        }
-    }
-
-    #[tokio::test]
-    async fn one_vault_that_fails_or_hangs_holds_nobody_up_and_two_do() {
-        for (calls, needed, good) in [
-            ([1, 1, 1], 2, true),
-            ([1, 2, 1], 2, true),
-            ([0, 1, 1], 2, true),
-            ([2, 2, 1], 2, false),
-            ([1, 1, 2], 3, false),
-        ] {
-            let done = most(calls.into_iter().map(call), needed).await;
-            assert_eq!(done.is_ok(), good, "{calls:?}");
-        }
-        assert!(most(std::iter::empty::<std::future::Ready<_>>(), 0).await.is_ok());
     }
 }

@@ -1,6 +1,7 @@
 //! Keeping records and ending them: erasure with the vaults' receipts, retention, legal holds, and another home.
 
 use carecord_health::consent::Grant;
+use carecord_health::error::ABSENT;
 use carecord_health::ids::{Commitment, Id, MspId};
 use carecord_health::model::Tombstone;
 use carecord_health::records::{Custody, Kept, LegalHold, Move, NewRetention, Retention};
@@ -8,7 +9,8 @@ use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::SignedReceipt;
 
 use super::{Person, json, parse, random_id};
-use crate::{Commit, Contract, Error};
+use crate::vault::RECORDS_PER_REQUEST;
+use crate::{Contract, Error};
 
 /// Records and grants that are moved to a new home in one transaction.
 const MOVED_AT_ONCE: u32 = 50;
@@ -30,19 +32,70 @@ impl Person {
     ///
     /// Refused while a law or an order keeps the record; [`Person::kept`] tells what does.
     pub async fn erase(&self, record: &Id) -> Result<Erased, Error> {
-        let proposal = self.contract.proposal("records:Erase").arguments([record.to_string()]);
-        let transaction = proposal.build()?.endorse().await?;
-        let tombstone: Tombstone = parse(transaction.result())?;
-        let commit = transaction.submit().await?;
-        commit.wait_valid().await?;
-        let (mut receipts, mut silent) = (Vec::new(), Vec::new());
-        for org in self.organisations()? {
-            match self.receipt_after(&org, record, commit.tx_id()).await {
-                Ok(receipt) => receipts.push((org, receipt)),
-                Err(_) => silent.push(org),
-            }
+        let (tombstone, tx_id) = self.erase_on_ledger(record).await?;
+        Ok(self.with_receipts(&[tombstone], Some(&tx_id)).await?.swap_remove(0))
+    }
+
+    /// The same of many records, up to the first that is refused. Of those that are erased already the receipts are fetched,
+    /// so a call that was broken off can be repeated.
+    pub async fn erase_all(&self, records: &[Id]) -> Result<Vec<Erased>, Error> {
+        let mut erased = Vec::with_capacity(records.len());
+        for records in records.chunks(RECORDS_PER_REQUEST) {
+            let (mut tombstones, mut last) = (Vec::new(), None);
+            let erasing = async {
+                for record in records {
+                    let (tombstone, tx_id) = self.tombstone(record).await?;
+                    tombstones.push(tombstone);
+                    last = tx_id.or_else(|| last.take());
+                }
+                Ok::<_, Error>(())
+            };
+            let ended = erasing.await;
+            erased.extend(self.with_receipts(&tombstones, last.as_deref()).await?);
+            ended?;
         }
-        Ok(Erased { tombstone, receipts, silent })
+        Ok(erased)
+    }
+
+    /// What is left of a record, and the transaction if it is erased only now.
+    async fn tombstone(&self, record: &Id) -> Result<(Tombstone, Option<String>), Error> {
+        match self.erase_on_ledger(record).await {
+            Err(error) if error.is_refused(ABSENT.id) => {
+                let left =
+                    self.agreed::<Tombstone>("records:Tombstone", &[record.to_string()]).await;
+                Ok((left.ok().filter(|left| left.owner == self.id).ok_or(error)?, None))
+            }
+            erased => erased.map(|(tombstone, tx_id)| (tombstone, Some(tx_id))),
+        }
+    }
+
+    async fn erase_on_ledger(&self, record: &Id) -> Result<(Tombstone, String), Error> {
+        let (left, tx_id): (Tombstone, _) =
+            self.submit_noted("records:Erase", [record.to_string()]).await?;
+        (left.record == *record)
+            .then_some((left, tx_id))
+            .ok_or(Error::Untrusted("a peer tells of another record than was erased"))
+    }
+
+    async fn with_receipts(
+        &self,
+        tombstones: &[Tombstone],
+        tx_id: Option<&str>,
+    ) -> Result<Vec<Erased>, Error> {
+        let orgs = self.organisations()?;
+        let asked = Vec::from_iter(orgs.iter().map(|org| self.receipts_of(org, tombstones, tx_id)));
+        let answers = futures::future::join_all(asked).await;
+        let erased = |(at, tombstone): (usize, &Tombstone)| {
+            let (mut receipts, mut silent) = (Vec::new(), Vec::new());
+            for (org, answer) in orgs.iter().cloned().zip(&answers) {
+                match answer.as_ref().and_then(|all| all.get(at)) {
+                    Some(receipt) => receipts.push((org, receipt.clone())),
+                    None => silent.push(org),
+                }
+            }
+            Erased { tombstone: tombstone.clone(), receipts, silent }
+        };
+        Ok(tombstones.iter().enumerate().map(erased).collect())
     }
 
     /// An organisation's receipt that its vault has no key to an erased record of the caller's.
@@ -52,14 +105,20 @@ impl Person {
     }
 
     /// A vault believes its own peer, so that one has to know of the erasure first.
-    async fn receipt_after(
+    async fn receipts_of(
         &self,
         org: &MspId,
-        record: &Id,
-        tx_id: &str,
-    ) -> Result<SignedReceipt, Error> {
-        Commit::new(self.network_at(org)?, tx_id).wait_valid().await?;
-        self.deletion_receipt(org, record).await
+        tombstones: &[Tombstone],
+        tx_id: Option<&str>,
+    ) -> Option<Vec<SignedReceipt>> {
+        let ids = tombstones.iter().map(|left| left.record.to_string()).collect();
+        let asked = async {
+            if let Some(tx_id) = tx_id {
+                self.known_at(org, tx_id).await?;
+            }
+            self.vault(org)?.delete_many(ids, None).await
+        };
+        self.presence_of(org).ok()?.unless_silent(asked).await?.ok()
     }
 
     /// What keeps a record of the caller's from being erased.

@@ -6,8 +6,10 @@
 mod appointments;
 mod audit;
 mod channels;
+mod chart;
 pub mod claims;
 mod consent;
+mod contents;
 mod directory;
 mod emergency;
 mod governance;
@@ -17,6 +19,7 @@ mod identity;
 mod keepers;
 mod keeping;
 mod providing;
+mod quorum;
 mod records;
 mod recovery;
 mod referrals;
@@ -32,6 +35,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use carecord_comm::{InTurn, Presence};
 use carecord_health::ids::{Id, Kid, MspId};
 use carecord_health::page::Page;
 use serde::de::DeserializeOwned;
@@ -63,6 +67,8 @@ const AGREED_PAUSE: Duration = Duration::from_millis(100);
 /// Why nothing is handed on while all but the caller's own organisation are away.
 const NOBODY_ELSE: &str =
     "no other organisation's peer can be reached, and two must agree on who gets a key";
+const UNKNOWN_PEER: Error =
+    Error::Untrusted("the record names an organisation whose peer is not known");
 
 /// The peers of the organisations, where their vaults answer.
 pub type Peers = Arc<BTreeMap<String, PeerAt>>;
@@ -76,6 +82,8 @@ pub struct Person {
     /// The key before, to which some data keys may still be sealed.
     former: Option<EncryptionKey>,
     peers: Peers,
+    /// The channel as each of them shows it.
+    elsewhere: Arc<BTreeMap<String, Network>>,
 }
 
 // === impl Person ===
@@ -84,7 +92,12 @@ impl Person {
     /// A person with this id, acting through `home` with this encryption key.
     pub fn new(id: Id, home: &Network, encryption: EncryptionKey, peers: Peers) -> Self {
         let contract = home.contract(carecord_health::NAME);
-        Self { id, contract, encryption, former: None, peers }
+        let at = |(org, peer): (&String, &PeerAt)| {
+            let gateway = Gateway::new(peer.channel.clone(), Arc::clone(home.gateway().signer()));
+            (org.clone(), gateway.network(home.name()))
+        };
+        let elsewhere = Arc::new(peers.iter().map(at).collect());
+        Self { id, contract, encryption, former: None, peers, elsewhere }
     }
 
     /// The same with the key that they had before: what is still sealed to that opens, too.
@@ -115,11 +128,6 @@ impl Person {
         self.network().gateway()
     }
 
-    fn peer_of(&self, org: &MspId) -> Result<&PeerAt, Error> {
-        let unknown = Error::Untrusted("the record names an organisation whose peer is not known");
-        self.peers.get(org.as_str()).ok_or(unknown)
-    }
-
     /// The organisations whose peers are known.
     fn organisations(&self) -> Result<Vec<MspId>, Error> {
         let id = |name: &String| MspId::new(name.clone()).ok_or(Error::Answer("an MSP id"));
@@ -128,14 +136,17 @@ impl Person {
 
     fn vault(&self, org: &MspId) -> Result<Vault, Error> {
         let signer = Arc::clone(self.gateway().signer());
-        Ok(Vault::new(self.peer_of(org)?, org.as_str(), self.network().name(), signer))
+        let peer = self.peers.get(org.as_str()).ok_or(UNKNOWN_PEER)?;
+        Ok(Vault::new(peer, org.as_str(), self.network().name(), signer))
     }
 
     /// The channel as another organisation's peer shows it to this person.
     fn network_at(&self, org: &MspId) -> Result<Network, Error> {
-        let channel = self.peer_of(org)?.channel.clone();
-        let gateway = Gateway::new(channel, self.gateway().signer().clone());
-        Ok(gateway.network(self.network().name()))
+        self.elsewhere.get(org.as_str()).cloned().ok_or(UNKNOWN_PEER)
+    }
+
+    fn presence_of(&self, org: &MspId) -> Result<&Presence, Error> {
+        Ok(self.elsewhere.get(org.as_str()).ok_or(UNKNOWN_PEER)?.gateway.lines.presence())
     }
 
     async fn evaluate<T: DeserializeOwned>(
@@ -185,9 +196,15 @@ impl Person {
         args: &[String],
     ) -> Result<Option<Result<Bytes, Error>>, Error> {
         let home = self.gateway().signer().msp_id();
+        let mut others = Vec::from_iter(self.elsewhere.iter().filter(|(org, _)| *org != home));
+        others.sort_by_cached_key(|(_, network)| network.gateway.lines.presence().is_silent());
+        let mut asking = InTurn::new((0..others.len()).map(|at| {
+            let (org, network) = others[at];
+            (answer(network, org, function, args), network.gateway.lines.presence().silence())
+        }));
         let mut unreached = false;
-        for org in self.organisations()?.iter().filter(|org| org.as_str() != home) {
-            match answer(&self.network_at(org)?, org.as_str(), function, args).await {
+        while let Some(answer) = asking.next().await {
+            match answer {
                 Err(error) if error.is_unreached() => unreached = true,
                 answer => return Ok(Some(answer)),
             }
@@ -226,17 +243,31 @@ impl Person {
         function: &str,
         args: &[String],
     ) -> Result<Vec<T>, Error> {
-        let mut all = Vec::new();
-        let mut after = String::new();
-        loop {
-            let paging = [after, PAGE.to_string()];
-            let page: Page<T> = self.evaluate(function, args.iter().cloned().chain(paging)).await?;
-            all.extend(page.items);
-            if page.next.is_empty() {
-                return Ok(all);
-            }
-            after = page.next;
+        pages(args, |args| self.evaluate(function, args)).await
+    }
+
+    /// The same of a list on which data keys hang, see [`Self::agreed`].
+    async fn agreed_list<T: DeserializeOwned>(
+        &self,
+        function: &str,
+        args: &[String],
+    ) -> Result<Vec<T>, Error> {
+        pages(args, |args| async move { self.agreed(function, &args).await }).await
+    }
+}
+
+async fn pages<T, F: Future<Output = Result<Page<T>, Error>>>(
+    args: &[String],
+    ask: impl Fn(Vec<String>) -> F,
+) -> Result<Vec<T>, Error> {
+    let (mut all, mut after) = (Vec::new(), String::new());
+    loop {
+        let page = ask([args, &[after, PAGE.to_string()]].concat()).await?;
+        all.extend(page.items);
+        if page.next.is_empty() {
+            return Ok(all);
         }
+        after = page.next;
     }
 }
 

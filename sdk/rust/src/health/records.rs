@@ -1,20 +1,18 @@
 //! Records: seal and store, open and verify.
 
-use aws_lc_rs::hmac;
 use carecord_health::consent::Recipient;
-use carecord_health::events::RecordAccess;
-use carecord_health::ids::{Commitment, ContentId, Id};
+use carecord_health::ids::{ContentId, Id, MspId};
 use carecord_health::model::Record;
-use carecord_health::records::{NewRecord, NewVersion};
-use carecord_health::vocabulary::{Decision, Purpose};
+use carecord_health::records::{Attempt, NewRecord, NewVersion};
+use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::Wrap;
 
+use super::contents::{OTHER_CONTENT, Source, commitment};
 use super::identity::verified_key;
 use super::keepers::Under;
 use super::{Person, json, random_id};
 use crate::Error;
 use crate::seal::{self, Binding, DataKey};
-use crate::vault::NamedBy;
 use crate::wrap::{self, SUITE};
 
 /// Ciphertext format 1, see [`crate::seal`].
@@ -68,24 +66,31 @@ impl Person {
         content: &[u8],
         tags: &[Id],
     ) -> Result<Record, Error> {
+        self.add_from(id, patient, Source::Bytes(content), tags).await
+    }
+
+    pub(super) async fn add_from(
+        &self,
+        id: &Id,
+        patient: &Id,
+        content: Source<'_>,
+        tags: &[Id],
+    ) -> Result<Record, Error> {
         // First: a record whose key could be wrapped to nobody must not come to be.
         let recipients = self.recipients(patient, tags).await?;
         let (key, data_key) = (DataKey::random()?, random_id()?);
         let binding = Binding { record_id: id.as_str(), version: 1 };
-        let sealed = seal::seal(&key, binding, content)?;
-        let own = self.gateway().signer().msp_id().to_owned();
-        let org = carecord_health::ids::MspId::new(own).ok_or(Error::Answer("own MSP id"))?;
-        let vault = self.vault(&org)?;
-        let named_by = NamedBy { record_id: id.as_str(), version: binding.version };
-        let cid = vault.put(&sealed, named_by).await?;
+        let org =
+            MspId::new(self.gateway().signer().msp_id()).ok_or(Error::Answer("own MSP id"))?;
+        let (sent, commitment) = content.store(&self.vault(&org)?, &key, binding).await?;
         let new = NewRecord {
             id: id.clone(),
             patient: patient.clone(),
-            cid: ContentId::new(cid).ok_or(Error::Answer("content id"))?,
-            size: sealed.len() as u64,
+            cid: ContentId::new(sent.cid).ok_or(Error::Answer("content id"))?,
+            size: sent.size,
             suite: FORMAT,
             data_key: data_key.clone(),
-            commitment: commitment(&key, content),
+            commitment,
             tags: (!tags.is_empty()).then(|| tags.to_vec()),
         };
         let (record, tx_id) = self.submit_noted::<Record>("records:Add", [json(&new)]).await?;
@@ -115,17 +120,16 @@ impl Person {
         let recipients = self.recipients(&record.owner, &record.tags).await?;
         let (key, data_key) = (DataKey::random()?, random_id()?);
         let binding = Binding { record_id: record.id.as_str(), version: record.version + 1 };
-        let sealed = seal::seal(&key, binding, content)?;
-        let named_by = NamedBy { record_id: binding.record_id, version: binding.version };
-        let cid = self.vault(&record.org)?.put(&sealed, named_by).await?;
+        let vault = self.vault(&record.org)?;
+        let (sent, commitment) = Source::Bytes(content).store(&vault, &key, binding).await?;
         let new = NewVersion {
             id: record.id.clone(),
             version: binding.version,
-            cid: ContentId::new(cid).ok_or(Error::Answer("content id"))?,
-            size: sealed.len() as u64,
+            cid: ContentId::new(sent.cid).ok_or(Error::Answer("content id"))?,
+            size: sent.size,
             suite: FORMAT,
             data_key,
-            commitment: commitment(&key, content),
+            commitment,
         };
         let (changed, tx_id) =
             self.submit_noted::<Record>("records:AddVersion", [json(&new)]).await?;
@@ -147,11 +151,6 @@ impl Person {
     pub(super) async fn content(&self, access: Access) -> Result<Opened, Error> {
         let sealed = self.sealed(&access.record).await?;
         opened(access, &sealed)
-    }
-
-    /// The ciphertext of a record.
-    async fn sealed(&self, record: &Record) -> Result<Vec<u8>, Error> {
-        self.vault(&record.org)?.get(record.cid.as_str()).await
     }
 
     /// The data key of a record, released as for opening it: for a person's other device, or for a search for keys
@@ -184,16 +183,10 @@ impl Person {
         purpose: Purpose,
     ) -> Result<(Record, String), Error> {
         let args = [record.to_string(), purpose.as_str().to_owned()];
-        let opened = self.submit_noted::<RecordAccess>("records:Open", args.clone()).await?;
-        let (evidence, tx_id) = opened;
-        if evidence.decision != Decision::Permit {
-            return Err(Error::Denied { tx_id });
+        match self.submit_noted("records:OpenAndGet", args).await? {
+            (Attempt { record: Some(record), .. }, tx_id) => Ok((record, tx_id)),
+            (_, tx_id) => Err(Error::Denied { tx_id }),
         }
-        let record: Record = self.evaluate("records:Get", args).await?;
-        if evidence.data_key.as_ref() != Some(&record.data_key) {
-            return Err(Error::Untrusted("the record changed while it was opened; try again"));
-        }
-        Ok((record, tx_id))
     }
 
     /// One wrap for each reader whose key its owner has signed, see [`wraps_for`].
@@ -235,24 +228,13 @@ fn wraps_for(
 fn opened(Access { record, key, tx_id }: Access, sealed: &[u8]) -> Result<Opened, Error> {
     let content = seal::open(&key, binding(&record), sealed)?;
     if commitment(&key, &content) != record.commitment {
-        return Err(Error::Untrusted("the content is not the one committed on the ledger"));
+        return Err(OTHER_CONTENT);
     }
     Ok(Opened { content, record, tx_id })
 }
 
 pub(super) fn binding(record: &Record) -> Binding<'_> {
     Binding { record_id: record.id.as_str(), version: record.version }
-}
-
-/// What the ledger holds of a content: an HMAC under a key that only the data key's holders can derive.
-///
-/// So a small or guessable content cannot be found by trying, and the trace ends with the data key.
-fn commitment(key: &DataKey, content: &[u8]) -> Commitment {
-    let key = hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes());
-    let derived = hmac::sign(&key, b"carecord-commitment-v1");
-    let derived = hmac::Key::new(hmac::HMAC_SHA256, derived.as_ref());
-    let tag = hmac::sign(&derived, content);
-    Commitment::new(hex::encode(tag.as_ref())).expect("32 bytes are 64 hex digits")
 }
 
 const _: () = assert!(SUITE == carecord_health::keys::SUITE_X25519_AES256GCM);

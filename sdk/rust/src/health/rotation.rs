@@ -45,13 +45,13 @@ impl Person {
     }
 
     /// Seals the data keys of the caller's own records to the present key; answers the records that cannot be opened, but for
-    /// retracted ones. Each is opened for it, as the trail tells.
+    /// retracted ones. Each is opened for it, as the trail tells, unless the caller has sealed it so before.
     pub async fn reseal(&self) -> Result<Vec<Id>, Error> {
         let mut closed = Vec::new();
         if self.subject(self.id()).await?.role != Role::Patient {
             return Ok(closed);
         }
-        for record in self.my_records().await? {
+        for record in self.seal_chart(&self.agreed_chart().await?, &self.own_key()).await? {
             match self.access(&record.id, Purpose::PatientRequest).await {
                 Err(Error::NoKey { record: id }) => {
                     closed.extend((record.status == RecordStatus::Active).then_some(id));

@@ -7,14 +7,13 @@ use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Decision, Effect, Purpose, Verb};
-use carecord_proto::carecord::vault::Wrap;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::Person;
+use super::chart::SealTo;
 use super::keepers::Under;
-use super::records::{Access, binding};
+use super::records::Access;
 use crate::Error;
-use crate::wrap;
 
 /// Records whose keys are handed on at the same time.
 const RECORDS_AT_ONCE: usize = 8;
@@ -24,14 +23,14 @@ impl Person {
     ///
     /// The patient does it, or their guardian; whoever passed a grant on does it once the referral is accepted. `own` is the
     /// purpose for which the caller may open the records. For a grant to more than one person, the keys are wrapped as
-    /// records are written.
+    /// records are written. A patient's call that was broken off goes on where it stopped.
     ///
     /// Answers the records that were left out because the caller has no key to them.
     pub async fn hand_on_covered(&self, grant: &Grant, own: Purpose) -> Result<Vec<Id>, Error> {
         let Grantee::Subject { subject } = &grant.grantee else { return Ok(vec![]) };
         let records = async {
             match grant.patient == *self.id() {
-                true => self.my_records().await,
+                true => self.agreed_chart().await,
                 false => self.records_for_me(own).await,
             }
         };
@@ -42,13 +41,15 @@ impl Person {
                 false => Ok(vec![]),
             }
         };
-        let (records, claims, to) =
+        let (mut records, claims, to) =
             futures::try_join!(records, claims, self.agreed_subject(subject))?;
-        let is_covered = covered_by(grant, &to, &claims);
+        records.retain(covered_by(grant, &to, &claims));
+        if grant.patient == *self.id() && !records.is_empty() {
+            records = self.seal_chart(&records, &self.key_of(&to)?).await?;
+        }
         let passed_on = grant.parent.is_some() && grant.patient != *self.id();
         let referral = if passed_on { grant.id.as_str() } else { "" };
-        let covered = records.iter().filter(|record| is_covered(record));
-        self.open_and_hand_on(covered, own, (&to, referral)).await
+        self.open_and_hand_on(records.iter(), own, (&to, referral)).await
     }
 
     /// The one person to whom a new grant permits records by name, and those records; none if there is more to it, or something
@@ -139,13 +140,15 @@ impl Person {
         reader: &PublicSubject,
         referral: &str,
     ) -> Result<(), Error> {
+        let wrapped = self.key_of(reader)?.wrap(record, key)?;
+        self.store_wraps((record, key), &[wrapped], Under { tx_id, referral }).await
+    }
+
+    fn key_of(&self, reader: &PublicSubject) -> Result<SealTo, Error> {
         let registered = reader.encryption_key.as_ref();
         let registered = registered.ok_or(Error::Untrusted("the reader has no encryption key"))?;
         let public = self.verified_key(&reader.id, registered)?;
-        let kid = registered.registration.kid.as_str();
-        let wrapped = wrap::wrap(key, record.data_key.as_str(), binding(record), kid, &public)?;
-        let wrapped = Wrap { recipient_id: reader.id.to_string(), ..wrapped };
-        self.store_wraps((record, key), &[wrapped], Under { tx_id, referral }).await
+        Ok(SealTo { person: reader.id.clone(), kid: registered.registration.kid.clone(), public })
     }
 }
 

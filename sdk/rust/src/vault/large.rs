@@ -36,10 +36,19 @@ impl Vault {
     /// times: only what is sent the second time leaves this machine.
     pub async fn put_large<R: Read + Seek + Send + 'static>(
         &self,
-        mut content: R,
+        content: R,
         key: &DataKey,
         binding: Binding<'_>,
     ) -> Result<Sent, Error> {
+        Ok(self.put_and_give_back(content, key, binding).await?.0)
+    }
+
+    pub(crate) async fn put_and_give_back<R: Read + Seek + Send + 'static>(
+        &self,
+        mut content: R,
+        key: &DataKey,
+        binding: Binding<'_>,
+    ) -> Result<(Sent, R), Error> {
         let sealer = Sealer::new(key, binding)?;
         let second = sealer.again(key, binding);
         let (sent, content) = blocking(move || {
@@ -55,8 +64,7 @@ impl Vault {
         .await?;
         let named_by = NamedBy { record_id: binding.record_id, version: binding.version };
         let header = self.put_header(&sent.cid, sent.size, named_by)?;
-        self.send(header, content, second).await?;
-        Ok(sent)
+        Ok((sent, self.send(header, content, second).await?))
     }
 
     async fn send<R: Read + Send + 'static>(
@@ -64,7 +72,7 @@ impl Vault {
         header: put_request::Part,
         mut content: R,
         sealer: Sealer,
-    ) -> Result<(), Error> {
+    ) -> Result<R, Error> {
         let (sender, parts) = mpsc::channel(PIECES_WAITING);
         let request = |part| PutRequest { part: Some(part) };
         let _ = sender.try_send(request(header)); // there is room for the first
@@ -73,6 +81,7 @@ impl Vault {
                 let piece = request(put_request::Part::Chunk(piece.into()));
                 sender.blocking_send(piece).is_ok()
             })
+            .map(|()| content)
         });
         let answer = self.client.clone().put(ReceiverStream::new(parts)).await;
         let sealed = sealing.await.map_err(|_| Error::Answer("sealing ended early"))?;
@@ -119,7 +128,12 @@ impl Vault {
     }
 
     /// A few bytes of a sealed content.
-    async fn bytes(&self, cid: &str, offset: u64, length: usize) -> Result<Bytes, Error> {
+    pub(crate) async fn bytes(
+        &self,
+        cid: &str,
+        offset: u64,
+        length: usize,
+    ) -> Result<Bytes, Error> {
         let mut stream = self.part(cid, offset, length as u64).await?;
         let mut bytes = Vec::with_capacity(length);
         while let Some(part) = stream.message().await.map_err(failed)? {

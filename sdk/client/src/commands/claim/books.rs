@@ -3,7 +3,9 @@
 //! What is missing in them comes from the ledger, the vaults and the plan. Several workers may use one file at once: each takes in
 //! what the others have written. Books of an earlier version open, and alone can open what was decided by them.
 
-use std::collections::BTreeMap;
+mod tail;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use carecord_health::claims::opening::AuthorisedService;
@@ -18,6 +20,7 @@ use crate::commands::acting::Acting;
 use crate::error::{Failure, Outcome};
 use crate::state::{alone, replace_secret};
 use crate::wallet::Wallet;
+use tail::Tail;
 
 /// What damaged books are kept as.
 const DAMAGED: &str = "damaged";
@@ -29,6 +32,9 @@ pub(super) struct Books {
     keys: [DecisionKey; 2],
     openings: Openings,
     services: Vec<AuthorisedService>,
+    tail: Option<Tail>,
+    /// The entries that the file has, as JSON.
+    entered: BTreeSet<String>,
 }
 
 /// The file's form.
@@ -37,13 +43,14 @@ struct Pages {
     /// The key of the clerk who began them, who can therefore make them anew whoever decided.
     #[serde(default)]
     key: String,
-    decided: Vec<Entry>,
     /// An earlier version noted apart what it had sent; whether that arrived, the ledger knows.
     #[serde(default, skip_serializing)]
     sent: BTreeMap<Id, Entry>,
     /// Services that were authorised, or refused, by the authorisations' ids.
     #[serde(default)]
     asked: BTreeMap<Id, Asked>,
+    /// Last, so that one more is added without writing the rest.
+    decided: Vec<Entry>,
 }
 
 /// How books are told from other files.
@@ -88,7 +95,14 @@ impl Books {
         pages.key = hex::encode(key.as_bytes());
         pages.write(file)?;
         let (file, openings) = (file.to_owned(), Openings::default());
-        let mut books = Self { file, keys: [key, own], openings, services: vec![] };
+        let mut books = Self {
+            file,
+            keys: [key, own],
+            openings,
+            services: vec![],
+            tail: None,
+            entered: BTreeSet::new(),
+        };
         books.take(&pages);
         Ok(books)
     }
@@ -116,7 +130,19 @@ impl Books {
     /// Enters a decision, whether or not it is on the ledger yet.
     pub(super) fn enter(&mut self, decided: &Decided) -> Outcome<()> {
         let Decided { outcome, paid, .. } = decided.clone();
-        let entry = Entry { outcome, paid };
+        self.add(Entry { outcome, paid })
+    }
+
+    fn add(&mut self, entry: Entry) -> Outcome<()> {
+        let _alone = alone(&self.file)?;
+        if let Some(mut tail) = self.caught_up()? {
+            if !self.entered.contains(&entry.text()) {
+                tail.add(&entry.text()).map_err(|error| Failure::file(&self.file, &error))?;
+            }
+            self.learn(&entry);
+            self.tail = Some(tail);
+            return Ok(());
+        }
         self.change(|pages| {
             if !pages.decided.contains(&entry) {
                 pages.decided.push(entry);
@@ -124,13 +150,28 @@ impl Books {
         })
     }
 
+    /// Takes in what other workers have written; answers the file's end, if an entry can be added there.
+    fn caught_up(&mut self) -> Outcome<Option<Tail>> {
+        if let Some(mut tail) = self.tail.take()
+            && let Some(news) = tail.news(&self.file)
+        {
+            whole(&news).iter().for_each(|entry| self.learn(entry));
+            return Ok(Some(tail));
+        }
+        let Ok(pages) = Pages::read(&self.file)? else { return Ok(None) };
+        self.take(&pages);
+        let Ok(mut tail) = Tail::of(&self.file) else { return Ok(None) };
+        Ok(tail.news(&self.file).map(|_| tail))
+    }
+
     /// Enters what was answered to a hospital.
     pub(super) fn answer(&mut self, asked: &Asked) -> Outcome<()> {
+        let _alone = alone(&self.file)?;
         self.change(|pages| drop(pages.asked.insert(asked.authorisation.id.clone(), asked.clone())))
     }
 
+    /// Writes the whole file anew; the caller is alone with it.
     fn change(&mut self, edit: impl FnOnce(&mut Pages)) -> Outcome<()> {
-        let _alone = alone(&self.file)?;
         let mut pages = Pages::read(&self.file)?.unwrap_or_else(|text| Pages::of_damaged(&text));
         if pages.key.is_empty() {
             pages.key = hex::encode(self.key().as_bytes());
@@ -142,8 +183,23 @@ impl Books {
     }
 
     fn take(&mut self, pages: &Pages) {
-        pages.decided.iter().for_each(|entry| self.openings.add(&entry.outcome, &entry.paid));
+        self.entered.clear();
+        pages.decided.iter().for_each(|entry| self.learn(entry));
         self.services = pages.asked.values().map(|asked| asked.service.clone()).collect();
+    }
+
+    fn learn(&mut self, entry: &Entry) {
+        if self.entered.insert(entry.text()) {
+            self.openings.add(&entry.outcome, &entry.paid);
+        }
+    }
+}
+
+// === impl Entry ===
+
+impl Entry {
+    fn text(&self) -> String {
+        serde_json::to_string(self).expect("our own types are always JSON")
     }
 }
 
@@ -186,7 +242,9 @@ impl Pages {
     /// What is whole in a damaged file.
     fn of_damaged(text: &str) -> Self {
         let asked = whole::<Asked>(text).into_iter().map(|it| (it.authorisation.id.clone(), it));
-        Self { decided: whole(text), asked: asked.collect(), ..Self::default() }
+        let key = text.split_once("\"key\": \"").and_then(|(_, rest)| rest.split_once('"'));
+        let key = key.map(|(key, _)| key.to_owned()).unwrap_or_default();
+        Self { key, decided: whole(text), asked: asked.collect(), ..Self::default() }
     }
 
     fn write(&self, file: &Path) -> Outcome<()> {
@@ -213,107 +271,4 @@ fn whole<T: DeserializeOwned>(text: &str) -> Vec<T> {
 }
 
 #[cfg(test)]
-mod tests {
-    use carecord_health::claims::outcome::Totals;
-    use serde_json::{Value, json};
-
-    use super::*;
-
-    /// A decision whose amounts are all this one.
-    fn entry(amount: u64) -> Entry {
-        let id = Id::new(format!("{amount:032x}")).unwrap();
-        let totals =
-            Totals { submitted: amount, insurer: amount, patient: amount, write_off: amount };
-        let (claim, lines, round) = (id.clone(), vec![], 1);
-        let (deductible, out_of_pocket) = (amount, amount);
-        let salt = id.clone();
-        Entry {
-            outcome: Decision { salt, claim, round, lines, totals, deductible, out_of_pocket },
-            paid: Accumulators { salt: id, deductible, out_of_pocket },
-        }
-    }
-
-    fn opened(file: &Path) -> Outcome<Books> {
-        Books::begin(DecisionKey::new(&[7; 32]).unwrap(), file, |_| ())
-    }
-
-    fn file_with(text: &str) -> (tempfile::TempDir, PathBuf) {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("books.json");
-        std::fs::write(&file, text).unwrap();
-        (folder, file)
-    }
-
-    /// The file's form before there was a key.
-    fn earlier() -> Value {
-        let noted = |amount| {
-            let Entry { outcome, paid } = entry(amount);
-            json!({"claim": {"id": outcome.claim}, "outcome": outcome, "paid": paid, "year": 2026})
-        };
-        json!({"decided": [noted(1), noted(2)], "sent": {"a": noted(3)}, "asked": {}})
-    }
-
-    fn has(books: &Books, amount: u64) -> bool {
-        let (_, paid) = carecord_health::claims::opening::seal(
-            carecord_health::claims::opening::Kind::Accumulators,
-            &entry(amount).paid,
-        )
-        .unwrap();
-        books.openings().paid(&paid).is_some()
-    }
-
-    #[test]
-    fn books_of_an_earlier_version_open_with_what_was_sent_and_may_have_arrived() {
-        let text = earlier().to_string().replace("\"a\"", &format!("\"{:032x}\"", 3));
-        let (_folder, file) = file_with(&text);
-        for _ in 0..2 {
-            let books = opened(&file).unwrap();
-            assert!((1..=3).all(|amount| has(&books, amount)) && !has(&books, 4));
-        }
-    }
-
-    #[test]
-    fn wherever_a_file_ends_too_early_what_is_whole_in_it_is_used_and_nothing_is_thrown_away() {
-        let (_folder, file) = file_with("");
-        let mut books = opened(&file).unwrap();
-        for amount in 1..=3 {
-            let Entry { outcome, paid } = entry(amount);
-            books.change(|pages| pages.decided.push(Entry { outcome, paid })).unwrap();
-        }
-        let text = std::fs::read_to_string(&file).unwrap();
-        let mut most = 0;
-        for end in 0..text.len() {
-            std::fs::write(&file, &text[..end]).unwrap();
-            let books = opened(&file).unwrap();
-            let whole = (1..=3).take_while(|amount| has(&books, *amount)).count();
-            assert!(whole >= most, "{end} bytes give fewer decisions than less of them");
-            most = whole;
-            if end > 0 {
-                assert_eq!(
-                    std::fs::read(file.with_extension(DAMAGED)).unwrap(),
-                    &text.as_bytes()[..end]
-                );
-            }
-        }
-        assert_eq!(most, 3);
-    }
-
-    #[test]
-    fn another_file_that_is_given_by_mistake_is_left_as_it_is() {
-        for text in ["{\"resourceType\": \"Bundle\"}", "[]", "{}"] {
-            let (_folder, file) = file_with(text);
-            assert!(opened(&file).is_err());
-            assert_eq!(std::fs::read_to_string(&file).unwrap(), text);
-        }
-    }
-
-    #[test]
-    fn two_workers_with_one_file_keep_what_both_have_decided() {
-        let (_folder, file) = file_with("");
-        let mut workers = [opened(&file).unwrap(), opened(&file).unwrap()];
-        for (worker, amount) in [(0, 1), (1, 2), (0, 3)] {
-            workers[worker].change(|pages| pages.decided.push(entry(amount))).unwrap();
-        }
-        assert!((1..=3).all(|amount| has(&opened(&file).unwrap(), amount)));
-    }
-}
+mod tests;

@@ -1,5 +1,6 @@
 //! The insurer's side.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use carecord_health::claims::terms::{AMOUNT_MAX, Schedule, Service, Terms as PlanTerms, tag};
@@ -13,7 +14,7 @@ use clap::Args;
 use super::papers::PlanPaper;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, Thing, meant, spelt};
+use crate::commands::acting::{Acting, meant, spelt};
 use crate::error::{Failure, Outcome};
 use crate::session::from_sdk;
 use crate::state::alone;
@@ -170,12 +171,33 @@ pub(super) async fn enroll(me: &Acting, step: Enroll) -> Outcome<()> {
     Ok(())
 }
 
-/// Lets a claim be paid although something about it was noticed.
-pub(super) async fn clear(me: &Acting, thing: Thing) -> Outcome<()> {
+#[derive(Debug, Args)]
+pub(in crate::commands) struct Flagged {
+    /// Their ids, or the beginnings of them; not needed where only one can be meant.
+    id: Vec<String>,
+    /// All claims that have flags, whichever these are.
+    #[arg(long, conflicts_with = "id")]
+    all: bool,
+}
+
+/// Lets claims be paid although something about them was noticed.
+pub(super) async fn clear(me: &Acting, Flagged { id, all }: Flagged) -> Outcome<()> {
     let claims = me.ask(async |person| person.claims().await).await?;
-    let flagged = claims.into_iter().filter(|claim| !claim.flags.is_empty());
-    let claim = meant("flagged claim", flagged, |it| it.id.to_string(), thing.id.as_deref())?;
-    me.show("claim", &me.change(async |person| person.clear_flags(&claim.id).await).await?);
+    let flagged = || claims.iter().filter(|it| !it.flags.is_empty()).map(|it| &it.id);
+    let one = |given| meant("flagged claim", flagged(), ToString::to_string, given);
+    let chosen: BTreeSet<_> = match (all, id.is_empty()) {
+        (true, _) => flagged().collect(),
+        (_, true) => [one(None)?].into(),
+        _ => id.iter().map(|id| one(Some(id))).collect::<Outcome<_>>()?,
+    };
+    let mut cleared = Vec::new();
+    for claim in chosen {
+        cleared.push(me.change(async |person| person.clear_flags(claim).await).await?);
+    }
+    match cleared.as_slice() {
+        [only] if !all && id.len() < 2 => me.show("claim", only),
+        _ => me.list("claims", &cleared, [("CLAIM", "/id"), ("PATIENT", "/patient")]),
+    }
     Ok(())
 }
 

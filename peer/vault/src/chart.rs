@@ -1,0 +1,107 @@
+//! A patient's requests about many of their records at once: one signature, one sync, one rewriting of files (decision 27).
+
+use std::collections::BTreeMap;
+
+use carecord_health::access;
+use carecord_health::events::CHART_ACCESS;
+use carecord_health::ids::{Id, KeyHash, Kid};
+use carecord_proto::carecord::vault::{
+    ChartHeader, ChartResponse, ChartWrap, RecordIds, SignedRequest, Wrap, chart_header::Step,
+    receipt::What,
+};
+
+use crate::Error;
+use crate::caller::Verified;
+use crate::limits::{RECORDS_PER_REQUEST, WRAPS_PER_REQUEST};
+use crate::receipts::hash;
+use crate::refusals::{MORE, Reason};
+use crate::requests::{Asked, id, kid, unless_empty};
+use crate::service::{Inner, now};
+use crate::wraps::Which;
+
+impl Inner {
+    pub(crate) fn chart(&self, signed: &SignedRequest) -> Result<ChartResponse, Error> {
+        let caller: Verified<ChartHeader> = self.verify(signed)?;
+        self.may_store(&caller.header.channel_id, &caller)?;
+        let (once, by) = (caller.once(), &caller.key);
+        let ChartHeader { channel_id: ref channel, recipient_kid, step, .. } = caller.header;
+        let mut answer = ChartResponse::default();
+        match step.ok_or(Error::Malformed("no step is named"))? {
+            Step::Find(records) => {
+                answer.found = self.find(channel, &ids(records)?, &kid(recipient_kid)?, by)?;
+            }
+            Step::Release(ref tx_id) => {
+                let (record, recipient) = (&id(MORE.to_owned())?, &kid(recipient_kid)?);
+                let asked = Asked { channel, record, recipient, tx_id, by, now: now() };
+                answer.released = self.release(&asked).map_err(|why| self.refuse(&asked, why))?;
+            }
+            Step::Store(offered) => {
+                self.store_wraps(channel, by_record(offered.wraps)?, None, &once)?
+            }
+            Step::Delete(records) => {
+                let recipient = unless_empty(recipient_kid, kid)?;
+                let which = Which { recipient: recipient.as_ref(), data_key: None };
+                let records = ids(records)?;
+                // The caller has one gateway's word for most of them.
+                if recipient.is_none() && !records.iter().all(|it| self.is_erased(channel, it)) {
+                    return Err(Error::Denied);
+                }
+                let deleted = self.delete((channel, &records), which, &once)?;
+                if recipient.is_none() {
+                    let request = hash(signed);
+                    let receipt = |it| self.receipt(channel, Some(&request), What::Deletion(it));
+                    answer.receipts = deleted.into_iter().map(receipt).collect::<Result<_, _>>()?;
+                }
+            }
+        }
+        Ok(answer)
+    }
+
+    /// Of other people's records nothing is found.
+    fn find(
+        &self,
+        channel: &str,
+        records: &[Id],
+        recipient: &Kid,
+        by: &KeyHash,
+    ) -> Result<Vec<String>, Error> {
+        let (state, mut found) = (self.state(channel), Vec::new());
+        for record in records.iter().filter(|record| access::may_delete_wraps(&state, record, by)) {
+            if let Some(data_key) = access::current_data_key(&state, record)
+                && self.store.has_owners(channel, record, &data_key, recipient)?
+            {
+                found.push(record.to_string());
+            }
+        }
+        Ok(found)
+    }
+
+    fn release(&self, asked: &Asked<'_>) -> Result<Vec<ChartWrap>, Reason> {
+        let (event, mut released) = (self.event(asked, CHART_ACCESS)?, Vec::new());
+        for evidence in access::chart_granted(&event, (asked.by, asked.recipient), asked.now)? {
+            access::still_granted(&self.state(asked.channel), &evidence)?;
+            if let wrap @ Some(_) = self.stored_for(asked, &evidence)? {
+                released.push(ChartWrap { record_id: evidence.record.to_string(), wrap });
+            }
+        }
+        self.use_up(asked).map(|()| released)
+    }
+}
+
+fn ids(RecordIds { ids }: RecordIds) -> Result<Vec<Id>, Error> {
+    if ids.len() > RECORDS_PER_REQUEST {
+        return Err(Error::TooManyWraps);
+    }
+    ids.into_iter().map(id).collect()
+}
+
+fn by_record(wraps: Vec<ChartWrap>) -> Result<BTreeMap<Id, Vec<Wrap>>, Error> {
+    if wraps.len() > WRAPS_PER_REQUEST {
+        return Err(Error::TooManyWraps);
+    }
+    let mut all = BTreeMap::<Id, Vec<Wrap>>::new();
+    for ChartWrap { record_id, wrap } in wraps {
+        all.entry(id(record_id)?).or_default().push(wrap.ok_or(Error::NoWrap)?);
+    }
+    Ok(all)
+}

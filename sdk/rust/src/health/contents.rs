@@ -1,0 +1,163 @@
+//! A record's content on its way to and from the vaults: whole, or piece by piece in constant memory.
+
+use std::io::{self, Read, Seek};
+
+use aws_lc_rs::hmac;
+use carecord_comm::InTurn;
+use carecord_health::ids::{Commitment, Id};
+use carecord_health::model::Record;
+use carecord_health::vocabulary::Purpose;
+use futures::FutureExt;
+
+use super::records::{Access, binding};
+use super::{Person, random_id};
+use crate::Error;
+use crate::seal::{self, Binding, DataKey};
+use crate::vault::{NamedBy, Sent, Vault};
+
+pub(super) const OTHER_CONTENT: Error =
+    Error::Untrusted("the content is not the one committed on the ledger");
+
+/// What can be read twice.
+pub(super) trait Rereadable: Read + Seek + Send {}
+
+impl<T: Read + Seek + Send> Rereadable for T {}
+
+/// Where a new content comes from.
+pub(super) enum Source<'a> {
+    Bytes(&'a [u8]),
+    Reader(Box<dyn Rereadable>),
+}
+
+impl Person {
+    /// Like [`Person::add_record`], in constant memory. The content is read twice from its start, and refused if it changes.
+    pub async fn add_large_record(
+        &self,
+        patient: &Id,
+        content: impl Read + Seek + Send + 'static,
+    ) -> Result<Record, Error> {
+        self.add_from(&random_id()?, patient, Source::Reader(Box::new(content)), &[]).await
+    }
+
+    /// Like [`Person::open_record`], in constant memory; answers the record and the transaction that tells of the access.
+    ///
+    /// What `sink` got counts only if this succeeds: the whole is held against the ledger at its end.
+    pub async fn open_large_record(
+        &self,
+        record: &Id,
+        purpose: Purpose,
+        mut sink: impl io::Write,
+    ) -> Result<(Record, String), Error> {
+        let Access { record, key, tx_id } = self.access(record, purpose).await?;
+        let cid = record.cid.as_str();
+        let has_it = |vault: Vault| async move { vault.bytes(cid, 0, 1).await.map(|_| vault) };
+        let vault = self.at_a_copy(&record, has_it).await?;
+        let mut seen = committing(&key);
+        let take = |piece: &[u8]| {
+            seen.update(piece);
+            sink.write_all(piece)
+        };
+        vault.get_part((cid, record.size), 0..u64::MAX, &key, binding(&record), take).await?;
+        if committed(seen) == record.commitment { Ok((record, tx_id)) } else { Err(OTHER_CONTENT) }
+    }
+
+    /// The ciphertext of a record.
+    pub(super) async fn sealed(&self, record: &Record) -> Result<Vec<u8>, Error> {
+        self.at_a_copy(record, |vault| async move { vault.get(record.cid.as_str()).await }).await
+    }
+
+    /// Asks the vault of the record's organisation, and while that is away or silent the others, of which some have a copy.
+    async fn at_a_copy<T, F: Future<Output = Result<T, Error>>>(
+        &self,
+        record: &Record,
+        ask: impl Fn(Vault) -> F,
+    ) -> Result<T, Error> {
+        let mut orgs = vec![(record.org.clone(), self.presence_of(&record.org)?)];
+        for org in self.organisations()?.iter().filter(|org| **org != record.org) {
+            orgs.push((org.clone(), self.presence_of(org)?));
+        }
+        let mut asking = InTurn::new((0..orgs.len()).map(|at| {
+            let (org, presence) = &orgs[at];
+            let answer = self.vault(org).map(&ask).map(Box::pin);
+            let answer = async move { answer?.await };
+            (answer.map(move |answer| (at, answer)), presence.silence())
+        }));
+        let mut failure = None;
+        while let Some(answer) = asking.next().await {
+            match answer {
+                (0, Err(error)) if error.is_unreached() => failure = Some(error),
+                (0, answer) | (_, answer @ Ok(_)) => return answer,
+                _ => {}
+            }
+        }
+        Err(failure.expect("the record's organisation was asked"))
+    }
+}
+
+impl Source<'_> {
+    /// Seals and stores it; answers what the ledger is to hold of it.
+    pub(super) async fn store(
+        self,
+        vault: &Vault,
+        key: &DataKey,
+        binding: Binding<'_>,
+    ) -> Result<(Sent, Commitment), Error> {
+        match self {
+            Self::Bytes(content) => {
+                let sealed = seal::seal(key, binding, content)?;
+                let named_by = NamedBy { record_id: binding.record_id, version: binding.version };
+                let cid = vault.put(&sealed, named_by).await?;
+                Ok((Sent { cid, size: sealed.len() as u64 }, commitment(key, content)))
+            }
+            Self::Reader(mut inner) => {
+                inner.rewind().map_err(Error::File)?;
+                let content = Committing { inner, seen: committing(key), is_first: true };
+                let (sent, content) = vault.put_and_give_back(content, key, binding).await?;
+                Ok((sent, committed(content.seen)))
+            }
+        }
+    }
+}
+
+/// Commits to the first reading, from which the content id comes too; the vault holds the second against that.
+struct Committing {
+    inner: Box<dyn Rereadable>,
+    seen: hmac::Context,
+    is_first: bool,
+}
+
+impl Read for Committing {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.inner.read(buffer)?;
+        if self.is_first {
+            self.seen.update(&buffer[..count]);
+        }
+        Ok(count)
+    }
+}
+
+impl Seek for Committing {
+    fn seek(&mut self, to: io::SeekFrom) -> io::Result<u64> {
+        self.is_first = false;
+        self.inner.seek(to)
+    }
+}
+
+/// What the ledger holds of a content: an HMAC under a key that only the data key's holders can derive.
+///
+/// So a small or guessable content cannot be found by trying, and the trace ends with the data key.
+pub(super) fn commitment(key: &DataKey, content: &[u8]) -> Commitment {
+    let mut seen = committing(key);
+    seen.update(content);
+    committed(seen)
+}
+
+fn committing(key: &DataKey) -> hmac::Context {
+    let key = hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes());
+    let derived = hmac::sign(&key, b"carecord-commitment-v1");
+    hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, derived.as_ref()))
+}
+
+fn committed(seen: hmac::Context) -> Commitment {
+    Commitment::new(hex::encode(seen.sign().as_ref())).expect("32 bytes are 64 hex digits")
+}

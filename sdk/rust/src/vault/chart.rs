@@ -1,0 +1,55 @@
+//! What a patient asks of a vault about many of their records at once.
+
+use carecord_comm::MAX_MESSAGE_BYTES;
+use carecord_proto::carecord::vault::{
+    ChartHeader, ChartResponse, ChartWrap, ChartWraps, RecordIds, SignedReceipt, chart_header::Step,
+};
+
+use super::{Fresh, Vault, failed, fresh};
+use crate::Error;
+
+/// Records whose wraps a vault finds or deletes in one request.
+pub const RECORDS_PER_REQUEST: usize = 10_000;
+
+impl Vault {
+    /// Those of the caller's records whose current data key the caller has wrapped to this key.
+    pub async fn find_many(&self, ids: Vec<String>, kid: &str) -> Result<Vec<String>, Error> {
+        Ok(self.chart(kid, Step::Find(RecordIds { ids })).await?.found)
+    }
+
+    /// The wraps to one's own key, against one's committed `records:OpenMine`.
+    pub async fn release_many(&self, tx_id: &str, kid: &str) -> Result<Vec<ChartWrap>, Error> {
+        Ok(self.chart(kid, Step::Release(tx_id.to_owned())).await?.released)
+    }
+
+    /// Stores up to 1,000 wraps, all or none.
+    pub async fn store_many(&self, wraps: Vec<ChartWrap>) -> Result<(), Error> {
+        self.chart("", Step::Store(ChartWraps { wraps })).await.map(drop)
+    }
+
+    /// Deletes wraps to one key, or all of erased records; then there is a receipt for each record. With the answer their bytes have left the disk.
+    pub async fn delete_many(
+        &self,
+        ids: Vec<String>,
+        kid: Option<&str>,
+    ) -> Result<Vec<SignedReceipt>, Error> {
+        Ok(self.chart(kid.unwrap_or_default(), Step::Delete(RecordIds { ids })).await?.receipts)
+    }
+
+    async fn chart(&self, kid: &str, step: Step) -> Result<ChartResponse, Error> {
+        let Fresh { timestamp, nanos, nonce } = fresh()?;
+        let header = ChartHeader {
+            channel_id: self.channel_id.clone(),
+            identity: self.signer.serialized(),
+            recipient_kid: kid.to_owned(),
+            step: Some(step),
+            timestamp,
+            nanos,
+            nonce,
+            vault: self.name.clone(),
+            call: "Chart".to_owned(),
+        };
+        let mut client = self.client.clone().max_decoding_message_size(MAX_MESSAGE_BYTES);
+        Ok(client.chart(self.sign(&header)?).await.map_err(failed)?.into_inner())
+    }
+}
