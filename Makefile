@@ -29,7 +29,7 @@ test: setup
 
 ## acceptance: every claim as a named check: GROUP=network or ONLY=name, SCALE=0.1 for shorter runs
 acceptance: setup
-	scripts/setup.sh test
+	scripts/setup.sh acceptance
 	. scripts/env.sh
 	echo "building carecord for servers (half an hour the first time, seconds after) ..." >&2
 	scripts/release.sh

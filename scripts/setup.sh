@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs what the build needs and a bare Debian machine lacks; says in one line what it cannot install.
-# `setup.sh test` adds what the foreign clients of scripts/compat.sh and the scripts among the test data need, `setup.sh lint` the linters.
+# `setup.sh test` adds what the foreign clients of scripts/compat.sh and the scripts among the test data need, `setup.sh lint` the linters,
+# `setup.sh acceptance` what drops packets and measures memory too.
 set -euo pipefail
 
 if ! command -v cargo >/dev/null; then
@@ -26,7 +27,12 @@ command -v pkg-config >/dev/null || missing+=(pkg-config)
 dpkg -s libssl-dev >/dev/null 2>&1 || missing+=(libssl-dev)
 # bindgen reads RocksDB's C header with libclang, any version
 ls /usr/lib/*/libclang-[0-9]*.so* /usr/lib/llvm-*/lib/libclang*.so* 2>/dev/null | grep -qv cpp || missing+=(libclang1)
-if [ "${1:-}" = test ]; then
+if [ "${1:-}" = acceptance ]; then
+  for package in nftables iproute2 time; do
+    dpkg -s $package >/dev/null 2>&1 || missing+=("$package")
+  done
+fi
+if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
   command -v protoc >/dev/null || missing+=(protobuf-compiler)
   dpkg -s libprotobuf-dev >/dev/null 2>&1 || missing+=(libprotobuf-dev)
   command -v jq >/dev/null || missing+=(jq)

@@ -29,6 +29,7 @@ mod flips;
 mod fuzz;
 mod gateway_sdk;
 mod golden;
+mod growth;
 mod guardians;
 mod health_speed;
 mod insurers_day;
@@ -114,6 +115,7 @@ pub(super) fn all() -> Vec<Check> {
         books_lost::CHECKS,
         fuzz::CHECKS,
         bench::CHECKS,
+        growth::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

@@ -59,6 +59,8 @@ struct Shared {
     valid: AtomicU64,
     /// When the last VALID came, and the longest wait for one since somebody asked.
     pulse: Mutex<(Instant, Duration)>,
+    /// The longest transaction since somebody asked.
+    slowest: Mutex<Duration>,
     errors: Mutex<BTreeMap<String, u64>>,
     /// How many transactions of a steady load were sent again so often.
     resends: Mutex<[u64; steady::RESENDS_MAX + 1]>,
@@ -68,6 +70,8 @@ struct Shared {
 enum Style {
     /// One transaction after the other, each once, by so many clients.
     Once(usize),
+    /// The same by this user, at whichever peer of their organisation answers, with the SDK's own deadlines.
+    AtHome(usize, &'static str),
     /// So many each second; none is given up before it was sent again a few times.
     Steady(u64),
 }
@@ -78,6 +82,11 @@ impl Load {
     /// Starts `clients` clients, in turn at the peers named; at all peers if none is named.
     pub(super) fn start(trial: &Trial, clients: usize, peers: &[&str]) -> Outcome<Self> {
         Self::begin(trial, Style::Once(clients), peers)
+    }
+
+    /// Starts `clients` clients of one user, whose SDK chooses the peer.
+    pub(super) fn at_home(trial: &Trial, clients: usize, user: &'static str) -> Outcome<Self> {
+        Self::begin(trial, Style::AtHome(clients, user), &[])
     }
 
     /// Starts a load of `rate` transactions each second at all peers there are by now.
@@ -93,6 +102,7 @@ impl Load {
             log: Mutex::new(file),
             valid: AtomicU64::new(0),
             pulse: Mutex::new((Instant::now(), Duration::ZERO)),
+            slowest: Mutex::default(),
             errors: Mutex::new(BTreeMap::new()),
             resends: Mutex::default(),
         });
@@ -128,6 +138,16 @@ impl Load {
     /// The longest wait for a VALID since this was asked last.
     pub(super) fn longest_pause(&self) -> Duration {
         std::mem::take(&mut lock(&self.shared.pulse).1)
+    }
+
+    /// The longest transaction, from its proposal to its end, since this was asked last.
+    pub(super) fn slowest(&self) -> Duration {
+        std::mem::take(&mut lock(&self.shared.slowest))
+    }
+
+    /// How many transactions failed.
+    pub(super) fn failed(&self) -> u64 {
+        lock(&self.shared.errors).values().sum()
     }
 
     /// How often what failed; failures are expected while nodes are down.
@@ -196,9 +216,15 @@ fn work(shared: &Shared, dir: &Path, style: &Style, peers: Vec<String>) -> Outco
         .map_err(|error| Failure::new(Code::Short, error))?;
     let session = Session::open(dir)?;
     runtime.block_on(async {
-        let contracts = contracts(&session, &peers)?;
+        let contracts = match style {
+            Style::AtHome(_, user) => {
+                let gateway = session.gateway(session.file().user(user)?, None)?;
+                vec![gateway.network(CHANNEL).contract(CHAINCODE)]
+            }
+            _ => contracts(&session, &peers)?,
+        };
         match *style {
-            Style::Once(clients) => {
+            Style::Once(clients) | Style::AtHome(clients, _) => {
                 let clients = (0..clients).map(|number| client(shared, &contracts, number));
                 futures::future::join_all(clients).await;
             }
@@ -244,7 +270,10 @@ async fn client(shared: &Shared, contracts: &[Contract], client: usize) {
         // The next peer after each transaction: one that is down holds nobody up for long.
         let contract = &contracts[(client + number) % contracts.len()];
         let key = format!("{run:08x}-{client}-{number}");
-        if let Err(error) = attempt(shared, contract, &key).await {
+        let begun = Instant::now();
+        let done = attempt(shared, contract, &key).await;
+        shared.took(begun.elapsed());
+        if let Err(error) = done {
             *lock(&shared.errors).entry(from_sdk(&error).code().to_owned()).or_default() += 1;
             tokio::time::sleep(PAUSE).await;
         }
@@ -274,6 +303,11 @@ impl Shared {
     fn note(&self, line: &str) {
         // A log that cannot be written must not look like a promise kept.
         writeln!(lock(&self.log), "{line}").expect("the log of acknowledgements can be written");
+    }
+
+    fn took(&self, time: Duration) {
+        let mut slowest = lock(&self.slowest);
+        *slowest = time.max(*slowest);
     }
 
     fn beat(&self) {

@@ -45,21 +45,24 @@ pub(super) const CHECKS: &[Check] = &[
 /// What `carecord bench -o json` reports.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Report {
-    in_flight: usize,
+    pub(super) in_flight: usize,
     seconds: f64,
     committed: u64,
     pub(super) committed_per_second: f64,
     p50_ms: f64,
     p95_ms: f64,
-    p99_ms: f64,
+    pub(super) p99_ms: f64,
     pub(super) cpu_ms_per_tx: f64,
     cpu_seconds: BTreeMap<String, f64>,
     disk_bytes_per_tx: f64,
     fsyncs: BTreeMap<String, u64>,
     share_of_limit: f64,
     verify_us: f64,
-    errors: u64,
-    error_kinds: BTreeMap<String, u64>,
+    /// The released commit does not tell it.
+    #[serde(default)]
+    pub(super) turned_away: u64,
+    pub(super) errors: u64,
+    pub(super) error_kinds: BTreeMap<String, u64>,
 }
 
 async fn submit(context: &Context) -> Outcome<Finding> {
@@ -154,7 +157,7 @@ async fn valid_in_chain(trial: &Trial, context: &Context) -> Outcome<u64> {
     Ok(export.valid)
 }
 
-fn best(reports: &[Report]) -> Outcome<&Report> {
+pub(super) fn best(reports: &[Report]) -> Outcome<&Report> {
     reports
         .iter()
         .max_by(|a, b| a.committed_per_second.total_cmp(&b.committed_per_second))
@@ -180,7 +183,7 @@ fn by_process(report: &Report) -> String {
     report.cpu_seconds.iter().map(one).collect::<Vec<_>>().join(", ")
 }
 
-fn with_errors(finding: Finding, reports: &[Report]) -> Finding {
+pub(super) fn with_errors(finding: Finding, reports: &[Report]) -> Finding {
     let errors: u64 = reports.iter().map(|report| report.errors).sum();
     if errors == 0 {
         return finding;

@@ -155,13 +155,7 @@ impl Desk {
 
     /// Lets every claim be paid that has flags, as those have for which no patient has signed.
     async fn clear(&self) -> Outcome<()> {
-        for claim in self.claims().await? {
-            if claim["flags"].as_array().is_some_and(|flags| !flags.is_empty()) {
-                let id = claim["id"].as_str().unwrap_or_default();
-                self.run(&format!("claim clear {id} --as insurer-clerk")).await?;
-            }
-        }
-        Ok(())
+        self.run("claim clear --all --as insurer-clerk").await.map(drop)
     }
 
     /// The clerk gets a new encryption key, to which the patient's records are sealed again.

@@ -32,18 +32,24 @@ pub(super) const CHECKS: &[Check] = &[
         name: "bench-released",
         group: "promises",
         goal: "the load of `bench-submit` costs at most 1.05 of the released commit's processor time",
-        work: |context| Box::pin(speed(context)),
+        work: |context| Box::pin(speed(context, "submit", &[])),
+    },
+    Check {
+        name: "health-released",
+        group: "promises",
+        goal: "the same of the load of `bench-health`, with 200 patients",
+        work: |context| Box::pin(speed(context, "health", &["--patients", "200"])),
     },
 ];
 
 const SUITES: &[Suite<'static>] =
     &[Suite { package: "carecord", target: "it", names: &["released::"], tests_min: 3 }];
 
-async fn speed(context: &Context) -> Outcome<Finding> {
+async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outcome<Finding> {
     let released = Context { binary: released_program(context).await?, ..context.clone() };
     let old = Trial::up(&released, "bench-released", BENCH).await?;
     let new = Trial::up(context, "bench-current", BENCH).await?;
-    let load = |trial| bench::run(trial, "submit", IN_FLIGHT, SECONDS, &[]);
+    let load = |trial| bench::run(trial, kind, IN_FLIGHT, SECONDS, more);
     let mut rounds = Vec::new();
     for _ in 0..ROUNDS {
         rounds.push(tokio::try_join!(load(&new), load(&old))?);

@@ -1,0 +1,31 @@
+//! Topologies of any number of hospitals, of which a majority must endorse.
+
+/// A user of the first hospital.
+pub(super) const USER: &str = "client";
+
+/// Three orderers and a peer for each hospital; the first has `spare` more.
+pub(super) fn topology(hospitals: usize, spare: usize) -> String {
+    let names = Vec::from_iter((0..hospitals).map(|number| format!("H{number:02}")));
+    let orderers = ["orderer1", "orderer2", "orderer3"];
+    let mut text = format!("name = 'consortium'\n{}", organisation("Orderer", "orderer"));
+    text.extend(names.iter().map(|name| organisation(name, "peer")));
+    text.extend(orderers.map(|name| node(name, "Orderer")));
+    text.extend(names.iter().map(|name| node(&name.to_lowercase(), name)));
+    text.extend((0..spare).map(|number| node(&format!("spare{number}"), "H00")));
+    text + &format!(
+        "[[channels]]\nname = 'care'\norganisations = {names:?}\norderers = {orderers:?}\n\
+         [[channels.chaincodes]]\nname = 'bench'\nversion = '1.0'\n\
+         [[users]]\nname = '{USER}'\norganisation = 'H00'\nrole = 'practitioner'\n"
+    )
+}
+
+fn organisation(name: &str, role: &str) -> String {
+    let domain = format!("{}.carecord.test", name.to_lowercase());
+    format!(
+        "[[organisations]]\nname = '{name}'\nmsp_id = '{name}MSP'\ndomain = '{domain}'\nrole = '{role}'\n"
+    )
+}
+
+fn node(name: &str, organisation: &str) -> String {
+    format!("[[nodes]]\nname = '{name}'\norganisation = '{organisation}'\n")
+}

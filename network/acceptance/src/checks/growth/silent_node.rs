@@ -1,0 +1,104 @@
+//! A broken line: the check runs itself again in a network namespace of its own, and drops one node's packets there.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use carecord::chain;
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
+use carecord::state::{NodeEntry, read_text};
+use serde_json::Value;
+
+use super::consortium::{USER, topology};
+use super::spent::process;
+use crate::chains::judge;
+use crate::load::Load;
+use crate::program::Program;
+use crate::trial::{CHANNEL, Trial};
+use crate::{Context, Finding};
+
+pub(super) const NAME: &str = "silent-node";
+/// Set for the run in the namespace.
+const INSIDE: &str = "CARECORD_OWN_NAMESPACE";
+const CLIENTS: usize = 8;
+const SILENT_SECONDS: usize = 30;
+/// Between two silences. TCP sends again at twice the distance each time, so a line may stay unused for as long as it was broken.
+const REST_SECONDS: usize = 30;
+const CALL_MAX: Duration = Duration::from_secs(2);
+const ELECTION_MAX: Duration = Duration::from_secs(3);
+const PATIENCE: Duration = Duration::from_secs(1_800);
+
+pub(super) async fn check(context: &Context) -> Outcome<Finding> {
+    let silent = context.scaled(SILENT_SECONDS, 5);
+    if std::env::var_os(INSIDE).is_some() {
+        return inside(context, silent).await;
+    }
+    let report = context.work.join("silent-node.json");
+    let again = Program::new("unshare")
+        .args(["--net", "--map-root-user"])
+        .args([context.binary.with_file_name("carecord-acceptance")])
+        .env(INSIDE, "1")
+        .env("ONLY", NAME)
+        .env("CARECORD_REPORT", &report)
+        .without(&["CARECORD_STATUS"]);
+    let said = again.run(PATIENCE).await?;
+    let report = read_text(&report).map_err(|_| Failure::new(Code::Short, said.last_words()))?;
+    let report: Value = serde_json::from_str(&report).unwrap_or_default();
+    let told = |field: &str| report["checks"][0][field].as_str().unwrap_or_default();
+    let finding = Finding::new(told("figure"), said.ok).remark(told("remark"));
+    Ok(context.scale_remark(finding, &format!("{silent} s")))
+}
+
+async fn inside(context: &Context, silent: usize) -> Outcome<Finding> {
+    Program::new("ip").args(["link", "set", "lo", "up"]).succeed(PATIENCE).await?;
+    let trial = Trial::up(context, NAME, &topology(3, 1)).await?;
+    let load = Load::at_home(&trial, CLIENTS, USER)?;
+    let pause = |seconds: usize| tokio::time::sleep(Duration::from_secs(seconds as u64));
+    let (mut times, mut in_time) = (Vec::new(), true);
+    for node in trial.nodes() {
+        load.wait_for(CLIENTS as u64, PATIENCE).await?;
+        let leads = trial.leader().await? == node.name;
+        drop_packets_of(node).await?;
+        pause(silent).await;
+        nft("delete table inet silence").await?;
+        pause(context.scaled(REST_SECONDS, 5)).await;
+        chain::settle(trial.session(), CHANNEL).await?;
+        let slowest = load.slowest();
+        in_time &= slowest <= if leads { ELECTION_MAX } else { CALL_MAX };
+        let role = if leads { " (leader)" } else { "" };
+        times.push(format!("{}{role} {:.1} s", node.name, slowest.as_secs_f64()));
+    }
+    let (failed, errors) = (load.failed(), load.errors());
+    let verdict = judge(&trial, &load.stop()?).await?;
+    let figure = format!("longest transaction: {}; {verdict}", times.join(", "));
+    Ok(Finding::new(figure, in_time && failed == 0 && verdict.ok()).remark(errors))
+}
+
+/// To and from every port that the node has: those at which it listens, and those of its own connections.
+async fn drop_packets_of(node: &NodeEntry) -> Outcome<()> {
+    let sockets = Program::new("ss").args(["-Htanp"]).succeed(PATIENCE).await?.out;
+    let owner = format!("pid={},", process(node)?.pid());
+    let mut rules = BTreeSet::new();
+    for socket in sockets.lines().filter(|line| line.contains(&owner)) {
+        let mut ports = socket.split_whitespace().skip(3).filter_map(|it| it.rsplit(':').next());
+        let (Some(own), Some(other)) = (ports.next(), ports.next()) else { continue };
+        // One port may serve connections of several processes to different ends.
+        let other = if other == "*" { "1-65535" } else { other };
+        rules.extend(
+            [(own, other), (other, own)]
+                .map(|(from, to)| format!("tcp sport {from} tcp dport {to} drop;")),
+        );
+    }
+    if rules.is_empty() {
+        return Err(Failure::new(Code::Short, "no socket of it was found").at(&node.name));
+    }
+    let rules = String::from_iter(rules);
+    nft(&format!(
+        "table inet silence {{ chain arriving {{ type filter hook input priority 0; {rules} }}; }}"
+    ))
+    .await
+}
+
+async fn nft(command: &str) -> Outcome<()> {
+    Program::new("nft").args([command]).succeed(PATIENCE).await.map(drop)
+}
