@@ -85,7 +85,7 @@ impl Chart {
     async fn share(&mut self) -> Outcome<()> {
         let size = self.records.len();
         let grant = ["consent grant --to doctor-b --as alice", "consent complete --as alice"];
-        self.step("grant", grant, 1 + size / UNDER_WAY / 2).await?;
+        self.step("grant", grant, amid_batches(size)).await?;
         counted("shares for the doctor", self.shares_for(&self.doctor).await?, size * KEEPERS)?;
         let trail = self.trial.done(|| self.patient.my_audit()).await?;
         let opens = trail.iter().filter(|entry| entry.act == Act::Open).count();
@@ -104,7 +104,7 @@ impl Chart {
 
     async fn keep(&mut self) -> Outcome<()> {
         let size = self.records.len();
-        self.step("rotate", ["key rotate --as alice"; 2], 1 + size / UNDER_WAY / 2).await?;
+        self.step("rotate", ["key rotate --as alice"; 2], amid_batches(size)).await?;
         let session = self.trial.session();
         self.patient = session.person(session.file().user("alice")?, CHANNEL)?;
         counted("shares for the new key", self.shares_for(&self.patient).await?, size * KEEPERS)?;
@@ -161,6 +161,11 @@ impl Chart {
         }
         Ok(shares)
     }
+}
+
+/// Blocks after which a command has made its change, and opened some of so many records.
+fn amid_batches(size: usize) -> usize {
+    2 + size / UNDER_WAY / 2
 }
 
 fn counted(what: &str, found: usize, expected: usize) -> Outcome<()> {
