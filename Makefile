@@ -16,7 +16,8 @@ demo: setup
 	"$$CARECORD_CACHE/bin/carecord" demo $(ARGS)
 
 ## release: the program for servers, optimised for speed (half an hour the first time)
-release: setup
+release:
+	scripts/setup.sh
 	scripts/release.sh
 	. scripts/env.sh
 	echo "$$CARECORD_CACHE/dist/carecord"

@@ -3,6 +3,7 @@
 export CARECORD_CACHE=${CARECORD_CACHE:-$HOME/.cache/carecord}
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$CARECORD_CACHE/target}
 export ROCKSDB_LIB_DIR=$CARECORD_CACHE/rocksdb-0.19.0+11.8.1
+ROCKSDB_FOR_SERVERS=$ROCKSDB_LIB_DIR/servers
 export ROCKSDB_STATIC=1
 # For the builds outside the workspace, which network/bindgen does not reach.
 BINDGEN_EXTRA_CLANG_ARGS=-I$(gcc -print-file-name=include)

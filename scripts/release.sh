@@ -5,6 +5,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
+scripts/rocksdb.sh servers
+ROCKSDB_LIB_DIR=$ROCKSDB_FOR_SERVERS
 host=$(rustc -vV | sed -n 's/^host: //p')
 record=network/profile/$host.gz
 if [ -f "$record" ]; then
