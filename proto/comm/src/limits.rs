@@ -43,13 +43,15 @@ pub(crate) const CROWD_DIVISOR: usize = 3;
 /// ... unless none could for so long: then the places are held by calls that only wait.
 pub(crate) const CROWD_PATIENCE: Duration = Duration::from_secs(5);
 /// Callers who are turned away are told to come again so far apart, not sooner than the second and not later than the third.
-pub(crate) const RETURN_DISTANCE: Duration = Duration::from_millis(3);
+pub(crate) const RETURN_DISTANCE: Duration = Duration::from_millis(5);
 pub(crate) const RETURN_MIN: Duration = Duration::from_millis(250);
-pub(crate) const RETURN_MAX: Duration = Duration::from_secs(30);
+pub(crate) const RETURN_MAX: Duration = Duration::from_secs(60);
 /// Further places of a server, for calls that end a transaction.
 pub(crate) const ENDING_CALLS: usize = 16_384;
 /// How long the rest of a request that is turned away is waited for.
-pub(crate) const REFUSED_WAIT: Duration = Duration::from_millis(500);
+pub(crate) const REFUSED_WAIT: Duration = Duration::from_secs(15);
+/// Calls that a client may give up before the server has looked at them; at more the connection ends.
+pub(crate) const UNSEEN_RESETS: usize = 1024;
 /// One address gets one part in this many of a server's connections, ...
 const ADDRESS_SHARE_DIVISOR: usize = 4;
 /// ... but at least this many: several nodes and clients may share a host.

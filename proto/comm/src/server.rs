@@ -311,6 +311,7 @@ fn http_builder(limits: &Limits) -> http2::Builder<TokioExecutor> {
         .initial_stream_window_size(limits::STREAM_WINDOW_BYTES)
         .initial_connection_window_size(limits::CONNECTION_WINDOW_BYTES)
         .max_concurrent_streams(limits.calls_per_connection)
+        .max_pending_accept_reset_streams(limits::UNSEEN_RESETS)
         .max_header_list_size(limits::MAX_HEADER_BYTES)
         .keep_alive_interval(limits::SERVER_PING_INTERVAL)
         .keep_alive_timeout(limits::PING_TIMEOUT)
