@@ -102,3 +102,24 @@ fn assert_denied(dir: &str, record: &str, user: &str) {
     assert_eq!(shown["validation_code"], "VALID", "{shown}");
     assert!(shown["block"].is_u64() && shown["position"].is_u64(), "{shown}");
 }
+
+#[test]
+fn a_full_disk_is_a_failure_and_a_revocation_names_the_grant_that_is_left() {
+    let network = Running::with_people(&["alice", "doctor-b"]);
+    let command = |line: &str| {
+        let mut command = network.program(env!("CARGO_BIN_EXE_carecord"));
+        command.args(line.split(' '));
+        command
+    };
+    network.write("note.txt", &"a note");
+    network.run("record add note.txt --as alice");
+    for line in ["record open --as alice", "audit export --as alice"] {
+        let full = std::fs::File::create("/dev/full").unwrap();
+        let said = command(line).stdout(full).output().unwrap().stderr;
+        assert!(String::from_utf8_lossy(&said).contains("CR-NET-013"), "{line}");
+    }
+    let grants = [(); 2].map(|()| network.run("consent grant --to doctor-b --as alice"));
+    let [left, ended] = grants.each_ref().map(|it| it["grant"]["id"].as_str().unwrap());
+    let said = command(&format!("consent revoke {ended} --as alice")).output().unwrap().stderr;
+    assert!(String::from_utf8_lossy(&said).contains(left));
+}

@@ -63,9 +63,16 @@ impl Output {
 
     /// Prints JSON in either format, as it is made; a failure if it could not be written whole.
     pub fn document(self, value: &impl Serialize) -> Outcome<()> {
+        self.whole(|out| {
+            serde_json::to_writer_pretty(&mut *out, value)?;
+            writeln!(out)
+        })
+    }
+
+    /// Prints what `write` writes, or fails; the reader at the other end of a pipe may have had enough.
+    pub fn whole(self, write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>) -> Outcome<()> {
         let mut out = std::io::BufWriter::new(std::io::stdout().lock());
-        let written = serde_json::to_writer_pretty(&mut out, value).map_err(std::io::Error::from);
-        match written.and_then(|()| writeln!(out)).and_then(|()| out.flush()) {
+        match write(&mut out).and_then(|()| out.flush()) {
             Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
                 Err(Failure::file("standard output".as_ref(), &error))
             }

@@ -159,16 +159,17 @@ async fn grant(caller: &Caller, to: &str, what: &What, output: Output) -> Outcom
 
 async fn complete(me: &Acting, thing: Thing) -> Outcome<()> {
     let mut grants = me.ask(async |person| person.my_grants().await).await?;
-    grants.retain(|it| {
-        it.effect == Effect::Permit && it.revoked.is_none() && it.until > now_unix_s()
-    });
-    grants.retain(|it| matches!(it.grantee, Grantee::Subject { .. }));
+    grants.retain(|it| permits(it) && matches!(it.grantee, Grantee::Subject { .. }));
     let grant = meant("grant", grants, |grant| grant.id.to_string(), thing.id.as_deref())?;
     let own = Purpose::PatientRequest;
     let keyless = me.ask(async |person| person.hand_on_covered(&grant, own).await).await?;
     keyless.iter().for_each(|record| me.note(&left_out(record)));
     me.show("grant", &grant);
     Ok(())
+}
+
+fn permits(grant: &Entry) -> bool {
+    grant.effect == Effect::Permit && grant.revoked.is_none() && grant.until > now_unix_s()
 }
 
 /// Says that a reader cannot open a record although they may.
@@ -216,8 +217,8 @@ async fn revoke(caller: &Caller, grant: Option<&str>, output: Output) -> Outcome
     let grants = person.my_grants().await.map_err(|error| from_sdk(&error))?;
     let now = now_unix_s();
     // One that was revoked can be named again: what broke off after that is brought to its end.
-    let may = |it: &Entry| it.until > now && (it.revoked.is_none() || grant.is_some());
-    let hold = grants.into_iter().filter(may);
+    let may = |it: &&Entry| it.until > now && (it.revoked.is_none() || grant.is_some());
+    let hold = grants.iter().filter(may);
     let found = meant("grant", hold, |grant| grant.id.to_string(), grant)?;
     if found.revoked.is_none() {
         person.end_grant(&found.id).await.map_err(|error| from_sdk(&error))?;
@@ -238,6 +239,10 @@ async fn revoke(caller: &Caller, grant: Option<&str>, output: Output) -> Outcome
     }
     let value = json!({"schema": "carecord.revocation/v1", "grant": found.id});
     output.result(&value, || format!("grant {} has ended", found.id));
+    let others = grants.iter().filter(|it| it.id != found.id && it.grantee == found.grantee);
+    for Entry { id, .. } in others.filter(|it| permits(it)) {
+        output.note(&format!("grant {id} to the same reader still holds"));
+    }
     Ok(())
 }
 

@@ -2,7 +2,6 @@
 
 mod files;
 
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use carecord_health::ids::{Id, MspId};
@@ -168,9 +167,7 @@ async fn open(
         None => {
             let opened =
                 person.open_record(&id, purpose).await.map_err(|error| from_sdk(&error))?;
-            let mut out = std::io::stdout().lock();
-            // The reader at the other end of a pipe may have had enough.
-            let _ = out.write_all(&opened.content).and_then(|()| out.flush());
+            output.whole(|out| out.write_all(&opened.content))?;
             opened.tx_id
         }
     };
