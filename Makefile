@@ -6,13 +6,13 @@ SHELL := /bin/bash
 .SILENT:
 .DEFAULT_GOAL := help
 
-## demo: bring up a network of seven processes and run the main job on it (release build)
+## demo: bring up a network of seven processes and run the main job on it
 demo: setup
 	. scripts/env.sh
 	echo "building carecord (minutes the first time, seconds after) ..." >&2
-	cargo build --release --locked -p carecord
+	cargo build --profile demo --locked -p carecord
 	mkdir -p "$$CARECORD_CACHE/bin"
-	ln -f "$$CARGO_TARGET_DIR/release/carecord" "$$CARECORD_CACHE/bin/carecord"
+	ln -f "$$CARGO_TARGET_DIR/demo/carecord" "$$CARECORD_CACHE/bin/carecord"
 	"$$CARECORD_CACHE/bin/carecord" demo $(ARGS)
 
 ## release: the program for servers, optimised for speed (half an hour the first time)
@@ -34,8 +34,8 @@ acceptance: setup
 	. scripts/env.sh
 	echo "building carecord for servers (half an hour the first time, seconds after) ..." >&2
 	scripts/release.sh
-	cargo build --release --locked -p carecord-acceptance
-	ln -f "$$CARGO_TARGET_DIR/release/carecord-acceptance" "$$CARECORD_CACHE/dist/carecord-acceptance"
+	cargo build --profile demo --locked -p carecord-acceptance
+	ln -f "$$CARGO_TARGET_DIR/demo/carecord-acceptance" "$$CARECORD_CACHE/dist/carecord-acceptance"
 	CARECORD_STATUS=$${CARECORD_STATUS-docs/status.md} "$$CARECORD_CACHE/dist/carecord-acceptance"
 
 ## compat: the public Rust interfaces against those of the released commit
