@@ -21,3 +21,12 @@ fi
 cargo build --profile dist --locked --target "$host" -p carecord
 mkdir -p "$CARECORD_CACHE/dist"
 ln -f "$CARGO_TARGET_DIR/$host/dist/carecord" "$CARECORD_CACHE/dist/carecord"
+
+# The compiler does not say whether the record knew the functions by their names; those that it inlined are in no program.
+[ -f "$record" ] || exit 0
+ours() { { grep -aoE '_ZN[0-9]+carecord[A-Za-z0-9_$.]+17h[0-9a-f]{16}E' || true; } | sort -u; }
+export LC_ALL=C
+recorded=$(ours < "$profile" | wc -l)
+found=$(comm -12 <(ours < "$profile") <(nm "$CARECORD_CACHE/dist/carecord" | ours) | wc -l)
+echo "the program has $found of the $recorded functions of ours that were recorded" >&2
+[ $((2 * found)) -gt "$recorded" ] || echo "warning: the record does not fit: scripts/profile.sh makes a new one" >&2
