@@ -13,7 +13,6 @@ use carecord_health::ids::Id;
 use carecord_health::vocabulary::Purpose;
 use carecord_sdk::health::{Person, approve_emergency, name_emergency};
 use carecord_sdk::{Contract, Error};
-use futures::{StreamExt, stream};
 
 use crate::registered::registered;
 use crate::trial::{CHANNEL, DEMO, Trial};
@@ -24,8 +23,6 @@ const REASON: &str = "found unconscious";
 /// How many shares a custodian releases to one reader on a day, and how often the client may need fewer than three of them.
 const QUOTA: usize = 200;
 const READS_MAX: usize = QUOTA * 3 / 2;
-/// Openings under way at any time.
-const IN_FLIGHT: usize = 8;
 
 /// Everyone who takes part.
 struct Ward<'a> {
@@ -104,10 +101,9 @@ pub(super) async fn broken(context: &Context) -> Outcome<Finding> {
 /// Opens the record again and again; how often it opened, and the first refusal.
 async fn until_refused(doctor: &Person, record: &Id) -> (usize, Result<(), Error>) {
     let mut reads = 1; // the one before
-    let opened = |_| retry(move || doctor.open_in_emergency(record));
-    let mut openings = stream::iter(0..=READS_MAX).map(opened).buffer_unordered(IN_FLIGHT);
-    while let Some(opened) = openings.next().await {
-        match opened {
+    // One after the other: a refusal could overtake the last read.
+    while reads <= READS_MAX {
+        match retry(|| doctor.open_in_emergency(record)).await {
             Ok(_) => reads += 1,
             Err(error) => return (reads, Err(error)),
         }
