@@ -26,7 +26,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "overload",
         group: "growth",
-        goal: "4, 16, 64 times the best number of callers: 0.9 of its rate, no failure, p99 under 2 s, memory at 64 within twice that at 4",
+        goal: "4, 16, 64 times the best number of callers: 0.9 of the best rate, no failure, p99 under 2 s, memory at 64 within twice that at 4",
         work: |context| Box::pin(overload::check(context)),
     },
     Check {

@@ -9,7 +9,7 @@ use crate::{Context, Finding};
 
 const USUAL: [usize; 3] = [64, 256, 512];
 const USUAL_SECONDS: usize = 10;
-const TIMES: [usize; 3] = [4, 16, 64];
+const TIMES: [usize; 4] = [1, 4, 16, 64];
 const SECONDS: usize = 40;
 const SHARE_MIN: f64 = 0.9;
 const P99_MS_MAX: f64 = 2_000.0;
@@ -20,22 +20,25 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     for callers in USUAL {
         usual.push(served(context, callers, USUAL_SECONDS).await?.0);
     }
-    let (best, _) = served(context, bench::best(&usual)?.in_flight, SECONDS).await?;
-    let (mut reports, mut peaks, mut lines, mut ok) = (Vec::new(), Vec::new(), Vec::new(), true);
+    let callers = bench::best(&usual)?.in_flight;
+    let (mut reports, mut peaks) = (Vec::new(), Vec::new());
     for times in TIMES {
-        let (report, peak) = served(context, best.in_flight * times, SECONDS).await?;
-        let share = report.committed_per_second / best.committed_per_second;
-        ok &= share >= SHARE_MIN && report.p99_ms < P99_MS_MAX && report.errors == 0;
-        lines.push(format!(
-            "{times} times: {share:.2}, p99 {:.0} ms, {} turned away, {} failed, {peak:.0} MiB",
-            report.p99_ms, report.turned_away, report.errors
-        ));
+        let (report, peak) = served(context, callers * times, SECONDS).await?;
         reports.push(report);
         peaks.push(peak);
     }
-    ok &= peaks[2] <= peaks[0] * MEMORY_RATIO_MAX;
-    let (rate, callers) = (best.committed_per_second, best.in_flight);
-    let figure = format!("{rate:.0} tx/s with {callers} callers; {}", lines.join("; "));
+    // The short runs may have missed the best number.
+    let best = bench::best(&reports)?.committed_per_second;
+    let (mut figure, mut ok) =
+        (format!("best {best:.0} tx/s"), peaks[3] <= peaks[1] * MEMORY_RATIO_MAX);
+    for (report, peak) in reports.iter().zip(peaks).skip(1) {
+        let bench::Report { in_flight, p99_ms, turned_away, errors, .. } = *report;
+        let share = report.committed_per_second / best;
+        ok &= share >= SHARE_MIN && p99_ms < P99_MS_MAX && errors == 0;
+        figure += &format!(
+            "; {in_flight} callers: {share:.2}, p99 {p99_ms:.0} ms, {turned_away} turned away, {errors} failed, {peak:.0} MiB"
+        );
+    }
     Ok(bench::with_errors(Finding::new(figure, ok).details(&reports), &reports))
 }
 
