@@ -60,8 +60,12 @@ async fn command(context: &Context, target: &str) -> Outcome<Finding> {
 }
 
 async fn first_run(context: &Context) -> Outcome<Finding> {
-    let now = cold_minutes(context, HEAD, &context.work.join("first-cache")).await?;
-    let released = cold_minutes(context, RELEASED, &checkout::released_cache()).await?;
+    let (cache, released_cache) = (context.work.join("first-cache"), checkout::released_cache());
+    // Side by side: a machine's neighbours change its speed from one half hour to the next.
+    let (now, released) = tokio::try_join!(
+        cold_minutes(context, HEAD, &cache),
+        cold_minutes(context, RELEASED, &released_cache)
+    )?;
     let ratio = now / released;
     let figure = format!("{ratio:.2}: {now:.1} processor minutes, {RELEASED} takes {released:.1}");
     Ok(Finding::new(figure, ratio <= FIRST_RUN_RATIO_MAX))

@@ -13,7 +13,7 @@ use crate::{Check, Context, Finding};
 const TABLE: &str = "docs/threats.md";
 const ROWS_MIN: usize = 50;
 /// Folders and their crates, the longest first.
-const PACKAGES: [(&str, &str); 16] = [
+const PACKAGES: [(&str, &str); 18] = [
     ("chaincode/cases/", "carecord-cases"),
     ("chaincode/health/", "carecord-health"),
     ("orderer/blocks/", "carecord-blocks"),
@@ -24,6 +24,8 @@ const PACKAGES: [(&str, &str); 16] = [
     ("proto/comm/", "carecord-comm"),
     ("msp/ca/", "carecord-ca"),
     ("chaincode/", "carecord-chaincode"),
+    ("monitoring/", "carecord-monitoring"),
+    ("sdk/client/", "carecord-client"),
     ("sdk/rust/", "carecord-sdk"),
     ("network/", "carecord"),
     ("orderer/", "carecord-orderer"),
@@ -109,6 +111,11 @@ mod tests {
         assert_eq!(of("network/tests/mistakes.rs::a_full_disk").1, "mistakes");
         assert_eq!(of("peer/ledger/src/a/b.rs::c"), ("carecord-ledger", "lib".into(), "c".into()));
         assert_eq!(parse("elsewhere/tests/it/a.rs::b"), None);
+    }
+
+    #[test]
+    fn every_test_of_the_table_has_its_crate() {
+        assert_eq!(tests(include_str!("../../../../docs/threats.md")).err(), None);
     }
 
     #[test]
