@@ -53,8 +53,11 @@ impl Commit {
 
     /// Waits until the gateway's peer has committed the transaction, valid or not.
     pub async fn status(&self) -> Result<Status, Error> {
-        if let Some(told) = self.told.clone() {
-            let gateway = &self.network.gateway;
+        let Network { gateway, followed, .. } = &self.network;
+        // The word of another peer is not enough: the next call has to see the transaction.
+        if followed.as_ref().is_some_and(|stream| stream.line == gateway.lines.current())
+            && let Some(told) = self.told.clone()
+        {
             let is_only = !gateway.lines.are_several();
             let patience = if is_only { gateway.deadlines.commit_status } else { STREAM_PATIENCE };
             match tokio::time::timeout(patience, told).await {

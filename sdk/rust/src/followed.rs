@@ -24,6 +24,8 @@ type Awaited = Mutex<Option<HashMap<String, oneshot::Sender<Status>>>>;
 /// A channel's stream of blocks; it ends with the last who holds this.
 pub(crate) struct Followed {
     awaited: Arc<Awaited>,
+    /// On which of the gateway's lines it runs.
+    pub(crate) line: usize,
     _reading: JoinSet<()>,
 }
 
@@ -33,11 +35,12 @@ impl Followed {
     /// Returns once the stream runs: no later transaction is missed.
     pub(crate) async fn of(network: &Network) -> Result<Self, Error> {
         let mut blocks = events::filtered_blocks(network, Start::Newest).await?;
+        let line = network.gateway.lines.current();
         blocks.try_next().await?.ok_or(Error::Answer("a stream of blocks that ends"))?;
         let awaited = Arc::new(Mutex::new(Some(HashMap::new())));
         let mut reading = JoinSet::new();
         reading.spawn(read(blocks, Arc::clone(&awaited)));
-        Ok(Self { awaited, _reading: reading })
+        Ok(Self { awaited, line, _reading: reading })
     }
 
     /// To be called before the transaction is submitted; none if the stream has ended.

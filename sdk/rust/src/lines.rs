@@ -31,9 +31,14 @@ impl Lines {
         self.all.len() > 1
     }
 
+    /// The number of the line that is taken first.
+    pub(crate) fn current(&self) -> usize {
+        self.current.load(Ordering::Relaxed)
+    }
+
     /// Of the peer that is asked first.
     pub(crate) fn presence(&self) -> &Presence {
-        &self.all[self.current.load(Ordering::Relaxed)].1
+        &self.all[self.current()].1
     }
 
     /// The first thing that a peer says to `call`, which may reach several.
@@ -51,7 +56,7 @@ impl Lines {
         &self,
         call: impl Fn(Channel) -> F,
     ) -> Result<T, Status> {
-        let first = self.current.load(Ordering::Relaxed);
+        let first = self.current();
         let mut asking = InTurn::new((first..self.all.len()).chain(0..first).map(|at| {
             let (channel, presence) = &self.all[at];
             let answer = call(channel.clone());
