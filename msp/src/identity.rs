@@ -9,6 +9,7 @@ use carecord_proto::common::msp_role::MspRoleType;
 
 use crate::member::Member;
 use crate::msp::Core;
+use crate::multiples::together::{self, Signed};
 use crate::signature::{self, Ecdsa};
 use crate::x509::key::PublicKey;
 use crate::{Error, attributes, principal};
@@ -101,6 +102,26 @@ impl Identity {
             }
         };
         if good { Ok(()) } else { Err(signature::Error::Invalid.into()) }
+    }
+
+    /// For each identity, whether its signature over `payload` and its own bytes is known to pass [`Identity::verify`]: asked
+    /// together that takes less than half the time. `false` says nothing, and is the answer for all that endorse seldom.
+    pub fn are_known_to_endorse(payload: &[u8], signatures: &[(&Self, &[u8])]) -> Vec<bool> {
+        let (mut asked, mut known) = (Vec::new(), Vec::new());
+        for (identity, signature) in signatures {
+            let signed = identity.endorsing(payload, signature);
+            known.push(signed.is_some());
+            asked.extend(signed);
+        }
+        let answered = known.iter_mut().filter(|was_asked| **was_asked);
+        answered.zip(together::hold(&asked)).for_each(|(known, holds)| *known = holds);
+        known
+    }
+
+    fn endorsing(&self, payload: &[u8], signature: &[u8]) -> Option<Signed<'_>> {
+        let PublicKey::Ecdsa(key) = &self.member.certificate.key else { return None };
+        let numbers = Ecdsa::from_der(signature).ok().filter(|it| it.is_low_s(key.curve))?;
+        key.signed(&self.core.signature_hash.hash([payload, &self.serialized[..]])?, &numbers)
     }
 
     fn digest(&self, message: &[u8]) -> Result<Vec<u8>, Error> {

@@ -6,15 +6,18 @@
 //!
 //! *Invariant:* only a "yes" counts. Whoever gets a "no" asks the library, which alone refuses a signature.
 
+mod kept;
 mod point;
 mod residue;
+pub(crate) mod together;
 
 use std::fmt;
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 
+use kept::{Kept, Room};
 use point::{Affine, Jacobian};
 use residue::{Order, Residue, Words, is_proper, words};
+use together::{Signed, Table};
 
 use crate::cache::CAPACITY;
 use crate::signature::hex_bytes;
@@ -34,20 +37,19 @@ const GENERATOR: [&[u8; 32]; 2] = [
     &hex_bytes("4fe342e2fe1a7f9b8ee7eb4a7c0f9e162bce33576b315ececbb6406837bf51f5"),
 ];
 
-static KEYS: AtomicUsize = AtomicUsize::new(0);
+static WITH_MULTIPLES: Room = Room::new(USES_MIN, KEYS_MAX);
+/// A table costs as much as a hundred checks save by it; all of them take 17 MiB at most.
+static WITH_TABLE: Room = Room::new(100, 64);
 
 /// A key and how often it was asked for.
 pub(crate) struct OftenUsed {
     key: Affine,
-    uses: AtomicU32,
-    multiples: OnceLock<Counted>,
+    multiples: Kept<Multiples>,
+    table: Kept<Table>,
 }
 
 /// `digit * 2^(PART_BITS * part)` times a point, by part and odd digit.
 pub(crate) struct Multiples<const ODD: usize = 8>(Vec<[Affine; ODD]>);
-
-/// Multiples that count towards [`KEYS_MAX`].
-struct Counted(Multiples);
 
 fn affine([x, y]: [&[u8; 32]; 2]) -> Affine {
     Affine { x: Residue::new(&words(x)), y: Residue::new(&words(y)) }
@@ -64,27 +66,25 @@ fn generator() -> Option<&'static Multiples<64>> {
 impl OftenUsed {
     /// A key by its coordinates, which somebody has found to be a point of the curve.
     pub(crate) fn new(x: &[u8; 32], y: &[u8; 32]) -> Self {
-        OftenUsed { key: affine([x, y]), uses: AtomicU32::new(0), multiples: OnceLock::new() }
+        let (multiples, table) = (Kept::within(&WITH_MULTIPLES), Kept::within(&WITH_TABLE));
+        OftenUsed { key: affine([x, y]), multiples, table }
     }
 
     /// Counts a use; the key's multiples if it is used often.
     pub(crate) fn multiples(&self) -> Option<&Multiples> {
-        if self.uses.load(Ordering::Relaxed) < USES_MIN {
-            self.uses.fetch_add(1, Ordering::Relaxed);
-            return None;
-        }
-        if self.multiples.get().is_none() {
-            let made = Counted::of(self.key)?;
-            // Somebody else may have been faster; then these are dropped.
-            let _ = self.multiples.set(made);
-        }
-        self.multiples.get().map(|Counted(multiples)| multiples)
+        self.multiples.get(|| Multiples::of(self.key))
+    }
+
+    /// Counts an endorsement; it as one of several that are checked [`together`], if the key endorses often.
+    pub(crate) fn signed(&self, numbers: &[[u8; 32]; 3]) -> Option<Signed<'_>> {
+        let [digest, r, s] = numbers.each_ref().map(words);
+        Some(Signed { table: self.table.get(|| Table::of(self.key))?, digest, r, s })
     }
 }
 
 impl fmt::Debug for OftenUsed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("OftenUsed").field("uses", &self.uses).finish_non_exhaustive()
+        f.debug_struct("OftenUsed").finish_non_exhaustive()
     }
 }
 
@@ -95,8 +95,8 @@ fn holds(of_key: &Multiples, digest: &Words, r: &Words, s: &Words) -> Option<boo
     }
     let inverse = Residue::<Order>::new(s).inverse()?;
     let share = |number: &Words| Residue::new(number).times(&inverse).number();
-    let Jacobian { x, z, .. } = sum((generator()?, &share(digest)), (of_key, &share(r)))?;
-    (z != Residue::ZERO).then(|| x == Residue::new(r).times(&z.square()))
+    let sum = sum((generator()?, &share(digest)), (of_key, &share(r)))?;
+    (sum.z != Residue::ZERO).then(|| sum.has_x(r))
 }
 
 /// Two points, each times a number, in a single pass over the digits of both (Straus); none of two zeros.
@@ -170,27 +170,6 @@ impl<const ODD: usize> Multiples<ODD> {
             });
         }
         sum
-    }
-}
-
-// === impl Counted ===
-
-impl Counted {
-    /// None if enough other keys have theirs.
-    fn of(key: Affine) -> Option<Self> {
-        let room = |keys| (keys < KEYS_MAX).then_some(keys + 1);
-        KEYS.fetch_update(Ordering::Relaxed, Ordering::Relaxed, room).ok()?;
-        let multiples = Multiples::of(key).map(Counted);
-        if multiples.is_none() {
-            KEYS.fetch_sub(1, Ordering::Relaxed);
-        }
-        multiples
-    }
-}
-
-impl Drop for Counted {
-    fn drop(&mut self) {
-        KEYS.fetch_sub(1, Ordering::Relaxed);
     }
 }
 

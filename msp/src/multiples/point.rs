@@ -1,6 +1,6 @@
 //! Points of P-256: sums with points that are known in plain coordinates, in a time that depends on them.
 
-use super::residue::{Field, Residue};
+use super::residue::{Field, Residue, Words};
 
 pub(super) type Coordinate = Residue<Field>;
 
@@ -30,6 +30,13 @@ impl From<Affine> for Jacobian {
 impl Affine {
     pub(super) fn negated(self) -> Self {
         Affine { x: self.x, y: Residue::ZERO.minus(&self.y) }
+    }
+
+    /// The sum, for who has the inverse of `other.x - self.x`.
+    pub(super) fn plus(&self, other: &Self, inverse: &Coordinate) -> Self {
+        let slope = other.y.minus(&self.y).times(inverse);
+        let x = slope.square().minus(&self.x).minus(&other.x);
+        Affine { x, y: slope.times(&self.x.minus(&x)).minus(&self.y) }
     }
 }
 
@@ -63,24 +70,18 @@ impl Jacobian {
         Jacobian { x: new_x, y: new_y, z: y.times(z).twice() }
     }
 
+    /// Whether it is a point, and this its first plain coordinate.
+    pub(super) fn has_x(&self, x: &Words) -> bool {
+        self.z != Residue::ZERO && self.x == Residue::new(x).times(&self.z.square())
+    }
+
     /// Plain coordinates of many points with a single division; none if a `z` is zero.
     pub(super) fn to_affine(points: &[Jacobian]) -> Option<Vec<Affine>> {
-        let mut product = Residue::ONE;
-        let mut before = Vec::with_capacity(points.len());
-        for point in points {
-            before.push(product);
-            product = product.times(&point.z);
-        }
-        let mut inverse = product.inverse()?;
-        let mut plain: Vec<Affine> = Vec::with_capacity(points.len());
-        for (point, before) in points.iter().zip(before).rev() {
-            let of_z = inverse.times(&before);
-            inverse = inverse.times(&point.z);
+        let inverses = Residue::inverses(&Vec::from_iter(points.iter().map(|point| point.z)))?;
+        let plain = |(point, of_z): (&Jacobian, Coordinate)| {
             let square = of_z.square();
-            plain
-                .push(Affine { x: point.x.times(&square), y: point.y.times(&square.times(&of_z)) });
-        }
-        plain.reverse();
-        Some(plain)
+            Affine { x: point.x.times(&square), y: point.y.times(&square.times(&of_z)) }
+        };
+        Some(points.iter().zip(inverses).map(plain).collect())
     }
 }

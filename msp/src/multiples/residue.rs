@@ -250,6 +250,21 @@ impl<P: Prime> Residue<P> {
         Some(Residue(found, PhantomData).without_twos(twos))
     }
 
+    /// The inverses of many, out of that of their product (Montgomery's trick); none if one is zero.
+    pub(super) fn inverses(all: &[Self]) -> Option<Vec<Self>> {
+        let (mut product, mut inverses) = (Self::ONE, Vec::with_capacity(all.len()));
+        for number in all {
+            inverses.push(product);
+            product = product.times(number);
+        }
+        let mut inverse = product.inverse()?;
+        for (before, number) in inverses.iter_mut().zip(all).rev() {
+            *before = inverse.times(before);
+            inverse = inverse.times(number);
+        }
+        Some(inverses)
+    }
+
     /// The number divided by `2^twos`, of which there are at most 511, and brought into this form twice.
     fn without_twos(mut self, mut twos: usize) -> Self {
         // Nearly never: so few twos are in the inverses of small numbers only.

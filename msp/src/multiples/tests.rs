@@ -21,17 +21,29 @@ fn check(of_key: &Multiples, message: &[u8], [r, s]: &Signature) -> Option<bool>
     holds(of_key, &words(digest.as_ref().first_chunk().unwrap()), &words(r), &words(s))
 }
 
+fn signed<'a>(table: &'a Table, message: &[u8], [r, s]: &Signature) -> Signed<'a> {
+    let digest = words(digest(&SHA256, message).as_ref().first_chunk().unwrap());
+    Signed { table, digest, r: words(r), s: words(s) }
+}
+
 #[test]
 fn wycheproofs_verdicts_hold_but_where_a_sum_meets_a_rare_case() {
     let set = TestSet::load(TestName::EcdsaSecp256r1Sha256).unwrap();
-    let (mut good, mut rare) = (0, 0);
+    let (mut good, mut rare, mut good_together) = (0, 0, 0);
     for group in &set.test_groups {
         let of_key = Multiples::of(key(&group.key.key)).unwrap();
+        let table = Table::of(key(&group.key.key)).unwrap();
         for test in &group.tests {
             let Ok(numbers) = Ecdsa::from_strict_der(&test.sig) else { continue };
             let (Some(r), Some(s)) = (numbers.r_fixed(32), numbers.s_fixed(32)) else { continue };
             let signature = [r, s].map(|number| number.try_into().unwrap());
             let found = check(&of_key, &test.msg, &signature);
+            for times in [1, 40] {
+                let all = Vec::from_iter((0..times).map(|_| signed(&table, &test.msg, &signature)));
+                let holds = together::hold(&all).contains(&true);
+                assert!(!holds || test.result == TestResult::Valid, "{}", test.comment);
+                good_together += usize::from(holds);
+            }
             match test.result {
                 TestResult::Valid if found == Some(true) => good += 1,
                 TestResult::Valid => rare += 1,
@@ -40,6 +52,7 @@ fn wycheproofs_verdicts_hold_but_where_a_sum_meets_a_rare_case() {
         }
     }
     assert!(good > 150 && rare < 20, "{good} good, {rare} left to the library");
+    assert!(good_together > 2 * 150, "{good_together}");
 }
 
 #[test]
@@ -60,6 +73,27 @@ fn random_signatures_hold_and_no_changed_one_does() {
                 assert_ne!(check(&of_key, &message, &changed), Some(true));
             }
         }
+    }
+}
+
+#[test]
+fn of_signatures_that_are_checked_together_exactly_the_changed_one_is_not_known_to_hold() {
+    let made = |_| {
+        let pair = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
+        (Table::of(key(pair.public_key().as_ref())).unwrap(), pair)
+    };
+    let keys = Vec::from_iter((0..13).map(made));
+    for round in 0usize..260 {
+        let (message, count) = (round.to_be_bytes(), 1 + round % keys.len());
+        let mut all = Vec::from_iter(keys[..count].iter().map(|(table, pair)| {
+            let signature = pair.sign(&SystemRandom::new(), &message).unwrap();
+            signed(table, &message, signature.as_ref().as_chunks().0.first_chunk().unwrap())
+        }));
+        assert_eq!(together::hold(&all), vec![true; count]);
+        let at = round / 3 % count;
+        let Signed { digest, r, s, .. } = &mut all[at];
+        [digest, r, s][round % 3][round % 4] ^= 1 << (round % 31);
+        assert_eq!(together::hold(&all), Vec::from_iter((0..count).map(|it| it != at)));
     }
 }
 

@@ -8,7 +8,7 @@ use aws_lc_rs::signature::{self as lc, ParsedPublicKey};
 use super::Error;
 use super::der::{BitString, Reader, tag};
 use crate::bare_key;
-use crate::multiples::{Multiples, OftenUsed};
+use crate::multiples::{OftenUsed, together::Signed};
 use crate::signature::{Curve, Ecdsa};
 
 const EC_PUBLIC_KEY: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01];
@@ -124,7 +124,8 @@ impl EcdsaKey {
                 let (_, algorithm) = prehashed(self.curve);
                 let fitted = fit(digest, algorithm.output_len());
                 let multiples = often.as_ref().and_then(|often| often.multiples());
-                if multiples.is_some_and(|it| is_known_to_hold(it, &fitted, signature)) {
+                let known = multiples.and_then(|it| Some((it, numbers(&fitted, signature)?)));
+                if known.is_some_and(|(it, [digest, r, s])| it.holds(&digest, &r, &s)) {
                     return true;
                 }
                 let Ok(digest) = Digest::import_less_safe(&fitted, algorithm) else { return false };
@@ -133,18 +134,19 @@ impl EcdsaKey {
             EcdsaVerifier::P224(key) => verify_p224(key, digest, signature),
         }
     }
+
+    /// The same question, to be asked with others; none unless this is a key of P-256 that endorses often.
+    pub(crate) fn signed(&self, digest: &[u8], signature: &Ecdsa) -> Option<Signed<'_>> {
+        let EcdsaVerifier::AwsLc(_, Some(often)) = &self.verifier else { return None };
+        often.signed(&numbers(digest, signature)?)
+    }
 }
 
-/// [`Multiples::holds`]; also `false` if the numbers are longer than the curve's.
-fn is_known_to_hold(multiples: &Multiples, digest: &[u8], signature: &Ecdsa) -> bool {
+/// Digest, r and s; none unless each fits P-256.
+fn numbers(digest: &[u8], signature: &Ecdsa) -> Option<[[u8; 32]; 3]> {
     let size = Curve::P256.field_bytes();
-    let (Some(r), Some(s)) = (signature.r_fixed(size), signature.s_fixed(size)) else {
-        return false;
-    };
-    match [digest, &r, &s].map(|number| number.first_chunk()) {
-        [Some(digest), Some(r), Some(s)] => multiples.holds(digest, r, s),
-        _ => false,
-    }
+    let (r, s) = (signature.r_fixed(size)?, signature.s_fixed(size)?);
+    Some([digest.try_into().ok()?, r.try_into().ok()?, s.try_into().ok()?])
 }
 
 fn verify_p224(key: &p224::ecdsa::VerifyingKey, digest: &[u8], signature: &Ecdsa) -> bool {

@@ -10,7 +10,7 @@ use carecord_proto::common::{MspPrincipal, SignaturePolicy as Rule, SignaturePol
 use prost::Message;
 use std::sync::Arc;
 
-use super::{CompileError, PolicyError};
+use super::{CompileError, PolicyError, organisation};
 
 /// How deep rules may be nested. The wire format itself ends near 48, see `config::limits`.
 pub const MAX_POLICY_DEPTH: usize = 32;
@@ -22,6 +22,8 @@ pub const MAX_POLICY_RULES: usize = 10_000;
 pub struct SignaturePolicy {
     root: Node,
     envelope: SignaturePolicyEnvelope,
+    /// Of each principal that names one: all other organisations' signers need not be asked.
+    organisations: Vec<Option<String>>,
 }
 
 #[derive(Debug, Clone)]
@@ -47,7 +49,8 @@ impl SignaturePolicy {
         let mut budget = MAX_POLICY_RULES;
         let principals = envelope.identities.len();
         let root = compile(envelope.rule.as_ref(), principals, MAX_POLICY_DEPTH, &mut budget)?;
-        Ok(Self { root, envelope })
+        let organisations = envelope.identities.iter().map(organisation).collect();
+        Ok(Self { root, envelope, organisations })
     }
 
     /// The message it was compiled from, to pass on or to show.
@@ -63,8 +66,10 @@ impl SignaturePolicy {
     /// Whether `identities`, distinct and with good signatures, satisfy it.
     pub fn evaluate(&self, identities: &[Arc<Identity>]) -> Result<(), PolicyError> {
         let principals = &self.envelope.identities;
-        let satisfied =
-            |who: usize, which: usize| identities[who].satisfies(&principals[which]).is_ok();
+        let satisfied = |who: usize, which: usize| {
+            self.organisations[which].as_ref().is_none_or(|org| org == identities[who].msp_id())
+                && identities[who].satisfies(&principals[which]).is_ok()
+        };
         if self.satisfied_by(identities.len(), &satisfied) {
             Ok(())
         } else {

@@ -20,6 +20,9 @@ use carecord_proto::{decode, envelope, wellformed};
 
 use super::{ForeignChannels, OwnEndorsements};
 
+/// Endorsements of one transaction that are checked together, before it is known which of them repeat another.
+const TOGETHER_MAX: usize = 32;
+
 /// What one envelope turned out to be.
 #[derive(Debug, Clone)]
 pub struct Examined {
@@ -164,25 +167,28 @@ impl Examiner<'_> {
         Ok(Body { chaincode: invoked, version: answered.version, rwset, endorsers, event })
     }
 
-    /// As `carecord_channel::policy::valid_identities`, but signatures this process made are not checked again.
-    fn endorsers(
-        &self,
-        response_payload: &Bytes,
-        endorsements: &[Endorsement],
-    ) -> Vec<Arc<Identity>> {
-        let mut seen = BTreeSet::new();
-        let mut valid = Vec::with_capacity(endorsements.len());
-        for Endorsement { endorser, signature } in endorsements {
-            let Ok(identity) = self.bundle.msps().identity(endorser) else { continue };
-            let id = (identity.msp_id().to_owned(), identity.identifier().to_owned());
-            if seen.contains(&id) {
-                continue;
-            }
-            let holds = self.own.contains(response_payload, endorser, signature)
-                || identity.verify(&endorsed_bytes(response_payload, endorser), signature).is_ok();
-            if holds {
+    /// As `carecord_channel::policy::valid_identities`, but signatures this process made are not checked again, and the others
+    /// together where that can be done.
+    fn endorsers(&self, payload: &Bytes, endorsements: &[Endorsement]) -> Vec<Arc<Identity>> {
+        let read = |Endorsement { endorser, signature }: &Endorsement| {
+            let identity = self.bundle.msps().identity(endorser).ok()?;
+            Some((identity, signature.clone(), self.own.contains(payload, endorser, signature)))
+        };
+        let all = Vec::from_iter(endorsements.iter().filter_map(read));
+        let others = all.iter().filter(|(_, _, is_own)| !is_own).take(TOGETHER_MAX);
+        let others =
+            Vec::from_iter(others.map(|(identity, signature, _)| (&**identity, &signature[..])));
+        let mut known = Identity::are_known_to_endorse(payload, &others).into_iter();
+        let (mut seen, mut valid) = (BTreeSet::new(), Vec::with_capacity(all.len()));
+        for (identity, signature, is_own) in &all {
+            let is_known = *is_own || known.next() == Some(true);
+            let holds = || {
+                identity.verify(&endorsed_bytes(payload, identity.serialized()), signature).is_ok()
+            };
+            let id = (identity.identifier(), identity.msp_id());
+            if !seen.contains(&id) && (is_known || holds()) {
                 seen.insert(id);
-                valid.push(identity);
+                valid.push(Arc::clone(identity));
             }
         }
         valid
