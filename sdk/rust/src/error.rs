@@ -154,7 +154,7 @@ impl Error {
 
 /// Whether the connection broke: no server said it, and tonic has no code for it. A deadline of ours has one.
 pub(crate) fn is_broken(status: &tonic::Status) -> bool {
-    status.code() == tonic::Code::Unknown && std::error::Error::source(status).is_some()
+    status.code() == tonic::Code::Unknown && is_cut_off(status)
 }
 
 /// Whether no connection came to be, or it broke; a peer that says `Unavailable` itself is there.

@@ -274,3 +274,14 @@ async fn new_contents_are_copied_as_soon_as_they_are_named_though_a_round_hangs(
     copying.abort();
     assert_eq!(found, 3);
 }
+
+#[tokio::test]
+async fn a_round_goes_past_vaults_that_take_a_connection_and_say_nothing() {
+    let fleet = Fleet::new().await;
+    fleet.record(&content(100)).await;
+    let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    fleet.vault(0).misdirect(silent.local_addr().unwrap());
+    let round = fleet.vault(0).service.replicate();
+    let round = tokio::time::timeout(carecord_vault::limits::ANSWER_PATIENCE, round).await;
+    assert_eq!(round.expect("nobody waits for the silent").unwrap().unanswered, 1);
+}

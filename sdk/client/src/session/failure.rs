@@ -30,7 +30,12 @@ pub fn from_sdk(error: &Error) -> Failure {
         return of_refused(refused);
     }
     if let Some(wait) = error.come_again() {
-        let hint = format!("give the command again in {} s", wait.as_secs() + 1);
+        let hint = match error {
+            Error::Gateway { step: "commit status", .. } => {
+                "the transaction was ordered and may count, so look before you repeat it".to_owned()
+            }
+            _ => format!("give the command again in {} s", wait.as_secs() + 1),
+        };
         return Failure::new(Code::Crowded, error).hint(hint);
     }
     match error {
@@ -190,6 +195,18 @@ mod tests {
         let text = "chaincode response 500, CR-CC-022 PERMISSION_DENIED: unknown (hint: ask)";
         let said = of_chaincode(text).to_string();
         assert!(said.contains("hint: `carecord identity register NAME`"), "{said}");
+    }
+
+    #[test]
+    fn nobody_is_told_to_repeat_what_was_ordered() {
+        for (step, hint) in
+            [("endorse", "again in 1 s"), ("commit status", "look before you repeat")]
+        {
+            let mut status = tonic::Status::unknown("too many requests");
+            status.metadata_mut().insert("grpc-retry-pushback-ms", 250.into());
+            let said = from_sdk(&Error::Gateway { step, status: status.into(), details: vec![] });
+            assert!(said.to_string().contains(hint), "{said}");
+        }
     }
 
     #[test]

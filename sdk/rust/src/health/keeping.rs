@@ -51,7 +51,9 @@ impl Person {
                 Ok::<_, Error>(())
             };
             let ended = erasing.await;
-            erased.extend(self.with_receipts(&tombstones, last.as_deref()).await?);
+            if !tombstones.is_empty() {
+                erased.extend(self.with_receipts(&tombstones, last.as_deref()).await?);
+            }
             ended?;
         }
         Ok(erased)
