@@ -5,6 +5,7 @@ export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$CARECORD_CACHE/target}
 export ROCKSDB_LIB_DIR=$CARECORD_CACHE/rocksdb-0.19.0+11.8.1
 ROCKSDB_FOR_SERVERS=$ROCKSDB_LIB_DIR/servers
 export ROCKSDB_STATIC=1
+export PATH=$PATH:$CARECORD_CACHE/prometheus/usr/bin
 # For the builds outside the workspace, which network/bindgen does not reach.
 BINDGEN_EXTRA_CLANG_ARGS=-I$(gcc -print-file-name=include)
 export BINDGEN_EXTRA_CLANG_ARGS

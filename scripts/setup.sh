@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs what the build needs and a bare Debian machine lacks; says in one line what it cannot install.
 # `setup.sh test` adds what the foreign clients of scripts/compat.sh and the scripts among the test data need, `setup.sh lint` the linters,
-# `setup.sh acceptance` what drops packets and measures memory too.
+# `setup.sh acceptance` what drops packets, slows a disk and measures memory too. Both fetch Prometheus and promtool.
 set -euo pipefail
 
 if ! command -v cargo >/dev/null; then
@@ -28,29 +28,43 @@ dpkg -s libssl-dev >/dev/null 2>&1 || missing+=(libssl-dev)
 # bindgen reads RocksDB's C header with libclang, any version
 ls /usr/lib/*/libclang-[0-9]*.so* /usr/lib/llvm-*/lib/libclang*.so* 2>/dev/null | grep -qv cpp || missing+=(libclang1)
 if [ "${1:-}" = acceptance ]; then
-  for package in nftables iproute2 time; do
+  for package in nftables iproute2 time strace; do
     dpkg -s $package >/dev/null 2>&1 || missing+=("$package")
   done
 fi
+fetch_prometheus=false
 if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
+  . "$(dirname "$0")/env.sh"
+  { command -v prometheus && command -v promtool; } >/dev/null || fetch_prometheus=true
   command -v protoc >/dev/null || missing+=(protobuf-compiler)
   dpkg -s libprotobuf-dev >/dev/null 2>&1 || missing+=(libprotobuf-dev)
   command -v jq >/dev/null || missing+=(jq)
   command -v python3 >/dev/null || missing+=(python3)
   command -v npm >/dev/null || missing+=(npm)
 fi
-[ ${#missing[@]} -eq 0 ] && exit 0
+[ ${#missing[@]} -eq 0 ] && ! $fetch_prometheus && exit 0
 
 run=()
 if [ "$(id -u)" -ne 0 ]; then
   command -v sudo >/dev/null || {
-    echo "carecord: missing packages: ${missing[*]}; install them as root, then run this again" >&2
+    echo "carecord: missing packages: ${missing[*]:-prometheus}; install them as root, then run this again" >&2
     exit 1
   }
   run=(sudo)
 fi
-echo "installing ${missing[*]} ..." >&2
 "${run[@]}" apt-get update -qq
+if $fetch_prometheus; then
+  # Unpacked into the cache: installing the package would start a server. Newer releases have promtool in a package of its own.
+  echo "fetching prometheus ..." >&2
+  mkdir -p "$CARECORD_CACHE/prometheus"
+  (
+    cd "$CARECORD_CACHE/prometheus"
+    apt-cache pkgnames prom | grep -xE 'prometheus|promtool' | xargs apt-get -qq -o APT::Sandbox::User="$(id -un)" download
+    for package in *.deb; do dpkg --extract "$package" . && rm "$package"; done
+  )
+fi
+[ ${#missing[@]} -eq 0 ] && exit 0
+echo "installing ${missing[*]} ..." >&2
 # Debian names libclang by its version: 14 is the one that is tried, else the newest that this release has.
 libclang=libclang1-14
 apt-cache show "$libclang" >/dev/null 2>&1 ||

@@ -1,4 +1,4 @@
-# `promtool test rules alerts.test.yml`: what sets an alert off, and what does not.
+# `promtool test rules alerts.test.yml`. Each case lists all that fires, so a further alert fails it too.
 
 rule_files:
   - alerts.yml
@@ -9,127 +9,294 @@ tests:
   - name: one of three orderers gone
     interval: 1m
     input_series:
-      - series: up{job="orderer", instance="o1"}
-        values: 1+0x20
-      - series: up{job="orderer", instance="o3"}
-        values: 0+0x20
-      - series: consensus_etcdraft_is_leader{channel="care", instance="o1"}
-        values: 1+0x20
-      - series: consensus_etcdraft_is_leader{channel="care", instance="o2"}
-        values: 0+0x20
-      - series: consensus_etcdraft_cluster_size{channel="care", instance="o1"}
-        values: 3+0x20
-    alert_rule_test:
-      - alertname: CarecordNodeDown
+      - {series: 'up{job="orderer", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x90}
+      - {series: 'up{job="orderer", node="o2"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o2"}', values: 0x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o2"}', values: 3x90}
+      - {series: 'up{job="orderer", node="o3"}', values: 1x5 0x85}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o3"}', values: 0x5 stale}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o3"}', values: 3x5 stale}
+      - {series: 'cluster_comm_msg_dropped_count{channel="care", node="o1", host="o3"}', values: 0x5 0+60x85}
+    promql_expr_test:
+      - expr: &firing count by (alertname, node) (ALERTS{alertstate="firing"})
         eval_time: 5m
-        exp_alerts:
-          - exp_labels: {severity: warning, job: orderer, instance: o3}
-            exp_annotations:
-              summary: "orderer at o3 does not answer"
-              description: "The operations address has not answered for 2 minutes. Look at the process and the end of its log."
-      - alertname: CarecordOrdererQuorumAtRisk
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {severity: warning, channel: care}
-            exp_annotations:
-              summary: "channel care has 2 orderers left and cannot lose another"
-              description: "One more failure stops ordering. Bring the missing orderers back, or replace them."
-      - alertname: CarecordOrdererNoLeader
-        eval_time: 5m
-        exp_alerts: []
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
+          - {value: 1, labels: '{alertname="CarecordOrdererQuorumAtRisk"}'}
 
-  - name: all three orderers there, none of them leader
+  - name: two gone, so nothing is at risk any more
     interval: 1m
     input_series:
-      - series: consensus_etcdraft_is_leader{channel="care", instance="o1"}
-        values: 0+0x20
-      - series: consensus_etcdraft_is_leader{channel="care", instance="o2"}
-        values: 0+0x20
-      - series: consensus_etcdraft_is_leader{channel="care", instance="o3"}
-        values: 0+0x20
-      - series: consensus_etcdraft_cluster_size{channel="care", instance="o1"}
-        values: 3+0x20
-    alert_rule_test:
-      - alertname: CarecordOrdererQuorumAtRisk
-        eval_time: 5m
-        exp_alerts: []
-      - alertname: CarecordOrdererNoLeader
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {severity: critical, channel: care}
-            exp_annotations:
-              summary: "channel care has no leader"
-              description: "Nothing is ordered. A majority of the orderers must be up and reach each other on their cluster addresses."
+      - {series: 'up{job="orderer", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 0x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x90}
+      - {series: 'up{job="orderer", node="o2"}', values: 1x5 0x85}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o2"}', values: 1x5 stale}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o2"}', values: 3x5 stale}
+      - {series: 'up{job="orderer", node="o3"}', values: 1x5 0x85}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o3"}', values: 0x5 stale}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o3"}', values: 3x5 stale}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o2"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
+          - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
 
-  - name: a peer that stays behind
+  - name: all three gone, for more than an hour
     interval: 1m
     input_series:
-      - series: ledger_blockchain_height{channel="care", job="orderer", instance="o1"}
-        values: 100+10x20
-      - series: ledger_blockchain_height{channel="care", job="peer0_org1", instance="p1"}
-        values: 100+10x20
-      - series: ledger_blockchain_height{channel="care", job="peer0_org2", instance="p2"}
-        values: 100+0x20
-    alert_rule_test:
-      - alertname: CarecordLedgerHeightDiverged
+      - {series: 'up{job="orderer", node="o1"}', values: 1x5 0x85}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 1x5 stale}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x5 stale}
+      - {series: 'up{job="orderer", node="o2"}', values: 1x5 0x85}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o2"}', values: 0x5 stale}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o2"}', values: 3x5 stale}
+      - {series: 'up{job="orderer", node="o3"}', values: 1x5 0x85}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o3"}', values: 0x5 stale}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o3"}', values: 3x5 stale}
+      - {series: 'ledger_blockchain_height{channel="care", job="peer_a", node="a"}', values: 9x90}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o1"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o2"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
+          - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+      - expr: *firing
+        eval_time: 80m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o1"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o2"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
+          - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+
+  - name: two orderers that lead, elections, and one that has halted
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orderer", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x90}
+      - {series: 'up{job="orderer", node="o2"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o2"}', values: 1x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o2"}', values: 3x90}
+      - {series: 'up{job="orderer", node="o3"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o3"}', values: 0x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o3"}', values: 3x90}
+      - {series: 'consensus_etcdraft_leader_changes{channel="care", node="o1"}', values: 0+1x20}
+      - {series: 'participation_status{channel="care", node="o3"}', values: 3x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordOrdererSplitLeader"}'}
+          - {value: 1, labels: '{alertname="CarecordLeaderChurn", node="o1"}'}
+          - {value: 1, labels: '{alertname="CarecordChannelParticipationFailed", node="o3"}'}
+
+  - name: a bad minute fires nothing later, bad minutes do
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orderer", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x90}
+      - {series: 'up{job="orderer", node="o2"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o2"}', values: 0x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o2"}', values: 3x90}
+      - {series: 'up{job="orderer", node="o3"}', values: 1x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o3"}', values: 0x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o3"}', values: 3x90}
+      - {series: 'consensus_etcdraft_proposal_failures{channel="care", node="o1"}', values: 0 0 9x18 9+9x20}
+      - {series: 'cluster_comm_msg_dropped_count{channel="care", node="o2", host="o3"}', values: 0 0 9x18 9+9x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 7m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 30m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordProposalFailures", node="o1"}'}
+          - {value: 1, labels: '{alertname="CarecordClusterMessagesDropped", node="o2"}'}
+
+  - name: a peer that is scraped earlier, and one that stays behind
+    interval: 1m
+    input_series:
+      - {series: 'ledger_blockchain_height{channel="care", job="orderer", node="o1"}', values: 200+1000x20}
+      - {series: 'ledger_blockchain_height{channel="care", job="peer_a", node="a"}', values: 0+1000x20}
+      - {series: 'ledger_blockchain_height{channel="care", job="peer_b", node="b"}', values: 200x20}
+    promql_expr_test:
+      - expr: *firing
         eval_time: 8m
-        exp_alerts:
-          - exp_labels: {severity: warning, channel: care, job: peer0_org2, instance: p2}
-            exp_annotations:
-              summary: "p2 is 80 blocks behind on channel care"
-              description: "It does not catch up. Check that it reaches an orderer, and its log for a halted channel."
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordLedgerHeightDiverged", node="b"}'}
 
   - name: accepted, but not committed
     interval: 1m
     input_series:
-      - series: broadcast_processed_count{channel="care", status="SUCCESS", instance="o1"}
-        values: 0+60x20
-      - series: ledger_blockchain_height{channel="care", job="orderer", instance="o1"}
-        values: 10+1x20
-      - series: ledger_blockchain_height{channel="care", job="peer0_org1", instance="p1"}
-        values: 10+0x20
-    alert_rule_test:
-      - alertname: CarecordLedgerStalled
-        eval_time: 15m
-        exp_alerts:
-          - exp_labels: {severity: critical, channel: care}
-            exp_annotations:
-              summary: "orderers accept transactions of channel care, but no peer commits a block"
-              description: "Either no block is cut (see the leader's log) or every peer's channel has halted (see theirs)."
+      - {series: 'broadcast_processed_count{channel="care", status="SUCCESS"}', values: 0+60x20}
+      - {series: 'ledger_blockchain_height{channel="care", job="peer_a", node="a"}', values: 10x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordLedgerStalled"}'}
 
-  - name: one conflict among five transactions
+  - name: conflicts are not told twice
     interval: 1m
     input_series:
-      - series: ledger_transaction_count{channel="care", validation_code="VALID", instance="p1"}
-        values: 0+80x40
-      - series: ledger_transaction_count{channel="care", validation_code="MVCC_READ_CONFLICT", instance="p1"}
-        values: 0+20x40
-    alert_rule_test:
-      - alertname: CarecordMvccConflictsHigh
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: {severity: warning, channel: care}
-            exp_annotations:
-              summary: "20% of the transactions of channel care conflict"
-              description: "Clients change the same keys at the same time: let them repeat, or spread the keys."
-      - alertname: CarecordInvalidTxRateHigh
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: {severity: warning, channel: care}
-            exp_annotations:
-              summary: "20% of the transactions of channel care are invalid"
-              description: "The dashboard tells the codes. ENDORSEMENT_POLICY_FAILURE and BAD_CREATOR_SIGNATURE may be an attack."
+      - {series: 'carecord_transactions_total{channel="care", outcome="valid"}', values: 0+80x40}
+      - {series: 'carecord_transactions_total{channel="care", outcome="conflict"}', values: 0+20x40}
+      - {series: 'carecord_transactions_total{channel="care", outcome="invalid"}', values: 0x20 0+20x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordMvccConflictsHigh"}'}
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordMvccConflictsHigh"}'}
+          - {value: 1, labels: '{alertname="CarecordInvalidTxRateHigh"}'}
 
-  - name: a certificate that ends in five days
-    interval: 30m
+  - name: a disk that is nearly full, one that fills, one that took a large file
+    interval: 1m
     input_series:
-      - series: carecord_certificate_not_after_timestamp_seconds{role="tls", subject="peer0", msp="AMSP", instance="p1"}
-        values: 439200x8
+      - {series: 'carecord_disk_free_bytes{node="a"}', values: 1400-1x90}
+      - {series: 'carecord_disk_size_bytes{node="a"}', values: 10000x90}
+      - {series: 'carecord_disk_free_bytes{node="b"}', values: 5000-5x90}
+      - {series: 'carecord_disk_size_bytes{node="b"}', values: 10000x90}
+      - {series: 'carecord_disk_free_bytes{node="c"}', values: 9000x30 3000x60}
+      - {series: 'carecord_disk_size_bytes{node="c"}', values: 10000x90}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 50m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordDiskLow", node="a"}'}
+          - {value: 1, labels: '{alertname="CarecordDiskFullSoon", node="b"}'}
+
+  - name: calls that are refused, and calls that fail
+    interval: 1m
+    input_series:
+      - {series: 'carecord_calls_total{node="a", outcome="served"}', values: 0+100x20}
+      - {series: 'carecord_calls_total{node="a", outcome="refused"}', values: 0+5x20}
+      - {series: 'carecord_calls_total{node="a", outcome="failed"}', values: 0x20}
+      - {series: 'carecord_calls_total{node="b", outcome="served"}', values: 0+100x20}
+      - {series: 'carecord_calls_total{node="b", outcome="refused"}', values: 0x20}
+      - {series: 'carecord_calls_total{node="b", outcome="failed"}', values: 0+10x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordCallsRefused", node="a"}'}
+          - {value: 1, labels: '{alertname="CarecordCallsFailing", node="b"}'}
+
+  - name: people wait, and disks are slow
+    interval: 1m
+    input_series:
+      - {series: 'carecord_tx_end_to_end_seconds_bucket{node="a", le="2"}', values: 0+50x20}
+      - {series: 'carecord_tx_end_to_end_seconds_bucket{node="a", le="2.5"}', values: 0+100x20}
+      - {series: 'carecord_tx_end_to_end_seconds_bucket{node="a", le="+Inf"}', values: 0+100x20}
+      - {series: 'ledger_blockstorage_commit_time_bucket{job="peer_b", node="b", le="0.5"}', values: 0+50x20}
+      - {series: 'ledger_blockstorage_commit_time_bucket{job="peer_b", node="b", le="0.75"}', values: 0+100x20}
+      - {series: 'ledger_blockstorage_commit_time_bucket{job="peer_b", node="b", le="+Inf"}', values: 0+100x20}
+      - {series: 'consensus_etcdraft_data_persist_duration_bucket{node="o1", le="0.5"}', values: 0+50x20}
+      - {series: 'consensus_etcdraft_data_persist_duration_bucket{node="o1", le="0.75"}', values: 0+100x20}
+      - {series: 'consensus_etcdraft_data_persist_duration_bucket{node="o1", le="+Inf"}', values: 0+100x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordWaitingTooLong", node="a"}'}
+          - {value: 1, labels: '{alertname="CarecordBlockLogSlow", node="b"}'}
+          - {value: 1, labels: '{alertname="CarecordRaftPersistSlow", node="o1"}'}
+
+  - name: chaincode that fails once, and proposals that cannot be run
+    interval: 1m
+    input_series:
+      - {series: 'chaincode_launch_failures{node="a"}', values: 0 0 1x20}
+      - {series: 'endorser_proposal_simulation_failures{node="b"}', values: 0+10x20}
+      - {series: 'endorser_proposals_received{node="b"}', values: 0+100x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordChaincodeDown", node="a"}'}
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordEndorsementFailures", node="b"}'}
+
+  - name: an update that has not reached all
+    interval: 1m
+    input_series:
+      - {series: 'carecord_build_info{node="a", version="1"}', values: 1x90}
+      - {series: 'carecord_build_info{node="b", version="2"}', values: 1x90}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 50m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordMixedVersions", node="a"}'}
+          - {value: 1, labels: '{alertname="CarecordMixedVersions", node="b"}'}
+
+  - name: nodes in trouble
+    interval: 1m
+    input_series:
+      - {series: 'carecord_reachable{node="a"}', values: 0x20}
+      - {series: 'process_start_time_seconds{job="peer_b", node="b"}', values: 0+60x20}
+      - {series: 'process_open_fds{node="c"}', values: 900x20}
+      - {series: 'process_max_fds{node="c"}', values: 1000x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordNodeUnreachable", node="a"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeRestarting", node="b"}'}
+          - {value: 1, labels: '{alertname="CarecordFilesExhausted", node="c"}'}
+
+  - name: certificates that end in five and in twenty days, one that is refused, an old list
+    interval: 1m
+    input_series:
+      - {series: 'carecord_certificate_not_after_timestamp_seconds{role="tls", subject="a"}', values: 432000x20}
+      - {series: 'carecord_certificate_not_after_timestamp_seconds{role="tls", subject="b"}', values: 1728000x20}
+      - {series: 'carecord_certificate_refused{node="c"}', values: 1x20}
+      - {series: 'carecord_crl_next_update_timestamp_seconds{node="d"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordCertificateExpires7d"}'}
+          - {value: 1, labels: '{alertname="CarecordCertificateExpires30d"}'}
+          - {value: 1, labels: '{alertname="CarecordCertificateRefused", node="c"}'}
+          - {value: 1, labels: '{alertname="CarecordCrlStale", node="d"}'}
+
+  - name: an alert names its node, by its address if it has no name
+    interval: 1m
+    input_series:
+      - {series: 'up{job="peer_a", instance="a:9443", node="hospital-a"}', values: 0x5}
+      - {series: 'up{job="peer_b", instance="b:9443"}', values: 0x5}
     alert_rule_test:
-      - alertname: CarecordCertificateExpires7d
-        eval_time: 2h
+      - alertname: CarecordNodeDown
+        eval_time: 3m
         exp_alerts:
-          - exp_labels: {severity: critical, role: tls, subject: peer0, msp: AMSP}
+          - exp_labels: {severity: warning, job: peer_a, instance: "a:9443", node: hospital-a}
             exp_annotations:
-              summary: "the tls certificate of peer0 ends in 5d 0h 0m 0s"
-              description: "`carecord cert renew` exchanges certificates of nodes while they run; a CA's needs an update of the channels."
+              summary: "hospital-a does not answer"
+              description: "Look at the process and the end of its log."
+              runbook_url: docs/operate/runbook.md#carecordnodedown
+          - exp_labels: {severity: warning, job: peer_b, instance: "b:9443"}
+            exp_annotations:
+              summary: "b:9443 does not answer"
+              description: "Look at the process and the end of its log."
+              runbook_url: docs/operate/runbook.md#carecordnodedown

@@ -1,6 +1,7 @@
-# What someone should be woken for. `promtool check rules alerts.yml`, `promtool test rules alerts.test.yml`.
+# What someone should be woken for; `promtool test rules alerts.test.yml` tries it.
 #
-# The names are Fabric's where Fabric counts the same, so most rules also watch Fabric nodes in a mixed network.
+# A rule that waits (`for`) waits longer than the shortest window that it looks at: else one bad moment would fire it, and only when
+# it is over. Each links to its section of the runbook, which `carecord explain NAME` prints.
 
 groups:
   - name: carecord-nodes
@@ -8,211 +9,307 @@ groups:
       - alert: CarecordNodeDown
         expr: up{job=~"orderer.*|peer.*"} == 0
         for: 2m
-        labels:
-          severity: warning
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} at {{ $labels.instance }} does not answer"
-          description: "The operations address has not answered for 2 minutes. Look at the process and the end of its log."
+          summary: "{{ or $labels.node $labels.instance }} does not answer"
+          description: "Look at the process and the end of its log."
+          runbook_url: docs/operate/runbook.md#carecordnodedown
+
+      - alert: CarecordNodeUnreachable
+        expr: carecord_reachable == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "new clients cannot connect to {{ or $labels.node $labels.instance }}"
+          description: "Open connections go on. Its certificate has ended, or it has no place for another connection."
+          runbook_url: docs/operate/runbook.md#carecordnodeunreachable
 
       - alert: CarecordNodeRestarting
         expr: changes(process_start_time_seconds{job=~"orderer.*|peer.*"}[15m]) > 2
-        for: 1m
-        labels:
-          severity: warning
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} at {{ $labels.instance }} starts again and again"
-          description: "It started {{ $value }} times in 15 minutes. The last lines of its log before each start say why it ended."
+          summary: "{{ or $labels.node $labels.instance }} starts again and again"
+          description: "The last line of its log before each start says why it ended."
+          runbook_url: docs/operate/runbook.md#carecordnoderestarting
 
       - alert: CarecordFilesExhausted
         expr: process_open_fds / process_max_fds > 0.8
         for: 5m
-        labels:
-          severity: warning
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files it may"
-          description: "At the limit it refuses connections. Raise the limit, or find the client that does not close its connections."
+          summary: "{{ or $labels.node $labels.instance }} has opened {{ $value | humanizePercentage }} of the files it may"
+          description: "At the limit it refuses connections."
+          runbook_url: docs/operate/runbook.md#carecordfilesexhausted
+
+      - alert: CarecordDiskLow
+        expr: carecord_disk_free_bytes / carecord_disk_size_bytes < 0.15
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "the disk of {{ or $labels.node $labels.instance }} has {{ $value | humanizePercentage }} left"
+          description: "On a full disk the node ends."
+          runbook_url: docs/operate/runbook.md#carecorddisklow
+
+      # Both the hour and its last minutes: a large file that was written once is no trend.
+      - alert: CarecordDiskFullSoon
+        expr: |-
+          predict_linear(carecord_disk_free_bytes[1h], 86400) < 0
+          and predict_linear(carecord_disk_free_bytes[10m], 86400) < 0
+          and carecord_disk_free_bytes / carecord_disk_size_bytes >= 0.15
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the disk of {{ or $labels.node $labels.instance }} will be full within a day"
+          description: "It has been filling at that rate for a quarter of an hour."
+          runbook_url: docs/operate/runbook.md#carecorddiskfullsoon
+
+      - alert: CarecordMixedVersions
+        expr: carecord_build_info and on () count(count by (version, revision) (carecord_build_info)) > 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} runs {{ $labels.version }} ({{ $labels.revision }}), and other nodes do not"
+          description: "An update has not reached all nodes for an hour."
+          runbook_url: docs/operate/runbook.md#carecordmixedversions
+
+  - name: carecord-clients
+    rules:
+      - alert: CarecordWaitingTooLong
+        expr: |-
+          histogram_quantile(0.95,
+            sum by (le, node, instance, channel) (rate(carecord_tx_end_to_end_seconds_bucket[2m]))) > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "clients of {{ or $labels.node $labels.instance }} wait {{ $value | humanizeDuration }} for a commit on channel {{ $labels.channel }}"
+          description: "One in twenty waits that long or longer."
+          runbook_url: docs/operate/runbook.md#carecordwaitingtoolong
+
+      - alert: CarecordCallsRefused
+        expr: |-
+          sum by (node, instance) (rate(carecord_calls_total{outcome="refused"}[2m]))
+          / sum by (node, instance) (rate(carecord_calls_total[2m])) > 0.01
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} turns {{ $value | humanizePercentage }} of its calls away"
+          description: "It has more callers than places."
+          runbook_url: docs/operate/runbook.md#carecordcallsrefused
+
+      # While there is no leader, that is the alert.
+      - alert: CarecordCallsFailing
+        expr: |-
+          sum by (node, instance) (rate(carecord_calls_total{outcome="failed"}[2m]))
+          / sum by (node, instance) (rate(carecord_calls_total[2m])) > 0.05
+          unless on () ALERTS{alertname="CarecordOrdererNoLeader"}
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the calls to {{ or $labels.node $labels.instance }} fail"
+          description: "The node, or one that it needs, is unavailable or too slow."
+          runbook_url: docs/operate/runbook.md#carecordcallsfailing
 
   - name: carecord-ordering
     rules:
       # Counts the nodes that tell of the channel: the leader alone knows consensus_etcdraft_active_nodes, and may be gone.
       - alert: CarecordOrdererQuorumAtRisk
-        expr: >-
+        expr: |-
           count by (channel) (consensus_etcdraft_is_leader)
-          <= floor(max by (channel) (consensus_etcdraft_cluster_size) / 2) + 1
+          == floor(max by (channel) (consensus_etcdraft_cluster_size) / 2) + 1
           and count by (channel) (consensus_etcdraft_is_leader)
           < max by (channel) (consensus_etcdraft_cluster_size)
         for: 3m
-        labels:
-          severity: warning
+        labels: {severity: warning}
         annotations:
           summary: "channel {{ $labels.channel }} has {{ $value }} orderers left and cannot lose another"
-          description: "One more failure stops ordering. Bring the missing orderers back, or replace them."
+          description: "One more failure stops ordering."
+          runbook_url: docs/operate/runbook.md#carecordordererquorumatrisk
 
+      # What is dead exports nothing: so the channels of the last hour count, and with all orderers down those that peers know.
       - alert: CarecordOrdererNoLeader
-        expr: sum by (channel) (consensus_etcdraft_is_leader) == 0
+        expr: |-
+          (
+            max by (channel) (last_over_time(consensus_etcdraft_cluster_size[1h]))
+            or max by (channel) (ledger_blockchain_height) and on () max(up{job=~"orderer.*"}) == 0
+          ) unless on (channel) sum by (channel) (consensus_etcdraft_is_leader) > 0
         for: 1m
-        labels:
-          severity: critical
+        labels: {severity: critical}
         annotations:
           summary: "channel {{ $labels.channel }} has no leader"
-          description: "Nothing is ordered. A majority of the orderers must be up and reach each other on their cluster addresses."
+          description: "Nothing is ordered. A majority of the orderers must be up and reach each other."
+          runbook_url: docs/operate/runbook.md#carecordorderernoleader
 
       - alert: CarecordOrdererSplitLeader
         expr: sum by (channel) (consensus_etcdraft_is_leader) > 1
         for: 1m
-        labels:
-          severity: critical
+        labels: {severity: critical}
         annotations:
           summary: "channel {{ $labels.channel }} has {{ $value }} leaders"
-          description: "One of them is cut off from the others, or belongs to another network with the same channel name."
+          description: "One of them is cut off, or belongs to another network."
+          runbook_url: docs/operate/runbook.md#carecordorderersplitleader
 
       - alert: CarecordLeaderChurn
         expr: increase(consensus_etcdraft_leader_changes[15m]) >= 4
-        for: 5m
-        labels:
-          severity: warning
+        labels: {severity: warning}
         annotations:
-          summary: "channel {{ $labels.channel }} keeps electing leaders"
-          description: "{{ $labels.instance }} saw {{ $value | humanize }} changes in 15 minutes. Look for slow disks and lossy links between orderers."
+          summary: "{{ or $labels.node $labels.instance }} keeps seeing new leaders on channel {{ $labels.channel }}"
+          description: "Each election holds transactions up for a second or two."
+          runbook_url: docs/operate/runbook.md#carecordleaderchurn
 
       - alert: CarecordProposalFailures
-        expr: rate(consensus_etcdraft_proposal_failures[15m]) > 0
-        for: 15m
-        labels:
-          severity: warning
+        expr: |-
+          rate(consensus_etcdraft_proposal_failures[2m]) > 0
+          and on (channel) sum by (channel) (consensus_etcdraft_is_leader) > 0
+        for: 5m
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} fails to propose to channel {{ $labels.channel }}"
-          description: "Clients get SERVICE_UNAVAILABLE and repeat. The orderer's log says why."
+          summary: "{{ or $labels.node $labels.instance }} fails to propose to channel {{ $labels.channel }}"
+          description: "Clients get SERVICE_UNAVAILABLE and repeat."
+          runbook_url: docs/operate/runbook.md#carecordproposalfailures
 
       - alert: CarecordRaftPersistSlow
-        expr: >-
-          histogram_quantile(0.99, sum by (le, instance) (rate(consensus_etcdraft_data_persist_duration_bucket[5m]))) > 0.5
-        for: 10m
-        labels:
-          severity: warning
+        expr: |-
+          histogram_quantile(0.99,
+            sum by (le, node, instance) (rate(consensus_etcdraft_data_persist_duration_bucket[2m]))) > 0.5
+        for: 5m
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to write its log"
-          description: "The 99th percentile of an fsync. A slow disk slows every transaction of its channels."
+          summary: "{{ or $labels.node $labels.instance }} takes {{ $value | humanizeDuration }} to sync its log"
+          description: "A slow disk slows every transaction of its channels."
+          runbook_url: docs/operate/runbook.md#carecordraftpersistslow
 
+      # Messages to an orderer that is down are dropped, too; that has its own alert.
       - alert: CarecordClusterMessagesDropped
-        expr: rate(cluster_comm_msg_dropped_count[5m]) > 0
-        for: 10m
-        labels:
-          severity: warning
+        expr: |-
+          rate(cluster_comm_msg_dropped_count[2m]) > 0
+          and on (channel) count by (channel) (consensus_etcdraft_is_leader)
+          >= max by (channel) (consensus_etcdraft_cluster_size)
+        for: 5m
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} drops messages to {{ $labels.host }}"
-          description: "The other orderer is down, slow, or refuses the certificate."
+          summary: "{{ or $labels.node $labels.instance }} drops messages to {{ $labels.host }}"
+          description: "Both run, and one does not hear the other."
+          runbook_url: docs/operate/runbook.md#carecordclustermessagesdropped
 
       - alert: CarecordChannelParticipationFailed
         expr: participation_status == 3
-        for: 0m
-        labels:
-          severity: critical
+        labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has stopped serving channel {{ $labels.channel }}"
-          description: "Its log names the reason. The other orderers go on as long as they are a majority."
+          summary: "{{ or $labels.node $labels.instance }} has stopped serving channel {{ $labels.channel }}"
+          description: "The other orderers go on as long as they are a majority."
+          runbook_url: docs/operate/runbook.md#carecordchannelparticipationfailed
 
   - name: carecord-ledger
     rules:
+      # Against the height of a minute ago, as nodes are scraped seconds apart.
       - alert: CarecordLedgerHeightDiverged
-        expr: >-
-          max by (channel) (ledger_blockchain_height) - on (channel) group_right () ledger_blockchain_height > 10
-        for: 5m
-        labels:
-          severity: warning
+        expr: |-
+          max by (channel) (ledger_blockchain_height offset 1m)
+          - on (channel) group_right () ledger_blockchain_height > 0
+        for: 3m
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is {{ $value }} blocks behind on channel {{ $labels.channel }}"
-          description: "It does not catch up. Check that it reaches an orderer, and its log for a halted channel."
+          summary: "{{ or $labels.node $labels.instance }} does not catch up on channel {{ $labels.channel }}"
+          description: "It lacks {{ $value }} blocks that others had a minute ago."
+          runbook_url: docs/operate/runbook.md#carecordledgerheightdiverged
 
       - alert: CarecordLedgerStalled
-        expr: >-
-          sum by (channel) (rate(broadcast_processed_count{status="SUCCESS"}[5m])) > 0
-          and on (channel) max by (channel) (changes(ledger_blockchain_height{job=~"peer.*"}[5m])) == 0
-        for: 5m
-        labels:
-          severity: critical
+        expr: |-
+          sum by (channel) (rate(broadcast_processed_count{status="SUCCESS"}[2m])) > 0
+          and on (channel) max by (channel) (changes(ledger_blockchain_height{job=~"peer.*"}[2m])) == 0
+        for: 3m
+        labels: {severity: critical}
         annotations:
           summary: "orderers accept transactions of channel {{ $labels.channel }}, but no peer commits a block"
-          description: "Either no block is cut (see the leader's log) or every peer's channel has halted (see theirs)."
+          description: "No client learns what became of its transaction."
+          runbook_url: docs/operate/runbook.md#carecordledgerstalled
+
+      - alert: CarecordBlockLogSlow
+        expr: |-
+          histogram_quantile(0.99,
+            sum by (le, node, instance) (rate(ledger_blockstorage_commit_time_bucket{job=~"peer.*"}[2m]))) > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} takes {{ $value | humanizeDuration }} to sync a block"
+          description: "Its clients wait for each, and under load it falls behind."
+          runbook_url: docs/operate/runbook.md#carecordblocklogslow
 
       - alert: CarecordInvalidTxRateHigh
-        expr: >-
-          sum by (channel) (rate(ledger_transaction_count{validation_code!="VALID"}[10m]))
-          / sum by (channel) (rate(ledger_transaction_count[10m])) > 0.05
+        expr: |-
+          sum by (channel) (rate(carecord_transactions_total{outcome="invalid"}[5m]))
+          / sum by (channel) (rate(carecord_transactions_total[5m])) > 0.05
         for: 10m
-        labels:
-          severity: warning
+        labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the transactions of channel {{ $labels.channel }} are invalid"
-          description: "The dashboard tells the codes. ENDORSEMENT_POLICY_FAILURE and BAD_CREATOR_SIGNATURE may be an attack."
+          description: "They were ordered and do not count; conflicts are not among them."
+          runbook_url: docs/operate/runbook.md#carecordinvalidtxratehigh
 
       - alert: CarecordMvccConflictsHigh
-        expr: >-
-          sum by (channel) (rate(ledger_transaction_count{validation_code="MVCC_READ_CONFLICT"}[10m]))
-          / sum by (channel) (rate(ledger_transaction_count[10m])) > 0.1
+        expr: |-
+          sum by (channel) (rate(carecord_transactions_total{outcome="conflict"}[5m]))
+          / sum by (channel) (rate(carecord_transactions_total[5m])) > 0.1
         for: 10m
-        labels:
-          severity: warning
+        labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the transactions of channel {{ $labels.channel }} conflict"
-          description: "Clients change the same keys at the same time: let them repeat, or spread the keys."
+          description: "Clients change the same keys at the same time."
+          runbook_url: docs/operate/runbook.md#carecordmvccconflictshigh
 
-  - name: carecord-endorsing
-    rules:
       - alert: CarecordEndorsementFailures
-        expr: >-
-          sum by (instance) (rate(endorser_endorsement_failures[5m]))
-          / sum by (instance) (rate(endorser_proposals_received[5m])) > 0.05
-        for: 10m
-        labels:
-          severity: warning
+        expr: |-
+          sum by (node, instance) (rate(endorser_proposal_simulation_failures[2m]))
+          / sum by (node, instance) (rate(endorser_proposals_received[2m])) > 0.05
+        for: 5m
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} fails to endorse {{ $value | humanizePercentage }} of the proposals"
-          description: "The chaincode ran, and the peer did not sign. Its log says why."
+          summary: "{{ or $labels.node $labels.instance }} cannot run {{ $value | humanizePercentage }} of the proposals"
+          description: "A contract's refusals are not among them."
+          runbook_url: docs/operate/runbook.md#carecordendorsementfailures
 
       - alert: CarecordChaincodeDown
         expr: increase(chaincode_launch_failures[5m]) > 0 or increase(chaincode_execute_timeouts[5m]) > 0
-        for: 5m
-        labels:
-          severity: warning
+        labels: {severity: warning}
         annotations:
-          summary: "chaincode {{ $labels.chaincode }} does not run at {{ $labels.instance }}"
-          description: "It could not be started, or does not answer in time. Its log and the peer's say why."
+          summary: "chaincode {{ $labels.chaincode }} does not run at {{ or $labels.node $labels.instance }}"
+          description: "It could not be reached, or did not answer in time."
+          runbook_url: docs/operate/runbook.md#carecordchaincodedown
 
+  - name: carecord-certificates
+    rules:
       - alert: CarecordCertificateExpires30d
-        expr: >-
-          min by (role, subject, msp) (carecord_certificate_not_after_timestamp_seconds) - time() < 30 * 86400
-        for: 1h
-        labels:
-          severity: warning
+        expr: min by (role, subject, msp) (carecord_certificate_not_after_timestamp_seconds) - time() < 30 * 86400 >= 7 * 86400
+        for: 5m
+        labels: {severity: warning}
         annotations:
           summary: "the {{ $labels.role }} certificate of {{ $labels.subject }} ends in {{ $value | humanizeDuration }}"
-          description: "`carecord cert renew` exchanges certificates of nodes while they run; a CA's needs an update of the channels."
+          description: "Nodes take new certificates while they run."
+          runbook_url: docs/operate/runbook.md#carecordcertificateexpires30d
 
       - alert: CarecordCertificateExpires7d
-        expr: >-
-          min by (role, subject, msp) (carecord_certificate_not_after_timestamp_seconds) - time() < 7 * 86400
-        for: 1h
-        labels:
-          severity: critical
+        expr: min by (role, subject, msp) (carecord_certificate_not_after_timestamp_seconds) - time() < 7 * 86400
+        for: 5m
+        labels: {severity: critical}
         annotations:
           summary: "the {{ $labels.role }} certificate of {{ $labels.subject }} ends in {{ $value | humanizeDuration }}"
-          description: "`carecord cert renew` exchanges certificates of nodes while they run; a CA's needs an update of the channels."
+          description: "After that the node is refused, and does not start."
+          runbook_url: docs/operate/runbook.md#carecordcertificateexpires7d
 
       - alert: CarecordCertificateRefused
-        expr: increase(carecord_certificate_reloads_total{outcome="refused"}[15m]) > 0
-        for: 15m
-        labels:
-          severity: warning
+        expr: carecord_certificate_refused == 1
+        for: 2m
+        labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses the new {{ $labels.kind }} certificate in its files"
-          description: "It goes on with the old one; its log says why (CR-CRT-001). It would not start again."
+          summary: "the {{ $labels.kind }} certificate in the files of {{ or $labels.node $labels.instance }} is not in force"
+          description: "It goes on with the old one, and would not start again."
+          runbook_url: docs/operate/runbook.md#carecordcertificaterefused
 
       - alert: CarecordCrlStale
         expr: carecord_crl_next_update_timestamp_seconds - time() < 0
         for: 10m
-        labels:
-          severity: critical
+        labels: {severity: critical}
         annotations:
-          summary: "the revocation list of {{ $labels.msp }} is older than its CA promised"
-          description: "Revocations made since then are not in force: fetch the CA's list and put it into the channel (carecord cert revoke --crl)."
+          summary: "{{ or $labels.node $labels.instance }} has a revocation list of {{ $labels.msp }} that is older than its CA promised"
+          description: "Revocations made since then are not in force."
+          runbook_url: docs/operate/runbook.md#carecordcrlstale

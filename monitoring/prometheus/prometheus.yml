@@ -3,7 +3,7 @@
 # network's folder: use that one for a network of this machine.
 #
 # Dashboards made for Fabric group by `job` and expect these names. /metrics opens to client certificates of the node's
-# own organisation alone, so each organisation is a job with files of its own.
+# own organisation alone, so each organisation is a job with files of its own. Our dashboard and alerts name a node by the label `node`.
 
 global:
   scrape_interval: 10s
@@ -11,6 +11,12 @@ global:
 
 rule_files:
   - alerts.yml
+
+# Without an Alertmanager alerts are only shown at /alerts, and wake nobody.
+alerting:
+  alertmanagers:
+    - static_configs:
+        - targets: ["localhost:9093"]
 
 scrape_configs:
   - job_name: orderer
@@ -20,7 +26,12 @@ scrape_configs:
       cert_file: certificates/orderer/client.crt
       key_file: certificates/orderer/client.key
     static_configs:
-      - targets: ["localhost:9443", "localhost:9453", "localhost:9463"]
+      - targets: ["localhost:9443"]
+        labels: {node: orderer1}
+      - targets: ["localhost:9453"]
+        labels: {node: orderer2}
+      - targets: ["localhost:9463"]
+        labels: {node: orderer3}
 
   - job_name: peer0_org1
     scheme: https
@@ -30,6 +41,7 @@ scrape_configs:
       key_file: certificates/org1/client.key
     static_configs:
       - targets: ["localhost:9444"]
+        labels: {node: peer0-org1}
 
   - job_name: peer0_org2
     scheme: https
@@ -39,6 +51,7 @@ scrape_configs:
       key_file: certificates/org2/client.key
     static_configs:
       - targets: ["localhost:9445"]
+        labels: {node: peer0-org2}
 
   - job_name: peer0_org3
     scheme: https
@@ -48,6 +61,7 @@ scrape_configs:
       key_file: certificates/org3/client.key
     static_configs:
       - targets: ["localhost:9446"]
+        labels: {node: peer0-org3}
 
   - job_name: peer0_org4
     scheme: https
@@ -57,3 +71,4 @@ scrape_configs:
       key_file: certificates/org4/client.key
     static_configs:
       - targets: ["localhost:9447"]
+        labels: {node: peer0-org4}

@@ -4,6 +4,10 @@
 //! modules that do the same work here.
 
 mod lines;
+mod stderr;
+
+use std::sync::OnceLock;
+use std::time::Duration;
 
 use tracing_subscriber::{
     EnvFilter, Layer, Registry as Spans, layer::SubscriberExt, reload, util::SubscriberInitExt,
@@ -11,9 +15,14 @@ use tracing_subscriber::{
 
 use crate::Registry;
 use lines::Lines;
+use stderr::OneLine;
 
 /// The level where a specification names none.
 pub const DEFAULT_SPEC: &str = "info";
+/// How often it is said what was left out.
+const TENDING_PAUSE: Duration = Duration::from_secs(10);
+
+static LOG: OnceLock<(Format, Lines)> = OnceLock::new();
 
 /// How lines look.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -52,14 +61,38 @@ pub struct LogSpec {
 pub fn init(spec: &str, format: Format, registry: &Registry) -> Result<LogSpec, Error> {
     let (filter, handle) = reload::Layer::new(filter(spec)?);
     let written = Lines::new(registry);
-    let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr).with_ansi(false);
+    let lines = tracing_subscriber::fmt::layer().with_writer(|| OneLine).with_ansi(false);
     let base = tracing_subscriber::registry().with(filter);
     match format {
-        Format::Text => base.with(lines.with_filter(written)).try_init(),
-        Format::Json => base.with(lines.json().with_filter(written)).try_init(),
+        Format::Text => base.with(lines.with_filter(written.clone())).try_init(),
+        Format::Json => base.with(lines.json().with_filter(written.clone())).try_init(),
     }
     .map_err(|_| Error::AlreadySet)?;
+    LOG.get_or_init(|| (format, written));
+    std::panic::set_hook(Box::new(|panic| tracing::error!(%panic, "a fault of the program")));
+    let tending = std::thread::Builder::new().name("log".to_owned()).spawn(|| {
+        loop {
+            tend();
+            std::thread::sleep(TENDING_PAUSE);
+        }
+    });
+    if let Err(error) = tending {
+        tracing::warn!(%error, "lines that are left out will only be counted");
+    }
     Ok(LogSpec::over(spec, Some(handle)))
+}
+
+/// How the lines of this process look, if it logs.
+pub fn format() -> Option<Format> {
+    LOG.get().map(|(format, _)| *format)
+}
+
+/// Says what was left out since the last time, and keeps room for last words.
+pub fn tend() {
+    if let Some((_, lines)) = LOG.get() {
+        lines.say_left_out();
+        stderr::reserve();
+    }
 }
 
 // === impl LogSpec ===

@@ -1,6 +1,6 @@
 //! The registry, and one struct of metrics per component.
 //!
-//! Names, labels and buckets of what Fabric also counts are Fabric's, so that its dashboards work: no common
+//! Names and labels of what Fabric also counts are Fabric's, so that its dashboards work: no common
 //! prefix, and most counters without `_total`. What only we count starts with `carecord_`.
 
 mod certificates;
@@ -13,6 +13,7 @@ mod vault;
 
 use std::{
     collections::BTreeSet,
+    path::Path,
     sync::{Arc, Mutex},
 };
 
@@ -32,8 +33,11 @@ pub use vault::VaultMetrics;
 /// The level of Hyperledger Fabric whose interfaces and verdicts these nodes keep to; dashboards read it as
 /// `fabric_version`.
 pub const FABRIC_LEVEL: &str = "3.1.5";
-/// Fabric's buckets for the four ledger histograms; all others use the Prometheus defaults.
-const LEDGER_BUCKETS: [f64; 7] = [0.005, 0.01, 0.015, 0.05, 0.1, 1.0, 10.0];
+/// Buckets for what people wait for. Fabric's are among them, but those cannot tell 120 ms from 955.
+const WAIT_BUCKETS: [f64; 21] = [
+    0.001, 0.0025, 0.005, 0.01, 0.015, 0.025, 0.05, 0.075, 0.1, 0.15, 0.25, 0.35, 0.5, 0.75, 1.0,
+    1.5, 2.0, 2.5, 5.0, 10.0, 30.0,
+];
 /// Buckets for sizes in bytes.
 const BYTE_BUCKETS: [f64; 7] = [1e3, 1e4, 1e5, 5e5, 1e6, 2e6, 1e7];
 
@@ -90,6 +94,11 @@ impl Registry {
             .set(1);
     }
 
+    /// Tells the room on the disk that holds `folder`; once per registry.
+    pub fn tell_disk(&self, folder: &Path) {
+        self.register(crate::disk::DiskCollector::new(folder.to_owned()));
+    }
+
     /// All metrics in Prometheus' text format.
     pub fn render(&self) -> Vec<u8> {
         let mut text = Vec::with_capacity(16 << 10);
@@ -137,9 +146,9 @@ impl Registry {
         self.registered(HistogramVec::new(HistogramOpts::new(name, help), labels))
     }
 
-    /// A histogram with Fabric's buckets for the ledger.
+    /// A histogram with close buckets, for the ledger and whatever else people wait for.
     pub fn ledger_histogram_vec(&self, name: &str, help: &str, labels: &[&str]) -> HistogramVec {
-        let options = HistogramOpts::new(name, help).buckets(LEDGER_BUCKETS.to_vec());
+        let options = HistogramOpts::new(name, help).buckets(WAIT_BUCKETS.to_vec());
         self.registered(HistogramVec::new(options, labels))
     }
 
@@ -187,6 +196,21 @@ impl PeerMetrics {
             registry,
         }
     }
+
+    /// Exports from 0 on what alerts read of a channel: a series that is born at 1 shows no increase.
+    pub fn begin_channel(&self, channel: &str) {
+        for outcome in ["valid", "conflict", "invalid"] {
+            self.ledger.outcomes.with_label_values(&[channel, outcome]);
+        }
+        self.ledger.blockstorage_commit_time.with_label_values(&[channel]);
+        self.gateway.end_to_end.with_label_values(&[channel]);
+    }
+
+    /// The same of a chaincode.
+    pub fn begin_chaincode(&self, channel: &str, chaincode: &str) {
+        self.endorser.proposal_simulation_failures.with_label_values(&[channel, chaincode]);
+        self.chaincode.execute_timeouts.with_label_values(&[chaincode]);
+    }
 }
 
 #[cfg(test)]
@@ -212,11 +236,19 @@ mod tests {
     }
 
     #[test]
-    fn ledger_histograms_have_fabrics_buckets() {
+    fn ledger_histograms_have_fabrics_buckets_and_tell_120_ms_from_955() {
         let metrics = PeerMetrics::new(Registry::new());
-        metrics.ledger.block_processing_time.with_label_values(&["care"]).observe(0.012);
-        let series = "ledger_block_processing_time_bucket{channel=\"care\",le=\"0.015\"}";
-        assert_eq!(metrics.registry.value(series), Some(1.0));
+        for seconds in [0.012, 0.120, 0.955] {
+            metrics.ledger.block_processing_time.with_label_values(&["care"]).observe(seconds);
+        }
+        let up_to = |le| {
+            let series =
+                format!("ledger_block_processing_time_bucket{{channel=\"care\",le=\"{le}\"}}");
+            metrics.registry.value(&series).unwrap()
+        };
+        let fabrics = ["0.005", "0.01", "0.015", "0.05", "0.1", "1", "10"];
+        assert_eq!(fabrics.map(up_to), [0.0, 0.0, 1.0, 1.0, 1.0, 3.0, 3.0]);
+        assert_eq!(["0.15", "0.75"].map(up_to), [2.0, 2.0]);
     }
 
     #[test]

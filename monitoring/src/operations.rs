@@ -1,6 +1,6 @@
-//! The operations service: `/metrics`, `/healthz`, `/logspec`, `/version`, over HTTP or HTTPS.
+//! The operations service: `/metrics`, `/healthz`, `/logspec`, `/version`, `/tx/ID`, over HTTP or HTTPS.
 //!
-//! Over HTTPS, as in Fabric, `/metrics` and `/logspec` answer only who has shown a client certificate that the
+//! Over HTTPS, as in Fabric, `/metrics`, `/logspec` and `/tx/ID` answer only who has shown a client certificate that the
 //! listener's TLS trusts; `/healthz` and `/version` answer everybody. What changes something wants an administrator's
 //! certificate. Plain HTTP knows nobody and answers everything.
 
@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use axum::{
     Json, Router,
-    extract::{DefaultBodyLimit, Request, State},
+    extract::{DefaultBodyLimit, Path, Request, State},
     http::{Method, StatusCode, header::CONTENT_TYPE},
     middleware::{self, Next},
     response::{IntoResponse, Response},
@@ -22,7 +22,7 @@ use tokio::net::TcpListener;
 
 pub use serving::serve;
 
-use crate::{Registry, logging::LogSpec};
+use crate::{Registry, logging::LogSpec, stages};
 
 /// How large the body of a request may be.
 const MAX_BODY_BYTES: usize = 64 << 10;
@@ -102,6 +102,7 @@ impl Operations {
         Router::new()
             .route("/metrics", get(metrics))
             .route("/logspec", get(logspec).put(set_logspec))
+            .route("/tx/{id}", get(stages_of))
             .route_layer(middleware::from_fn(only_administrators_change))
             .route_layer(middleware::from_fn(refuse_anonymous))
             .route("/healthz", get(healthz))
@@ -198,6 +199,16 @@ async fn set_logspec(State(operations): State<Arc<Operations>>, body: String) ->
     match result {
         Ok(()) => StatusCode::NO_CONTENT.into_response(),
         Err(error) => (StatusCode::BAD_REQUEST, Json(Refusal { error })).into_response(),
+    }
+}
+
+async fn stages_of(Path(tx_id): Path<String>) -> Response {
+    match stages::of(&tx_id) {
+        Some(passages) => Json(passages).into_response(),
+        None => {
+            let error = "a transaction's id is 64 hexadecimal digits".to_owned();
+            (StatusCode::BAD_REQUEST, Json(Refusal { error })).into_response()
+        }
     }
 }
 

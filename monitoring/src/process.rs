@@ -101,7 +101,7 @@ impl Collector for ProcessCollector {
     }
 }
 
-fn gauge(name: &str, help: &str) -> Gauge {
+pub(crate) fn gauge(name: &str, help: &str) -> Gauge {
     Gauge::with_opts(Opts::new(name, help)).expect("metric names are constants of this program")
 }
 

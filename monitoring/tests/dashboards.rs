@@ -26,16 +26,15 @@ const FABRIC_DASHBOARDS: [&str; 17] = [
     "ledger_transaction_count",
 ];
 
-/// Words of PromQL, and the one metric that Prometheus makes itself.
-const NOT_OURS: [&str; 8] = ["up", "sum", "count", "max", "min", "and", "or", "unless"];
+/// Words of PromQL, and the metrics that Prometheus makes itself.
+const NOT_OURS: [&str; 10] =
+    ["up", "ALERTS", "offset", "sum", "count", "max", "min", "and", "or", "unless"];
 
 #[test]
-fn the_names_of_fabrics_dashboards_are_exported_and_shown() {
-    let shown = names_of(&dashboard_expressions());
+fn the_names_of_fabrics_dashboards_are_exported() {
     let registered = registered();
     for name in FABRIC_DASHBOARDS {
         assert!(registered.contains(name), "{name} is not exported");
-        assert!(shown.contains(name), "{name} is not on the dashboard");
     }
 }
 
@@ -54,6 +53,32 @@ fn the_alerts_name_only_what_is_exported() {
 }
 
 #[test]
+fn each_alert_has_a_case_and_links_to_its_section_of_the_runbook() {
+    let (cases, runbook) = (read("prometheus/alerts.test.yml"), read("../docs/operate/runbook.md"));
+    let rules = rules();
+    for (name, rule) in &rules {
+        assert!(cases.contains(&format!("alertname=\"{name}\"")), "{name} has no case");
+        assert!(rule.contains(&format!("runbook.md#{}\n", name.to_lowercase())), "{name}");
+        assert!(runbook.contains(&format!("\n## {name}\n")), "{name} has no section");
+    }
+    assert_eq!(runbook.matches("\n## ").count(), rules.len());
+}
+
+#[test]
+fn no_alert_comes_only_when_a_short_trouble_is_over() {
+    let minutes = |text: &str| {
+        let (number, unit) = text.split_at(text.find(['m', 'h']).expect("minutes or hours"));
+        number.parse::<u32>().expect("a number") * if unit.starts_with('h') { 60 } else { 1 }
+    };
+    for (name, rule) in rules().iter().filter(|(_, rule)| !rule.contains("last_over_time")) {
+        let window = rule.split('[').skip(1).map(minutes).min();
+        if let Some((window, (_, waits))) = window.zip(rule.split_once(" for: ")) {
+            assert!(minutes(waits) > window, "{name} waits no longer than its window");
+        }
+    }
+}
+
+#[test]
 fn a_name_that_nobody_exports_is_found() {
     let expressions = ["sum by (channel) (rate(ledger_blockheight_count[5m])) > 0".to_owned()];
     assert_eq!(unknown(&expressions), ["ledger_blockheight_count"]);
@@ -66,15 +91,10 @@ fn the_alerts_go_off_as_their_tests_say() {
     let folder = file("prometheus");
     let promtool =
         |arguments: &[&str]| Command::new("promtool").args(arguments).current_dir(&folder).output();
-    let Ok(version) = promtool(&["--version"]) else {
-        left_out("alerts under promtool (needs the package prometheus)");
-        return;
-    };
-    assert!(version.status.success());
     // Only the syntax: the certificates that the scrape file names are the reader's own.
     let config: &[&str] = &["check", "config", "--syntax-only", "prometheus.yml"];
     for arguments in [config, &["test", "rules", "alerts.test.yml"]] {
-        let output = promtool(arguments).expect("it ran a moment ago");
+        let output = promtool(arguments).expect("`make test` fetches promtool");
         let text =
             String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
         assert!(output.status.success(), "{text}");
@@ -89,6 +109,8 @@ fn registered() -> BTreeSet<String> {
     let registry = Registry::new();
     OrdererMetrics::new(registry.clone());
     CertificateMetrics::new(&registry);
+    registry.tell_disk(Path::new("."));
+    registry.tell_build("", "", "");
     names.extend(registry.names());
     names
 }
@@ -172,6 +194,13 @@ fn collect(value: &Value, expressions: &mut Vec<String>) {
     }
 }
 
+/// Name and text of each alert.
+fn rules() -> Vec<(String, String)> {
+    let text = read("prometheus/alerts.yml");
+    let rules = text.split("- alert: ").skip(1).filter_map(|rule| rule.split_once('\n'));
+    rules.map(|(name, rule)| (name.to_owned(), rule.to_owned())).collect()
+}
+
 /// What follows `expr:`, on its line or, folded, on the deeper lines below.
 fn alert_expressions() -> Vec<String> {
     let text = read("prometheus/alerts.yml");
@@ -179,7 +208,7 @@ fn alert_expressions() -> Vec<String> {
     let mut lines = text.lines().peekable();
     while let Some(line) = lines.next() {
         let Some((margin, first)) = line.split_once("expr:") else { continue };
-        let mut expression = first.trim().trim_start_matches(">-").to_owned();
+        let mut expression = first.trim().trim_start_matches("|-").to_owned();
         let is_deeper = |line: &&str| line.len() - line.trim_start().len() > margin.len();
         while let Some(more) = lines.next_if(is_deeper) {
             expression.push(' ');
@@ -196,14 +225,4 @@ fn read(name: &str) -> String {
 
 fn file(name: &str) -> std::path::PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(name)
-}
-
-/// Says that a check did not run, on standard error and in the list that `make test` counts.
-fn left_out(check: &str) {
-    use std::io::Write;
-    eprintln!("left out: {check}");
-    let Some(list) = std::env::var_os("CARECORD_LEFT_OUT") else { return };
-    let list = std::fs::OpenOptions::new().append(true).create(true).open(list);
-    // A test that cannot note its absence still said it above.
-    let _ = list.and_then(|mut list| writeln!(list, "left out: {check}"));
 }

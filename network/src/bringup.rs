@@ -29,7 +29,9 @@ mod stop;
 pub use crate::clock::now_unix_s;
 pub use cas::{add as add_ca, add_all as add_cas};
 pub(crate) use cas::{registrar as ca_registrar, tls as ca_tls};
-pub(crate) use credentials::{enrol, failure as ca_failure, load as load_cas, tree as tree_of};
+pub(crate) use credentials::{
+    enrol, failure as ca_failure, hosts as tls_hosts, load as load_cas, tree as tree_of,
+};
 pub use deploy::deploy;
 pub(crate) use files::user_entry;
 pub(crate) use genesis::settings as genesis_settings;

@@ -27,5 +27,5 @@ pub use definition::{Definition, policy};
 pub use deploy::{Deployed, Deployment, deploy};
 pub use package::{Content, Package};
 pub use reached::unreached;
-pub use shown::{collection_names, policy_text};
+pub use shown::{collection_names, key_policy_text, policy_text, rule_text};
 pub use strangers::refuse_strangers;

@@ -31,6 +31,7 @@ use carecord_client::commands::{
     audit, claim, consent, emergency, guardian, key, money, monitor, record, storage, study,
     target, visit,
 };
+use carecord_monitoring::{logging, otlp};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use futures::FutureExt;
 
@@ -49,6 +50,9 @@ struct Arguments {
     /// No progress on standard error.
     #[arg(short, long, global = true, env = "CARECORD_QUIET")]
     quiet: bool,
+    /// Send the stages of transactions to this OpenTelemetry collector, HOST:PORT; so do the nodes that are started.
+    #[arg(long, global = true, env = "CARECORD_OTLP", value_name = "ADDRESS")]
+    otlp: Option<String>,
     #[command(subcommand)]
     command: Command,
 }
@@ -111,7 +115,7 @@ enum Command {
     /// Private data: signed receipts of what is gone.
     #[command(subcommand)]
     Private(private::Private),
-    /// Transactions: submit, evaluate, show.
+    /// Transactions: submit, evaluate, show, explain.
     #[command(subcommand)]
     Tx(tx::Tx),
     /// Blocks: list, show.
@@ -129,13 +133,13 @@ enum Command {
     /// Measure a running network.
     #[command(subcommand)]
     Bench(bench::Bench),
-    /// Look for what must not be on a disk.
-    #[command(subcommand, hide = true)]
+    /// A bundle for support; look for what must not be on a disk.
+    #[command(subcommand)]
     Debug(debug::Debug),
     /// Certificates: how long they last, what they say, new ones.
     #[command(subcommand)]
     Cert(cert::Cert),
-    /// What an error code means and what to do.
+    /// What an error code or an alert means and what to do.
     Explain(explain::Explain),
 }
 
@@ -166,13 +170,39 @@ pub fn main() -> ExitCode {
         }
     };
     let output = Output::new(arguments.output, arguments.quiet);
-    match run(arguments.command, output) {
+    match traced(arguments, output) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
-            output.failure(&failure);
+            // A node's last words are a line of its log.
+            match logging::format() {
+                Some(logging::Format::Json) => Output::new(Format::Json, true).failure(&failure),
+                Some(_) if !output.is_json() => {
+                    Output::new(Format::Table, false).note(&failure.in_one_line());
+                }
+                _ => output.failure(&failure),
+            }
             failure.exit_code()
         }
     }
+}
+
+/// Runs the command, and sends its spans if a collector is named.
+fn traced(Arguments { otlp, command, .. }: Arguments, output: Output) -> Outcome<()> {
+    let Some(address) = otlp.filter(|address| !address.is_empty()) else {
+        return run(command, output);
+    };
+    let service = match &command {
+        Command::Node(node) => node.name()?,
+        _ => "carecord".to_owned(),
+    };
+    let exporter = otlp::export(&address, &service)
+        .map_err(|error| Failure::new(Code::Argument, error).at("--otlp"))?;
+    let ended = run(command, output);
+    let lost = exporter.finish();
+    if lost > 0 && logging::format().is_none() {
+        output.note(&format!("the collector at {address} has not taken {lost} of the spans"));
+    }
+    ended
 }
 
 /// Whether a command line that cannot be read asks for JSON.

@@ -27,6 +27,7 @@ pub mod receipts;
 pub mod renewal;
 pub mod scan;
 pub mod snapshots;
+pub mod support;
 pub mod topology;
 
 pub use carecord_client::{chain, clock, codes, error, output, session, state, wallet};

@@ -8,12 +8,15 @@ pub mod config;
 mod expiry;
 pub(crate) mod failure;
 mod files;
+mod guard;
 mod listener;
 mod operations;
 mod orderer;
 mod peer;
+mod reach;
 mod reload;
 mod run;
 mod vault;
+mod watch;
 
 pub use run::{Kind, run};

@@ -20,15 +20,14 @@ mod replaced;
 mod revoked;
 mod taken;
 
-use std::path::Path;
-
 use carecord_ca::Organisation;
 use carecord_ca::layout::OrganisationFolder;
 
-use crate::bringup::{ca_failure, load_cas};
+use crate::bringup::{ca_failure, load_cas, tls_hosts};
 use crate::certificates::Certificate;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node::config::NodeConfig;
 use crate::pairs;
 use crate::session::Session;
 use crate::state::NodeEntry;
@@ -109,14 +108,15 @@ fn folder_of(session: &Session, name: &str) -> Outcome<OrganisationFolder> {
     OrganisationFolder::new(&session.dir().organizations(), tree, &entry.domain).map_err(failed)
 }
 
-/// The names and addresses of the TLS certificate in this file.
-fn hosts(path: &Path) -> Outcome<Vec<String>> {
-    let text = crate::state::read_credential(path)?;
-    let certificates = Certificate::of_pem(&text);
-    let own = certificates.into_iter().next();
-    own.map(|own| own.hosts).ok_or_else(|| {
-        Failure::new(Code::Certificate, "there is no certificate in this file").at(path.display())
-    })
+/// What a node's next TLS certificate answers for: the names and addresses of its configuration, and those that were added to
+/// the certificate in its file, if that is its own.
+fn hosts(node: &NodeEntry) -> Outcome<Vec<String>> {
+    let config = NodeConfig::load(&node.config_file)?;
+    let present = config.own_hosts().filter(|hosts| hosts.contains(&node.tls_server_name));
+    let addresses = node.addresses().filter_map(|address| address.rsplit_once(':'));
+    let further = addresses.map(|(host, _)| host.trim_matches(['[', ']']));
+    let further = further.chain(present.iter().flatten().map(String::as_str));
+    Ok(tls_hosts(&node.tls_server_name, &node.name, further))
 }
 
 fn failed(error: carecord_ca::Error) -> Failure {

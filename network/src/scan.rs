@@ -24,6 +24,7 @@ mod tables;
 mod terms;
 mod views;
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::error::{Exit, Failure, Outcome};
@@ -75,6 +76,18 @@ pub fn network(dir: &NetworkDir, terms: &Terms, options: Options) -> Outcome<Rep
 /// Scans any folder by the same rules, the exclusions of a network's folder included.
 pub fn folder(root: &Path, terms: &Terms, options: Options) -> Outcome<Report> {
     layout(&Layout::plain(root), terms, options)
+}
+
+/// Scans named texts that are on no disk yet; answers for each finding where it is and of which class.
+pub(crate) fn texts(texts: &[(String, String)], terms: &Terms) -> Outcome<Vec<String>> {
+    let matcher = Matcher::new(terms)?;
+    let (mut search, mut found) = (search::Search::new(&matcher), BTreeSet::new());
+    for (name, text) in texts {
+        search.bytes(text.as_bytes());
+        let classes = search.take_found().into_iter().map(|it| matcher.class(it.term).word());
+        found.extend(classes.map(|class| format!("{name} holds a {class}")));
+    }
+    Ok(found.into_iter().collect())
 }
 
 fn layout(layout: &Layout, terms: &Terms, options: Options) -> Outcome<Report> {

@@ -397,7 +397,8 @@ fn a_folder_of_another_version_is_refused_and_stays_as_it_is() {
         fs::write(&path, later_version(&kept)).expect("written");
         let said = place.up();
         one_error(&said, 2, "CR-NET-012", node, &path.display().to_string());
-        assert_eq!(place.processes(), 0);
+        assert_eq!(place.processes(), 1, "the healthy node runs on");
+        assert_eq!(place.network("down", &[]).exit, 0);
         fs::write(&path, kept).expect("written");
     }
     assert_eq!(place.up().exit, 0);

@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use carecord_consensus::Rejection;
 use carecord_monitoring::OrdererMetrics;
+use carecord_monitoring::stages::{self, Stage};
 use carecord_proto::common::{Envelope, HeaderType, Status as Code};
 use carecord_proto::envelope::Opened;
 use carecord_proto::orderer::BroadcastResponse;
@@ -61,11 +62,13 @@ impl Session {
     /// Checks and queues an envelope; what awaits its answer, and whether it was queued.
     async fn take(&self, envelope: Envelope) -> (Pending, bool) {
         let begun = Instant::now();
-        let (labels, outcome) = match describe(&envelope) {
-            Err(rejection) => (Labels::unknown(), Err(rejection)),
-            Ok(labels) => match self.registry.get(&labels.channel) {
-                None => (Labels { channel: "unknown".into(), ..labels }, Err(unknown_channel())),
-                Some(channel) => (labels, channel.submit(envelope).await),
+        let (labels, tx_id, outcome) = match describe(&envelope) {
+            Err(rejection) => (Labels::unknown(), String::new(), Err(rejection)),
+            Ok((labels, tx_id)) => match self.registry.get(&labels.channel) {
+                None => {
+                    (Labels { channel: "unknown".into(), ..labels }, tx_id, Err(unknown_channel()))
+                }
+                Some(channel) => (labels, tx_id, channel.submit(envelope).await),
             },
         };
         self.validated(&labels, &outcome, begun);
@@ -75,6 +78,7 @@ impl Session {
                 Ok(answer) => answer.await,
                 Err(Rejection { status, info }) => (status, info),
             };
+            stages::tell(Stage::Order, &tx_id, begun, status == Code::Success);
             let labels = labels.with(status);
             metrics.broadcast_processed.with_label_values(&labels.each()).inc();
             let seconds = begun.elapsed().as_secs_f64();
@@ -117,7 +121,8 @@ impl Labels {
     }
 }
 
-fn describe(envelope: &Envelope) -> Result<Labels, Rejection> {
+/// Its labels, and the transaction's id.
+fn describe(envelope: &Envelope) -> Result<(Labels, String), Rejection> {
     let refuse = |info: String| Rejection { status: Code::BadRequest, info };
     if envelope.payload.is_empty() {
         return Err(refuse("Message was empty".into()));
@@ -126,7 +131,8 @@ fn describe(envelope: &Envelope) -> Result<Labels, Rejection> {
         .map_err(|error| refuse(format!("could not determine channel ID: {error}")))?;
     let kind = HeaderType::try_from(opened.channel_header.r#type);
     let kind = kind.map_or("unknown", |kind| kind.as_str_name());
-    Ok(Labels { channel: opened.channel_header.channel_id, kind, status: "" })
+    let header = opened.channel_header;
+    Ok((Labels { channel: header.channel_id, kind, status: "" }, header.tx_id))
 }
 
 /// Fabric's text; its Broadcast answers an unknown channel so, not with NOT_FOUND.

@@ -7,6 +7,7 @@ use std::{sync::Arc, time::Instant};
 
 use bytes::Bytes;
 use carecord_ledger::{Committed, CommittedTx, Prefetched, Prefetcher, validator::Examined};
+use carecord_monitoring::stages::{self, Stage};
 use carecord_proto::{
     common::{Block, HeaderType},
     protos::TxValidationCode,
@@ -18,6 +19,7 @@ use crate::{channel::Channel, peer::Peer, privdata, snapshot};
 
 /// A block on its way: its checks that need no state run meanwhile.
 pub(crate) struct Arriving {
+    arrived: Instant,
     bytes: usize,
     block: Block,
     prefetcher: Prefetcher,
@@ -50,7 +52,7 @@ impl Arriving {
             tokio::task::spawn_blocking(move || prefetcher.examine(&share))
         };
         let examined = prefetcher.shares(&block).into_iter().map(examine).collect();
-        Self { bytes: block.encoded_len(), block, prefetcher, examined }
+        Self { arrived: Instant::now(), bytes: block.encoded_len(), block, prefetcher, examined }
     }
 
     /// Waits for the checks to end.
@@ -70,7 +72,7 @@ pub(crate) async fn on_block(
     channel: &Arc<Channel>,
     arriving: Arriving,
 ) -> Result<(), Stop> {
-    let bytes = arriving.bytes;
+    let Arriving { arrived, bytes, .. } = arriving;
     let (block, prefetched) = arriving.prefetched().await?;
     let number = carecord_proto::block::number(&block);
     privdata::fetch_wanted(peer, channel, number, &prefetched).await.map_err(stopped)?;
@@ -81,12 +83,16 @@ pub(crate) async fn on_block(
     }
     if committed.transactions.iter().any(|tx| tx.chaincode == "_lifecycle") {
         channel.definitions().forget();
+        channel.definitions().look_ahead(peer, channel);
     }
     if committed.bundle.is_some() {
         peer.take_over_roots();
     }
     snapshot::on_committed(channel, committed.number).await;
     count(peer, channel, &committed, bytes, started);
+    for tx in &committed.transactions {
+        stages::tell(Stage::Commit, &tx.tx_id, arrived, tx.code == TxValidationCode::Valid);
+    }
     channel.events().publish(&committed, bytes);
     Ok(())
 }
@@ -124,6 +130,10 @@ fn count(peer: &Peer, channel: &Channel, committed: &Committed, bytes: usize, st
     metrics.blockstorage_commit_time.with_label_values(&label).observe(log);
     metrics.blockstorage_and_pvtdata_commit_time.with_label_values(&label).observe(log);
     metrics.statedb_commit_time.with_label_values(&label).observe(state);
+    for alike in committed.transactions.chunk_by(|a, b| a.code == b.code) {
+        let outcomes = metrics.outcomes.with_label_values(&[channel.id(), outcome(alike[0].code)]);
+        outcomes.inc_by(alike.len() as u64);
+    }
     for tx in &committed.transactions {
         let kind = match tx.header_type {
             Some(kind @ (HeaderType::EndorserTransaction | HeaderType::Config)) => {
@@ -146,6 +156,14 @@ fn count(peer: &Peer, channel: &Channel, committed: &Committed, bytes: usize, st
         ms = seconds * 1e3,
         "block committed"
     );
+}
+
+fn outcome(code: TxValidationCode) -> &'static str {
+    match code {
+        TxValidationCode::Valid => "valid",
+        TxValidationCode::MvccReadConflict | TxValidationCode::PhantomReadConflict => "conflict",
+        _ => "invalid",
+    }
 }
 
 /// `name:version`, as in Fabric, where endorsers have vouched for it; whatever else a client writes makes no series.

@@ -7,9 +7,10 @@ mod checks;
 mod pace;
 mod simulate;
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Instant};
 
 use carecord_comm::protos::endorser_server;
+use carecord_monitoring::stages::{self, Stage};
 use carecord_proto::{
     proposal::Opened,
     protos::{ProposalResponse, Response, SignedProposal},
@@ -76,6 +77,21 @@ pub(crate) async fn process(
         metrics.proposal_validation_failures.inc();
         Refusal::last(error.to_string())
     })?;
+    let (tx_id, begun) = (opened.tx_id().to_owned(), Instant::now());
+    let answer = answer(peer, opened, signed, purpose).await;
+    if purpose == Purpose::Endorse {
+        let is_endorsed = answer.as_ref().is_ok_and(|answer| answer.endorsement.is_some());
+        stages::tell(Stage::Simulate, &tx_id, begun, is_endorsed);
+    }
+    answer
+}
+
+async fn answer(
+    peer: &Arc<Peer>,
+    opened: Opened,
+    signed: SignedProposal,
+    purpose: Purpose,
+) -> Result<ProposalResponse, Refusal> {
     let channel_id = opened.channel_id().to_owned();
     let channel = peer.channel(&channel_id);
     if channel.is_none() && !channel_id.is_empty() {

@@ -412,6 +412,8 @@ impl Peer {
         let id = channel.id().to_owned();
         let height = i64::try_from(channel.ledger().height()).unwrap_or(i64::MAX);
         self.config.metrics.ledger.height.with_label_values(&[&id]).set(height);
+        self.config.metrics.begin_channel(&id);
+        channel.definitions().look_ahead(self, &channel);
         self.channels.write().insert(id, Arc::clone(&channel));
         self.take_over_roots();
         self.spawn(puller::pull(Arc::clone(self), Arc::clone(&channel)));

@@ -2,16 +2,18 @@
 //! fills the disk with it.
 
 use std::collections::HashMap;
-use std::sync::Mutex;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use prometheus::IntCounterVec;
+use parking_lot::Mutex;
+use prometheus::{IntCounter, IntCounterVec};
 use tracing::{Event, Level, Metadata, callsite::Identifier};
 use tracing_subscriber::layer::{Context, Filter};
 
-use crate::Registry;
+use crate::{Registry, stages};
 
-/// Lines a minute from one place: more than a busy node has. Errors are always written.
+/// Lines a minute from one place: more than a busy node has. Errors are always written, and the stages of
+/// transactions for who has asked for them.
 const LINES_MAX: u32 = 1_200;
 /// The same for what strangers cause, before they have shown a certificate.
 const STRANGERS_LINES_MAX: u32 = 60;
@@ -20,16 +22,20 @@ const DOORS: [&str; 2] = ["carecord_comm", "carecord_monitoring"];
 const MINUTE: Duration = Duration::from_secs(60);
 
 /// Decides about each line, and counts by level what came and what was written.
+#[derive(Clone)]
 pub(super) struct Lines {
     checked: IntCounterVec,
     written: IntCounterVec,
-    places: Mutex<HashMap<Identifier, Place>>,
+    left_out: IntCounter,
+    places: Arc<Mutex<HashMap<Identifier, Place>>>,
 }
 
 /// A place in the sources, and its lines since the minute began.
 struct Place {
     since: Instant,
     lines: u32,
+    /// Left out since that was last said.
+    unsaid: u64,
 }
 
 // === impl Lines ===
@@ -48,19 +54,39 @@ impl Lines {
                 "Number of log entries that are written.",
                 level,
             ),
-            places: Mutex::default(),
+            left_out: registry.counter(
+                "carecord_log_lines_left_out_total",
+                "Lines that were not written because their place in the sources had too many.",
+            ),
+            places: Arc::default(),
+        }
+    }
+
+    pub(super) fn say_left_out(&self) {
+        let unsaid = |(Identifier(site), place): (&Identifier, &mut Place)| {
+            (site.metadata(), std::mem::take(&mut place.unsaid))
+        };
+        let unsaid = Vec::from_iter(self.places.lock().iter_mut().map(unsaid));
+        for (like, lines) in unsaid.into_iter().filter(|(_, lines)| *lines > 0) {
+            let (of, at) = (like.target(), like.line());
+            tracing::warn!(target: "carecord_log", lines, of, at, "lines were left out");
         }
     }
 
     fn admits(&self, metadata: &Metadata<'_>, now: Instant) -> bool {
-        if *metadata.level() == Level::ERROR {
+        if *metadata.level() == Level::ERROR || metadata.target() == stages::TARGET {
             return true;
         }
         let is_door = DOORS.iter().any(|door| metadata.target().starts_with(door));
         let most = if is_door { STRANGERS_LINES_MAX } else { LINES_MAX };
-        let mut places = self.places.lock().expect("no holder of this lock panics");
-        let place = places.entry(metadata.callsite()).or_insert(Place { since: now, lines: 0 });
-        place.count(now) <= most
+        let mut places = self.places.lock();
+        let place = places.entry(metadata.callsite()).or_insert_with(|| Place::new(now));
+        let is_admitted = place.count(now) <= most;
+        if !is_admitted {
+            place.unsaid += 1;
+            self.left_out.inc();
+        }
+        is_admitted
     }
 }
 
@@ -88,10 +114,14 @@ impl<S> Filter<S> for Lines {
 // === impl Place ===
 
 impl Place {
+    fn new(since: Instant) -> Self {
+        Self { since, lines: 0, unsaid: 0 }
+    }
+
     /// Counts a line; how many there were in this minute.
     fn count(&mut self, now: Instant) -> u32 {
         if now.duration_since(self.since) >= MINUTE {
-            *self = Self { since: now, lines: 0 };
+            (self.since, self.lines) = (now, 0);
         }
         self.lines = self.lines.saturating_add(1);
         self.lines
@@ -131,9 +161,29 @@ mod tests {
     }
 
     #[test]
+    fn lines_that_were_left_out_are_counted_and_said_once() {
+        let (lines, log) =
+            (Lines::new(&Registry::default()), tempfile::NamedTempFile::new().unwrap());
+        let layer =
+            tracing_subscriber::fmt::layer().with_ansi(false).with_writer(log.reopen().unwrap());
+        let subscriber = tracing_subscriber::registry().with(layer.with_filter(lines.clone()));
+        tracing::subscriber::with_default(subscriber, || {
+            for _ in 0..STRANGERS_LINES_MAX + 7 {
+                tracing::info!(target: "carecord_comm::server", "a stranger");
+            }
+            lines.say_left_out();
+            lines.say_left_out();
+        });
+        let log = std::fs::read_to_string(log).unwrap();
+        assert_eq!(log.matches("were left out").count(), 1, "{log}");
+        assert!(log.contains("left out lines=7 of=\"carecord_comm::server\""), "{log}");
+        assert_eq!(lines.left_out.get(), 7);
+    }
+
+    #[test]
     fn a_new_minute_begins_anew() {
         let begun = Instant::now();
-        let mut place = Place { since: begun, lines: 0 };
+        let mut place = Place::new(begun);
         let last = begun + MINUTE - Duration::from_millis(1);
         assert_eq!([begun, last, begun + MINUTE].map(|now| place.count(now)), [1, 2, 1]);
     }

@@ -1,6 +1,6 @@
 //! What a node tells of certificates: how long those last that it shows or sees, and how exchanging them went.
 
-use prometheus::{IntCounterVec, IntGaugeVec};
+use prometheus::{IntCounterVec, IntGauge, IntGaugeVec};
 
 use super::Registry;
 
@@ -13,6 +13,10 @@ pub struct CertificateMetrics {
     pub crl_next_update: IntGaugeVec,
     /// How often certificates were read again {kind, outcome}; outcome is applied or refused.
     pub reloads: IntCounterVec,
+    /// 1 while the files hold what the node has refused {kind}.
+    pub refused: IntGaugeVec,
+    /// 0 while a new client cannot connect to the node.
+    pub reachable: IntGauge,
 }
 
 // === impl CertificateMetrics ===
@@ -20,7 +24,7 @@ pub struct CertificateMetrics {
 impl CertificateMetrics {
     /// Registers the metrics of certificates.
     pub fn new(registry: &Registry) -> Self {
-        Self {
+        let metrics = Self {
             not_after: registry.int_gauge_vec(
                 "carecord_certificate_not_after_timestamp_seconds",
                 "Last second of a certificate's life.",
@@ -36,6 +40,22 @@ impl CertificateMetrics {
                 "How often a node's certificates were read again, and whether they were taken over.",
                 &["kind", "outcome"],
             ),
+            refused: registry.int_gauge_vec(
+                "carecord_certificate_refused",
+                "Whether the node's files hold a certificate that is not in force.",
+                &["kind"],
+            ),
+            reachable: registry.int_gauge(
+                "carecord_reachable",
+                "Whether the node's last try to connect to itself, as a new client does, succeeded.",
+            ),
+        };
+        for kind in ["tls", "identity"] {
+            metrics.reloads.with_label_values(&[kind, "applied"]);
+            metrics.reloads.with_label_values(&[kind, "refused"]);
+            metrics.refused.with_label_values(&[kind]);
         }
+        metrics.reachable.set(1);
+        metrics
     }
 }

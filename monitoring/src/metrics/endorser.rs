@@ -145,7 +145,7 @@ impl ChaincodeMetrics {
 impl GatewayMetrics {
     pub(super) fn new(registry: &Registry) -> Self {
         Self {
-            end_to_end: registry.histogram_vec(
+            end_to_end: registry.ledger_histogram_vec(
                 "carecord_tx_end_to_end_seconds",
                 "The time from submit to commit as the gateway sees it, in seconds.",
                 &["channel"],

@@ -11,6 +11,12 @@ pub struct GrpcMetrics {
     pub connections_opened: IntCounter,
     /// Connections ended.
     pub connections_closed: IntCounter,
+    /// Unary calls that the node has answered, be it with a no to their caller.
+    pub served: IntCounter,
+    /// Unary calls that failed by the node, or by those that it needs.
+    pub failed: IntCounter,
+    /// Calls and connections that met a limit.
+    pub refused: IntCounter,
     /// Unary calls begun {service, method}.
     pub unary_received: IntCounterVec,
     /// Unary calls ended {service, method, code}.
@@ -52,7 +58,13 @@ impl GrpcMetrics {
         let call: &[&str] = &["service", "method"];
         let ended: &[&str] = &["service", "method", "code"];
         let counter = |name, help, labels| registry.counter_vec(name, help, labels);
+        let help =
+            "Calls that were served, that failed by the network's fault, or that met a limit.";
+        let calls = counter("carecord_calls_total", help, &["outcome"]);
         Self {
+            served: calls.with_label_values(&["served"]),
+            failed: calls.with_label_values(&["failed"]),
+            refused: calls.with_label_values(&["refused"]),
             connections_opened: registry
                 .counter("grpc_comm_conn_opened", "gRPC connections opened."),
             connections_closed: registry

@@ -19,6 +19,8 @@ pub struct LedgerMetrics {
     pub statedb_commit_time: HistogramVec,
     /// Transactions processed {channel, transaction_type, chaincode, validation_code}.
     pub transaction_count: IntCounterVec,
+    /// The same by few words {channel, outcome}: valid, conflict or invalid.
+    pub outcomes: IntCounterVec,
     /// Bytes of a block {channel}.
     pub block_bytes: HistogramVec,
 }
@@ -55,6 +57,11 @@ impl LedgerMetrics {
                 "ledger_transaction_count",
                 "Number of transactions processed.",
                 &["channel", "transaction_type", "chaincode", "validation_code"],
+            ),
+            outcomes: registry.counter_vec(
+                "carecord_transactions_total",
+                "Committed transactions that were valid, had a conflict, or were invalid otherwise.",
+                &["channel", "outcome"],
             ),
             block_bytes: registry.byte_histogram_vec(
                 "carecord_block_bytes",

@@ -138,6 +138,16 @@ impl OrdererMetrics {
             registry,
         }
     }
+
+    /// Exports from 0 on what alerts read of a channel: a series that is born at 1 shows no increase.
+    pub fn begin_channel(&self, channel: &str) {
+        self.broadcast_processed.with_label_values(&[channel, "ENDORSER_TRANSACTION", "SUCCESS"]);
+        self.raft.is_leader.with_label_values(&[channel]);
+        self.raft.leader_changes.with_label_values(&[channel]);
+        self.raft.proposal_failures.with_label_values(&[channel]);
+        self.blockstorage_commit_time.with_label_values(&[channel]);
+        self.raft.data_persist_duration.with_label_values(&[channel]);
+    }
 }
 
 // === impl RaftMetrics ===
@@ -184,7 +194,7 @@ impl RaftMetrics {
                 "consensus_etcdraft_proposal_failures",
                 "The number of proposal failures.",
             ),
-            data_persist_duration: registry.histogram_vec(
+            data_persist_duration: registry.ledger_histogram_vec(
                 "consensus_etcdraft_data_persist_duration",
                 "The time taken for raft data to be persisted in storage (in seconds).",
                 channel,

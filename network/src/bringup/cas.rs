@@ -8,7 +8,7 @@ use carecord_ca::layout::{OrganisationFolder, Tree};
 use carecord_ca::service::{CaConfig, KeyFiles, Limits, RegistrarConfig};
 use carecord_ca::{Cost, Issued, Organisation, Validity, make_secret};
 
-use super::credentials::{failure, load};
+use super::credentials::{failure, hosts, load};
 use super::{ports, scrape};
 use crate::error::Outcome;
 use crate::node::config::{LogConfig, NodeConfig, OperationsTlsConfig, TlsConfig};
@@ -201,7 +201,7 @@ fn write_tls(dir: &NetworkDir, folder: &OrganisationFolder, node: &NodeEntry) ->
 
 /// A TLS certificate for the service of `node`.
 pub(crate) fn tls(organisation: &Organisation, node: &NodeEntry, days: u32) -> Outcome<Issued> {
-    let hosts = [&node.tls_server_name, &node.name, "localhost", HOST, "::1"].map(str::to_owned);
+    let hosts = hosts(&node.tls_server_name, &node.name, [HOST]);
     let validity = Validity::days_from(super::now_unix_s(), days);
     organisation.tls(&node.tls_server_name, &hosts, validity).map_err(failure)
 }

@@ -1,5 +1,6 @@
 //! Certificates and keys of everybody in a topology.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use carecord_ca::layout::{MemberFolder, OrganisationFolder, Tree};
@@ -121,18 +122,20 @@ fn make_node(
     let member = folder.node(&node.name)?;
     let validity = Validity::days_from(now, MEMBER_DAYS);
     let signing = organisation.node(member.full_name(), role, validity)?;
-    let mut hosts = vec![
-        member.full_name().to_owned(),
-        node.name.clone(),
-        "localhost".to_owned(),
-        "127.0.0.1".to_owned(),
-        "::1".to_owned(),
-    ];
-    if !hosts.contains(&node.host) {
-        hosts.push(node.host.clone());
-    }
+    let hosts = hosts(member.full_name(), &node.name, [node.host.as_str()]);
     let tls = organisation.tls(member.full_name(), &hosts, validity)?;
     member.write(organisation, &signing, &tls)
+}
+
+/// What a node's TLS certificate answers for: its names, this machine, and `further` hosts.
+pub(crate) fn hosts<'a>(
+    full_name: &'a str,
+    name: &'a str,
+    further: impl IntoIterator<Item = &'a str>,
+) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    let all = [full_name, name, "localhost", "127.0.0.1", "::1"].into_iter().chain(further);
+    all.filter(|host| seen.insert(*host)).map(str::to_owned).collect()
 }
 
 fn people(

@@ -21,6 +21,12 @@ global:
 rule_files:
   - alerts.yml
 
+# Without an Alertmanager alerts are only shown at /alerts, and wake nobody.
+alerting:
+  alertmanagers:
+    - static_configs:
+        - targets: [\"localhost:9093\"]
+
 scrape_configs:
 ";
 

@@ -7,10 +7,12 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use carecord_ca::service::PASSPHRASE_VARIABLE;
+use carecord_monitoring::otlp;
 
 use super::{health, moves};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node::config::NodeConfig;
 use crate::output::Output;
 use crate::process::Process;
 use crate::state::{NetworkFile, NodeEntry};
@@ -33,21 +35,25 @@ pub fn waiting(file: &NetworkFile) -> Vec<&NodeEntry> {
 }
 
 /// Starts every node that is not running and waits until all are healthy; returns how many were started.
+///
+/// A node that does not come up keeps no other from it: those run on, and the failure names it.
 pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<usize> {
     let waiting = waiting(file);
-    for node in &waiting {
-        check(file, node)?;
-    }
+    // Before anything runs, since the remedy gives the nodes other addresses.
+    waiting.iter().try_for_each(|node| moves::check_free(file, node))?;
     let step = output.step("nodes");
-    let mut children = Vec::with_capacity(waiting.len());
-    for node in &waiting {
-        let log_begin = std::fs::metadata(&node.log_file).map_or(0, |log| log.len());
-        children.push(Started { node, log_begin, child: spawn(node, log_begin)? });
+    let started = Vec::from_iter(waiting.iter().map(|node| Started::new(node)));
+    let (deadline, mut failed) = (Instant::now() + patience, Vec::new());
+    for (node, started) in waiting.iter().zip(started) {
+        step.progress(&format!("waiting for {}", node.name));
+        if let Err(failure) = started.and_then(|mut started| started.wait_healthy(deadline)) {
+            failed.push((node.name.as_str(), failure));
+        }
     }
-    let deadline = Instant::now() + patience;
-    for started in &mut children {
-        step.progress(&format!("waiting for {}", started.node.name));
-        started.wait_healthy(deadline)?;
+    if let Some((_, first)) = failed.first() {
+        let names = Vec::from_iter(failed.iter().map(|(name, _)| *name)).join(", ");
+        step.end(false, &format!("{names} did not come up"));
+        return Err(first.clone());
     }
     let orderers = file.nodes_of("orderer").count();
     let peers = file.nodes_of("peer").count();
@@ -56,13 +62,7 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
         cas => format!(", {cas} CAs"),
     };
     step.done(&format!("{orderers} orderers, {peers} peers{cas} are healthy"));
-    Ok(children.len())
-}
-
-/// What would make the node fail at once: said before anything is started.
-fn check(file: &NetworkFile, node: &NodeEntry) -> Outcome<()> {
-    crate::node::config::NodeConfig::load(&node.config_file)?.check()?;
-    moves::check_free(file, node)
+    Ok(waiting.len())
 }
 
 fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
@@ -87,6 +87,7 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
     let child = command
         .args(["node", "run", &node.role, "--config"])
         .arg(&node.config_file)
+        .args(otlp::address().into_iter().flat_map(|address| ["--otlp", address]))
         .stdin(Stdio::null())
         .stdout(log)
         .stderr(errors)
@@ -103,7 +104,13 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
 
 // === impl Started ===
 
-impl Started<'_> {
+impl<'a> Started<'a> {
+    fn new(node: &'a NodeEntry) -> Outcome<Self> {
+        NodeConfig::load(&node.config_file)?.check()?;
+        let log_begin = std::fs::metadata(&node.log_file).map_or(0, |log| log.len());
+        Ok(Self { node, log_begin, child: spawn(node, log_begin)? })
+    }
+
     fn wait_healthy(&mut self, deadline: Instant) -> Outcome<()> {
         let node = self.node;
         loop {

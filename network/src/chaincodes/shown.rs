@@ -1,5 +1,6 @@
 //! What a definition says, in the words in which it is given.
 
+use carecord_channel::policy::Policy;
 use carecord_proto::common::msp_principal::Classification;
 use carecord_proto::common::msp_role::MspRoleType;
 use carecord_proto::common::signature_policy::Type;
@@ -22,6 +23,24 @@ pub fn policy_text(parameter: &[u8]) -> String {
         Some(Type::ChannelConfigPolicyReference(path)) => path,
         Some(Type::SignaturePolicy(policy)) => expression(&policy),
         None => OTHER.to_owned(),
+    }
+}
+
+/// The policy that a key has of its own.
+pub fn key_policy_text(parameter: &[u8]) -> String {
+    SignaturePolicyEnvelope::decode(parameter)
+        .map_or_else(|_| OTHER.to_owned(), |it| expression(&it))
+}
+
+/// A policy of the channel, down to its principals.
+pub fn rule_text(policy: &Policy) -> String {
+    match policy {
+        Policy::Signature(policy) => expression(policy.envelope()),
+        Policy::ImplicitMeta(policy) => {
+            let parts = Vec::from_iter(policy.parts().iter().map(|part| rule_text(part)));
+            format!("{} of {}", policy.threshold(), parts.join(", "))
+        }
+        Policy::Reject(_) => "nobody".to_owned(),
     }
 }
 

@@ -1,16 +1,21 @@
-//! `carecord debug`: looks for what must not be on a disk; for tests and auditors, hidden from help.
+//! `carecord debug`: a bundle for support, and the search for what must not be on a disk.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use serde_json::json;
 
+use crate::cli::target::Folder;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::scan::{self, Options, Terms};
 use crate::state::NetworkDir;
+use crate::support;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Debug {
+    /// Logs, configuration, versions and metrics in one archive, without keys, names or health data.
+    Bundle(Bundle),
     /// Search all nodes' folders for names, addresses, ids and keys in every form they may lie there.
     Scan(Scan),
     /// Plant something in a copy of every store and prove that the scan finds it.
@@ -26,6 +31,27 @@ pub(super) struct Scan {
     /// Folder of the network.
     #[arg(long, value_name = "DIR", env = "CARECORD_DIR")]
     dir: PathBuf,
+    #[command(flatten)]
+    sought: Sought,
+    /// Name what was found; without it the report can be shown to anybody.
+    #[arg(long)]
+    show: bool,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Bundle {
+    #[command(flatten)]
+    folder: Folder,
+    /// The archive to write.
+    #[arg(long, value_name = "FILE", default_value = "carecord-bundle.tar.gz")]
+    out: PathBuf,
+    #[command(flatten)]
+    sought: Sought,
+}
+
+/// What a scan looks for.
+#[derive(Debug, Args)]
+struct Sought {
     /// File with a term per line, as `class: text`.
     #[arg(long, value_name = "FILE")]
     terms: Vec<PathBuf>,
@@ -35,9 +61,6 @@ pub(super) struct Scan {
     /// File with a data key per line, in hexadecimal.
     #[arg(long, value_name = "FILE")]
     keys: Vec<PathBuf>,
-    /// Name what was found; without it the report can be shown to anybody.
-    #[arg(long)]
-    show: bool,
 }
 
 // === impl Debug ===
@@ -45,6 +68,7 @@ pub(super) struct Scan {
 impl Debug {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         match self {
+            Self::Bundle(bundle) => bundle.run(output),
             Self::Scan(scan) => scan.run(output),
             Self::Canary { dir } => {
                 let proof = scan::canary::prove(&NetworkDir::new(&dir)?)?;
@@ -60,10 +84,24 @@ impl Debug {
     }
 }
 
-// === impl Scan ===
-
-impl Scan {
+impl Bundle {
     fn run(self, output: Output) -> Outcome<()> {
+        let file = NetworkDir::new(&self.folder.dir)?.read()?;
+        let files = support::bundle(&file, self.sought.terms()?, &self.out)?;
+        let value = json!({"schema": "carecord.bundled/v1", "out": self.out, "files": files});
+        output.result(&value, || {
+            format!(
+                "{} has {} files of text; the scan found nothing in them",
+                self.out.display(),
+                files.len()
+            )
+        });
+        Ok(())
+    }
+}
+
+impl Sought {
+    fn terms(&self) -> Outcome<Terms> {
         let mut terms = Terms::new();
         for path in &self.terms {
             terms.add_term_file(path)?;
@@ -74,6 +112,13 @@ impl Scan {
         for path in &self.keys {
             terms.add_key_file(path)?;
         }
+        Ok(terms)
+    }
+}
+
+impl Scan {
+    fn run(self, output: Output) -> Outcome<()> {
+        let terms = self.sought.terms()?;
         let options = Options { show: self.show, ..Options::default() };
         let report = scan::network(&NetworkDir::new(&self.dir)?, &terms, options)?;
         output.result(&report, || report.table());

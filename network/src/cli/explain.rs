@@ -7,10 +7,12 @@ use crate::codes::{self, Code};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 
-/// What an error code means and what to do; without a code, all codes.
+const RUNBOOK: &str = include_str!("../../../docs/operate/runbook.md");
+
+/// What an error code or an alert means and what to do; without a code, all codes.
 #[derive(Debug, Args)]
 pub(super) struct Explain {
-    /// For example CR-NET-010.
+    /// For example CR-NET-010, or CarecordNodeDown.
     code: Option<String>,
 }
 
@@ -33,7 +35,7 @@ impl Explain {
                 Ok(())
             }
             Some(code) => {
-                let page = codes::page(&code).ok_or_else(|| {
+                let page = codes::page(&code).or_else(|| alert(&code)).ok_or_else(|| {
                     Failure::new(Code::UnknownCode, format!("there is no code {code:?}"))
                         .hint("`carecord explain` lists all codes")
                 })?;
@@ -48,4 +50,10 @@ impl Explain {
             }
         }
     }
+}
+
+/// An alert's section of the runbook.
+fn alert(name: &str) -> Option<&'static str> {
+    let is_meant = |heading: &str| heading.eq_ignore_ascii_case(name);
+    RUNBOOK.split("\n## ").skip(1).find(|section| section.lines().next().is_some_and(is_meant))
 }

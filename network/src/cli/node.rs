@@ -8,7 +8,7 @@ use clap::Subcommand;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::node::{self, Kind};
+use crate::node::{self, Kind, config::NodeConfig};
 
 /// Settings of the allocator, which RocksDB uses too: all threads share one arena, and what is free goes back to the system
 /// after a second, by a thread of its own, as a node at rest calls for nothing that would see to it.
@@ -30,6 +30,11 @@ pub(super) enum Node {
 // === impl Node ===
 
 impl Node {
+    pub(super) fn name(&self) -> Outcome<String> {
+        let Self::Run { config, .. } = self;
+        Ok(NodeConfig::load(config)?.name)
+    }
+
     pub(super) fn run(self) -> Outcome<()> {
         let Self::Run { kind, config } = self;
         keep_small()?;

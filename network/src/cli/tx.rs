@@ -1,21 +1,19 @@
 //! `carecord tx`.
 
-use carecord_proto::block::envelopes;
-use carecord_proto::common::Block;
+mod explain;
+mod found;
+mod touched;
+
 use clap::{Args, Subcommand};
-use prost::Message;
 use serde_json::json;
 
-use crate::chain::{self, TransactionSummary};
-use crate::cli::target::{Caller, Chain};
+use crate::chain::TransactionSummary;
+use crate::cli::target::Caller;
 use crate::clock::moment;
-use crate::codes::Code;
-use crate::error::{Exit, Failure, Outcome};
+use crate::error::Outcome;
 use crate::output::{Output, table};
 use crate::session::from_sdk;
-
-/// The system chaincode that answers about the ledger.
-const LEDGER_QUERIES: &str = "qscc";
+use found::{Found, Wanted};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Tx {
@@ -24,15 +22,9 @@ pub(super) enum Tx {
     /// Run a function on one peer; nothing is ordered.
     Evaluate(Call),
     /// Where a transaction lies and which code it has.
-    Show {
-        #[command(flatten)]
-        chain: Chain,
-        /// Person who asks; an administrator of the node's organisation if not named.
-        #[arg(long = "as", env = "CARECORD_AS", value_name = "USER")]
-        user: Option<String>,
-        /// Its whole id.
-        tx_id: String,
-    },
+    Show(Wanted),
+    /// Who endorsed it, what the policy asks, what it read and wrote, what conflicted, how long each stage took.
+    Explain(Wanted),
 }
 
 #[derive(Debug, Args)]
@@ -54,9 +46,8 @@ impl Tx {
         match self {
             Self::Submit(call) => call.caller.placed(submit(&call, output).await),
             Self::Evaluate(call) => call.caller.placed(evaluate(&call, output).await),
-            Self::Show { chain, user, tx_id } => {
-                chain.placed(show(&chain, user.as_deref(), &tx_id, output).await)
-            }
+            Self::Show(wanted) => wanted.chain.placed(show(&wanted, output).await),
+            Self::Explain(wanted) => wanted.chain.placed(explain::explain(&wanted, output).await),
         }
     }
 }
@@ -102,41 +93,16 @@ async fn evaluate(call: &Call, output: Output) -> Outcome<()> {
     Ok(())
 }
 
-async fn show(target: &Chain, user: Option<&str>, tx_id: &str, output: Output) -> Outcome<()> {
-    let session = target.open()?;
-    let (node, channel) = (target.node(&session)?, target.channel(&session)?);
-    // What every member may read needs no person: the node's own administrator asks, as for blocks.
-    let gateway = match user {
-        Some(name) => session.gateway(session.file().user(name)?, target.node.as_deref())?,
-        None => session.gateway(session.file().admin(&node.organisation)?, Some(&node.name))?,
-    };
-    let queries = gateway.network(channel).contract(LEDGER_QUERIES);
-    let arguments = [channel.to_owned(), tx_id.to_owned()];
-    let absent = || {
-        Failure::new(Code::NoBlock, format!("no block of channel {channel} holds the transaction"))
-            .tx(tx_id)
-            .hint("give the whole id; `carecord block show NUMBER` lists those of a block")
-    };
-    let bytes = queries.evaluate("GetBlockByTxID", arguments).await.map_err(|error| {
-        let failure = from_sdk(&error);
-        if failure.kind() == Exit::Failed { absent() } else { failure }
-    })?;
-    let block = Block::decode(bytes).map_err(|error| {
-        Failure::new(Code::LedgerDamaged, format!("the answer cannot be read: {error}")).tx(tx_id)
-    })?;
-    let sizes: Vec<usize> = envelopes(&block).iter().map(|envelope| envelope.len()).collect();
-    let block = chain::summary(&block);
-    let mut transactions = block.transactions.iter().enumerate();
-    let (position, transaction) =
-        transactions.find(|(_, transaction)| transaction.tx_id == tx_id).ok_or_else(absent)?;
+async fn show(wanted: &Wanted, output: Output) -> Outcome<()> {
+    let Found { block, position, summary, raw, .. } = wanted.find(&wanted.chain.open()?).await?;
     let value = json!({
-        "schema": "carecord.tx/v1", "tx_id": tx_id, "block": block.number, "position": position,
-        "validation_code": transaction.validation_code, "kind": transaction.kind,
-        "chaincode": transaction.chaincode, "creator_msp_id": transaction.creator_msp_id,
-        "endorser_msp_ids": transaction.endorser_msp_ids,
-        "timestamp_unix_s": transaction.timestamp_unix_s, "bytes": sizes.get(position),
+        "schema": "carecord.tx/v1", "tx_id": summary.tx_id, "block": block, "position": position,
+        "validation_code": summary.validation_code, "kind": summary.kind,
+        "chaincode": summary.chaincode, "creator_msp_id": summary.creator_msp_id,
+        "endorser_msp_ids": summary.endorser_msp_ids,
+        "timestamp_unix_s": summary.timestamp_unix_s, "bytes": raw.len(),
     });
-    output.result(&value, || people(block.number, position, transaction));
+    output.result(&value, || people(block, position, &summary));
     Ok(())
 }
 

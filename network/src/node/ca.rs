@@ -9,11 +9,10 @@ use carecord_msp::{Msp, Signer};
 use tokio::net::TcpListener;
 
 use super::config::NodeConfig;
-use super::expiry;
 use super::files::unusable;
 use super::operations::{Observed, listen};
-use super::reload::{self, Renewable};
-use super::run::wait_for_end;
+use super::reload::Renewable;
+use super::watch;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -34,15 +33,13 @@ pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()>
         })
     });
     let server = Server::new(cas).map_err(failure)?;
-    let identity = config.tls.identity()?;
+    let identity = config.identity()?;
     let beside = observed.serve(config, &identity, "ca", health).await?;
     let service = Service { shown: identity.clone() };
-    let none = Vec::new;
+    let node = (&service as &dyn Renewable, &service.shown, beside.as_slice());
     tokio::select! {
-        ended = wait_for_end() => ended.outcome(),
+        ended = watch::until_end(config, node, &Vec::new, &observed.certificates) => ended,
         ended = serve(config, server, identity) => ended,
-        failed = reload::follow(config, &service, beside.as_slice(), &observed.certificates) => failed,
-        () = expiry::follow(config, &none, &observed.certificates) => Ok(()),
     }
 }
 

@@ -5,19 +5,23 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use carecord_channel::Bundle;
+use carecord_comm::TlsIdentity;
 use carecord_monitoring::CertificateMetrics;
 use carecord_proto::common::ConfigGroup;
 use carecord_proto::msp::{FabricMspConfig, MspConfig};
 use prost::Message;
+use tokio::sync::Notify;
+use tokio::time::{Instant, timeout};
 
 use super::config::NodeConfig;
+use super::guard;
 use crate::certificates::{self, Certificate, next_update_of_crl};
 use crate::clock::now_unix_s;
 
 /// How often certificates are looked at.
 const INTERVAL: Duration = Duration::from_secs(30);
 /// How often one and the same certificate is warned of.
-const WARN_EVERY: u32 = 120;
+const WARN_EVERY: Duration = Duration::from_secs(3_600);
 /// A certificate that lasts less is warned of, as Fabric does.
 const WARN_BEFORE_S: i64 = 7 * 86_400;
 
@@ -27,21 +31,32 @@ pub(super) type Channels = dyn Fn() -> Vec<Arc<Bundle>> + Send + Sync;
 /// Role, subject and organisation of a certificate.
 type Series = (&'static str, String, String);
 
-/// Keeps the metrics right until the future is dropped.
-pub(super) async fn follow(config: &NodeConfig, channels: &Channels, metrics: &CertificateMetrics) {
-    let mut ticks = tokio::time::interval(INTERVAL);
-    for round in 0_u32.. {
-        ticks.tick().await;
-        let seen = seen(config, &channels());
+/// Keeps the metrics right until the future is dropped. Of the node's own they tell what is in force, not what its files hold.
+pub(super) async fn follow(
+    config: &NodeConfig,
+    (shown, taken): (&TlsIdentity, &Notify),
+    channels: &Channels,
+    metrics: &CertificateMetrics,
+) {
+    let (mut own, mut warns_at) = (of_folder(config), Instant::now());
+    loop {
+        let (mut seen, bundles) = (own.clone(), channels());
+        note(&mut seen, "tls", &config.msp_id, guard::shown(shown));
+        note_channels(&mut seen, &bundles);
         metrics.not_after.reset();
         for ((role, subject, msp), not_after) in &seen {
             metrics.not_after.with_label_values(&[*role, subject, msp]).set(*not_after);
         }
-        for (msp, next_update) in lists(&channels()) {
+        for (msp, next_update) in lists(&bundles) {
             metrics.crl_next_update.with_label_values(&[&msp]).set(next_update);
         }
-        if round % WARN_EVERY == 0 {
+        if warns_at <= Instant::now() {
             warn(&seen);
+            warns_at += WARN_EVERY;
+        }
+        let is_taken = timeout(INTERVAL, taken.notified()).await.is_ok();
+        if is_taken && metrics.refused.with_label_values(&["identity"]).get() == 0 {
+            own = of_folder(config);
         }
     }
 }
@@ -65,38 +80,35 @@ fn warn(seen: &BTreeMap<Series, i64>) {
     }
 }
 
-/// Everything known; of two certificates with the same words the one that ends first.
-fn seen(config: &NodeConfig, bundles: &[Arc<Bundle>]) -> BTreeMap<Series, i64> {
+/// The certificates of the node's MSP folder.
+fn of_folder(config: &NodeConfig) -> BTreeMap<Series, i64> {
     let mut seen = BTreeMap::new();
-    let own = config.msp_id.as_str();
-    if let Ok(text) = std::fs::read(&config.tls.certificate) {
-        note(&mut seen, "tls", own, Certificate::of_pem(&text).into_iter().take(1));
+    let cas = ["cacerts", "intermediatecerts", "tlscacerts"].map(|folder| ("ca", folder));
+    for (role, folder) in cas.into_iter().chain([("sign", "signcerts")]) {
+        let found = certificates::below(&config.msp_dir.join(folder)).unwrap_or_default();
+        note(&mut seen, role, &config.msp_id, found.into_iter().map(|(_, found)| found));
     }
-    let of_folder = |name: &str| {
-        let found = certificates::below(&config.msp_dir.join(name)).unwrap_or_default();
-        found.into_iter().map(|(_, certificate)| certificate)
-    };
-    note(&mut seen, "sign", own, of_folder("signcerts"));
-    for folder in ["cacerts", "intermediatecerts", "tlscacerts"] {
-        note(&mut seen, "ca", own, of_folder(folder));
-    }
+    seen
+}
+
+fn note_channels(seen: &mut BTreeMap<Series, i64>, bundles: &[Arc<Bundle>]) {
     for bundle in bundles {
         for msp in msps(bundle) {
             let pems = msp.root_certs.iter().chain(&msp.intermediate_certs);
             for pem in pems.chain(&msp.tls_root_certs).chain(&msp.tls_intermediate_certs) {
-                note(&mut seen, "ca", &msp.name, Certificate::of_pem(pem));
+                note(seen, "ca", &msp.name, Certificate::of_pem(pem));
             }
         }
         let raft = bundle.orderer().and_then(|orderer| orderer.raft());
         for consenter in raft.map(|raft| raft.consenters).unwrap_or_default() {
             for pem in [&consenter.client_tls_cert, &consenter.server_tls_cert] {
-                note(&mut seen, "consenter", "", Certificate::of_pem(pem));
+                note(seen, "consenter", "", Certificate::of_pem(pem));
             }
         }
     }
-    seen
 }
 
+/// Of two certificates with the same words the one that ends first counts.
 fn note(
     seen: &mut BTreeMap<Series, i64>,
     role: &'static str,

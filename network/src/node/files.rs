@@ -1,10 +1,8 @@
 //! What a node reads once at its start: keys, certificates, first blocks.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use carecord_comm::TlsIdentity;
-use carecord_msp::{Signer, keystore};
 use carecord_proto::common::Block;
 use prost::Message;
 
@@ -19,22 +17,21 @@ use crate::state::read_credential;
 impl NodeConfig {
     /// Fails where the node would fail at its start for want of a usable certificate, key or first block.
     pub(crate) fn check(&self) -> Outcome<()> {
-        self.tls.identity()?;
         self.tls.root_texts()?;
+        self.identity()?;
         self.operations_roots()?;
         if !self.cas.is_empty() {
             return self.cas.iter().try_for_each(super::ca::check);
         }
-        self.signer()?;
+        self.judged_signer()?;
         self.genesis_blocks()?;
         Ok(())
     }
 
-    /// The node's signing identity.
-    pub(super) fn signer(&self) -> Outcome<Arc<dyn Signer>> {
-        let identity = keystore::load_signing_identity(&self.msp_dir, &self.msp_id)
-            .map_err(|error| unusable(&self.msp_dir, &error))?;
-        Ok(Arc::new(identity))
+    /// The TLS pair that the node begins with.
+    pub(super) fn identity(&self) -> Outcome<TlsIdentity> {
+        let identity = self.tls.identity()?;
+        self.judge_tls(&identity).map(|()| identity)
     }
 
     /// PEM texts of the roots of the operations service's clients; none if it is served without TLS.

@@ -34,6 +34,8 @@ impl Observed {
     pub(super) fn new(config: &NodeConfig) -> Outcome<Self> {
         let registry = Registry::new();
         registry.tell_build(VERSION, REVISION, RUSTC);
+        registry.tell_disk(&config.data_dir);
+        carecord_monitoring::stages::keep();
         let format = match config.log.format.as_str() {
             "text" => Format::Text,
             "json" => Format::Json,

@@ -13,12 +13,11 @@ use carecord_orderer::{Config, Credentials, Orderer, OwnCertificates};
 use tokio::net::TcpListener;
 
 use super::config::NodeConfig;
-use super::expiry;
 use super::files::unusable;
 use super::listener::ListenerTls;
 use super::operations::{Observed, listen};
-use super::reload::{self, Renewable};
-use super::run::{Ended, wait_for_end};
+use super::reload::Renewable;
+use super::watch;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
@@ -27,7 +26,7 @@ use crate::node::failure::stopped;
 pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()> {
     let metrics = OrdererMetrics::new(observed.registry.clone());
     let genesis = config.genesis_blocks()?;
-    let identity = config.tls.identity()?;
+    let identity = config.identity()?;
     let mut orderer = Orderer::start(orderer_config(config, &identity)?, &genesis, metrics)
         .await
         .map_err(|error| failed(config, &error))?;
@@ -45,14 +44,13 @@ pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()>
     let shown = Shown { credentials: orderer.credentials(), listeners: identity, config };
     let joined = orderer.statuses();
     let channels = move || joined.bundles();
+    let node = (&shown as &dyn Renewable, &shown.listeners, beside.as_slice());
     let ended = tokio::select! {
-        ended = wait_for_end() => ended,
-        failed = reload::follow(config, &shown, &beside, &observed.certificates) => Ended::of(failed),
-        () = expiry::follow(config, &channels, &observed.certificates) => Ended::Asked,
-        error = orderer.failed() => Ended::Failed(failed(config, &error)),
+        ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
+        error = orderer.failed() => Err(failed(config, &error)),
     };
     orderer.stop().await;
-    ended.outcome()
+    ended
 }
 
 /// Serves channel participation while the process lives; without an address it is off.
@@ -121,7 +119,7 @@ fn orderer_config(config: &NodeConfig, identity: &TlsIdentity) -> Outcome<Config
         cluster_listen: config.cluster_address.as_ref().unwrap_or(&config.address).clone(),
         cluster_tls,
         own: Arc::new(own),
-        signer: config.signer()?,
+        signer: Arc::new(config.judged_signer()?.0),
         acknowledge: Acknowledge::Committed,
     })
 }

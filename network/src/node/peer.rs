@@ -11,9 +11,8 @@ use carecord_proto::block;
 
 use super::config::NodeConfig;
 use super::operations::Observed;
-use super::reload::{self, Renewable};
-use super::run::{Ended, wait_for_end};
-use super::{expiry, vault};
+use super::reload::Renewable;
+use super::{vault, watch};
 use crate::chaincodes;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -26,7 +25,7 @@ const VAULT: &str = "vault";
 
 /// Runs the peer until it is told to end or cannot go on.
 pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()> {
-    let identity = config.tls.identity()?;
+    let identity = config.identity()?;
     let peer = Peer::open(peer_config(config, &identity, observed)?)
         .map_err(|error| failed(config, &error))?;
     for genesis in config.genesis_blocks()? {
@@ -44,16 +43,13 @@ pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()>
     let beside = observed.serve(config, &identity, "peer", health).await?;
     let joined = Arc::clone(&peer);
     let channels = move || joined.channels().iter().map(|channel| channel.bundle()).collect();
+    let node = (&*peer as &dyn Renewable, &identity, beside.as_slice());
     let ended = tokio::select! {
-        ended = wait_for_end() => ended,
-        failed = reload::follow(config, &*peer, beside.as_slice(), &observed.certificates) => Ended::of(failed),
-        () = expiry::follow(config, &channels, &observed.certificates) => Ended::Asked,
-        reason = peer.failed() => {
-            Ended::Failed(stopped(&config.name, &std::io::Error::other(reason)))
-        }
+        ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
+        reason = peer.failed() => Err(stopped(&config.name, &std::io::Error::other(reason))),
     };
     handle.stop(GRACE).await;
-    ended.outcome()
+    ended
 }
 
 impl Renewable for Peer {
@@ -75,13 +71,13 @@ fn peer_config(
     identity: &TlsIdentity,
     observed: &Observed,
 ) -> Outcome<PeerConfig> {
-    let msp = reload::local_msp(config)?;
+    let (signer, msp) = config.judged_signer()?;
     let client_auth = match config.tls.require_client_certificate {
         true => ClientAuth::Require,
         false => ClientAuth::Any,
     };
     let mut peer =
-        PeerConfig::new(&config.address, &config.data_dir, config.signer()?, Arc::new(msp));
+        PeerConfig::new(&config.address, &config.data_dir, Arc::new(signer), Arc::new(msp));
     peer.tls = Some(PeerTls {
         identity: identity.clone(),
         client_auth,

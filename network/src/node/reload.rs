@@ -2,8 +2,8 @@
 //!
 //! Files are looked at once a second instead of being watched: a node has a few dozen of them, whose sizes and times cost
 //! microseconds, while file events are missed on network file systems and where a mounted folder is exchanged as a whole
-//! (Kubernetes secrets). What is read is taken over whole or not at all: half of a new pair, a key that is not the
-//! certificate's, a certificate that is not alive or of another CA is refused, and the old one stays.
+//! (Kubernetes secrets). What is read is taken over whole or not at all: half of a new pair, and whatever
+//! [`super::guard`] finds fault with, is refused, and the old one stays.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,14 +11,12 @@ use std::time::{Duration, SystemTime};
 
 use carecord_comm::TlsIdentity;
 use carecord_monitoring::CertificateMetrics;
-use carecord_msp::{Msp, MspVersion, Signer, keystore};
+use carecord_msp::{Msp, Signer};
 use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::Notify;
 
 use super::config::NodeConfig;
-use super::files::unusable;
 use super::listener::ListenerTls;
-use crate::certificates::Certificate;
-use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -43,40 +41,71 @@ pub(super) trait Renewable: Send + Sync {
 /// What is on the disk, as far as it shows without reading: path, length, time.
 type Shape = Vec<(PathBuf, u64, Option<SystemTime>)>;
 
-/// Takes over what changes, until the future is dropped; `beside` are the node's further listeners.
-pub(super) async fn follow(
-    config: &NodeConfig,
-    node: &dyn Renewable,
-    beside: &[ListenerTls],
-    metrics: &CertificateMetrics,
-) -> Outcome<()> {
-    let mut hangup = signal(SignalKind::hangup())
-        .map_err(|error| Failure::new(Code::NodeStopped, error).at("SIGHUP"))?;
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-    let (mut tls, mut identity) = (tls_shape(config, beside), identity_shape(config));
-    loop {
-        let asked = tokio::select! {
-            _ = poll.tick() => false,
-            told = hangup.recv() => told.is_some(),
-        };
-        let now = (tls_shape(config, beside), identity_shape(config));
-        if asked || now.0 != tls {
-            tls = now.0;
-            report("tls", reload_tls(config, node, beside), metrics);
+/// A running node, as far as its files matter.
+pub(super) struct Reloading<'a> {
+    pub(super) config: &'a NodeConfig,
+    pub(super) node: &'a dyn Renewable,
+    /// The TLS certificate in force.
+    pub(super) shown: &'a TlsIdentity,
+    /// The node's further listeners.
+    pub(super) beside: &'a [ListenerTls],
+}
+
+impl Reloading<'_> {
+    /// Takes over what changes and tells `taken` of it, until the future is dropped.
+    pub(super) async fn follow(&self, taken: &Notify, metrics: &CertificateMetrics) -> Outcome<()> {
+        let mut hangup = signal(SignalKind::hangup())
+            .map_err(|error| Failure::new(Code::NodeStopped, error).at("SIGHUP"))?;
+        let mut poll = tokio::time::interval(POLL);
+        poll.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let shapes = || (tls_shape(self.config, self.beside), identity_shape(self.config));
+        let mut known = shapes();
+        loop {
+            let asked = tokio::select! {
+                _ = poll.tick() => false,
+                told = hangup.recv() => told.is_some(),
+            };
+            let before = std::mem::replace(&mut known, shapes());
+            if asked || before.0 != known.0 {
+                report("tls", self.tls(), taken, metrics);
+            }
+            if self.node.signs() && (asked || before.1 != known.1) {
+                report("identity", self.identity(), taken, metrics);
+            }
         }
-        if node.signs() && (asked || now.1 != identity) {
-            identity = now.1;
-            report("identity", reload_identity(config, node), metrics);
+    }
+
+    /// Reads the TLS files anew and hands them over if all of them are good.
+    fn tls(&self) -> Outcome<()> {
+        let Self { config, node, shown, beside } = self;
+        let roots = config.tls.root_texts()?;
+        let identities = config.tls.identities()?;
+        for identity in &identities {
+            config.judge_tls(identity)?;
+            config.judge_successor(shown, identity)?;
         }
+        let clients = beside.iter().map(ListenerTls::read).collect::<Outcome<Vec<_>>>()?;
+        node.take_tls(&identities, roots)?;
+        beside.iter().zip(&clients).try_for_each(|(listener, roots)| listener.take(roots))
+    }
+
+    /// Reads the MSP folder anew and hands it over if all of it is good.
+    fn identity(&self) -> Outcome<()> {
+        check_regular(&self.config.msp_dir)?;
+        check_lists(&self.config.msp_dir.join(REVOCATION_LISTS))?;
+        let (signer, msp) = self.config.judged_signer()?;
+        self.node.take_identity(Arc::new(signer), Arc::new(msp));
+        Ok(())
     }
 }
 
-fn report(kind: &str, outcome: Outcome<()>, metrics: &CertificateMetrics) {
+fn report(kind: &str, outcome: Outcome<()>, taken: &Notify, metrics: &CertificateMetrics) {
+    metrics.refused.with_label_values(&[kind]).set(outcome.is_err().into());
     match outcome {
         Ok(()) => {
             metrics.reloads.with_label_values(&[kind, "applied"]).inc();
             tracing::info!(kind, "certificates were read again and are in force");
+            taken.notify_one();
         }
         Err(failure) => {
             metrics.reloads.with_label_values(&[kind, "refused"]).inc();
@@ -88,64 +117,6 @@ fn report(kind: &str, outcome: Outcome<()>, metrics: &CertificateMetrics) {
     }
 }
 
-/// Reads the TLS files anew and hands them over if all of them are good.
-fn reload_tls(config: &NodeConfig, node: &dyn Renewable, beside: &[ListenerTls]) -> Outcome<()> {
-    let roots = config.tls.root_texts()?;
-    let identities = config.tls.identities()?;
-    for identity in &identities {
-        check(identity, &roots).map_err(|cause| refused(&config.tls.certificate, cause))?;
-    }
-    let clients = beside.iter().map(ListenerTls::read).collect::<Outcome<Vec<_>>>()?;
-    node.take_tls(&identities, roots)?;
-    beside.iter().zip(&clients).try_for_each(|(listener, roots)| listener.take(roots))
-}
-
-/// Why a certificate cannot be shown: it is not alive, or of another CA than the node's, where it knows its own.
-fn check(identity: &TlsIdentity, roots: &[Vec<u8>]) -> Result<(), String> {
-    let now = now_unix_s();
-    if !roots.is_empty() {
-        let now = u64::try_from(now).unwrap_or_default();
-        return identity.check(roots, now).map_err(|error| error.to_string());
-    }
-    match Certificate::of_der(&identity.leaf_der()) {
-        None => Err("the certificate cannot be read".to_owned()),
-        Some(own) if own.not_after_unix_s < now => Err("the certificate has expired".to_owned()),
-        Some(own) if now < own.not_before_unix_s => {
-            Err("the certificate is not valid yet".to_owned())
-        }
-        Some(_) => Ok(()),
-    }
-}
-
-/// Reads the MSP folder anew and hands it over if its signer is a living identity of its own MSP.
-fn reload_identity(config: &NodeConfig, node: &dyn Renewable) -> Outcome<()> {
-    let at = &config.msp_dir;
-    check_regular(at)?;
-    check_lists(&at.join(REVOCATION_LISTS))?;
-    let signer = keystore::load_signing_identity(at, &config.msp_id)
-        .map_err(|error| refused(at, error.to_string()))?;
-    let msp = local_msp(config)?;
-    let judged =
-        msp.identity(&signer.serialized()).map_err(|error| refused(at, error.to_string()))?;
-    judged.validate().map_err(|error| refused(at, error.to_string()))?;
-    let now = now_unix_s();
-    if judged.has_expired(now) {
-        return Err(refused(at, "the signing certificate has expired".to_owned()));
-    }
-    if now < judged.not_before() {
-        return Err(refused(at, "the signing certificate is not valid yet".to_owned()));
-    }
-    node.take_identity(Arc::new(signer), Arc::new(msp));
-    Ok(())
-}
-
-/// The MSP of the node's own organisation, as its folder describes it.
-pub(super) fn local_msp(config: &NodeConfig) -> Outcome<Msp> {
-    keystore::load_msp_config(&config.msp_dir, &config.msp_id)
-        .and_then(|msp| Msp::new(&msp, MspVersion::V3_0))
-        .map_err(|error| unusable(&config.msp_dir, &error))
-}
-
 fn refused(path: &Path, cause: String) -> Failure {
     Failure::new(Code::Reload, cause).at(path.display())
 }
@@ -154,6 +125,7 @@ fn tls_shape(config: &NodeConfig, beside: &[ListenerTls]) -> Shape {
     let (tls, next) = (&config.tls, config.tls.next());
     let mut files = vec![tls.certificate.clone(), tls.key.clone(), next.certificate, next.key];
     files.extend(tls.roots.iter().cloned());
+    files.extend(config.tls_ca_files());
     files.extend(beside.iter().flat_map(ListenerTls::roots).cloned());
     files.into_iter().map(shape_of).collect()
 }

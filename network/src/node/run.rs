@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
+use carecord_monitoring::logging;
 use futures::FutureExt;
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -26,25 +27,19 @@ pub enum Kind {
 /// How long a thread for heavy work stays when there is none; each holds memory of its own.
 const IDLE_THREAD: Duration = Duration::from_secs(1);
 
-/// Why a node ends.
-pub(super) enum Ended {
-    /// It was told to.
-    Asked,
-    /// It cannot go on.
-    Failed(Failure),
-}
-
 /// Runs the node until it is told to end or cannot go on.
 pub fn run(kind: Kind, path: &Path) -> Outcome<()> {
     let config = NodeConfig::load(path)?;
     let observed = Observed::new(&config)?;
     let runtime = runtime(config.threads)
         .map_err(|error| Failure::new(Code::NodeConfig, error).at(path.display()))?;
-    runtime.block_on(match kind {
+    let ended = runtime.block_on(match kind {
         Kind::Orderer => orderer::run(&config, &observed).boxed_local(),
         Kind::Peer => peer::run(&config, &observed).boxed_local(),
         Kind::Ca => ca::run(&config, &observed).boxed_local(),
-    })
+    });
+    logging::tend();
+    ended.inspect_err(|failure| tracing::error!(code = failure.code(), "the node cannot go on"))
 }
 
 /// One thread is the cheapest on few cores; what takes long runs on threads of its own in any case.
@@ -60,41 +55,23 @@ fn runtime(threads: usize) -> std::io::Result<tokio::runtime::Runtime> {
 }
 
 /// Returns on SIGTERM or Ctrl-C; a terminal that goes away (SIGHUP) does not end a node.
-pub(super) async fn wait_for_end() -> Ended {
-    match signalled().await {
-        Ok(()) => Ended::Asked,
-        Err(error) => Ended::Failed(Failure::new(
-            Code::NodeStopped,
-            format!("cannot wait for signals: {error}"),
-        )),
-    }
+pub(super) async fn wait_for_end() -> Outcome<()> {
+    let signal = signalled().await.map_err(|error| {
+        Failure::new(Code::NodeStopped, format!("cannot wait for signals: {error}"))
+    })?;
+    tracing::info!(signal, "the node was told to end");
+    Ok(())
 }
 
-async fn signalled() -> std::io::Result<()> {
+async fn signalled() -> std::io::Result<&'static str> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut hangup = signal(SignalKind::hangup())?;
     loop {
         tokio::select! {
-            _ = terminate.recv() => return Ok(()),
-            _ = interrupt.recv() => return Ok(()),
+            _ = terminate.recv() => return Ok("SIGTERM"),
+            _ = interrupt.recv() => return Ok("SIGINT"),
             _ = hangup.recv() => {}
-        }
-    }
-}
-
-// === impl Ended ===
-
-impl Ended {
-    /// The end of a part of the node that only a failure ends.
-    pub(super) fn of(outcome: Outcome<()>) -> Self {
-        outcome.map_or_else(Self::Failed, |()| Self::Asked)
-    }
-
-    pub(super) fn outcome(self) -> Outcome<()> {
-        match self {
-            Self::Asked => Ok(()),
-            Self::Failed(failure) => Err(failure),
         }
     }
 }

@@ -26,7 +26,7 @@ pub(super) async fn renew(
                 kind: KIND.to_owned(),
                 attributes: Vec::new(),
                 current: None,
-                hosts: hosts(&tls.certificate)?,
+                hosts: hosts(node)?,
                 keep_key: false,
             };
             (at_ca::apart(move || asked.tls_only(&ca)).await?, Issuer::Ca)

@@ -29,6 +29,8 @@ const VOTES: Duration = Duration::from_secs(10);
 const CONSENTER: &str = "consenter";
 
 /// Gives an orderer a TLS certificate: known beside the old one, then named by its channels, then in force.
+///
+/// Beside a pair that it refuses an orderer takes no other. Then the new one takes that one's place first.
 pub(super) async fn renew(
     session: &Session,
     node: &NodeEntry,
@@ -37,12 +39,16 @@ pub(super) async fn renew(
 ) -> Outcome<()> {
     // What a run before has left half done is finished first: the key in force may have its certificate beside it.
     pairs::finish(&member.tls_certificate(), &member.tls_key())?;
-    let mut old = vec![crate::state::read_credential(&member.tls_certificate())?];
-    let next = NodeConfig::load(&node.config_file)?.tls.next();
-    // A run that was cut short may have got as far as naming its next certificate.
-    old.extend(std::fs::read(&next.certificate).ok());
-    let before = taken::counts(node);
+    let config = NodeConfig::load(&node.config_file)?;
+    let (before, next) = (taken::counts(node), config.tls.next());
+    // The channels may know it under another address; a file that is not its own must not stand for another consenter.
+    let is_refused = taken::has_refused_tls(node);
+    let files = [&config.tls.certificate, &next.certificate].into_iter().filter(|_| !is_refused);
+    let own = Vec::from_iter(files.filter_map(|file| std::fs::read(file).ok()));
     pairs::put(&next.certificate, &next.key, issued)?;
+    if is_refused {
+        pairs::put(&config.tls.certificate, &config.tls.key, issued)?;
+    }
     taken::wait(node, "tls", before.tls).await?;
 
     let new = Bytes::copy_from_slice(issued.certificate_pem.as_bytes());
@@ -55,7 +61,11 @@ pub(super) async fn renew(
             patience: PATIENCE,
             force: false,
         };
-        configuring::change(session, &change, |root| exchange(root, &old, &new)).await?;
+        let name_new = |root: &mut ConfigGroup| {
+            let old = [named_at(root, node.consenter_address())?, own.clone()].concat();
+            exchange(root, &old, &new)
+        };
+        configuring::change(session, &change, name_new).await?;
         healthy(session, channel).await?;
     }
 
@@ -128,9 +138,7 @@ fn administrators<'a>(session: &'a Session, channel: &ChannelEntry) -> Outcome<V
 /// Names `new` wherever a consenter is known by one of `old`.
 pub fn exchange(root: &mut ConfigGroup, old: &[Vec<u8>], new: &Bytes) -> Outcome<()> {
     let value = consensus(root)?;
-    let unreadable = |error| Failure::new(Code::Renew, format!("the consenters: {error}"));
-    let mut kind = ConsensusType::decode(value.value.clone()).map_err(unreadable)?;
-    let mut raft = ConfigMetadata::decode(kind.metadata.clone()).map_err(unreadable)?;
+    let (mut kind, mut raft) = decoded(value)?;
     let der = |pem: &[u8]| pem::parse(pem).ok().map(pem::Pem::into_contents);
     let old: Vec<_> = old.iter().filter_map(|pem| der(pem)).collect();
     let same = |pem: &[u8]| der(pem).is_some_and(|der| old.contains(&der));
@@ -150,6 +158,20 @@ pub fn exchange(root: &mut ConfigGroup, old: &[Vec<u8>], new: &Bytes) -> Outcome
     kind.metadata = raft.encode_to_vec().into();
     value.value = kind.encode_to_vec().into();
     Ok(())
+}
+
+/// The certificates by which the channel knows the consenter at `address`; the node's files may hold others by now.
+fn named_at(root: &mut ConfigGroup, address: &str) -> Outcome<Vec<Vec<u8>>> {
+    let consenters = decoded(consensus(root)?)?.1.consenters.into_iter();
+    let there = consenters.filter(|it| format!("{}:{}", it.host, it.port) == address);
+    Ok(there.flat_map(|it| [it.client_tls_cert.to_vec(), it.server_tls_cert.to_vec()]).collect())
+}
+
+fn decoded(value: &ConfigValue) -> Outcome<(ConsensusType, ConfigMetadata)> {
+    let unreadable = |error| Failure::new(Code::Renew, format!("the consenters: {error}"));
+    let kind = ConsensusType::decode(value.value.clone()).map_err(unreadable)?;
+    let raft = ConfigMetadata::decode(kind.metadata.clone()).map_err(unreadable)?;
+    Ok((kind, raft))
 }
 
 fn consensus(root: &mut ConfigGroup) -> Outcome<&mut ConfigValue> {

@@ -47,7 +47,7 @@ pub(super) async fn of(
 ) -> Outcome<(MemberFolder, New)> {
     let folder = folder_of(session, &node.organisation)?;
     let member = folder.node(&node.name).map_err(failed)?;
-    let hosts = hosts(&member.tls_certificate())?;
+    let hosts = hosts(node)?;
     let Some(ca) = at_ca::required(session, &node.organisation)? else {
         return with_keys(session, node, &hosts, days.unwrap_or(super::DAYS));
     };

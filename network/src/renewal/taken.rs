@@ -11,6 +11,7 @@ use crate::state::NodeEntry;
 const PATIENCE: Duration = Duration::from_secs(30);
 const POLL: Duration = Duration::from_millis(100);
 const RELOADS: &str = "carecord_certificate_reloads_total";
+const REFUSED_TLS: &str = "carecord_certificate_refused{kind=\"tls\"}";
 
 /// How often a node has taken certificates over; none if it does not run.
 #[derive(Debug, Clone, Copy, Default)]
@@ -43,20 +44,27 @@ pub(super) async fn wait(node: &NodeEntry, kind: &str, before: Option<u64>) -> O
     Ok(())
 }
 
+/// Whether the node runs, and its files hold a TLS pair that it does not take.
+pub(super) fn has_refused_tls(node: &NodeEntry) -> bool {
+    value(&metrics(node).unwrap_or_default(), REFUSED_TLS) == Some(1.0)
+}
+
 fn count(node: &NodeEntry, kind: &str) -> Option<u64> {
-    Process::of_file(&node.pid_file)?;
-    let (200, metrics) = http_get(node, "/metrics").ok()? else { return None };
-    let labels = format!("{{kind=\"{kind}\",outcome=\"applied\"}} ");
-    let line = metrics.lines().find_map(|line| {
-        line.strip_prefix(RELOADS)?.strip_prefix(labels.as_str()).map(str::to_owned)
-    });
-    // A counter that was never counted up is not shown.
-    Some(line.map_or(0, |value| value.parse().unwrap_or(0)))
+    let series = format!("{RELOADS}{{kind=\"{kind}\",outcome=\"applied\"}}");
+    // Older nodes do not show a counter that is 0.
+    Some(value(&metrics(node)?, &series).unwrap_or(0.0) as u64)
 }
 
 /// The value of a metric of one channel, of a node that runs.
 pub(super) fn gauge(node: &NodeEntry, name: &str, channel: &str) -> Option<f64> {
-    let (200, metrics) = http_get(node, "/metrics").ok()? else { return None };
-    let series = format!("{name}{{channel=\"{channel}\"}} ");
-    metrics.lines().find_map(|line| line.strip_prefix(series.as_str())?.parse().ok())
+    value(&metrics(node)?, &format!("{name}{{channel=\"{channel}\"}}"))
+}
+
+fn metrics(node: &NodeEntry) -> Option<String> {
+    Process::of_file(&node.pid_file)?;
+    http_get(node, "/metrics").ok().filter(|(status, _)| *status == 200).map(|(_, text)| text)
+}
+
+fn value(metrics: &str, series: &str) -> Option<f64> {
+    metrics.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok())
 }

@@ -24,3 +24,4 @@ mod released;
 mod running;
 mod support;
 mod topology;
+mod watch;

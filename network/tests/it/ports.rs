@@ -31,6 +31,7 @@ fn the_remedy_for_a_taken_port_helps_and_the_others_find_the_node_that_moved() {
     assert!(said.contains("`carecord network up --move-ports`"), "{said}");
     // Broken off before the channel has heard of it, a move counts against the majority all the same.
     network.attempt("network up --detach --move-ports --timeout 0").unwrap_err();
+    network.run("network down");
     let majority = take(&network, &["orderer2"]);
     assert!(
         network

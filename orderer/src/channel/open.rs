@@ -59,6 +59,7 @@ pub(crate) fn open(
     if (proven || joined_now) && shared.is_whole() && shared.own_id(host).is_some() {
         shared.state.send_replace(State::Active { leader: None, is_self: false });
     }
+    host.metrics.begin_channel(name);
     host.metrics.raft.cluster_size.with_label_values(&[name]).set(consenters as i64);
     tracing::info!(node = %host.config.name, channel = name, consenters, stored, "channel opened");
     let life = Life { host: Arc::clone(host), shared: Arc::clone(&shared), inputs };

@@ -101,6 +101,12 @@ impl Definitions {
         Ok(deployed.collect())
     }
 
+    /// Reads the definitions before anybody calls, so that their counters are there before their first failure.
+    pub(crate) fn look_ahead(&self, peer: &Peer, channel: &Channel) {
+        // What cannot be read is told to the first caller.
+        let _ = self.runnable(peer, channel);
+    }
+
     /// The definition that the snapshot holds; reading its sequence number goes into the read-write set, as in Fabric.
     pub(crate) fn deployed(
         &self,
@@ -122,6 +128,7 @@ impl Definitions {
             .map_err(|error| error.to_string())?
             .ok_or_else(|| format!("chaincode {name} not found"))?;
         let program = program(peer, channel, name, &definition)?;
+        peer.config().metrics.begin_chaincode(channel.id(), name);
         let metrics = ShimMetrics::new(
             &peer.config().metrics.chaincode,
             channel.id(),

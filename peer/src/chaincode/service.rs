@@ -51,6 +51,8 @@ impl Services {
     pub(super) fn of(&self, peer: &Peer, package: &Installed, endpoint: &Endpoint) -> Arc<Service> {
         let mut known = self.known.lock();
         let service = known.entry(package.id.clone()).or_insert_with(|| {
+            // From 0 on, or an alert would miss the first.
+            peer.config().metrics.chaincode.launch_failures.with_label_values(&[&package.id]);
             Arc::new(Service {
                 package: package.id.clone(),
                 endpoint: endpoint.clone(),

@@ -10,6 +10,7 @@ use std::{
 use bytes::Bytes;
 use carecord_channel::policy::Need;
 use carecord_comm::{InTurn, with_details};
+use carecord_monitoring::stages::{self, Stage};
 use carecord_proto::{
     common::Envelope,
     gateway::{EndorseRequest, EndorseResponse, ErrorDetail},
@@ -81,7 +82,10 @@ pub(super) async fn endorse(
     let endorsers = endorsers(peer, channel.as_ref(), &opened.chaincode);
     let collecting =
         Collecting { peer, channel, signed: &signed, opened: &opened, endorsers, deadline };
-    let (payload, endorsements) = collecting.endorsements(&request.endorsing_organizations).await?;
+    let begun = Instant::now();
+    let collected = collecting.endorsements(&request.endorsing_organizations).await;
+    stages::tell(Stage::Endorse, opened.tx_id(), begun, collected.is_ok());
+    let (payload, endorsements) = collected?;
     let responses: Vec<_> =
         endorsements.into_iter().map(|endorsement| success(payload.clone(), endorsement)).collect();
     let payload = transaction::build(&opened, &responses)

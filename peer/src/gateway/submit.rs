@@ -6,6 +6,7 @@ use std::{
 };
 
 use carecord_comm::{InTurn, with_details};
+use carecord_monitoring::stages::{self, Stage};
 use carecord_proto::{
     common::{Envelope, Status as OrdererStatus},
     envelope,
@@ -46,13 +47,15 @@ pub(super) async fn submit(
         return Err(Status::invalid_argument("prepared transaction must be signed"));
     }
     let channel = channel(peer, &request.channel_id, &prepared)?;
-    let give_up = Instant::now() + peer.config().timeouts.submit;
+    let begun = Instant::now();
+    let give_up = begun + peer.config().timeouts.submit;
     let give_up = deadline
         .and_then(|at| at.checked_sub(BEFORE_DEADLINE))
         .map_or(give_up, |at| at.min(give_up));
     // Noted first: the block may be here before the orderer's answer.
     channel.events().note_submitted(&request.transaction_id);
     let ordered = order(peer, &channel, &prepared, give_up).await;
+    stages::tell(Stage::Submit, &request.transaction_id, begun, ordered.is_ok());
     if ordered.is_err() {
         channel.events().take_submitted(&request.transaction_id);
     }

@@ -117,6 +117,12 @@ impl Calls {
         OpenConnection(self.metrics.clone())
     }
 
+    pub(crate) fn count_refusal(&self) {
+        if let Some(metrics) = &self.metrics {
+            metrics.refused.inc();
+        }
+    }
+
     pub(crate) async fn answer(
         &self,
         request: http::Request<Incoming>,
@@ -130,6 +136,7 @@ impl Calls {
         let place = match self.place(path, share) {
             Ok(place) => place,
             Err(status) => {
+                self.count_refusal();
                 if !sends_stream(path) {
                     discard(request.into_body()).await;
                 }
@@ -235,6 +242,14 @@ impl Drop for Meter {
         let labels = [service, method, code_name(self.code)];
         completed.with_label_values(&labels).inc();
         duration.with_label_values(&labels).observe(self.started.elapsed().as_secs_f64());
+        match self.code {
+            _ if self.method.is_stream => {}
+            Code::ResourceExhausted => self.metrics.refused.inc(),
+            Code::Unavailable | Code::DeadlineExceeded | Code::Internal | Code::DataLoss => {
+                self.metrics.failed.inc();
+            }
+            _ => self.metrics.served.inc(),
+        }
     }
 }
 

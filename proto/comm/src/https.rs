@@ -37,10 +37,22 @@ impl HttpsClient {
         stream: TcpStream,
         server_name: &str,
     ) -> io::Result<impl Read + Write + use<>> {
-        let name = ServerName::try_from(server_name.to_owned())
-            .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
-        let connection =
-            ClientConnection::new(Arc::clone(&self.config), name).map_err(io::Error::other)?;
-        Ok(StreamOwned::new(connection, stream))
+        Ok(StreamOwned::new(towards(server_name, Arc::clone(&self.config))?, stream))
     }
+
+    /// The handshake alone, with a listener of any protocol.
+    pub fn greet(&self, mut stream: TcpStream, server_name: &str) -> io::Result<()> {
+        let mut config = ClientConfig::clone(&self.config);
+        config.alpn_protocols.clear();
+        let mut connection = towards(server_name, Arc::new(config))?;
+        connection.complete_io(&mut stream)?;
+        connection.send_close_notify();
+        connection.write_tls(&mut stream).map(drop)
+    }
+}
+
+fn towards(server_name: &str, config: Arc<ClientConfig>) -> io::Result<ClientConnection> {
+    let name = ServerName::try_from(server_name.to_owned())
+        .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
+    ClientConnection::new(config, name).map_err(io::Error::other)
 }

@@ -188,6 +188,7 @@ async fn accept(listener: TcpListener, shared: Arc<Shared>, mut stopped: watch::
             Ok((stream, address, permit)) => {
                 let Some(place) = shared.addresses.place(address.ip()) else {
                     tracing::info!(%address, "too many connections from one address");
+                    shared.calls.count_refusal();
                     continue;
                 };
                 let connection = connection(stream, address, Arc::clone(&shared), stopped.clone());

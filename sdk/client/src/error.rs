@@ -15,6 +15,7 @@ use crate::codes::Code;
 
 const PREFIX: &str = "error ";
 const HINT: &str = "  hint: ";
+const HINT_IN_LINE: &str = "; hint: ";
 /// How the system words a full disk; RocksDB passes on nothing but this text.
 const NO_SPACE: &str = "No space left on device";
 
@@ -138,14 +139,29 @@ impl Failure {
 
     /// The last failure in a node's log, as its process has printed it at its end.
     pub fn read(log: &str) -> Option<Self> {
-        let lines: Vec<&str> = log.lines().collect();
-        let at = lines.iter().rposition(|line| line.starts_with(PREFIX))?;
-        let (code, cause) = lines[at].strip_prefix(PREFIX)?.split_once(": ")?;
-        let failure = Self::new(Code::find(code)?, cause);
-        match lines.get(at + 1).and_then(|line| line.strip_prefix(HINT)) {
-            Some(hint) => Some(failure.hint(hint)),
-            None => Some(failure),
-        }
+        let log = log.replace(&format!("\n{HINT}"), HINT_IN_LINE);
+        log.lines().rev().find_map(|line| Self::of_line(line).or_else(|| Self::of_json(line)))
+    }
+
+    fn of_line(line: &str) -> Option<Self> {
+        let (code, said) = line.strip_prefix(PREFIX)?.split_once(": ")?;
+        let (cause, hint) = said.rsplit_once(HINT_IN_LINE).unzip();
+        let mut failure = Self::new(Code::find(code)?, cause.unwrap_or(said));
+        failure.0.hint = hint.map(str::to_owned);
+        Some(failure)
+    }
+
+    fn of_json(line: &str) -> Option<Self> {
+        let said: serde_json::Value = serde_json::from_str(line).ok()?;
+        let text = |field: &str| said[field].as_str().map(str::to_owned);
+        let mut failure = Self::new(Code::find(&text("code")?)?, text("cause")?);
+        (failure.0.place, failure.0.hint) = (text("place"), text("hint"));
+        Some(failure)
+    }
+
+    /// With its hint in one line, for a log.
+    pub fn in_one_line(&self) -> String {
+        Vec::from_iter(self.to_string().lines().map(str::trim)).join("; ")
     }
 
     /// The error code.
@@ -224,3 +240,17 @@ impl fmt::Display for Failure {
 }
 
 impl std::error::Error for Failure {}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_nodes_last_words_are_read_in_every_form_of_log() {
+        let failure = Failure::new(Code::DiskFull, "no room").at("peer0").hint("free some; go on");
+        for last in [failure.to_string(), failure.in_one_line(), failure.to_json().to_string()] {
+            let read = Failure::read(&format!("INFO block committed\n{last}\n")).unwrap();
+            assert_eq!(read.to_string(), failure.to_string());
+        }
+    }
+}

@@ -7,6 +7,7 @@ use carecord_proto::protos::TxValidationCode;
 use prost::Message;
 
 use crate::followed::Told;
+use crate::span::Span;
 use crate::{Error, Network};
 
 const STEP: &str = "commit status";
@@ -19,6 +20,7 @@ pub struct Commit {
     network: Network,
     tx_id: String,
     told: Option<Told>,
+    span: Span,
 }
 
 /// Where a transaction came to lie, and with which code.
@@ -37,13 +39,13 @@ pub struct Status {
 impl Commit {
     /// Awaits a transaction that somebody submitted, known by its id.
     pub fn new(network: Network, tx_id: &str) -> Self {
-        Self { network, tx_id: tx_id.to_owned(), told: None }
+        Self { network, tx_id: tx_id.to_owned(), told: None, span: Span::default() }
     }
 
     /// Awaits a transaction that is about to be submitted.
-    pub(crate) fn expected(network: Network, tx_id: &str) -> Self {
+    pub(crate) fn expected(network: Network, tx_id: &str, span: Span) -> Self {
         let told = network.followed.as_ref().and_then(|blocks| blocks.expect(tx_id));
-        Self { told, ..Self::new(network, tx_id) }
+        Self { told, span, ..Self::new(network, tx_id) }
     }
 
     /// The transaction's id.
@@ -53,6 +55,12 @@ impl Commit {
 
     /// Waits until the gateway's peer has committed the transaction, valid or not.
     pub async fn status(&self) -> Result<Status, Error> {
+        let status = self.learn().await?;
+        self.span.note_valid(status.code == TxValidationCode::Valid);
+        Ok(status)
+    }
+
+    async fn learn(&self) -> Result<Status, Error> {
         let Network { gateway, followed, .. } = &self.network;
         // The word of another peer is not enough: the next call has to see the transaction.
         if followed.as_ref().is_some_and(|stream| stream.line == gateway.lines.current())

@@ -24,10 +24,12 @@ pub mod proof;
 mod proposal;
 mod refusal;
 pub mod seal;
+mod span;
 mod transaction;
 pub mod vault;
 pub mod wrap;
 
+pub use carecord_monitoring::otlp;
 pub use commit::{Commit, Status};
 pub use contract::Contract;
 pub use error::Error;

@@ -9,6 +9,7 @@ use carecord_proto::proposal::{Request, build_request};
 use carecord_proto::protos::SignedProposal;
 use prost::Message;
 
+use crate::span::Span;
 use crate::{Error, Network, Transaction};
 
 /// Random bytes in a nonce, as all Fabric clients use.
@@ -130,6 +131,7 @@ impl Proposal {
 
     /// Has it endorsed as the chaincode's policy asks.
     pub async fn endorse(self) -> Result<Transaction, Error> {
+        let span = Span::begin(&self.tx_id);
         let gateway = &self.network.gateway;
         let message = EndorseRequest {
             transaction_id: self.tx_id.clone(),
@@ -145,6 +147,6 @@ impl Proposal {
             .map_err(|status| Error::gateway("endorse", status))?
             .into_inner();
         let envelope = answer.prepared_transaction.ok_or(Error::Answer("no transaction"))?;
-        Transaction::new(self.network, self.tx_id, envelope)
+        Transaction::new(self.network, self.tx_id, envelope, span)
     }
 }

@@ -8,6 +8,7 @@ use carecord_proto::gateway::SubmitRequest;
 use tonic::{Code, Status};
 
 use crate::error::is_broken;
+use crate::span::Span;
 use crate::{Commit, Error, Network};
 
 /// How often a signed transaction is handed over while no orderer answers, and the pause between. A gateway asks all orderers for
@@ -22,16 +23,22 @@ pub struct Transaction {
     tx_id: String,
     envelope: Envelope,
     result: Bytes,
+    span: Span,
 }
 
 // === impl Transaction ===
 
 impl Transaction {
-    pub(crate) fn new(network: Network, tx_id: String, envelope: Envelope) -> Result<Self, Error> {
+    pub(crate) fn new(
+        network: Network,
+        tx_id: String,
+        envelope: Envelope,
+        span: Span,
+    ) -> Result<Self, Error> {
         let opened = carecord_proto::transaction::Opened::open_payload(&envelope.payload)
             .map_err(|_| Error::Answer("prepared transaction"))?;
         let result = opened.action.response.unwrap_or_default().payload;
-        Ok(Self { network, tx_id, envelope, result })
+        Ok(Self { network, tx_id, envelope, result, span })
     }
 
     /// The transaction's id.
@@ -59,7 +66,7 @@ impl Transaction {
             channel_id: self.network.name.clone(),
             prepared_transaction: Some(Envelope { signature, ..self.envelope }),
         };
-        let commit = Commit::expected(self.network.clone(), &self.tx_id);
+        let commit = Commit::expected(self.network.clone(), &self.tx_id, self.span);
         let mut tries = 1;
         loop {
             let sent =

@@ -12,7 +12,6 @@ use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
-use crate::process::Process;
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile};
 use crate::topology::Topology;
@@ -53,7 +52,6 @@ impl Up {
         if moved.is_empty() {
             refuse_second_start(&dir, &file)?;
         }
-        let ours = bringup::waiting(&file);
         let brought_up = async {
             bringup::start(&file, patience, output)?;
             let session = Session::open(dir.root())?;
@@ -62,14 +60,7 @@ impl Up {
             bringup::deploy(&session, &unserved, patience, output).await?;
             Ok(unserved)
         };
-        let unserved = match brought_up.await {
-            Ok(unserved) => unserved,
-            Err(failure) => {
-                // Nodes that ran before go on; what the logs of the others say stays in the folder.
-                bringup::stop_nodes(&ours)?;
-                return Err(failure);
-            }
-        };
+        let unserved = brought_up.await.inspect_err(|_| tell_running(&file, output))?;
         let file = dir.read()?;
         show(&dir, &file, begun.elapsed(), output);
         if self.detach {
@@ -156,14 +147,19 @@ fn all_served(unserved: &[bringup::Unserved]) -> Outcome<()> {
     )))
 }
 
+fn tell_running(file: &NetworkFile, output: Output) {
+    let (all, waiting) = (file.nodes.len(), bringup::waiting(file).len());
+    if waiting < all {
+        output.note(&format!(
+            "{} of {all} nodes run on; `carecord network up` goes on from here, `carecord network down` stops them",
+            all - waiting
+        ));
+    }
+}
+
+/// A bring-up that failed has left its nodes running, and may be repeated.
 fn refuse_second_start(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
-    let running: Vec<&str> = file
-        .nodes
-        .iter()
-        .filter(|node| Process::of_file(&node.pid_file).is_some())
-        .map(|node| node.name.as_str())
-        .collect();
-    if running.len() < file.nodes.len() {
+    if !bringup::waiting(file).is_empty() || file.chaincodes.iter().any(|it| !it.deployed) {
         return Ok(());
     }
     Err(Failure::new(Code::AlreadyUp, "all nodes of this network run already")

@@ -5,6 +5,7 @@ use carecord_ca::{Issued, NodeRole, Organisation, Validity};
 use carecord_monitoring::Registry;
 
 use super::*;
+use crate::clock::now_unix_s;
 use crate::node::config::{LogConfig, TlsConfig};
 use crate::pairs;
 
@@ -31,6 +32,7 @@ struct Room {
     organisation: Organisation,
     member: MemberFolder,
     config: NodeConfig,
+    shown: TlsIdentity,
 }
 
 fn days(days: u32) -> Validity {
@@ -61,9 +63,16 @@ impl Room {
             log: LogConfig::default(),
             ..NodeConfig::parse(SPARE).unwrap()
         };
-        let room = Self { _folder: folder, organisation, member, config };
+        let first = organisation.tls("peer0", &["peer0".to_owned()], days(1)).unwrap();
+        let shown =
+            TlsIdentity::from_pem(first.certificate_pem.as_bytes(), first.key_pem.as_bytes());
+        let room = Self { _folder: folder, organisation, member, config, shown: shown.unwrap() };
         room.member.write(&room.organisation, &room.signing(days(1)), &room.tls(days(1))).unwrap();
         room
+    }
+
+    fn reloading<'a>(&'a self, node: &'a Handed, beside: &'a [ListenerTls]) -> Reloading<'a> {
+        Reloading { config: &self.config, node, shown: &self.shown, beside }
     }
 
     fn signing(&self, validity: Validity) -> Issued {
@@ -71,7 +80,9 @@ impl Room {
     }
 
     fn tls(&self, validity: Validity) -> Issued {
-        self.organisation.tls("peer0", &["localhost".to_owned()], validity).unwrap()
+        self.organisation
+            .tls("peer0", &["peer0", "localhost"].map(str::to_owned), validity)
+            .unwrap()
     }
 
     fn put(&self, path: &Path, text: &str) {
@@ -85,7 +96,7 @@ const SPARE: &str = "name = 'x'\nmsp_id = 'x'\nmsp_dir = 'x'\ndata_dir = 'x'\nad
 #[test]
 fn a_tls_pair_is_taken_over_whole_or_not_at_all() {
     let (room, handed) = (Room::new(), Handed::default());
-    reload_tls(&room.config, &handed, &[]).unwrap();
+    room.reloading(&handed, &[]).tls().unwrap();
     let before = handed.tls.lock().unwrap().clone();
     let elsewhere = Organisation::create("a.test", None, days(10)).unwrap();
     let strange = elsewhere.tls("peer0", &["localhost".to_owned()], days(1)).unwrap();
@@ -99,46 +110,80 @@ fn a_tls_pair_is_taken_over_whole_or_not_at_all() {
         if let Some(key) = key {
             room.put(&room.member.tls_key(), &key.key_pem);
         }
-        let failure = reload_tls(&room.config, &handed, &[]).expect_err(what);
+        let failure = room.reloading(&handed, &[]).tls().expect_err(what);
         assert!(!failure.to_string().is_empty());
         assert_eq!(*handed.tls.lock().unwrap(), before, "{what}: the old one stays");
     }
     room.put(&room.member.tls_certificate(), "-----BEGIN CERTIF");
-    reload_tls(&room.config, &handed, &[]).expect_err("cut short");
+    room.reloading(&handed, &[]).tls().expect_err("cut short");
     room.put(&room.member.tls_certificate(), &good.certificate_pem);
     room.put(&room.member.tls_key(), &good.key_pem);
-    reload_tls(&room.config, &handed, &[]).unwrap();
+    room.reloading(&handed, &[]).tls().unwrap();
     assert_ne!(*handed.tls.lock().unwrap(), before);
     // The next pair stands behind the one in force, as soon as it is whole.
     let next = room.config.tls.next();
     let pair = room.tls(days(3));
     room.put(&next.key, &pair.key_pem);
-    reload_tls(&room.config, &handed, &[]).unwrap();
+    room.reloading(&handed, &[]).tls().unwrap();
     assert_eq!(handed.tls.lock().unwrap().len(), 1);
     room.put(&next.certificate, &pair.certificate_pem);
-    reload_tls(&room.config, &handed, &[]).unwrap();
+    room.reloading(&handed, &[]).tls().unwrap();
     assert_eq!(handed.tls.lock().unwrap().len(), 2);
+}
+
+#[test]
+fn a_foreign_a_nameless_and_an_ended_pair_are_refused_at_the_start_as_later() {
+    let (mut room, handed) = (Room::new(), Handed::default());
+    let other = Organisation::create("b.test", None, days(10)).unwrap();
+    let trusted = room.member.tls_certificate().with_file_name("other.pem");
+    room.put(&trusted, other.tls_ca().certificate_pem());
+    room.config.tls.roots.push(trusted);
+    room.config.check().unwrap();
+    for (cause, issued) in [
+        ("tlsca.b.test", other.tls("peer0", &["peer0".to_owned()], days(1)).unwrap()),
+        ("names no host", room.organisation.tls("peer0", &[], days(1)).unwrap()),
+        ("has expired", room.tls(expired())),
+    ] {
+        pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &issued).unwrap();
+        for refused in [room.config.check(), room.reloading(&handed, &[]).tls()] {
+            let said = refused.expect_err(cause).to_string();
+            assert!(said.contains(cause), "{said}");
+        }
+    }
+    assert!(handed.tls.lock().unwrap().is_empty());
+    room.config.handshake_time_shift_s = 150;
+    room.config.check().expect("who has put the clock back starts with what has ended");
+}
+
+#[test]
+fn a_neighbours_pair_does_not_take_the_place_of_a_nodes_own() {
+    let (room, handed) = (Room::new(), Handed::default());
+    let hosts = ["peer01.a.test", "localhost"].map(str::to_owned);
+    let neighbours = room.organisation.tls("peer01", &hosts, days(1)).unwrap();
+    pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &neighbours).unwrap();
+    let said = room.reloading(&handed, &[]).tls().unwrap_err().to_string();
+    assert!(said.contains("is for peer01.a.test, localhost, not for peer0"), "{said}");
 }
 
 #[test]
 fn a_signer_must_be_a_living_identity_of_its_own_msp() {
     let (room, handed) = (Room::new(), Handed::default());
-    reload_identity(&room.config, &handed).unwrap();
+    room.reloading(&handed, &[]).identity().unwrap();
     let elsewhere = Organisation::create("a.test", None, days(10)).unwrap();
     let strange = elsewhere.node("peer0.a.test", NodeRole::Peer, days(1)).unwrap();
     let (good, late) = (room.signing(days(2)), room.signing(expired()));
     let (certificate, key) = (room.member.certificate(), room.member.key());
     room.put(&certificate, &good.certificate_pem);
-    reload_identity(&room.config, &handed).expect_err("no key for it yet");
+    room.reloading(&handed, &[]).identity().expect_err("no key for it yet");
     for (what, issued) in [("expired", &late), ("another CA", &strange)] {
         room.put(&certificate, &issued.certificate_pem);
         room.put(&key, &issued.key_pem);
-        reload_identity(&room.config, &handed).expect_err(what);
+        room.reloading(&handed, &[]).identity().expect_err(what);
     }
     assert_eq!(*handed.identities.lock().unwrap(), 1, "only the first was handed over");
     room.put(&certificate, &good.certificate_pem);
     room.put(&key, &good.key_pem);
-    reload_identity(&room.config, &handed).unwrap();
+    room.reloading(&handed, &[]).identity().unwrap();
     assert_eq!(*handed.identities.lock().unwrap(), 2);
 }
 
@@ -164,8 +209,8 @@ fn a_pipe_in_the_place_of_a_file_is_refused_at_once() {
         let reading = Arc::clone(&room);
         std::thread::spawn(move || {
             let handed = Handed::default();
-            let tls = reload_tls(&reading.config, &handed, &[]).is_ok();
-            tell.send((tls, reload_identity(&reading.config, &handed).is_ok()))
+            let tls = reading.reloading(&handed, &[]).tls().is_ok();
+            tell.send((tls, reading.reloading(&handed, &[]).identity().is_ok()))
         });
         let (tls, identity) = told
             .recv_timeout(Duration::from_secs(20))
@@ -178,8 +223,8 @@ fn a_pipe_in_the_place_of_a_file_is_refused_at_once() {
         }
     }
     let handed = Handed::default();
-    reload_tls(&room.config, &handed, &[]).unwrap();
-    reload_identity(&room.config, &handed).unwrap();
+    room.reloading(&handed, &[]).tls().unwrap();
+    room.reloading(&handed, &[]).identity().unwrap();
 }
 
 #[test]
@@ -188,10 +233,10 @@ fn a_revocation_list_that_is_none_is_refused_by_its_name() {
     let crl = room.member.msp().join("crls").join("x.pem");
     std::fs::create_dir_all(crl.parent().unwrap()).unwrap();
     std::fs::write(&crl, [0, 159, 7]).unwrap();
-    let failure = reload_identity(&room.config, &handed).unwrap_err().to_string();
+    let failure = room.reloading(&handed, &[]).identity().unwrap_err().to_string();
     assert!(failure.contains("x.pem"), "{failure}");
     std::fs::remove_file(&crl).unwrap();
-    reload_identity(&room.config, &handed).unwrap();
+    room.reloading(&handed, &[]).identity().unwrap();
 }
 
 #[tokio::test]
@@ -207,8 +252,9 @@ async fn a_change_of_files_is_noticed_and_counted() {
         room.put(&room.member.tls_certificate(), &new.certificate_pem);
         tokio::time::sleep(Duration::from_millis(1500)).await;
     };
+    let (reloading, taken) = (room.reloading(&handed, &[]), Notify::new());
     tokio::select! {
-        ended = follow(&room.config, &handed, &[], &metrics) => panic!("{ended:?}"),
+        ended = reloading.follow(&taken, &metrics) => panic!("{ended:?}"),
         () = change => {}
     }
     let count = |outcome: &str| {
@@ -224,19 +270,20 @@ async fn a_change_of_files_is_noticed_and_counted() {
 fn a_certificate_of_a_node_that_knows_no_roots_must_only_be_alive() {
     let (mut room, handed) = (Room::new(), Handed::default());
     room.config.tls.roots.clear();
-    reload_tls(&room.config, &handed, &[]).unwrap();
+    std::fs::remove_dir_all(room.member.msp().join("tlscacerts")).unwrap();
+    room.reloading(&handed, &[]).tls().unwrap();
     let before = handed.tls.lock().unwrap().clone();
     let late = room.tls(expired());
     let early =
         room.tls(Validity { not_before: now_unix_s() + 100, not_after: now_unix_s() + 200 });
     for (what, issued) in [("expired", &late), ("not valid yet", &early)] {
         pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), issued).unwrap();
-        let failure = reload_tls(&room.config, &handed, &[]).expect_err(what).to_string();
+        let failure = room.reloading(&handed, &[]).tls().expect_err(what).to_string();
         assert!(failure.contains(what), "{failure}");
         assert_eq!(*handed.tls.lock().unwrap(), before);
     }
     pairs::put(&room.member.tls_certificate(), &room.member.tls_key(), &room.tls(days(2))).unwrap();
-    reload_tls(&room.config, &handed, &[]).unwrap();
+    room.reloading(&handed, &[]).tls().unwrap();
     assert_ne!(*handed.tls.lock().unwrap(), before);
 }
 
@@ -285,12 +332,12 @@ async fn clients_are_judged_by_the_roots_that_the_files_hold_now() {
     room.put(&roots, "-----BEGIN CERTIF");
     assert_ne!(tls_shape(&room.config, std::slice::from_ref(&listener)), shape);
     let beside = [listener];
-    reload_tls(&room.config, &handed, &beside).expect_err("half a file");
+    room.reloading(&handed, &beside).tls().expect_err("half a file");
     assert!(handed.tls.lock().unwrap().is_empty(), "all is taken over, or nothing");
     assert!(served(&room, at, &room.organisation).await);
 
     room.put(&roots, other.tls_ca().certificate_pem());
-    reload_tls(&room.config, &handed, &beside).unwrap();
+    room.reloading(&handed, &beside).tls().unwrap();
     assert!(served(&room, at, &other).await);
     assert!(!served(&room, at, &room.organisation).await);
 }

@@ -1,11 +1,14 @@
 //! Blocks that are signed, agreed or fetched, as the owner carries that out.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use bytes::Bytes;
 use carecord_channel::Bundle;
 use carecord_consensus::{Event, NodeId};
+use carecord_monitoring::stages::{self, Stage};
 use carecord_proto::common::{Block, MetadataSignature};
+use carecord_proto::{block::envelopes, envelope::Opened, wellformed::open_envelope};
 
 use super::Owner;
 use crate::Error;
@@ -31,6 +34,12 @@ impl Owner<'_> {
             return self.halted(format!("configuration block {number}: {error}"));
         }
         self.publish(number);
+        if stages::are_followed() {
+            let opened = |raw| Opened::open(&open_envelope(raw).ok()?).ok();
+            for opened in envelopes(block).iter().filter_map(opened) {
+                stages::tell(Stage::Append, &opened.channel_header.tx_id, Instant::now(), true);
+            }
+        }
     }
 
     pub(super) fn caught_up(&mut self, number: u64, config_changed: bool) {

@@ -9,7 +9,7 @@ use carecord_consensus::{Event, NodeId, RequestId};
 use carecord_monitoring::OrdererMetrics;
 use carecord_proto::carecord::orderer::{StepRequest, StepResponse, Verdict, step_request};
 use carecord_proto::common::Status;
-use prometheus::IntGauge;
+use prometheus::{IntCounter, IntGauge};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Streaming;
@@ -58,6 +58,8 @@ impl Runner {
     /// Keeps the stream set up whether or not there is something to say: who has greeted everybody is told from one that
     /// comes back without its data by everybody, not only by its leader.
     pub(super) async fn run(mut self, mut queued: mpsc::Receiver<StepRequest>) {
+        // From 0 on, or an alert would miss the first.
+        self.dropped().inc_by(0);
         let mut backoff = BACKOFF.0;
         while !queued.is_closed() {
             if self.converse(&mut queued).await {
@@ -68,6 +70,10 @@ impl Runner {
             backoff = (backoff * 2).min(BACKOFF.1);
         }
         self.lost(&mut queued).await;
+    }
+
+    fn dropped(&self) -> IntCounter {
+        self.metrics.cluster.msg_dropped_count.with_label_values(&[&self.host, &self.channel])
     }
 
     /// One stream, from the hello to its loss; true if it was set up at all.
@@ -194,11 +200,7 @@ impl Runner {
             self.note(&message);
             dropped += 1;
         }
-        self.metrics
-            .cluster
-            .msg_dropped_count
-            .with_label_values(&[self.host.as_str(), self.channel.as_str()])
-            .inc_by(dropped);
+        self.dropped().inc_by(dropped);
         for id in std::mem::take(&mut self.waiting) {
             let info = "connection to the leader was lost".to_owned();
             self.tell(id, Status::ServiceUnavailable, info).await;

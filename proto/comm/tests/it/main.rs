@@ -173,6 +173,8 @@ async fn a_call_above_the_limit_is_refused_with_fabrics_text() {
     assert!(ask(&handle, tls, b"").await.is_ok(), "the place is free again");
     let series = "grpc_server_unary_requests_completed{code=\"OK\",method=\"ProcessProposal\",service=\"protos_Endorser\"}";
     assert_eq!(registry.value(series), Some(2.0));
+    let calls = |outcome| registry.value(&format!("carecord_calls_total{{outcome=\"{outcome}\"}}"));
+    assert_eq!(["served", "refused", "failed"].map(calls), [2.0, 1.0, 0.0].map(Some));
 }
 
 #[tokio::test]

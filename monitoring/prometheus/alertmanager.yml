@@ -1,0 +1,14 @@
+# Who is told: `prometheus-alertmanager --config.file=alertmanager.yml`. The receivers are empty until you name your own.
+
+route:
+  receiver: working-hours
+  group_by: [alertname, channel]
+  routes:
+    - matchers: ['severity="critical"']
+      receiver: on-call
+      group_wait: 10s
+
+# For example `email_configs`, `webhook_configs` or `pagerduty_configs`.
+receivers:
+  - name: working-hours
+  - name: on-call

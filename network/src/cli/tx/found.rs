@@ -1,0 +1,78 @@
+//! A committed transaction, found by its id.
+
+use bytes::Bytes;
+use carecord_proto::block::envelopes;
+use carecord_proto::common::Block;
+use carecord_sdk::Network;
+use clap::Args;
+use prost::Message;
+
+use crate::chain::{self, TransactionSummary};
+use crate::cli::target::Chain;
+use crate::codes::Code;
+use crate::error::{Exit, Failure, Outcome};
+use crate::session::{Session, from_sdk};
+
+/// The system chaincode that answers about the ledger.
+const LEDGER_QUERIES: &str = "qscc";
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Wanted {
+    #[command(flatten)]
+    pub(super) chain: Chain,
+    /// Person who asks; an administrator of the node's organisation if not named.
+    #[arg(long = "as", env = "CARECORD_AS", value_name = "USER")]
+    user: Option<String>,
+    /// Its whole id.
+    pub(super) tx_id: String,
+}
+
+pub(super) struct Found {
+    /// The channel, as who asks reaches it.
+    pub(super) network: Network,
+    pub(super) block: u64,
+    pub(super) position: usize,
+    pub(super) summary: TransactionSummary,
+    /// Its envelope.
+    pub(super) raw: Bytes,
+}
+
+impl Wanted {
+    pub(super) async fn find(&self, session: &Session) -> Outcome<Found> {
+        let (channel, tx_id) = (self.chain.channel(session)?, &self.tx_id);
+        let network = self.network(session)?;
+        let absent = || {
+            Failure::new(
+                Code::NoBlock,
+                format!("no block of channel {channel} holds the transaction"),
+            )
+            .tx(tx_id)
+            .hint("give the whole id; `carecord block show NUMBER` lists those of a block")
+        };
+        let queries = network.contract(LEDGER_QUERIES);
+        let asked = queries.evaluate("GetBlockByTxID", [channel.to_owned(), tx_id.clone()]);
+        let bytes = asked.await.map_err(|error| {
+            let failure = from_sdk(&error);
+            if failure.kind() == Exit::Failed { absent() } else { failure }
+        })?;
+        let block = Block::decode(bytes).map_err(|error| {
+            Failure::new(Code::LedgerDamaged, format!("the answer cannot be read: {error}"))
+                .tx(tx_id)
+        })?;
+        let shown = chain::summary(&block);
+        let mut all = shown.transactions.into_iter().zip(envelopes(&block)).enumerate();
+        let (position, (summary, raw)) =
+            all.find(|(_, (it, _))| it.tx_id == *tx_id).ok_or_else(absent)?;
+        Ok(Found { network, block: shown.number, position, summary, raw: raw.clone() })
+    }
+
+    /// What every member may read needs no person: the node's own administrator asks, as for blocks.
+    fn network(&self, session: &Session) -> Outcome<Network> {
+        let (file, node) = (session.file(), self.chain.node(session)?);
+        let gateway = match &self.user {
+            Some(name) => session.gateway(file.user(name)?, self.chain.node.as_deref())?,
+            None => session.gateway(file.admin(&node.organisation)?, Some(&node.name))?,
+        };
+        Ok(gateway.network(self.chain.channel(session)?))
+    }
+}
