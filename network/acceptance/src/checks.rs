@@ -60,6 +60,7 @@ mod threats;
 mod under_load;
 mod vaults;
 mod verifier;
+mod watch;
 mod wiped_orderer;
 
 /// Every check of every group.
@@ -116,6 +117,7 @@ pub(super) fn all() -> Vec<Check> {
         fuzz::CHECKS,
         bench::CHECKS,
         growth::CHECKS,
+        watch::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

@@ -10,6 +10,7 @@ mod checks;
 mod document;
 mod ledgers;
 mod load;
+mod namespace;
 mod program;
 mod registered;
 mod run;
@@ -38,6 +39,8 @@ pub struct Context {
     pub scale: f64,
     /// Folder for the networks and files of this run.
     pub work: PathBuf,
+    /// Folder of the report, for what else a check leaves to be looked at.
+    pub reports: PathBuf,
     /// The carecord binary beside this one.
     pub binary: PathBuf,
     /// Shows progress.

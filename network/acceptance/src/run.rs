@@ -114,7 +114,7 @@ fn report(checks: Vec<Line>, scale: f64, output: Output) -> Outcome<()> {
         });
         table(["CHECK", "FIGURE", "GOAL", "", "REMARK"], rows)
     });
-    let path = variable(REPORT).map_or_else(|| cache().join(REPORT_FILE), PathBuf::from);
+    let path = report_file();
     let json = serde_json::to_vec_pretty(&report).expect("a report is plain data");
     carecord::state::replace_file(&path, &json)?;
     output.note(&format!("as JSON, with figures in full: {}", path.display()));
@@ -161,7 +161,12 @@ fn context(output: Output) -> Outcome<Context> {
     let folder = own.parent().unwrap_or_else(|| std::path::Path::new("."));
     let work = cache().join(format!("acceptance-{}", std::process::id()));
     std::fs::create_dir_all(&work).map_err(|error| Failure::file(&work, &error))?;
-    Ok(Context { scale, work, binary: folder.join("carecord"), output })
+    let reports = report_file().parent().map(PathBuf::from).unwrap_or_default();
+    Ok(Context { scale, work, reports, binary: folder.join("carecord"), output })
+}
+
+fn report_file() -> PathBuf {
+    variable(REPORT).map_or_else(|| cache().join(REPORT_FILE), PathBuf::from)
 }
 
 /// A folder on a real disk: the usual temporary folder may lie in memory, where a sync means nothing.

@@ -163,10 +163,7 @@ impl Trial {
     pub(super) async fn kill(&self, names: &[&str]) -> Outcome<()> {
         let mut processes = Vec::new();
         for name in names {
-            let node = self.session.file().node(name)?;
-            let process = Process::of_file(&node.pid_file)
-                .ok_or_else(|| Failure::new(Code::Short, "it does not run").at(name))?;
-            processes.push((name, process));
+            processes.push((name, process(self.session.file().node(name)?)?));
         }
         for (_, process) in &processes {
             process.end(End::AtOnce);
@@ -259,6 +256,12 @@ impl Drop for Trial {
             end_all(&self.dir);
         }
     }
+}
+
+/// The process of a node that runs.
+pub(super) fn process(node: &NodeEntry) -> Outcome<Process> {
+    Process::of_file(&node.pid_file)
+        .ok_or_else(|| Failure::new(Code::Short, "it does not run").at(&node.name))
 }
 
 /// Whether an orderer says that it leads the channel.

@@ -45,7 +45,7 @@ pub(super) const CHECKS: &[Check] = &[
 const SUITES: &[Suite<'static>] =
     &[Suite { package: "carecord", target: "it", names: &["released::"], tests_min: 3 }];
 
-async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outcome<Finding> {
+pub(super) async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outcome<Finding> {
     let released = Context { binary: released_program(context).await?, ..context.clone() };
     let old = Trial::up(&released, "bench-released", BENCH).await?;
     let new = Trial::up(context, "bench-current", BENCH).await?;

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use carecord::bringup::http_get;
 use carecord::chain;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
@@ -26,6 +27,8 @@ const ADDED_AT_ONCE: usize = 48;
 /// Records that a command works on at a time, and may open again after it was killed.
 const UNDER_WAY: usize = 400;
 const KEEPERS: usize = 3;
+const ERASED: &str = "carecord_vault_removed_total{reason=\"erased\"} ";
+const SWEEPS: Duration = Duration::from_secs(300);
 const POLL: Duration = Duration::from_millis(25);
 const PATIENCE: Duration = Duration::from_secs(3_600);
 
@@ -142,8 +145,26 @@ impl Chart {
         }
         chain::settle(trial.session(), CHANNEL).await?;
         let said = trial.run(&second, PATIENCE).await?;
-        self.steps.push(Step { name, spent: before.since(trial)?, took: begun.elapsed() });
+        let took = begun.elapsed();
+        if name == "erase" {
+            self.contents_are_gone().await?;
+        }
+        self.steps.push(Step { name, spent: before.since(trial)?, took });
         Ok(said.out)
+    }
+
+    /// Vaults remove erased contents a little later. That is the erasure's work at every size, not only where it lasts long.
+    async fn contents_are_gone(&self) -> Outcome<()> {
+        let (begun, all) = (Instant::now(), self.records.len() * KEEPERS);
+        let of = |node| {
+            let (_, metrics) = http_get(node, "/metrics").ok()?;
+            metrics.lines().find_map(|line| line.strip_prefix(ERASED)?.parse::<usize>().ok())
+        };
+        let gone = || self.trial.nodes().iter().filter_map(of).sum();
+        while gone() < all && begun.elapsed() < SWEEPS {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+        counted("erased contents", gone(), all)
     }
 
     /// How many shares the vaults have that the patient made for somebody's key.

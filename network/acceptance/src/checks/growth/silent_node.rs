@@ -6,20 +6,17 @@ use std::time::Duration;
 use carecord::chain;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
-use carecord::state::{NodeEntry, read_text};
-use serde_json::Value;
+use carecord::state::NodeEntry;
 
 use super::consortium::{USER, topology};
-use super::spent::process;
 use crate::chains::judge;
 use crate::load::Load;
+use crate::namespace::apart;
 use crate::program::Program;
-use crate::trial::{CHANNEL, Trial};
+use crate::trial::{CHANNEL, Trial, process};
 use crate::{Context, Finding};
 
 pub(super) const NAME: &str = "silent-node";
-/// Set for the run in the namespace.
-const INSIDE: &str = "CARECORD_OWN_NAMESPACE";
 const CLIENTS: usize = 8;
 const SILENT_SECONDS: usize = 30;
 /// Between two silences. TCP sends again at twice the distance each time, so a line may stay unused for as long as it was broken.
@@ -30,27 +27,11 @@ const PATIENCE: Duration = Duration::from_secs(1_800);
 
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let silent = context.scaled(SILENT_SECONDS, 5);
-    if std::env::var_os(INSIDE).is_some() {
-        return inside(context, silent).await;
-    }
-    let report = context.work.join("silent-node.json");
-    let again = Program::new("unshare")
-        .args(["--net", "--map-root-user"])
-        .args([context.binary.with_file_name("carecord-acceptance")])
-        .env(INSIDE, "1")
-        .env("ONLY", NAME)
-        .env("CARECORD_REPORT", &report)
-        .without(&["CARECORD_STATUS"]);
-    let said = again.run(PATIENCE).await?;
-    let report = read_text(&report).map_err(|_| Failure::new(Code::Short, said.last_words()))?;
-    let report: Value = serde_json::from_str(&report).unwrap_or_default();
-    let told = |field: &str| report["checks"][0][field].as_str().unwrap_or_default();
-    let finding = Finding::new(told("figure"), said.ok).remark(told("remark"));
+    let finding = apart(context, NAME, Box::pin(inside(context, silent))).await?;
     Ok(context.scale_remark(finding, &format!("{silent} s")))
 }
 
 async fn inside(context: &Context, silent: usize) -> Outcome<Finding> {
-    Program::new("ip").args(["link", "set", "lo", "up"]).succeed(PATIENCE).await?;
     let trial = Trial::up(context, NAME, &topology(3, 1)).await?;
     let load = Load::at_home(&trial, CLIENTS, USER)?;
     let pause = |seconds: usize| tokio::time::sleep(Duration::from_secs(seconds as u64));

@@ -4,11 +4,10 @@ use std::time::Duration;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
-use carecord::process::Process;
 use carecord::state::{NodeEntry, read_text};
 use serde::Serialize;
 
-use crate::trial::Trial;
+use crate::trial::{Trial, process};
 
 const TICKS_A_SECOND: f64 = 100.0;
 /// A network that takes less of a processor has nothing left to do.
@@ -58,11 +57,6 @@ pub(super) async fn idle(trial: &Trial) -> Outcome<()> {
 pub(super) fn peak_mib(trial: &Trial) -> Outcome<f64> {
     let more = |most: f64, node| Ok(most.max(counter(node, "status", "VmHWM:")? / 1024.0));
     trial.nodes().iter().try_fold(0.0, more)
-}
-
-pub(super) fn process(node: &NodeEntry) -> Outcome<Process> {
-    Process::of_file(&node.pid_file)
-        .ok_or_else(|| Failure::new(Code::Short, "it does not run").at(&node.name))
 }
 
 fn counter(node: &NodeEntry, file: &str, name: &str) -> Outcome<f64> {

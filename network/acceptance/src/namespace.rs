@@ -1,0 +1,44 @@
+//! A check that runs itself again with a network and mounts of its own: it may break both, and reaches nothing but its loopback.
+
+use std::time::Duration;
+
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
+use carecord::state::read_text;
+use serde_json::Value;
+
+use crate::program::Program;
+use crate::{Context, Finding};
+
+/// Set for the run in the namespaces.
+const INSIDE: &str = "CARECORD_OWN_NAMESPACE";
+const PATIENCE: Duration = Duration::from_secs(3_600);
+
+/// What `work` finds in the namespaces, where it is the check `name`.
+pub(super) async fn apart(
+    context: &Context,
+    name: &str,
+    work: impl Future<Output = Outcome<Finding>>,
+) -> Outcome<Finding> {
+    if std::env::var_os(INSIDE).is_some() {
+        Program::new("ip").args(["link", "set", "lo", "up"]).succeed(PATIENCE).await?;
+        return work.await;
+    }
+    let report = context.reports.join(format!("{name}.json"));
+    let _ = std::fs::remove_file(&report);
+    let again = Program::new("unshare")
+        .args(["--net", "--mount", "--map-root-user"])
+        .args([context.binary.with_file_name("carecord-acceptance")])
+        .env(INSIDE, "1")
+        .env("ONLY", name)
+        .env("CARECORD_REPORT", &report)
+        .without(&["CARECORD_STATUS"]);
+    let said = again.run(PATIENCE).await?;
+    let report = read_text(&report).map_err(|_| Failure::new(Code::Short, said.last_words()))?;
+    let report: Value = serde_json::from_str(&report).unwrap_or_default();
+    let told = |field: &str| report["checks"][0][field].as_str().map(str::to_owned);
+    Ok(Finding {
+        remark: told("remark"),
+        ..Finding::new(told("figure").unwrap_or_default(), said.ok)
+    })
+}
