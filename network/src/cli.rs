@@ -171,9 +171,13 @@ pub fn main() -> ExitCode {
     };
     let output = Output::new(arguments.output, arguments.quiet);
     match traced(arguments, output) {
-        Ok(()) => ExitCode::SUCCESS,
+        // Only nodes log, and their last words are a line of that.
+        Ok(()) => {
+            tracing::info!("the node has ended, as it was told to");
+            ExitCode::SUCCESS
+        }
         Err(failure) => {
-            // A node's last words are a line of its log.
+            tracing::error!(code = failure.code(), "the node cannot go on");
             match logging::format() {
                 Some(logging::Format::Json) => Output::new(Format::Json, true).failure(&failure),
                 Some(_) if !output.is_json() => {

@@ -53,6 +53,7 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
     if let Some((_, first)) = failed.first() {
         let names = Vec::from_iter(failed.iter().map(|(name, _)| *name)).join(", ");
         step.end(false, &format!("{names} did not come up"));
+        failed[1..].iter().for_each(|(name, failure)| output.note(&format!("{name}: {failure}")));
         return Err(first.clone());
     }
     let orderers = file.nodes_of("orderer").count();
@@ -63,6 +64,24 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
     };
     step.done(&format!("{orderers} orderers, {peers} peers{cas} are healthy"));
     Ok(waiting.len())
+}
+
+/// What would make the node fail at once, or keep the folder's clients from accepting it.
+fn check(node: &NodeEntry) -> Outcome<()> {
+    let config = NodeConfig::load(&node.config_file)?;
+    config.check()?;
+    let (name, hosts) = (&node.tls_server_name, config.own_hosts().unwrap_or_default());
+    if hosts.is_empty()
+        || hosts.iter().any(|host| host.eq_ignore_ascii_case(name) || host.starts_with('*'))
+    {
+        return Ok(());
+    }
+    Err(Failure::new(
+        Code::Certificate,
+        format!("the certificate is for {}, not for {name}", hosts.join(", ")),
+    )
+    .at(config.tls.certificate.display())
+    .hint("put the node's own pair back"))
 }
 
 fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
@@ -106,7 +125,7 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
 
 impl<'a> Started<'a> {
     fn new(node: &'a NodeEntry) -> Outcome<Self> {
-        NodeConfig::load(&node.config_file)?.check()?;
+        check(node)?;
         let log_begin = std::fs::metadata(&node.log_file).map_or(0, |log| log.len());
         Ok(Self { node, log_begin, child: spawn(node, log_begin)? })
     }

@@ -2,8 +2,10 @@
 
 use std::path::PathBuf;
 
+use carecord_channel::policy::dsl;
 use carecord_comm::TlsIdentity;
 use carecord_msp::{Msp, MspVersion, Signer, SigningIdentity, keystore};
+use carecord_proto::common::msp_role::MspRoleType;
 
 use super::config::NodeConfig;
 use super::files::unusable;
@@ -55,7 +57,7 @@ impl NodeConfig {
         Err(Failure::new(Code::Certificate, cause).at(self.tls.certificate.display()))
     }
 
-    /// The signer of the MSP folder, if it is a living identity of that MSP.
+    /// The signer of the MSP folder, if it is a living identity of that MSP, and no person's.
     pub(super) fn judged_signer(&self) -> Outcome<(SigningIdentity, Msp)> {
         let refused = |error: &dyn std::fmt::Display| unusable(&self.msp_dir, error);
         let signer = keystore::load_signing_identity(&self.msp_dir, &self.msp_id);
@@ -65,9 +67,13 @@ impl NodeConfig {
             .map_err(|error| refused(&error))?;
         let judged = msp.identity(&signer.serialized()).map_err(|error| refused(&error))?;
         judged.validate().map_err(|error| refused(&error))?;
-        self.alive_at(judged.not_before(), judged.expires_at()).map_err(|cause| {
-            refused(&cause).hint(format!("`carecord cert renew --node {}`", self.name))
-        })?;
+        self.alive_at(judged.not_before(), judged.expires_at()).map_err(|cause| refused(&cause))?;
+        let is = |role| judged.satisfies(&dsl::role(&self.msp_id, role)).is_ok();
+        // Without units for roles an MSP tells no node from a person, and a node may be named as its administrator.
+        let has_roles = judged.ous().iter().any(|unit| unit.name == "admin");
+        if is(MspRoleType::Client) || has_roles && is(MspRoleType::Admin) {
+            return Err(refused(&"the signing certificate is a person's, not a node's"));
+        }
         Ok((signer, msp))
     }
 

@@ -38,8 +38,9 @@ pub fn run(kind: Kind, path: &Path) -> Outcome<()> {
         Kind::Peer => peer::run(&config, &observed).boxed_local(),
         Kind::Ca => ca::run(&config, &observed).boxed_local(),
     });
+    drop(runtime);
     logging::tend();
-    ended.inspect_err(|failure| tracing::error!(code = failure.code(), "the node cannot go on"))
+    ended
 }
 
 /// One thread is the cheapest on few cores; what takes long runs on threads of its own in any case.

@@ -1,11 +1,13 @@
 //! Who issues a node's new certificates: the organisation's CA, so that they stand in its log, or whoever has its keys.
 
-use carecord_ca::client::read_msp;
+use carecord_ca::client::{Credential, read_msp};
 use carecord_ca::layout::MemberFolder;
 use carecord_ca::{Issued, NodeRole, Validity};
+use carecord_msp::SigningIdentity;
 
 use super::at_ca::{self, Asked};
 use super::{ORDERER, failed, folder_of, hosts, organisation};
+use crate::certificates::Certificate;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::session::Session;
@@ -56,12 +58,21 @@ pub(super) async fn of(
         id: member.full_name().to_owned(),
         kind: role_of(node).ou().to_owned(),
         attributes: Vec::new(),
-        current: read_msp(&member.msp()).ok(),
+        current: read_msp(&member.msp()).ok().filter(|pair| is_own(pair, &member)),
         hosts,
         keep_key: false,
     };
     let (signing, tls) = at_ca::apart(move || asked.both(&ca)).await?;
     Ok((member, New { signing, tls, from: Issuer::Ca }))
+}
+
+/// Whether a node's files hold a whole pair of its own: by anybody else's the CA would renew that one's.
+fn is_own(pair: &Credential, member: &MemberFolder) -> bool {
+    let (certificate, key) = (pair.certificate_pem.as_bytes(), pair.key_pem.as_bytes());
+    SigningIdentity::from_pem("", certificate, key).is_ok()
+        && Certificate::of_pem(certificate)
+            .first()
+            .is_some_and(|it| it.common_name == member.full_name())
 }
 
 fn role_of(node: &NodeEntry) -> NodeRole {

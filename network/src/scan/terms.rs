@@ -151,7 +151,7 @@ impl Terms {
         self.add_lines(path, |terms, line| {
             let (word, text) = line.split_once(':').ok_or("not of the form class: text")?;
             let class = Class::of_word(word.trim())
-                .ok_or_else(|| format!("there is no class {:?}", word.trim()))?;
+                .ok_or_else(|| format!("there is no class {:?}; there are full-name, name-field, street, patient-id, identifier, data-key, canary", word.trim()))?;
             match (class, text.trim()) {
                 (_, "") => return Err("the text is empty".to_owned()),
                 (Class::DataKey, text) => {

@@ -55,12 +55,16 @@ async fn a_conflict_is_explained_with_its_key_its_winner_and_its_stages() {
     let (winner, loser) = (endorsed().await.unwrap(), endorsed().await.unwrap());
     let (won, lost) = (winner.tx_id().to_owned(), loser.tx_id().to_owned());
     let said = network.attempt(&format!("tx explain {lost}")).unwrap_err();
-    assert!(said.contains("was last seen at hospital-"), "{said}");
+    assert!(
+        said.contains("was last seen at hospital-a, where the stage endorse ended well"),
+        "{said}"
+    );
     for transaction in [winner, loser] {
         transaction.submit().await.unwrap().status().await.unwrap();
     }
 
     let story = network.run(&format!("tx explain {lost}"));
+    assert_eq!(story["function"], "transfer");
     assert_eq!(story["validation_code"], "MVCC_READ_CONFLICT");
     assert!(story["cause"].as_str().unwrap().contains(&won), "{story:#}");
     assert!(story["policy"].as_str().unwrap().contains("'HospitalBMSP.peer'"), "{story:#}");
@@ -84,6 +88,7 @@ fn a_bundle_has_no_name_and_is_not_written_with_a_key_or_a_patient_in_it() {
     network.run("network down --node orderer3");
     let log = file(&network).node("orderer3").unwrap().log_file.clone();
     let before = std::fs::read_to_string(&log).unwrap();
+    assert!(before.ends_with("as it was told to\n"), "{before}");
     assert!(before.contains("told to end signal=\"SIGTERM\""), "{before}");
     let logs = |line: &str| std::fs::write(&log, format!("{before}{line}\n")).unwrap();
     logs("refused client-a, and CN=erika@hospital-a.carecord.test");
@@ -127,6 +132,7 @@ fn a_foreign_certificate_is_renewed_with_the_nodes_names_and_keeps_no_other_node
     std::fs::copy(&stranger.tls_key_file, format!("{tls}/server.key")).unwrap();
     let said = network.attempt("network up --detach").unwrap_err();
     assert!(said.contains("tlsca.hospital-b") && said.contains("4 of 5 nodes run on"), "{said}");
+    std::fs::write(format!("{tls}/../msp/keystore/priv_sk"), "").unwrap();
     network.run("cert renew --node hospital-a");
     network.run("network up --detach");
     network.run("tx submit --as client-a bench put k v");

@@ -424,9 +424,11 @@ fn replace(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
     let _ = std::fs::remove_file(&draft);
     let mut options = File::options();
     let mut file = options.write(true).create_new(true).mode(mode).open(&draft).map_err(failed)?;
-    file.write_all(bytes).map_err(failed)?;
-    file.sync_all().map_err(failed)?;
-    std::fs::rename(&draft, path).map_err(failed)?;
+    let written = file.write_all(bytes).and_then(|()| file.sync_all());
+    if let Err(error) = written.and_then(|()| std::fs::rename(&draft, path)) {
+        let _ = std::fs::remove_file(&draft);
+        return Err(failed(error));
+    }
     File::open(folder_of(path)).and_then(|folder| folder.sync_all()).map_err(failed)
 }
 

@@ -1,10 +1,13 @@
 //! `carecord tx explain`: one transaction's story, out of its block and of what the nodes remember.
 
-use carecord_monitoring::stages::Passage;
+use carecord_monitoring::stages::{Passage, Stage};
+use carecord_proto::msp::SerializedIdentity;
+use carecord_proto::protos::{ChaincodeInvocationSpec, ChaincodeProposalPayload, Endorsement};
 use carecord_proto::rwset::TxRwSet;
 use carecord_proto::transaction::Opened;
 use carecord_proto::wellformed::open_envelope;
 use carecord_sdk::Commit;
+use prost::Message;
 use serde::Serialize;
 
 use super::found::{Found, Wanted};
@@ -12,8 +15,9 @@ use super::touched::{Touch, shown, touched};
 use crate::bringup::http_get;
 use crate::certificates::Certificate;
 use crate::chaincodes::{self, policy_text, rule_text};
+use crate::codes::Code;
 use crate::configuring;
-use crate::error::Outcome;
+use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::NodeEntry;
@@ -29,6 +33,7 @@ struct Story {
     /// Why it is not valid, while the peer remembers.
     cause: Option<String>,
     chaincode: Option<String>,
+    function: Option<String>,
     creator_msp_id: String,
     endorsers: Vec<Endorser>,
     /// What the chaincode's definition asks now.
@@ -58,14 +63,7 @@ pub(super) async fn explain(wanted: &Wanted, output: Output) -> Outcome<()> {
     let nodes = configuring::nodes_of(&session, channel);
     let (found, (stages, unasked)) =
         tokio::join!(wanted.find(&session), stages(&nodes, &wanted.tx_id));
-    let found = found.map_err(|failure| match stages.last() {
-        Some(Visit { node, passage }) => failure.hint(format!(
-            "it was last seen at {node}, where the stage {} {}",
-            passage.stage.word(),
-            if passage.ok { "ended well" } else { "failed" }
-        )),
-        None => failure,
-    })?;
+    let found = found.map_err(|failure| last_seen(failure, &stages))?;
     let (cause, policy) = tokio::join!(cause(&found), policy(wanted, &session, &found));
     let opened =
         open_envelope(&found.raw).ok().and_then(|it| Opened::open_payload(&it.payload).ok());
@@ -79,6 +77,7 @@ pub(super) async fn explain(wanted: &Wanted, output: Output) -> Outcome<()> {
         validation_code: summary.validation_code.clone(),
         cause,
         chaincode: summary.chaincode.as_deref().map(shown),
+        function: opened.as_ref().and_then(function),
         creator_msp_id: shown(&summary.creator_msp_id),
         endorsers: opened.as_ref().map(endorsers).unwrap_or_default(),
         policy,
@@ -88,6 +87,27 @@ pub(super) async fn explain(wanted: &Wanted, output: Output) -> Outcome<()> {
     };
     output.result(&story, || [story.facts(), story.keys(), story.times()].join("\n\n"));
     Ok(())
+}
+
+/// Tells how far a transaction has come that is in no block.
+fn last_seen(failure: Failure, stages: &[Visit]) -> Failure {
+    let end = |visit: &&Visit| visit.passage.begun_unix_us + u64::from(visit.passage.took_us);
+    match stages.iter().max_by_key(end).filter(|_| failure.code() == Code::NoBlock.text()) {
+        Some(Visit { node, passage }) => failure.hint(format!(
+            "it was last seen at {node}, where the stage {} {}",
+            passage.stage.word(),
+            if passage.ok { "ended well" } else { "failed" }
+        )),
+        None => failure,
+    }
+}
+
+/// The first argument of the call.
+fn function(opened: &Opened) -> Option<String> {
+    let payload =
+        ChaincodeProposalPayload::decode(opened.endorsed.proposal_payload.clone()).ok()?;
+    let args = ChaincodeInvocationSpec::decode(payload.input).ok()?.chaincode_spec?.input?.args;
+    Some(shown(&String::from_utf8_lossy(args.first()?)))
 }
 
 /// What the nodes remember, in the order of time, and who did not answer.
@@ -134,9 +154,8 @@ async fn policy(wanted: &Wanted, session: &Session, found: &Found) -> Option<Str
 }
 
 fn endorsers(opened: &Opened) -> Vec<Endorser> {
-    let endorser = |endorsement: &carecord_proto::protos::Endorsement| {
-        let identity: carecord_proto::msp::SerializedIdentity =
-            prost::Message::decode(endorsement.endorser.clone()).unwrap_or_default();
+    let endorser = |endorsement: &Endorsement| {
+        let identity = SerializedIdentity::decode(endorsement.endorser.clone()).unwrap_or_default();
         let own = Certificate::of_pem(&identity.id_bytes).into_iter().next();
         let name = own.map(|own| shown(&own.common_name)).unwrap_or_default();
         Endorser { msp_id: shown(&identity.mspid), name }
@@ -158,6 +177,7 @@ impl Story {
             rows.push(("because", self.cause.clone().unwrap_or_else(forgotten)));
         }
         rows.push(("chaincode", or_none(&self.chaincode)));
+        rows.push(("function", or_none(&self.function)));
         rows.push(("creator", self.creator_msp_id.clone()));
         rows.push(("policy now", or_none(&self.policy)));
         rows.extend(
@@ -181,7 +201,11 @@ impl Story {
         let first = self.stages.first().map_or(0, |visit| visit.passage.begun_unix_us);
         let row = |Visit { node, passage }: &Visit| {
             let Passage { stage, begun_unix_us, took_us, ok } = *passage;
-            let end = if ok { "" } else { "failed" };
+            let end = match (ok, stage) {
+                (true, _) => "",
+                (_, Stage::Commit) => "not valid",
+                _ => "failed",
+            };
             [
                 stage.word().to_owned(),
                 node.clone(),

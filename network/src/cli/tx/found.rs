@@ -1,5 +1,7 @@
 //! A committed transaction, found by its id.
 
+use std::convert::Infallible;
+
 use bytes::Bytes;
 use carecord_proto::block::envelopes;
 use carecord_proto::common::Block;
@@ -24,6 +26,7 @@ pub(in crate::cli) struct Wanted {
     #[arg(long = "as", env = "CARECORD_AS", value_name = "USER")]
     user: Option<String>,
     /// Its whole id.
+    #[arg(value_parser = |id: &str| Ok::<_, Infallible>(id.to_ascii_lowercase().escape_debug().to_string()))]
     pub(super) tx_id: String,
 }
 
@@ -47,7 +50,7 @@ impl Wanted {
                 format!("no block of channel {channel} holds the transaction"),
             )
             .tx(tx_id)
-            .hint("give the whole id; `carecord block show NUMBER` lists those of a block")
+            .hint("an id has 64 digits; `carecord block show NUMBER` lists those of a block")
         };
         let queries = network.contract(LEDGER_QUERIES);
         let asked = queries.evaluate("GetBlockByTxID", [channel.to_owned(), tx_id.clone()]);

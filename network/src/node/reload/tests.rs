@@ -1,7 +1,7 @@
 use std::sync::Mutex;
 
 use carecord_ca::layout::{MemberFolder, OrganisationFolder, Tree};
-use carecord_ca::{Issued, NodeRole, Organisation, Validity};
+use carecord_ca::{Issued, NodeRole, Organisation, Person, Validity};
 use carecord_monitoring::Registry;
 
 use super::*;
@@ -175,7 +175,16 @@ fn a_signer_must_be_a_living_identity_of_its_own_msp() {
     let (certificate, key) = (room.member.certificate(), room.member.key());
     room.put(&certificate, &good.certificate_pem);
     room.reloading(&handed, &[]).identity().expect_err("no key for it yet");
-    for (what, issued) in [("expired", &late), ("another CA", &strange)] {
+    let [user, admin] = [false, true].map(|admin| {
+        let person = Person { name: "p".to_owned(), role: None, admin, key: Default::default() };
+        room.organisation.person(&person, "p@a.test", days(1)).unwrap()
+    });
+    for (what, issued) in [
+        ("expired", &late),
+        ("another CA", &strange),
+        ("a user", &user),
+        ("an administrator", &admin),
+    ] {
         room.put(&certificate, &issued.certificate_pem);
         room.put(&key, &issued.key_pem);
         room.reloading(&handed, &[]).identity().expect_err(what);

@@ -137,7 +137,7 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     }
     Wallet::exchange(&me.user)?;
     me.show("key", &person.kid());
-    me.note("who lets you read records seals them to it by `carecord key rewrap`, before you exchange it again");
+    me.note("this is your new key. Who has let you read their records runs `carecord key rewrap` before you exchange it again");
     Ok(())
 }
 

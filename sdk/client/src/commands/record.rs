@@ -184,14 +184,17 @@ async fn erase(caller: &Caller, records: &[String], output: Output) -> Outcome<(
         output.result(&value, || text);
         return Ok(());
     }
-    let erased = person.erase_all(&ids).await.map_err(|error| {
-        from_sdk(&error).hint("records are erased in their order up to this failure; `carecord record list` shows what is left")
-    })?;
+    let mut erased = Vec::new();
+    let ended = person.erase_all(&ids, &mut erased).await;
     let (values, texts): (Vec<Value>, Vec<String>) = erased.iter().map(told).unzip();
     output.result(&json!({"schema": "carecord.erasures/v1", "erasures": values}), || {
         texts.join("\n")
     });
-    Ok(())
+    ended.map_err(|error| {
+        let (done, all) = (erased.len(), ids.len());
+        let hint = format!("{done} of {all} are erased; those behind this one were not tried");
+        from_sdk(&error).at(format!("record {}", ids[done])).hint(hint)
+    })
 }
 
 /// An erasure for programs, and for people.

@@ -36,10 +36,9 @@ impl Person {
         Ok(self.with_receipts(&[tombstone], Some(&tx_id)).await?.swap_remove(0))
     }
 
-    /// The same of many records, up to the first that is refused. Of those that are erased already the receipts are fetched,
-    /// so a call that was broken off can be repeated.
-    pub async fn erase_all(&self, records: &[Id]) -> Result<Vec<Erased>, Error> {
-        let mut erased = Vec::with_capacity(records.len());
+    /// The same of many records, up to the first that fails; those before it are in `erased` then, too. Of those that are erased
+    /// already the receipts are fetched, so a call that was broken off can be repeated.
+    pub async fn erase_all(&self, records: &[Id], erased: &mut Vec<Erased>) -> Result<(), Error> {
         for records in records.chunks(RECORDS_PER_REQUEST) {
             let (mut tombstones, mut last) = (Vec::new(), None);
             let erasing = async {
@@ -56,7 +55,7 @@ impl Person {
             }
             ended?;
         }
-        Ok(erased)
+        Ok(())
     }
 
     /// What is left of a record, and the transaction if it is erased only now.

@@ -88,7 +88,8 @@ impl Picture {
             let word = field["mappings"][0]["options"][value.to_string()]["text"].as_str();
             let figure = word.map_or_else(|| in_unit(value, field), str::to_owned);
             self.write((x, y + 18.0), 19, colour.unwrap_or("white"), &figure);
-            self.write((x + 12.0 * figure.len() as f64 + 6.0, y + 18.0), 10, "silver", name);
+            let beside = (x + 12.0 * figure.len() as f64 + 6.0, y + 18.0);
+            self.write(if lines.len() > 1 { beside } else { (x, y + 38.0) }, 10, "silver", name);
             y += 27.0;
         }
     }
@@ -114,7 +115,8 @@ impl Picture {
             let point = |(at, value): &(f64, f64)| {
                 format!("{:.0},{:.0} ", across(*at), y + height * (1.0 - value / top))
             };
-            let points = String::from_iter(line.points.iter().map(point));
+            let points =
+                String::from_iter(line.points.iter().filter(|(at, _)| *at <= last).map(point));
             self.shapes
                 .push(format!("<polyline points='{points}' fill='none' stroke='{colour}'/>"));
             let length = LETTER * (line.name.len() + 2) as f64;
