@@ -40,7 +40,7 @@ impl Pair {
         let issued = match self {
             Self::Foreign => issue(OTHER, &names, LONG_S)?,
             Self::Nameless => issue(&node.organisation, &[], LONG_S)?,
-            Self::Mismatched => Issued { key_pem: own(LONG_S)?.key_pem.clone(), ..own(LONG_S)? },
+            Self::Mismatched => Issued { key_pem: own(LONG_S)?.key_pem, ..own(LONG_S)? },
             Self::Lasting(seconds) => own(seconds)?,
         };
         put(node, &issued)
