@@ -14,7 +14,10 @@ use carecord_comm::{
     MAX_MESSAGE_BYTES, PASSED_ON, Presence, TlsIdentity,
     orderer::atomic_broadcast_client::AtomicBroadcastClient,
 };
-use carecord_proto::{common::Envelope, orderer::BroadcastResponse};
+use carecord_proto::{
+    common::{Envelope, Status as Answered},
+    orderer::BroadcastResponse,
+};
 use parking_lot::Mutex;
 use rand::seq::SliceRandom;
 use tokio::sync::mpsc;
@@ -43,8 +46,10 @@ pub(crate) struct Orderer {
 pub(crate) struct Candidate {
     /// The orderer.
     pub(crate) orderer: Arc<Orderer>,
-    /// When it last passed an envelope on to the channel's leader.
+    /// When it last passed an envelope on to the channel's leader, or had none.
     passed_on: Mutex<Option<Instant>>,
+    /// When it last ordered one itself.
+    pub(crate) ordered: Mutex<Option<Instant>>,
 }
 
 /// All orderers, dialled once.
@@ -100,7 +105,9 @@ impl Orderers {
 
     fn shuffled(&self, bundle: &Bundle) -> Vec<Arc<Candidate>> {
         let named = || self.nodes(bundle).into_iter().filter_map(|node| self.dialled(node));
-        let candidate = |orderer| Arc::new(Candidate { orderer, passed_on: Mutex::default() });
+        let candidate = |orderer| {
+            Arc::new(Candidate { orderer, passed_on: Mutex::default(), ordered: Mutex::default() })
+        };
         let known = self.by_channel.get(bundle, || named().map(candidate).collect());
         let mut candidates = known.to_vec();
         candidates.shuffle(&mut rand::rng());
@@ -167,9 +174,12 @@ impl Candidate {
     /// Offers an envelope to this orderer and waits for the answer.
     pub(crate) async fn broadcast(&self, envelope: &Envelope) -> Result<BroadcastResponse, Status> {
         let answer = self.orderer.broadcast(envelope).await?;
-        if answer.info == PASSED_ON {
-            *self.passed_on.lock() = Some(Instant::now());
-        }
+        let when = match answer.status() {
+            Answered::Success if answer.info != PASSED_ON => &self.ordered,
+            Answered::Success | Answered::ServiceUnavailable => &self.passed_on,
+            _ => return Ok(answer),
+        };
+        *when.lock() = Some(Instant::now());
         Ok(answer)
     }
 }
@@ -207,7 +217,7 @@ impl Orderer {
             Some(answered) => answered,
             None => self.open_with(envelope.clone()).await?,
         };
-        if answer.status() == carecord_proto::common::Status::Success {
+        if answer.status() == Answered::Success {
             self.keep(stream);
         }
         Ok(answer)

@@ -24,6 +24,8 @@ use crate::{
 
 /// The pause before all orderers are asked again, and the longest.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_millis(400));
+/// How long an orderer that is not known to lead may take before the next is asked too.
+const FOLLOWER_PATIENCE: Duration = Duration::from_millis(1_100);
 /// What an orderer answers about a channel that it is not on, with BAD_REQUEST.
 const NOT_ON_CHANNEL: &str = "channel does not exist";
 /// How long before the client's own deadline it should have its answer.
@@ -97,9 +99,11 @@ async fn offer(
     prepared: &Envelope,
 ) -> Result<Option<Vec<ErrorDetail>>, Status> {
     let (mut details, mut elsewhere) = (Vec::new(), Vec::new());
+    let leader =
+        (0..candidates.len()).filter_map(|at| Some(((*candidates[at].ordered.lock())?, at))).max();
     let mut offering = InTurn::new((0..candidates.len()).map(|at| {
         let call = async move { (at, broadcast(peer, &candidates[at], prepared).await) };
-        (call, candidates[at].orderer.presence.silence())
+        (call, overdue(&candidates[at].orderer, leader.is_some_and(|(_, leader)| leader == at)))
     }));
     // One that has no leader is soon worth asking again, so the silent ones are not waited for then.
     let mut is_electing = false;
@@ -129,6 +133,15 @@ async fn offer(
         elsewhere.iter().try_for_each(|(orderer, answer)| judge(orderer, answer))?;
     }
     Ok(Some(details))
+}
+
+/// Ends when the next orderer is to be asked too. The one that ordered last is waited for while it is there: all others would
+/// only pass the envelope on to it. Another may be there and not reach the leader, as just after its line was broken.
+async fn overdue(orderer: &Orderer, leads: bool) {
+    match leads {
+        true => orderer.presence.silence().await,
+        false => drop(tokio::time::timeout(FOLLOWER_PATIENCE, orderer.presence.silence()).await),
+    }
 }
 
 /// Whether the orderer says that it is not on the channel.
