@@ -10,6 +10,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
+use crate::solo::Mood;
 use crate::world::{PATIENCE, World};
 
 /// A time limit that saves no call of a test.
@@ -48,19 +49,19 @@ async fn carry(mut near: TcpStream, mut far: TcpStream, mut is_cut: watch::Recei
 
 /// Cuts each line in turn while the last peer's client writes.
 async fn writes_go_on(world: &World, lines: &[Line]) {
-    let client = world.client(0, world.peers.len() - 1);
     for line in lines {
         line.is_cut.send_replace(true);
-        // Chance decides who is asked first.
-        for _ in 0..10 {
-            let done =
-                timeout(PATIENCE, client.transact("mischief", &[b"put", b"k", b"v"], &[])).await;
-            assert_eq!(
-                done.expect("nobody waits for the silent").unwrap(),
-                TxValidationCode::Valid
-            );
-        }
+        writes(world).await;
         line.is_cut.send_replace(false);
+    }
+}
+
+/// Several times, as chance decides who is asked first.
+async fn writes(world: &World) {
+    let client = world.client(0, world.peers.len() - 1);
+    for _ in 0..10 {
+        let done = timeout(PATIENCE, client.transact("mischief", &[b"put", b"k", b"v"], &[])).await;
+        assert_eq!(done.expect("nobody waits for the silent").unwrap(), TxValidationCode::Valid);
     }
 }
 
@@ -101,6 +102,23 @@ async fn beside_a_silent_orderer_another_one_orders_and_delivers() {
     gateway.await;
     world.deploy("mischief", "OR('AMSP.peer')").await;
     writes_go_on(&world, &lines).await;
+}
+
+#[tokio::test]
+async fn beside_a_follower_that_is_there_and_holds_an_envelope_another_one_orders() {
+    let mut world = World::without_peers(&["AMSP"]).await;
+    let follower = world.solo.twin();
+    follower.set_mood(Mood::Holds);
+    let served = follower.serve(ANY_PORT).await;
+    let (msp_id, address) = ("OrdererMSP".to_owned(), served.address().to_string());
+    let gateway = world.add_peer(0, |config| {
+        config.timeouts.broadcast = NEVER;
+        config.orderers =
+            vec![RemoteNode { msp_id, address, tls_roots: vec![], server_name: None }];
+    });
+    gateway.await;
+    world.deploy("mischief", "OR('AMSP.peer')").await;
+    writes(&world).await;
 }
 
 #[tokio::test]

@@ -27,6 +27,8 @@ pub(crate) enum Mood {
     Orders,
     Answers(Code, &'static str),
     Breaks,
+    /// Says nothing of it, and answers every other call.
+    Holds,
 }
 
 /// The chain and its maker.
@@ -171,6 +173,7 @@ impl AtomicBroadcast for Solo {
                     }
                     Mood::Answers(status, info) => (status, info),
                     Mood::Breaks => return,
+                    Mood::Holds => continue,
                 };
                 let answer = BroadcastResponse { status: status as i32, info: info.to_owned() };
                 // As a real one, it closes the stream after the first that it refuses.
