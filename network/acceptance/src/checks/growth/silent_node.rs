@@ -36,7 +36,10 @@ async fn inside(context: &Context, silent: usize) -> Outcome<Finding> {
     let load = Load::at_home(&trial, CLIENTS, USER)?;
     let pause = |seconds: usize| tokio::time::sleep(Duration::from_secs(seconds as u64));
     let (mut times, mut in_time) = (Vec::new(), true);
-    for node in trial.nodes() {
+    // The leader after those who follow it: else each orderer might lead just when its turn comes.
+    let (first, mut nodes) = (trial.leader().await?, Vec::from_iter(trial.nodes()));
+    nodes.sort_by_key(|node| node.name == first);
+    for node in nodes {
         load.wait_for(CLIENTS as u64, PATIENCE).await?;
         let leads = trial.leader().await? == node.name;
         drop_packets_of(node).await?;
