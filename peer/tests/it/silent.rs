@@ -84,6 +84,18 @@ async fn beside_a_silent_peer_another_one_endorses() {
     writes_go_on(&world, &lines).await;
 }
 
+/// A peer with the chaincode, which knows one more orderer and never gives up on any.
+async fn add_gateway(world: &mut World, address: String) {
+    let msp_id = "OrdererMSP".to_owned();
+    let gateway = world.add_peer(0, |config| {
+        config.timeouts.broadcast = NEVER;
+        config.orderers =
+            vec![RemoteNode { msp_id, address, tls_roots: vec![], server_name: None }];
+    });
+    gateway.await;
+    world.deploy("mischief", "OR('AMSP.peer')").await;
+}
+
 #[tokio::test]
 async fn beside_a_silent_orderer_another_one_orders_and_delivers() {
     let mut world = World::without_peers(&["AMSP"]).await;
@@ -93,14 +105,7 @@ async fn beside_a_silent_orderer_another_one_orders_and_delivers() {
     named.stop(PATIENCE).await;
     let to = behind.address().to_string();
     let lines = [Line::new(&address, to.clone()).await, Line::new(ANY_PORT, to).await];
-    let (msp_id, address) = ("OrdererMSP".to_owned(), lines[1].address.clone());
-    let gateway = world.add_peer(0, |config| {
-        config.timeouts.broadcast = NEVER;
-        config.orderers =
-            vec![RemoteNode { msp_id, address, tls_roots: vec![], server_name: None }];
-    });
-    gateway.await;
-    world.deploy("mischief", "OR('AMSP.peer')").await;
+    add_gateway(&mut world, lines[1].address.clone()).await;
     writes_go_on(&world, &lines).await;
 }
 
@@ -110,14 +115,7 @@ async fn beside_a_follower_that_is_there_and_holds_an_envelope_another_one_order
     let follower = world.solo.twin();
     follower.set_mood(Mood::Holds);
     let served = follower.serve(ANY_PORT).await;
-    let (msp_id, address) = ("OrdererMSP".to_owned(), served.address().to_string());
-    let gateway = world.add_peer(0, |config| {
-        config.timeouts.broadcast = NEVER;
-        config.orderers =
-            vec![RemoteNode { msp_id, address, tls_roots: vec![], server_name: None }];
-    });
-    gateway.await;
-    world.deploy("mischief", "OR('AMSP.peer')").await;
+    add_gateway(&mut world, served.address().to_string()).await;
     writes(&world).await;
 }
 
