@@ -145,12 +145,12 @@ async fn policy(wanted: &Wanted, session: &Session, found: &Found) -> Option<Str
     let (admin, name) = (file.admin(&peer.organisation).ok()?, found.summary.chaincode.as_ref()?);
     let defined = chaincodes::committed(session, peer, admin, &channel.name, name).await.ok()??;
     let text = policy_text(&defined.validation_parameter);
-    match configuring::current(session, channel, admin).await {
-        Ok(current) if text.starts_with('/') => {
-            Some(format!("{text}: {}", rule_text(&current.bundle.policy(&text))))
-        }
-        _ => Some(text),
+    if text.starts_with('/')
+        && let Ok(current) = configuring::current(session, channel, admin).await
+    {
+        return Some(format!("{text}: {}", rule_text(&current.bundle.policy(&text))));
     }
+    Some(text)
 }
 
 fn endorsers(opened: &Opened) -> Vec<Endorser> {

@@ -1,13 +1,11 @@
 //! What a transaction read and wrote: keys and sizes, never a value.
 
+use carecord_ledger::simulator::VALIDATION_PARAMETER;
 use carecord_proto::kvrwset::{KvMetadataEntry, Version};
 use carecord_proto::rwset::{CollHashedRwSet, NsRwSet, TxRwSet};
 use serde::Serialize;
 
 use crate::chaincodes::key_policy_text;
-
-/// The entry of a key's metadata that says who must endorse its changes.
-const POLICY: &str = "VALIDATION_PARAMETER";
 
 /// One thing done with one key, or with a range.
 #[derive(Debug, Serialize)]
@@ -74,7 +72,7 @@ fn version(read: Option<Version>) -> String {
 }
 
 fn policy(entries: &[KvMetadataEntry]) -> String {
-    let policy = entries.iter().find(|entry| entry.name == POLICY);
+    let policy = entries.iter().find(|entry| entry.name == VALIDATION_PARAMETER);
     policy
         .map(|it| format!("changes need {}", shown(&key_policy_text(&it.value))))
         .unwrap_or_default()
