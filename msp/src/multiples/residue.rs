@@ -251,16 +251,19 @@ impl<P: Prime> Residue<P> {
     }
 
     /// The inverses of many, out of that of their product (Montgomery's trick); none if one is zero.
+    ///
+    /// Those at even and at odd places have a product each, so that the processor need not wait for one to begin the next.
     pub(super) fn inverses(all: &[Self]) -> Option<Vec<Self>> {
-        let (mut product, mut inverses) = (Self::ONE, Vec::with_capacity(all.len()));
-        for number in all {
-            inverses.push(product);
-            product = product.times(number);
+        let (mut products, mut inverses) = ([Self::ONE; 2], Vec::with_capacity(all.len()));
+        for (at, number) in all.iter().enumerate() {
+            inverses.push(products[at % 2]);
+            products[at % 2] = products[at % 2].times(number);
         }
-        let mut inverse = product.inverse()?;
-        for (before, number) in inverses.iter_mut().zip(all).rev() {
-            *before = inverse.times(before);
-            inverse = inverse.times(number);
+        let of_both = products[0].times(&products[1]).inverse()?;
+        let mut inverse = [of_both.times(&products[1]), of_both.times(&products[0])];
+        for (at, (before, number)) in inverses.iter_mut().zip(all).enumerate().rev() {
+            *before = inverse[at % 2].times(before);
+            inverse[at % 2] = inverse[at % 2].times(number);
         }
         Some(inverses)
     }

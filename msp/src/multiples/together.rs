@@ -9,15 +9,22 @@ use super::point::{Affine, Jacobian};
 use super::residue::{Order, Residue, Words, is_proper};
 use super::{GENERATOR, affine};
 
-/// A number's bytes, and what carries over from the last.
-const PLACES: usize = 33;
-/// The largest digit; larger bytes are written as negative ones.
-const DIGIT_MAX: usize = 128;
+/// Bits of one digit of a number.
+const BITS: usize = 10;
+/// A number's digits; the last has room for what carries over.
+const PLACES: usize = 256 / BITS + 1;
+/// The largest digit; larger ones are written as negative ones.
+const DIGIT_MAX: usize = 1 << (BITS - 1);
 /// Below so many pairs a division costs more than it spares.
 const PAIRS_MIN: usize = 32;
 
-/// `digit * 256^place` times a point, by place and digit: 264 KiB.
-pub(crate) struct Table(Vec<Affine>);
+/// `digit * 1024^place` times a point, by place and digit: 832 KiB.
+pub(crate) struct Table(Vec<Multiple>);
+
+/// One line of a processor's cache, not parts of two.
+#[derive(Clone, Copy)]
+#[repr(align(64))]
+struct Multiple(Affine);
 
 /// A signature over a digest, and its key.
 pub(crate) struct Signed<'a> {
@@ -52,9 +59,14 @@ fn sums(all: &[Signed<'_>]) -> Option<Vec<Vec<Affine>>> {
         Residue::<Order>::inverses(&Vec::from_iter(all.iter().map(|it| Residue::new(&it.s))))?;
     let terms = |(signed, inverse): (&Signed<'_>, Residue<Order>)| {
         let share = |number: &Words| Residue::new(number).times(&inverse).number();
-        let mut terms = Vec::with_capacity(2 * PLACES);
-        generator.look_up(&share(&signed.digest), &mut terms);
-        signed.table.look_up(&share(&signed.r), &mut terms);
+        let mut wanted = Vec::with_capacity(2 * PLACES);
+        wanted.extend(generator.multiples(share(&signed.digest)));
+        wanted.extend(signed.table.multiples(share(&signed.r)));
+        // In a loop that does nothing else: few of them are in a cache, and so they come from memory side by side.
+        let mut terms = Vec::from_iter(wanted.iter().map(|(multiple, _)| multiple.0));
+        for (term, (_, is_negative)) in terms.iter_mut().zip(wanted) {
+            *term = [*term, term.negated()][usize::from(is_negative)];
+        }
         terms
     };
     let mut sums = Vec::from_iter(all.iter().zip(inverses).map(terms));
@@ -92,22 +104,24 @@ impl Table {
             row.push(row.last()?.twice());
             let mut row = Jacobian::to_affine(&row)?;
             base = row.pop()?;
-            all.extend(row);
+            all.extend(row.into_iter().map(Multiple));
         }
         Some(Self(all))
     }
 
-    /// Appends the multiples whose sum is `number` times the point.
-    fn look_up(&self, number: &Words, terms: &mut Vec<Affine>) {
-        let bytes = number.iter().flat_map(|word| word.to_le_bytes()).chain([0]);
+    /// The multiples whose sum is `number` times the point, each with whether it is taken off.
+    fn multiples(&self, number: Words) -> impl Iterator<Item = (&Multiple, bool)> {
         let mut carry = false;
-        for (byte, row) in bytes.zip(self.0.chunks_exact(DIGIT_MAX)) {
-            let digit = usize::from(byte) + usize::from(carry);
+        self.0.chunks_exact(DIGIT_MAX).enumerate().filter_map(move |(place, row)| {
+            let digit = digit(&number, place) + usize::from(carry);
             carry = digit > DIGIT_MAX;
-            let size = if carry { 2 * DIGIT_MAX - digit } else { digit };
-            if let Some(at) = size.checked_sub(1) {
-                terms.push(if carry { row[at].negated() } else { row[at] });
-            }
-        }
+            Some((&row[digit.min(2 * DIGIT_MAX - digit).checked_sub(1)?], carry))
+        })
     }
+}
+
+fn digit(number: &Words, place: usize) -> usize {
+    let (word, bit) = (place * BITS / 64, place * BITS % 64);
+    let word = |at: usize| u128::from(number.get(word + at).copied().unwrap_or(0));
+    ((word(1) << 64 | word(0)) >> bit) as usize % (2 * DIGIT_MAX)
 }
