@@ -33,7 +33,7 @@ use crate::{
 };
 
 /// The first pause after a source was lost, and the longest.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(5));
+const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(2));
 
 /// How long a source may have no block before the next is asked.
 const SILENCE: Duration = Duration::from_secs(10);

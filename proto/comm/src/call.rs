@@ -131,7 +131,7 @@ impl Calls {
         let path = request.uri().path();
         if path == PROBE {
             // Not counted: it is nobody's call, and no failure.
-            return Status::unimplemented("").into_http();
+            return crate::introduction::answer();
         }
         let place = match self.place(path, share) {
             Ok(place) => place,

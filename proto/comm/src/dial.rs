@@ -1,13 +1,13 @@
 //! Dialling: a channel that connects when first used and again after each loss.
 
-use std::{io, sync::Arc};
+use std::{error::Error as _, io};
 
-use hyper_util::rt::TokioIo;
+use hyper_util::{client::legacy::connect::HttpConnector, rt::TokioIo};
 use rustls::pki_types::ServerName;
 use tokio::net::TcpStream;
 use tokio_rustls::{TlsConnector, client::TlsStream};
 use tonic::{codegen::http::Uri, transport::Channel};
-use tower::service_fn;
+use tower::{ServiceExt, service_fn};
 
 use crate::{ClientTls, Error, gathered::Gathered, limits};
 
@@ -33,11 +33,11 @@ pub fn dial(endpoint: &Endpoint) -> Result<Channel, Error> {
     let name = ServerName::try_from(name).map_err(|_| Error::Address(endpoint.address.clone()))?;
 
     let tls = endpoint.tls.clone();
-    let target: Arc<str> = address.into();
+    let target = origin.clone();
     let connector = service_fn(move |_: Uri| {
-        let (target, tls, name) = (Arc::clone(&target), tls.clone(), name.clone());
+        let (target, tls, name) = (target.clone(), tls.clone(), name.clone());
         async move {
-            tokio::time::timeout(limits::CONNECT_TIMEOUT, connect(&target, tls, name))
+            tokio::time::timeout(limits::CONNECT_TIMEOUT, connect(target, tls, name))
                 .await
                 .unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
                 .map(|stream| TokioIo::new(Gathered::new(stream)))
@@ -58,13 +58,8 @@ pub fn dial(endpoint: &Endpoint) -> Result<Channel, Error> {
 /// What a connection is made of: plain, or under TLS.
 type Io = tokio_util::either::Either<TcpStream, TlsStream<TcpStream>>;
 
-async fn connect(
-    target: &str,
-    tls: Option<ClientTls>,
-    name: ServerName<'static>,
-) -> io::Result<Io> {
-    let stream = TcpStream::connect(target).await?;
-    stream.set_nodelay(true)?;
+async fn connect(target: Uri, tls: Option<ClientTls>, name: ServerName<'static>) -> io::Result<Io> {
+    let stream = reach(target).await?;
     match tls {
         None => Ok(Io::Left(stream)),
         Some(tls) => {
@@ -72,6 +67,22 @@ async fn connect(
             Ok(Io::Right(stream))
         }
     }
+}
+
+async fn reach(target: Uri) -> io::Result<TcpStream> {
+    let mut connector = HttpConnector::new();
+    connector.enforce_http(false);
+    connector.set_nodelay(true);
+    connector.set_connect_timeout(Some(limits::REACH_TIMEOUT));
+    #[cfg(target_os = "linux")]
+    connector.set_tcp_user_timeout(Some(limits::UNCONFIRMED_TIMEOUT));
+    // The system's own words, without the connector's around them.
+    connector.oneshot(target).await.map(TokioIo::into_inner).map_err(|error| {
+        match error.source().and_then(|cause| cause.downcast_ref::<io::Error>()) {
+            Some(cause) => io::Error::new(cause.kind(), cause.to_string()),
+            None => io::Error::other(error),
+        }
+    })
 }
 
 /// The `host:port` of an address.

@@ -34,6 +34,11 @@ pub(crate) const PING_TIMEOUT: Duration = Duration::from_secs(20);
 pub(crate) const CLIENT_PING_INTERVAL: Duration = Duration::from_secs(60);
 /// How long setting up a connection may take, TLS included.
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long what a client has sent may stay unconfirmed before it dials anew. TCP itself sends again at twice the distance each time, and
+/// would leave a line unused for as long as it was broken.
+pub(crate) const UNCONFIRMED_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long one try to reach a host may take: of many short ones, the first after a line is back comes sooner.
+pub(crate) const REACH_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// How long a quiet connection may take to close before it is cut, if no call came meanwhile.
 pub(crate) const CLOSE_GRACE: Duration = Duration::from_secs(5);
 /// One connection gets one part in this many of a service's places, rounded up.

@@ -15,8 +15,8 @@ use tower::ServiceExt;
 pub(crate) const PROBE: &str = "/carecord.Presence/Probe";
 /// How long a call waits before its node is probed, and how long that probe may take.
 const PATIENCE: Duration = Duration::from_millis(500);
-/// Probes of a silent node come at twice the distance each time, up to this.
-const DISTANCE_MAX: Duration = Duration::from_secs(8);
+/// Between two probes of a silent node.
+const DISTANCE: Duration = Duration::from_secs(1);
 /// How often a node is found silent before a call to it is given up.
 const LOOKS: usize = 3;
 
@@ -88,11 +88,9 @@ impl Presence {
 /// Probes until the node answers, or nobody cares any more. A refusal of the first probe is no silence: calls get it too.
 async fn look_for(connection: Channel, state: Weak<watch::Sender<State>>) {
     let tell = |found| state.upgrade().map(|state| state.send_replace(found)).is_some();
-    let mut distance = PATIENCE;
     if timeout(PATIENCE, answers(connection.clone())).await.is_err() {
         while tell(State::Silent) {
-            distance = (distance * 2).min(DISTANCE_MAX);
-            let next = Instant::now() + distance;
+            let next = Instant::now() + DISTANCE;
             if timeout_at(next, answers(connection.clone())).await == Ok(true) {
                 break;
             }
@@ -103,9 +101,15 @@ async fn look_for(connection: Channel, state: Weak<watch::Sender<State>>) {
 }
 
 async fn answers(connection: Channel) -> bool {
+    probe(connection).await.is_ok()
+}
+
+pub(crate) async fn probe(
+    connection: Channel,
+) -> Result<http::Response<Body>, tonic::transport::Error> {
     let probe = http::Request::post(PROBE)
         .header("content-type", "application/grpc")
         .header("te", "trailers")
         .body(Body::empty());
-    connection.oneshot(probe.expect("its parts are constants")).await.is_ok()
+    connection.oneshot(probe.expect("its parts are constants")).await
 }
