@@ -15,6 +15,7 @@
 //! little as possible.
 
 mod collect;
+mod host;
 mod manifest;
 mod restore;
 mod rows;
@@ -31,8 +32,9 @@ use crate::state::NodeEntry;
 use collect::Collector;
 use manifest::MANIFEST;
 
+pub use host::{HOST, create_host};
 pub use manifest::{Chain, Manifest, Stored, verify};
-pub use restore::{Restored, restore};
+pub use restore::{Restored, restore, restore_host};
 
 /// The node's data in a backup and in a restored folder.
 const DATA: &str = "data";
@@ -56,17 +58,26 @@ pub struct Listed {
 
 /// Copies `node` into a new folder below `parent`; with its private keys only if `with_keys`.
 pub fn create(node: &NodeEntry, parent: &Path, with_keys: bool) -> Outcome<Listed> {
-    let parent = std::path::absolute(parent).map_err(|error| Failure::file(parent, &error))?;
     let config = NodeConfig::load(&node.config_file)?;
+    whole(&node.name, parent, |draft, now| write(node, &config, draft, with_keys, now))
+}
+
+/// A new folder below `parent` with what `write` makes at this moment, or none.
+fn whole(
+    name: &str,
+    parent: &Path,
+    write: impl FnOnce(&Path, i64) -> Outcome<Manifest>,
+) -> Outcome<Listed> {
+    let parent = std::path::absolute(parent).map_err(|error| Failure::file(parent, &error))?;
     let now = now_unix_s();
-    let name = format!("{}-{now}", node.name);
+    let name = format!("{name}-{now}");
     let (draft, folder) = (parent.join(format!(".{name}.partial")), parent.join(&name));
     if folder.exists() {
         return Err(
             Failure::new(Code::BackupPlace, "this folder is there already").at(folder.display())
         );
     }
-    let made = write(node, &config, &draft, with_keys, now).and_then(|manifest| {
+    let made = write(&draft, now).and_then(|manifest| {
         std::fs::rename(&draft, &folder).map_err(|error| Failure::file(&folder, &error))?;
         sync(&parent)?;
         Ok(manifest)
@@ -87,7 +98,7 @@ fn write(
 ) -> Outcome<Manifest> {
     let mut collector = Collector::new(draft)?;
     collector.configuration(&node.config_file, config, with_keys)?;
-    collector.data(&config.data_dir)?;
+    collector.data(&config.data_dir, Path::new(DATA))?;
     let manifest = collector.manifest(node, with_keys, now)?;
     manifest.write(draft)?;
     Ok(manifest)

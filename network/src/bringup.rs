@@ -4,6 +4,7 @@
 //! init:  ports ─▶ credentials ─▶ genesis ─▶ files (node.toml, network.json) ─▶ scrape (prometheus.yml)
 //! up:    (init) ─▶ start (spawn, wait until healthy) ─▶ ready ─▶ deploy (`_lifecycle` transactions)
 //! down:  stop
+//! host:  the same parts for one organisation, without a channel; restart (one node, and what must hold around that)
 //! later: newcomer (organisations and nodes of a network that runs), retire (a node that has left it), moves (other ports)
 //! ```
 //!
@@ -15,11 +16,13 @@ mod deploy;
 mod files;
 mod genesis;
 mod health;
+pub mod host;
 mod init;
 pub(crate) mod moves;
 mod newcomer;
 mod ports;
 mod ready;
+mod restart;
 mod retire;
 mod scrape;
 mod start;
@@ -37,9 +40,12 @@ pub(crate) use files::user_entry;
 pub(crate) use genesis::settings as genesis_settings;
 pub use health::get as http_get;
 pub use init::init;
+pub(crate) use init::refuse_old_folder;
 pub use newcomer::{add_nodes, add_organisation};
+pub(crate) use ready::take_in;
 pub use ready::{Unserved, ready};
+pub use restart::{renew_process, restart};
 pub use retire::retire;
-pub use start::{start, waiting};
+pub use start::{start, start_node, waiting};
 pub use status::{NodeStatus, Status, status};
 pub use stop::{stop, stop_nodes};

@@ -7,6 +7,7 @@
 //! Place in the flow: `carecord chaincode` takes these steps one by one or, as `deploy`, all of them; bringing up a network
 //! deploys what its topology names in the same way. Everything is an ordinary call of `_lifecycle`.
 
+mod agree;
 mod approved;
 mod built_in;
 mod calls;
@@ -18,6 +19,7 @@ mod reached;
 mod shown;
 mod strangers;
 
+pub use agree::{Proposed, agree, found, propose};
 pub use approved::is_approved_before;
 pub use built_in::{built_in, refuse_unknown};
 pub use calls::{Approval, approve, commit};

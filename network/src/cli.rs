@@ -15,6 +15,7 @@ mod debug;
 mod demo;
 mod explain;
 mod help;
+mod host;
 mod identity;
 mod ledger;
 mod network;
@@ -61,19 +62,19 @@ struct Arguments {
 enum Command {
     /// Bring up a network and run the main job on it: records, consent, refusal, audit.
     Demo(demo::Demo),
-    /// Make, start, stop and look at a network.
+    /// Make, found, join, start, stop and look at a network.
     #[command(subcommand)]
     Network(network::Network),
-    /// Run one node of a network.
+    /// Run one node of a network; restart its nodes.
     #[command(subcommand)]
     Node(node::Node),
     /// Channels: what is agreed on them, and how that is changed.
     #[command(subcommand)]
     Channel(channel::Channel),
-    /// Organisations of a channel: invite, approve, list, suspend.
+    /// Organisations of a channel: new, invite, approve, list, suspend.
     #[command(subcommand)]
     Org(org::Org),
-    /// Orderers of a channel: list, status, add, remove, replace, transfer-leader.
+    /// Orderers of a channel: list, status, add, remove, replace, recover.
     #[command(subcommand)]
     Orderer(orderer::Orderer),
     /// Fabric's messages as JSON and back.
@@ -143,15 +144,21 @@ enum Command {
     Explain(explain::Explain),
 }
 
+/// All commands and their options, for completions and manual pages.
+pub fn command() -> clap::Command {
+    help::grouped(Arguments::command().version(crate::version::text()))
+}
+
 /// Reads the command line and runs the command.
 pub fn main() -> ExitCode {
-    let mut command = help::grouped(Arguments::command());
+    let mut command = command();
     if std::env::args_os().len() <= 1 {
         // Nothing was asked for, so nothing went wrong.
         let _ = command.print_help();
         return ExitCode::SUCCESS;
     }
     let matches = command.try_get_matches_from_mut(std::env::args_os());
+    let host = matches.as_ref().ok().and_then(host::Host::of);
     let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
         Ok(arguments) => arguments,
         Err(error) => {
@@ -170,7 +177,7 @@ pub fn main() -> ExitCode {
         }
     };
     let output = Output::new(arguments.output, arguments.quiet);
-    match traced(arguments, output) {
+    match host::around(host, || traced(arguments, output)) {
         // Only nodes log, and their last words are a line of that.
         Ok(()) => {
             tracing::info!("the node has ended, as it was told to");
@@ -196,7 +203,7 @@ fn traced(Arguments { otlp, command, .. }: Arguments, output: Output) -> Outcome
         return run(command, output);
     };
     let service = match &command {
-        Command::Node(node) => node.name()?,
+        Command::Node(node::Node::Run(node)) => node.name()?,
         _ => "carecord".to_owned(),
     };
     let exporter = otlp::export(&address, &service)
@@ -230,7 +237,7 @@ fn misread(error: &clap::Error) -> Failure {
 
 fn run(command: Command, output: Output) -> Outcome<()> {
     match command {
-        Command::Node(command) => command.run(),
+        Command::Node(command) => command.run(output),
         Command::Debug(command) => command.run(output),
         Command::Explain(command) => command.run(output),
         Command::Configtx(command) => command.run(),
@@ -268,10 +275,13 @@ fn run(command: Command, output: Output) -> Outcome<()> {
 }
 
 /// Boxed, the work is compiled once and not for each kind of runtime: a quarter of this crate's build time.
-fn in_runtime(work: impl Future<Output = Outcome<()>>) -> Outcome<()> {
-    tokio::runtime::Builder::new_current_thread()
+fn in_runtime<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
+    let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::new(Code::Argument, format!("no runtime: {error}")))?
-        .block_on(work.boxed_local())
+        .map_err(|error| Failure::new(Code::Argument, format!("no runtime: {error}")))?;
+    let ended = runtime.block_on(work.boxed_local());
+    // A name that is still being resolved holds nobody up.
+    runtime.shutdown_background();
+    ended
 }

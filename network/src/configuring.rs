@@ -16,8 +16,10 @@ mod explain;
 mod files;
 mod follow;
 mod join;
+mod kept;
 pub mod organisation;
 mod read;
+pub mod recovery;
 mod revoke;
 mod submit;
 
@@ -41,8 +43,8 @@ pub use explain::missing;
 pub use files::Proposal;
 pub use follow::{everywhere, find, settle, settled};
 pub use join::{call, join_peer};
-pub use read::genesis;
-pub use read::{Current, current, join_block};
+pub use kept::{keep, tls_cas};
+pub use read::{Current, current, follow, genesis, history, join_block};
 pub use revoke::{is_listed, lists, put_list, revocation_list};
 pub use submit::{broadcast, submit};
 
@@ -145,7 +147,16 @@ pub fn administrators<'a>(
     names.into_iter().map(|name| file.admin(name)).collect()
 }
 
-/// Every node that serves the channel.
+/// The orderers of the channel that are worth asking: those of this folder, then those on other hosts that answer a probe.
+async fn orderers_of<'a>(
+    session: &'a Session,
+    channel: &ChannelEntry,
+) -> Outcome<Vec<&'a NodeEntry>> {
+    let all = channel.orderers.iter().map(|name| session.file().node(name));
+    Ok(crate::members::answering(session, all.collect::<Outcome<_>>()?).await)
+}
+
+/// Every node of this folder that serves the channel.
 pub fn nodes_of<'a>(session: &'a Session, channel: &ChannelEntry) -> Vec<&'a NodeEntry> {
     let serves = |node: &&NodeEntry| {
         channel.orderers.contains(&node.name)
@@ -154,7 +165,7 @@ pub fn nodes_of<'a>(session: &'a Session, channel: &ChannelEntry) -> Vec<&'a Nod
     session.file().nodes.iter().filter(serves).collect()
 }
 
-fn port_of(address: &str) -> Outcome<u16> {
+pub(crate) fn port_of(address: &str) -> Outcome<u16> {
     let port = address.rsplit_once(':').and_then(|(_, port)| port.parse().ok());
     port.ok_or_else(|| Failure::new(Code::Argument, "the address has no port").at(address))
 }

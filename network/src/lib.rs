@@ -3,6 +3,7 @@
 //! ```text
 //! topology.toml ─▶ topology ─▶ bringup ─▶ DIR/{network.json, organizations, channels, nodes, logs}
 //!                                 └─▶ one process per node: `carecord node run` ─▶ node
+//! on several hosts: card ─▶ founding ─▶ the same DIR, with one organisation; members: how the others fare
 //! DIR ─▶ session (sdk/client) ─▶ cli/*, demo, bench; `acceptance/` beside it
 //! ```
 //!
@@ -17,6 +18,8 @@ pub mod cli;
 pub mod configtx;
 pub mod configuring;
 pub mod demo;
+pub mod founding;
+pub mod members;
 pub mod membership;
 pub mod node;
 pub mod pairs;
@@ -26,8 +29,10 @@ pub mod process;
 pub mod receipts;
 pub mod renewal;
 pub mod scan;
+mod sealed;
 pub mod snapshots;
 pub mod support;
 pub mod topology;
+pub mod version;
 
 pub use carecord_client::{chain, clock, codes, error, output, session, state, wallet};

@@ -17,7 +17,8 @@ const AUTHENTICATION: u64 = 20;
 /// The CA that `organisation` runs.
 pub fn ca_of<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a NodeEntry> {
     file.organisation(organisation)?;
-    file.nodes_of("ca").find(|node| node.organisation == organisation).ok_or_else(|| {
+    let mut cas = file.all_nodes().filter(|node| node.role == "ca");
+    cas.find(|node| node.organisation == organisation).ok_or_else(|| {
         Failure::new(Code::NoCa, format!("organisation {organisation} runs no CA"))
             .hint("`carecord network up --ca` gives every organisation one")
     })
@@ -26,12 +27,12 @@ pub fn ca_of<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a NodeE
 /// A client of the CA `node`.
 pub fn client(node: &NodeEntry) -> Outcome<Client> {
     let roots = [read_credential(&node.tls_ca_file)?];
-    Client::new(&node.address, &node.tls_server_name, &roots, None).map_err(said)
+    Client::new(node.dialled(), &node.tls_server_name, &roots, None).map_err(said)
 }
 
 /// The first registrar of the CA `node`, enrolled when it is first needed and again before its certificate ends.
 pub fn registrar(node: &NodeEntry) -> Outcome<Credential> {
-    let folder = ca_registrar::msp(node);
+    let folder = ca_registrar::msp(node.here()?);
     if let Ok(credential) = read_msp(&folder)
         && credential.expires_at().is_ok_and(|end| end > now_unix_s() + FRESH_S)
     {

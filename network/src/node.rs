@@ -13,9 +13,11 @@ mod listener;
 mod operations;
 mod orderer;
 mod peer;
+mod place;
 mod reach;
 mod reload;
 mod run;
+mod started;
 mod vault;
 mod watch;
 

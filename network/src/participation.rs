@@ -121,7 +121,7 @@ fn call(session: &Session, node: &NodeEntry, request: &Request<'_>) -> Outcome<A
             .at(&node.name)
             .hint("`carecord orderer list` names the consenters"));
     }
-    let address = node.admin_address.as_ref().ok_or_else(|| {
+    let address = node.here()?.admin_address.as_ref().ok_or_else(|| {
         Failure::new(Code::Participation, "the node has no administration service")
             .at(&node.name)
             .hint("networks made by an older version have none: write `admin_address` into its node.toml and network.json")

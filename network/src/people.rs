@@ -3,6 +3,8 @@
 //! Place in the flow: `identity register` and the demonstration. An organisation's own `hospital-admin` registers its
 //! people; each person registers the encryption key of their wallet themselves.
 
+mod invitation;
+
 use std::future::Future;
 
 use carecord_ca::Person;
@@ -19,11 +21,15 @@ use crate::bringup::{enrol, user_entry};
 use crate::chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::founding::Card;
 use crate::session::{Session, from_sdk, retry};
 use crate::state::{NetworkDir, NetworkFile, UserEntry, alone};
 use crate::wallet::{Wallet, key_hash};
 
-const REGISTRAR: &str = "hospital-admin";
+pub use invitation::{Invited, accept, enter_enrolled, invite};
+
+/// The role of who registers an organisation's people.
+pub const REGISTRAR: &str = "hospital-admin";
 /// Registrations under way at any time.
 const IN_FLIGHT: usize = 32;
 /// How the contracts say that something is there already.
@@ -39,6 +45,15 @@ pub fn enrol_all(
     let _alone = alone(&dir.topology())?;
     let mut file = dir.read()?;
     let entry = file.organisation(organisation)?.clone();
+    if file.is_host() {
+        file.admin(organisation).map_err(|it| {
+            it.hint(format!("the people of {organisation} are made on its own host"))
+        })?;
+        let kind = Card::read(&Card::own_file(dir))?.kind;
+        people
+            .iter()
+            .try_for_each(|person| check_fit(person.role.as_deref().unwrap_or_default(), kind))?;
+    }
     let tree = if entry.role == "orderer" { Tree::Orderers } else { Tree::Peers };
     let folder = OrganisationFolder::new(&dir.organizations(), tree, &entry.domain)
         .map_err(crate::bringup::ca_failure)?;
@@ -46,10 +61,7 @@ pub fn enrol_all(
     let now = crate::bringup::now_unix_s();
     let mut users = Vec::with_capacity(people.len());
     for person in people {
-        if file.users.iter().any(|user| user.name == person.name) {
-            let cause = format!("there is a user {:?} already", person.name);
-            return Err(Failure::new(Code::Argument, cause).hint("choose another name"));
-        }
+        check_new_name(&file, &person.name)?;
         let member = enrol(&ca, &folder, person, now).map_err(crate::bringup::ca_failure)?;
         let tls_ca = folder.tls_ca_certificate();
         let user = user_entry(&entry.name, &entry.msp_id, tls_ca, person, &member);
@@ -73,9 +85,12 @@ pub(crate) fn enrol_patient(
 
 /// Registers the organisation `name` on the health chaincode, if it is not yet, and the key of its vault as custodian.
 pub async fn register_organisation(session: &Session, channel: &str, name: &str) -> Outcome<()> {
+    let kind = match session.file().is_host() {
+        true => Card::read(&Card::own_file(session.dir()))?.kind,
+        false => kind_of(session.file(), name),
+    };
     let admin = registrar(session.file(), name)?;
     let contract = contract(session, admin, channel)?;
-    let kind = kind_of(session.file(), name);
     once(|| register_org(&contract, kind)).await?;
     // An endorser that does not know the organisation yet would refuse its custodian.
     chain::settle(session, channel).await?;
@@ -111,24 +126,29 @@ pub async fn register(session: &Session, channel: &str, users: &[&UserEntry]) ->
         return users.iter().map(|_| Err(failure.clone())).collect();
     }
     stream::iter(users.iter().zip(persons))
-        .map(|(user, entered)| async move {
+        .map(async |(user, entered)| {
             entered?;
-            let person = session.person(user, channel)?;
-            let known = retry(|| person.subject(person.id())).await.map_err(|e| from_sdk(&e))?;
-            if known.key_hash != key_hash(user)? {
-                let cause = "the ledger knows this person with another certificate's key";
-                return Err(Failure::new(Code::Certificate, cause)
-                    .at(&user.name)
-                    .hint("a lost key is replaced by `carecord key recover`"));
-            }
-            match known.encryption_key {
-                Some(key) if key.registration.kid == person.kid() => Ok(()),
-                _ => once(|| person.register_key()).await,
-            }
+            register_key(session, channel, user).await
         })
         .buffered(IN_FLIGHT)
         .collect()
         .await
+}
+
+/// Registers the encryption key of somebody whom the ledger knows, unless it has that.
+pub async fn register_key(session: &Session, channel: &str, user: &UserEntry) -> Outcome<()> {
+    let person = session.person(user, channel)?;
+    let known = retry(|| person.subject(person.id())).await.map_err(|e| from_sdk(&e))?;
+    if known.key_hash != key_hash(user)? {
+        let cause = "the ledger knows this person with another certificate's key";
+        return Err(Failure::new(Code::Certificate, cause)
+            .at(&user.name)
+            .hint("a lost key is replaced by `carecord key recover`"));
+    }
+    match known.encryption_key {
+        Some(key) if key.registration.kid == person.kid() => Ok(()),
+        _ => once(|| person.register_key()).await,
+    }
 }
 
 async fn enter(session: &Session, channel: &str, user: &UserEntry) -> Outcome<()> {
@@ -148,6 +168,60 @@ pub fn health_role(user: &UserEntry) -> Outcome<Role> {
             format!("user {:?} has no role on the health chaincode", user.name),
         )
     })
+}
+
+/// Whether `user` is one whom the ledger knows by an id; a registrar acts by the certificate alone.
+pub fn is_person(user: &UserEntry) -> bool {
+    health_role(user).is_ok() && user.role.as_deref() != Some(REGISTRAR)
+}
+
+/// Fails unless `role` may be given to a user.
+pub fn check_role(role: &str) -> Outcome<()> {
+    if is_role(role) {
+        return Ok(());
+    }
+    let hint = format!("it is one of {}", carecord_ca::attributes::ROLES.join(", "));
+    Err(Failure::new(Code::Argument, format!("{role:?} is not a role")).hint(hint))
+}
+
+/// Fails unless an organisation of this `kind` may enter somebody with `role` on the ledger.
+pub fn check_fit(role: &str, kind: OrgKind) -> Outcome<()> {
+    let needed = match Role::parse_word(role) {
+        Some(Role::Patient | Role::Practitioner | Role::Device) => OrgKind::Hospital,
+        Some(Role::Insurer) => OrgKind::Insurer,
+        Some(Role::Researcher) => OrgKind::Research,
+        _ => kind,
+    };
+    if needed == kind {
+        return Ok(());
+    }
+    let cause = format!(
+        "the role {role} is given by organisations of the kind {}, not {}",
+        needed.as_str(),
+        kind.as_str()
+    );
+    Err(Failure::new(Code::Argument, cause)
+        .hint("`carecord org new --kind` says what an organisation is"))
+}
+
+/// Fails unless a user or a contact may be called `name`.
+pub fn check_name(name: &str) -> Outcome<()> {
+    let plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
+    if name.is_empty() || name.starts_with('.') || !name.chars().all(plain) {
+        return Err(Failure::new(Code::Argument, format!("{name:?} cannot be a user's name"))
+            .hint("letters, digits and . _ - are possible"));
+    }
+    Ok(())
+}
+
+/// The same, and if a user of the folder has the name.
+pub fn check_new_name(file: &NetworkFile, name: &str) -> Outcome<()> {
+    check_name(name)?;
+    if file.users.iter().any(|other| other.name == name) {
+        return Err(Failure::new(Code::Argument, format!("there is a user {name:?} already"))
+            .hint("choose another name"));
+    }
+    Ok(())
 }
 
 /// Whether a role may be given to a user.
@@ -180,7 +254,7 @@ fn registrar<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a UserE
     })
 }
 
-/// What an organisation is follows from the roles of its people.
+/// In a folder without a card, what an organisation is follows from the roles of its people.
 fn kind_of(file: &NetworkFile, organisation: &str) -> OrgKind {
     let has = |role: &str| {
         file.users

@@ -16,6 +16,8 @@ const USER_TICKS: usize = 11;
 const SYSTEM_TICKS: usize = 12;
 const START_TICKS: usize = 19;
 const POLL: Duration = Duration::from_millis(20);
+/// The variable by which systemd tells a service where to report.
+pub(crate) const SUPERVISOR: &str = "NOTIFY_SOCKET";
 /// Of the file beside the pid file.
 const START_EXTENSION: &str = "start";
 
@@ -77,6 +79,13 @@ impl Process {
         let same =
             fields.get(START_TICKS).is_some_and(|ticks| ticks.parse() == Ok(self.start_ticks));
         same && fields.get(STATE).is_some_and(|state| state != "Z" && state != "X")
+    }
+
+    /// Whether systemd has started it, and starts it again when it ends.
+    pub fn is_supervised(self) -> bool {
+        let environment = std::fs::read(format!("/proc/{}/environ", self.pid)).unwrap_or_default();
+        let set = format!("{SUPERVISOR}=");
+        environment.split(|byte| *byte == 0).any(|variable| variable.starts_with(set.as_bytes()))
     }
 
     /// CPU time it has used so far, all its threads together.

@@ -14,6 +14,7 @@ mod at_ca;
 mod authority;
 mod consenter;
 mod files;
+mod host;
 mod issuing;
 mod person;
 mod replaced;
@@ -21,7 +22,7 @@ mod revoked;
 mod taken;
 
 use carecord_ca::Organisation;
-use carecord_ca::layout::OrganisationFolder;
+use carecord_ca::layout::{MemberFolder, OrganisationFolder};
 
 use crate::bringup::{ca_failure, load_cas, tls_hosts};
 use crate::certificates::Certificate;
@@ -35,6 +36,7 @@ use crate::topology::OrganisationRole;
 
 pub use consenter::exchange;
 pub use files::signing;
+pub use host::propose;
 pub use issuing::Issuer;
 pub use person::user;
 pub use replaced::is_replaced;
@@ -61,14 +63,16 @@ pub async fn node(session: &Session, node: &NodeEntry, days: Option<u32>) -> Out
     if node.role == CA {
         return authority::renew(session, node, days).await;
     }
+    let orders = session.file().channels.iter().any(|it| it.orderers.contains(&node.name));
+    if orders && session.file().is_host() {
+        return host::finish(session, node).await;
+    }
     if node.role == ORDERER {
         // Before anything is changed: what would be refused after the new signing certificate is refused now.
         consenter::all_vote(session, node).await?;
     }
-    let (member, new) = issuing::of(session, node, days).await?;
     let before = taken::counts(node);
-    files::signing(&member, &new.signing)?;
-    taken::wait(node, "identity", before.identity).await?;
+    let (member, new) = sign_anew(session, node, days).await?;
     if node.role == ORDERER {
         consenter::renew(session, node, &member, &new.tls).await?;
     } else {
@@ -77,6 +81,19 @@ pub async fn node(session: &Session, node: &NodeEntry, days: Option<u32>) -> Out
     }
     let ends = [&new.signing, &new.tls].map(|issued| until(&issued.certificate_pem));
     Ok(Renewed { unix_s: ends.into_iter().min().unwrap_or_default(), from: new.from })
+}
+
+/// Has both certificates issued, and puts the one for signing in force.
+async fn sign_anew(
+    session: &Session,
+    node: &NodeEntry,
+    days: Option<u32>,
+) -> Outcome<(MemberFolder, issuing::New)> {
+    let (member, new) = issuing::of(session, node, days).await?;
+    let before = taken::counts(node);
+    files::signing(&member, &new.signing)?;
+    taken::wait(node, "identity", before.identity).await?;
+    Ok((member, new))
 }
 
 /// The last second of a certificate.

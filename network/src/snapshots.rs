@@ -31,7 +31,7 @@ use crate::state::NodeEntry;
 /// Finished snapshots below a peer's data.
 const COMPLETED: &str = "snapshots/completed";
 /// Ledgers below a peer's data.
-const LEDGERS: &str = "ledgers";
+pub(crate) const LEDGERS: &str = "ledgers";
 const NONCE_BYTES: usize = 24;
 const POLL: Duration = Duration::from_millis(100);
 const JOIN_PATIENCE: Duration = Duration::from_secs(3_600);
@@ -68,7 +68,7 @@ impl<'a> Snapshots<'a> {
     /// Those of `channel` at the peer `node`.
     pub fn of(session: &'a Session, node: &'a NodeEntry, channel: &'a str) -> Outcome<Self> {
         match node.role == "peer" {
-            true => Ok(Self { session, node, channel }),
+            true => Ok(Self { session, node: node.here()?, channel }),
             false => Err(Failure::new(Code::Argument, "only peers have snapshots").at(&node.name)),
         }
     }

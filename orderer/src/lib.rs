@@ -21,6 +21,7 @@ mod host;
 mod orderer;
 #[allow(clippy::result_large_err, reason = "an error is an answer, made once a request")]
 mod participation;
+mod recovery;
 mod registrar;
 mod registry;
 mod service;
@@ -38,6 +39,7 @@ pub use credentials::Credentials;
 pub use error::Error;
 pub use orderer::{ChannelStatus, Orderer, Statuses};
 pub use participation::{ConsenterView, Consenters};
+pub use recovery::{Recovery, RecoveryError};
 pub use verify::{LogReport, verify_log};
 
 /// The consenters that a channel's configuration names.

@@ -9,6 +9,10 @@ use serde::Serialize;
 pub const ATTRIBUTE_EXTENSION: [u64; 9] = [1, 2, 3, 4, 5, 6, 7, 8, 1];
 /// The attribute that says what a person may do on the health chaincode.
 pub const ROLE: &str = "carecord.role";
+/// The last second, since 1970, at which the one secret of an invitation serves.
+pub const INVITED_UNTIL: &str = "carecord.invited-until";
+/// The id under which somebody who was invited is still to be entered on the ledger.
+pub const SUBJECT: &str = "carecord.subject";
 /// Fabric-CA's attribute with the name a person enrolled under.
 pub const ENROLLMENT_ID: &str = "hf.EnrollmentID";
 /// Fabric-CA's attribute with the identity's type.

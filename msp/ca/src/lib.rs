@@ -36,7 +36,7 @@ pub use key::KeyKind;
 pub use organisation::{Organisation, Person, Subject};
 pub use pseudonym::pseudonym;
 pub use refusal::{Code, Refusal};
-pub use secret::{Cost, Secrets, make as make_secret};
+pub use secret::{Cost, Secrets, make as make_secret, stretch};
 pub use store::{
     Attribute, Change, Identity, Issued as IssuedRecord, LogEntry, Revocation, Store, StoreError,
 };

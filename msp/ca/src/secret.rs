@@ -76,6 +76,16 @@ pub fn make() -> Result<String, Error> {
     random::<SECRET_BYTES>().map(hex::encode)
 }
 
+/// 32 bytes that follow from `input` and `salt` at a cost that never changes: Argon2id with 19 MiB and two passes.
+pub fn stretch(input: &[u8], salt: &[u8]) -> Result<zeroize::Zeroizing<[u8; 32]>, Error> {
+    let failed = |error: argon2::Error| Error::Secret { reason: error.to_string() };
+    let params = Params::new(19 * 1024, 2, 1, None).map_err(failed)?;
+    let mut stretched = zeroize::Zeroizing::new([0; 32]);
+    let argon = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
+    argon.hash_password_into(input, salt, stretched.as_mut()).map_err(failed)?;
+    Ok(stretched)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -117,7 +117,18 @@ pub struct OrganizationSpec {
 ///
 /// A channel that nobody could join is refused here and not when they try.
 pub fn genesis_block(spec: &ChannelSpec, nonce: Bytes, seconds: i64) -> Result<Block, Error> {
-    let config = spec.config();
+    edited_genesis_block(spec, |_| {}, nonce, seconds)
+}
+
+/// The same after `edit` has changed what a description has no words for.
+pub fn edited_genesis_block(
+    spec: &ChannelSpec,
+    edit: impl FnOnce(&mut ConfigGroup),
+    nonce: Bytes,
+    seconds: i64,
+) -> Result<Block, Error> {
+    let mut config = spec.config();
+    edit(config.channel_group.get_or_insert_default());
     Bundle::from_config(&spec.channel_id, &config)?;
     raft::check_batch_bytes(&spec.orderer.batch_size)?;
     raft::check(&spec.orderer.raft_metadata()).map_err(ConsensusError::from)?;

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use carecord_blocks::record_log;
 
 use super::manifest::{Chain, Manifest, Stored, measure, relative};
-use super::{CHANNELS, DATA, MSP, ROWS, TLS, rows};
+use super::{CHANNELS, MSP, ROWS, TLS, rows};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
@@ -65,12 +65,24 @@ impl Collector {
         with_keys: bool,
     ) -> Outcome<()> {
         self.manifest.config = name(file);
-        self.file(file, Path::new(&name(file)))?;
+        if config.root.is_some() {
+            // With the paths that it means: in the backup it lies elsewhere.
+            NodeConfig { root: None, ..config.clone() }.save(&self.root.join(name(file)))?;
+            self.note(Path::new(&name(file)), false)?;
+        } else {
+            self.file(file, Path::new(&name(file)))?;
+        }
         self.folder(&config.msp_dir, Path::new(MSP), &|path| {
             !with_keys && path.components().any(|part| part.as_os_str() == KEYSTORE)
         })?;
         let tls = &config.tls;
-        for path in [&tls.certificate].into_iter().chain(&tls.roots) {
+        let of_operations = config.operations_tls.iter().flat_map(|it| &it.client_roots);
+        for path in [&tls.certificate]
+            .into_iter()
+            .chain(&tls.roots)
+            .chain(&config.admin_client_roots)
+            .chain(of_operations)
+        {
             self.once(path, &Path::new(TLS).join(name(path)))?;
         }
         if with_keys {
@@ -83,9 +95,15 @@ impl Collector {
     }
 
     /// The data folder: logs and files first, databases last.
-    pub(super) fn data(&mut self, data: &Path) -> Outcome<()> {
+    pub(super) fn data(&mut self, data: &Path, to: &Path) -> Outcome<()> {
         let mut databases = Vec::new();
-        self.walk(data, Path::new(DATA), &|path| is_left_out(path), &mut databases)?;
+        let above = to.parent().unwrap_or(to);
+        self.walk(
+            data,
+            to,
+            &|path| is_left_out(path.strip_prefix(above).unwrap_or(path)),
+            &mut databases,
+        )?;
         for (from, to) in databases {
             let to = to.with_file_name(format!("{}.{ROWS}", name(&to)));
             let path = self.place(&to)?;
@@ -93,6 +111,13 @@ impl Collector {
             self.note(&to, true)?;
         }
         Ok(())
+    }
+
+    /// What a host has beside its nodes' data.
+    pub(super) fn sealed(&mut self, name: &str, bytes: &[u8]) -> Outcome<()> {
+        name.clone_into(&mut self.manifest.config);
+        crate::state::replace_secret(&self.root.join(name), bytes)?;
+        self.note(Path::new(name), false)
     }
 
     /// What there is, once everything is durable.
@@ -221,7 +246,7 @@ impl Collector {
     }
 }
 
-/// Whether a path, which begins with [`DATA`], is one of [`LEFT_OUT`].
+/// Whether a path, which begins with the data folder, is one of [`LEFT_OUT`].
 fn is_left_out(path: &Path) -> bool {
     let parts: Vec<_> = path.iter().skip(1).collect();
     LEFT_OUT.iter().any(|pattern| {

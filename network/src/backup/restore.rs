@@ -9,10 +9,12 @@ use serde::Serialize;
 
 use super::collect::sync_folders;
 use super::manifest::{Manifest, verify};
-use super::{CHANNELS, DATA, MSP, ROWS, TLS, rows, sync};
+use super::{CHANNELS, DATA, HOST, MSP, ROWS, TLS, host, rows, sync};
+use crate::bringup;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
+use crate::state::NetworkDir;
 
 /// What was restored, schema `carecord.restore/v1`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -33,6 +35,12 @@ pub struct Restored {
 
 /// Makes the folder `to`, which must be missing or empty, from the backup in `from`.
 pub fn restore(from: &Path, to: &Path) -> Outcome<Restored> {
+    if Manifest::read(from)?.role == HOST {
+        let hint = "its keys are sealed: name the file with its passphrase by --passphrase-file";
+        return Err(Failure::new(Code::Argument, "this is the backup of a whole host")
+            .at(from.display())
+            .hint(hint));
+    }
     let to = std::path::absolute(to).map_err(|error| Failure::file(to, &error))?;
     let place = |reason: &str| Failure::new(Code::BackupPlace, reason).at(to.display());
     let empty = match fs::read_dir(&to) {
@@ -60,9 +68,39 @@ pub fn restore(from: &Path, to: &Path) -> Outcome<Restored> {
     }
     fs::rename(&draft, &to).map_err(|error| Failure::file(&to, &error))?;
     sync(parent)?;
-    let Manifest { node, role, keys, config, .. } = manifest;
-    let config = to.join(config);
-    Ok(Restored { schema: "carecord.restore/v1", node, role, folder: to, config, keys })
+    let config = to.join(&manifest.config);
+    Ok(Restored::of(manifest, to, config))
+}
+
+/// The same of a whole host. Its folder may be a volume, so it is filled where it lies; a try that was cut short is begun anew.
+pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restored> {
+    let (manifest, dir) = (verify(from)?, NetworkDir::new(to)?);
+    if manifest.role != HOST {
+        return Err(Failure::new(
+            Code::Argument,
+            "this is the backup of one node, which has no passphrase",
+        )
+        .at(from.display()));
+    }
+    let archive = host::open(&from.join(&manifest.config), passphrase)?;
+    bringup::host::begin(&dir).map_err(|it| match it.code() == Code::OldFolder.text() {
+        true => Failure::new(Code::BackupPlace, "the folder is not empty").at(dir.root().display()),
+        false => it,
+    })?;
+    files(from, dir.root(), &manifest)?;
+    let failed = |error: std::io::Error| Failure::file(dir.root(), &error);
+    fs::remove_file(dir.root().join(&manifest.config)).map_err(failed)?;
+    let file = host::unpack(&archive, dir.root()).map_err(failed)?;
+    sync_folders(dir.root()).map_err(failed)?;
+    crate::state::replace_file(&dir.network_file(), &file)?;
+    bringup::host::end(&dir);
+    Ok(Restored::of(manifest, dir.root().to_owned(), dir.network_file()))
+}
+
+impl Restored {
+    fn of(Manifest { node, role, keys, .. }: Manifest, folder: PathBuf, config: PathBuf) -> Self {
+        Self { schema: "carecord.restore/v1", node, role, folder, config, keys }
+    }
 }
 
 fn files(from: &Path, draft: &Path, manifest: &Manifest) -> Outcome<()> {
@@ -98,6 +136,16 @@ fn configuration(draft: &Path, to: &Path, manifest: &Manifest) -> Outcome<()> {
         if there { to.join(name) } else { old.to_owned() }
     };
     config.channels = config.channels.iter().map(|old| moved(CHANNELS, old)).collect();
+    let of_operations = config.operations_tls.iter_mut().flat_map(|it| &mut it.client_roots);
+    for root in
+        config.tls.roots.iter_mut().chain(&mut config.admin_client_roots).chain(of_operations)
+    {
+        // Of two with one name it cannot be told which was which.
+        let twin = format!("{TLS}/1-{}", root.file_name().unwrap_or_default().display());
+        if !manifest.files.contains_key(&twin) {
+            *root = moved(TLS, root);
+        }
+    }
     if manifest.keys {
         config.msp_dir = to.join(MSP);
         let tls = &mut config.tls;

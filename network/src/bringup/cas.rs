@@ -13,6 +13,7 @@ use super::{ports, scrape};
 use crate::error::Outcome;
 use crate::node::config::{LogConfig, NodeConfig, OperationsTlsConfig, TlsConfig};
 use crate::output::Output;
+use crate::state::host::host_of;
 use crate::state::{
     NetworkDir, NetworkFile, NodeEntry, OperationsTls, OrganisationEntry, replace_file,
     replace_secret,
@@ -48,8 +49,6 @@ fn own(config_file: &Path) -> &Path {
 
 /// Adds a CA for every organisation that has none.
 pub fn add_all(dir: &NetworkDir, file: NetworkFile, output: Output) -> Outcome<NetworkFile> {
-    let text = crate::state::read_text(&dir.topology())?;
-    let topology = Topology::parse(&text).ok();
     let without: Vec<String> = file
         .organisations
         .iter()
@@ -59,6 +58,7 @@ pub fn add_all(dir: &NetworkDir, file: NetworkFile, output: Output) -> Outcome<N
     if without.is_empty() {
         return Ok(file);
     }
+    let topology = Topology::parse(&crate::state::read_text(&dir.topology())?).ok();
     let step = output.step("CAs");
     let mut file = file;
     for name in &without {
@@ -88,24 +88,34 @@ pub fn add(
     roles: Vec<String>,
 ) -> Outcome<NetworkFile> {
     let entry = file.organisation(organisation)?.clone();
-    let tree = if entry.role == "orderer" { Tree::Orderers } else { Tree::Peers };
-    let folder =
-        OrganisationFolder::new(&dir.organizations(), tree, &entry.domain).map_err(failure)?;
     let name = format!("ca-{}", entry.domain.split('.').next().unwrap_or(&entry.domain));
     let name = match file.nodes.iter().any(|node| node.name == name) {
         false => name,
         true => format!("ca-{}", entry.domain),
     };
     let addresses = ports::two(&file, HOST, &name)?;
-    let node = node_entry(dir, &file, &entry, &folder, &name, &addresses)?;
-    write_tls(dir, &folder, &node)?;
-    write_secret(&registrar::secret(&node))?;
-    let config = node_config(&node, &entry, &folder, roles);
-    replace_file(&node.config_file, config.to_toml().as_bytes())?;
-    file.nodes.push(node);
+    file.nodes.push(make(dir, &file, &entry, (&name, &addresses), roles)?);
     scrape::write(dir, &file)?;
     dir.write(&file)?;
     Ok(file)
+}
+
+/// Writes the files of the CA node `name`, which has these addresses for clients and for operations.
+pub(super) fn make(
+    dir: &NetworkDir,
+    file: &NetworkFile,
+    organisation: &OrganisationEntry,
+    (name, addresses): (&str, &(String, String)),
+    roles: Vec<String>,
+) -> Outcome<NodeEntry> {
+    let tree = if organisation.role == "orderer" { Tree::Orderers } else { Tree::Peers };
+    let folder = OrganisationFolder::new(&dir.organizations(), tree, &organisation.domain)
+        .map_err(failure)?;
+    let node = node_entry(dir, file, organisation, &folder, name, addresses)?;
+    write_tls(dir, &folder, &node)?;
+    write_secret(&registrar::secret(&node))?;
+    node_config(&node, organisation, &folder, roles).save(&node.config_file)?;
+    Ok(node)
 }
 
 fn node_entry(
@@ -132,6 +142,7 @@ fn node_entry(
         organisation: organisation.name.clone(),
         msp_id: organisation.msp_id.clone(),
         address: address.clone(),
+        local_address: None,
         cluster_address: None,
         operations_address: operations_address.clone(),
         operations_scheme: if tls { "https" } else { "http" }.to_owned(),
@@ -201,7 +212,7 @@ fn write_tls(dir: &NetworkDir, folder: &OrganisationFolder, node: &NodeEntry) ->
 
 /// A TLS certificate for the service of `node`.
 pub(crate) fn tls(organisation: &Organisation, node: &NodeEntry, days: u32) -> Outcome<Issued> {
-    let hosts = hosts(&node.tls_server_name, &node.name, [HOST]);
+    let hosts = hosts(&node.tls_server_name, &node.name, [host_of(&node.address)]);
     let validity = Validity::days_from(super::now_unix_s(), days);
     organisation.tls(&node.tls_server_name, &hosts, validity).map_err(failure)
 }

@@ -26,15 +26,7 @@ pub async fn deploy(
     for chaincode in &waiting {
         step.progress(&chaincode.name);
         let channel = session.file().channel(Some(&chaincode.channel))?;
-        let wanted = Deployment {
-            name: &chaincode.name,
-            version: Some(&chaincode.version),
-            policy: Some(&chaincode.endorsement),
-            init_required: None,
-            collections: None,
-            package: None,
-        };
-        chaincodes::deploy(session, channel, &wanted, patience).await?;
+        chaincodes::deploy(session, channel, &Deployment::of(chaincode), patience).await?;
     }
     let names: Vec<String> = waiting.iter().map(|chaincode| chaincode.name.clone()).collect();
     step.done(&names.join(", "));

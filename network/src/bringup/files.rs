@@ -9,7 +9,7 @@ use crate::error::Outcome;
 use crate::node::config::{LogConfig, NodeConfig, OperationsTlsConfig, TlsConfig};
 use crate::state::{
     ChaincodeEntry, ChannelEntry, NetworkDir, NetworkFile, NodeEntry, OperationsTls,
-    OrganisationEntry, SCHEMA, UserEntry, replace_file,
+    OrganisationEntry, SCHEMA, UserEntry,
 };
 use crate::topology::{Node, OrganisationRole};
 
@@ -21,7 +21,7 @@ const PID_FILE: &str = "pid";
 pub(super) fn write_nodes(dir: &NetworkDir, parts: &Parts<'_>) -> Outcome<()> {
     for (node, addresses) in parts.topology.nodes.iter().zip(parts.addresses) {
         let config = node_config(dir, parts, node, addresses)?;
-        replace_file(&dir.node(&node.name).join(CONFIG_FILE), config.to_toml().as_bytes())?;
+        config.save(&dir.node(&node.name).join(CONFIG_FILE))?;
     }
     Ok(())
 }
@@ -60,6 +60,7 @@ pub(super) fn network_file(dir: &NetworkDir, parts: &Parts<'_>, now: i64) -> Out
         users: user_entries(parts),
         channels: channels.collect(),
         chaincodes: chaincodes.collect(),
+        others: Default::default(),
     })
 }
 
@@ -80,6 +81,11 @@ fn node_config(
     });
     Ok(NodeConfig {
         name: node.name.clone(),
+        role: None,
+        root: None,
+        listen: None,
+        cluster_listen: None,
+        connections_per_address: None,
         msp_id: organisation.msp_id.clone(),
         msp_dir: folder.msp(),
         data_dir: dir.node(&node.name).join(DATA_DIR),
@@ -127,6 +133,7 @@ fn node_entry(
         organisation: node.organisation.clone(),
         msp_id: organisation.msp_id.clone(),
         address: addresses.client.clone(),
+        local_address: None,
         cluster_address: addresses.cluster.clone(),
         operations_address: addresses.operations.clone(),
         admin_address: addresses.admin.clone(),

@@ -8,6 +8,8 @@ use crate::output::Output;
 use crate::state::{NetworkDir, NetworkFile, replace_file};
 use crate::topology::Topology;
 
+const LOST_AND_FOUND: &str = "lost+found";
+
 /// Makes certificates, first blocks and configurations in `dir`, which must be new or empty.
 pub fn init(
     dir: &NetworkDir,
@@ -55,7 +57,7 @@ fn make(
 }
 
 /// Takes away what [`make`] has written; a folder that was there before stays, empty as it was.
-fn remove(dir: &NetworkDir, existed: bool) {
+pub(super) fn remove(dir: &NetworkDir, existed: bool) {
     // What cannot be removed either is named by the next try, which finds the folder not empty.
     if !existed {
         let _ = std::fs::remove_dir_all(dir.root());
@@ -63,20 +65,24 @@ fn remove(dir: &NetworkDir, existed: bool) {
     }
     for entry in std::fs::read_dir(dir.root()).into_iter().flatten().flatten() {
         let path = entry.path();
+        if entry.file_name() == LOST_AND_FOUND {
+            continue;
+        }
         let _ =
             if path.is_dir() { std::fs::remove_dir_all(path) } else { std::fs::remove_file(path) };
     }
 }
 
 /// Two networks in one folder would take each other's keys and data.
-fn refuse_old_folder(dir: &NetworkDir) -> Outcome<()> {
+pub(crate) fn refuse_old_folder(dir: &NetworkDir) -> Outcome<()> {
     let root = dir.root();
     let mut entries = match std::fs::read_dir(root) {
         Ok(entries) => entries,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(()),
         Err(error) => return Err(Failure::file(root, &error)),
     };
-    if entries.next().is_none() {
+    // A volume of its own has this from the start.
+    if entries.all(|entry| entry.is_ok_and(|it| it.file_name() == LOST_AND_FOUND)) {
         return Ok(());
     }
     let failure = if dir.has_network() {

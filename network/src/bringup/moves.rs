@@ -48,6 +48,11 @@ pub(crate) fn choose(dir: &NetworkDir, file: &mut NetworkFile) -> Outcome<()> {
 
 /// Fails if an address of a node is taken, with the remedy that there is for it.
 pub(super) fn check_free(file: &NetworkFile, node: &NodeEntry) -> Outcome<()> {
+    if file.is_host() {
+        let remedy = || format!("or name another port in {}", node.config_file.display());
+        let config = NodeConfig::load(&node.config_file)?;
+        return config.listens().try_for_each(|it| ports::check_free(&node.name, it, remedy));
+    }
     node.addresses().try_for_each(|address| {
         let remedy = || match is_needed(file, node, &[]) {
             true => NEEDED,
@@ -129,7 +134,7 @@ impl Move {
         ];
         let all = always.into_iter().chain(others.into_iter().flatten());
         all.filter(|address| **address == self.from).for_each(|it| it.clone_from(&self.to));
-        replace_file(&node.config_file, config.to_toml().as_bytes())
+        config.save(&node.config_file)
     }
 
     async fn announce(

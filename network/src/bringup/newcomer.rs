@@ -12,7 +12,7 @@ use super::{files, ports, scrape};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
-use crate::state::{NetworkDir, NetworkFile, NodeEntry, replace_file};
+use crate::state::{NetworkDir, NetworkFile, NodeEntry};
 use crate::topology::Topology;
 
 /// How often other ports are tried when those chosen belong to nodes that do not run at the moment.
@@ -96,7 +96,7 @@ fn accept(config_file: &std::path::Path, known: &[PathBuf]) -> Outcome<()> {
             config.tls.roots.push(root.clone());
         }
     }
-    replace_file(config_file, config.to_toml().as_bytes())
+    config.save(config_file)
 }
 
 /// Ports that no other node of the network has, also of those that are down.

@@ -89,7 +89,11 @@ async fn wait(
 }
 
 /// Hands an orderer that is not on its channel the configuration in force.
-async fn take_in(session: &Session, node: &NodeEntry, channel: &ChannelEntry) -> Outcome<()> {
+pub(crate) async fn take_in(
+    session: &Session,
+    node: &NodeEntry,
+    channel: &ChannelEntry,
+) -> Outcome<()> {
     if participation::is_on(session, node, &channel.name)? {
         return Ok(());
     }

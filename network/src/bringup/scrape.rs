@@ -33,7 +33,7 @@ scrape_configs:
 /// Writes the scrape file and, beside it, the alerts that it names.
 pub(super) fn write(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
     replace_file(&dir.root().join(ALERTS_FILE), ALERTS.as_bytes())?;
-    replace_file(&dir.root().join(FILE), config(file).as_bytes())
+    replace_file(&dir.root().join(FILE), config(&dir.own_part(file)).as_bytes())
 }
 
 fn config(file: &NetworkFile) -> String {

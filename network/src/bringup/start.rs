@@ -14,7 +14,7 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
 use crate::output::Output;
-use crate::process::Process;
+use crate::process::{Process, SUPERVISOR};
 use crate::state::{NetworkFile, NodeEntry};
 
 const POLL: Duration = Duration::from_millis(20);
@@ -66,8 +66,18 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
     Ok(waiting.len())
 }
 
+/// The same for one node.
+pub fn start_node(
+    file: &NetworkFile,
+    node: &NodeEntry,
+    patience: Duration,
+    output: Output,
+) -> Outcome<()> {
+    start(&NetworkFile { nodes: vec![node.clone()], ..file.clone() }, patience, output).map(drop)
+}
+
 /// What would make the node fail at once, or keep the folder's clients from accepting it.
-fn check(node: &NodeEntry) -> Outcome<()> {
+pub(super) fn check(node: &NodeEntry) -> Outcome<()> {
     let config = NodeConfig::load(&node.config_file)?;
     config.check()?;
     let (name, hosts) = (&node.tls_server_name, config.own_hosts().unwrap_or_default());
@@ -107,6 +117,7 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
         .args(["node", "run", &node.role, "--config"])
         .arg(&node.config_file)
         .args(otlp::address().into_iter().flat_map(|address| ["--otlp", address]))
+        .env_remove(SUPERVISOR)
         .stdin(Stdio::null())
         .stdout(log)
         .stderr(errors)

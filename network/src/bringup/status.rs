@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use super::health;
 use crate::chain::{self, Tip};
+use crate::participation;
 use crate::process::Process;
 use crate::session::Session;
 use crate::state::{NetworkFile, NodeEntry};
@@ -95,8 +96,22 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
             }
             Err(failure) => status.problem = Some(failure.cause().to_owned()),
         }
+        if file.is_host() && has_lost_its_vote(session, node, &channel.name) {
+            status.problem = Some(format!(
+                "follows channel {} without a vote; if that lasts, its data are not those that it voted with: \
+                 `carecord orderer remove {name} --out FILE`, then `orderer add {name} --out FILE`",
+                channel.name,
+                name = node.name
+            ));
+        }
     }
     status
+}
+
+fn has_lost_its_vote(session: &Session, node: &NodeEntry, channel: &str) -> bool {
+    node.role == "orderer"
+        && participation::standing(session, node, channel)
+            .is_ok_and(|it| (it.relation.as_str(), it.status.as_str()) == ("follower", "active"))
 }
 
 /// Peers at the same height must have the same block and the same commit hash.

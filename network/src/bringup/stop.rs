@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use crate::error::Outcome;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
 use crate::process::{End, Process};
 use crate::state::{NetworkFile, NodeEntry};
 
 /// How long a node may take to finish what is under way.
-const PATIENCE: Duration = Duration::from_secs(10);
+pub(super) const PATIENCE: Duration = Duration::from_secs(10);
 
 /// Stops every node that runs; returns how many did. Peers stop first, so that orderers see them leave.
 pub fn stop(file: &NetworkFile) -> Outcome<usize> {
@@ -16,6 +17,19 @@ pub fn stop(file: &NetworkFile) -> Outcome<usize> {
 
 /// The same for some of the nodes.
 pub fn stop_nodes(nodes: &[&NodeEntry]) -> Outcome<usize> {
+    let is_supervised =
+        |node: &&&NodeEntry| Process::of_file(&node.pid_file).is_some_and(Process::is_supervised);
+    if let Some(node) = nodes.iter().find(is_supervised) {
+        return Err(Failure::new(
+            Code::NodeRuns,
+            "systemd runs this node, and would start it again",
+        )
+        .at(&node.name)
+        .hint(format!(
+            "`systemctl stop carecord@{}` stops it, `systemctl stop carecord.target` all of them",
+            node.name
+        )));
+    }
     let mut running = Vec::new();
     for role in ["peer", "orderer", "ca"] {
         for node in nodes.iter().filter(|node| node.role == role) {

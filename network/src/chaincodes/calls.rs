@@ -170,7 +170,8 @@ pub async fn commit(
     let done_before = |text: &str| text.contains(&next);
     let call = Call { function: COMMIT, args, endorsers, done_before: &done_before };
     let nobody = || Failure::new(Code::ChaincodeNotReady, "no organisation is to endorse it");
-    let member = members.first().ok_or_else(nobody)?;
+    let own = members.iter().find(|member| session.file().admin(member).is_ok());
+    let member = own.or_else(|| members.first()).ok_or_else(nobody)?;
     call.submit(session, channel, member, deadline).await
 }
 
@@ -241,7 +242,7 @@ impl Call<'_> {
         member: &str,
         deadline: Instant,
     ) -> Outcome<()> {
-        let admin = session.file().admin(member)?;
+        let admin = session.file().reader(member)?;
         let network = session.gateway(admin, None)?.network(&channel.name);
         loop {
             let error = match self.once(&network).await {

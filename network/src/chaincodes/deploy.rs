@@ -54,16 +54,11 @@ pub async fn deploy(
     patience: Duration,
 ) -> Outcome<Deployed> {
     let deadline = Instant::now() + patience;
-    let current = in_force(session, channel, wanted.name).await?;
-    let mut definition = wanted.definition(current.as_ref())?;
+    let (definition, same) = wanted.next(session, channel).await?;
     let package_id = match wanted.package {
         Some(package) => Some(install_everywhere(session, channel, package).await?),
         None => None,
     };
-    let same = current.as_ref().is_some_and(|current| is_same(current, &definition));
-    if same {
-        definition.sequence -= 1;
-    }
     let approvals = channel.organisations.iter().map(|organisation| {
         let package_id = package_id.as_deref();
         let approval = Approval { definition: &definition, organisation, package_id };
@@ -76,7 +71,7 @@ pub async fn deploy(
             .map_err(|failure| failed(channel, wanted.name, "commit", &failure))?;
     }
     settle(session, channel, &definition, deadline).await?;
-    note(session, channel, wanted, &definition)?;
+    note(session, channel, wanted.policy, &definition)?;
     let Definition { sequence, version, .. } = definition;
     Ok(Deployed { sequence, version, package_id, changed: !same })
 }
@@ -95,7 +90,32 @@ async fn approve(
 
 // === impl Deployment ===
 
-impl Deployment<'_> {
+impl<'a> Deployment<'a> {
+    /// Of a chaincode that a network is made with.
+    pub fn of(chaincode: &'a ChaincodeEntry) -> Self {
+        Self {
+            name: &chaincode.name,
+            version: Some(&chaincode.version),
+            policy: Some(&chaincode.endorsement),
+            init_required: None,
+            collections: None,
+            package: None,
+        }
+    }
+
+    /// Its definition, and whether that is the one in force.
+    pub(super) async fn next(
+        &self,
+        session: &Session,
+        channel: &ChannelEntry,
+    ) -> Outcome<(Definition, bool)> {
+        let current = in_force(session, channel, self.name).await?;
+        let mut definition = self.definition(current.as_ref())?;
+        let same = current.as_ref().is_some_and(|current| is_same(current, &definition));
+        definition.sequence -= i64::from(same);
+        Ok((definition, same))
+    }
+
     /// The next definition after the one in force.
     fn definition(&self, current: Option<&QueryChaincodeDefinitionResult>) -> Outcome<Definition> {
         let version = self.version.map(str::to_owned);
@@ -123,74 +143,68 @@ impl Deployment<'_> {
     }
 }
 
-fn is_same(current: &QueryChaincodeDefinitionResult, next: &Definition) -> bool {
+pub(super) fn is_same(current: &QueryChaincodeDefinitionResult, next: &Definition) -> bool {
     current.version == next.version
         && current.validation_parameter == next.policy
         && current.init_required == next.init_required
         && current.collections.clone().unwrap_or_default() == next.collections
 }
 
-async fn in_force(
+pub(super) async fn in_force(
     session: &Session,
     channel: &ChannelEntry,
     name: &str,
 ) -> Outcome<Option<QueryChaincodeDefinitionResult>> {
-    let member = channel.organisations.first().expect("a checked channel has members");
-    let (peer, admin) = (session.file().peer_of(member)?, session.file().admin(member)?);
+    let member = channel.organisations.first().map_or("", String::as_str);
+    let (peer, admin) = (session.file().peer_of(member)?, session.file().reader(member)?);
     calls::committed(session, peer, admin, &channel.name, name).await
 }
 
-async fn install_everywhere(
+pub(super) async fn install_everywhere(
     session: &Session,
     channel: &ChannelEntry,
     package: &Package,
 ) -> Outcome<String> {
     let mut id = String::new();
-    for organisation in &channel.organisations {
-        let admin = session.file().admin(organisation)?;
-        let own = session.file().nodes_of("peer").filter(|node| node.organisation == *organisation);
-        for peer in own {
-            id = calls::install(session, peer, admin, package).await?;
-        }
+    for peer in session.file().peers_on(channel).filter(|peer| peer.is_here()) {
+        id = calls::install(session, peer, session.file().admin(&peer.organisation)?, package)
+            .await?;
     }
     Ok(id)
 }
 
-/// Waits until every peer of the channel has the definition: a call that comes next then meets it everywhere.
-async fn settle(
+/// Waits until this folder's peers of the channel have the definition: a call that comes next then meets it everywhere.
+pub(super) async fn settle(
     session: &Session,
     channel: &ChannelEntry,
     definition: &Definition,
     deadline: Instant,
 ) -> Outcome<()> {
-    for organisation in &channel.organisations {
-        let admin = session.file().admin(organisation)?;
-        let own = session.file().nodes_of("peer").filter(|node| node.organisation == *organisation);
-        for peer in own {
-            loop {
-                let name = &definition.name;
-                let found = calls::committed(session, peer, admin, &channel.name, name).await;
-                let sequence = found.as_ref().ok().and_then(Option::as_ref).map(|it| it.sequence);
-                if sequence.is_some_and(|sequence| sequence >= definition.sequence) {
-                    break;
-                }
-                if Instant::now() >= deadline {
-                    found?;
-                    let cause = "it is committed, and this peer has not taken it over in time";
-                    return Err(Failure::new(Code::ChaincodeRefused, cause).at(&peer.name));
-                }
-                tokio::time::sleep(PAUSE).await;
+    for peer in session.file().peers_on(channel).filter(|peer| peer.is_here()) {
+        let admin = session.file().admin(&peer.organisation)?;
+        loop {
+            let name = &definition.name;
+            let found = calls::committed(session, peer, admin, &channel.name, name).await;
+            let sequence = found.as_ref().ok().and_then(Option::as_ref).map(|it| it.sequence);
+            if sequence.is_some_and(|sequence| sequence >= definition.sequence) {
+                break;
             }
+            if Instant::now() >= deadline {
+                found?;
+                let cause = "it is committed, and this peer has not taken it over in time";
+                return Err(Failure::new(Code::ChaincodeRefused, cause).at(&peer.name));
+            }
+            tokio::time::sleep(PAUSE).await;
         }
     }
     Ok(())
 }
 
 /// Keeps in the network's file what is deployed, for the commands that list it.
-fn note(
+pub(super) fn note(
     session: &Session,
     channel: &ChannelEntry,
-    wanted: &Deployment<'_>,
+    policy: Option<&str>,
     definition: &Definition,
 ) -> Outcome<()> {
     let mut file = session.dir().read()?;
@@ -200,20 +214,20 @@ fn note(
         .enumerate()
         .map(|(index, entry)| ((entry.channel.clone(), entry.name.clone()), index))
         .collect();
-    let known = entries.get(&(channel.name.clone(), wanted.name.to_owned()));
+    let known = entries.get(&(channel.name.clone(), definition.name.clone()));
     match known.and_then(|index| file.chaincodes.get_mut(*index)) {
         Some(entry) => {
             entry.version.clone_from(&definition.version);
             entry.deployed = true;
-            if let Some(policy) = wanted.policy {
+            if let Some(policy) = policy {
                 policy.clone_into(&mut entry.endorsement);
             }
         }
         None => file.chaincodes.push(ChaincodeEntry {
-            name: wanted.name.to_owned(),
+            name: definition.name.clone(),
             version: definition.version.clone(),
             channel: channel.name.clone(),
-            endorsement: wanted.policy.unwrap_or(carecord_channel::ENDORSEMENT).to_owned(),
+            endorsement: policy.unwrap_or(carecord_channel::ENDORSEMENT).to_owned(),
             deployed: true,
         }),
     }

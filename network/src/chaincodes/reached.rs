@@ -13,13 +13,15 @@ const NOT_LAUNCHED: &str = "could not launch chaincode";
 
 /// The peers of `channel` that cannot reach the program of chaincode `name`, each with its reason.
 pub async fn unreached(session: &Session, channel: &ChannelEntry, name: &str) -> Vec<String> {
-    let peers = session.file().peers_on(channel);
+    let peers = crate::members::answering(session, session.file().peers_on(channel).collect())
+        .await
+        .into_iter();
     let asked = join_all(peers.map(|peer| ask(session, peer, &channel.name, name))).await;
     asked.into_iter().flatten().collect()
 }
 
 async fn ask(session: &Session, peer: &NodeEntry, channel: &str, name: &str) -> Option<String> {
-    let admin = session.file().admin(&peer.organisation).ok()?;
+    let admin = session.file().reader(&peer.organisation).ok()?;
     let answer =
         configuring::call(session, peer, admin, channel, name, vec![QUESTION.into()]).await.ok()?;
     let text = answer.response?.message;

@@ -6,6 +6,8 @@ use clap::Subcommand;
 use serde_json::json;
 
 use crate::backup::{self, Listed, Manifest};
+use crate::cli::ca::passphrase;
+use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::clock::moment;
 use crate::error::Outcome;
@@ -14,13 +16,16 @@ use crate::session::Session;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Backup {
-    /// Copy a node, running or stopped, into a new folder.
+    /// Copy a node or a whole host, running or stopped, into a new folder.
     Create {
         #[command(flatten)]
         folder: Folder,
         /// The node, on this machine.
-        #[arg(long, env = "CARECORD_NODE")]
-        node: String,
+        #[arg(long, env = "CARECORD_NODE", required_unless_present = "passphrase_file")]
+        node: Option<String>,
+        /// Copy the whole host instead, with its keys sealed under the passphrase in this file.
+        #[arg(long, value_name = "FILE")]
+        passphrase_file: Option<PathBuf>,
         /// Folder in which the backup's own folder is made.
         #[arg(long, value_name = "FOLDER")]
         to: PathBuf,
@@ -44,9 +49,12 @@ pub(super) enum Backup {
         /// Folder of the backup.
         #[arg(long, value_name = "FOLDER")]
         from: PathBuf,
-        /// New or empty folder of the node.
+        /// New or empty folder of the node or the host.
         #[arg(long, value_name = "FOLDER")]
         to: PathBuf,
+        /// File with the passphrase of a whole host's backup.
+        #[arg(long, value_name = "FILE")]
+        passphrase_file: Option<PathBuf>,
     },
 }
 
@@ -55,9 +63,18 @@ pub(super) enum Backup {
 impl Backup {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         match self {
-            Self::Create { folder, node, to, with_keys } => {
+            Self::Create { folder, to, passphrase_file: Some(path), .. } => {
                 let session = Session::open(&folder.dir)?;
-                let made = backup::create(session.file().node(&node)?, &to, with_keys)?;
+                host::required(session.file(), "its nodes are copied one by one: --node NAME")?;
+                show(output, &backup::create_host(session.dir(), &to, &passphrase(&path)?)?);
+            }
+            Self::Create { folder, node, to, with_keys, .. } => {
+                let session = Session::open(&folder.dir)?;
+                let made = backup::create(
+                    session.file().own_node(&node.unwrap_or_default())?,
+                    &to,
+                    with_keys,
+                )?;
                 show(output, &made);
             }
             Self::List { parent } => list(output, &backup::list(&parent)?),
@@ -65,7 +82,14 @@ impl Backup {
                 let manifest = backup::verify(&folder)?;
                 show(output, &Listed { folder, manifest });
             }
-            Self::Restore { from, to } => {
+            Self::Restore { from, to, passphrase_file: Some(path) } => {
+                let restored = backup::restore_host(&from, &to, &passphrase(&path)?)?;
+                let root = restored.folder.display();
+                output.result(&restored, || {
+                    format!("start it with `carecord network up --dir {root} --detach`")
+                });
+            }
+            Self::Restore { from, to, .. } => {
                 let restored = backup::restore(&from, &to)?;
                 output.result(&restored, || {
                     let config = restored.config.display();

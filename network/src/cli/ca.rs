@@ -15,6 +15,8 @@ use crate::node::{self, Kind};
 use crate::output::{Output, table};
 use crate::state::{NetworkDir, replace_file};
 
+pub(super) use init::passphrase;
+
 #[derive(Debug, Subcommand)]
 pub(super) enum Ca {
     /// Make a CA of its own, outside any network: keys (encrypted), certificates, configuration.

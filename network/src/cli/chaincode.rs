@@ -1,5 +1,6 @@
 //! `carecord chaincode`.
 
+mod agree;
 mod call;
 mod define;
 mod deploy;
@@ -26,7 +27,7 @@ pub(super) enum Chaincode {
     Readiness(define::Readiness),
     /// Put a definition in force that enough have agreed to.
     Commit(define::Commit),
-    /// All of it in one: install, approve for every organisation of this folder, commit; an upgrade if it is there already.
+    /// All of it in one: install, approve for every organisation of this folder, commit if enough have; an upgrade if it is there already.
     Deploy(deploy::Deploy),
     /// Endorse, order and await a transaction.
     Invoke(call::Invoke),

@@ -2,6 +2,7 @@
 
 mod at_ca;
 mod enroll;
+mod invite;
 mod register;
 mod revoke;
 mod show;
@@ -19,6 +20,12 @@ pub(super) enum Identity {
     Show(show::Show),
     /// Register a person on the health chaincode, somebody new with a certificate; with --ca, register at the CA only.
     Register(register::Register),
+    /// Invite somebody whose keys are to be on their own machine.
+    Invite(invite::Invite),
+    /// Make your keys and your folder out of an invitation.
+    Accept(invite::Accept),
+    /// Give a name to somebody on another machine, whom the ledger knows by an id.
+    Know(invite::Know),
     /// Get a certificate from a CA for an id and its secret.
     Enroll(enroll::Enroll),
     /// Get a new certificate from a CA for somebody who has one.
@@ -35,6 +42,9 @@ impl Identity {
             Self::List(command) => command.run(output),
             Self::Show(command) => command.run(output),
             Self::Register(command) => command.run(output).await,
+            Self::Invite(command) => command.run(output).await,
+            Self::Accept(command) => command.run(output).await,
+            Self::Know(command) => command.run(output),
             Self::Enroll(command) => command.run(output),
             Self::Reenroll(command) => command.run(output),
             Self::Revoke(command) => command.run(output),

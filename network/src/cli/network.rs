@@ -1,7 +1,10 @@
 //! `carecord network`: one file per verb.
 
+mod charter;
+mod check;
 mod down;
 mod init;
+mod join;
 mod status;
 mod up;
 
@@ -9,6 +12,8 @@ use clap::Subcommand;
 
 use crate::error::Outcome;
 use crate::output::Output;
+
+pub(super) use charter::export;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Network {
@@ -20,6 +25,16 @@ pub(super) enum Network {
     Down(down::Down),
     /// Which nodes run, how far their chains are, and whether they agree.
     Status(status::Status),
+    /// Put the cards of several organisations together as a network's file.
+    Draft(charter::Draft),
+    /// Compare the words of a network's file, and start this host's nodes on its channel.
+    Join(join::Join),
+    /// The members and the words of a channel, or of a network's file.
+    Show(charter::Show),
+    /// Write the network's file of a channel, for a member that comes later.
+    Export(charter::Export),
+    /// Names, firewalls, certificates, clocks and first blocks of all members, seen from here.
+    Check(check::Check),
 }
 
 // === impl Network ===
@@ -31,6 +46,11 @@ impl Network {
             Self::Up(command) => command.run(output).await,
             Self::Down(command) => command.run(output),
             Self::Status(command) => command.run(output).await,
+            Self::Draft(command) => command.run(output).await,
+            Self::Join(command) => command.run(output).await,
+            Self::Show(command) => command.run(output),
+            Self::Export(command) => command.run(output).await,
+            Self::Check(command) => command.run(output).await,
         }
     }
 }

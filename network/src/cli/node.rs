@@ -1,14 +1,17 @@
-//! `carecord node run`.
+//! `carecord node`.
+
+mod restart;
 
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::Command;
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::{self, Kind, config::NodeConfig};
+use crate::output::Output;
 
 /// Settings of the allocator, which RocksDB uses too: all threads share one arena, and what is free goes back to the system
 /// after a second, by a thread of its own, as a node at rest calls for nothing that would see to it.
@@ -18,27 +21,45 @@ const ALLOCATOR: (&str, &str) =
 #[derive(Debug, Subcommand)]
 pub(super) enum Node {
     /// Run a node in this process until it is told to end.
-    Run {
-        /// What it runs as.
-        kind: Kind,
-        /// Its configuration.
-        #[arg(long, short = 'f', env = "CARECORD_CONFIG", value_name = "FILE")]
-        config: PathBuf,
-    },
+    Run(Run),
+    /// Start nodes anew, one after the other, each when the one before has caught up.
+    Restart(restart::Restart),
 }
 
-// === impl Node ===
+#[derive(Debug, Args)]
+pub(super) struct Run {
+    /// What it runs as; the role in its configuration if not given.
+    kind: Option<Kind>,
+    /// Its configuration.
+    #[arg(long, short = 'f', env = "CARECORD_CONFIG", value_name = "FILE")]
+    config: PathBuf,
+}
 
 impl Node {
+    pub(super) fn run(self, output: Output) -> Outcome<()> {
+        match self {
+            Self::Run(command) => command.run(),
+            Self::Restart(command) => super::in_runtime(command.run(output)),
+        }
+    }
+}
+
+impl Run {
     pub(super) fn name(&self) -> Outcome<String> {
-        let Self::Run { config, .. } = self;
-        Ok(NodeConfig::load(config)?.name)
+        Ok(NodeConfig::load(&self.config)?.name)
     }
 
-    pub(super) fn run(self) -> Outcome<()> {
-        let Self::Run { kind, config } = self;
+    fn run(self) -> Outcome<()> {
         keep_small()?;
-        node::run(kind, &config)
+        let kind = match self.kind {
+            Some(kind) => kind,
+            None => NodeConfig::load(&self.config)?.role.ok_or_else(|| {
+                Failure::new(Code::NodeConfig, "the configuration names no role")
+                    .at(self.config.display())
+                    .hint("say it in the command: `carecord node run orderer|peer|ca`")
+            })?,
+        };
+        node::run(kind, &self.config)
     }
 }
 

@@ -1,6 +1,7 @@
 //! `carecord orderer`: the ordering service of a channel, while it runs.
 
 mod change;
+mod propose;
 mod status;
 
 use clap::Subcommand;
@@ -20,6 +21,8 @@ pub(super) enum Orderer {
     Remove(change::Remove),
     /// Put a new orderer in the place of one: removed and added, with other certificates and an empty folder.
     Replace(change::Replace),
+    /// When most orderers are lost for good: make the update by which the channel goes on with one, from this host's snapshot.
+    Recover(propose::Recover),
     /// Move leadership.
     TransferLeader(status::Transfer),
 }
@@ -34,6 +37,7 @@ impl Orderer {
             Self::Add(command) => command.run(output).await,
             Self::Remove(command) => command.run(output).await,
             Self::Replace(command) => command.run(output).await,
+            Self::Recover(command) => command.run(output).await,
             Self::TransferLeader(command) => command.run(output).await,
         }
     }

@@ -13,7 +13,7 @@ use crate::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Org {
-    /// Make a new organisation: its CAs, a peer that runs, its people. It is a stranger to every channel.
+    /// Make a new organisation with CAs, nodes and people: on a host of its own, or in a network's folder.
     New(new::New),
     /// Make the update that lets an organisation in; the members then sign it.
     Invite(invite::Invite),

@@ -115,11 +115,11 @@ impl Ask {
         };
         let wanted = |name: &str| self.chain.node.as_deref().is_none_or(|node| node == name);
         let mut answers = Vec::new();
-        for node in session.file().nodes_of("peer") {
+        for node in session.file().peers() {
             if !channel.organisations.contains(&node.organisation) || !wanted(&node.name) {
                 continue;
             }
-            let user = session.file().admin(&node.organisation)?;
+            let user = session.file().reader(&node.organisation)?;
             let signed = receipts::ask(session, node, user, &asked).await?;
             let receipt = Receipt::decode(signed.receipt.clone())
                 .map_err(|error| Failure::new(Code::Receipt, error).at(&node.name))?;

@@ -89,7 +89,8 @@ impl Snapshot {
             Self::Verify { folder } => show(output, &snapshots::verify(&folder)?),
             Self::Join { folder, node, from } => {
                 let session = Session::open(&folder.dir)?;
-                let joined = snapshots::join(&session, session.file().node(&node)?, &from).await?;
+                let joined =
+                    snapshots::join(&session, session.file().own_node(&node)?, &from).await?;
                 output.result(&joined, || {
                     format!("{node} has channel {} up to block {}", joined.channel, joined.block)
                 });

@@ -44,7 +44,13 @@ pub async fn adopt(
     let mut names = Vec::new();
     for definition in found.chaincode_definitions {
         names.push(format!("{} {}", definition.name, definition.version));
-        approve(&network, admin, definition, deadline).await?;
+        let peer = session.file().peer_of(&admin.organisation)?;
+        let in_force =
+            chaincodes::committed(session, peer, admin, &channel.name, &definition.name).await?;
+        // An approval that stands may name a package.
+        if in_force.is_none_or(|it| it.approvals.get(&admin.msp_id) != Some(&true)) {
+            approve(&network, admin, definition, deadline).await?;
+        }
     }
     Ok(names)
 }

@@ -1,16 +1,18 @@
 //! Consenters and where orderers are reached: two places of a configuration that are kept in step.
 
 use carecord_channel::Bundle;
+use carecord_channel::genesis::OrganizationSpec;
 use carecord_proto::common::{Block, ConfigGroup, ConfigValue, OrdererAddresses};
 use carecord_proto::etcdraft::{ConfigMetadata, Consenter};
+use carecord_proto::msp::MspConfig;
 use carecord_proto::orderer::ConsensusType;
 use prost::Message;
 
+use super::organisation::{APPLICATION, ORDERER};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::state::{NetworkFile, NodeEntry, read_credential};
 
-const ORDERER: &str = "Orderer";
 const CONSENSUS_TYPE: &str = "ConsensusType";
 const ENDPOINTS: &str = "Endpoints";
 const ADMINS: &str = "Admins";
@@ -47,6 +49,9 @@ pub fn add(root: &mut ConfigGroup, file: &NetworkFile, node: &NodeEntry) -> Outc
         Ok(())
     })?;
     let organisation = file.organisation(&node.organisation)?;
+    if file.is_host() {
+        let_order(root, &organisation.name, &organisation.msp_id)?;
+    }
     addresses(root, &organisation.name, |list| {
         if !list.contains(&node.address) {
             list.push(node.address.clone());
@@ -79,7 +84,32 @@ pub fn remove(root: &mut ConfigGroup, file: &NetworkFile, node: &NodeEntry) -> O
         }
     })?;
     let organisation = file.organisation(&node.organisation)?;
-    addresses(root, &organisation.name, |list| list.retain(|other| *other != node.address))
+    addresses(root, &organisation.name, |list| list.retain(|other| *other != node.address))?;
+    // Its addresses are an organisation's own matter, but whether it orders at all is the others'.
+    if let Some(section) = root.groups.get_mut(ORDERER).filter(|_| file.is_host()) {
+        section
+            .groups
+            .retain(|_, it| it.values.get(ENDPOINTS).is_none_or(|it| !it.value.is_empty()));
+    }
+    Ok(())
+}
+
+/// Gives a member a place among those who order, with the MSP that it transacts with.
+fn let_order(root: &mut ConfigGroup, name: &str, msp_id: &str) -> Outcome<()> {
+    let msp = root.groups.get(APPLICATION).and_then(|it| it.groups.get(name)?.values.get("MSP"));
+    let msp = msp.and_then(|msp| MspConfig::decode(msp.value.clone()).ok());
+    let msp = msp.ok_or_else(|| {
+        Failure::new(Code::ConfigMember, format!("{name} is no member of the channel"))
+    })?;
+    let spec = OrganizationSpec::orderer(name, msp_id, msp, Vec::new());
+    let group = spec.map_err(|error| Failure::new(Code::ConfigFile, error))?.group();
+    root.groups
+        .entry(ORDERER.to_owned())
+        .or_default()
+        .groups
+        .entry(name.to_owned())
+        .or_insert(group);
+    Ok(())
 }
 
 /// Names another port wherever an orderer of `organisation` is reached at `from`.
@@ -99,7 +129,7 @@ pub(crate) fn readdress(
     })
 }
 
-fn edit(
+pub(crate) fn edit(
     root: &mut ConfigGroup,
     change: impl FnOnce(&mut Vec<Consenter>) -> Outcome<()>,
 ) -> Outcome<()> {

@@ -11,6 +11,7 @@ use carecord_proto::common::{ConfigUpdateEnvelope, Envelope};
 use carecord_proto::envelope::Opened;
 use prost::Message;
 
+use super::organisation::{APPLICATION, MEMBERS};
 use crate::codes::Code;
 use crate::error::Failure;
 
@@ -79,6 +80,9 @@ fn organisations(
     let own = parts.get(2).copied();
     let mut names = BTreeSet::new();
     let root = bundle.config().channel_group.as_ref();
+    let group = section.and_then(|name| root?.groups.get(name));
+    let is_for_members = group.is_some_and(|group| group.mod_policy == MEMBERS);
+    let section = if is_for_members { Some(APPLICATION) } else { section };
     for name in SECTIONS.into_iter().filter(|name| section.is_none_or(|section| section == *name)) {
         let groups = root.and_then(|root| root.groups.get(name)).map(|group| &group.groups);
         for organisation in groups.into_iter().flatten().map(|(organisation, _)| organisation) {

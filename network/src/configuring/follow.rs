@@ -79,8 +79,7 @@ pub async fn find(
     deadline: Instant,
 ) -> Outcome<Changed> {
     loop {
-        for name in &channel.orderers {
-            let Ok(node) = session.file().node(name) else { continue };
+        for node in super::orderers_of(session, channel).await? {
             let own = session.file().admin(&node.organisation).ok();
             for reader in [Some(user), own].into_iter().flatten() {
                 let seen = look(session, node, reader, channel, envelope, before).await;

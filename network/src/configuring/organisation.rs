@@ -15,6 +15,10 @@ use crate::state::{NetworkFile, OrganisationEntry};
 
 /// The section of those who transact.
 pub const APPLICATION: &str = "Application";
+/// The section of those who order.
+pub const ORDERER: &str = "Orderer";
+/// The policy of most members' administrators.
+pub const MEMBERS: &str = "/Channel/Application/Admins";
 const GROUP: &str = "common.ConfigGroup";
 
 /// The definition of an organisation of this folder: what others need to let it in, no secret in it.

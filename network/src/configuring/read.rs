@@ -1,9 +1,10 @@
 //! The configuration in force, read from an orderer and believed only as far as it can be verified.
 //!
 //! The first block is the one in the network's folder. From there every configuration block must be signed as the
-//! configuration before it asks, and be what its own update leads to.
+//! configuration before it asks, and be what its own update leads to. A host goes on from the newest that it has kept.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use carecord_blocks::verify::BlockVerifier;
 use carecord_channel::Bundle;
@@ -15,7 +16,10 @@ use crate::chain::{Range, stream_as};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
-use crate::state::{ChannelEntry, NodeEntry, UserEntry};
+use crate::state::{ChannelEntry, NodeEntry, UserEntry, host};
+
+/// How long a command waits to hear of new members before it goes on with those that are known.
+const FOLLOWING: Duration = Duration::from_secs(2);
 
 /// A channel's configuration in force.
 #[derive(Debug, Clone)]
@@ -30,20 +34,83 @@ pub struct Current {
     pub bundle: Arc<Bundle>,
 }
 
-/// Reads the configuration as `user` from the first orderer of `channel` that answers.
+/// Reads the configuration as `user` from the first orderer of `channel` that answers; a host asks peers too.
 pub async fn current(
     session: &Session,
     channel: &ChannelEntry,
     user: &UserEntry,
 ) -> Outcome<Current> {
+    let known = known(session, channel)?;
+    let newer = after(session, channel, user, &known).await?;
+    Ok(kept(session, channel, newer).unwrap_or(known))
+}
+
+/// Every configuration that the channel has had, the first one first.
+pub async fn history(
+    session: &Session,
+    channel: &ChannelEntry,
+    user: &UserEntry,
+) -> Outcome<Vec<Current>> {
+    let first = Current::first(genesis(channel)?)?;
+    let later = after(session, channel, user, &first).await?;
+    Ok([vec![first], later].concat())
+}
+
+/// Lets a host learn from its own organisation's peer who the members are by now. If that fails they are who they were.
+pub async fn follow(session: &Session) {
+    let file = session.file();
+    let Ok(user) = file.reader("") else { return };
+    let Ok(node) = file.peer_of(&user.organisation) else { return };
+    let each = file.channels.iter().map(|channel| async move {
+        let reader = Reader { session, node, user, channel };
+        kept(session, channel, reader.after(&known(session, channel).ok()?).await.ok()?)
+    });
+    let _ = tokio::time::timeout(FOLLOWING, futures::future::join_all(each)).await;
+}
+
+fn known(session: &Session, channel: &ChannelEntry) -> Outcome<Current> {
+    if !session.file().is_host() {
+        return Current::first(genesis(channel)?);
+    }
+    let (block, bundle) = host::newest_kept(&channel.genesis_file)?;
+    Ok(Current {
+        channel: channel.name.clone(),
+        number: block::number(&block),
+        block,
+        bundle: Arc::new(bundle),
+    })
+}
+
+/// The last of `newer`. What a host cannot keep of them it reads again the next time.
+fn kept(session: &Session, channel: &ChannelEntry, mut newer: Vec<Current>) -> Option<Current> {
+    if session.file().is_host() {
+        let _ = newer.iter().try_for_each(|it| super::keep(&channel.genesis_file, it));
+    }
+    newer.pop()
+}
+
+/// The configurations that have followed `known`.
+async fn after(
+    session: &Session,
+    channel: &ChannelEntry,
+    user: &UserEntry,
+    known: &Current,
+) -> Outcome<Vec<Current>> {
+    let mut nodes = super::orderers_of(session, channel).await?;
+    // Orderers without a leader deliver nothing.
+    nodes.extend(session.file().nodes_of("peer").filter(|_| session.file().is_host()));
     let mut failed: Option<Failure> = None;
-    for name in &channel.orderers {
-        match from(session, session.file().node(name)?, user, channel).await {
-            Ok(current) => return Ok(current),
+    for node in nodes {
+        let reader = Reader { session, node, user, channel };
+        match reader.after(known).await {
+            Ok(newer) => return Ok(newer),
             // One that is away may know what the others do not, so that is what is told.
             Err(failure) if is_absence(&failure) => {
                 let known = failed.filter(|known| known.code() != Code::NoBlock.text());
                 failed = Some(known.unwrap_or(failure));
+            }
+            Err(failure) if failure.code() == Code::ConfigUnverified.text() => {
+                return Err(reader.compared(failure).await);
             }
             Err(failure) => return Err(failure),
         }
@@ -83,53 +150,6 @@ pub async fn join_block(
     }
 }
 
-async fn from(
-    session: &Session,
-    node: &NodeEntry,
-    user: &UserEntry,
-    channel: &ChannelEntry,
-) -> Outcome<Current> {
-    let reader = Reader { session, node, user, channel: &channel.name };
-    match followed(&reader, channel).await {
-        Err(failure) if failure.code() == Code::ConfigUnverified.text() => {
-            Err(reader.compared(failure, channel).await)
-        }
-        followed => followed,
-    }
-}
-
-async fn followed(reader: &Reader<'_>, channel: &ChannelEntry) -> Outcome<Current> {
-    let newest = reader.newest().await?;
-    // From the newest configuration back to the first block, then forward again with the rules of each.
-    let mut blocks = Vec::new();
-    let mut number = reader.last_config(&newest)?;
-    while number > 0 {
-        blocks.push((number, reader.block(number).await?));
-        let before = reader.last_config(&reader.block(number - 1).await?)?;
-        if before >= number {
-            return Err(reader.refused("configuration blocks do not lead to the first block"));
-        }
-        number = before;
-    }
-    let genesis = genesis(channel)?;
-    let bundle = Bundle::from_block(&genesis).map_err(|error| reader.refused(error))?;
-    let mut current = Current {
-        channel: channel.name.clone(),
-        number: 0,
-        block: genesis,
-        bundle: Arc::new(bundle),
-    };
-    for (number, block) in blocks.into_iter().rev() {
-        current = current.next(number, block).map_err(|reason| reader.refused(reason))?;
-    }
-    if block::number(&newest) > 0 {
-        BlockVerifier::new(Arc::clone(&current.bundle))
-            .verify_signatures(&newest)
-            .map_err(|error| reader.refused(error))?;
-    }
-    Ok(current)
-}
-
 /// The first block as the network's folder has it.
 pub fn genesis(channel: &ChannelEntry) -> Outcome<Block> {
     let path = &channel.genesis_file;
@@ -142,8 +162,20 @@ pub fn genesis(channel: &ChannelEntry) -> Outcome<Block> {
 // === impl Current ===
 
 impl Current {
+    /// That of a first block.
+    pub fn first(block: Block) -> Outcome<Self> {
+        let bundle =
+            Bundle::from_block(&block).map_err(|error| Failure::new(Code::Genesis, error))?;
+        Ok(Self {
+            channel: bundle.channel_id().to_owned(),
+            number: 0,
+            block,
+            bundle: Arc::new(bundle),
+        })
+    }
+
     /// The configuration that `block` puts in this one's place.
-    fn next(&self, number: u64, block: Block) -> Result<Self, String> {
+    pub(crate) fn next(&self, number: u64, block: Block) -> Result<Self, String> {
         BlockVerifier::new(Arc::clone(&self.bundle))
             .verify(&block, number, None)
             .map_err(|error| error.to_string())?;
@@ -159,12 +191,41 @@ struct Reader<'a> {
     session: &'a Session,
     node: &'a NodeEntry,
     user: &'a UserEntry,
-    channel: &'a str,
+    channel: &'a ChannelEntry,
 }
 
 // === impl Reader ===
 
 impl Reader<'_> {
+    /// From the newest configuration back to `known`, then forward again with the rules of each.
+    async fn after(&self, known: &Current) -> Outcome<Vec<Current>> {
+        let newest = self.newest().await?;
+        let (mut blocks, mut number) = (Vec::new(), self.last_config(&newest)?);
+        if number < known.number {
+            return Ok(Vec::new());
+        }
+        while number > known.number {
+            blocks.push((number, self.block(number).await?));
+            let before = self.last_config(&self.block(number - 1).await?)?;
+            if before >= number {
+                return Err(self.refused("configuration blocks do not lead to the first block"));
+            }
+            number = before;
+        }
+        let mut newer: Vec<Current> = Vec::new();
+        for (number, block) in blocks.into_iter().rev() {
+            let next = newer.last().unwrap_or(known).next(number, block);
+            newer.push(next.map_err(|reason| self.refused(reason))?);
+        }
+        // A configuration block is signed under the one before it, whose signer it may put out.
+        let last = newer.last().unwrap_or(known);
+        if block::number(&newest) > last.number {
+            let verifier = BlockVerifier::new(Arc::clone(&last.bundle));
+            verifier.verify_signatures(&newest).map_err(|error| self.refused(error))?;
+        }
+        Ok(newer)
+    }
+
     async fn newest(&self) -> Outcome<Block> {
         self.one(Range::Newest).await
     }
@@ -179,7 +240,7 @@ impl Reader<'_> {
             found = Some(block);
             Ok(())
         };
-        stream_as(self.session, self.node, self.user, self.channel, range, each).await?;
+        stream_as(self.session, self.node, self.user, &self.channel.name, range, each).await?;
         found.ok_or_else(|| {
             Failure::new(Code::Deliver, "the node sent no block").at(&self.node.name)
         })
@@ -190,7 +251,8 @@ impl Reader<'_> {
     }
 
     /// The same failure; if the node's first block is not the folder's, it says so.
-    async fn compared(&self, failure: Failure, channel: &ChannelEntry) -> Failure {
+    async fn compared(&self, failure: Failure) -> Failure {
+        let channel = self.channel;
         let (Ok(ours), Ok(theirs)) = (genesis(channel), self.block(0).await) else {
             return failure;
         };
@@ -208,7 +270,7 @@ impl Reader<'_> {
     fn refused(&self, reason: impl std::fmt::Display) -> Failure {
         let cause = format!(
             "the configuration of channel {} is not to be believed: {reason}",
-            self.channel
+            self.channel.name
         );
         Failure::new(Code::ConfigUnverified, cause).at(&self.node.name)
     }

@@ -45,8 +45,8 @@ pub async fn submit(
     let mut last: Option<Failure> = None;
     let deadline = Instant::now() + LEADERLESS;
     while Instant::now() < deadline {
-        for name in &channel.orderers {
-            match broadcast(session, session.file().node(name)?, user, envelope).await {
+        for node in super::orderers_of(session, channel).await? {
+            match broadcast(session, node, user, envelope).await {
                 Ok(()) => return Ok(()),
                 Err(failure) if is_passing(&failure) => last = Some(failure),
                 Err(failure) if is_conflict(&failure) => {

@@ -35,11 +35,13 @@ pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()>
     let server = Server::new(cas).map_err(failure)?;
     let identity = config.identity()?;
     let beside = observed.serve(config, &identity, "ca", health).await?;
+    let address = config.client_listen();
+    let listener = TcpListener::bind(address).await.map_err(|error| listen(address, &error))?;
     let service = Service { shown: identity.clone() };
     let node = (&service as &dyn Renewable, &service.shown, beside.as_slice());
     tokio::select! {
         ended = watch::until_end(config, node, &Vec::new, &observed.certificates) => ended,
-        ended = serve(config, server, identity) => ended,
+        ended = serve(config, listener, server, identity) => ended,
     }
 }
 
@@ -66,15 +68,17 @@ impl Renewable for Service {
 }
 
 /// Answers under the certificate in force; requests under way go on when it is exchanged.
-async fn serve(config: &NodeConfig, server: Server, identity: TlsIdentity) -> Outcome<()> {
+async fn serve(
+    config: &NodeConfig,
+    listener: TcpListener,
+    server: Server,
+    identity: TlsIdentity,
+) -> Outcome<()> {
     let routes = Arc::new(server).routes();
     // Callers prove who they are by secret or token, so TLS asks for no certificate.
     let none: [&[u8]; 0] = [];
     let tls = ServerTls::http(identity, ClientAuth::Off, &none)
         .map_err(|error| unusable(&config.tls.certificate, &error))?;
-    let listener = TcpListener::bind(&config.address)
-        .await
-        .map_err(|error| listen(&config.address, &error))?;
     tracing::info!(address = %config.address, cas = config.cas.len(), "membership service answers");
     carecord_monitoring::operations::serve(listener, Some(tls.source()), routes).await;
     Ok(())

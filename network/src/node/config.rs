@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use carecord_ca::service::CaConfig;
 use serde::{Deserialize, Serialize};
 
+use super::Kind;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
-const COMMENT: &str =
-    "# Configuration of one node. Paths are absolute; `carecord node run` reads this file.\n\n";
+const COMMENT: &str = "# Configuration of one node; `carecord node run` reads this file.\n\n";
 
 /// What a node needs to know before it reads its channels.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,6 +18,12 @@ const COMMENT: &str =
 pub struct NodeConfig {
     /// Name, for logs.
     pub name: String,
+    /// What it runs as, where the command does not say.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<Kind>,
+    /// Where relative paths begin, seen from this file's folder: a host's folder, which can so be moved.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub root: Option<PathBuf>,
     /// MSP id of its organisation.
     pub msp_id: String,
     /// Its local MSP: certificate, key, CAs.
@@ -26,9 +32,18 @@ pub struct NodeConfig {
     pub data_dir: PathBuf,
     /// Where clients reach it, `host:port`.
     pub address: String,
+    /// Where it listens for them, if not at `address`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub listen: Option<String>,
     /// Where the other orderers reach it, if not at `address`; orderers only.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_address: Option<String>,
+    /// Where it listens for those, if not at `cluster_address`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cluster_listen: Option<String>,
+    /// Connections at once from one address, which all people behind one NAT share; peers only.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub connections_per_address: Option<usize>,
     /// Where metrics and health are served.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operations_address: Option<String>,
@@ -171,9 +186,10 @@ impl NodeConfig {
             }
             _ => Failure::file(path, &error),
         })?;
-        Self::parse(&text).map_err(|(line, message)| {
+        let config = Self::parse(&text).map_err(|(line, message)| {
             Failure::new(Code::NodeConfig, message).at(format!("{}:{line}", path.display()))
-        })
+        })?;
+        config.rooted(path)
     }
 
     /// Reads the text; on failure the line and what is wrong there.
@@ -189,6 +205,11 @@ impl NodeConfig {
     pub fn of_ca(name: &str, msp_id: &str, address: &str, ca: CaConfig) -> Self {
         Self {
             name: name.to_owned(),
+            role: None,
+            root: None,
+            listen: None,
+            cluster_listen: None,
+            connections_per_address: None,
             msp_id: msp_id.to_owned(),
             msp_dir: PathBuf::new(),
             data_dir: PathBuf::new(),
@@ -245,6 +266,11 @@ mod tests {
     fn example() -> NodeConfig {
         NodeConfig {
             name: "orderer1".to_owned(),
+            role: Some(Kind::Orderer),
+            root: None,
+            listen: Some("0.0.0.0:7050".to_owned()),
+            cluster_listen: None,
+            connections_per_address: None,
             msp_id: "OrdererMSP".to_owned(),
             msp_dir: "/n/msp".into(),
             data_dir: "/n/data".into(),

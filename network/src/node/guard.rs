@@ -58,7 +58,7 @@ impl NodeConfig {
     }
 
     /// The signer of the MSP folder, if it is a living identity of that MSP, and no person's.
-    pub(super) fn judged_signer(&self) -> Outcome<(SigningIdentity, Msp)> {
+    pub(crate) fn judged_signer(&self) -> Outcome<(SigningIdentity, Msp)> {
         let refused = |error: &dyn std::fmt::Display| unusable(&self.msp_dir, error);
         let signer = keystore::load_signing_identity(&self.msp_dir, &self.msp_id);
         let signer = signer.map_err(|error| refused(&error))?;

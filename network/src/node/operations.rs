@@ -10,13 +10,9 @@ use super::config::{NodeConfig, OperationsTlsConfig};
 use super::listener::ListenerTls;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::version::revision;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
-/// What the builder said; a packager sets it, a build from a work tree may have changes that no revision names.
-const REVISION: &str = match option_env!("CARECORD_REVISION") {
-    Some(revision) => revision,
-    None => "unknown",
-};
 /// The compiler, as `build.rs` has asked it.
 const RUSTC: &str = env!("CARECORD_RUSTC");
 
@@ -33,7 +29,7 @@ impl Observed {
     /// Sets up logging as the configuration says.
     pub(super) fn new(config: &NodeConfig) -> Outcome<Self> {
         let registry = Registry::new();
-        registry.tell_build(VERSION, REVISION, RUSTC);
+        registry.tell_build(VERSION, revision(), RUSTC);
         registry.tell_disk(&config.data_dir);
         carecord_monitoring::stages::keep();
         let format = match config.log.format.as_str() {
@@ -65,7 +61,7 @@ impl Observed {
             registry: self.registry.clone(),
             logspec: self.logspec.clone(),
             health: vec![(component.to_owned(), health)],
-            version: Version { commit: REVISION.to_owned(), version: VERSION.to_owned() },
+            version: Version { commit: revision().to_owned(), version: VERSION.to_owned() },
         };
         // A certificate is asked for; what needs one is refused without.
         let of = |tls: &OperationsTlsConfig| {

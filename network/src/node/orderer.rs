@@ -114,9 +114,9 @@ fn orderer_config(config: &NodeConfig, identity: &TlsIdentity) -> Outcome<Config
     Ok(Config {
         name: config.name.clone(),
         data: config.data_dir.clone(),
-        client_listen: config.address.clone(),
+        client_listen: config.client_listen().to_owned(),
         client_tls,
-        cluster_listen: config.cluster_address.as_ref().unwrap_or(&config.address).clone(),
+        cluster_listen: config.consenter_listen().to_owned(),
         cluster_tls,
         own: Arc::new(own),
         signer: Arc::new(config.judged_signer()?.0),

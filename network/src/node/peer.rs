@@ -1,22 +1,25 @@
 //! A peer: from its configuration to [`carecord_peer::Peer`].
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use carecord_comm::{ClientAuth, TlsIdentity};
 use carecord_monitoring::PeerMetrics;
 use carecord_msp::{Msp, Signer};
-use carecord_peer::{Peer, PeerConfig, PeerTls};
+use carecord_peer::{Peer, PeerConfig, PeerTls, RemoteNode};
 use carecord_proto::block;
 
 use super::config::NodeConfig;
 use super::operations::Observed;
 use super::reload::Renewable;
 use super::{vault, watch};
-use crate::chaincodes;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
+use crate::snapshots::LEDGERS;
+use crate::state::host;
+use crate::{chaincodes, configuring};
 
 /// How long calls under way may go on while the peer stops.
 const GRACE: Duration = Duration::from_secs(2);
@@ -78,6 +81,12 @@ fn peer_config(
     };
     let mut peer =
         PeerConfig::new(&config.address, &config.data_dir, Arc::new(signer), Arc::new(msp));
+    config.client_listen().clone_into(&mut peer.listen);
+    peer.orderers =
+        config.channels.iter().flat_map(|genesis| newest_orderers(config, genesis)).collect();
+    if let Some(connections) = config.connections_per_address {
+        peer.limits.connections_per_address = connections;
+    }
     peer.tls = Some(PeerTls {
         identity: identity.clone(),
         client_auth,
@@ -87,6 +96,24 @@ fn peer_config(
     peer.chaincode_values = config.chaincode_values.clone();
     peer.metrics = PeerMetrics::new(observed.registry.clone());
     Ok(peer)
+}
+
+/// For a peer that begins with the first block: those that it names may all have been replaced since.
+fn newest_orderers(config: &NodeConfig, genesis_file: &Path) -> Vec<RemoteNode> {
+    let Ok((block, bundle)) = host::newest_kept(genesis_file) else { return Vec::new() };
+    if block::number(&block) == 0
+        || config.data_dir.join(LEDGERS).join(bundle.channel_id()).exists()
+    {
+        return Vec::new();
+    }
+    let endpoints = bundle.orderer().into_iter().flat_map(|orderer| orderer.endpoints());
+    let nodes = endpoints.map(|(organisation, address)| RemoteNode {
+        msp_id: organisation.msp_id.clone(),
+        address: address.to_owned(),
+        tls_roots: configuring::tls_cas(&bundle, &organisation.msp_id),
+        server_name: None,
+    });
+    nodes.collect()
 }
 
 fn failed(config: &NodeConfig, error: &carecord_peer::Error) -> Failure {

@@ -35,7 +35,7 @@ fn connect(config: &NodeConfig, shown: TlsIdentity) -> io::Result<()> {
         return Ok(());
     }
     let name = guard::hosts(&shown).into_iter().next().unwrap_or_default().replace('*', "node");
-    let address = config.address.to_socket_addrs()?.next();
+    let address = config.client_listen().to_socket_addrs()?.next();
     let stream =
         TcpStream::connect_timeout(&address.ok_or(io::ErrorKind::AddrNotAvailable)?, PATIENCE)?;
     stream.set_read_timeout(Some(PATIENCE))?;

@@ -14,7 +14,10 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 /// What a process runs as.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum, serde::Serialize, serde::Deserialize,
+)]
+#[serde(rename_all = "lowercase")]
 pub enum Kind {
     /// An ordering node.
     Orderer,
@@ -31,6 +34,7 @@ const IDLE_THREAD: Duration = Duration::from_secs(1);
 pub fn run(kind: Kind, path: &Path) -> Outcome<()> {
     let config = NodeConfig::load(path)?;
     let observed = Observed::new(&config)?;
+    carecord_comm::Introduction::tell_version(crate::version::text());
     let runtime = runtime(config.threads)
         .map_err(|error| Failure::new(Code::NodeConfig, error).at(path.display()))?;
     let ended = runtime.block_on(match kind {

@@ -161,7 +161,7 @@ pub fn exchange(root: &mut ConfigGroup, old: &[Vec<u8>], new: &Bytes) -> Outcome
 }
 
 /// The certificates by which the channel knows the consenter at `address`; the node's files may hold others by now.
-fn named_at(root: &mut ConfigGroup, address: &str) -> Outcome<Vec<Vec<u8>>> {
+pub(super) fn named_at(root: &mut ConfigGroup, address: &str) -> Outcome<Vec<Vec<u8>>> {
     let consenters = decoded(consensus(root)?)?.1.consenters.into_iter();
     let there = consenters.filter(|it| format!("{}:{}", it.host, it.port) == address);
     Ok(there.flat_map(|it| [it.client_tls_cert.to_vec(), it.server_tls_cert.to_vec()]).collect())

@@ -100,7 +100,10 @@ impl Tip {
         if last_config > number {
             return Err(reason(format!("last configuration block {last_config} is above it")));
         }
-        check_consenters(&self.consenters, &consenters, block::is_config(block)).map_err(reason)?;
+        let is_config = block::is_config(block);
+        if !(is_config && begins_anew(&self.consenters, &consenters)) {
+            check_consenters(&self.consenters, &consenters, is_config).map_err(reason)?;
+        }
         let hash = block::header_hash(header);
         Ok(Self { number, hash, raft_index: consenters.raft_index, last_config, consenters })
     }
@@ -112,8 +115,17 @@ impl Tip {
             let number = tip.number;
             return Err(ChainError::RaftIndex { number, expected: index, found: tip.raft_index });
         }
+        // No log of Raft holds a new beginning.
+        check_consenters(&self.consenters, &tip.consenters, true)
+            .map_err(|reason| ChainError::Metadata { number: tip.number, reason })?;
         Ok(tip)
     }
+}
+
+/// Whether one new consenter takes the place of all, as after a lost majority (decision 30).
+fn begins_anew(before: &BlockMetadata, after: &BlockMetadata) -> bool {
+    let fresh = before.next_consenter_id;
+    after.consenter_ids == [fresh] && Some(after.next_consenter_id) == fresh.checked_add(1)
 }
 
 /// Only a configuration block changes who orders, one consenter at a time, and an id is never used twice.

@@ -88,7 +88,8 @@ impl Life {
         let params = ChannelParams::from_bundle(&Bundle::from_block(&block)?)?;
         let mut config = carecord_consensus::Config::new(own, rand::random());
         config.acknowledge = self.host.config.acknowledge;
-        shared.greeting.begin(own, restored.term(), restored.log_end());
+        let first_block = shared.log.header_hash(0)?.ok_or(Error::NoGenesis)?;
+        shared.greeting.begin(own, first_block, restored.term(), restored.log_end());
         let proven = is_proven(&restored);
         let entries = Box::new(Entries(Arc::clone(&shared.log)));
         let core = ChannelCore::new(config, params.clone(), restored, entries)?;

@@ -1,5 +1,6 @@
 //! What this node says of itself at the beginning of each stream to another consenter.
 
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
@@ -12,6 +13,8 @@ use crate::storage::Incarnation;
 #[derive(Debug)]
 pub(crate) struct Greeting {
     incarnation: Incarnation,
+    /// Its header hash, from when this node is a consenter.
+    first_block: OnceLock<Bytes>,
     /// 0 while this node is no consenter.
     own: AtomicU64,
     term: AtomicU64,
@@ -23,11 +26,18 @@ pub(crate) struct Greeting {
 impl Greeting {
     pub(crate) fn new(incarnation: Incarnation) -> Self {
         let zero = || AtomicU64::new(0);
-        Self { incarnation, own: zero(), term: zero(), log_end: zero() }
+        Self {
+            incarnation,
+            first_block: OnceLock::new(),
+            own: zero(),
+            term: zero(),
+            log_end: zero(),
+        }
     }
 
     /// This node takes part as `own` from now on.
-    pub(crate) fn begin(&self, own: NodeId, term: u64, log_end: u64) {
+    pub(crate) fn begin(&self, own: NodeId, first_block: Bytes, term: u64, log_end: u64) {
+        self.first_block.get_or_init(|| first_block);
         self.note(term, log_end);
         self.own.store(own, Ordering::Release);
     }
@@ -48,6 +58,12 @@ impl Greeting {
         Some(self.own.load(Ordering::Acquire)).filter(|own| *own != 0)
     }
 
+    /// Whether `hello` is of a chain that has only its name in common with this one.
+    pub(crate) fn is_of_another_chain(&self, hello: &Hello) -> bool {
+        !hello.first_block.is_empty()
+            && self.first_block.get().is_some_and(|own| *own != hello.first_block)
+    }
+
     pub(crate) fn hello(&self, to: NodeId) -> Option<Hello> {
         Some(Hello {
             from: self.own()?,
@@ -55,6 +71,7 @@ impl Greeting {
             incarnation: Bytes::copy_from_slice(self.incarnation.bytes()),
             term: self.term.load(Ordering::Acquire),
             log_end: self.log_end.load(Ordering::Acquire),
+            first_block: self.first_block.get().cloned().unwrap_or_default(),
         })
     }
 }

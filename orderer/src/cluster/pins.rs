@@ -126,7 +126,7 @@ mod tests {
 
     fn hello(from: NodeId, incarnation: u8, term: u64, log_end: u64) -> Hello {
         let incarnation = vec![incarnation; 16].into();
-        Hello { from, to: 1, incarnation, term, log_end }
+        Hello { from, to: 1, incarnation, term, log_end, ..Hello::default() }
     }
 
     fn folder(dir: &tempfile::TempDir) -> Folder {

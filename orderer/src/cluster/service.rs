@@ -246,10 +246,17 @@ fn judge(channel: &ChannelHandle, from: NodeId, hello: &Hello) -> (Verdict, Stri
     let Some(own) = shared.greeting.own() else {
         return (Verdict::NotHere, "this node follows and takes no part in consensus".to_owned());
     };
+    let name = channel.name();
+    if shared.greeting.is_of_another_chain(hello) {
+        let address = channel.members().get(from).map(|it| it.address.clone()).unwrap_or_default();
+        let info = format!(
+            "the orderer at {address} has another first block of channel {name}; `carecord network status` tells whose is the odd one"
+        );
+        return (Verdict::NotHere, info);
+    }
     if hello.from != from || hello.to != own {
         return (Verdict::Stranger, "node id mismatch".to_owned());
     }
-    let name = channel.name();
     match shared.pins.check(hello) {
         Err(error) => (Verdict::NotHere, error.to_string()),
         Ok(Verdict::OtherData) => (

@@ -5,9 +5,10 @@
 //! <data>/.joining/<channel>/  being made; swept at the start
 //! <data>/.removing/<channel>/ removed, its bytes on their way out; swept at the start
 //! <data>/.removed/<channel>   removed on purpose: the node's own configuration does not bring it back
+//! <data>/.before/…            what there was before a recovery; nobody reads it
 //! ```
 //!
-//! No channel's name begins with a dot, so none of the last three can be a channel.
+//! No channel's name begins with a dot, so none of the last four can be a channel.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -24,6 +25,7 @@ use crate::Error;
 const JOINING: &str = ".joining";
 const REMOVING: &str = ".removing";
 const REMOVED: &str = ".removed";
+const BEFORE: &str = ".before";
 /// The block that a channel is joined by, while blocks below it are missing.
 const JOIN_BLOCK: &str = "join.block";
 
@@ -73,20 +75,43 @@ impl Folders {
         if folder.0.is_dir() {
             return Ok(folder);
         }
-        let making = Folder(self.data.join(JOINING).join(channel));
-        if making.0.exists() {
-            fs::remove_dir_all(&making.0).map_err(|source| disk(&making.0, source))?;
-        }
-        fs::create_dir_all(&making.0).map_err(|source| disk(&making.0, source))?;
+        let making = self.draft(channel)?;
         match block::number(first) {
             0 => super::begin(&making.0, first)?,
             _ => making.write(JOIN_BLOCK, &first.encode_to_vec())?,
         }
-        making.incarnation()?;
-        self.forget_removal(channel)?;
-        fs::rename(&making.0, &folder.0).map_err(|source| disk(&folder.0, source))?;
-        sync(&self.data)?;
+        self.place(channel, &making)?;
         Ok(folder)
+    }
+
+    /// An empty folder that is to become the channel's.
+    pub(crate) fn draft(&self, channel: &str) -> Result<Folder, Error> {
+        check_channel_id(channel)?;
+        let draft = self.data.join(JOINING).join(channel);
+        if draft.exists() {
+            delete(&draft)?;
+        }
+        fs::create_dir_all(&draft).map_err(|source| disk(&draft, source))?;
+        Ok(Folder(draft))
+    }
+
+    /// Puts `draft` in the place of the channel's folder, which is kept as what there was before block `number`.
+    pub(crate) fn exchange(&self, channel: &str, draft: &Folder, number: u64) -> Result<(), Error> {
+        let (old, before) = (self.folder(channel)?.0, self.data.join(BEFORE));
+        if old.is_dir() {
+            let kept = before.join(format!("{channel}-{number}-{}", Incarnation::random()));
+            let moved = fs::create_dir_all(&before).and_then(|()| fs::rename(&old, &kept));
+            moved.map_err(|source| disk(&kept, source))?;
+        }
+        self.place(channel, draft)
+    }
+
+    fn place(&self, channel: &str, draft: &Folder) -> Result<(), Error> {
+        let folder = self.folder(channel)?.0;
+        draft.incarnation()?;
+        self.forget_removal(channel)?;
+        fs::rename(&draft.0, &folder).map_err(|source| disk(&folder, source))?;
+        sync(&self.data)
     }
 
     /// Takes a channel's data away: after this call it is gone, whatever happens. Its bytes lie in the folder that is

@@ -95,6 +95,28 @@ codes! {
     Genesis = "CR-NET-023", Failed;
     /// Some nodes are down or differ.
     Unhealthy = "CR-NET-024", Failed;
+    /// The words that were heard are not those of the file.
+    Words = "CR-JOI-001", Denied;
+    /// A network's file does not have this organisation as its card has it.
+    NotAsOnCard = "CR-JOI-002", Denied;
+    /// Two cards have a name, an id or an address in common.
+    CardsClash = "CR-JOI-003", Usage;
+    /// A card, a network's file or an invitation is damaged, edited or of another version.
+    Unreadable = "CR-JOI-004", Usage;
+    /// Keys were given where a public file belongs.
+    PrivateKey = "CR-JOI-005", Usage;
+    /// The host is on another channel of this name.
+    OtherChannel = "CR-JOI-006", Conflict;
+    /// An address is of no use to others.
+    UselessAddress = "CR-JOI-007", Usage;
+    /// The organisation has left the channel.
+    HasLeft = "CR-JOI-008", Denied;
+    /// Other members are still missing.
+    Waiting = "CR-JOI-009", Timeout;
+    /// The folder is a host's and the command is for whole networks, or the other way round.
+    OtherForm = "CR-JOI-010", Usage;
+    /// A channel cannot go on from this snapshot.
+    Recovery = "CR-JOI-011", Failed;
     /// An argument is not usable.
     Argument = "CR-CLI-001", Usage;
     /// The network has no such user, node, channel or chaincode.

@@ -10,6 +10,7 @@ pub mod chain;
 pub mod clock;
 pub mod codes;
 pub mod commands;
+pub mod contacts;
 pub mod error;
 pub mod output;
 pub mod session;

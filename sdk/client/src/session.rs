@@ -48,7 +48,12 @@ impl Session {
     pub fn open(dir: &Path) -> Outcome<Self> {
         let dir = NetworkDir::new(dir)?;
         let file = dir.read()?;
-        Ok(Self { dir, file, connections: Mutex::default(), carriers: Mutex::default() })
+        Ok(Self::of(dir, file))
+    }
+
+    /// The folder `dir` as if it held `file`.
+    pub fn of(dir: NetworkDir, file: NetworkFile) -> Self {
+        Self { dir, file, connections: Mutex::default(), carriers: Mutex::default() }
     }
 
     /// Its folder.
@@ -107,7 +112,7 @@ impl Session {
         }
         let first = self.file.peer_of(&user.organisation)?;
         self.file
-            .nodes_of("peer")
+            .peers()
             .filter(|peer| peer.organisation == first.organisation && peer.name != first.name)
             .try_fold(at(first)?, |gateway, peer| Ok(gateway.or_at(self.shared(peer, user)?)))
     }
@@ -115,7 +120,7 @@ impl Session {
 
 /// Whether something listens where a node should.
 pub fn takes_connections(node: &NodeEntry) -> bool {
-    let mut addresses = node.address.to_socket_addrs().into_iter().flatten();
+    let mut addresses = node.dialled().to_socket_addrs().into_iter().flatten();
     addresses.any(|address| TcpStream::connect_timeout(&address, PROBE).is_ok())
 }
 
@@ -128,7 +133,7 @@ fn dial_as(node: &NodeEntry, user: &UserEntry) -> Outcome<Channel> {
     let tls = ClientTls::new(&roots, Some(identity))
         .map_err(|error| unusable(&node.tls_ca_file, error))?;
     dial(&Endpoint {
-        address: node.address.clone(),
+        address: node.dialled().to_owned(),
         tls: Some(tls),
         server_name: Some(node.tls_server_name.clone()),
     })

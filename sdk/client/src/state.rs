@@ -1,11 +1,12 @@
 //! The folder of a network: `network.json`, and where everything else lies.
 //!
 //! Place in the flow: bring-up writes it, every other command reads it. `network.json` is an interface that scripts
-//! rely on; paths in it are absolute.
+//! rely on, in two forms: that of a whole network, with absolute paths, and that of one host among several, see [`host`].
 
-use std::fs::File;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+mod files;
+pub mod host;
+mod lookup;
+
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
@@ -13,12 +14,11 @@ use serde::{Deserialize, Serialize};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
-/// Version of the file's form; a reader refuses any other.
+pub use files::{alone, read_credential, read_text, replace_file, replace_secret};
+
+/// The form of a folder that holds a whole network.
 pub const SCHEMA: &str = "carecord.network/v1";
 const FILE: &str = "network.json";
-/// What a umask takes from is left to it.
-const PUBLIC_MODE: u32 = 0o666;
-const SECRET_MODE: u32 = 0o600;
 
 /// The folder of one network.
 #[derive(Debug, Clone)]
@@ -29,7 +29,7 @@ pub struct NetworkDir {
 /// Content of `network.json`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NetworkFile {
-    /// Always [`SCHEMA`].
+    /// [`SCHEMA`], or [`host::SCHEMA`].
     pub schema: String,
     /// Name of the network.
     pub name: String,
@@ -37,9 +37,9 @@ pub struct NetworkFile {
     pub version: String,
     /// When it was made, in seconds since 1970.
     pub created_unix_s: i64,
-    /// All organisations.
+    /// The organisations of this folder.
     pub organisations: Vec<OrganisationEntry>,
-    /// All nodes.
+    /// The nodes of this folder.
     pub nodes: Vec<NodeEntry>,
     /// All people, an `Admin` of each organisation among them.
     pub users: Vec<UserEntry>,
@@ -47,6 +47,9 @@ pub struct NetworkFile {
     pub channels: Vec<ChannelEntry>,
     /// All chaincodes of all channels.
     pub chaincodes: Vec<ChaincodeEntry>,
+    /// Who is on other hosts, as the channels' configurations tell.
+    #[serde(skip)]
+    pub others: host::Others,
 }
 
 /// An organisation.
@@ -67,7 +70,7 @@ pub struct OrganisationEntry {
 }
 
 /// A node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeEntry {
     /// Short name.
     pub name: String,
@@ -79,6 +82,9 @@ pub struct NodeEntry {
     pub msp_id: String,
     /// Where clients reach it, `host:port`.
     pub address: String,
+    /// Where commands on its own host reach it, if not at `address`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub local_address: Option<String>,
     /// Where the other orderers reach it, if not at `address`; orderers only.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cluster_address: Option<String>,
@@ -241,19 +247,23 @@ impl NetworkDir {
         let damaged = |reason: String| Failure::new(Code::NetworkFile, reason).at(path.display());
         let schema: SchemaOnly =
             serde_json::from_slice(&text).map_err(|error| damaged(error.to_string()))?;
-        if schema.schema != SCHEMA {
+        if ![SCHEMA, host::SCHEMA].contains(&schema.schema.as_str()) {
             return Err(damaged(format!(
-                "the form is {}, this version reads {SCHEMA}",
-                schema.schema
+                "the form is {}, this version reads {SCHEMA} and {}",
+                schema.schema,
+                host::SCHEMA
             ))
             .hint("use the version of carecord that made the network"));
         }
-        serde_json::from_slice(&text).map_err(|error| damaged(error.to_string()))
+        let file: NetworkFile =
+            serde_json::from_slice(&text).map_err(|error| damaged(error.to_string()))?;
+        if file.is_host() { self.completed(file) } else { Ok(file) }
     }
 
     /// Writes `network.json`, so that a crash leaves the old or the new one.
     pub fn write(&self, file: &NetworkFile) -> Outcome<()> {
-        let json = serde_json::to_vec_pretty(file).expect("names and paths have a JSON form");
+        let json = serde_json::to_vec_pretty(&self.own_part(file))
+            .expect("names and paths have a JSON form");
         replace_file(&self.network_file(), &json)
     }
 
@@ -276,6 +286,16 @@ struct SchemaOnly {
 // === impl NodeEntry ===
 
 impl NodeEntry {
+    /// Whether this folder has its files, and not another host.
+    pub fn is_here(&self) -> bool {
+        !self.config_file.as_os_str().is_empty()
+    }
+
+    /// Where this machine calls it.
+    pub fn dialled(&self) -> &str {
+        self.local_address.as_ref().unwrap_or(&self.address)
+    }
+
     /// URL of `path` at its operations service.
     pub fn operations_url(&self, path: &str) -> String {
         format!("{}://{}{path}", self.operations_scheme, self.operations_address)
@@ -295,197 +315,4 @@ impl NodeEntry {
 
 fn http() -> String {
     "http".to_owned()
-}
-
-// === impl NetworkFile ===
-
-impl NetworkFile {
-    /// The node named `name`.
-    pub fn node(&self, name: &str) -> Outcome<&NodeEntry> {
-        self.nodes
-            .iter()
-            .find(|node| node.name == name)
-            .ok_or_else(|| unknown("node", name, self.nodes.iter().map(|node| node.name.as_str())))
-    }
-
-    /// The person named `name`: plainly, or as `name@domain` or `name@Organisation`.
-    pub fn user(&self, name: &str) -> Outcome<&UserEntry> {
-        let plain = |user: &&UserEntry| user.name == name;
-        let with_organisation = |user: &&UserEntry| {
-            name.split_once('@').is_some_and(|(first, place)| {
-                user.name == first
-                    && self
-                        .organisations
-                        .iter()
-                        .filter(|organisation| organisation.name == user.organisation)
-                        .any(|organisation| {
-                            organisation.name == place || organisation.domain == place
-                        })
-            })
-        };
-        let namesakes: Vec<&UserEntry> = self.users.iter().filter(plain).collect();
-        match namesakes[..] {
-            [user] => return Ok(user),
-            [] => {}
-            _ => {
-                let names: Vec<String> =
-                    namesakes.iter().map(|user| self.full_name(user)).collect();
-                let cause = format!("several users have the name {name:?}");
-                return Err(Failure::new(Code::Argument, cause)
-                    .hint(format!("it is one of {}", names.join(", "))));
-            }
-        }
-        self.users.iter().find(with_organisation).ok_or_else(|| {
-            let names: Vec<String> = self.users.iter().map(|user| self.full_name(user)).collect();
-            unknown("user", name, names.iter().map(String::as_str))
-        })
-    }
-
-    /// The name that means `user` and nobody else: `name@Organisation` where several have the name.
-    pub fn full_name(&self, user: &UserEntry) -> String {
-        let namesakes = self.users.iter().filter(|other| other.name == user.name).count();
-        if namesakes < 2 {
-            user.name.clone()
-        } else {
-            format!("{}@{}", user.name, user.organisation)
-        }
-    }
-
-    /// The administrator of the organisation `name`.
-    pub fn admin(&self, organisation: &str) -> Outcome<&UserEntry> {
-        self.users
-            .iter()
-            .find(|user| user.admin && user.organisation == organisation)
-            .ok_or_else(|| unknown("administrator of", organisation, std::iter::empty()))
-    }
-
-    /// The organisation named `name`.
-    pub fn organisation(&self, name: &str) -> Outcome<&OrganisationEntry> {
-        let names = || self.organisations.iter().map(|organisation| organisation.name.as_str());
-        self.organisations
-            .iter()
-            .find(|organisation| organisation.name == name)
-            .ok_or_else(|| unknown("organisation", name, names()))
-    }
-
-    /// The channel named `name`, or the first if none is named.
-    pub fn channel(&self, name: Option<&str>) -> Outcome<&ChannelEntry> {
-        let names = || self.channels.iter().map(|channel| channel.name.as_str());
-        match name {
-            None => self.channels.first().ok_or_else(|| unknown("channel", "", names())),
-            Some(name) => self
-                .channels
-                .iter()
-                .find(|channel| channel.name == name)
-                .ok_or_else(|| unknown("channel", name, names())),
-        }
-    }
-
-    /// Nodes that run as `role`.
-    pub fn nodes_of<'a>(&'a self, role: &'a str) -> impl Iterator<Item = &'a NodeEntry> {
-        self.nodes.iter().filter(move |node| node.role == role)
-    }
-
-    /// The peers of a channel's members.
-    pub fn peers_on<'a>(
-        &'a self,
-        channel: &'a ChannelEntry,
-    ) -> impl Iterator<Item = &'a NodeEntry> {
-        self.nodes_of("peer").filter(|node| channel.organisations.contains(&node.organisation))
-    }
-
-    /// The first peer of the organisation `name`.
-    pub fn peer_of(&self, organisation: &str) -> Outcome<&NodeEntry> {
-        self.nodes_of("peer").find(|node| node.organisation == organisation).ok_or_else(|| {
-            unknown(
-                "peer of",
-                organisation,
-                self.nodes_of("peer").map(|node| node.organisation.as_str()),
-            )
-        })
-    }
-}
-
-/// Writes `bytes` beside `path`, syncs, and puts them in its place.
-pub fn replace_file(path: &Path, bytes: &[u8]) -> Outcome<()> {
-    replace(path, bytes, PUBLIC_MODE)
-}
-
-/// The same with what only the owner may read.
-pub fn replace_secret(path: &Path, bytes: &[u8]) -> Outcome<()> {
-    replace(path, bytes, SECRET_MODE)
-}
-
-fn replace(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
-    let failed = |error: std::io::Error| Failure::file(path, &error);
-    std::fs::create_dir_all(folder_of(path)).map_err(failed)?;
-    let draft = path.with_extension("new");
-    // Of somebody who was killed.
-    let _ = std::fs::remove_file(&draft);
-    let mut options = File::options();
-    let mut file = options.write(true).create_new(true).mode(mode).open(&draft).map_err(failed)?;
-    let written = file.write_all(bytes).and_then(|()| file.sync_all());
-    if let Err(error) = written.and_then(|()| std::fs::rename(&draft, path)) {
-        let _ = std::fs::remove_file(&draft);
-        return Err(failed(error));
-    }
-    File::open(folder_of(path)).and_then(|folder| folder.sync_all()).map_err(failed)
-}
-
-/// Keeps other commands that change files beside `path` waiting until the answer is dropped.
-pub fn alone(path: &Path) -> Outcome<File> {
-    let folder = folder_of(path);
-    let locked = File::open(folder).and_then(|file| file.lock().map(|()| file));
-    locked.map_err(|error| Failure::file(folder, &error))
-}
-
-fn folder_of(path: &Path) -> &Path {
-    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."))
-}
-
-/// Reads a text file that must be there.
-pub fn read_text(path: &Path) -> Outcome<String> {
-    std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))
-}
-
-/// Reads a certificate or key that must be there.
-pub fn read_credential(path: &Path) -> Outcome<Vec<u8>> {
-    // A pipe in its place would be waited for without end.
-    if std::fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
-        return Err(Failure::new(Code::Certificate, "this certificate or key is no regular file")
-            .at(path.display())
-            .hint("restore it from a backup"));
-    }
-    std::fs::read(path).map_err(|error| match error.kind() {
-        std::io::ErrorKind::NotFound => {
-            Failure::new(Code::Certificate, "this certificate or key is missing")
-                .at(path.display())
-                .hint("restore it from a backup, or make a new network in another folder")
-        }
-        _ => Failure::new(Code::Certificate, format!("this certificate or key cannot be read: {error}").to_lowercase())
-            .at(path.display())
-            .hint("let the user who runs carecord read it (ls -l shows whose it is), or restore it from a backup"),
-    })
-}
-
-fn unknown<'a>(what: &str, name: &str, known: impl Iterator<Item = &'a str>) -> Failure {
-    let known: Vec<&str> = known.collect();
-    let failure = Failure::new(Code::Unknown, format!("the network has no {what} {name:?}"));
-    if known.is_empty() {
-        return failure;
-    }
-    let all = format!("there is {}", known.join(", "));
-    match nearest(name, &known) {
-        Some(near) => failure.hint(format!("did you mean {near}? {all}")),
-        None => failure.hint(all),
-    }
-}
-
-/// The name that somebody who typed `name` most likely meant.
-fn nearest<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
-    /// Least likeness, of 1, that is worth a question.
-    const LIKENESS_MIN: f64 = 0.8;
-    let likeness = |other: &str| strsim::normalized_damerau_levenshtein(name, other);
-    let near = known.iter().max_by(|a, b| likeness(a).total_cmp(&likeness(b)))?;
-    (likeness(near) >= LIKENESS_MIN).then_some(near)
 }

@@ -19,6 +19,7 @@ use carecord_sdk::wrap::EncryptionKey;
 use sha2::{Digest, Sha256};
 
 use crate::codes::Code;
+use crate::contacts;
 use crate::error::{Failure, Outcome};
 use crate::session::{Session, from_sdk};
 use crate::state::{UserEntry, alone, read_credential, replace_secret};
@@ -152,11 +153,12 @@ impl Wallet {
         &self.id
     }
 
-    /// The id of the person that `name` means: a user of the network, or an id as it is.
+    /// The id of the person that `name` means: a user or a contact of this folder, or an id as it is.
     pub fn id_of(session: &Session, name: &str) -> Outcome<Id> {
-        match Id::new(name) {
-            Some(id) => Ok(id),
-            None => Ok(Self::open(session.file().user(name)?)?.id),
+        match (Id::new(name), session.file().user(name)) {
+            (Some(id), _) => Ok(id),
+            (None, Ok(user)) => Ok(Self::open(user)?.id),
+            (None, Err(unknown)) => contacts::read(session.dir())?.remove(name).ok_or(unknown),
         }
     }
 }
@@ -170,13 +172,14 @@ pub fn known_id(user: &UserEntry) -> Option<Id> {
 // === impl Session ===
 
 impl Session {
-    /// The names of all users whose wallets lie in this folder, by the ids that the ledger knows.
+    /// The names of this folder's contacts, and of all users whose wallets lie in it, by the ids that the ledger knows.
     pub fn names(&self) -> Names {
         let file = self.file();
         // Who got a new certificate is called by the first.
         let users = file.users.iter().rev();
         let named = users.filter_map(|user| Some((known_id(user)?, file.full_name(user))));
-        Names(named.collect())
+        let contacts = contacts::read(self.dir()).unwrap_or_default().into_iter();
+        Names(contacts.map(|(name, id)| (id, name)).chain(named).collect())
     }
 
     /// `user` as somebody who acts on the health contracts of `channel`.

@@ -2,8 +2,10 @@
 
 use serde::Deserialize;
 
+use super::moment::text;
 use super::{Ca, Caller, DAY_S, Login};
 use crate::Validity;
+use crate::attributes::INVITED_UNTIL;
 use crate::csr::Csr;
 use crate::issuing::{Content, Issuing, Purpose};
 use crate::refusal::{Code, Refusal};
@@ -79,6 +81,7 @@ impl Ca {
     /// A certificate for who knows the secret; each serves only so many times.
     pub fn enroll(&self, login: &Login, request: &EnrollRequest) -> Result<Enrolled, Refusal> {
         let known = self.login(login)?;
+        self.check_invitation(&known)?;
         check_uses(&known, self.limits.max_enrollments)?;
         let csr = Csr::read(&request.certificate_request)?;
         let writer = self.store.writer();
@@ -95,6 +98,19 @@ impl Ca {
         change.put_identity(&identity);
         writer.apply(change)?;
         Ok(enrolled)
+    }
+
+    /// An invitation serves once and for a time. Who knows its secret is told why it serves no more: somebody else may have used it.
+    fn check_invitation(&self, identity: &Identity) -> Result<(), Refusal> {
+        let until = identity.attribute(INVITED_UNTIL).filter(|_| identity.max_enrollments == 1);
+        let Some(until) = until.map(|until| until.parse().unwrap_or(0)) else { return Ok(()) };
+        let issued = self.store.certificates_of(&identity.id)?;
+        let why = match issued.iter().map(|it| it.not_before + BACKDATE_S).min() {
+            Some(used) => format!("the invitation was used {}", text(used)),
+            None if self.now() > until => format!("the invitation ended {}", text(until)),
+            None => return Ok(()),
+        };
+        Err(Refusal::new(401, Code::InvalidPassword, why))
     }
 
     /// A new certificate for who has one.

@@ -35,6 +35,12 @@ pub(super) fn moment_or_span(text: &Option<String>, now: i64) -> Result<Option<i
     })
 }
 
+/// Seconds since 1970 as people read them.
+pub(super) fn text(unix_s: i64) -> String {
+    let moment = OffsetDateTime::from_unix_timestamp(unix_s).ok();
+    moment.and_then(|moment| moment.format(&Rfc3339).ok()).unwrap_or_else(|| unix_s.to_string())
+}
+
 fn point(text: &str) -> Option<OffsetDateTime> {
     OffsetDateTime::parse(text, &Rfc3339).ok()
 }

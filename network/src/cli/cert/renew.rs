@@ -3,6 +3,8 @@
 use clap::Args;
 use serde_json::json;
 
+use crate::cli::channel::proposed;
+use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -26,6 +28,9 @@ pub(in crate::cli) struct Renew {
     /// Days that the new certificates hold, never longer than the CA's own; 365 if not named. A running CA decides by itself.
     #[arg(long)]
     days: Option<u32>,
+    /// For the orderer of a host of several: where the update goes by which the members learn its next certificate.
+    #[arg(long, value_name = "FILE", requires = "node", conflicts_with = "user")]
+    out: Option<std::path::PathBuf>,
 }
 
 // === impl Renew ===
@@ -36,12 +41,20 @@ impl Renew {
         let file = session.file();
         let nodes: Vec<_> = match self.all {
             true => file.nodes.iter().collect(),
-            false => self.node.iter().map(|name| file.node(name)).collect::<Outcome<_>>()?,
+            false => self.node.iter().map(|name| file.own_node(name)).collect::<Outcome<_>>()?,
         };
         let users: Vec<_> = self.user.iter().map(|name| file.user(name)).collect::<Outcome<_>>()?;
         if nodes.is_empty() && users.is_empty() {
             return Err(Failure::new(Code::Argument, "nobody is named")
                 .hint("--all renews every node, --node N one, --user U a person"));
+        }
+        if let Some(out) = &self.out {
+            host::required(file, "leave --out out: all who must sign are here")?;
+            let ([node], true) = (&nodes[..], nodes.iter().all(|it| it.role == "orderer")) else {
+                return Err(Failure::new(Code::Argument, "--out is for one orderer alone"));
+            };
+            let (current, proposal) = renewal::propose(&session, node, self.days).await?;
+            return proposed(&current, &proposal, out, output);
         }
         let mut tally = Tally::default();
         for node in nodes {

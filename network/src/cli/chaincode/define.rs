@@ -23,7 +23,7 @@ const SHORT_PATIENCE: Duration = Duration::from_secs(2);
 struct Defined {
     #[command(flatten)]
     chain: Chain,
-    /// Chaincode.
+    /// Chaincode; or, to approve what another host has deployed, its file NAME.definition.
     name: String,
     /// Its version.
     #[arg(long, default_value = "1.0", value_name = "VERSION")]
@@ -46,7 +46,7 @@ struct Defined {
 pub(in crate::cli) struct Approve {
     #[command(flatten)]
     defined: Defined,
-    /// Organisation that agrees; all of the channel if not named.
+    /// Organisation that agrees; all of this folder if not named.
     #[arg(long, value_name = "NAME")]
     organisation: Option<String>,
     /// Package to run; what is built into the peers under this name if not given.
@@ -71,7 +71,7 @@ pub(in crate::cli) struct Commit {
 impl Defined {
     async fn definition(&self, session: &Session, output: Output) -> Outcome<Definition> {
         let (peer, channel) = (self.chain.node(session)?, self.chain.channel(session)?);
-        let admin = session.file().admin(&peer.organisation)?;
+        let admin = session.file().reader(&peer.organisation)?;
         let found = chaincodes::committed(session, peer, admin, channel, &self.name).await?;
         let before =
             found.as_ref().map(|found| chaincodes::policy_text(&found.validation_parameter));
@@ -110,7 +110,7 @@ impl Defined {
         definition: &Definition,
     ) -> Outcome<Vec<(String, bool)>> {
         let (peer, channel) = (self.chain.node(session)?, self.chain.channel(session)?);
-        let admin = session.file().admin(&peer.organisation)?;
+        let admin = session.file().reader(&peer.organisation)?;
         let approvals = chaincodes::readiness(session, peer, admin, channel, definition).await?;
         Ok(approvals.into_iter().collect())
     }
@@ -121,17 +121,31 @@ impl Defined {
 impl Approve {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = self.defined.chain.open()?;
+        // No chaincode has a dot in its name.
+        if self.defined.name.contains('.') {
+            return super::agree::approve(
+                &session,
+                self.defined.name.as_ref(),
+                self.package_id,
+                output,
+            )
+            .await;
+        }
         let channel = self.defined.channel(&session)?;
         let definition = self.defined.definition(&session, output).await?;
-        let asked = |name: &&String| self.organisation.as_ref().is_none_or(|only| only == *name);
+        let is_here = |name: &str| session.file().organisations.iter().any(|it| it.name == name);
+        let asked = |name: &&String| {
+            is_here(name) && self.organisation.as_ref().is_none_or(|only| only == *name)
+        };
         let organisations: Vec<&String> = channel.organisations.iter().filter(asked).collect();
         if organisations.is_empty() {
             let name = self.organisation.unwrap_or_default();
-            let cause = format!("{name:?} is not on channel {}", channel.name);
+            let cause =
+                format!("{name:?} is not on channel {}, or its keys are not here", channel.name);
             return Err(Failure::new(Code::Unknown, cause)
                 .hint(format!("there is {}", channel.organisations.join(", "))));
         }
-        let reader = session.file().admin(organisations[0])?;
+        let reader = session.file().reader(organisations[0])?;
         chaincodes::refuse_strangers(&session, channel, reader, &self.defined.policy).await?;
         for organisation in &organisations {
             let package_id = self.package_id.as_deref();

@@ -32,6 +32,9 @@ pub(in crate::cli) struct Deploy {
     /// Package to install and run; what is built into the peers under this name if not given.
     #[arg(long, value_name = "FILE")]
     package: Option<PathBuf>,
+    /// On a host of several: where the definition goes, for the others to approve; NAME.definition if not given.
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
     /// Seconds to wait.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
@@ -49,7 +52,7 @@ impl Deploy {
         }
         if let Some(policy) = &self.policy {
             let member = channel.organisations.first().map_or("", String::as_str);
-            let reader = session.file().admin(member)?;
+            let reader = session.file().reader(member)?;
             chaincodes::refuse_strangers(&session, channel, reader, policy).await?;
         }
         let wanted = Deployment {
@@ -60,6 +63,11 @@ impl Deploy {
             collections: self.collections.as_deref().map(chaincodes::collections).transpose()?,
             package: package.as_ref(),
         };
+        if session.file().is_host() {
+            let out =
+                self.out.clone().unwrap_or_else(|| format!("{}.definition", self.name).into());
+            return super::agree::deploy(&session, channel, &wanted, &out, output).await;
+        }
         let step = output.step("chaincode");
         let patience = Duration::from_secs(self.timeout);
         let deployed = chaincodes::deploy(&session, channel, &wanted, patience).await?;

@@ -32,7 +32,7 @@ impl List {
 
     async fn committed(&self, session: &Session, output: Output) -> Outcome<()> {
         let (peer, channel) = (self.chain.node(session)?, self.chain.channel(session)?);
-        let admin = session.file().admin(&peer.organisation)?;
+        let admin = session.file().reader(&peer.organisation)?;
         let all = chaincodes::committed_all(session, peer, admin, channel).await?;
         let mut rows = Vec::new();
         for found in all.chaincode_definitions {

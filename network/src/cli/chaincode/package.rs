@@ -75,7 +75,7 @@ impl Install {
         let session = Session::open(&self.folder.dir)?;
         let file = session.file();
         if let Some(name) = &self.organisation {
-            file.peer_of(name)?;
+            file.peer_of(name)?.here()?;
         }
         let package = Package::read(&self.package)?;
         let asked = |name: &str| self.organisation.as_ref().is_none_or(|only| only == name);

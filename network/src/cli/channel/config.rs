@@ -12,6 +12,7 @@ use crate::cli::target::Folder;
 use crate::configtx;
 use crate::configuring::{self, Current, Proposal, compute_update};
 use crate::error::Outcome;
+use crate::founding;
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::UserEntry;
@@ -104,7 +105,7 @@ impl Reader {
             Some(name) => file.user(name),
             None => {
                 let channel = file.channel(self.channel.as_deref())?;
-                file.admin(channel.organisations.first().map_or("", String::as_str))
+                file.reader(channel.organisations.first().map_or("", String::as_str))
             }
         }
     }
@@ -172,11 +173,14 @@ pub(in crate::cli) fn proposed(
 ) -> Outcome<()> {
     let after = configuring::applied(current, &proposal.update)?;
     let changes = configuring::changes(current.bundle.config(), &after)?;
+    let news = founding::news(current, &after);
     proposal.write(out)?;
     let value = json!({
         "schema": "carecord.config-proposal/v1", "channel": proposal.channel, "title": proposal.title,
-        "changes": changes, "file": out,
+        "changes": changes, "news": news, "file": out,
     });
-    output.result(&value, || format!("{}\nupdate in {}", changes.join("\n"), out.display()));
+    output.result(&value, || {
+        format!("{}\nupdate in {}", [changes, news].concat().join("\n"), out.display())
+    });
     Ok(())
 }

@@ -48,6 +48,10 @@ pub(in crate::cli) struct Create {
 impl Create {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
+        crate::cli::host::refused(
+            session.file(),
+            "its members draft it from their cards, and each joins it: `carecord network draft`",
+        )?;
         let entry = self.entry(&session)?;
         let block = first_block(&session, &entry)?;
         for name in &entry.orderers {

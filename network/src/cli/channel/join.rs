@@ -40,7 +40,7 @@ impl Join {
         let session = Session::open(&self.folder.dir)?;
         let file = session.file();
         let channel = file.channel(self.channel.as_deref())?;
-        let node = file.node(&self.node)?;
+        let node = file.own_node(&self.node)?;
         let admin = file.admin(&node.organisation)?;
         if node.role == "orderer" {
             return self.orderer(&session, channel, node, output).await;
@@ -125,7 +125,7 @@ pub(in crate::cli) struct Leave {
 impl Leave {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
-        let node = session.file().node(&self.node)?;
+        let node = session.file().own_node(&self.node)?;
         if node.role != "orderer" {
             let cause = "a peer leaves no channel while it runs";
             return Err(Failure::new(Code::Argument, cause).at(&node.name).hint(

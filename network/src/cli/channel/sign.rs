@@ -3,12 +3,17 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use carecord_proto::common::Envelope;
 use clap::Args;
 use serde_json::json;
 
 use crate::cli::target::Folder;
-use crate::configuring::{self, Current, Proposal};
+use crate::cli::{host, network};
+use crate::configuring::organisation::{APPLICATION, ORDERER};
+use crate::configuring::recovery::{self, Point};
+use crate::configuring::{self, Changed, Current, Proposal};
 use crate::error::Outcome;
+use crate::founding;
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::UserEntry;
@@ -18,9 +23,9 @@ use crate::state::UserEntry;
 pub(in crate::cli) struct Approve {
     #[command(flatten)]
     folder: Folder,
-    /// Administrator who signs.
+    /// Administrator who signs; a host's own if not named.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "ADMIN")]
-    user: String,
+    user: Option<String>,
     /// The update.
     update: PathBuf,
     /// Where the signature goes.
@@ -33,13 +38,16 @@ pub(in crate::cli) struct Approve {
 pub(in crate::cli) struct Submit {
     #[command(flatten)]
     folder: Folder,
-    /// Administrator who submits, and signs too.
+    /// Administrator who submits, and signs too; a host's own if not named.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "ADMIN")]
-    user: String,
+    user: Option<String>,
     /// The update.
     update: PathBuf,
     /// Signatures of others.
     signatures: Vec<PathBuf>,
+    /// Write the network's file for the newcomer whom it lets in.
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
     /// Submit although somebody would be locked out.
     #[arg(long)]
     force: bool,
@@ -53,22 +61,30 @@ pub(in crate::cli) struct Submit {
 impl Approve {
     pub(in crate::cli) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
-        let user = session.file().user(&self.user)?;
+        let user = host::signer(session.file(), self.user.as_deref())?;
         let proposal = Proposal::read(&self.update)?;
         // What is signed is shown, from the update itself and not from what its file says about it.
         let current = current(&session, &proposal, user).await?;
         let changes = effect(&current, &proposal)?;
+        let mut news = founding::news(&current, &configuring::applied(&current, &proposal.update)?);
+        if let Some(point) = Point::of(&proposal.update) {
+            news.push(
+                point
+                    .compare(&session, session.file().channel(Some(&proposal.channel))?, user)
+                    .await?,
+            );
+        }
         let signature = configuring::sign(session.signer(user)?.as_ref(), &proposal.update)?;
         let name = session.file().full_name(user);
         proposal.write_signature(&self.out, &signature, &name, &user.msp_id)?;
         let value = json!({
             "schema": "carecord.config-approval/v1", "channel": proposal.channel, "by": name,
-            "msp_id": user.msp_id, "changes": changes, "file": self.out,
+            "msp_id": user.msp_id, "changes": changes, "news": news, "file": self.out,
         });
         output.result(&value, || {
             format!(
                 "{}\n{name} ({}) has signed; signature in {}",
-                changes.join("\n"),
+                [changes, news].concat().join("\n"),
                 user.msp_id,
                 self.out.display()
             )
@@ -82,7 +98,7 @@ impl Approve {
 impl Submit {
     pub(in crate::cli) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
-        let user = session.file().user(&self.user)?;
+        let user = host::signer(session.file(), self.user.as_deref())?;
         let mut proposal = Proposal::read(&self.update)?;
         for path in &self.signatures {
             proposal.add_signatures(path)?;
@@ -98,34 +114,69 @@ impl Submit {
         let own = configuring::signer_of(user);
         configuring::refuse_dangers(&current, &envelope, &own, self.force)?;
         let changes = effect(&current, &proposal).unwrap_or_default();
-        configuring::submit(&session, channel, user, &current, &envelope).await?;
-        let stays = remaining(&current, &proposal);
-        let nodes: Vec<_> = configuring::nodes_of(&session, channel)
-            .into_iter()
-            .filter(|node| node.role != "peer" || stays.contains(&node.organisation))
-            .filter(|node| crate::process::Process::of_file(&node.pid_file).is_some())
-            .collect();
-        let deadline = Instant::now() + Duration::from_secs(self.timeout);
-        let done =
-            configuring::find(&session, channel, user, &envelope, &current, deadline).await?;
-        forget_others(&session, &channel.name, &stays)?;
-        configuring::everywhere(&session, channel, &nodes, done, deadline).await?;
+        let patience = Duration::from_secs(self.timeout);
+        let (done, nodes) = match Point::of(&proposal.update) {
+            Some(point) => {
+                let done = recovery::carry_out(
+                    &session,
+                    (channel, &current),
+                    (&point, &envelope),
+                    patience,
+                    output,
+                )
+                .await?;
+                (done, configuring::nodes_of(&session, channel).len())
+            }
+            None => ordered(&session, user, (&current, &proposal, &envelope), patience).await?,
+        };
         let value = json!({
             "schema": "carecord.config-change/v1", "channel": channel.name, "block": done.block,
-            "sequence": done.sequence, "changes": changes, "nodes": nodes.len(),
+            "sequence": done.sequence, "changes": changes, "nodes": nodes,
         });
         output.result(&value, || {
-            format!(
-                "{}\nin force: block {}, configuration {} of channel {}, on {} nodes",
-                changes.join("\n"),
-                done.block,
-                done.sequence,
-                channel.name,
-                nodes.len()
-            )
+            let Changed { block, sequence } = done;
+            format!("{}\nin force: block {block}, configuration {sequence} of channel {}, on {nodes} nodes", changes.join("\n"), channel.name)
         });
+        let session = Session::open(&self.folder.dir)?;
+        configuring::follow(&session).await;
+        if let Some(out) = &self.out {
+            output.text(&network::export(&session, channel, out).await?);
+        }
         Ok(())
     }
+}
+
+/// Submits an update to the orderers; answers how many nodes of this folder run and have it.
+async fn ordered(
+    session: &Session,
+    user: &UserEntry,
+    (current, proposal, envelope): (&Current, &Proposal, &Envelope),
+    patience: Duration,
+) -> Outcome<(Changed, usize)> {
+    let channel = session.file().channel(Some(&proposal.channel))?;
+    configuring::submit(session, channel, user, current, envelope).await?;
+    let after = configuring::applied(current, &proposal.update)
+        .unwrap_or_default()
+        .channel_group
+        .unwrap_or_default();
+    let of = |section: &str| {
+        Vec::from_iter(
+            after.groups.get(section).into_iter().flat_map(|it| it.groups.keys()).cloned(),
+        )
+    };
+    let (members, ordering) = (of(APPLICATION), of(ORDERER));
+    let nodes: Vec<_> = configuring::nodes_of(session, channel)
+        .into_iter()
+        .filter(|node| {
+            if node.role == "peer" { &members } else { &ordering }.contains(&node.organisation)
+        })
+        .filter(|node| crate::process::Process::of_file(&node.pid_file).is_some())
+        .collect();
+    let deadline = Instant::now() + patience;
+    let done = configuring::find(session, channel, user, envelope, current, deadline).await?;
+    forget_others(session, &channel.name, &members)?;
+    configuring::everywhere(session, channel, &nodes, done, deadline).await?;
+    Ok((done, nodes.len()))
 }
 
 async fn current(session: &Session, proposal: &Proposal, user: &UserEntry) -> Outcome<Current> {
@@ -138,14 +189,6 @@ fn effect(current: &Current, proposal: &Proposal) -> Outcome<Vec<String>> {
     let config = current.bundle.config();
     let after = configuring::applied(current, &proposal.update)?;
     configuring::changes(config, &after)
-}
-
-/// The members that there are after the update.
-fn remaining(current: &Current, proposal: &Proposal) -> Vec<String> {
-    let after = configuring::applied(current, &proposal.update).unwrap_or_default();
-    let root = after.channel_group.unwrap_or_default();
-    let members = root.groups.get("Application").map(|section| section.groups.keys());
-    members.into_iter().flatten().cloned().collect()
 }
 
 /// Who has left the channel is not looked for on it any more.

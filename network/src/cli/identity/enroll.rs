@@ -96,7 +96,7 @@ impl Enroll {
         let client = self.at.client()?;
         let secret = read_text(&self.secret_file)?;
         if let Some(user) = &self.user {
-            refuse_known(&self.at, user)?;
+            crate::people::check_new_name(&NetworkDir::new(&self.at.folder.dir)?.read()?, user)?;
         }
         let enrolled = client
             .enroll(&self.id, secret.trim_end_matches(['\r', '\n']), &self.wish.options()?)
@@ -130,20 +130,6 @@ impl Reenroll {
 fn say(id: &str, folder: &Path, output: Output) -> Outcome<()> {
     let value = json!({"schema": "carecord.enrollment/v1", "id": id, "msp": folder});
     output.result(&value, || format!("{id} is enrolled; the MSP folder is {}", folder.display()));
-    Ok(())
-}
-
-fn refuse_known(at: &AtCa, user: &str) -> Outcome<()> {
-    let file = NetworkDir::new(&at.folder.dir)?.read()?;
-    let plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
-    if user.is_empty() || user.starts_with('.') || !user.chars().all(plain) {
-        return Err(Failure::new(Code::Argument, format!("{user:?} cannot be a user's name"))
-            .hint("letters, digits and . _ - are possible"));
-    }
-    if file.users.iter().any(|other| other.name == user) {
-        return Err(Failure::new(Code::Argument, format!("there is a user {user:?} already"))
-            .hint("choose another name"));
-    }
     Ok(())
 }
 

@@ -1,6 +1,6 @@
 //! `carecord identity register`: at the chaincode, at a CA.
 
-use carecord_ca::attributes::{PATIENT, ROLE, ROLES};
+use carecord_ca::attributes::{PATIENT, ROLE};
 use carecord_ca::client::Registration;
 use carecord_ca::{Attribute, KeyKind, Person};
 use clap::Args;
@@ -8,13 +8,15 @@ use serde_json::json;
 
 use super::at_ca::AtCa;
 use crate::chain;
+use crate::cli::host;
 use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::membership::said;
 use crate::output::Output;
 use crate::people;
-use crate::state::{NetworkDir, UserEntry};
+use crate::session::Session;
+use crate::state::{NetworkDir, NetworkFile, UserEntry};
 use crate::wallet::Wallet;
 
 #[derive(Debug, Args)]
@@ -29,7 +31,10 @@ pub(in crate::cli) struct Register {
     node: Option<String>,
     /// Name of the person; with --ca the enrolment id, which a patient goes without.
     user: Option<String>,
-    /// Organisation of a new person.
+    /// Everybody who has accepted an invitation of this host.
+    #[arg(long, conflicts_with_all = ["user", "ca", "url"])]
+    enrolled: bool,
+    /// Organisation of a new person; a host's own if not named.
     #[arg(long)]
     organisation: Option<String>,
     /// Role of a new person.
@@ -62,6 +67,9 @@ impl Register {
         if self.at.is_named() {
             return self.at_ca(output);
         }
+        if self.enrolled {
+            return self.enrolled(output).await;
+        }
         let name = self.user.as_deref().ok_or_else(|| {
             Failure::new(Code::Argument, "no name is given")
                 .hint("only a patient at a CA (--ca) goes without")
@@ -79,7 +87,7 @@ impl Register {
         } else if found.as_ref().is_err_and(|failure| failure.code() != Code::Unknown.text()) {
             found?;
         } else {
-            let (organisation, person) = self.new_person(name)?;
+            let (organisation, person) = self.new_person(&file, name)?;
             people::enrol_all(&dir, organisation, &[person])?;
         }
         let session = chain_of.open()?;
@@ -97,6 +105,33 @@ impl Register {
         Ok(())
     }
 
+    async fn enrolled(&self, output: Output) -> Outcome<()> {
+        let session = Session::open(&self.at.folder.dir)?;
+        host::required(session.file(), "`carecord identity register NAME` makes people in it")?;
+        let entered = people::enter_enrolled(
+            &session,
+            &session.file().channel(self.channel.as_deref())?.name,
+        )
+        .await?;
+        let names = session.names();
+        let people = Vec::from_iter(
+            entered
+                .iter()
+                .map(|(id, role)| json!({"user": names.of(id), "subject": id, "role": role})),
+        );
+        output.result(&json!({"schema": "carecord.registrations/v1", "people": people}), || {
+            let lines = entered.iter().map(|(id, role)| {
+                format!("{} ({}) is registered as {id}", names.of(id), role.as_str())
+            });
+            if entered.is_empty() {
+                "nobody new has accepted an invitation".to_owned()
+            } else {
+                Vec::from_iter(lines).join("\n")
+            }
+        });
+        Ok(())
+    }
+
     /// Refuses to register somebody as what they are not.
     fn check_same(&self, user: &UserEntry) -> Outcome<()> {
         let UserEntry { name, organisation, role, .. } = user;
@@ -110,7 +145,7 @@ impl Register {
         Err(Failure::new(Code::Argument, cause).hint("choose another name"))
     }
 
-    fn new_person(&self, name: &str) -> Outcome<(&str, Person)> {
+    fn new_person<'a>(&'a self, file: &'a NetworkFile, name: &str) -> Outcome<(&'a str, Person)> {
         let needs = |what: &str| {
             Failure::new(
                 Code::Argument,
@@ -118,12 +153,11 @@ impl Register {
             )
             .hint("`carecord identity list` shows who is there; somebody new needs --organisation and --role")
         };
-        let organisation = self.organisation.as_deref().ok_or_else(|| needs("--organisation"))?;
+        let own = file.organisations.first().filter(|_| file.is_host()).map(|it| it.name.as_str());
+        let organisation =
+            self.organisation.as_deref().or(own).ok_or_else(|| needs("--organisation"))?;
         let role = self.role.clone().ok_or_else(|| needs("--role"))?;
-        if !people::is_role(&role) {
-            return Err(Failure::new(Code::Argument, format!("{role:?} is not a role"))
-                .hint(format!("it is one of {}", ROLES.join(", "))));
-        }
+        people::check_role(&role)?;
         let kinds = [KeyKind::P256, KeyKind::P384, KeyKind::Ed25519];
         let key = kinds.into_iter().find(|kind| kind.name() == self.key).ok_or_else(|| {
             Failure::new(Code::Argument, format!("{:?} is not a key", self.key))

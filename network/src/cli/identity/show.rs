@@ -10,6 +10,7 @@ use crate::membership::said;
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::UserEntry;
+use crate::wallet::known_id;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct List {
@@ -99,10 +100,12 @@ fn list(session: &Session, output: Output) {
 
 fn show(session: &Session, name: &str, output: Output) -> Outcome<()> {
     let user = session.file().user(name)?;
-    output.result(&json!({"schema": "carecord.identity/v1", "user": user}), || {
+    let id = known_id(user);
+    output.result(&json!({"schema": "carecord.identity/v1", "user": user, "subject": id}), || {
         table(
             [user.name.as_str(), user.organisation.as_str()],
             [
+                ["id".to_owned(), id.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string)],
                 ["MSP".to_owned(), user.msp_id.clone()],
                 ["role".to_owned(), role(user)],
                 ["key".to_owned(), user.key_kind.clone()],

@@ -46,7 +46,7 @@ struct Files {
 impl Stopped {
     fn open(&self) -> Outcome<Files> {
         let session = Session::open(&self.folder.dir)?;
-        let node = session.file().node(&self.node)?;
+        let node = session.file().own_node(&self.node)?;
         if Process::of_file(&node.pid_file).is_some() {
             return Err(running(&node.name));
         }

@@ -24,7 +24,8 @@ impl Down {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
         let file = dir.read()?;
-        let named = self.nodes.iter().map(|name| file.node(name)).collect::<Outcome<Vec<_>>>()?;
+        let named =
+            self.nodes.iter().map(|name| file.own_node(name)).collect::<Outcome<Vec<_>>>()?;
         let stopped =
             if named.is_empty() { bringup::stop(&file)? } else { bringup::stop_nodes(&named)? };
         let value = json!({"schema": "carecord.down/v1", "stopped": stopped});

@@ -1,11 +1,16 @@
 //! `carecord network status`.
 
+use std::collections::BTreeMap;
+
 use clap::Args;
+use serde::Serialize;
 
 use crate::bringup::{self, NodeStatus};
+use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::members::{self, Seen};
 use crate::output::{Output, table};
 use crate::session::Session;
 
@@ -19,32 +24,88 @@ pub(in crate::cli) struct Status {
     folder: Folder,
 }
 
+/// This folder's nodes by their processes, and on a host all nodes of each channel by their addresses.
+#[derive(Serialize)]
+struct Shown<'a> {
+    #[serde(flatten)]
+    own: bringup::Status,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    members: BTreeMap<&'a str, Vec<Seen>>,
+}
+
 // === impl Status ===
 
 impl Status {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
         let status = bringup::status(&session).await;
-        output.result(&status, || {
-            let heading =
-                ["NODE", "ROLE", "PID", "HEALTH", "MEMORY", "CHANNEL", "HEIGHT", "COMMIT HASH"];
-            table(heading, status.nodes.iter().flat_map(rows))
-        });
-        let problems: Vec<String> = status
+        let mut members = BTreeMap::new();
+        for channel in session.file().channels.iter().filter(|_| session.file().is_host()) {
+            members.insert(channel.name.as_str(), members::seen(&session, channel).await);
+        }
+        let own = status
             .nodes
             .iter()
-            .filter_map(|node| Some(format!("{}: {}", node.name, node.problem.as_ref()?)))
-            .collect();
+            .filter_map(|node| Some(format!("{}: {}", node.name, node.problem.as_ref()?)));
+        let is_away = |it: &&Seen| session.file().own_node(&it.node).is_err();
+        let away = members
+            .values()
+            .flatten()
+            .filter(is_away)
+            .filter_map(|it| Some(format!("{}: {}", it.node, it.problem.as_ref()?)));
+        let mut problems = Vec::from_iter(own.chain(away));
+        if session.file().is_host() && !problems.is_empty() {
+            problems.extend(host::lack_of_orderers(&session).await);
+        }
+        let shown = Shown {
+            own: bringup::Status { healthy: problems.is_empty(), ..status.clone() },
+            members,
+        };
+        output.result(&shown, || shown.tables());
         if problems.is_empty() {
             return Ok(());
         }
-        let hint = if status.nodes.iter().all(|node| node.pid.is_some()) {
+        let hint = if status.nodes.iter().all(|node| node.problem.is_none()) {
+            "this host is well; `carecord network check` looks at the way to the others"
+        } else if status.nodes.iter().all(|node| node.pid.is_some()) {
             "mend what the lines say, then `carecord network down` and `carecord network up`"
         } else {
             "`carecord network up` starts nodes that are down"
         };
         Err(Failure::new(Code::Unhealthy, problems.join("\n  ")).hint(hint))
     }
+}
+
+// === impl Shown ===
+
+impl Shown<'_> {
+    fn tables(&self) -> String {
+        let heading =
+            ["NODE", "ROLE", "PID", "HEALTH", "MEMORY", "CHANNEL", "HEIGHT", "COMMIT HASH"];
+        let own = (!self.own.nodes.is_empty())
+            .then(|| table(heading, self.own.nodes.iter().flat_map(rows)));
+        let members = self.members.iter().map(|(channel, seen)| {
+            let first = format!("ON {channel}");
+            table(
+                [&first, "ADDRESS", "HEIGHT", "LATENCY", "CLOCK", "VERSION", "STATE"],
+                seen.iter().map(member_row),
+            )
+        });
+        Vec::from_iter(own.into_iter().chain(members)).join("\n\n")
+    }
+}
+
+fn member_row(seen: &Seen) -> [String; 7] {
+    let told = |text: Option<String>| text.unwrap_or_else(|| "-".to_owned());
+    [
+        seen.node.clone(),
+        seen.address.clone(),
+        told(seen.tip.as_ref().map(|tip| tip.height.to_string())),
+        told(seen.round_trip_ms.map(|ms| format!("{ms} ms"))),
+        told(seen.clock_ahead_ms.map(|ms| format!("{ms:+} ms"))),
+        told(seen.version.clone()),
+        seen.problem.clone().unwrap_or_else(|| "ok".to_owned()),
+    ]
 }
 
 /// One row for each channel of a node, at least one.

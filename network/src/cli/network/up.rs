@@ -8,8 +8,10 @@ use clap::Args;
 use serde_json::json;
 
 use crate::bringup::{self, moves};
+use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
+use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::Session;
@@ -48,6 +50,9 @@ impl Up {
         let dir = NetworkDir::new(&self.folder.dir)?;
         let patience = Duration::from_secs(self.timeout);
         let mut file = self.with_cas(&dir, self.prepare(&dir, output)?, output)?;
+        if file.is_host() {
+            return self.host(&dir, &file, output).await;
+        }
         let moved = self.moved(&dir, &mut file, output)?;
         if moved.is_empty() {
             refuse_second_start(&dir, &file)?;
@@ -73,12 +78,41 @@ impl Up {
                 channel.failure.cause()
             ));
         }
-        output.note("Ctrl-C stops the network; its data stays.");
-        wait_for_interrupt().await?;
-        let step = output.step("stop");
-        let stopped = bringup::stop(&file)?;
-        step.done(&format!("{stopped} nodes"));
-        Ok(())
+        stay(&file, output).await
+    }
+
+    /// A host starts its own nodes, and says who else is missing: they will find each other.
+    async fn host(&self, dir: &NetworkDir, file: &NetworkFile, output: Output) -> Outcome<()> {
+        if self.move_ports {
+            host::refused(
+                file,
+                "`listen` in a node.toml moves a port; the others go on calling `address`",
+            )?;
+        }
+        let begun = Instant::now();
+        bringup::start(file, Duration::from_secs(self.timeout), output)
+            .inspect_err(|_| tell_running(file, output))?;
+        let session = Session::open(dir.root())?;
+        for channel in &file.channels {
+            for orderer in configuring::nodes_of(&session, channel)
+                .into_iter()
+                .filter(|it| it.role == "orderer")
+            {
+                if let Err(failure) = bringup::take_in(&session, orderer, channel).await {
+                    output.note(&format!(
+                        "{} is not on channel {} yet: {}",
+                        orderer.name,
+                        channel.name,
+                        failure.cause()
+                    ));
+                }
+            }
+        }
+        show(dir, file, begun.elapsed(), output);
+        if let Some(lack) = host::lack_of_orderers(&session).await {
+            output.note(&format!("waiting: {lack}"));
+        }
+        if self.detach { Ok(()) } else { stay(file, output).await }
     }
 
     fn moved(
@@ -115,6 +149,7 @@ impl Up {
         }
         let (topology, text) = Topology::load(self.topology.as_deref())?;
         if dir.has_network() {
+            host::refused(&dir.read()?, "leave --topology and --demo out to start it")?;
             let made_from = crate::state::read_text(&dir.topology())?;
             if text != made_from {
                 return Err(Failure::new(
@@ -130,6 +165,15 @@ impl Up {
         output.note(&format!("{} is a new network in {}", file.name, dir.root().display()));
         Ok(file)
     }
+}
+
+async fn stay(file: &NetworkFile, output: Output) -> Outcome<()> {
+    output.note("Ctrl-C stops the network; its data stays.");
+    wait_for_interrupt().await?;
+    let step = output.step("stop");
+    let stopped = bringup::stop(file)?;
+    step.done(&format!("{stopped} nodes"));
+    Ok(())
 }
 
 /// A channel that is not served ends the command with an error; its nodes run, for the sake of the others.
@@ -213,6 +257,10 @@ fn next_steps(dir: &NetworkDir, file: &NetworkFile) -> [String; 2] {
                 format!("carecord record add --dir {root} --as {name} FILE"),
             ]
         }
+        None if file.channels.is_empty() => [
+            "carecord network check FILE".to_owned(),
+            format!("carecord network join --dir {root} FILE"),
+        ],
         None => [
             format!("carecord network status --dir {root}"),
             format!("carecord block list --dir {root}"),

@@ -1,12 +1,15 @@
 //! `carecord orderer add|remove|replace`.
 
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use clap::Args;
 use prost::Message;
 use serde_json::json;
 
+use super::propose::Update;
 use crate::bringup;
+use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::configuring::{self, Change, Changed, Current, consenters};
@@ -42,6 +45,9 @@ pub(in crate::cli) struct Target {
     /// Make the change although somebody would be locked out.
     #[arg(long)]
     force: bool,
+    /// On a host of several: where the update goes, for the members to sign.
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]
@@ -78,6 +84,9 @@ pub(in crate::cli) struct Replace {
 
 impl Add {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        if let Some(update) = self.target.for_members()? {
+            return update.add(&self.name, output).await;
+        }
         let done = self.target.add(&self.name, self.organisation.as_deref(), output).await?;
         said(output, "added", &self.name, done);
         Ok(())
@@ -88,6 +97,9 @@ impl Add {
 
 impl Remove {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        if let Some(update) = self.target.for_members()? {
+            return update.remove(&self.name, output).await;
+        }
         let done = self.target.remove(&self.name).await?;
         said(output, "removed", &self.name, done);
         Ok(())
@@ -98,6 +110,9 @@ impl Remove {
 
 impl Replace {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        if let Some(update) = self.target.for_members()? {
+            return update.replace(&self.old, &self.new, output).await;
+        }
         let session = self.target.open()?;
         let organisation = session.file().node(&self.old)?.organisation.clone();
         self.target.remove(&self.old).await?;
@@ -128,6 +143,25 @@ fn said(output: Output, what: &str, name: &str, done: Changed) {
 impl Target {
     fn open(&self) -> Outcome<Session> {
         Session::open(&self.folder.dir)
+    }
+
+    /// On a host nothing is changed without the others.
+    fn for_members(&self) -> Outcome<Option<Update<'_>>> {
+        let session = self.open()?;
+        let Some(out) = &self.out else {
+            return host::refused(
+                session.file(),
+                "--out FILE writes an update, which most members sign with `carecord org approve`",
+            )
+            .map(|()| None);
+        };
+        host::required(session.file(), "leave --out out: all who must sign are here")?;
+        Ok(Some(Update {
+            dir: &self.folder.dir,
+            channel: self.channel.as_deref(),
+            out,
+            patience: self.patience(),
+        }))
     }
 
     fn patience(&self) -> Duration {
@@ -218,11 +252,7 @@ impl Target {
         let session = self.open()?;
         let channel = session.file().channel(self.channel.as_deref())?.clone();
         let file = self.make(&session, name, organisation).await?;
-        let own = NetworkFile {
-            nodes: file.nodes.iter().filter(|node| node.name == name).cloned().collect(),
-            ..file.clone()
-        };
-        bringup::start(&own, self.patience(), output)?;
+        bringup::start_node(&file, file.node(name)?, self.patience(), output)?;
         let session = self.open()?;
         let node = session.file().node(name)?;
         let current = self.current(&session).await?;

@@ -75,7 +75,7 @@ impl List {
 fn name_of(session: &Session, cluster_address: &str) -> String {
     let known =
         |node: &&NodeEntry| node.role == "orderer" && node.consenter_address() == cluster_address;
-    session.file().nodes.iter().find(known).map_or_else(|| "-".to_owned(), |node| node.name.clone())
+    session.file().all_nodes().find(known).map_or_else(|| "-".to_owned(), |node| node.name.clone())
 }
 
 // === impl Status ===
@@ -116,7 +116,8 @@ impl Transfer {
         let channel = file.channel(self.channel.as_deref())?;
         let to = file.node(&self.to)?;
         let own = to.consenter_address();
-        let told = participation::consenters(&session, to, &channel.name)?;
+        let asked = if to.is_here() { to } else { file.nodes_of("orderer").next().unwrap_or(to) };
+        let told = participation::consenters(&session, asked, &channel.name)?;
         let wanted = told.consenters.iter().find(|one| address(one) == own).ok_or_else(|| {
             Failure::new(Code::ConfigMember, "the orderer is no consenter of the channel")
                 .at(&to.name)
@@ -132,7 +133,8 @@ impl Transfer {
             participation::transfer_leader(&session, leads, &channel.name, wanted.raft_id)?;
         }
         let deadline = Instant::now() + PATIENCE;
-        while participation::consenters(&session, to, &channel.name)?.leader != Some(wanted.raft_id)
+        while participation::consenters(&session, asked, &channel.name)?.leader
+            != Some(wanted.raft_id)
         {
             if Instant::now() >= deadline {
                 return Err(Failure::new(Code::Deadline, "leadership has not moved").at(&to.name));

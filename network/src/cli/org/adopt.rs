@@ -5,6 +5,7 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
+use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::configuring;
 use crate::error::Outcome;
@@ -18,9 +19,9 @@ pub(in crate::cli) struct Adopt {
     /// Channel; the first one if not named.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// Administrator of the organisation that agrees.
+    /// Administrator of the organisation that agrees; a host's own if not named.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "ADMIN")]
-    user: String,
+    user: Option<String>,
     /// Seconds that it may take.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
@@ -32,7 +33,7 @@ impl Adopt {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
         let channel = session.file().channel(self.channel.as_deref())?;
-        let admin = session.file().user(&self.user)?;
+        let admin = host::signer(session.file(), self.user.as_deref())?;
         let patience = Duration::from_secs(self.timeout);
         let adopted = configuring::adopt(&session, channel, admin, patience).await?;
         let value = json!({

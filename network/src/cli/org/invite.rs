@@ -6,20 +6,25 @@ use clap::Args;
 
 use crate::cli::channel::{Reader, proposed};
 use crate::cli::configtx::json;
+use crate::cli::host;
 use crate::codes::Code;
 use crate::configuring::{self, Proposal, organisation};
 use crate::error::{Failure, Outcome};
+use crate::founding::{self, Card};
 use crate::output::Output;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Invite {
     #[command(flatten)]
     reader: Reader,
-    /// The newcomer's definition, which `org new` has written (or `configtxgen -printOrg`).
+    /// The newcomer's card or definition, which `org new` has written (or `configtxgen -printOrg`).
     definition: PathBuf,
     /// Name of the organisation in the channel; the definition's file name if not given.
     #[arg(long)]
     name: Option<String>,
+    /// Let the card of an organisation in that has left before.
+    #[arg(long)]
+    again: bool,
     /// Where the update goes.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -50,6 +55,9 @@ pub(in crate::cli) struct Leave {
 impl Invite {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let path = &self.definition;
+        if Card::is_meant(path)? {
+            return self.by_card(output).await;
+        }
         let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
         let definition = organisation::from_json(&json(path, &bytes)?)
             .map_err(|failure| failure.at(path.display()))?;
@@ -64,6 +72,34 @@ impl Invite {
         let proposal =
             Proposal { channel: current.channel.clone(), title, update, signatures: Vec::new() };
         proposed(&current, &proposal, &self.out, output)
+    }
+
+    async fn by_card(&self, output: Output) -> Outcome<()> {
+        let (newcomer, session) = (Card::read(&self.definition)?.member, self.reader.open()?);
+        host::required(
+            session.file(),
+            "a newcomer to it is made in the same folder: `carecord org new`",
+        )?;
+        if self.name.as_ref().is_some_and(|name| *name != newcomer.name) {
+            return Err(Failure::new(
+                Code::Argument,
+                format!("the card says that it is called {}", newcomer.name),
+            )
+            .hint("leave --name out"));
+        }
+        let current = self.reader.current(&session).await?;
+        let channel = session.file().channel(Some(&current.channel))?;
+        let history = configuring::history(&session, channel, self.reader.user(&session)?).await?;
+        let update = configuring::edited(&current, |root| {
+            founding::admit(root, &newcomer, &history, self.again)
+        })?;
+        let (channel, title) = (current.channel.clone(), format!("{} joins", newcomer.name));
+        proposed(
+            &current,
+            &Proposal { channel, title, update, signatures: Vec::new() },
+            &self.out,
+            output,
+        )
     }
 }
 
@@ -99,7 +135,14 @@ async fn dismiss(
 ) -> Outcome<()> {
     let session = reader.open()?;
     let current = reader.current(&session).await?;
-    let update = configuring::edited(&current, |root| organisation::dismiss(root, name))?;
+    let file = session.file();
+    let mut orderers =
+        file.channel(Some(&current.channel))?.orderers.iter().filter_map(|it| file.node(it).ok());
+    let orderer = orderers.find(|node| file.is_host() && node.organisation == name);
+    let update = configuring::edited(&current, |root| {
+        organisation::dismiss(root, name)?;
+        orderer.map_or(Ok(()), |node| configuring::consenters::remove(root, file, node))
+    })?;
     let (channel, title) = (current.channel.clone(), format!("{name} {what}"));
     proposed(&current, &Proposal { channel, title, update, signatures: Vec::new() }, out, output)
 }

@@ -1,6 +1,7 @@
-//! `carecord org new`.
+//! `carecord org new`: one more organisation in a network's folder, or one on a host of its own.
 
-use carecord_ca::attributes::ROLES;
+mod host;
+
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -27,22 +28,24 @@ pub(in crate::cli) struct New {
     /// What its certificates are known by; the name and "MSP" if not given.
     #[arg(long)]
     msp_id: Option<String>,
-    /// What its nodes and people are named by.
+    /// What its nodes and people are named by; on a host of its own its name in small letters if not given.
     #[arg(long)]
-    domain: String,
+    domain: Option<String>,
     /// Two letters for its certificates.
     #[arg(long)]
     country: Option<String>,
-    /// Name of a peer; may be given again.
-    #[arg(long = "peer", value_name = "NAME", required = true)]
+    /// Name of a peer; in a network's folder it may be given again.
+    #[arg(long = "peer", value_name = "NAME")]
     peers: Vec<String>,
-    /// Address that its peers listen on.
-    #[arg(long, default_value = "127.0.0.1")]
-    host: String,
+    /// The name by which others call its machine; in a network's folder 127.0.0.1 if not given.
+    #[arg(long)]
+    host: Option<String>,
+    #[command(flatten)]
+    own: host::OwnHost,
     /// A person and the role; may be given again.
     #[arg(long = "user", value_name = "NAME:ROLE")]
     users: Vec<String>,
-    /// Where its definition goes: what the members need to let it in.
+    /// Where its card or its definition goes: what the members need to let it in.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     /// Seconds to wait for its peers.
@@ -55,7 +58,15 @@ pub(in crate::cli) struct New {
 impl New {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
-        let newcomer = self.newcomer(&dir.read()?)?;
+        if !dir.has_network() && self.host.is_some() || dir.read().is_ok_and(|file| file.is_host())
+        {
+            return self.on_own_host(&dir, output);
+        }
+        let file = dir.read().map_err(|failure| match dir.has_network() {
+            true => failure,
+            false => failure.hint("on a machine of its own, give --host, the name by which others call it; else name the network's folder with --dir"),
+        })?;
+        let newcomer = self.newcomer(&file)?;
         let file = bringup::add_organisation(&dir, &newcomer)?;
         let entry = file.organisation(&self.name)?;
         let definition = organisation::to_json(&organisation::definition(&file, entry)?)?;
@@ -96,24 +107,19 @@ impl New {
 
     /// The newcomer as a topology of its own.
     fn newcomer(&self, file: &NetworkFile) -> Outcome<Topology> {
-        for name in self.peers.iter().chain([&self.name, &self.domain]) {
-            carecord_channel::config::names::check_key(name)
-                .map_err(|error| Failure::new(Code::Argument, error).at(name))?;
+        self.own.refuse(file)?;
+        if self.peers.is_empty() || self.domain.is_none() {
+            return Err(Failure::new(
+                Code::Argument,
+                "an organisation in a network's folder needs --domain and --peer",
+            ));
         }
-        let users = self.users.iter().map(|text| self.user(text)).collect::<Outcome<_>>()?;
-        let organisation = Organisation {
-            name: self.name.clone(),
-            msp_id: self.msp_id.clone().unwrap_or_else(|| format!("{}MSP", self.name)),
-            domain: self.domain.clone(),
-            country: self.country.clone(),
-            role: OrganisationRole::Peer,
-            roles: carecord_ca::attributes::ROLES.map(str::to_owned).to_vec(),
-        };
+        let (organisation, users) = self.described()?;
         let node = |name: &String| Node {
             name: name.clone(),
             organisation: self.name.clone(),
             role: OrganisationRole::Peer,
-            host: self.host.clone(),
+            host: self.host.clone().unwrap_or_else(|| "127.0.0.1".to_owned()),
             port: None,
             cluster_port: None,
             operations_port: None,
@@ -130,15 +136,28 @@ impl New {
         })
     }
 
+    fn described(&self) -> Outcome<(Organisation, Vec<User>)> {
+        let organisation = Organisation {
+            name: self.name.clone(),
+            msp_id: self.msp_id.clone().unwrap_or_else(|| format!("{}MSP", self.name)),
+            domain: self.domain.clone().unwrap_or_else(|| self.name.to_lowercase()),
+            country: self.country.clone(),
+            role: OrganisationRole::Peer,
+            roles: carecord_ca::attributes::ROLES.map(str::to_owned).to_vec(),
+        };
+        for name in self.peers.iter().chain([&self.name, &organisation.domain]) {
+            carecord_channel::config::names::check_key(name)
+                .map_err(|error| Failure::new(Code::Argument, error).at(name))?;
+        }
+        Ok((organisation, self.users.iter().map(|text| self.user(text)).collect::<Outcome<_>>()?))
+    }
+
     fn user(&self, text: &str) -> Outcome<User> {
         let (name, role) = text.split_once(':').ok_or_else(|| {
             Failure::new(Code::Argument, format!("{text:?} does not say a name and a role"))
                 .hint("write it like --user pharmacist:practitioner")
         })?;
-        if !people::is_role(role) {
-            return Err(Failure::new(Code::Argument, format!("{role:?} is not a role"))
-                .hint(format!("it is one of {}", ROLES.join(", "))));
-        }
+        people::check_role(role)?;
         Ok(User {
             name: name.to_owned(),
             organisation: self.name.clone(),

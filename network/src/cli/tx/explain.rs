@@ -142,7 +142,7 @@ async fn cause(Found { network, summary, .. }: &Found) -> Option<String> {
 async fn policy(wanted: &Wanted, session: &Session, found: &Found) -> Option<String> {
     let (file, peer) = (session.file(), wanted.chain.node(session).ok()?);
     let channel = file.channel(wanted.chain.channel.as_deref()).ok()?;
-    let (admin, name) = (file.admin(&peer.organisation).ok()?, found.summary.chaincode.as_ref()?);
+    let (admin, name) = (file.reader(&peer.organisation).ok()?, found.summary.chaincode.as_ref()?);
     let defined = chaincodes::committed(session, peer, admin, &channel.name, name).await.ok()??;
     let text = policy_text(&defined.validation_parameter);
     if text.starts_with('/')

@@ -74,7 +74,7 @@ impl Wanted {
         let (file, node) = (session.file(), self.chain.node(session)?);
         let gateway = match &self.user {
             Some(name) => session.gateway(file.user(name)?, self.chain.node.as_deref())?,
-            None => session.gateway(file.admin(&node.organisation)?, Some(&node.name))?,
+            None => session.gateway(file.reader(&node.organisation)?, Some(&node.name))?,
         };
         Ok(gateway.network(self.chain.channel(session)?))
     }

@@ -51,6 +51,11 @@ impl Room {
         home.write(&organisation).unwrap();
         let member = home.node("peer0").unwrap();
         let config = NodeConfig {
+            role: None,
+            root: None,
+            listen: None,
+            cluster_listen: None,
+            connections_per_address: None,
             name: "peer0".to_owned(),
             msp_id: "AMSP".to_owned(),
             msp_dir: member.msp(),

@@ -448,6 +448,7 @@ fn r7_a_block_that_changes_more_than_one_consenter_halts_the_channel() {
         (&[1, 2, 3, 4, 5][..], 6, true, many),
         (&[1, 2, 4][..], 5, true, many),
         (&[1][..], 4, true, many),
+        (&[4][..], 5, true, many),
         (&[1, 2, 3, 7][..], 8, true, "consenter ids do not go on from 4"),
         (&[1, 2, 3][..], 3, true, "consenter ids do not go on from 4"),
         (&[1, 2][..], 4, false, "consenters change without a configuration"),

@@ -58,7 +58,7 @@ pub async fn block(
     found.ok_or_else(|| no_block(node, number))
 }
 
-/// Hands every block of `range` to `each`, in order; read by the administrator of the node's organisation.
+/// Hands every block of `range` to `each`, in order; read by the administrator of the node's organisation, or by whoever has keys here.
 pub async fn stream(
     session: &Session,
     node: &NodeEntry,
@@ -66,8 +66,8 @@ pub async fn stream(
     range: Range,
     each: impl FnMut(Block) -> Outcome<()>,
 ) -> Outcome<()> {
-    let admin = session.file().admin(&node.organisation)?;
-    stream_as(session, node, admin, channel, range, each).await
+    let reader = session.file().reader(&node.organisation)?;
+    stream_as(session, node, reader, channel, range, each).await
 }
 
 /// The same, read by `user`.

@@ -15,6 +15,8 @@ use crate::session::Session;
 use crate::state::NodeEntry;
 
 const SETTLE: Duration = Duration::from_secs(30);
+/// For another host's peer, which may have a whole chain to catch up with.
+const SETTLE_AWAY: Duration = Duration::from_secs(2);
 const SETTLE_POLL: Duration = Duration::from_millis(10);
 
 /// The end of a chain as one node sees it.
@@ -33,15 +35,17 @@ pub async fn height(session: &Session, node: &NodeEntry, channel: &str) -> Outco
     Ok(tip(session, node, channel).await?.height)
 }
 
-/// The same; none if the node is away or silent.
+/// The same; none if the node is away or silent, or if it is somebody else's and fails in any way.
 async fn height_if_there(
     session: &Session,
     node: &NodeEntry,
     channel: &str,
 ) -> Outcome<Option<u64>> {
-    let presence = Presence::new(session.connect(node, session.file().admin(&node.organisation)?)?);
+    let presence =
+        Presence::new(session.connect(node, session.file().reader(&node.organisation)?)?);
     match presence.unless_silent(height(session, node, channel)).await {
         Some(Err(failure)) if failure.code() == Code::GatewayUnreachable.text() => Ok(None),
+        Some(Err(_)) if !node.is_here() => Ok(None),
         height => height.transpose(),
     }
 }
@@ -73,8 +77,8 @@ pub async fn tip(session: &Session, node: &NodeEntry, channel: &str) -> Outcome<
 
 /// The end of the chain as the peer's `qscc` tells it; its block's commit hash is not part of that.
 async fn known_tip(session: &Session, node: &NodeEntry, channel: &str) -> Outcome<Tip> {
-    let admin = session.file().admin(&node.organisation)?;
-    let gateway = session.gateway(admin, Some(&node.name))?;
+    let reader = session.file().reader(&node.organisation)?;
+    let gateway = session.gateway(reader, Some(&node.name))?;
     let contract = gateway.network(channel).contract("qscc");
     let answer = contract.evaluate("GetChainInfo", [channel.to_owned()]).await;
     let answer = answer.map_err(|error| crate::session::from_sdk(&error))?;
@@ -98,9 +102,13 @@ pub async fn settle(session: &Session, channel: &str) -> Outcome<()> {
         return Err(Failure::new(Code::GatewayUnreachable, cause));
     };
     for (node, _) in peers.into_iter().zip(heights).filter(|(_, height)| height.is_some()) {
-        let deadline = tokio::time::Instant::now() + SETTLE;
+        let deadline =
+            tokio::time::Instant::now() + if node.is_here() { SETTLE } else { SETTLE_AWAY };
         while height_if_there(session, node, channel).await?.is_some_and(|it| it < target) {
             if tokio::time::Instant::now() >= deadline {
+                if !node.is_here() {
+                    break;
+                }
                 let cause = format!("the peer does not reach height {target} of channel {channel}");
                 return Err(Failure::new(Code::Deadline, cause).at(&node.name));
             }

@@ -95,7 +95,7 @@ impl Chain {
     fn deaf_peers(&self) -> Outcome<Vec<String>> {
         let session = self.open()?;
         let members = &session.file().channel(self.channel.as_deref())?.organisations;
-        let peers = session.file().nodes_of("peer");
+        let peers = session.file().peers();
         let deaf = peers
             .filter(|node| members.contains(&node.organisation))
             .filter(|node| !takes_connections(node));
@@ -158,7 +158,7 @@ impl Caller {
     /// Names the nodes whose addresses a gateway gave.
     fn named(&self, failure: Failure) -> Failure {
         let Ok(session) = self.open() else { return failure };
-        let nodes = session.file().nodes.iter();
+        let nodes = session.file().all_nodes();
         nodes.fold(failure, |failure, node| failure.naming(&node.name, &node.address))
     }
 

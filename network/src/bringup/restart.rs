@@ -1,0 +1,82 @@
+//! One node ended and started again, so that its channels go on meanwhile.
+
+use std::time::{Duration, Instant};
+
+use super::{health, start, stop};
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::output::{Format, Output};
+use crate::process::Process;
+use crate::session::Session;
+use crate::state::{NetworkFile, NodeEntry};
+use crate::{configuring, members};
+
+const POLL: Duration = Duration::from_millis(50);
+
+/// Starts `node` anew as this program, and waits until it has what the others have. An orderer hands leadership over as it ends, and
+/// does not end while another is missing, unless by `force`.
+pub async fn restart(
+    session: &Session,
+    node: &NodeEntry,
+    force: bool,
+    patience: Duration,
+) -> Outcome<()> {
+    start::check(node)?;
+    let serves = |channel: &&_| configuring::nodes_of(session, channel).contains(&node);
+    let channels = Vec::from_iter(session.file().channels.iter().filter(serves));
+    if node.role == "orderer" && Process::of_file(&node.pid_file).is_some() && !force {
+        for channel in &channels {
+            members::refuse_missing_orderers(session, channel).await?;
+        }
+    }
+    let deadline = Instant::now() + patience;
+    renew_process(session.file(), node, patience).await?;
+    for channel in channels {
+        let heights = members::heights(session, channel).await;
+        if let Some(newest) = heights.iter().map(|(_, height)| height.saturating_sub(1)).max() {
+            configuring::settled(session, node, &channel.name, newest, deadline).await.map_err(
+                |failure| {
+                    let cause = format!(
+                        "it runs again, and has not caught up on channel {}: {}",
+                        channel.name,
+                        failure.cause()
+                    );
+                    Failure::new(Code::NodeSlow, cause)
+                        .at(&node.name)
+                        .hint("the nodes after it were left alone")
+                },
+            )?;
+        }
+    }
+    Ok(())
+}
+
+/// Ends the process of `node`, if it has one, and waits until another is healthy.
+pub async fn renew_process(
+    file: &NetworkFile,
+    node: &NodeEntry,
+    patience: Duration,
+) -> Outcome<()> {
+    if let Some(process) = Process::of_file(&node.pid_file) {
+        let is_supervised = process.is_supervised();
+        process.stop(&node.name, stop::PATIENCE)?;
+        if is_supervised {
+            return back(node, Instant::now() + patience).await;
+        }
+    }
+    start::start_node(file, node, patience, Output::new(Format::Table, true))
+}
+
+/// Waits until systemd has started it.
+async fn back(node: &NodeEntry, deadline: Instant) -> Outcome<()> {
+    while Process::of_file(&node.pid_file).is_none() || health::healthy(node).is_err() {
+        if Instant::now() >= deadline {
+            let hint = format!("`journalctl -u carecord@{}` says why", node.name);
+            return Err(Failure::new(Code::NodeSlow, "systemd has not brought it back")
+                .at(&node.name)
+                .hint(hint));
+        }
+        tokio::time::sleep(POLL).await;
+    }
+    Ok(())
+}

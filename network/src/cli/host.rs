@@ -1,0 +1,140 @@
+//! What commands on a host of several have in common.
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use clap::ArgMatches;
+
+use super::in_runtime;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::founding::{self, Member};
+use crate::output::table;
+use crate::session::Session;
+use crate::state::{NetworkFile, UserEntry};
+use crate::{configuring, members};
+
+/// Commands that work on this machine's files and processes alone.
+const LOCAL: [&[&str]; 4] = [&["backup"], &["debug"], &["network", "down"], &["org", "new"]];
+
+/// The folder of a command that speaks to a network.
+pub(super) struct Host(PathBuf);
+
+impl Host {
+    pub(super) fn of(mut matches: &ArgMatches) -> Option<Self> {
+        let (mut names, mut dir) = (Vec::new(), None);
+        while let Some((name, below)) = matches.subcommand() {
+            names.push(name);
+            dir = below.try_get_one::<PathBuf>("dir").ok().flatten().or(dir);
+            matches = below;
+        }
+        dir.filter(|_| !LOCAL.iter().any(|local| names.starts_with(local))).cloned().map(Self)
+    }
+
+    fn open(&self) -> Option<Session> {
+        Session::open(&self.0).ok().filter(|session| session.file().is_host())
+    }
+}
+
+/// Runs a command. Before it, a host learns who the members are; if it fails for want of orderers, it says who is missing.
+pub(super) fn around(host: Option<Host>, command: impl FnOnce() -> Outcome<()>) -> Outcome<()> {
+    let Some(session) = host.as_ref().and_then(Host::open) else { return command() };
+    in_runtime(async {
+        configuring::follow(&session).await;
+        Ok(())
+    })?;
+    command().map_err(|failure| {
+        let is_of_ordering =
+            [Code::Submit, Code::Deadline].iter().any(|code| failure.code() == code.text());
+        let session = host.filter(|_| is_of_ordering).and_then(|host| host.open());
+        match session
+            .and_then(|session| in_runtime(async { Ok(lack_of_orderers(&session).await) }).ok()?)
+        {
+            Some(lack) => failure
+                .hint(format!("{lack}. It may still be ordered, so look before you repeat it")),
+            None => failure,
+        }
+    })
+}
+
+/// That of the first channel that lacks any.
+pub(super) async fn lack_of_orderers(session: &Session) -> Option<String> {
+    for channel in &session.file().channels {
+        if let Some(lack) = members::lack_of_orderers(session, channel).await {
+            return Some(lack);
+        }
+    }
+    None
+}
+
+/// Fails unless the folder is a host's; `instead` is what serves in one that holds a whole network.
+pub(super) fn required(file: &NetworkFile, instead: &str) -> Outcome<()> {
+    match file.is_host() {
+        true => Ok(()),
+        false => Err(Failure::new(
+            Code::OtherForm,
+            "this folder holds a whole network, not one host of several",
+        )
+        .hint(instead)),
+    }
+}
+
+/// Fails if it is; `instead` is what serves there.
+pub(super) fn refused(file: &NetworkFile, instead: &str) -> Outcome<()> {
+    match file.is_host() {
+        true => Err(Failure::new(
+            Code::OtherForm,
+            "this folder has one organisation, and no key of the others",
+        )
+        .hint(instead)),
+        false => Ok(()),
+    }
+}
+
+/// The administrator who is `named`; a host has one who need not be.
+pub(super) fn signer<'a>(file: &'a NetworkFile, named: Option<&str>) -> Outcome<&'a UserEntry> {
+    match (named, file.organisations.first()) {
+        (Some(name), _) => file.user(name),
+        (None, Some(own)) if file.is_host() => file.admin(&own.name),
+        _ => Err(Failure::new(Code::Argument, "nobody is named to sign")
+            .hint("name an administrator with --as")),
+    }
+}
+
+/// The words that were `given`, or else one line of standard input after `question`.
+pub(super) fn heard(given: Option<String>, question: &str) -> Outcome<String> {
+    if let Some(words) = given {
+        return Ok(words);
+    }
+    let _ = write!(std::io::stderr(), "{question}: ");
+    let mut line = String::new();
+    std::io::stdin()
+        .read_line(&mut line)
+        .map_err(|error| Failure::file("standard input".as_ref(), &error))?;
+    if !std::io::IsTerminal::is_terminal(&std::io::stdin()) {
+        let _ = writeln!(std::io::stderr());
+    }
+    Ok(line)
+}
+
+/// Who is on a channel, and what follows from their number.
+pub(super) fn members_table(members: &[Member]) -> String {
+    let rows = members.iter().map(|member| {
+        let orders = if member.orderer.is_some() { "yes" } else { "no" };
+        let [msp_id, address] =
+            [member.msp_id(), member.peers.join(", ")].map(|it| it.escape_debug().to_string());
+        [member.name.clone(), msp_id, address, orders.to_owned(), member.ca_hash()]
+    });
+    let table = table(["MEMBER", "MSP", "PEER", "ORDERS", "CA (SHA-256)"], rows);
+    format!("{table}\n{}", founding::remarks(members).join("\n"))
+}
+
+/// The same for programs.
+pub(super) fn members_json(members: &[Member]) -> serde_json::Value {
+    let entry = |it: &Member| {
+        serde_json::json!({
+            "name": it.name, "msp_id": it.msp_id(), "peers": it.peers, "orderer": it.orderer.as_ref().map(|it| &it.address), "ca_sha256": it.ca_hash(),
+        })
+    };
+    members.iter().map(entry).collect()
+}

@@ -1,0 +1,149 @@
+//! `carecord identity invite`, `accept` and `know`: people on machines of their own.
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use carecord_client::contacts;
+use carecord_health::error::PERSON;
+use carecord_health::ids::Id;
+use clap::Args;
+use serde_json::json;
+
+use crate::cli::host;
+use crate::cli::target::Folder;
+use crate::clock::{moment, now_unix_s};
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::output::Output;
+use crate::people::{self, Invited};
+use crate::session::Session;
+use crate::state::NetworkDir;
+use crate::wallet::Wallet;
+
+const PAUSE: Duration = Duration::from_millis(500);
+/// A month.
+const HOURS_MAX: i64 = 720;
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Invite {
+    #[command(flatten)]
+    folder: Folder,
+    /// Channel; the first one if not named.
+    #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
+    channel: Option<String>,
+    /// What they are called here and on their own machine; a patient's name reaches no CA and no ledger.
+    name: String,
+    /// Their role.
+    #[arg(long)]
+    role: String,
+    /// Hours for which the invitation serves.
+    #[arg(long, default_value_t = 24, value_parser = clap::value_parser!(i64).range(0..=HOURS_MAX))]
+    hours: i64,
+    /// Where the invitation goes.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Accept {
+    #[command(flatten)]
+    folder: Folder,
+    /// The invitation.
+    file: PathBuf,
+    /// The twelve words that were read to you; asked for if not given.
+    #[arg(long)]
+    words: Option<String>,
+    /// Seconds to wait for the registrar; the same command goes on later.
+    #[arg(long, default_value_t = 900, value_name = "SECONDS")]
+    timeout: u64,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Know {
+    #[command(flatten)]
+    folder: Folder,
+    /// What commands of this folder are to call them.
+    name: String,
+    /// Their id, which `carecord identity show` tells them.
+    id: String,
+}
+
+impl Invite {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let session = Session::open(&self.folder.dir)?;
+        host::required(session.file(), "`carecord identity register NAME` makes people in it")?;
+        let channel = session.file().channel(self.channel.as_deref())?;
+        let invited = Invited {
+            name: &self.name,
+            role: &self.role,
+            until_unix_s: now_unix_s() + self.hours * 3_600,
+        };
+        let words = people::invite(&session, channel, &invited, &self.out).await?;
+        let until = moment(invited.until_unix_s);
+        let value = json!({"schema": "carecord.invited/v1", "name": self.name, "file": self.out, "until": until, "words": words});
+        output.result(&value, || {
+            format!(
+                "send {} to {}, and read them its words another way; it serves once, until {until}\nwords: {words}\n\
+                 when they have accepted: carecord identity register --enrolled",
+                self.out.display(),
+                self.name
+            )
+        });
+        Ok(())
+    }
+}
+
+impl Accept {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let dir = NetworkDir::new(&self.folder.dir)?;
+        let name = people::accept(&dir, &self.file, || {
+            host::heard(self.words, "type the words that were read to you")
+        })?;
+        output.note(&format!(
+            "your keys are in {}, and leave this machine never",
+            dir.root().display()
+        ));
+        let session = Session::open(dir.root())?;
+        let (user, channel) = (session.file().user(&name)?, &session.file().channel(None)?.name);
+        let (begun, mut is_told) = (Instant::now(), false);
+        while let Err(failure) = people::register_key(&session, channel, user).await {
+            if !failure.is(PERSON) {
+                return Err(failure);
+            }
+            let why = format!(
+                "the registrar of {} has not run `carecord identity register --enrolled` yet",
+                user.organisation
+            );
+            if begun.elapsed() >= Duration::from_secs(self.timeout) {
+                return Err(
+                    Failure::new(Code::Waiting, why).hint("give this command again after that")
+                );
+            }
+            if !std::mem::replace(&mut is_told, true) {
+                output.note(&format!("waiting: {why}"));
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+        let id = Wallet::open(user)?.id().to_string();
+        let value = json!({"schema": "carecord.accepted/v1", "user": name, "subject": id, "role": user.role, "organisation": user.organisation});
+        output.result(&value, || {
+            format!("{name} is registered as {id}; commands act as you with --as {name}")
+        });
+        Ok(())
+    }
+}
+
+impl Know {
+    pub(super) fn run(self, output: Output) -> Outcome<()> {
+        let dir = NetworkDir::new(&self.folder.dir)?;
+        people::check_new_name(&dir.read()?, &self.name)?;
+        let id = Id::new(self.id.trim().to_ascii_lowercase()).ok_or_else(|| {
+            Failure::new(Code::Argument, "an id has 32 hexadecimal digits")
+                .hint("`carecord identity show NAME` tells it to its owner")
+        })?;
+        contacts::add(&dir, &self.name, &id)?;
+        let value = json!({"schema": "carecord.contact/v1", "name": self.name, "subject": id});
+        output.result(&value, || format!("{} stands for {id} in this folder", self.name));
+        Ok(())
+    }
+}

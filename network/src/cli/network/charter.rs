@@ -1,0 +1,130 @@
+//! `carecord network draft`, `show` and `export`: a network's file.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use futures::future::join_all;
+use serde_json::json;
+
+use crate::cli::host::{self, members_json, members_table};
+use crate::cli::target::Folder;
+use crate::error::Outcome;
+use crate::founding::{self, Charter, Member, words};
+use crate::output::Output;
+use crate::session::Session;
+use crate::state::host::newest_kept;
+use crate::state::{ChannelEntry, NetworkDir};
+use crate::{configuring, members};
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Draft {
+    /// The founders' cards, in any order.
+    #[arg(value_name = "CARD", required = true)]
+    cards: Vec<PathBuf>,
+    /// Name of their channel.
+    #[arg(short = 'C', long, default_value = "care")]
+    channel: String,
+    /// Built-in chaincode that they begin with; may be given again.
+    #[arg(long = "chaincode", value_name = "NAME", default_value = "health")]
+    chaincodes: Vec<String>,
+    /// Where the network's file goes.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Show {
+    #[command(flatten)]
+    folder: Folder,
+    /// A network's file; this host's channel if not given.
+    file: Option<PathBuf>,
+    /// Channel; the first one if not named.
+    #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
+    channel: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Export {
+    #[command(flatten)]
+    folder: Folder,
+    /// Channel; the first one if not named.
+    #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
+    channel: Option<String>,
+    /// Where the network's file goes.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+}
+
+impl Draft {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let charter = founding::draft(&self.cards, &self.channel, self.chaincodes)?;
+        charter.write(&self.out)?;
+        let all = charter.members();
+        let resolved = join_all(all.iter().map(|member| members::resolves(member.host()))).await;
+        for (member, _) in all.iter().zip(resolved).filter(|(_, resolves)| !resolves) {
+            output.note(&format!(
+                "warning: {} of {} does not resolve from here yet",
+                member.host(),
+                member.name
+            ));
+        }
+        show(&self.channel, &all, &charter.words()?, output);
+        output.text(&format!(
+            "send {} to all of them, then compare its words in one call",
+            self.out.display()
+        ));
+        Ok(())
+    }
+}
+
+impl Show {
+    pub(super) fn run(self, output: Output) -> Outcome<()> {
+        if let Some(path) = &self.file {
+            let charter = Charter::read(path)?;
+            show(charter.channel(), &charter.members(), &charter.words()?, output);
+            return Ok(());
+        }
+        let file = NetworkDir::new(&self.folder.dir)?.read()?;
+        host::required(&file, "`carecord org list` shows its members")?;
+        let channel = file.channel(self.channel.as_deref())?;
+        let members = Member::all_of(&newest_kept(&channel.genesis_file)?.1);
+        show(&channel.name, &members, &words::of_block(&configuring::genesis(channel)?)?, output);
+        Ok(())
+    }
+}
+
+impl Export {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let session = Session::open(&self.folder.dir)?;
+        let channel = session.file().channel(self.channel.as_deref())?;
+        let next = export(&session, channel, &self.out).await?;
+        output.result(
+            &json!({"schema": "carecord.export/v1", "channel": channel.name, "file": self.out}),
+            || next,
+        );
+        Ok(())
+    }
+}
+
+/// Writes the network's file of `channel`; answers what to do with it.
+pub(in crate::cli) async fn export(
+    session: &Session,
+    channel: &ChannelEntry,
+    out: &Path,
+) -> Outcome<String> {
+    host::required(
+        session.file(),
+        "a newcomer to it is in the same folder: `carecord channel join`",
+    )?;
+    let history = configuring::history(session, channel, session.file().reader("")?).await?;
+    Charter::new(history, Vec::new()).write(out)?;
+    Ok(format!(
+        "send {} to the newcomer, who compares its words with another member than you",
+        out.display()
+    ))
+}
+
+fn show(channel: &str, members: &[Member], words: &str, output: Output) {
+    let value = json!({"schema": "carecord.members/v1", "channel": channel, "members": members_json(members), "words": words});
+    output.result(&value, || format!("{}\nwords: {words}", members_table(members)));
+}

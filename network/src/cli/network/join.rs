@@ -1,0 +1,71 @@
+//! `carecord network join`.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::Args;
+use serde_json::json;
+
+use crate::cli::host::{self, members_table};
+use crate::cli::target::Folder;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::founding::{self, Charter, Joining, words};
+use crate::output::Output;
+use crate::state::NetworkDir;
+
+const FIRST: &str = "a host begins with `carecord org new NAME --host HOST --out NAME.card`, in a folder of its own";
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Join {
+    #[command(flatten)]
+    folder: Folder,
+    /// The network's file.
+    file: PathBuf,
+    /// The twelve words that somebody else has read to you; asked for if not given.
+    #[arg(long)]
+    words: Option<String>,
+    /// Put it in the place of a wrong draft of the same name, on which nothing was ordered.
+    #[arg(long)]
+    instead: bool,
+    /// Seconds to wait for the others; the nodes run on after that.
+    #[arg(long, default_value_t = 900, value_name = "SECONDS")]
+    timeout: u64,
+}
+
+impl Join {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let dir = NetworkDir::new(&self.folder.dir)?;
+        if !dir.has_network() {
+            return Err(Failure::new(Code::NoNetwork, "there is no host in this folder")
+                .at(dir.root().display())
+                .hint(FIRST));
+        }
+        let file = dir.read()?;
+        host::required(&file, FIRST)?;
+        if file.nodes.is_empty() {
+            return Err(Failure::new(
+                Code::OtherForm,
+                "this folder has a person's keys, and no nodes",
+            )
+            .hint(FIRST));
+        }
+        let charter = Charter::read(&self.file)?;
+        let (channel, own) = (charter.channel(), charter.words()?);
+        output.note(&format!("{}\nread to the others: {own}", members_table(&charter.members())));
+        words::compare(
+            &own,
+            &host::heard(self.words, "type the words that somebody else reads to you")?,
+        )?;
+        founding::join(&Joining { dir: &dir, charter: &charter, instead: self.instead, output })
+            .await?;
+        output.note("your card is in it as you made it; the first block is in place, and this host's nodes run");
+        let chaincodes =
+            founding::wait(&dir, channel, Duration::from_secs(self.timeout), output).await?;
+        let value = json!({"schema": "carecord.joined/v1", "channel": channel, "organisation": file.name, "chaincodes": chaincodes});
+        output.result(&value, || {
+            format!("{} is on channel {channel}; in force: {}", file.name, chaincodes.join(", "))
+        });
+        Ok(())
+    }
+}

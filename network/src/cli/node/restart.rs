@@ -1,0 +1,51 @@
+//! `carecord node restart`.
+
+use std::time::Duration;
+
+use clap::Args;
+use serde_json::json;
+
+use crate::cli::target::Folder;
+use crate::error::Outcome;
+use crate::output::Output;
+use crate::session::Session;
+use crate::{bringup, version};
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Restart {
+    #[command(flatten)]
+    folder: Folder,
+    /// These nodes.
+    #[arg(value_name = "NODE", required_unless_present = "all", conflicts_with = "all")]
+    nodes: Vec<String>,
+    /// Every node of this folder.
+    #[arg(long)]
+    all: bool,
+    /// End an orderer although another one is missing.
+    #[arg(long)]
+    force: bool,
+    /// Seconds that each may take to catch up.
+    #[arg(long, default_value_t = 120, value_name = "SECONDS")]
+    timeout: u64,
+}
+
+impl Restart {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let session = Session::open(&self.folder.dir)?;
+        let file = session.file();
+        let mut nodes =
+            self.nodes.iter().map(|name| file.own_node(name)).collect::<Outcome<Vec<_>>>()?;
+        nodes.extend(file.nodes.iter().filter(|_| self.all));
+        // They are who may refuse, and then nothing has changed.
+        nodes.sort_by_key(|node| node.role != "orderer");
+        for node in &nodes {
+            let step = output.step(&node.name);
+            bringup::restart(&session, node, self.force, Duration::from_secs(self.timeout)).await?;
+            step.done("runs again, and has caught up");
+        }
+        let names = Vec::from_iter(nodes.iter().map(|node| node.name.as_str()));
+        let value = json!({"schema": "carecord.restart/v1", "nodes": names});
+        output.result(&value, || format!("restarted by {}: {}", version::text(), names.join(", ")));
+        Ok(())
+    }
+}

@@ -1,0 +1,139 @@
+//! `carecord org new` where there is no network yet: keys, nodes and a card.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use carecord_health::vocabulary::OrgKind;
+use clap::Args;
+use serde_json::json;
+
+use super::New;
+use crate::bringup::host::{self, PORTS, Place, Plan};
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::founding::{Card, check_host};
+use crate::output::Output;
+use crate::people;
+use crate::session::Session;
+use crate::state::{NetworkDir, NetworkFile, read_text, replace_file};
+use crate::topology::User;
+
+const FIRST_PORT: u16 = 7050;
+
+#[derive(Debug, Default, PartialEq, Args)]
+#[command(next_help_heading = "On a host of its own")]
+pub(super) struct OwnHost {
+    /// It runs an orderer too.
+    #[arg(long)]
+    orderer: bool,
+    /// What it is; a hospital if not given.
+    #[arg(long, value_parser = ["hospital", "insurer", "research"])]
+    kind: Option<String>,
+    /// The address on which its nodes listen; all of IPv4 if not given.
+    #[arg(long, value_name = "IP")]
+    listen: Option<IpAddr>,
+    /// The first of its eight ports; 7050 if not given.
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..=i64::from(u16::MAX - PORTS)))]
+    first_port: Option<u16>,
+    /// All members are on this machine, for trying it out: --host may be 127.0.0.1.
+    #[arg(long)]
+    one_machine: bool,
+}
+
+impl OwnHost {
+    /// Fails if one of these options is given for a network's folder.
+    pub(super) fn refuse(&self, file: &NetworkFile) -> Outcome<()> {
+        if *self == Self::default() {
+            return Ok(());
+        }
+        crate::cli::host::required(file, "for a host of its own, name a new folder with --dir")
+    }
+}
+
+impl New {
+    /// Makes the host, unless it is made, and hands out its card.
+    pub(super) fn on_own_host(&self, dir: &NetworkDir, output: Output) -> Outcome<()> {
+        let kind =
+            self.own.kind.as_deref().and_then(OrgKind::parse_word).unwrap_or(OrgKind::Hospital);
+        if !dir.has_network() {
+            let issue = |file: &NetworkFile| {
+                Card::issue(&Session::of(dir.clone(), file.clone()), &self.name, kind)
+            };
+            host::make(dir, &self.plan(kind)?, issue)?;
+        }
+        let path = Card::own_file(dir);
+        let other = || {
+            Failure::new(Code::OldFolder, "the folder holds another host or a person already")
+                .at(dir.root().display())
+        };
+        let Card { member, kind: made, .. } =
+            path.exists().then(|| Card::read(&path)).ok_or_else(other)??;
+        let is_same = member.name == self.name
+            && self.host.as_ref().is_none_or(|host| {
+                (host.as_str(), self.own.orderer, kind)
+                    == (member.host(), member.orderer.is_some(), made)
+            });
+        if !is_same {
+            let (name, host) = (&member.name, member.host());
+            return Err(other().hint(format!("it is {name} at {host}; if that was a mistake and has joined nothing, remove the folder")));
+        }
+        replace_file(&self.out, read_text(&path)?.as_bytes())?;
+        let words = member.words()?;
+        let value = json!({"schema": "carecord.host/v1", "name": member.name, "msp_id": member.msp_id(), "card": self.out, "words": words});
+        output.result(&value, || {
+            let nodes = if member.orderer.is_some() { "a peer and an orderer" } else { "and a peer" };
+            format!(
+                "{} has its CAs, an administrator, a registrar, {nodes} in {}; no key leaves this machine\n\
+                 {} holds no secret: send it to whoever drafts the network, or invites you\nthe card's words: {words}",
+                member.name,
+                dir.root().display(),
+                self.out.display()
+            )
+        });
+        Ok(())
+    }
+
+    fn plan(&self, kind: OrgKind) -> Outcome<Plan> {
+        let host = self.host.clone().unwrap_or_default();
+        check_host(&host, self.own.one_machine)?;
+        let (organisation, mut users) = self.described()?;
+        carecord_channel::config::names::check_key(&organisation.msp_id)
+            .map_err(|error| Failure::new(Code::Argument, error).at("--msp-id"))?;
+        if users.iter().all(|user| user.role.as_deref() != Some(people::REGISTRAR)) {
+            users.insert(0, self.user(&format!("registrar:{}", people::REGISTRAR))?);
+        }
+        refuse_unfit(&users, kind)?;
+        let peer = match &self.peers[..] {
+            [] => "peer",
+            [name] if !["orderer", "ca"].contains(&name.as_str()) => name,
+            _ => {
+                return Err(Failure::new(
+                    Code::Argument,
+                    "a host has one peer, called neither orderer nor ca",
+                ));
+            }
+        };
+        let all = if self.own.one_machine { Ipv4Addr::LOCALHOST } else { Ipv4Addr::UNSPECIFIED };
+        let place = Place {
+            host,
+            listen: self.own.listen.unwrap_or_else(|| all.into()),
+            first_port: self.own.first_port.unwrap_or(FIRST_PORT),
+        };
+        Ok(Plan { organisation, users, peer: peer.to_owned(), orders: self.own.orderer, place })
+    }
+}
+
+/// What the ledger would refuse at the end of joining is refused now.
+fn refuse_unfit(users: &[User], kind: OrgKind) -> Outcome<()> {
+    for (at, user) in users.iter().enumerate() {
+        people::check_name(&user.name)?;
+        people::check_fit(user.role.as_deref().unwrap_or_default(), kind)?;
+        if user.name == "Admin" || users[..at].iter().any(|other| other.name == user.name) {
+            return Err(Failure::new(
+                Code::Argument,
+                format!("there is a user {:?} already", user.name),
+            )
+            .hint("choose another name"));
+        }
+    }
+    Ok(())
+}

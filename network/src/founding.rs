@@ -1,0 +1,28 @@
+//! A network of several hosts, of which none ever has another's key (decision 29).
+//!
+//! ```text
+//! org new ─▶ card ─▶ draft ─▶ charter ─▶ words, compared in one call ─▶ join ─▶ wait for the others
+//!              └─▶ admit (a latecomer, by the members' signatures) ─▶ charter ─▶ the same
+//! ```
+//!
+//! Place in the flow: `carecord org new|invite|submit` and `network draft|join|export`. A charter is the file `NAME.network`.
+
+mod admit;
+mod card;
+mod charter;
+mod draft;
+mod join;
+mod member;
+pub(crate) mod paper;
+mod wait;
+pub mod words;
+
+pub use admit::{admit, news};
+pub use card::Card;
+pub use charter::Charter;
+pub(crate) use charter::Written;
+pub use draft::{draft, remarks};
+pub(crate) use join::place;
+pub use join::{Joining, join};
+pub use member::{Member, check_host};
+pub use wait::wait;

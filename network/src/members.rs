@@ -1,0 +1,91 @@
+//! The nodes of a channel as this host sees them, by their addresses: who answers, how far they are, whose clock is off.
+//!
+//! Place in the flow: `network status` and `check` show it, `join` says by it who is missing, and commands pass silent nodes by.
+
+mod line;
+mod seen;
+
+use std::time::Duration;
+
+use carecord_comm::Introduction;
+use futures::future::join_all;
+
+use crate::chain;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::session::Session;
+use crate::state::{ChannelEntry, NodeEntry};
+
+pub use line::{Line, line, resolves};
+pub use seen::{Seen, seen};
+
+/// How long a node may take to answer a probe, its handshake included.
+const PROBE: Duration = Duration::from_secs(2);
+/// The same for its newest block.
+const READ: Duration = Duration::from_secs(5);
+
+/// The peers and orderers of `channel`, on whatever host.
+pub fn nodes<'a>(session: &'a Session, channel: &'a ChannelEntry) -> Vec<&'a NodeEntry> {
+    let file = session.file();
+    file.peers_on(channel)
+        .chain(channel.orderers.iter().filter_map(|name| file.node(name).ok()))
+        .collect()
+}
+
+/// Those of `nodes` that are in this folder or answer; all of them if that leaves none, so that a call says why.
+pub async fn answering<'a>(session: &Session, nodes: Vec<&'a NodeEntry>) -> Vec<&'a NodeEntry> {
+    let answers = nodes
+        .iter()
+        .map(async |node| (node.is_here() || probe(session, node).await.is_ok()).then_some(*node));
+    let answering = Vec::from_iter(join_all(answers).await.into_iter().flatten());
+    if answering.is_empty() { nodes } else { answering }
+}
+
+/// The nodes that serve `channel`, with their heights; an orderer does so only while it has a leader, or follows.
+pub async fn heights<'a>(
+    session: &'a Session,
+    channel: &'a ChannelEntry,
+) -> Vec<(&'a NodeEntry, u64)> {
+    let heights = nodes(session, channel).into_iter().map(async |node| {
+        probe(session, node).await.ok()?;
+        let height = tokio::time::timeout(READ, chain::height(session, node, &channel.name)).await;
+        Some((node, height.ok()?.ok()?))
+    });
+    join_all(heights).await.into_iter().flatten().collect()
+}
+
+/// In words that too few orderers of `channel` answer, and who does not; nothing if enough do.
+pub async fn lack_of_orderers(session: &Session, channel: &ChannelEntry) -> Option<String> {
+    let (missing, all) = (missing_orderers(session, channel).await, channel.orderers.len());
+    let (answer, needed) = (all - missing.len(), all / 2 + 1);
+    let verb = if answer == 1 { "answers" } else { "answer" };
+    (answer < needed).then(|| {
+        format!("{answer} of {all} orderers {verb}, {needed} are needed: {}", missing.join("; "))
+    })
+}
+
+/// Fails unless every orderer of `channel` answers.
+pub async fn refuse_missing_orderers(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
+    match &missing_orderers(session, channel).await[..] {
+        [] => Ok(()),
+        missing => Err(Failure::new(Code::Unhealthy, format!("an orderer is missing already: {}", missing.join("; ")))
+            .at(format!("channel {}", channel.name))
+            .hint("without one more the channel might stand still; wait until it is back, or give --force")),
+    }
+}
+
+async fn missing_orderers(session: &Session, channel: &ChannelEntry) -> Vec<String> {
+    let orderers = nodes(session, channel).into_iter().filter(|node| node.role == "orderer");
+    let asked = orderers
+        .map(async |node| Some(format!("{}: {}", node.name, probe(session, node).await.err()?)));
+    join_all(asked).await.into_iter().flatten().collect()
+}
+
+/// What `node` tells of itself, or in a few words why it does not.
+async fn probe(session: &Session, node: &NodeEntry) -> Result<Introduction, String> {
+    let reader = session.file().reader(&node.organisation);
+    let connection =
+        reader.and_then(|user| session.connect(node, user)).map_err(|it| it.cause().to_owned())?;
+    let answer = tokio::time::timeout(PROBE, Introduction::of(connection)).await;
+    answer.map_err(|_| line::SILENT.to_owned())?.map_err(|error| line::words(&error))
+}

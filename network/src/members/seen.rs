@@ -1,0 +1,132 @@
+//! One look at each node of a channel.
+
+use carecord_comm::Introduction;
+use futures::future::join_all;
+use serde::Serialize;
+
+use super::{READ, probe};
+use crate::chain::{self, Tip};
+use crate::codes::Code;
+use crate::error::Failure;
+use crate::session::Session;
+use crate::state::{ChannelEntry, NodeEntry};
+use crate::{configuring, founding};
+
+/// From here on a clock is a problem: at 15 minutes nodes refuse each other's requests, and consents end at other moments long before.
+const CLOCK_OFF_MAX_MS: u64 = 60_000;
+
+/// How a node fares, as far as its address tells.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct Seen {
+    /// Its name here.
+    pub node: String,
+    /// Where it was asked.
+    pub address: String,
+    /// There and back.
+    pub round_trip_ms: Option<u128>,
+    /// How far its clock is ahead of this host's.
+    pub clock_ahead_ms: Option<i64>,
+    /// Its version; the first release tells none.
+    pub version: Option<String>,
+    /// The end of its chain.
+    pub tip: Option<Tip>,
+    /// What is wrong.
+    pub problem: Option<String>,
+}
+
+/// Looks at all nodes of `channel` at once.
+pub async fn seen(session: &Session, channel: &ChannelEntry) -> Vec<Seen> {
+    let nodes = super::nodes(session, channel);
+    let mut all = join_all(nodes.iter().map(|node| look(session, channel, node))).await;
+    for at in 0..all.len() {
+        let (before, this) = all.split_at_mut(at);
+        let differs = |other: &&Seen| other.problem.is_none() && this[0].differs_from(other);
+        if let Some(other) = before.iter().find(differs) {
+            this[0].problem.get_or_insert_with(|| {
+                format!("its newest block differs from that of {}", other.node)
+            });
+        }
+    }
+    all
+}
+
+async fn look(session: &Session, channel: &ChannelEntry, node: &NodeEntry) -> Seen {
+    let mut seen =
+        Seen { node: node.name.clone(), address: node.address.clone(), ..Seen::default() };
+    let Introduction { round_trip, clock_ahead_ms, version } = match probe(session, node).await {
+        Ok(introduction) => introduction,
+        Err(why) => return Seen { problem: Some(why), ..seen },
+    };
+    (seen.round_trip_ms, seen.clock_ahead_ms, seen.version) =
+        (Some(round_trip.as_millis()), clock_ahead_ms, version);
+    let problem = match tokio::time::timeout(READ, chain::tip(session, node, &channel.name)).await {
+        Ok(Ok(tip)) => {
+            seen.tip = Some(tip);
+            other_first_block(session, channel, node).await
+        }
+        Ok(Err(failure)) => Some(unserved(&failure)),
+        Err(_) => Some("it sends no block".to_owned()),
+    };
+    Seen { problem: clock_ahead_ms.and_then(clock_problem).or(problem), ..seen }
+}
+
+async fn other_first_block(
+    session: &Session,
+    channel: &ChannelEntry,
+    node: &NodeEntry,
+) -> Option<String> {
+    let theirs = tokio::time::timeout(READ, chain::block(session, node, &channel.name, 0))
+        .await
+        .ok()?
+        .ok()?;
+    if theirs.header == configuring::genesis(channel).ok()?.header {
+        return None;
+    }
+    let words = founding::words::of_block(&theirs).ok()?;
+    Some(format!(
+        "{} has another first block (words: {words}); who is wrong runs `carecord network join FILE --instead`",
+        node.organisation
+    ))
+}
+
+fn unserved(failure: &Failure) -> String {
+    match failure.cause() {
+        _ if failure.code() == Code::Refused.text() => {
+            "it lets us read nothing: we are no member there, or it has another first block"
+                .to_owned()
+        }
+        _ if failure.code() == Code::NoBlock.text() => "it is not on the channel".to_owned(),
+        cause if cause.contains("SERVICE_UNAVAILABLE") => "it has no leader".to_owned(),
+        cause => cause.to_owned(),
+    }
+}
+
+fn clock_problem(ahead_ms: i64) -> Option<String> {
+    let (minutes, way) = (
+        (ahead_ms.unsigned_abs() + 30_000) / 60_000,
+        if ahead_ms > 0 { "ahead of" } else { "behind" },
+    );
+    (ahead_ms.unsigned_abs() >= CLOCK_OFF_MAX_MS)
+        .then(|| format!("its clock is {minutes} min {way} this host's"))
+}
+
+impl Seen {
+    fn differs_from(&self, other: &Self) -> bool {
+        let (Some(own), Some(other)) = (&self.tip, &other.tip) else { return false };
+        let commit_hashes = own.commit_hash.as_ref().zip(other.commit_hash.as_ref());
+        own.height == other.height
+            && (own.header_hash != other.header_hash || commit_hashes.is_some_and(|(a, b)| a != b))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_clock_that_is_twenty_minutes_off_is_named_with_the_minutes_at_both_ends() {
+        assert_eq!(clock_problem(1_199_700).unwrap(), "its clock is 20 min ahead of this host's");
+        assert_eq!(clock_problem(-1_200_300).unwrap(), "its clock is 20 min behind this host's");
+        assert_eq!(clock_problem(300), None);
+    }
+}

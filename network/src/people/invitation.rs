@@ -1,0 +1,309 @@
+//! People whose keys are on their own machines.
+//!
+//! ```text
+//! invite (registrar) ─▶ NAME.invite by mail, its words by voice ─▶ accept (own keys, enrolled at the CA) ─▶ enter (registrar)
+//! ```
+//!
+//! The file is sealed under its words, so it tells nothing to a third party, and nobody can put another in its place.
+
+use std::os::unix::fs::DirBuilderExt;
+use std::path::Path;
+
+use carecord_ca::attributes::{INVITED_UNTIL, PATIENT, ROLE, SUBJECT};
+use carecord_ca::client::{
+    Client, Credential, EnrollOptions, MspNames, Registration, certificate_attributes, read_msp,
+    write_msp,
+};
+use carecord_ca::{Attribute, KeyKind};
+use carecord_client::contacts;
+use carecord_health::ids::Id;
+use carecord_health::vocabulary::Role;
+use carecord_sdk::health::{random_id, register_person};
+use carecord_sdk::keys::Words;
+use serde::{Deserialize, Serialize};
+
+use crate::bringup::{ca_failure, now_unix_s, refuse_old_folder};
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::founding::{self, Card, Charter, Written, paper, words};
+use crate::membership::{self, ca_of, said};
+use crate::session::{Session, from_sdk};
+use crate::state::{
+    ChannelEntry, NetworkDir, NetworkFile, NodeEntry, OrganisationEntry, UserEntry, host,
+    read_text, replace_file, replace_secret,
+};
+use crate::wallet::{Wallet, key_hash_of};
+use crate::{configuring, sealed};
+
+const SCHEMA: &str = "carecord.invitation/v1";
+
+/// Who is invited.
+pub struct Invited<'a> {
+    /// What they are called here and on their own machine.
+    pub name: &'a str,
+    /// Their role.
+    pub role: &'a str,
+    /// The last second at which they can accept.
+    pub until_unix_s: i64,
+}
+
+#[derive(Serialize, Deserialize)]
+struct File {
+    sealed: String,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Invitation {
+    name: String,
+    role: String,
+    /// At the CA, and on the ledger.
+    enrolment_id: String,
+    subject: Id,
+    secret: String,
+    organisation: String,
+    msp_id: String,
+    ca_address: String,
+    ca_name: String,
+    /// PEM.
+    tls_ca: String,
+    charter: Written,
+}
+
+/// Makes somebody known to the own CA and writes their invitation; answers its words.
+pub async fn invite(
+    session: &Session,
+    channel: &ChannelEntry,
+    invited: &Invited<'_>,
+    out: &Path,
+) -> Outcome<String> {
+    let (file, Invited { name, role, until_unix_s }) = (session.file(), invited);
+    super::check_new_name(file, name).and_then(|()| super::check_role(role))?;
+    let admin = file.reader("")?;
+    if let Some(id) = contacts::read(session.dir())?.get(*name) {
+        refuse_registered(session, channel, name, id).await?;
+    }
+    let (own, ca) =
+        (file.organisation(&admin.organisation)?, ca_of(file, &admin.organisation)?.here()?);
+    super::check_fit(role, Card::read(&Card::own_file(session.dir()))?.kind)?;
+    let charter = Charter::new(configuring::history(session, channel, admin).await?, Vec::new());
+    let subject = random_id().map_err(|error| from_sdk(&error))?;
+    let attrs = vec![
+        Attribute { ecert: true, ..Attribute::new(ROLE, role) },
+        Attribute::new(SUBJECT, subject.as_str()),
+        Attribute::new(INVITED_UNTIL, &until_unix_s.to_string()),
+    ];
+    // With a part of the id, so that who lets an invitation pass can be given another.
+    let id =
+        (*role != PATIENT).then(|| format!("{name}.{}@{}", &subject.as_str()[..6], own.domain));
+    let registration = Registration {
+        id,
+        kind: Some("client".to_owned()),
+        max_enrollments: 1,
+        attrs,
+        ..Registration::default()
+    };
+    let registered = membership::client(ca)?
+        .register(&membership::registrar(ca)?, &registration)
+        .map_err(said)?;
+    let invitation = Invitation {
+        name: (*name).to_owned(),
+        role: (*role).to_owned(),
+        enrolment_id: registered.id.unwrap_or_default(),
+        subject: subject.clone(),
+        secret: registered.secret,
+        organisation: own.name.clone(),
+        msp_id: own.msp_id.clone(),
+        ca_address: ca.address.clone(),
+        ca_name: ca.tls_server_name.clone(),
+        tls_ca: read_text(&own.tls_ca_file)?,
+        charter: charter.written(),
+    };
+    let words = Words::random().map_err(|error| Failure::new(Code::Seal, error))?.to_text();
+    let sealed =
+        sealed::seal(&serde_json::to_vec(&invitation).expect("texts have a JSON form"), &words)?;
+    paper::write(out, SCHEMA, &File { sealed: paper::encoded(&sealed) })?;
+    contacts::add(session.dir(), name, &subject)?;
+    Ok(words.to_string())
+}
+
+/// A name that stands for somebody on the ledger must not come to mean another person.
+async fn refuse_registered(
+    session: &Session,
+    channel: &ChannelEntry,
+    name: &str,
+    id: &Id,
+) -> Outcome<()> {
+    let registrar = super::registrar(session.file(), &session.file().reader("")?.organisation)?;
+    match session.person(registrar, &channel.name)?.subject(id).await {
+        Ok(_) => Err(Failure::new(
+            Code::Argument,
+            format!("{name:?} stands for {id}, who is registered"),
+        )
+        .hint("choose another name")),
+        Err(error) if error.refused().is_some() => Ok(()),
+        Err(error) => Err(from_sdk(&error)),
+    }
+}
+
+/// Makes the keys and the folder of who was invited, as far as they are not made; answers their name. `heard` is asked for the words.
+pub fn accept(
+    dir: &NetworkDir,
+    path: &Path,
+    heard: impl FnOnce() -> Outcome<String>,
+) -> Outcome<String> {
+    let sealed = paper::decoded(path, &paper::read::<File>(path, SCHEMA)?.sealed)?;
+    let opened = sealed::open(&sealed, &words::typed(&heard()?)?.join(" ")).ok_or_else(|| {
+        Failure::new(Code::Words, "these words do not open this invitation")
+            .at(path.display())
+            .hint("have them read again by who invited you")
+    })?;
+    let invitation: Invitation =
+        serde_json::from_slice(&opened).map_err(|error| paper::unreadable(path, error))?;
+    super::check_name(&invitation.name)?;
+    let user = invitation.user(dir);
+    if crate::wallet::known_id(&user).as_ref() != Some(&invitation.subject) {
+        refuse_old_folder(dir).map_err(|it| {
+            it.hint("each person's keys have a folder of their own; choose another with --dir")
+        })?;
+        let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(dir.root());
+        made.map_err(|error| Failure::file(dir.root(), &error))?;
+    }
+    if !dir.has_network() {
+        invitation.enrol(&user)?;
+        let charter = Charter::of(path, invitation.charter.clone())?;
+        dir.write(&founding::place(dir, invitation.file(user), &charter)?)?;
+    }
+    Ok(invitation.name)
+}
+
+/// Enters on the ledger everybody who has accepted and is not there yet; answers their ids and roles.
+pub async fn enter_enrolled(session: &Session, channel: &str) -> Outcome<Vec<(Id, Role)>> {
+    let own = &session.file().reader("")?.organisation;
+    let ca = ca_of(session.file(), own)?;
+    let (client, at_ca) = (membership::client(ca)?, membership::registrar(ca)?);
+    let contract = super::contract(session, super::registrar(session.file(), own)?, channel)?;
+    let mut entered = Vec::new();
+    for identity in client.identities(&at_ca).map_err(said)? {
+        let attribute = |name: &str| {
+            identity.attrs.iter().find(|it| it.name == name).map(|it| it.value.as_str())
+        };
+        let (Some(id), Some(role)) =
+            (attribute(SUBJECT).and_then(Id::new), attribute(ROLE).and_then(Role::parse_word))
+        else {
+            continue;
+        };
+        let certificates = client.certificates(&at_ca, &identity.id).map_err(said)?;
+        // One for TLS has no attributes.
+        let Some(signing) = certificates.iter().find(|pem| certificate_attributes(pem).is_some())
+        else {
+            continue;
+        };
+        let key = key_hash_of(signing.as_bytes())?;
+        super::once(|| register_person(&contract, &id, &key, role)).await?;
+        client
+            .set_attributes(&at_ca, &identity.id, &[Attribute::new(SUBJECT, "")])
+            .map_err(said)?;
+        entered.push((id, role));
+    }
+    Ok(entered)
+}
+
+// === impl Invitation ===
+
+impl Invitation {
+    fn user(&self, dir: &NetworkDir) -> UserEntry {
+        let home = dir.root().join("users").join(&self.name);
+        UserEntry {
+            name: self.name.clone(),
+            organisation: self.organisation.clone(),
+            msp_id: self.msp_id.clone(),
+            role: Some(self.role.clone()),
+            admin: false,
+            key_kind: KeyKind::P256.name().to_owned(),
+            certificate_file: home.join("msp/signcerts/cert.pem"),
+            key_file: home.join("msp/keystore/priv_sk"),
+            tls_certificate_file: home.join("tls/client.crt"),
+            tls_key_file: home.join("tls/client.key"),
+            tls_ca_file: home.join("tls/ca.crt"),
+        }
+    }
+
+    /// The secret serves once, so what it has brought is on the disk before the CA is asked for more.
+    fn enrol(&self, user: &UserEntry) -> Outcome<()> {
+        let client =
+            Client::new(&self.ca_address, &self.ca_name, &[&self.tls_ca], None).map_err(said)?;
+        let msp = user.certificate_file.ancestors().nth(2).unwrap_or(&user.certificate_file);
+        Wallet::succeed(user, &self.subject)?;
+        let credential = match read_msp(msp) {
+            Ok(credential) => credential,
+            Err(_) => {
+                let enrolled = client
+                    .enroll(&self.enrolment_id, &self.secret, &EnrollOptions::default())
+                    .map_err(refused)?;
+                write_msp(msp, &enrolled, &MspNames { ca: "ca".to_owned(), tls: false })
+                    .map_err(ca_failure)?;
+                enrolled.credential
+            }
+        };
+        replace_secret(&user.key_file, credential.key_pem.as_bytes())?;
+        let options = EnrollOptions { profile: Some("tls".to_owned()), ..EnrollOptions::default() };
+        let Credential { certificate_pem, key_pem } =
+            client.reenroll(&credential, &options).map_err(said)?.credential;
+        replace_file(&user.tls_ca_file, self.tls_ca.as_bytes())?;
+        replace_file(&user.tls_certificate_file, certificate_pem.as_bytes())?;
+        replace_secret(&user.tls_key_file, key_pem.as_bytes())
+    }
+
+    /// A host's file without nodes of its own.
+    fn file(&self, user: UserEntry) -> NetworkFile {
+        let organisation = OrganisationEntry {
+            name: self.organisation.clone(),
+            msp_id: self.msp_id.clone(),
+            domain: self.ca_name.trim_start_matches("ca.").to_owned(),
+            role: "peer".to_owned(),
+            msp_dir: user
+                .certificate_file
+                .ancestors()
+                .nth(2)
+                .map(Path::to_owned)
+                .unwrap_or_default(),
+            tls_ca_file: user.tls_ca_file.clone(),
+        };
+        let ca = NodeEntry {
+            name: format!("ca@{}", self.organisation),
+            role: "ca".to_owned(),
+            organisation: self.organisation.clone(),
+            msp_id: self.msp_id.clone(),
+            address: self.ca_address.clone(),
+            tls_server_name: self.ca_name.clone(),
+            tls_ca_file: user.tls_ca_file.clone(),
+            ..NodeEntry::default()
+        };
+        NetworkFile {
+            schema: host::SCHEMA.to_owned(),
+            name: self.name.clone(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            created_unix_s: now_unix_s(),
+            organisations: vec![organisation],
+            nodes: vec![ca],
+            users: vec![user],
+            channels: Vec::new(),
+            chaincodes: Vec::new(),
+            others: host::Others::default(),
+        }
+    }
+}
+
+fn refused(error: carecord_ca::client::ClientError) -> Failure {
+    let failure = said(error);
+    match failure.cause() {
+        cause if cause.contains("invitation was used") => failure.hint(
+            "if that was not you, tell who invited you at once: somebody else had file and words",
+        ),
+        cause if cause.contains("invitation ended") => failure.hint("ask for a new invitation"),
+        cause if cause.contains("certificate") => failure.hint(
+            "the CA shows another certificate than the invitation names; nothing was told to it",
+        ),
+        _ => failure,
+    }
+}

@@ -1,0 +1,81 @@
+//! Files that are whole or absent, and those that must be there.
+
+use std::fs::File;
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+
+/// What a umask takes from is left to it.
+const PUBLIC_MODE: u32 = 0o666;
+const SECRET_MODE: u32 = 0o600;
+/// What lies here is written to, never replaced: `--out /dev/stdout`.
+const STREAMS: [&str; 2] = ["/dev", "/dev/fd"];
+
+/// Writes `bytes` beside `path`, syncs, and puts them in its place.
+pub fn replace_file(path: &Path, bytes: &[u8]) -> Outcome<()> {
+    replace(path, bytes, PUBLIC_MODE)
+}
+
+/// The same with what only the owner may read.
+pub fn replace_secret(path: &Path, bytes: &[u8]) -> Outcome<()> {
+    replace(path, bytes, SECRET_MODE)
+}
+
+fn replace(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
+    let failed = |error: std::io::Error| Failure::file(path, &error);
+    if STREAMS.iter().any(|folder| folder_of(path) == Path::new(folder)) {
+        let stream = File::options().append(true).open(path);
+        return stream.and_then(|mut stream| stream.write_all(bytes)).map_err(failed);
+    }
+    std::fs::create_dir_all(folder_of(path)).map_err(failed)?;
+    let draft = path.with_extension("new");
+    // Of somebody who was killed.
+    let _ = std::fs::remove_file(&draft);
+    let mut options = File::options();
+    let mut file = options.write(true).create_new(true).mode(mode).open(&draft).map_err(failed)?;
+    let written = file.write_all(bytes).and_then(|()| file.sync_all());
+    if let Err(error) = written.and_then(|()| std::fs::rename(&draft, path)) {
+        let _ = std::fs::remove_file(&draft);
+        return Err(failed(error));
+    }
+    File::open(folder_of(path)).and_then(|folder| folder.sync_all()).map_err(failed)
+}
+
+/// Keeps other commands that change files beside `path` waiting until the answer is dropped.
+pub fn alone(path: &Path) -> Outcome<File> {
+    let folder = folder_of(path);
+    let locked = File::open(folder).and_then(|file| file.lock().map(|()| file));
+    locked.map_err(|error| Failure::file(folder, &error))
+}
+
+fn folder_of(path: &Path) -> &Path {
+    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."))
+}
+
+/// Reads a text file that must be there.
+pub fn read_text(path: &Path) -> Outcome<String> {
+    std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))
+}
+
+/// Reads a certificate or key that must be there.
+pub fn read_credential(path: &Path) -> Outcome<Vec<u8>> {
+    // A pipe in its place would be waited for without end.
+    if std::fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
+        return Err(Failure::new(Code::Certificate, "this certificate or key is no regular file")
+            .at(path.display())
+            .hint("restore it from a backup"));
+    }
+    std::fs::read(path).map_err(|error| match error.kind() {
+        std::io::ErrorKind::NotFound => {
+            Failure::new(Code::Certificate, "this certificate or key is missing")
+                .at(path.display())
+                .hint("restore it from a backup, or make a new network in another folder")
+        }
+        _ => Failure::new(Code::Certificate, format!("this certificate or key cannot be read: {error}").to_lowercase())
+            .at(path.display())
+            .hint("let the user who runs carecord read it (ls -l shows whose it is), or restore it from a backup"),
+    })
+}
