@@ -10,7 +10,7 @@ SHELL := /bin/bash
 demo: setup
 	. scripts/env.sh
 	echo "building carecord (minutes the first time, seconds after) ..." >&2
-	cargo build --profile demo --locked -p carecord
+	CARECORD_REVISION=$$(revision) cargo build --profile demo --locked -p carecord
 	mkdir -p "$$CARECORD_CACHE/bin"
 	ln -f "$$CARGO_TARGET_DIR/demo/carecord" "$$CARECORD_CACHE/bin/carecord"
 	"$$CARECORD_CACHE/bin/carecord" demo $(ARGS)
@@ -21,6 +21,19 @@ release:
 	scripts/release.sh
 	. scripts/env.sh
 	echo "$$CARECORD_CACHE/dist/carecord"
+
+## deb: that program as a Debian package, with systemd's units, manual pages and completions
+deb: release setup
+	. scripts/env.sh
+	cargo build --profile demo --locked -p carecord-pack
+	ln -f "$$CARGO_TARGET_DIR/demo/carecord-pack" "$$CARECORD_CACHE/dist"
+	scripts/deb.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/carecord.deb"
+
+## image: that program as an OCI image; needs no container engine
+image: release
+	scripts/setup.sh image
+	. scripts/env.sh
+	scripts/image.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/carecord.oci.tar"
 
 ## test: all tests; those that need foreign test data say when it is missing
 test: setup
@@ -34,8 +47,8 @@ acceptance: setup
 	. scripts/env.sh
 	echo "building carecord for servers (half an hour the first time, seconds after) ..." >&2
 	scripts/release.sh
-	cargo build --profile demo --locked -p carecord-acceptance
-	ln -f "$$CARGO_TARGET_DIR/demo/carecord-acceptance" "$$CARECORD_CACHE/dist/carecord-acceptance"
+	cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack
+	ln -f "$$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack} "$$CARECORD_CACHE/dist"
 	CARECORD_STATUS=$${CARECORD_STATUS-docs/status.md} "$$CARECORD_CACHE/dist/carecord-acceptance"
 
 ## compat: the public Rust interfaces against those of the released commit
@@ -53,6 +66,7 @@ lint: setup
 	. scripts/env.sh
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path network/compat/fuzz/Cargo.toml -- --check
+	shellcheck --external-sources --shell=bash scripts/{deb,image}.sh network/pack/debian/DEBIAN/p*
 	cargo clippy --workspace --all-targets --locked -- -D warnings
 
 ## setup: what a bare Debian machine lacks, and RocksDB built once into the cache
@@ -63,4 +77,4 @@ setup:
 help:
 	@sed -n 's/^## //p' Makefile
 
-.PHONY: demo release test acceptance compat fuzz lint setup help
+.PHONY: demo release deb image test acceptance compat fuzz lint setup help

@@ -11,4 +11,7 @@ BINDGEN_EXTRA_CLANG_ARGS=-I$(gcc -print-file-name=include)
 export BINDGEN_EXTRA_CLANG_ARGS
 
 # What a recorded run is good for (decision 22), asked in the project's root: this compiler and these dependencies.
-record_is_for() { rustc -V && sha256sum < Cargo.lock; }
+record_is_for() { rustc -V && cargo tree --locked -p carecord --edges normal --prefix none | cut -d ' ' -f 1,2 | LC_ALL=C sort -u | sha256sum; }
+
+# The commit that `carecord --version` tells; nothing outside a checkout.
+revision() { git describe --always --dirty --exclude '*' 2>/dev/null || true; }

@@ -18,7 +18,7 @@ if [ -f "$record" ]; then
   [ -f "$profile" ] || { gzip -dc "$record" > "$profile.part" && mv "$profile.part" "$profile"; }
   export RUSTFLAGS="${RUSTFLAGS:-} -Cprofile-use=$profile -Cllvm-args=-no-pgo-warn-mismatch"
 fi
-cargo build --profile dist --locked --target "$host" -p carecord
+CARECORD_REVISION=$(revision) cargo build --profile dist --locked --target "$host" -p carecord
 mkdir -p "$CARECORD_CACHE/dist"
 ln -f "$CARGO_TARGET_DIR/$host/dist/carecord" "$CARECORD_CACHE/dist/carecord"
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs what the build needs and a bare Debian machine lacks; says in one line what it cannot install.
 # `setup.sh test` adds what the foreign clients of scripts/compat.sh and the scripts among the test data need, `setup.sh lint` the linters,
-# `setup.sh acceptance` what drops packets, slows a disk and measures memory too. Both fetch Prometheus and promtool.
+# `setup.sh acceptance` what drops packets, slows a disk, measures memory and makes clean roots too. Both fetch Prometheus and promtool.
 set -euo pipefail
 
 if ! command -v cargo >/dev/null; then
@@ -27,11 +27,15 @@ command -v pkg-config >/dev/null || missing+=(pkg-config)
 dpkg -s libssl-dev >/dev/null 2>&1 || missing+=(libssl-dev)
 # bindgen reads RocksDB's C header with libclang, any version
 ls /usr/lib/*/libclang-[0-9]*.so* /usr/lib/llvm-*/lib/libclang*.so* 2>/dev/null | grep -qv cpp || missing+=(libclang1)
-if [ "${1:-}" = acceptance ]; then
-  for package in nftables iproute2 time strace; do
-    dpkg -s $package >/dev/null 2>&1 || missing+=("$package")
-  done
-fi
+case ${1:-} in
+  lint) tools=(shellcheck) ;;
+  image) tools=(umoci) ;;
+  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci) ;;
+  *) tools=() ;;
+esac
+for package in "${tools[@]}"; do
+  dpkg -s "$package" >/dev/null 2>&1 || missing+=("$package")
+done
 fetch_prometheus=false
 if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
   . "$(dirname "$0")/env.sh"

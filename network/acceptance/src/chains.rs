@@ -7,6 +7,8 @@ use bytes::Bytes;
 use carecord::chain::{self, Range};
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
+use carecord::session::Session;
+use carecord::state::NodeEntry;
 use carecord_proto::common::{Block, Envelope};
 use carecord_proto::protos::TxValidationCode;
 use carecord_proto::{block, envelope};
@@ -75,7 +77,7 @@ pub(super) async fn judge_without_chain_of(
     trial.agreed().await?;
     let mut chains = Vec::new();
     for node in trial.on_channel().filter(|node| node.name != without) {
-        chains.push(read(trial, &node.name).await?);
+        chains.push(read(trial.session(), node).await?);
     }
     let mut verdict = Verdict::new(&chains, log);
     read_state(trial, log, &mut verdict).await?;
@@ -83,9 +85,7 @@ pub(super) async fn judge_without_chain_of(
 }
 
 /// The chain of `node`.
-async fn read(trial: &Trial, node: &str) -> Outcome<Chain> {
-    let session = trial.session();
-    let node = session.file().node(node)?;
+pub(super) async fn read(session: &Session, node: &NodeEntry) -> Outcome<Chain> {
     let height = chain::height(session, node, CHANNEL).await?;
     let peer = node.role == "peer";
     let mut read = Chain { node: node.name.clone(), peer, ..Chain::default() };
@@ -189,7 +189,8 @@ impl Chain {
 // === impl Verdict ===
 
 impl Verdict {
-    fn new(chains: &[Chain], log: &[Acknowledged]) -> Self {
+    /// Of these chains, for the promises in `log`.
+    pub(super) fn new(chains: &[Chain], log: &[Acknowledged]) -> Self {
         let count = |what: fn(&Acknowledged) -> bool| log.iter().filter(|line| what(line)).count();
         let valid = count(|line| matches!(line, Acknowledged::Valid { .. }));
         let accepted = count(|line| matches!(line, Acknowledged::Accepted { .. }));

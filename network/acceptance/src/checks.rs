@@ -32,6 +32,7 @@ mod golden;
 mod growth;
 mod guardians;
 mod health_speed;
+mod hosts;
 mod insurers_day;
 mod journeys;
 mod kills;
@@ -118,6 +119,7 @@ pub(super) fn all() -> Vec<Check> {
         bench::CHECKS,
         growth::CHECKS,
         watch::CHECKS,
+        hosts::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

@@ -29,6 +29,18 @@ impl Document {
         Ok(Self { name: path.to_owned(), blocks: blocks(&text) })
     }
 
+    /// The part of one that stands under `heading`.
+    pub(super) fn section(path: &str, heading: &str) -> Outcome<Self> {
+        let text = read_text(&sources().join(path))?;
+        let section = text.split("\n## ").find(|section| section.lines().next() == Some(heading));
+        match section.map(blocks).filter(|blocks| !blocks.is_empty()) {
+            Some(blocks) => Ok(Self { name: path.to_owned(), blocks }),
+            None => {
+                Err(Failure::new(Code::Short, format!("no commands under {heading:?}")).at(path))
+            }
+        }
+    }
+
     /// Its blocks.
     pub(super) fn blocks(&self) -> &[String] {
         &self.blocks

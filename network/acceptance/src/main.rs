@@ -8,6 +8,7 @@ mod chains;
 mod checkout;
 mod checks;
 mod document;
+mod lab;
 mod ledgers;
 mod load;
 mod namespace;
@@ -17,6 +18,7 @@ mod run;
 mod status;
 mod suite;
 mod trial;
+mod writer;
 
 use std::future::Future;
 use std::path::PathBuf;
@@ -29,7 +31,7 @@ use carecord::error::Outcome;
 use carecord::output::Output;
 
 fn main() -> ExitCode {
-    run::main()
+    writer::if_asked().unwrap_or_else(run::main)
 }
 
 /// What a check is given.
@@ -54,6 +56,8 @@ pub struct Finding {
     pub figure: String,
     /// Whether the goal is reached.
     pub ok: bool,
+    /// Whether this machine cannot run the check: that is neither ok nor short.
+    pub left_out: bool,
     /// What a reader should know beside it: scale, details of a shortfall.
     pub remark: Option<String>,
     /// What the run was shortened to, if it was.
@@ -84,7 +88,23 @@ pub struct Check {
 impl Finding {
     /// A figure that reaches its goal or does not.
     pub fn new(figure: impl Into<String>, ok: bool) -> Self {
-        Self { figure: figure.into(), ok, remark: None, shortened_to: None, details: None }
+        let figure = figure.into();
+        Self { figure, ok, left_out: false, remark: None, shortened_to: None, details: None }
+    }
+
+    /// Of a check for which this machine refuses `what`.
+    pub fn left_out(what: &str, said: &str) -> Self {
+        let finding = Self::new(format!("this machine refuses {what}"), false).remark(said);
+        Self { left_out: true, ..finding }
+    }
+
+    /// `ok`, `short` or `left out`.
+    pub fn verdict(&self) -> &'static str {
+        match (self.ok, self.left_out) {
+            (true, _) => "ok",
+            (false, true) => "left out",
+            (false, false) => "short",
+        }
     }
 
     /// Adds a remark to those that are there.

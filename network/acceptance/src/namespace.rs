@@ -12,6 +12,7 @@ use crate::{Context, Finding};
 
 /// Set for the run in the namespaces.
 const INSIDE: &str = "CARECORD_OWN_NAMESPACE";
+const OWN: [&str; 3] = ["--net", "--mount", "--map-root-user"];
 const PATIENCE: Duration = Duration::from_secs(3_600);
 
 /// What `work` finds in the namespaces, where it is the check `name`.
@@ -24,10 +25,13 @@ pub(super) async fn apart(
         Program::new("ip").args(["link", "set", "lo", "up"]).succeed(PATIENCE).await?;
         return work.await;
     }
+    if let Some(left_out) = refused("namespaces", "true").await {
+        return Ok(left_out);
+    }
     let report = context.reports.join(format!("{name}.json"));
     let _ = std::fs::remove_file(&report);
     let again = Program::new("unshare")
-        .args(["--net", "--mount", "--map-root-user"])
+        .args(OWN)
         .args([context.binary.with_file_name("carecord-acceptance")])
         .env(INSIDE, "1")
         .env("ONLY", name)
@@ -41,4 +45,10 @@ pub(super) async fn apart(
         remark: told("remark"),
         ..Finding::new(told("figure").unwrap_or_default(), said.ok)
     })
+}
+
+/// The finding of a check that is left out, if `script` fails in such namespaces for want of `what`.
+pub(super) async fn refused(what: &str, script: &str) -> Option<Finding> {
+    let tried = Program::new("unshare").args(OWN).args(["sh", "-ec", script]).succeed(PATIENCE);
+    tried.await.err().map(|failure| Finding::left_out(what, failure.cause()))
 }

@@ -6,13 +6,14 @@ use std::process::Stdio;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use tokio::process::Command;
+use tokio::process::{Child, Command};
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 
 /// Lines of a program's last words that a failure shows.
 const LAST_LINES: usize = 12;
+const POLL: Duration = Duration::from_millis(20);
 
 /// What a program said and how it ended.
 #[derive(Debug)]
@@ -31,6 +32,15 @@ pub(super) struct Said {
 pub(super) struct Program {
     name: String,
     command: Command,
+}
+
+/// A program at work, which ends with this.
+pub(super) struct Started {
+    name: String,
+    child: Child,
+    out: Spool,
+    err: Spool,
+    begun: Instant,
 }
 
 /// A file that takes what a program says.
@@ -74,10 +84,8 @@ impl Program {
         self
     }
 
-    /// Runs it, at most for `patience`, and collects what it says.
-    ///
-    /// Output goes through files: a process that it leaves behind would hold a pipe open for ever.
-    pub(super) async fn run(mut self, patience: Duration) -> Outcome<Said> {
+    /// Starts it. Output goes through files: a process that it leaves behind would hold a pipe open for ever.
+    pub(super) fn start(mut self) -> Outcome<Started> {
         let failed = |error: std::io::Error| {
             Failure::new(Code::Short, format!("cannot run {}: {error}", self.name))
         };
@@ -85,20 +93,13 @@ impl Program {
         self.command.stdout(out.create().map_err(failed)?);
         self.command.stderr(err.create().map_err(failed)?);
         let begun = Instant::now();
-        let mut child = self.command.spawn().map_err(failed)?;
-        let status = tokio::time::timeout(patience, child.wait()).await;
-        let (out, err) = (out.text(), err.text());
-        match status {
-            Ok(status) => {
-                let ok = status.map_err(failed)?.success();
-                Ok(Said { out, err, ok, took: begun.elapsed() })
-            }
-            Err(_) => {
-                let said = Said { out, err, ok: false, took: patience };
-                let cause = format!("{} ran for more than {} s", self.name, patience.as_secs());
-                Err(Failure::new(Code::Short, format!("{cause}\n{}", said.last_words())))
-            }
-        }
+        let child = self.command.spawn().map_err(failed)?;
+        Ok(Started { name: self.name, child, out, err, begun })
+    }
+
+    /// Runs it, at most for `patience`, and collects what it says.
+    pub(super) async fn run(self, patience: Duration) -> Outcome<Said> {
+        self.start()?.end(patience).await
     }
 
     /// Like [`Program::run`]; an exit code other than 0 is a failure that shows the program's last words.
@@ -109,6 +110,34 @@ impl Program {
             return Ok(said);
         }
         Err(Failure::new(Code::Short, format!("{name} failed:\n{}", said.last_words())))
+    }
+}
+
+// === impl Started ===
+
+impl Started {
+    /// Whether it says `text` on its standard error before it ends.
+    pub(super) async fn says(&mut self, text: &str) -> bool {
+        while matches!(self.child.try_wait(), Ok(None)) {
+            if self.err.text().contains(text) {
+                return true;
+            }
+            tokio::time::sleep(POLL).await;
+        }
+        false
+    }
+
+    /// Waits for its end, at most for `patience`, and collects what it has said.
+    pub(super) async fn end(mut self, patience: Duration) -> Outcome<Said> {
+        let status = tokio::time::timeout(patience, self.child.wait()).await;
+        let ok = matches!(status, Ok(Ok(status)) if status.success());
+        let (out, err, took) = (self.out.text(), self.err.text(), self.begun.elapsed());
+        let said = Said { out, err, ok, took };
+        if status.is_ok() {
+            return Ok(said);
+        }
+        let cause = format!("{} ran for more than {} s", self.name, patience.as_secs());
+        Err(Failure::new(Code::Short, format!("{cause}\n{}", said.last_words())))
     }
 }
 

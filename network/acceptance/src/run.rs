@@ -41,6 +41,7 @@ struct Report {
     schema: &'static str,
     scale: f64,
     short: usize,
+    left_out: usize,
     checks: Vec<Line>,
 }
 
@@ -71,7 +72,7 @@ fn run(output: Output) -> Outcome<()> {
         let finding = runtime.block_on((check.work)(&context)).unwrap_or_else(|failure| {
             Finding::new("could not run", false).remark(failure.to_string())
         });
-        if let Some(page) = variable(STATUS)
+        if let Some(page) = variable(STATUS).filter(|_| !finding.left_out)
             && let Err(failure) = status::record(page.as_ref(), &check, &finding)
         {
             output.failure(&failure);
@@ -90,9 +91,9 @@ fn line(check: &Check, finding: Finding, begun: Instant) -> Line {
     Line {
         name: check.name,
         group: check.group,
+        verdict: finding.verdict(),
         figure: finding.figure,
         goal: check.goal,
-        verdict: if finding.ok { "ok" } else { "short" },
         seconds: begun.elapsed().as_secs_f64(),
         remark: finding.remark,
         details: finding.details,
@@ -100,8 +101,9 @@ fn line(check: &Check, finding: Finding, begun: Instant) -> Line {
 }
 
 fn report(checks: Vec<Line>, scale: f64, output: Output) -> Outcome<()> {
-    let short = checks.iter().filter(|line| line.verdict != "ok").count();
-    let report = Report { schema: "carecord.acceptance/v1", scale, short, checks };
+    let [short, left_out] =
+        ["short", "left out"].map(|it| checks.iter().filter(|line| line.verdict == it).count());
+    let report = Report { schema: "carecord.acceptance/v1", scale, short, left_out, checks };
     output.result(&report, || {
         let rows = report.checks.iter().map(|line| {
             [
@@ -118,6 +120,9 @@ fn report(checks: Vec<Line>, scale: f64, output: Output) -> Outcome<()> {
     let json = serde_json::to_vec_pretty(&report).expect("a report is plain data");
     carecord::state::replace_file(&path, &json)?;
     output.note(&format!("as JSON, with figures in full: {}", path.display()));
+    if left_out > 0 {
+        output.note(&format!("checks left out: {left_out}"));
+    }
     if short == 0 {
         return Ok(());
     }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use bytes::Bytes;
 use carecord_proto::lifecycle::QueryChaincodeDefinitionResult;
 use carecord_proto::protos::CollectionConfigPackage;
 
@@ -119,10 +118,9 @@ impl<'a> Deployment<'a> {
     /// The next definition after the one in force.
     fn definition(&self, current: Option<&QueryChaincodeDefinitionResult>) -> Outcome<Definition> {
         let version = self.version.map(str::to_owned);
-        let old = |of: fn(&QueryChaincodeDefinitionResult) -> Bytes| current.map(of);
-        let policy = match self.policy {
-            Some(policy) => super::policy(policy)?,
-            None => old(|it| it.validation_parameter.clone()).unwrap_or_default(),
+        let policy = match (self.policy, current) {
+            (None, Some(current)) => current.validation_parameter.clone(),
+            (policy, _) => super::policy(policy.unwrap_or(carecord_channel::ENDORSEMENT))?,
         };
         Ok(Definition {
             name: self.name.to_owned(),

@@ -15,6 +15,7 @@ mod followed;
 mod generated;
 mod growth;
 mod health;
+mod hosts;
 mod leaving;
 mod operations;
 mod orderers;

@@ -67,7 +67,7 @@ pub(super) async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outco
 }
 
 /// The released commit's program for servers, built once.
-async fn released_program(context: &Context) -> Outcome<PathBuf> {
+pub(super) async fn released_program(context: &Context) -> Outcome<PathBuf> {
     let cache = checkout::released_cache();
     let program = cache.join("dist/carecord");
     if !program.exists() {

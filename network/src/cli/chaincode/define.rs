@@ -122,7 +122,8 @@ impl Approve {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = self.defined.chain.open()?;
         // No chaincode has a dot in its name.
-        if self.defined.name.contains('.') {
+        let name = &self.defined.name;
+        if name.contains('.') || chaincodes::Proposed::read(name.as_ref()).is_ok() {
             return super::agree::approve(
                 &session,
                 self.defined.name.as_ref(),

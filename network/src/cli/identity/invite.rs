@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use carecord_client::contacts;
-use carecord_health::error::PERSON;
+use carecord_health::error::{ABSENT, PERSON};
 use carecord_health::ids::Id;
 use clap::Args;
 use serde_json::json;
@@ -100,14 +100,14 @@ impl Accept {
             host::heard(self.words, "type the words that were read to you")
         })?;
         output.note(&format!(
-            "your keys are in {}, and leave this machine never",
+            "your keys are in {}, and never leave this machine",
             dir.root().display()
         ));
         let session = Session::open(dir.root())?;
         let (user, channel) = (session.file().user(&name)?, &session.file().channel(None)?.name);
         let (begun, mut is_told) = (Instant::now(), false);
         while let Err(failure) = people::register_key(&session, channel, user).await {
-            if !failure.is(PERSON) {
+            if !failure.is(ABSENT) && !failure.is(PERSON) {
                 return Err(failure);
             }
             let why = format!(

@@ -14,7 +14,7 @@ const SIZES: [usize; 4] = [4, 8, 16, 24];
 const RATIO_MAX: f64 = 5.0;
 const IN_FLIGHT: usize = 256;
 const SECONDS: usize = 10;
-const ROUNDS: usize = 3;
+const ROUNDS: usize = 5;
 const CLIENTS: usize = 8;
 const WRITES: u64 = 50;
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -29,22 +29,22 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     }
     failed += reports.iter().map(|report| report.errors).sum::<u64>();
     let costs = Vec::from_iter(reports.iter().map(|report| report.cpu_ms_per_tx));
-    let ratio = side_by_side(context).await?;
+    let ratio = in_turn(context).await?;
     let figure = format!(
-        "{ratio:.1} times, side by side; each alone {costs:.1?} ms of processor time; {failed} writes failed"
+        "{ratio:.1} times, median of {ROUNDS} rounds; {costs:.1?} ms of processor time; {failed} writes failed"
     );
     let finding = Finding::new(figure, ratio <= RATIO_MAX && failed == 0).details(&reports);
     Ok(bench::with_errors(finding, &reports))
 }
 
-/// The cost among 16 by that among 4, under load at the same moment: a machine's speed changes by half from minute to minute.
-async fn side_by_side(context: &Context) -> Outcome<f64> {
+/// The cost among 16 by that among 4, each under load alone and right after the other: a machine's speed changes from minute to minute.
+async fn in_turn(context: &Context) -> Outcome<f64> {
     let few = Trial::up(context, "few", &topology(SIZES[0], 0)).await?;
     let many = Trial::up(context, "many", &topology(SIZES[2], 0)).await?;
     let load = |trial| bench::run(trial, "submit", IN_FLIGHT, SECONDS, &[]);
     let mut ratios = Vec::new();
     for _ in 0..ROUNDS {
-        let (few, many) = tokio::try_join!(load(&few), load(&many))?;
+        let (few, many) = (load(&few).await?, load(&many).await?);
         ratios.push(many.cpu_ms_per_tx / few.cpu_ms_per_tx);
     }
     ratios.sort_by(f64::total_cmp);

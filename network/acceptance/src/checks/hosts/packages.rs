@@ -1,0 +1,105 @@
+//! The Debian package and the image, each in a root that has nothing of this machine, and no network but its loopback.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
+
+use crate::program::{Program, Said};
+use crate::suite::sources;
+use crate::{Context, Finding};
+
+const PATIENCE: Duration = Duration::from_secs(1_800);
+const OWN: [&str; 5] = ["--net", "--mount", "--pid", "--fork", "--kill-child"];
+/// Runs the arguments after the first, which is the root that gets `/proc` and `/dev`.
+const ENTER: &str =
+    r#"ip link set lo up; mount -t proc proc "$1/proc"; mount --rbind /dev "$1/dev"; shift; "$@""#;
+/// Debian as this machine has it, with an init system; kept in the cache.
+const BOOTSTRAP: &str = r#"[ -f "$1" ] || {
+  read -r mirror suite < <(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Component: main' | grep -v -e '-[a-z]*$')
+  debootstrap --variant=minbase --include=systemd,man-db "$suite" "$2.new" "$mirror"
+  tar -C "$2.new" --exclude='*.deb' -cf "$1.part" . && mv "$1.part" "$1"
+}
+mkdir "$2"; tar -C "$2" -xf "$1""#;
+const IN_DEBIAN: &str = r#"dpkg --install /carecord.deb
+runuser -u carecord -- env -C /var/lib/carecord HOME=/var/lib/carecord carecord demo
+systemd-analyze verify carecord@peer.service carecord.target 2>&1 | { ! grep . >&2; }
+man carecord-network-join > /dev/null
+bash -c 'source /usr/share/bash-completion/completions/carecord; complete -p carecord'
+carecord --version
+systemd-analyze security --offline=true carecord@peer.service | grep 'Overall exposure'
+dpkg --install /carecord.deb > /dev/null
+touch /var/lib/carecord/kept; dpkg --purge carecord > /dev/null 2>&1; test -f /var/lib/carecord/kept"#;
+
+pub(super) async fn deb(context: &Context) -> Outcome<Finding> {
+    if let Some(left_out) = refused().await {
+        return Ok(left_out);
+    }
+    let (package, root) =
+        (made(context, "deb", "carecord.deb").await?, context.work.join("debian"));
+    let bootstrap =
+        Program::new("unshare").args(["--mount", "bash", "-ec", BOOTSTRAP, "bootstrap"]);
+    bootstrap.args([&crate::run::cache().join("debian.tar"), &root]).succeed(PATIENCE).await?;
+    let bytes = std::fs::copy(&package, root.join("carecord.deb"));
+    let bytes = bytes.map_err(|error| Failure::file(&package, &error))?;
+    let said = within(&root, "0:0", &["bash", "-eo", "pipefail", "-c", IN_DEBIAN]).await?;
+    let score =
+        said.out.split("carecord@peer.service: ").nth(1).and_then(|it| it.split(' ').next());
+    let figure = format!(
+        "{} MB, {}; the demonstration ran as the service's user; units verified, exposure {} of 10",
+        bytes / 1_000_000,
+        version(&said)?,
+        score.unwrap_or("unknown")
+    );
+    Ok(Finding::new(figure, score.is_some()))
+}
+
+pub(super) async fn image(context: &Context) -> Outcome<Finding> {
+    if let Some(left_out) = refused().await {
+        return Ok(left_out);
+    }
+    let archive = made(context, "image", "carecord.tar").await?;
+    let unpack = "mkdir layout; tar -C layout -xf carecord.tar
+        umoci unpack --image \"layout:$(umoci list --layout layout)\" bundle
+        jq -r '.process | \"\\(.user.uid):\\(.user.gid)\", .cwd, .args[0]' bundle/config.json";
+    let told =
+        Program::new("bash").args(["-ec", unpack]).within(&context.work).succeed(PATIENCE).await?;
+    let [user, folder, program] = Vec::from_iter(told.out.lines())[..] else {
+        return Err(Failure::new(Code::Short, format!("the image says {:?}", told.out)));
+    };
+    let root = context.work.join("bundle/rootfs");
+    let demo = within(&root, user, &[program, "demo", "--dir", &format!("{folder}/demo")]).await?;
+    let said = within(&root, user, &[program, "--version"]).await?;
+    let bytes = std::fs::metadata(&archive).map_err(|error| Failure::file(&archive, &error))?.len();
+    let figure = format!(
+        "{} MB, {}; the demonstration ran as user {user} in {:.1} s",
+        bytes / 1_000_000,
+        version(&said)?,
+        demo.took.as_secs_f64()
+    );
+    Ok(Finding::new(figure, !user.starts_with("0:")))
+}
+
+async fn refused() -> Option<Finding> {
+    let tried = Program::new("unshare").args(OWN).args(["--mount-proc", "true"]).succeed(PATIENCE);
+    tried.await.err().map(|failure| Finding::left_out("a root of our own", failure.cause()))
+}
+
+/// By the script that `make` runs, of the program that is being checked.
+async fn made(context: &Context, kind: &str, name: &str) -> Outcome<PathBuf> {
+    let (script, out) = (sources().join(format!("scripts/{kind}.sh")), context.work.join(name));
+    Program::new(script).args([&context.binary, &out]).succeed(PATIENCE).await.map(|_| out)
+}
+
+async fn within(root: &Path, user: &str, command: &[&str]) -> Outcome<Said> {
+    let enter = Program::new("unshare").args(OWN).args(["sh", "-ec", ENTER, "enter"]).args([root]);
+    let chroot = ["env", "-i", "PATH=/usr/sbin:/usr/bin", "chroot", "--userspec", user];
+    enter.args(chroot).args([root]).args(command).succeed(PATIENCE).await
+}
+
+/// It must name a commit.
+fn version(said: &Said) -> Outcome<&str> {
+    let line = said.out.lines().rfind(|line| line.starts_with("carecord ") && line.ends_with(')'));
+    line.ok_or_else(|| Failure::new(Code::Short, "--version tells no commit"))
+}

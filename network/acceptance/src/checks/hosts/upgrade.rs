@@ -1,0 +1,104 @@
+//! Hosts whose nodes are of the released commit, and go to this one in turn while all write.
+//!
+//! That commit has no commands for hosts. So today's found the network, and every block and store is written by the released nodes.
+
+use std::path::Path;
+use std::time::{Duration, SystemTime};
+
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
+use carecord::node::config::NodeConfig;
+use carecord::state::{NetworkDir, replace_file};
+
+use super::{DOCUMENT, FOUNDERS};
+use crate::checkout::RELEASED;
+use crate::checks::released::released_program;
+use crate::document::Document;
+use crate::lab::{self, Lab, NETWORK_DIR, Writers};
+use crate::{Context, Finding};
+
+const UPGRADING: (&str, &str) = ("docs/operate/packages.md", "Upgrading");
+/// How long both versions work together after each host's turn.
+const MIXED: Duration = Duration::from_secs(5);
+
+pub(super) async fn check(context: &Context) -> Outcome<Finding> {
+    let released = released_program(context).await?;
+    lab::apart(context, "hosts-upgrade", Box::pin(inside(context, &released))).await
+}
+
+async fn inside(context: &Context, released: &Path) -> Outcome<Finding> {
+    let lab = founded_by(context, released).await?;
+    let upgrade = Document::section(UPGRADING.0, UPGRADING.1)?.blocks().concat();
+    let writers = Writers::start(&lab, &FOUNDERS).await?;
+    let (mut turns, mut old) = (Vec::new(), vec![released_nodes(&lab).await?]);
+    for host in FOUNDERS {
+        let begun = SystemTime::now();
+        lab.run(host, &upgrade).await?;
+        let record = "carecord identity register pat --role patient; date > ~/r; carecord record add ~/r --as pat";
+        lab.run(host, &format!("{record}; carecord record open --as pat | cmp ~/r")).await?;
+        tokio::time::sleep(MIXED).await;
+        turns.push((host, begun..SystemTime::now()));
+        old.push(released_nodes(&lab).await?);
+    }
+    let calls = writers.stop(&lab).await?;
+    let verdict = lab.judge(&FOUNDERS, &calls.promises()).await?;
+    let fared = Vec::from_iter(turns.iter().map(|(host, time)| calls.during(time, host)));
+    let failed = Vec::from_iter(fared.iter().flat_map(|it| it.failed.iter().cloned()));
+    let longest = fared.iter().map(|it| it.longest).max().unwrap_or_default().as_secs_f64();
+    let figure = format!(
+        "nodes of {RELEASED}: {old:?}; {} calls of the other hosts failed, the longest took {longest:.1} s; {verdict}",
+        failed.len()
+    );
+    let finding = Finding::new(figure, old == [7, 5, 3, 1, 0] && failed.is_empty() && verdict.ok());
+    Ok(failed.into_iter().take(3).chain(verdict.wrong()).fold(finding, Finding::remark))
+}
+
+async fn founded_by(context: &Context, released: &Path) -> Outcome<Lab> {
+    let (mut lab, founding) = (Lab::up(context).await?, Document::section(DOCUMENT, "Founding")?);
+    let [cards, draft, join] = founding.blocks() else {
+        return Err(Failure::new(Code::Short, "founding has other steps now").at(DOCUMENT));
+    };
+    lab.block(cards).await?;
+    lab.block(draft).await?;
+    // Alone, a host puts the first block in place and orders nothing.
+    let alone = "carecord network join care.network --timeout 0 || true; carecord network down";
+    for host in FOUNDERS {
+        lab.run(host, &format!("{alone}; rm -rf $CARECORD_DIR/nodes/{{peer,orderer}}/data"))
+            .await?;
+    }
+    for host in FOUNDERS {
+        start_released(&lab, host, released).await?;
+    }
+    lab.block(join).await?;
+    lab.follow(DOCUMENT, "Chaincode").await?;
+    Ok(lab)
+}
+
+/// With configurations as that commit reads them: whole paths, and listening where the address says.
+async fn start_released(lab: &Lab, host: &str, released: &Path) -> Outcome<()> {
+    let dir = lab.disk(host).join(NETWORK_DIR);
+    for node in NetworkDir::new(&dir)?.read()?.nodes.iter().filter(|node| node.role != "ca") {
+        let mut config = NodeConfig::load(&node.config_file)?;
+        (config.role, config.root) = (None, None);
+        config.address = config.listen.take().unwrap_or(config.address);
+        config.cluster_address = config.cluster_listen.take();
+        let text =
+            config.to_toml().replace(&*dir.to_string_lossy(), &format!("/srv/{NETWORK_DIR}"));
+        replace_file(&node.config_file.with_file_name("released.toml"), text.as_bytes())?;
+        let start = format!(
+            "cd $CARECORD_DIR/nodes/{0}; '{1}' node run {0} --config released.toml &> ../../logs/{0}.log & echo $! > pid; cut -d ' ' -f 22 /proc/$!/stat > pid.start",
+            node.role,
+            released.display()
+        );
+        lab.run(host, &start).await?;
+    }
+    Ok(())
+}
+
+/// How many nodes tell no version.
+async fn released_nodes(lab: &Lab) -> Outcome<usize> {
+    let status = lab.run(FOUNDERS[0], "carecord network status -o json || true").await?;
+    let status: serde_json::Value = serde_json::from_str(&status.out).unwrap_or_default();
+    let nodes = status["members"]["care"].as_array().into_iter().flatten();
+    Ok(nodes.filter(|node| node["version"].is_null() && !node["tip"].is_null()).count())
+}

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# deb.sh PROGRAM OUT.deb: the Debian package of a carecord that is built, with carecord-pack beside it.
+# What else it holds lies in network/pack/debian.
+set -euo pipefail
+umask 022
+program=$(realpath "$1") out=$(realpath "$2")
+cd "$(dirname "$0")/.."
+root=$(mktemp -d)
+trap 'rm -rf "$root"' EXIT
+
+cp -r network/pack/debian/. "$root"
+install -D "$program" "$root/usr/bin/carecord"
+"$program-pack" "$root/usr/share"
+gzip -9n "$root"/usr/share/man/man1/*
+install -D -m 644 LICENSE "$root/usr/share/doc/carecord/copyright"
+cp -r docs/. "$root/usr/share/doc/carecord"
+chmod -R u=rwX,go=rX "$root"
+
+# The commit's time orders packages of one version.
+read -r _ version _ < <("$program" --version)
+version+=+$(TZ=UTC git log -1 --date=format-local:%Y%m%d.%H%M%S --format=%cd)
+glibc=$(objdump -T "$program" | grep -oP 'GLIBC_\K[0-9.]+' | sort -V | tail -n 1)
+sed -i -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$(dpkg --print-architecture)/" \
+  -e "s/@GLIBC@/$glibc/; s/@KIB@/$(du -sk "$root" | cut -f 1)/" "$root/DEBIAN/control"
+dpkg-deb --root-owner-group -Zgzip --build "$root" "$out" >/dev/null
+echo "$out"
