@@ -9,6 +9,7 @@ use crate::Refused;
 pub(crate) const ANSWERS_DIFFER: &str = "peers of two organisations answer differently; try again";
 /// What Fabric's protocol has a gateway say of the same; it has no code of its own.
 const ENDORSERS_DIFFER: &str = "ProposalResponsePayloads do not match";
+const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 
 /// Why a call did not do what was asked.
 #[derive(Debug, thiserror::Error)]
@@ -122,6 +123,12 @@ impl Error {
         matches!(self, Self::Gateway { status, .. }
             if [Unavailable, DeadlineExceeded, Cancelled].contains(&status.code()) || is_broken(status))
             || self.come_again().is_some()
+    }
+
+    /// Whether a peer is too old to know the call. Hosts are upgraded one by one, so who gets this takes the way of the first release.
+    pub(crate) fn is_of_older_peer(&self) -> bool {
+        matches!(self, Self::Gateway { status, .. } if status.code() == tonic::Code::Unimplemented)
+            || self.is_refused(NO_SUCH_FUNCTION)
     }
 
     /// When to come again, if a crowded peer turned the call away.

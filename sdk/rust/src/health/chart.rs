@@ -51,7 +51,10 @@ impl Person {
     ) -> Result<Vec<Record>, Error> {
         let mut left = Vec::new();
         for records in records.chunks(RECORDS_PER_REQUEST) {
-            let unsealed = self.unsealed(records, &to.kid).await?;
+            let Some(unsealed) = self.unsealed(records, &to.kid).await? else {
+                left.extend_from_slice(records);
+                continue;
+            };
             let batches =
                 Vec::from_iter(unsealed.chunks(OPENED_MAX).map(|it| self.seal_batch(it, to)));
             left.extend(stream::iter(batches).buffered(BATCHES_AT_ONCE).try_concat().await?);
@@ -59,23 +62,33 @@ impl Person {
         Ok(left)
     }
 
-    async fn unsealed(&self, records: &[Record], kid: &Kid) -> Result<Vec<Record>, Error> {
+    /// Nothing if a keeper is too old for batches.
+    async fn unsealed(&self, records: &[Record], kid: &Kid) -> Result<Option<Vec<Record>>, Error> {
         let found = at_keepers(records, |keeper| async move {
             let ids = kept_by(keeper, records);
-            Ok(BTreeSet::from_iter(self.vault(keeper)?.find_many(ids, kid.as_str()).await?))
+            match self.vault(keeper)?.find_many(ids, kid.as_str()).await {
+                Err(error) if error.is_of_older_peer() => Ok(None),
+                found => Ok(Some(BTreeSet::from_iter(found?))),
+            }
         })
         .await?;
+        if found.values().any(Option::is_none) {
+            return Ok(None);
+        }
         let is_lacking = |record: &&Record| {
-            let mut answers = record.keepers.iter().filter_map(|keeper| found.get(keeper));
+            let mut answers =
+                record.keepers.iter().filter_map(|keeper| found.get(keeper)?.as_ref());
             answers.any(|found| !found.contains(record.id.as_str()))
         };
-        Ok(records.iter().filter(is_lacking).cloned().collect())
+        Ok(Some(records.iter().filter(is_lacking).cloned().collect()))
     }
 
     async fn seal_batch(&self, records: &[Record], to: &SealTo) -> Result<Vec<Record>, Error> {
         let keys = match self.data_keys(records).await {
-            // One of them was erased, or something was withdrawn meanwhile.
-            Err(error) if error.is_refused(ABSENT.id) || error.is_denied() => {
+            // One of them was erased, or something was withdrawn meanwhile, or an endorser is too old.
+            Err(error)
+                if error.is_refused(ABSENT.id) || error.is_denied() || error.is_of_older_peer() =>
+            {
                 return Ok(records.to_vec());
             }
             keys => keys?,

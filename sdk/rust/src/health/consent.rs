@@ -5,6 +5,7 @@ use carecord_health::consent::{
     Recipient,
 };
 use carecord_health::ids::Id;
+use carecord_health::model::Record;
 use carecord_health::vocabulary::{Decision, Purpose, Verb};
 
 use super::{Person, json, random_id};
@@ -89,8 +90,21 @@ impl Person {
     /// Deletes a reader's wraps from the vaults, but for records that a grant covers still. May be repeated.
     pub async fn take_keys_back(&self, reader: &Id) -> Result<(), Error> {
         let Some(key) = self.subject(reader).await?.encryption_key else { return Ok(()) };
-        let closed = self.agreed_list("records:ListClosedTo", &[reader.to_string()]).await?;
+        let closed = match self.agreed_list("records:ListClosedTo", &[reader.to_string()]).await {
+            Err(error) if error.is_of_older_peer() => self.closed_one_by_one(reader).await?,
+            closed => closed?,
+        };
         self.delete_wraps(&closed, &key.registration.kid).await
+    }
+
+    async fn closed_one_by_one(&self, reader: &Id) -> Result<Vec<Record>, Error> {
+        let mut closed = Vec::new();
+        for record in self.agreed_chart().await? {
+            let readers: Vec<Recipient> =
+                self.agreed("consent:RecipientsOf", &[record.id.to_string()]).await?;
+            closed.extend(readers.iter().all(|other| other.subject != *reader).then_some(record));
+        }
+        Ok(closed)
     }
 
     /// The caller's grants, newest and ended ones included.

@@ -174,6 +174,8 @@ impl Person {
             let (own, other) = futures::join!(own, another);
             let same = match (&own, other?) {
                 (Ok(own), Some(Ok(other))) => *own == other,
+                (Ok(_), Some(Err(error))) if error.is_of_older_peer() => return Err(error),
+                (Err(error), _) if error.is_of_older_peer() => true,
                 (own, Some(other)) => own.is_err() && other.is_err(),
                 (_, None) => true,
             };

@@ -1,10 +1,11 @@
 //! Records: seal and store, open and verify.
 
 use carecord_health::consent::Recipient;
+use carecord_health::events::RecordAccess;
 use carecord_health::ids::{ContentId, Id, MspId};
 use carecord_health::model::Record;
 use carecord_health::records::{Attempt, NewRecord, NewVersion};
-use carecord_health::vocabulary::Purpose;
+use carecord_health::vocabulary::{Decision, Purpose};
 use carecord_proto::carecord::vault::Wrap;
 
 use super::contents::{OTHER_CONTENT, Source, commitment};
@@ -183,10 +184,27 @@ impl Person {
         purpose: Purpose,
     ) -> Result<(Record, String), Error> {
         let args = [record.to_string(), purpose.as_str().to_owned()];
-        match self.submit_noted("records:OpenAndGet", args).await? {
-            (Attempt { record: Some(record), .. }, tx_id) => Ok((record, tx_id)),
-            (_, tx_id) => Err(Error::Denied { tx_id }),
+        match self.submit_noted("records:OpenAndGet", args.clone()).await {
+            Ok((Attempt { record: Some(record), .. }, tx_id)) => Ok((record, tx_id)),
+            Ok((_, tx_id)) => Err(Error::Denied { tx_id }),
+            Err(error) if error.is_of_older_peer() => {
+                Box::pin(self.permitted_in_two_calls(args)).await
+            }
+            Err(error) => Err(error),
         }
+    }
+
+    async fn permitted_in_two_calls(&self, args: [String; 2]) -> Result<(Record, String), Error> {
+        let (access, tx_id) =
+            self.submit_noted::<RecordAccess>("records:Open", args.clone()).await?;
+        if access.decision != Decision::Permit {
+            return Err(Error::Denied { tx_id });
+        }
+        let record: Record = self.evaluate("records:Get", args).await?;
+        if access.data_key.as_ref() != Some(&record.data_key) {
+            return Err(Error::Untrusted("the record changed while it was opened; try again"));
+        }
+        Ok((record, tx_id))
     }
 
     /// One wrap for each reader whose key its owner has signed, see [`wraps_for`].

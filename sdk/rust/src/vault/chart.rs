@@ -33,7 +33,16 @@ impl Vault {
         ids: Vec<String>,
         kid: Option<&str>,
     ) -> Result<Vec<SignedReceipt>, Error> {
-        Ok(self.chart(kid.unwrap_or_default(), Step::Delete(RecordIds { ids })).await?.receipts)
+        let all = Step::Delete(RecordIds { ids: ids.clone() });
+        match self.chart(kid.unwrap_or_default(), all).await {
+            Err(error) if error.is_of_older_peer() => {}
+            answer => return Ok(answer?.receipts),
+        }
+        let mut receipts = Vec::new();
+        for id in &ids {
+            receipts.extend(self.delete_wraps_with_receipt(id, kid).await?.receipt);
+        }
+        Ok(receipts)
     }
 
     async fn chart(&self, kid: &str, step: Step) -> Result<ChartResponse, Error> {
