@@ -78,6 +78,7 @@ fn whole(
         );
     }
     let made = write(&draft, now).and_then(|manifest| {
+        manifest.write(&draft)?;
         std::fs::rename(&draft, &folder).map_err(|error| Failure::file(&folder, &error))?;
         sync(&parent)?;
         Ok(manifest)
@@ -99,9 +100,7 @@ fn write(
     let mut collector = Collector::new(draft)?;
     collector.configuration(&node.config_file, config, with_keys)?;
     collector.data(&config.data_dir, Path::new(DATA))?;
-    let manifest = collector.manifest(node, with_keys, now)?;
-    manifest.write(draft)?;
-    Ok(manifest)
+    collector.manifest(node, with_keys, now)
 }
 
 /// The backups below `parent`, oldest first; what is none is left out.

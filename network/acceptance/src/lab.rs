@@ -33,7 +33,7 @@ pub(super) use writers::Writers;
 /// All there are; each is called `ledger.NAME.example`.
 pub(super) const HOSTS: [&str; 6] =
     ["hospital-a", "hospital-b", "insurer", "research", "clinic", "laptop"];
-const PATIENCE: Duration = Duration::from_secs(180);
+const PATIENCE: Duration = Duration::from_secs(90);
 const POLL: Duration = Duration::from_millis(100);
 
 /// The hosts, which end with it.

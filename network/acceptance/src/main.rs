@@ -140,6 +140,12 @@ impl Context {
             return finding;
         }
         let finding = Finding { shortened_to: Some(what.to_owned()), ..finding };
-        finding.remark(format!("scaled by {} to {what}", self.scale))
+        let remark = format!("scaled by {} to {what}", self.scale);
+        // A check in namespaces of its own has said so there.
+        if finding.remark.as_ref().is_some_and(|it| it.contains(&remark)) {
+            finding
+        } else {
+            finding.remark(remark)
+        }
     }
 }

@@ -16,6 +16,7 @@ use prost::Message;
 
 use super::Current;
 use super::explain::identities;
+use super::organisation::{MEMBERS, ORDERER};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -59,7 +60,8 @@ pub fn dangers(
     let mut dangers = Vec::new();
     for section in SECTIONS {
         let (was, is) = (organisations(before, section), organisations(after, section));
-        if was.iter().any(|(_, msp_id)| msp_id == own) && !is.iter().any(|(_, id)| id == own) {
+        let leaves = was.iter().any(|(_, id)| id == own) && !is.iter().any(|(_, id)| id == own);
+        if leaves && !is_ruled_by_members(after, section) {
             dangers.push(format!(
                 "your own organisation {own} would leave {section} and lose its rights there"
             ));
@@ -93,6 +95,12 @@ pub fn dangers(
         }
     }
     dangers
+}
+
+/// Who leaves such a section keeps their say in it, as a member.
+fn is_ruled_by_members(bundle: &Bundle, section: &str) -> bool {
+    let group = bundle.config().channel_group.as_ref().and_then(|root| root.groups.get(section));
+    section == ORDERER && group.is_some_and(|group| group.mod_policy == MEMBERS)
 }
 
 /// Whether the holder of a certificate is an administrator of any organisation of the channel.

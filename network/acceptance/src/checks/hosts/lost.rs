@@ -17,8 +17,12 @@ const LEFT: [&str; 3] = ["hospital-a", "insurer", "research"];
 const LOSE_ORDERER: &str =
     "carecord network down --node orderer; rm -r $CARECORD_DIR/nodes/orderer/data";
 
+const STORE: &str = "carecord identity register alice --role patient; date > ~/r; carecord record add ~/r --as alice";
+const OPEN: &str = "carecord record open --as alice | cmp ~/r";
+
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let mut story = Story { lab: founded(context).await?, promises: Vec::new(), told: Vec::new() };
+    story.lab.run("hospital-a", STORE).await?;
     story.write(&FOUNDERS).await?;
     story.lab.follow(DOCUMENT, "A backup").await?;
     story.write(&FOUNDERS).await?;
@@ -51,7 +55,7 @@ struct Story {
 }
 
 impl Story {
-    /// Follows the page under `heading`; after that `hosts` must write, and have all that was ever acknowledged.
+    /// Follows the page under `heading`; after that `hosts` must write, open a record, and have all that was ever acknowledged.
     async fn mend(&mut self, heading: &str, hosts: &[&'static str]) -> Outcome<Verdict> {
         let begun = Instant::now();
         self.lab.follow(DOCUMENT, heading).await?;
@@ -61,6 +65,7 @@ impl Story {
             begun.elapsed().as_secs_f64()
         ));
         self.write(hosts).await.map_err(|failure| failure.at(heading))?;
+        self.lab.run("hospital-a", OPEN).await.map_err(|failure| failure.at(heading))?;
         let verdict = self.lab.judge(hosts, &self.promises).await?;
         match verdict.wrong() {
             Some(wrong) => Err(Failure::new(Code::Short, wrong).at(heading)),

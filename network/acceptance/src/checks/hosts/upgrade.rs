@@ -20,6 +20,19 @@ use crate::{Context, Finding};
 const UPGRADING: (&str, &str) = ("docs/operate/packages.md", "Upgrading");
 /// How long both versions work together after each host's turn.
 const MIXED: Duration = Duration::from_secs(5);
+/// What today's commands must do at a hospital at every stage.
+const CARE: &str = r#"patient=patient$RANDOM doctor=doctor$RANDOM
+carecord identity register $patient --role patient
+carecord identity register $doctor --role practitioner
+date > ~/r; carecord record add ~/r --as $patient
+record=$(carecord record list --as $patient | awk 'END { print $1 }')
+carecord consent grant --to $doctor --as $patient
+carecord record open --as $doctor | cmp ~/r
+carecord consent revoke --as $patient
+{ carecord record open $record --as $doctor 2>&1 || true; } | grep CR-VLT-031
+carecord key rotate --as $patient
+carecord record open --as $patient | cmp ~/r
+carecord record erase $record --as $patient"#;
 
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let released = released_program(context).await?;
@@ -34,8 +47,11 @@ async fn inside(context: &Context, released: &Path) -> Outcome<Finding> {
     for host in FOUNDERS {
         let begun = SystemTime::now();
         lab.run(host, &upgrade).await?;
-        let record = "carecord identity register pat --role patient; date > ~/r; carecord record add ~/r --as pat";
-        lab.run(host, &format!("{record}; carecord record open --as pat | cmp ~/r")).await?;
+        for hospital in &FOUNDERS[..2] {
+            lab.run(hospital, CARE)
+                .await
+                .map_err(|it| it.hint(format!("after {host}'s upgrade")))?;
+        }
         tokio::time::sleep(MIXED).await;
         turns.push((host, begun..SystemTime::now()));
         old.push(released_nodes(&lab).await?);
@@ -76,14 +92,15 @@ async fn founded_by(context: &Context, released: &Path) -> Outcome<Lab> {
 
 /// With configurations as that commit reads them: whole paths, and listening where the address says.
 async fn start_released(lab: &Lab, host: &str, released: &Path) -> Outcome<()> {
-    let dir = lab.disk(host).join(NETWORK_DIR);
-    for node in NetworkDir::new(&dir)?.read()?.nodes.iter().filter(|node| node.role != "ca") {
+    let dir = NetworkDir::new(&lab.disk(host).join(NETWORK_DIR))?;
+    let mut file = dir.read()?;
+    for node in file.nodes.iter_mut().filter(|node| node.role != "ca") {
+        node.local_address = None;
         let mut config = NodeConfig::load(&node.config_file)?;
-        (config.role, config.root) = (None, None);
-        config.address = config.listen.take().unwrap_or(config.address);
-        config.cluster_address = config.cluster_listen.take();
-        let text =
-            config.to_toml().replace(&*dir.to_string_lossy(), &format!("/srv/{NETWORK_DIR}"));
+        (config.role, config.root, config.listen, config.cluster_listen) = (None, None, None, None);
+        let text = config
+            .to_toml()
+            .replace(&*dir.root().to_string_lossy(), &format!("/srv/{NETWORK_DIR}"));
         replace_file(&node.config_file.with_file_name("released.toml"), text.as_bytes())?;
         let start = format!(
             "cd $CARECORD_DIR/nodes/{0}; '{1}' node run {0} --config released.toml &> ../../logs/{0}.log & echo $! > pid; cut -d ' ' -f 22 /proc/$!/stat > pid.start",
@@ -92,7 +109,7 @@ async fn start_released(lab: &Lab, host: &str, released: &Path) -> Outcome<()> {
         );
         lab.run(host, &start).await?;
     }
-    Ok(())
+    dir.write(&file)
 }
 
 /// How many nodes tell no version.
