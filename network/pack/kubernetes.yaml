@@ -1,4 +1,5 @@
-# One organisation's host as one pod: docs/operate/packages.md. Change the image, and the three values of the ConfigMap.
+# One organisation's host as one pod: docs/operate/packages.md. Change the image, the ConfigMap and the source ranges;
+# take --orderer out if the organisation does not order.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -15,6 +16,7 @@ metadata:
 spec:
   type: LoadBalancer # as TCP: members know each other by their certificates
   externalTrafficPolicy: Local # nodes limit connections by the caller's address
+  loadBalancerSourceRanges: [192.0.2.0/24] # change: the members' hosts, and your own people
   publishNotReadyAddresses: true # a host needs the others before it is ready
   selector:
     app.kubernetes.io/name: carecord

@@ -32,6 +32,7 @@ use crate::state::NodeEntry;
 use collect::Collector;
 use manifest::MANIFEST;
 
+pub(crate) use host::{ARCHIVE, PARTS};
 pub use host::{HOST, create_host};
 pub use manifest::{Chain, Manifest, Stored, verify};
 pub use restore::{Restored, restore, restore_host};
@@ -71,7 +72,8 @@ fn whole(
     let parent = std::path::absolute(parent).map_err(|error| Failure::file(parent, &error))?;
     let now = now_unix_s();
     let name = format!("{name}-{now}");
-    let (draft, folder) = (parent.join(format!(".{name}.partial")), parent.join(&name));
+    let (draft, folder) =
+        (parent.join(format!(".{name}.{}.partial", std::process::id())), parent.join(&name));
     if folder.exists() {
         return Err(
             Failure::new(Code::BackupPlace, "this folder is there already").at(folder.display())
@@ -99,7 +101,7 @@ fn write(
 ) -> Outcome<Manifest> {
     let mut collector = Collector::new(draft)?;
     collector.configuration(&node.config_file, config, with_keys)?;
-    collector.data(&config.data_dir, Path::new(DATA))?;
+    collector.data(&config.data_dir, Path::new(DATA), &[])?;
     collector.manifest(node, with_keys, now)
 }
 

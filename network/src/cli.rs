@@ -10,6 +10,7 @@ mod ca;
 mod cert;
 mod chaincode;
 mod channel;
+mod circle;
 mod configtx;
 mod debug;
 mod demo;
@@ -106,6 +107,9 @@ enum Command {
     Money(money::Money),
     /// Insurance: plans, members, claims, decisions, payments.
     Claim(claim::Claim),
+    /// An insurer's and a hospital's channel of their own: create, join, enter, list.
+    #[command(subcommand)]
+    Circle(circle::Circle),
     /// Devices that measure a patient: link, rules, alerts.
     Monitor(monitor::Monitor),
     /// Research: publish, approve, take part, collect.
@@ -250,7 +254,7 @@ fn run(command: Command, output: Output) -> Outcome<()> {
         Command::Identity(command) => in_runtime(command.run(output)),
         Command::Record(command) => in_runtime(command.run(output)),
         Command::Storage(command) => in_runtime(command.run(output)),
-        Command::Consent(command) => in_runtime(command.run(output)),
+        Command::Consent(command) => in_runtime(command.run(output, crate::circles::found)),
         Command::Emergency(command) => in_runtime(command.run(output)),
         Command::Guardian(command) => in_runtime(command.run(output)),
         Command::Key(command) => in_runtime(command.run(output, people::enrol_patient)),
@@ -259,7 +263,8 @@ fn run(command: Command, output: Output) -> Outcome<()> {
         })),
         Command::Visit(command) => in_runtime(command.run(output)),
         Command::Money(command) => in_runtime(command.run(output)),
-        Command::Claim(command) => in_runtime(command.run(output)),
+        Command::Claim(command) => in_runtime(command.run(output, crate::circles::found)),
+        Command::Circle(command) => in_runtime(command.run(output)),
         Command::Monitor(command) => in_runtime(command.run(output)),
         Command::Study(command) => in_runtime(command.run(output)),
         Command::Chaincode(command) => in_runtime(command.run(output)),

@@ -9,6 +9,7 @@
 
 mod adopt;
 mod changes;
+mod channel;
 mod collect;
 pub mod consenters;
 mod danger;
@@ -37,6 +38,7 @@ use crate::state::{ChannelEntry, NodeEntry, UserEntry};
 
 pub use adopt::adopt;
 pub use changes::changes;
+pub use channel::create_channel;
 pub use collect::{envelope, sign, signer_of};
 pub use danger::{dangers, refuse_dangers};
 pub use explain::missing;

@@ -21,6 +21,7 @@ pub use admit::{admit, news};
 pub use card::Card;
 pub use charter::Charter;
 pub(crate) use charter::Written;
+pub(crate) use draft::of_members;
 pub use draft::{draft, remarks};
 pub(crate) use join::place;
 pub use join::{Joining, join};

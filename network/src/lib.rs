@@ -14,6 +14,7 @@ pub mod bench;
 pub mod bringup;
 pub mod certificates;
 pub mod chaincodes;
+pub mod circles;
 pub mod cli;
 pub mod configtx;
 pub mod configuring;

@@ -10,6 +10,7 @@ pub(crate) mod failure;
 mod files;
 mod guard;
 mod listener;
+mod lost;
 mod operations;
 mod orderer;
 mod peer;

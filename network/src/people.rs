@@ -10,6 +10,7 @@ use std::future::Future;
 use carecord_ca::Person;
 use carecord_ca::attributes::PATIENT;
 use carecord_ca::layout::{OrganisationFolder, Tree};
+use carecord_client::contacts;
 use carecord_health::NAME;
 use carecord_health::vocabulary::{OrgKind, Role};
 use carecord_sdk::health::{register_custodian, register_org, register_person};
@@ -30,6 +31,8 @@ pub use invitation::{Invited, accept, enter_enrolled, invite};
 
 /// The role of who registers an organisation's people.
 pub const REGISTRAR: &str = "hospital-admin";
+/// With a domain behind it, it is a folder's name.
+const NAME_BYTES_MAX: usize = 200;
 /// Registrations under way at any time.
 const IN_FLIGHT: usize = 32;
 /// How the contracts say that something is there already.
@@ -62,6 +65,7 @@ pub fn enrol_all(
     let mut users = Vec::with_capacity(people.len());
     for person in people {
         check_new_name(&file, &person.name)?;
+        contacts::refuse_taken(dir, &person.name, None)?;
         let member = enrol(&ca, &folder, person, now).map_err(crate::bringup::ca_failure)?;
         let tls_ca = folder.tls_ca_certificate();
         let user = user_entry(&entry.name, &entry.msp_id, tls_ca, person, &member);
@@ -207,9 +211,12 @@ pub fn check_fit(role: &str, kind: OrgKind) -> Outcome<()> {
 /// Fails unless a user or a contact may be called `name`.
 pub fn check_name(name: &str) -> Outcome<()> {
     let plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
-    if name.is_empty() || name.starts_with('.') || !name.chars().all(plain) {
+    if !(1..=NAME_BYTES_MAX).contains(&name.len())
+        || name.starts_with('.')
+        || !name.chars().all(plain)
+    {
         return Err(Failure::new(Code::Argument, format!("{name:?} cannot be a user's name"))
-            .hint("letters, digits and . _ - are possible"));
+            .hint(format!("up to {NAME_BYTES_MAX} letters, digits and . _ - are possible")));
     }
     Ok(())
 }
@@ -244,7 +251,7 @@ fn contract(session: &Session, user: &UserEntry, channel: &str) -> Outcome<Contr
     Ok(session.gateway(user, None)?.network(channel).contract(NAME))
 }
 
-fn registrar<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a UserEntry> {
+pub(crate) fn registrar<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a UserEntry> {
     let fits = |user: &&UserEntry| {
         user.organisation == organisation && user.role.as_deref() == Some(REGISTRAR)
     };
@@ -255,7 +262,7 @@ fn registrar<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a UserE
 }
 
 /// In a folder without a card, what an organisation is follows from the roles of its people.
-fn kind_of(file: &NetworkFile, organisation: &str) -> OrgKind {
+pub(crate) fn kind_of(file: &NetworkFile, organisation: &str) -> OrgKind {
     let has = |role: &str| {
         file.users
             .iter()

@@ -40,6 +40,8 @@ pub struct PeerConfig {
     pub validation_threads: usize,
     /// Whether the history of keys is kept.
     pub history: bool,
+    /// Whether a channel of this name is one of many, each of which gets little memory.
+    pub is_small: fn(&str) -> bool,
     /// Where everything is counted.
     pub metrics: PeerMetrics,
 }
@@ -160,6 +162,7 @@ impl PeerConfig {
             simulate_on: SimulateOn::default(),
             validation_threads: 0,
             history: true,
+            is_small: |_| false,
             metrics: PeerMetrics::new(Registry::new()),
         }
     }

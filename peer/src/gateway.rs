@@ -57,7 +57,8 @@ impl gateway_server::Gateway for GatewayService {
         request: Request<EndorseRequest>,
     ) -> Result<Response<EndorseResponse>, Status> {
         let deadline = deadline(&request);
-        Ok(endorse::endorse(&self.peer, request.into_inner(), deadline).await?.into())
+        let at_most = request.metadata().contains_key(carecord_comm::AT_MOST);
+        Ok(endorse::endorse(&self.peer, request.into_inner(), at_most, deadline).await?.into())
     }
 
     async fn submit(

@@ -51,6 +51,10 @@ use crate::{
     snapshot::{self, Joining, SnapshotService, Snapshots},
 };
 
+/// What the state of a small channel may take.
+const SMALL_MEMTABLE_BYTES: usize = 2 << 20;
+const SMALL_OPEN_FILES: i32 = 16;
+
 /// The folder of the ledgers, one folder a channel.
 const LEDGERS: &str = "ledgers";
 /// The folder of chaincode packages.
@@ -203,8 +207,9 @@ impl Peer {
         if self.channel(&channel).is_some() {
             return Err(Error::AlreadyJoined(channel));
         }
-        let ledger = Ledger::join(&self.ledgers().join(&channel), folder, self.ledger_options())
-            .map_err(|source| failed(&channel, source))?;
+        let ledger =
+            Ledger::join(&self.ledgers().join(&channel), folder, self.ledger_options(&channel))
+                .map_err(|source| failed(&channel, source))?;
         self.follow(ledger)
     }
 
@@ -340,7 +345,7 @@ impl Peer {
             if channel.starts_with('.') || self.channel(&channel).is_some() {
                 continue;
             }
-            let ledger = Ledger::open(&folder, self.ledger_options())
+            let ledger = Ledger::open(&folder, self.ledger_options(&channel))
                 .map_err(|source| Error::Ledger { channel, source })?;
             self.follow(ledger)?;
         }
@@ -368,9 +373,12 @@ impl Peer {
         genesis: &Block,
         joining: &Path,
     ) -> Result<Arc<Channel>, Error> {
-        let ledger =
-            Ledger::create(&self.ledgers().join(channel_id), genesis, self.ledger_options())
-                .map_err(|source| Error::Ledger { channel: channel_id.to_owned(), source })?;
+        let ledger = Ledger::create(
+            &self.ledgers().join(channel_id),
+            genesis,
+            self.ledger_options(channel_id),
+        )
+        .map_err(|source| Error::Ledger { channel: channel_id.to_owned(), source })?;
         std::fs::remove_file(joining)
             .map_err(|source| Error::Folder { path: joining.to_owned(), source })?;
         self.follow(ledger)
@@ -398,7 +406,7 @@ impl Peer {
     }
 
     fn is_complete(&self, channel_id: &str) -> bool {
-        Ledger::open(&self.ledgers().join(channel_id), self.ledger_options()).is_ok()
+        Ledger::open(&self.ledgers().join(channel_id), self.ledger_options(channel_id)).is_ok()
     }
 
     fn follow(self: &Arc<Self>, ledger: Ledger) -> Result<Arc<Channel>, Error> {
@@ -437,9 +445,13 @@ impl Peer {
         self.config.data_dir.join(LEDGERS)
     }
 
-    fn ledger_options(&self) -> Options {
+    fn ledger_options(&self, channel: &str) -> Options {
         let msp_id = Some(self.config.signer.msp_id().to_owned());
         let mut options = Options { history: self.config.history, msp_id, ..Options::default() };
+        if (self.config.is_small)(channel) {
+            options.state.memtable_bytes = SMALL_MEMTABLE_BYTES;
+            options.state.open_files = SMALL_OPEN_FILES;
+        }
         if self.config.validation_threads > 0 {
             options.threads = self.config.validation_threads;
         }

@@ -15,6 +15,7 @@ pub mod appointments;
 pub mod audit;
 pub mod calendar;
 pub mod channels;
+pub mod circle;
 pub mod claims;
 mod committed;
 pub mod consent;
@@ -40,8 +41,7 @@ pub mod vocabulary;
 
 use carecord_chaincode::Contracts;
 
-/// The name under which the chaincode is defined on a channel.
-pub const NAME: &str = "health";
+pub use vocabulary::NAME;
 
 /// The chaincode, ready to be run by a peer.
 pub fn chaincode() -> Contracts {

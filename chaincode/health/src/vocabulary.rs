@@ -1,5 +1,8 @@
 //! The closed vocabularies: whatever is not in these lists cannot be written on the ledger.
 
+/// The name under which the chaincode is defined on a channel.
+pub const NAME: &str = "health";
+
 /// Declares a closed list of words; contracts with words of their own use it too.
 macro_rules! vocabulary {
     ($(#[$outer:meta])* $name:ident { $($(#[$inner:meta])* $variant:ident = $text:literal),* $(,)? }) => {

@@ -156,8 +156,26 @@ impl Client {
         registrar: &Credential,
         id: &str,
     ) -> Result<Vec<String>, ClientError> {
+        self.certificates_where(registrar, id, "")
+    }
+
+    /// Those of them that are not revoked.
+    pub fn unrevoked_certificates(
+        &self,
+        registrar: &Credential,
+        id: &str,
+    ) -> Result<Vec<String>, ClientError> {
+        self.certificates_where(registrar, id, "&notrevoked=true")
+    }
+
+    fn certificates_where(
+        &self,
+        registrar: &Credential,
+        id: &str,
+        more: &str,
+    ) -> Result<Vec<String>, ClientError> {
         let answer: wire::Certificates =
-            self.get(&format!("certificates?id={}", encoded(id)), registrar)?;
+            self.get(&format!("certificates?id={}{more}", encoded(id)), registrar)?;
         Ok(answer.certs.into_iter().map(|one| one.pem).collect())
     }
 

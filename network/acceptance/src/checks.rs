@@ -47,6 +47,7 @@ mod osnadmin;
 mod osnadmin_cryptogen;
 mod outside;
 mod outside_cases;
+mod privacy;
 mod private_data;
 mod rapidcare;
 mod released;
@@ -120,6 +121,7 @@ pub(super) fn all() -> Vec<Check> {
         growth::CHECKS,
         watch::CHECKS,
         hosts::CHECKS,
+        privacy::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

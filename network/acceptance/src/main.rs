@@ -7,6 +7,7 @@
 mod chains;
 mod checkout;
 mod checks;
+mod disk;
 mod document;
 mod lab;
 mod ledgers;

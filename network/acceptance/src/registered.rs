@@ -13,15 +13,24 @@ use crate::trial::CHANNEL;
 
 /// Registers the channel's organisations and `users`; answers the users in the same order.
 pub(super) async fn register(session: &Session, users: &[&UserEntry]) -> Outcome<Vec<Person>> {
-    for organisation in &session.file().channel(Some(CHANNEL))?.organisations {
-        people::register_organisation(session, CHANNEL, organisation).await?;
+    register_on(session, CHANNEL, users).await
+}
+
+/// The same on another channel.
+pub(super) async fn register_on(
+    session: &Session,
+    channel: &str,
+    users: &[&UserEntry],
+) -> Outcome<Vec<Person>> {
+    for organisation in &session.file().channel(Some(channel))?.organisations {
+        people::register_organisation(session, channel, organisation).await?;
     }
-    chain::settle(session, CHANNEL).await?;
-    for registered in people::register(session, CHANNEL, users).await {
+    chain::settle(session, channel).await?;
+    for registered in people::register(session, channel, users).await {
         registered?;
     }
-    chain::settle(session, CHANNEL).await?;
-    users.iter().map(|user| session.person(user, CHANNEL)).collect()
+    chain::settle(session, channel).await?;
+    users.iter().map(|user| session.person(user, channel)).collect()
 }
 
 /// The same for users by their names.

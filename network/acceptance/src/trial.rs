@@ -155,7 +155,9 @@ impl Trial {
         call: impl Fn() -> F,
     ) -> Outcome<T> {
         let result = retry(call).await.map_err(|error| from_sdk(&error))?;
-        chain::settle(&self.session, CHANNEL).await?;
+        for channel in &self.session.file().channels {
+            chain::settle(&self.session, &channel.name).await?;
+        }
         Ok(result)
     }
 

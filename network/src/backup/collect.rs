@@ -95,13 +95,16 @@ impl Collector {
     }
 
     /// The data folder: logs and files first, databases last.
-    pub(super) fn data(&mut self, data: &Path, to: &Path) -> Outcome<()> {
+    pub(super) fn data(&mut self, data: &Path, to: &Path, apart_from: &[&str]) -> Outcome<()> {
         let mut databases = Vec::new();
         let above = to.parent().unwrap_or(to);
         self.walk(
             data,
             to,
-            &|path| is_left_out(path.strip_prefix(above).unwrap_or(path)),
+            &|path| {
+                is_left_out(path.strip_prefix(above).unwrap_or(path))
+                    || apart_from.iter().any(|it| path.ends_with(it))
+            },
             &mut databases,
         )?;
         for (from, to) in databases {

@@ -15,24 +15,34 @@ use crate::state::{NetworkDir, NodeEntry};
 
 /// The role in the manifest of a host's backup.
 pub const HOST: &str = "host";
-const ARCHIVE: &str = "host.sealed";
+pub(crate) const ARCHIVE: &str = "host.sealed";
 const NETWORK_FILE: &str = "network.json";
 /// What a host's folder has beside its nodes and its logs; whatever else people leave there stays out.
-const PARTS: [&str; 8] = [
+pub(crate) const PARTS: [&str; 9] = [
     NETWORK_FILE,
     "own.card",
     "contacts.json",
     "organizations",
     "channels",
     "wallets",
+    "users",
     "prometheus.yml",
     "alerts.yml",
 ];
 /// What a node's folder has that is of this machine alone, or copied in another way.
 const OF_A_NODE_LEFT_OUT: [&str; 3] = ["data", "pid", "pid.start"];
+/// The one key among a peer's data.
+const CUSTODIAN_KEY: &str = "vault/custodian.key";
+/// Whoever has the backup can try passphrases for as long as they like.
+const PASSPHRASE_MIN: usize = 12;
 
 /// Copies the host in `dir`, running or stopped, into a new folder below `parent`.
 pub fn create_host(dir: &NetworkDir, parent: &Path, passphrase: &str) -> Outcome<Listed> {
+    if passphrase.chars().count() < PASSPHRASE_MIN {
+        let cause = format!("the passphrase has fewer than {PASSPHRASE_MIN} characters");
+        return Err(Failure::new(Code::CaPassphrase, cause)
+            .hint("it guards all keys of this folder; nothing was copied"));
+    }
     let file = dir.read()?;
     let msp_id = file.organisations.first().map(|own| own.msp_id.clone()).unwrap_or_default();
     let host = NodeEntry {
@@ -44,7 +54,11 @@ pub fn create_host(dir: &NetworkDir, parent: &Path, passphrase: &str) -> Outcome
     whole(&file.name, parent, |draft, now| {
         let mut collector = Collector::new(draft)?;
         for node in &file.nodes {
-            collector.data(&node.data_dir, &Path::new("nodes").join(&node.name).join("data"))?;
+            collector.data(
+                &node.data_dir,
+                &Path::new("nodes").join(&node.name).join("data"),
+                &[CUSTODIAN_KEY],
+            )?;
         }
         let archive =
             archive(dir, &file.nodes).map_err(|error| Failure::file(dir.root(), &error))?;
@@ -82,6 +96,7 @@ fn archive(dir: &NetworkDir, nodes: &[NodeEntry]) -> io::Result<Zeroizing<Vec<u8
     let mut paths =
         Vec::from_iter(PARTS.iter().map(|name| dir.root().join(name)).filter(|path| path.exists()));
     for node in nodes {
+        paths.extend(Some(node.data_dir.join(CUSTODIAN_KEY)).filter(|path| path.exists()));
         for entry in fs::read_dir(dir.node(&node.name))? {
             let entry = entry?;
             if !OF_A_NODE_LEFT_OUT.iter().any(|name| entry.file_name() == *name) {

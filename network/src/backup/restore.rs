@@ -83,10 +83,13 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
         .at(from.display()));
     }
     let archive = host::open(&from.join(&manifest.config), passphrase)?;
-    bringup::host::begin(&dir).map_err(|it| match it.code() == Code::OldFolder.text() {
-        true => Failure::new(Code::BackupPlace, "the folder is not empty").at(dir.root().display()),
-        false => it,
-    })?;
+    let _alone =
+        bringup::host::begin(&dir).map_err(|it| match it.code() == Code::OldFolder.text() {
+            true => {
+                Failure::new(Code::BackupPlace, "the folder is not empty").at(dir.root().display())
+            }
+            false => it,
+        })?;
     files(from, dir.root(), &manifest)?;
     let failed = |error: std::io::Error| Failure::file(dir.root(), &error);
     fs::remove_file(dir.root().join(&manifest.config)).map_err(failed)?;

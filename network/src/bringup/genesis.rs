@@ -17,6 +17,10 @@ use crate::error::{Failure, Outcome};
 use crate::state::{NetworkDir, read_credential, replace_file};
 use crate::topology::{Channel, Organisation, OrganisationRole, Topology};
 
+/// Circles are many and mostly idle: their orderers speak a fifth as often, and elect in 2 to 4 s.
+const CIRCLE_TICK: &str = "500ms";
+const CIRCLE_ELECTION_TICKS: u32 = 4;
+
 const NONCE_BYTES: usize = 24;
 /// The policy under which chaincodes are defined.
 const LIFECYCLE: &str = "LifecycleEndorsement";
@@ -57,6 +61,11 @@ pub(crate) fn settings(spec: &mut ChannelSpec, channel: &Channel) {
         max_inflight_blocks: raft.max_inflight_blocks,
         snapshot_interval_size: raft.snapshot_interval_bytes,
     };
+    if carecord_health::circle::parent(&spec.channel_id).is_some() {
+        let raft = &mut spec.orderer.raft;
+        (raft.tick_interval, raft.election_tick, raft.heartbeat_tick) =
+            (CIRCLE_TICK.to_owned(), CIRCLE_ELECTION_TICKS, 1);
+    }
     spec.orderer.batch_size = BatchSize {
         max_message_count: batch.max_messages,
         absolute_max_bytes: batch.max_bytes,

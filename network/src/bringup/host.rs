@@ -2,12 +2,14 @@
 //!
 //! The parts are those of a whole network. A host has one node of each kind, on ports that follow each other.
 
+use std::fs::File;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::os::unix::fs::DirBuilderExt;
 
 use super::genesis::Parts;
 use super::ports::Addresses;
 use super::{cas, credentials, files, init, now_unix_s, scrape};
+use crate::backup;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::Kind;
@@ -63,7 +65,7 @@ pub fn make(
     plan: &Plan,
     finish: impl FnOnce(&NetworkFile) -> Outcome<()>,
 ) -> Outcome<NetworkFile> {
-    begin(dir)?;
+    let _alone = begin(dir)?;
     let mut nodes = vec![plan.place.node(&plan.peer, &plan.organisation, OrganisationRole::Peer)];
     nodes.extend(
         plan.orders
@@ -91,16 +93,26 @@ pub fn make(
     Ok(file)
 }
 
-/// Begins to fill a folder that is new, empty, or was left unfinished; `network.json` is to come last.
-pub(crate) fn begin(dir: &NetworkDir) -> Outcome<()> {
-    let mark = dir.root().join(UNFINISHED);
-    if mark.exists() && !dir.has_network() {
-        init::remove(dir, true);
+/// Begins to fill a folder that is new, empty, or was left unfinished; `network.json` is to come last. Others wait until the answer is dropped.
+pub(crate) fn begin(dir: &NetworkDir) -> Outcome<File> {
+    let path = dir.root().join(UNFINISHED);
+    if !path.exists() {
+        init::refuse_old_folder(dir)?;
     }
-    init::refuse_old_folder(dir)?;
     let made = std::fs::DirBuilder::new().recursive(true).mode(0o750).create(dir.root());
     made.map_err(|error| Failure::file(dir.root(), &error))?;
-    std::fs::write(&mark, b"").map_err(|error| Failure::file(&mark, &error))
+    let mark = File::create(&path).and_then(|mark| mark.lock().map(|()| mark));
+    let mark = mark.map_err(|error| Failure::file(&path, &error))?;
+    if dir.has_network() {
+        init::refuse_old_folder(dir)?;
+    }
+    // What somebody else has put there since stays.
+    for part in
+        backup::PARTS.iter().chain(&["nodes", backup::ARCHIVE]).map(|name| dir.root().join(name))
+    {
+        let _ = std::fs::remove_file(&part).or_else(|_| std::fs::remove_dir_all(&part));
+    }
+    Ok(mark)
 }
 
 /// Beside `network.json` the mark means nothing, so it may as well stay.

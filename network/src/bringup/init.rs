@@ -57,7 +57,7 @@ fn make(
 }
 
 /// Takes away what [`make`] has written; a folder that was there before stays, empty as it was.
-pub(super) fn remove(dir: &NetworkDir, existed: bool) {
+fn remove(dir: &NetworkDir, existed: bool) {
     // What cannot be removed either is named by the next try, which finds the folder not empty.
     if !existed {
         let _ = std::fs::remove_dir_all(dir.root());

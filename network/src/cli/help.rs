@@ -27,6 +27,7 @@ const GROUPS: [(&str, &[&str]); 4] = [
             "visit",
             "money",
             "claim",
+            "circle",
             "study",
             "monitor",
             "storage",

@@ -46,7 +46,17 @@ pub fn draft(paths: &[PathBuf], channel: &str, mut chaincodes: Vec<String>) -> O
         )
         .hint("three of them should make their cards with `carecord org new … --orderer`"));
     }
-    let first = Current::first(first_block(channel, &members, &chaincodes, made)?)?;
+    of_members(channel, &members, chaincodes, made)
+}
+
+/// The same of members that are known, sorted by name.
+pub(crate) fn of_members(
+    channel: &str,
+    members: &[Member],
+    chaincodes: Vec<String>,
+    made_unix_s: i64,
+) -> Outcome<Charter> {
+    let first = Current::first(first_block(channel, members, &chaincodes, made_unix_s)?)?;
     Ok(Charter::new(vec![first], chaincodes))
 }
 

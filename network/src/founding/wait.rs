@@ -104,7 +104,12 @@ async fn caught_up(session: &Session, channel: &ChannelEntry, admin: &UserEntry)
 async fn register(session: &Session, channel: &str, admin: &UserEntry) -> Outcome<()> {
     people::register_organisation(session, channel, &admin.organisation).await?;
     chain::settle(session, channel).await?;
-    let users = Vec::from_iter(session.file().users.iter().filter(|user| people::is_person(user)));
+    // A circle learns of a hospital's people one by one, as they have to do with the insurer.
+    let is_circle = carecord_health::circle::parent(channel).is_some();
+    let is_meant = |user: &&UserEntry| {
+        people::is_person(user) && (!is_circle || user.role.as_deref() == Some("insurer"))
+    };
+    let users = Vec::from_iter(session.file().users.iter().filter(is_meant));
     people::register(session, channel, &users).await.into_iter().collect()
 }
 

@@ -93,6 +93,7 @@ fn peer_config(
         client_roots: config.tls.root_texts()?,
     });
     peer.chaincodes = chaincodes::built_in();
+    peer.is_small = |channel| carecord_health::circle::parent(channel).is_some();
     peer.chaincode_values = config.chaincode_values.clone();
     peer.metrics = PeerMetrics::new(observed.registry.clone());
     Ok(peer)

@@ -9,7 +9,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use super::config::NodeConfig;
 use super::operations::Observed;
-use super::{ca, orderer, peer};
+use super::{ca, lost, orderer, peer};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -34,6 +34,7 @@ const IDLE_THREAD: Duration = Duration::from_secs(1);
 pub fn run(kind: Kind, path: &Path) -> Outcome<()> {
     let config = NodeConfig::load(path)?;
     let observed = Observed::new(&config)?;
+    let config = if kind == Kind::Orderer { lost::forget(config)? } else { config };
     carecord_comm::Introduction::tell_version(crate::version::text());
     let runtime = runtime(config.threads)
         .map_err(|error| Failure::new(Code::NodeConfig, error).at(path.display()))?;

@@ -81,6 +81,7 @@ pub async fn invite(
     let admin = file.reader("")?;
     if let Some(id) = contacts::read(session.dir())?.get(*name) {
         refuse_registered(session, channel, name, id).await?;
+        withdraw(ca_of(file, &admin.organisation)?.here()?, id)?;
     }
     let (own, ca) =
         (file.organisation(&admin.organisation)?, ca_of(file, &admin.organisation)?.here()?);
@@ -124,6 +125,17 @@ pub async fn invite(
     paper::write(out, SCHEMA, &File { sealed: paper::encoded(&sealed) })?;
     contacts::add(session.dir(), name, &subject)?;
     Ok(words.to_string())
+}
+
+/// An earlier invitation under the same name serves no more, whether or not it was accepted.
+fn withdraw(ca: &NodeEntry, subject: &Id) -> Outcome<()> {
+    let (client, registrar) = (membership::client(ca)?, membership::registrar(ca)?);
+    for identity in client.identities(&registrar).map_err(said)? {
+        if identity.attrs.iter().any(|it| it.name == SUBJECT && it.value == subject.as_str()) {
+            client.revoke_identity(&registrar, &identity.id, "superseded", false).map_err(said)?;
+        }
+    }
+    Ok(())
 }
 
 /// A name that stands for somebody on the ledger must not come to mean another person.
@@ -192,7 +204,7 @@ pub async fn enter_enrolled(session: &Session, channel: &str) -> Outcome<Vec<(Id
         else {
             continue;
         };
-        let certificates = client.certificates(&at_ca, &identity.id).map_err(said)?;
+        let certificates = client.unrevoked_certificates(&at_ca, &identity.id).map_err(said)?;
         // One for TLS has no attributes.
         let Some(signing) = certificates.iter().find(|pem| certificate_attributes(pem).is_some())
         else {

@@ -6,6 +6,7 @@ mod administrators;
 mod ca;
 mod cases;
 mod chaincode;
+mod circles;
 mod claims;
 mod command_line;
 mod consents;

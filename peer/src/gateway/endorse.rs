@@ -9,7 +9,7 @@ use std::{
 
 use bytes::Bytes;
 use carecord_channel::policy::Need;
-use carecord_comm::{InTurn, with_details};
+use carecord_comm::{InTurn, TOO_FEW, with_details};
 use carecord_monitoring::stages::{self, Stage};
 use carecord_proto::{
     common::Envelope,
@@ -59,6 +59,8 @@ struct Collecting<'a> {
     signed: &'a SignedProposal,
     opened: &'a Opened,
     endorsers: Vec<Endorser>,
+    /// Whether the client has chosen them.
+    at_most: bool,
     deadline: Option<Instant>,
 }
 
@@ -66,6 +68,7 @@ struct Collecting<'a> {
 pub(super) async fn endorse(
     peer: &Arc<Peer>,
     request: EndorseRequest,
+    at_most: bool,
     deadline: Option<Instant>,
 ) -> Result<EndorseResponse, Status> {
     if request == EndorseRequest::default() {
@@ -79,11 +82,23 @@ pub(super) async fn endorse(
     let opened =
         Opened::open(&signed).map_err(|error| Status::invalid_argument(error.to_string()))?;
     let channel = peer.channel(opened.channel_id());
-    let endorsers = endorsers(peer, channel.as_ref(), &opened.chaincode);
-    let collecting =
-        Collecting { peer, channel, signed: &signed, opened: &opened, endorsers, deadline };
+    let mut endorsers = endorsers(peer, channel.as_ref(), &opened.chaincode);
+    let mut named = request.endorsing_organizations;
+    if at_most {
+        endorsers.retain(|endorser| named.iter().any(|org| org == endorser.msp_id()));
+        named.clear();
+    }
+    let collecting = Collecting {
+        peer,
+        channel,
+        signed: &signed,
+        opened: &opened,
+        endorsers,
+        at_most,
+        deadline,
+    };
     let begun = Instant::now();
-    let collected = collecting.endorsements(&request.endorsing_organizations).await;
+    let collected = collecting.endorsements(&named).await;
     stages::tell(Stage::Endorse, opened.tx_id(), begun, collected.is_ok());
     let (payload, endorsements) = collected?;
     let responses: Vec<_> =
@@ -222,6 +237,9 @@ impl Collecting<'_> {
             return Err(unsatisfiable("no principal combination satisfies it"));
         }
         if !need.is_met(&|org| self.peers_of(org)) {
+            if self.at_most {
+                return Err(Status::failed_precondition(TOO_FEW));
+            }
             return Err(Status::failed_precondition(format!(
                 "failed to select a set of endorsers that satisfy the endorsement policy due to \
                  unavailability of peers: [{}]",

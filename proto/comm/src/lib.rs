@@ -103,3 +103,9 @@ pub enum Error {
     #[error(transparent)]
     Io(#[from] std::io::Error),
 }
+
+/// A header of ours on the gateway's `Endorse`: the organisations that it names are all that may be asked, not all that must be.
+pub const AT_MOST: &str = "carecord-at-most";
+/// What a gateway then says if they are too few.
+pub const TOO_FEW: &str =
+    "the endorsement policy needs more organisations than those that may see this call";

@@ -117,6 +117,12 @@ codes! {
     OtherForm = "CR-JOI-010", Usage;
     /// A channel cannot go on from this snapshot.
     Recovery = "CR-JOI-011", Failed;
+    /// A claim would be seen by more than its two sides.
+    Witness = "CR-CIR-001", Denied;
+    /// Two organisations have no circle, and cannot be given one here.
+    NoCircle = "CR-CIR-002", NotFound;
+    /// Somebody is not entered in a circle.
+    NotInCircle = "CR-CIR-003", NotFound;
     /// An argument is not usable.
     Argument = "CR-CLI-001", Usage;
     /// The network has no such user, node, channel or chaincode.

@@ -2,6 +2,7 @@
 
 mod acting;
 pub mod audit;
+mod circling;
 pub mod claim;
 pub mod consent;
 pub mod emergency;
@@ -16,3 +17,5 @@ pub mod storage;
 pub mod study;
 pub mod target;
 pub mod visit;
+
+pub use circling::Found;

@@ -30,6 +30,17 @@ pub fn add(dir: &NetworkDir, name: &str, id: &Id) -> Outcome<()> {
     )
 }
 
+/// Fails if `name` stands for somebody already, other than `id`: lists and grants would quietly mean another person.
+pub fn refuse_taken(dir: &NetworkDir, name: &str, id: Option<&Id>) -> Outcome<()> {
+    match read(dir)?.get(name).filter(|known| Some(*known) != id) {
+        Some(known) => {
+            Err(Failure::new(Code::Argument, format!("{name:?} stands for {known} in this folder"))
+                .hint("choose another name; `carecord identity know --instead` corrects a contact"))
+        }
+        None => Ok(()),
+    }
+}
+
 fn file(dir: &NetworkDir) -> PathBuf {
     dir.root().join("contacts.json")
 }

@@ -7,6 +7,7 @@
 //! Place in the flow: on top of the SDK. It speaks to nodes over the wire only, and links none of them.
 
 pub mod chain;
+pub mod circles;
 pub mod clock;
 pub mod codes;
 pub mod commands;

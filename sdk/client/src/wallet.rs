@@ -158,7 +158,10 @@ impl Wallet {
         match (Id::new(name), session.file().user(name)) {
             (Some(id), _) => Ok(id),
             (None, Ok(user)) => Ok(Self::open(user)?.id),
-            (None, Err(unknown)) => contacts::read(session.dir())?.remove(name).ok_or(unknown),
+            (None, Err(unknown)) => contacts::read(session.dir())?.remove(name).ok_or_else(|| match session.file().is_host() {
+                true => unknown.hint("somebody of another machine is named by their id, or after `carecord identity know NAME ID`"),
+                false => unknown,
+            }),
         }
     }
 }

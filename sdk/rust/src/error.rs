@@ -102,6 +102,11 @@ impl Error {
         self.messages().filter_map(Refused::read).any(|refused| refused.code == code)
     }
 
+    /// Whether a call was not endorsed because those who may see it are too few for the policy.
+    pub fn lacks_witness(&self) -> bool {
+        self.messages().any(|message| message == carecord_comm::TOO_FEW)
+    }
+
     /// Whether peers came to different results, as they do while one is a block behind.
     pub fn is_disagreement(&self) -> bool {
         matches!(self, Self::Untrusted(ANSWERS_DIFFER))

@@ -22,6 +22,7 @@ pub struct ProposalBuilder {
     args: Vec<Bytes>,
     transient: BTreeMap<String, Bytes>,
     organisations: Vec<String>,
+    at_most: bool,
     is_init: bool,
 }
 
@@ -32,6 +33,7 @@ pub struct Proposal {
     tx_id: String,
     signed: SignedProposal,
     organisations: Vec<String>,
+    at_most: bool,
 }
 
 /// The caller's clock, as a header carries it.
@@ -53,6 +55,7 @@ impl ProposalBuilder {
             args: vec![Bytes::copy_from_slice(function.as_bytes())],
             transient: BTreeMap::new(),
             organisations: Vec::new(),
+            at_most: false,
             is_init: false,
         }
     }
@@ -73,6 +76,12 @@ impl ProposalBuilder {
     pub fn organisations<S: Into<String>>(mut self, names: impl IntoIterator<Item = S>) -> Self {
         self.organisations = names.into_iter().map(Into::into).collect();
         self
+    }
+
+    /// Lets the gateway choose endorsers among these organisations alone; it refuses if they are too few. A gateway that is not ours
+    /// asks all of them.
+    pub fn among<S: Into<String>>(self, names: impl IntoIterator<Item = S>) -> Self {
+        Self { at_most: true, ..self.organisations(names) }
     }
 
     /// Makes it the call that initialises a chaincode whose definition asks for one.
@@ -98,7 +107,8 @@ impl ProposalBuilder {
         let proposal_bytes = Bytes::from(proposal.encode_to_vec());
         let signature = self.network.gateway.sign(&proposal_bytes)?;
         let signed = SignedProposal { proposal_bytes, signature };
-        Ok(Proposal { network: self.network, tx_id, signed, organisations: self.organisations })
+        let Self { network, organisations, at_most, .. } = self;
+        Ok(Proposal { network, tx_id, signed, organisations, at_most })
     }
 }
 
@@ -139,8 +149,12 @@ impl Proposal {
             proposed_transaction: Some(self.signed),
             endorsing_organizations: self.organisations,
         };
+        let at_most = self.at_most;
         let answer = gateway
-            .call(&message, gateway.deadlines.endorse, |mut peer, it| async move {
+            .call(&message, gateway.deadlines.endorse, |mut peer, mut it| async move {
+                if at_most {
+                    it.metadata_mut().insert(carecord_comm::AT_MOST, 1.into());
+                }
                 peer.endorse(it).await
             })
             .await

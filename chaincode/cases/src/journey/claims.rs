@@ -173,6 +173,16 @@ fn decide(play: &mut Play<'_>) -> Result<(), String> {
         hold_outcome(cast)?;
     }
     play.by("insurer").org().call("claims:Decisions", |c| args![c.id("enrolment")])?;
+    let carry = |c: &mut Cast| {
+        args![
+            json!({"enrolment": c.id("enrolment"), "year": 2030, "deductible": 1, "outOfPocket": 2})
+        ]
+    };
+    play.by("insurer").org().call("claims:CarrySums", carry)?;
+    play.by("insurer")
+        .org()
+        .also(&["patient"])
+        .call("claims:Carried", |c| args![c.id("enrolment")])?;
     play.by("insurer")
         .org()
         .with(|c| {

@@ -80,6 +80,14 @@ fn burn(play: &mut Play<'_>) -> Result<(), String> {
         .once()
         .call("token:CompactBurnt", |c| args![fold(c, "burnt")])?;
     play.by("patient").public(COUNTED).call("token:TotalSupply", |_| args!["CARE"])?;
+    let next = play.by("patient").own().call("token:NextNote", |_| args![])?;
+    play.note("note", &next, "")?;
+    play.by("patient")
+        .own()
+        .free(&["note"])
+        .call("token:WriteNote", |c| args![c.id("note"), "1"])?;
+    play.by("patient").call("token:Note", |c| args![c.id("note")])?;
+    play.by("patient").own().call("token:RedeemNote", |_| args![])?;
     Ok(())
 }
 

@@ -10,6 +10,7 @@ use crate::{
     claims::{
         Authorisation, Claim, Plan, Sums,
         adjudication::{self, Facts, Overflow, accumulate, take_back},
+        carry,
         events::{CLAIM_CHANGED, change},
         keys,
         lookup::claim_of,
@@ -46,8 +47,9 @@ pub(super) fn adjudicate(context: &mut Context<'_>, id: Id) -> Result<Claim, Con
     let before = before(context, &claim, sums.as_ref())?;
     let authorised = authorised(context, &claim, &lines)?;
     let facts = facts(&claim, &plan, &lines, salts.outcome, authorised);
+    let terms = carry::terms_left(context, &plan.terms, &claim.enrolment, lines.year())?;
     let outcome = adjudication::adjudicate(
-        adjudication::Plan { terms: &plan.terms, schedule: &schedule },
+        adjudication::Plan { terms: &terms, schedule: &schedule },
         facts,
         &lines.lines,
         &before,

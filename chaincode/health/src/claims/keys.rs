@@ -9,6 +9,7 @@
 //! | `claim` id | [`super::Claim`] |
 //! | `claimonce` mark | id of the claim that has this service: see [`super::opening::service_mark`] |
 //! | `claimsum` enrolment, year | [`super::Sums`]: what the member has paid, as a commitment |
+//! | `claimcarry` enrolment | [`super::Carried`] |
 //! | `claimof` `p`/`i`/`o`, patient or msp, claim | a mark |
 //! | `payplan` id | [`super::PaymentPlan`] |
 //! | `payplanof` `p`/`i`, patient or msp, plan | a mark |
@@ -51,6 +52,10 @@ pub(super) fn once(mark: &Commitment) -> String {
 
 pub(super) fn sums(enrolment: &Id, year: i64) -> String {
     build(SUMS, &[enrolment.as_str(), &format!("{year:04}")])
+}
+
+pub(super) fn carried(enrolment: &Id) -> String {
+    build("claimcarry", &[enrolment.as_str()])
 }
 
 pub(super) fn claim_of_patient(patient: &Id, claim: &Id) -> String {

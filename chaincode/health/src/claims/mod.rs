@@ -6,6 +6,7 @@
 //! then run the pure function of [`adjudication`], so neither can decide otherwise, and both must endorse each change.
 
 pub mod adjudication;
+mod carry;
 mod decide;
 mod decisions;
 pub mod encounters;
@@ -30,6 +31,7 @@ use carecord_chaincode::{Contract, Function, codes};
 use crate::error::*;
 use events::*;
 
+pub use carry::{CARRIED_MAX, Carried, Carry};
 pub use decide::{ADJUDICATE_TRANSIENT, facts};
 pub use decisions::{DecidedYear, PAST_MAX, PastDecision};
 pub use model::{Authorisation, Claim, Encounter, Enrolment, Plan, Sums};
@@ -50,7 +52,7 @@ const APPELLANTS: &[&str] = &["patient", "practitioner"];
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("claims", "what insurers pay for, and what patients owe");
-    reading(paying(flagging(claiming(planning(contract)))))
+    carrying(reading(paying(flagging(claiming(planning(contract))))))
 }
 
 fn planning(contract: Contract) -> Contract {
@@ -330,5 +332,25 @@ fn reading(contract: Contract) -> Contract {
             )
             .roles(INSURER)
             .errors(&[PERSON, ABSENT, LIMIT]),
+        )
+}
+
+fn carrying(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::submit(
+                "CarrySums",
+                "says what a member has paid in other circles; in a circle it counts once insurer and then member have said it alike",
+                &["carry"],
+                carry::carry,
+            )
+            .roles(&["patient", "insurer"])
+            .errors(&[PERSON, ABSENT, STATE, LIMIT, codes::VALUE])
+            .events(&[CLAIM_PLAN_CHANGED]),
+        )
+        .function(
+            Function::evaluate("Carried", "answers what was said so, to member and insurer", &["enrolmentId"], carry::carried)
+                .roles(&["patient", "insurer"])
+                .errors(&[PERSON, ABSENT]),
         )
 }

@@ -2,7 +2,7 @@
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use super::{functions, hold, motion, receipt, statement};
+use super::{functions, hold, motion, note, receipt, statement};
 use crate::{error::*, events::TOKEN_CHANGED};
 
 const ADMIN: &[&str] = &["hospital-admin"];
@@ -13,7 +13,7 @@ const VIEWERS: &[&str] =
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("token", "money on the ledger, and receipts of money outside");
-    receipts(reading(holding(burning(moving(issuing(contract))))))
+    notes(receipts(reading(holding(burning(moving(issuing(contract)))))))
 }
 
 fn issuing(contract: Contract) -> Contract {
@@ -225,5 +225,46 @@ fn receipts(contract: Contract) -> Contract {
             )
             .roles(HOLDERS)
             .errors(&[PERSON, ABSENT]),
+        )
+}
+
+fn notes(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::evaluate(
+                "NextNote",
+                "answers the id under which the caller's next note is good on this channel",
+                &[],
+                note::next,
+            )
+            .roles(HOLDERS)
+            .errors(&[PERSON]),
+        )
+        .function(
+            Function::submit(
+                "WriteNote",
+                "destroys CARE of the caller, for a note that a circle redeems",
+                &["noteId", "amount"],
+                note::write,
+            )
+            .roles(HOLDERS)
+            .errors(&[PERSON, TAKEN, FUNDS, codes::VALUE])
+            .events(&[TOKEN_CHANGED]),
+        )
+        .function(
+            Function::evaluate("Note", "answers a note to its owner", &["noteId"], note::get)
+                .roles(HOLDERS)
+                .errors(&[PERSON, ABSENT]),
+        )
+        .function(
+            Function::submit(
+                "RedeemNote",
+                "gives the caller the CARE of their next note",
+                &[],
+                note::redeem,
+            )
+            .roles(HOLDERS)
+            .errors(&[PERSON, ABSENT, STATE, FUNDS])
+            .events(&[TOKEN_CHANGED]),
         )
 }

@@ -277,6 +277,6 @@ pub(super) fn check_amount(amount: Amount, at: &str) -> Result<(), ContractError
     Ok(())
 }
 
-fn changed(context: &mut Context<'_>) -> Result<(), ContractError> {
+pub(super) fn changed(context: &mut Context<'_>) -> Result<(), ContractError> {
     context.event(TOKEN_CHANGED, &TokenChange { motion: None, done: true })
 }

@@ -9,6 +9,8 @@
 //! | `acctlog` account, currency, time, tx, number | [`super::statement::Entry`] |
 //! | `allow` owner, spender, currency | an [`super::Amount`] |
 //! | `hold` id | [`super::hold::Hold`] |
+//! | `note` owner, id | [`super::note::Note`] |
+//! | `notes` owner | how many of their notes were redeemed here |
 //! | `receipt` id | [`super::receipt::Receipt`] |
 //!
 //! An account is the text of [`super::account::Account`]: `p:` and a person's id, `e:` with purpose, id and part of an
@@ -26,6 +28,14 @@ pub(super) const LOG: &str = "acctlog";
 
 fn build(object_type: &str, attributes: &[&str]) -> String {
     composite(object_type, attributes).expect("ids hold no reserved character")
+}
+
+pub(super) fn note(owner: &Id, id: &Id) -> String {
+    build("note", &[owner.as_str(), id.as_str()])
+}
+
+pub(super) fn notes_redeemed(owner: &Id) -> String {
+    build("notes", &[owner.as_str()])
 }
 
 pub(super) fn settings() -> String {

@@ -16,7 +16,7 @@ use crate::{Check, Context, Finding};
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "books-lost",
     group: "outside",
-    goal: "all books lost or damaged between any two steps, two workers at once, claims handed in while the insurer's peer is away: everything that was decided is paid once",
+    goal: "all books lost or damaged between any two steps, two workers at once, the insurer's peer away for a while: everything that was decided is paid once",
     work: |context| Box::pin(books_lost(context)),
 }];
 
@@ -110,23 +110,24 @@ impl Desk {
         self.both("remit", [0, 1]).await
     }
 
-    /// Claims come in while the insurer's peer is away, the same file twice; whether each came to be once.
+    /// A circle takes no claims while the insurer's peer is away. After that the same file comes twice; whether each claim came to be once.
     async fn while_away(&mut self) -> Outcome<bool> {
         self.bundle("later.json", (6..8).map(|number| (number.to_string(), 12.50)))?;
         let before = self.claims().await?.len();
         let peer = self.trial.session().file().peer_of("Insurer")?.name.clone();
         self.trial.run(&["network", "down", "--node", &peer], PATIENCE).await?;
-        for _ in 0..2 {
-            self.run("claim submit later.json --patient alice --plan plan.json --as doctor-a")
-                .await?;
-        }
+        let submit = "claim submit later.json --patient alice --plan plan.json --as doctor-a";
+        let waited = self.run(submit).await.is_err();
         self.trial.restart().await?;
         self.trial.agreed().await?;
+        for _ in 0..2 {
+            self.run(submit).await?;
+        }
         let after = self.claims().await?.len();
         self.both("adjudicate", [0, 1]).await?;
         self.clear().await?;
         self.both("remit", [0, 1]).await?;
-        Ok(after == before + 2)
+        Ok(waited && after == before + 2)
     }
 
     /// Two workers do the same at once, each with its books; then these are lost.

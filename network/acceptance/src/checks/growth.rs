@@ -1,6 +1,6 @@
 //! Group `growth`: silent neighbours, too many callers, ten times the size. Sizes are compared within one run.
 
-mod consortium;
+pub(super) mod consortium;
 mod large_files;
 mod many_records;
 mod organisations;

@@ -5,6 +5,8 @@ mod day;
 mod leak;
 mod office;
 
+use std::time::Duration;
+
 use carecord::error::Outcome;
 
 use crate::suite::{self, Suite};
@@ -16,16 +18,13 @@ const PATIENTS: usize = 31;
 /// What their bundles hold.
 const CLAIMS: usize = 436;
 const ITEMS: usize = 404;
-
-/// Two organisations endorse, so that a claim is seen by insurer and hospital and nobody else.
-const HEALTH: &str = "name = \"health\"\nversion = \"1.0\"\n";
-const TWO: &str = "endorsement = \"OutOf(2, 'HospitalAMSP.peer', 'HospitalBMSP.peer', 'InsurerMSP.peer', 'ResearchMSP.peer')\"\n";
+const PATIENCE: Duration = Duration::from_secs(120);
 
 pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "insurers-day",
         group: "health",
-        goal: "436 Synthea claims submitted and adjudicated, 404 of 404 items equal to their explanations of benefit; no code on any disk",
+        goal: "436 Synthea claims submitted and adjudicated in a circle, 404 of 404 items equal to their explanations of benefit; no code on any disk",
         work: |context| Box::pin(insurers_day(context)),
     },
     Check {
@@ -60,8 +59,9 @@ async fn insurers_day(context: &Context) -> Outcome<Finding> {
     let books = office::books(patients)?;
     let claims: usize = books.iter().map(|book| book.claims.len()).sum();
     let items = office::items(&books);
-    let topology = DEMO.replace(HEALTH, &format!("{HEALTH}{TWO}"));
-    let trial = Trial::up(context, "insurers-day", &topology).await?;
+    let mut trial = Trial::up(context, "insurers-day", DEMO).await?;
+    trial.run(&["circle", "create", "HospitalA"], PATIENCE).await?;
+    trial.reopen()?;
     let office = office::Office::open(&trial, patients).await?;
     let day = day::worked(&office, &books).await?;
     let authorised = authorised::paid(&office).await?;

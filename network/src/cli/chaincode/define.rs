@@ -95,6 +95,20 @@ impl Defined {
         })
     }
 
+    fn refuse_beside_file(&self) -> Outcome<()> {
+        let Self { version, sequence, policy, init_required, collections, .. } = self;
+        if version == "1.0"
+            && sequence.is_none()
+            && policy.is_empty()
+            && !init_required
+            && collections.is_none()
+        {
+            return Ok(());
+        }
+        Err(Failure::new(Code::Argument, "a definition's file is approved as it is, or not at all")
+            .hint("to propose another: `carecord chaincode deploy`; nothing was approved"))
+    }
+
     /// Whether this definition would quietly put the default in the place of another policy.
     fn drops(&self, before: &str) -> bool {
         self.policy.is_empty() && before != carecord_channel::ENDORSEMENT
@@ -124,6 +138,7 @@ impl Approve {
         // No chaincode has a dot in its name.
         let name = &self.defined.name;
         if name.contains('.') || chaincodes::Proposed::read(name.as_ref()).is_ok() {
+            self.defined.refuse_beside_file()?;
             return super::agree::approve(
                 &session,
                 self.defined.name.as_ref(),

@@ -66,6 +66,9 @@ pub(in crate::cli) struct Know {
     name: String,
     /// Their id, which `carecord identity show` tells them.
     id: String,
+    /// Correct a name that stands for somebody else.
+    #[arg(long)]
+    instead: bool,
 }
 
 impl Invite {
@@ -141,6 +144,9 @@ impl Know {
             Failure::new(Code::Argument, "an id has 32 hexadecimal digits")
                 .hint("`carecord identity show NAME` tells it to its owner")
         })?;
+        if !self.instead {
+            contacts::refuse_taken(&dir, &self.name, Some(&id))?;
+        }
         contacts::add(&dir, &self.name, &id)?;
         let value = json!({"schema": "carecord.contact/v1", "name": self.name, "subject": id});
         output.result(&value, || format!("{} stands for {id} in this folder", self.name));

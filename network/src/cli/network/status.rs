@@ -54,9 +54,9 @@ impl Status {
             .filter(is_away)
             .filter_map(|it| Some(format!("{}: {}", it.node, it.problem.as_ref()?)));
         let mut problems = Vec::from_iter(own.chain(away));
-        if session.file().is_host() && !problems.is_empty() {
-            problems.extend(host::lack_of_orderers(&session).await);
-        }
+        let may_lack = session.file().is_host() && !problems.is_empty();
+        let lack = if may_lack { host::lack_of_orderers(&session).await } else { None };
+        problems.extend(lack.clone());
         let shown = Shown {
             own: bringup::Status { healthy: problems.is_empty(), ..status.clone() },
             members,
@@ -65,7 +65,9 @@ impl Status {
         if problems.is_empty() {
             return Ok(());
         }
-        let hint = if status.nodes.iter().all(|node| node.problem.is_none()) {
+        let hint = if lack.is_some() {
+            "`carecord network up` starts this host's nodes; if most orderers are lost for good, docs/operate/lost-hosts.md has the way back"
+        } else if status.nodes.iter().all(|node| node.problem.is_none()) {
             "this host is well; `carecord network check` looks at the way to the others"
         } else if status.nodes.iter().all(|node| node.pid.is_some()) {
             "mend what the lines say, then `carecord network down` and `carecord network up`"

@@ -128,3 +128,26 @@ fn a_draft_for_another_version_or_with_other_chaincodes_is_refused() {
         hosts.refuses("A", "network join other", &["CR-JOI-004", "version"]);
     }
 }
+
+#[test]
+fn a_name_that_makes_no_domain_makes_no_host() {
+    let hosts = Hosts::with_cards(&[]);
+    for name in ["x-", "7", &"x".repeat(70)] {
+        hosts.refuses("A", &format!("org new {name} --host a.example --out A.card"), &["--domain"]);
+    }
+}
+
+#[test]
+fn of_two_that_make_one_host_at_once_no_card_is_a_wrong_one_and_a_neighbouring_file_stays() {
+    let hosts = Hosts::with_cards(&[]);
+    hosts.write("one.new", "mine");
+    std::thread::scope(|scope| {
+        for card in ["one", "other"] {
+            let (hosts, line) = (&hosts, format!("org new A --host a.example --out {card}.card"));
+            scope.spawn(move || hosts.says("A", &line));
+        }
+    });
+    let cards = ["one.card", "other.card"].into_iter().filter(|card| hosts.path(card).exists());
+    assert_eq!(cards.map(|card| hosts.read(card) == hosts.read("A/own.card")).min(), Some(true));
+    assert_eq!(hosts.read("one.new"), "mine");
+}

@@ -79,6 +79,84 @@ fn a_chaincode_is_in_force_when_most_members_have_approved_each_for_itself() {
         hosts.run("A", "chaincode deploy bench --out d")["missing"],
         serde_json::json!(["B", "C"])
     );
+    hosts.refuses("C", "chaincode approve d --version 7", &["as it is, or not at all"]);
     assert_eq!(hosts.run("C", "chaincode approve d")["in_force"], true);
     assert_eq!(hosts.run("B", "chaincode approve d")["in_force"], true);
+}
+
+#[test]
+fn a_latecomer_that_orders_is_told_from_the_others_on_its_machine() {
+    let hosts = Hosts::founded(&["B"]);
+    hosts.card("A", "A", "--orderer");
+    let words = hosts.run("A", "org new A --out A.card")["words"].as_str().unwrap().to_owned();
+    let said = hosts.says("B", "org invite A.card --out u.update");
+    assert!(said.contains(&words) && !said.contains("another certificate"), "{said}");
+}
+
+#[test]
+fn orderers_that_were_given_up_for_lost_do_not_order_on_when_they_come_back() {
+    let hosts = Hosts::founded(&ALL);
+    for host in ["B", "C"] {
+        hosts.run(host, "network down --node orderer");
+    }
+    hosts.until(|| hosts.says("A", "orderer recover orderer --out u.update").contains("update in"));
+    hosts.carry(&["A", "B"], "");
+    for host in ["B", "C"] {
+        hosts.until(|| hosts.says(host, "network show").contains("0 of 1 orderers"));
+        hosts.run(host, "network up --detach");
+        assert!(
+            hosts.read(&format!("{host}/logs/orderer.log")).contains("its old log is put aside")
+        );
+        assert!(!hosts.path(&format!("{host}/nodes/orderer/data/care")).exists());
+    }
+    hosts.run("C", "identity register alice --role patient");
+}
+
+#[test]
+fn a_hosts_backup_shows_no_key_and_a_repeated_restore_removes_nothing_of_others() {
+    let hosts = Hosts::founded(&["A"]);
+    hosts.write("short", "x");
+    hosts.write("long", "twelve or more letters");
+    hosts.refuses("A", "backup create --to b --passphrase-file short", &["fewer than 12"]);
+    let backup = hosts.run("A", "backup create --to b --passphrase-file long");
+    assert!(!backup["manifest"].to_string().contains(".key"), "{backup}");
+    std::fs::create_dir_all(hosts.path("new/nodes")).unwrap();
+    hosts.write("new/unfinished", "");
+    hosts.write("new/notes.txt", "mine");
+    hosts.run(
+        "",
+        &format!(
+            "backup restore --from {} --to new --passphrase-file long",
+            backup["folder"].as_str().unwrap()
+        ),
+    );
+    let key =
+        |host| std::fs::read(hosts.path(host).join("nodes/peer/data/vault/custodian.key")).unwrap();
+    assert_eq!((key("new"), hosts.read("new/notes.txt")), (key("A"), "mine".to_owned()));
+}
+
+#[test]
+fn a_circle_among_hosts_is_joined_by_its_two_members_and_learns_of_no_patient_unasked() {
+    let hosts = Hosts::with_cards(&["A", "B"]);
+    hosts.card("I", "I", "--kind insurer --user clerk:insurer");
+    hosts.draft(&["A", "B", "I"], "--out n");
+    hosts.join_all(&["A", "B", "I"], "n");
+    let alice = hosts.run("A", "identity register alice --role patient")["subject"]
+        .as_str()
+        .unwrap()
+        .to_owned();
+    let plan = "claim plan --hospital A --out plan --as clerk";
+    hosts.refuses("I", plan, &["CR-CIR-002", "circle create A"]);
+    hosts.refuses("A", "circle create I --out c", &["of an insurer and a hospital"]);
+    hosts.refuses("I", "circle create A --out c --timeout 0", &["CR-JOI-009"]);
+    hosts.refuses("B", "circle join c", &["this circle is of A and I"]);
+    std::thread::scope(|scope| {
+        scope.spawn(|| hosts.run("I", "circle create A --out again --timeout 120"));
+        hosts.run("A", "circle join c --timeout 120");
+    });
+    hosts.run("I", plan);
+    let enroll = format!("claim enroll {alice} --plan plan --as clerk");
+    hosts.refuses("I", &enroll, &["CR-CIR-003", "on the host of A"]);
+    hosts.run("A", "circle enter alice --with I");
+    hosts.run("I", &enroll);
 }

@@ -28,7 +28,16 @@ fn an_invitation_serves_once_and_tells_a_third_party_nothing() {
     assert_eq!(hosts.run("laptop", &accept)["role"], "patient");
     hosts.write("result.txt", "as expected");
     hosts.run("laptop", "record add result.txt --as evelyn");
-    assert!(hosts.says("laptop", "record open --as evelyn").contains("as expected"));
+    hosts.write("long", "twelve or more letters");
+    let backup = hosts.run("laptop", "backup create --to b --passphrase-file long");
+    hosts.run(
+        "",
+        &format!(
+            "backup restore --from {} --to new --passphrase-file long",
+            backup["folder"].as_str().unwrap()
+        ),
+    );
+    assert!(hosts.says("new", "record open --as evelyn").contains("as expected"));
 }
 
 #[test]
@@ -49,4 +58,16 @@ fn an_invitation_that_has_ended_or_meets_another_ca_enrols_nobody() {
     );
     hosts.run("other", "network up --detach");
     hosts.refuses("misled", &misled, &["the CA shows another certificate"]);
+}
+
+#[test]
+fn a_second_invitation_withdraws_the_first_and_a_name_keeps_its_meaning() {
+    let hosts = Hosts::founded(&["A"]);
+    hosts.refuses("first", &invite(&hosts, "zed", ""), &["CR-JOI-009"]);
+    let second = invite(&hosts, "zed", "");
+    assert_eq!(hosts.run("A", "identity register --enrolled")["people"], serde_json::json!([]));
+    hosts.refuses("second", &second, &["CR-JOI-009"]);
+    assert_eq!(hosts.run("A", "identity register --enrolled")["people"][0]["user"], "zed");
+    hosts.refuses("A", &format!("identity know zed {}", "a".repeat(32)), &["stands for"]);
+    hosts.refuses("A", "identity register zed --role patient", &["stands for"]);
 }

@@ -4,7 +4,9 @@
 //! not at all; what a crash loses is replayed from the block log. The first background error ends the use of the
 //! database: RocksDB refuses every later write, and the ledger halts.
 
+use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -37,7 +39,7 @@ const ARENA_BLOCK_BYTES: usize = 256 << 10;
 pub struct RocksOptions {
     /// All memtables of a channel together, in bytes.
     pub memtable_bytes: usize,
-    /// Uncompressed blocks kept in memory, in bytes.
+    /// Uncompressed blocks kept in memory, in bytes, by all databases with this setting together.
     pub cache_bytes: usize,
     /// Table files held open.
     pub open_files: i32,
@@ -77,7 +79,7 @@ pub struct RocksEngine {
 impl RocksEngine {
     /// Opens `path`, creating it if it is missing.
     pub fn open(path: &Path, options: &RocksOptions) -> Result<Self, EngineError> {
-        let cache = Cache::new_lru_cache(options.cache_bytes);
+        let cache = shared_cache(options.cache_bytes);
         let columns = Column::ALL.map(|column| {
             ColumnFamilyDescriptor::new(column.name(), column_options(column, options, &cache))
         });
@@ -89,7 +91,7 @@ impl RocksEngine {
 
     /// Opens `path` to look at it; nothing in it changes.
     pub fn open_to_read(path: &Path, options: &RocksOptions) -> Result<Self, EngineError> {
-        let cache = Cache::new_lru_cache(options.cache_bytes);
+        let cache = shared_cache(options.cache_bytes);
         let columns = Column::ALL.map(|column| {
             ColumnFamilyDescriptor::new(column.name(), column_options(column, options, &cache))
         });
@@ -147,6 +149,13 @@ impl RocksEngine {
     fn handle(&self, column: Column) -> std::sync::Arc<rocksdb::BoundColumnFamily<'_>> {
         self.db.cf_handle(column.name()).expect("every column is opened with the database")
     }
+}
+
+/// One for all databases that ask for this size: a peer's fifty channels have no more than its one.
+fn shared_cache(bytes: usize) -> Cache {
+    static CACHES: Mutex<BTreeMap<usize, Cache>> = Mutex::new(BTreeMap::new());
+    let mut caches = CACHES.lock().unwrap_or_else(PoisonError::into_inner);
+    caches.entry(bytes).or_insert_with(|| Cache::new_lru_cache(bytes)).clone()
 }
 
 fn database_options(options: &RocksOptions) -> Result<Options, EngineError> {

@@ -3,6 +3,8 @@
 //! Place in the flow: the groups `visit`, `money`, `study` and their like are tables of steps; each step is a call of
 //! [`Person`] here. Results are JSON for programs, and for people the same with names for ids and moments for numbers.
 
+use std::sync::Arc;
+
 use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::Role;
 use carecord_sdk::health::Person;
@@ -46,11 +48,12 @@ pub(super) struct Thing {
 }
 
 /// A person, or an administrator, at work.
+#[derive(Clone)]
 pub(super) struct Acting {
-    pub(super) session: Session,
+    pub(super) session: Arc<Session>,
     /// Whose keys are used.
     pub(super) user: UserEntry,
-    person: Person,
+    pub(super) person: Person,
     pub(super) channel: String,
     pub(super) output: Output,
 }
@@ -95,7 +98,7 @@ impl Acting {
     fn new(session: Session, person: Person, caller: &Caller, output: Output) -> Outcome<Self> {
         let channel = caller.chain.channel(&session)?.to_owned();
         let user = caller.user(&session)?.clone();
-        Ok(Self { session, user, person, channel, output })
+        Ok(Self { session: Arc::new(session), user, person, channel, output })
     }
 
     /// Who acts.

@@ -4,6 +4,7 @@ mod mandate;
 mod proof;
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use carecord_channel::Bundle;
@@ -105,6 +106,24 @@ impl Audit {
 // === impl Trail ===
 
 impl Trail {
+    /// Of the channel and its circles, each entry with the name of its own.
+    async fn everywhere(&self, session: &Session) -> Outcome<Vec<(Entry, Rc<str>)>> {
+        let (places, mut all) = (self.caller.everywhere(session).await?, Vec::new());
+        for (channel, person) in &places {
+            let channel: Rc<str> = channel.as_str().into();
+            all.extend(
+                self.entries(session, person)
+                    .await?
+                    .into_iter()
+                    .map(|entry| (entry, Rc::clone(&channel))),
+            );
+        }
+        if places.len() > 1 {
+            all.sort_by_key(|(entry, _)| entry.at);
+        }
+        Ok(all)
+    }
+
     async fn entries(&self, session: &Session, person: &Person) -> Outcome<Vec<Entry>> {
         let entries = match self.caller.user(session)?.role.as_deref() {
             Some(PATIENT) => person.my_audit().await,
@@ -127,8 +146,8 @@ impl Trail {
 
 async fn list(trail: &Trail, output: Output) -> Outcome<()> {
     let session = trail.caller.open()?;
-    let person = trail.caller.person(&session).await?;
-    let entries = trail.entries(&session, &person).await?;
+    let entries =
+        Vec::from_iter(trail.everywhere(&session).await?.into_iter().map(|(entry, _)| entry));
     output.result(&json!({"schema": "carecord.audit/v1", "entries": entries}), || {
         let names = session.names();
         let row = |entry: &Entry| {
@@ -152,10 +171,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
 
 async fn export(trail: &Trail, output: Output) -> Outcome<()> {
     let session = trail.caller.open()?;
-    let person = trail.caller.person(&session).await?;
-    let channel = trail.caller.chain.channel(&session)?;
-    let entries = trail.entries(&session, &person).await?;
-    let entry = Resources { entries: &entries, channel };
+    let entry = Resources(&trail.everywhere(&session).await?);
     let bundle = Collection { resource_type: "Bundle", r#type: "collection", entry };
     output.document(&bundle)
 }
@@ -169,15 +185,12 @@ struct Collection<'a> {
 }
 
 /// A bundle's entries, each made when it is written: a resource takes a hundred times the memory of its entry in the trail.
-struct Resources<'a> {
-    entries: &'a [Entry],
-    channel: &'a str,
-}
+struct Resources<'a>(&'a [(Entry, Rc<str>)]);
 
 impl Serialize for Resources<'_> {
     fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let events = self.entries.iter().map(|entry| audit_event(entry, self.channel));
-        let all = events.chain(self.entries.iter().filter_map(provenance));
+        let events = self.0.iter().map(|(entry, channel)| audit_event(entry, channel));
+        let all = events.chain(self.0.iter().filter_map(|(entry, _)| provenance(entry)));
         to.collect_seq(all.map(|resource| BTreeMap::from([("resource", resource)])))
     }
 }

@@ -12,16 +12,18 @@ use carecord_sdk::health::random_id;
 use clap::{Args, Subcommand};
 use serde_json::json;
 
+use crate::circles::known_here;
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
+use crate::commands::Found;
 use crate::commands::acting::{Acting, By, Nothing, Thing, meant};
 use crate::commands::record::parse_id;
-use crate::commands::target::{Caller, Purposeful};
-use crate::error::{Failure, Outcome};
+use crate::commands::target::Purposeful;
+use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
-use crate::wallet::{Names, Wallet};
+use crate::wallet::Names;
 
 const DAY_S: i64 = 86_400;
 const DAYS_MAX: u32 = 3_650;
@@ -37,38 +39,13 @@ pub struct Consent {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Let somebody read: all records, or those named; for payment what is claimed from them, for research those named.
-    Grant {
-        #[command(flatten)]
-        caller: Caller,
-        #[command(flatten)]
-        purpose: Purposeful,
-        /// Person who may read: a user, or an id.
-        #[arg(long)]
-        to: String,
-        /// For how many days.
-        #[arg(long, default_value_t = 30, value_name = "DAYS")]
-        days: u32,
-        /// Only this record; may be given more than once.
-        #[arg(long = "record", value_name = "ID")]
-        records: Vec<String>,
-        /// They may refer to one more practitioner.
-        #[arg(long)]
-        may_refer: bool,
-    },
+    Grant(By<What>),
     /// Hand on the keys that a grant's reader lacks, after `grant` or `approve` was interrupted.
     Complete(By<Thing>),
     /// End a grant; keys that were made for it are deleted.
-    Revoke {
-        #[command(flatten)]
-        caller: Caller,
-        /// The grant's id; not needed where only one holds.
-        grant: Option<String>,
-    },
+    Revoke(By<Revoked>),
     /// The caller's grants.
-    List {
-        #[command(flatten)]
-        caller: Caller,
-    },
+    List(By<Nothing>),
     /// Give the grants and denials that FHIR Consent resources come to.
     Import(By<fhir::Import>),
     /// The caller's grants as FHIR Consent resources.
@@ -97,17 +74,14 @@ enum Command {
 
 impl Consent {
     /// Runs it.
-    pub async fn run(self, output: Output) -> Outcome<()> {
+    pub async fn run(self, output: Output, found: Found) -> Outcome<()> {
         match self.command {
-            Command::Grant { caller, purpose, to, days, records, may_refer } => {
-                let what = What { purpose, days, records, may_refer };
-                caller.placed(grant(&caller, &to, &what, output).await)
+            Command::Grant(by) => {
+                by.act(output, async |me, what| grant(me, &what, found).await).await
             }
-            Command::Revoke { caller, grant } => {
-                caller.placed(revoke(&caller, grant.as_deref(), output).await)
-            }
+            Command::Revoke(by) => by.act(output, revoke).await,
             Command::Complete(by) => by.act(output, complete).await,
-            Command::List { caller } => caller.placed(list(&caller, output).await),
+            Command::List(by) => by.act(output, list).await,
             Command::Import(by) => by.act(output, fhir::import).await,
             Command::Export(by) => by.act(output, fhir::export).await,
             Command::Request(by) => by.act(output, asking::request).await,
@@ -124,24 +98,58 @@ impl Consent {
 }
 
 /// What a grant is about.
-struct What {
+#[derive(Debug, Args)]
+pub(super) struct What {
+    #[command(flatten)]
     purpose: Purposeful,
+    /// Person who may read: a user, or an id.
+    #[arg(long)]
+    to: String,
+    /// For how many days.
+    #[arg(long, default_value_t = 30, value_name = "DAYS")]
     days: u32,
+    /// Only this record; may be given more than once.
+    #[arg(long = "record", value_name = "ID")]
     records: Vec<String>,
+    /// They may refer to one more practitioner.
+    #[arg(long)]
     may_refer: bool,
+    /// For a plan that has no circle: consent to payment stays on this channel, in the sight of all its members.
+    #[arg(long)]
+    no_circle: bool,
 }
 
-async fn grant(caller: &Caller, to: &str, what: &What, output: Output) -> Outcome<()> {
-    let session = caller.open()?;
-    let person = caller.person(&session).await?;
-    let subject = Wallet::id_of(&session, to)?;
-    let reader = person.subject(&subject).await.map_err(|error| match from_sdk(&error) {
-        failure if failure.is(refusal::ABSENT) => {
-            failure.at(to).hint(format!("register them first: `carecord identity register {to}`"))
-        }
-        failure => failure,
+#[derive(Debug, Args)]
+pub(super) struct Revoked {
+    /// The grant's id; not needed where only one holds.
+    grant: Option<String>,
+}
+
+async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
+    let (to, subject, output) = (&what.to, me.id_of(&what.to)?, me.output);
+    let reader = known_here(&me.person, &me.user, &subject).await?.ok_or_else(|| {
+        Failure::foreign(refusal::ABSENT.id, Exit::NotFound, "NOT_FOUND: no such person")
+            .at(to)
+            .hint(format!("register them first: `carecord identity register {to}`"))
     })?;
     let new = what.granted(Grantee::Subject { subject }, reader.role)?;
+    // Records that are named lie on this channel; what is claimed lies with the claims.
+    let there = match new.purposes == [Purpose::Payment]
+        && reader.role == Role::Insurer
+        && new.scope.is_none()
+        && !what.no_circle
+    {
+        true => {
+            me.between(
+                [me.session.file().name_of(reader.msp.as_str())?, &me.user.organisation],
+                found,
+            )
+            .await?
+        }
+        false => me.clone(),
+    };
+    there.enter(&reader.id).await?;
+    let person = &there.person;
     let grant = person.permit(&new).await.map_err(|error| from_sdk(&error))?;
     let keyless = person.hand_on_covered(&grant, Purpose::PatientRequest).await;
     let keyless = keyless.map_err(|error| {
@@ -158,9 +166,10 @@ async fn grant(caller: &Caller, to: &str, what: &What, output: Output) -> Outcom
 }
 
 async fn complete(me: &Acting, thing: Thing) -> Outcome<()> {
-    let mut grants = me.ask(async |person| person.my_grants().await).await?;
-    grants.retain(|it| permits(it) && matches!(it.grantee, Grantee::Subject { .. }));
-    let grant = meant("grant", grants, |grant| grant.id.to_string(), thing.id.as_deref())?;
+    let mut grants = me.gather(async |person| person.my_grants().await).await?;
+    grants.retain(|(_, it)| permits(it) && matches!(it.grantee, Grantee::Subject { .. }));
+    let (me, grant) =
+        meant("grant", grants, |(_, grant)| grant.id.to_string(), thing.id.as_deref())?;
     let own = Purpose::PatientRequest;
     let keyless = me.ask(async |person| person.hand_on_covered(&grant, own).await).await?;
     keyless.iter().for_each(|record| me.note(&left_out(record)));
@@ -211,15 +220,14 @@ impl What {
     }
 }
 
-async fn revoke(caller: &Caller, grant: Option<&str>, output: Output) -> Outcome<()> {
-    let session = caller.open()?;
-    let person = caller.person(&session).await?;
-    let grants = person.my_grants().await.map_err(|error| from_sdk(&error))?;
-    let now = now_unix_s();
+async fn revoke(me: &Acting, Revoked { grant }: Revoked) -> Outcome<()> {
+    let grants = me.gather(async |person| person.my_grants().await).await?;
+    let (now, output) = (now_unix_s(), me.output);
     // One that was revoked can be named again: what broke off after that is brought to its end.
-    let may = |it: &&Entry| it.until > now && (it.revoked.is_none() || grant.is_some());
-    let hold = grants.iter().filter(may);
-    let found = meant("grant", hold, |grant| grant.id.to_string(), grant)?;
+    let may = |it: &Entry| it.until > now && (it.revoked.is_none() || grant.is_some());
+    let hold = grants.iter().filter(|(_, it)| may(it));
+    let (there, found) = meant("grant", hold, |(_, it)| it.id.to_string(), grant.as_deref())?;
+    let person = &there.person;
     if found.revoked.is_none() {
         person.end_grant(&found.id).await.map_err(|error| from_sdk(&error))?;
     }
@@ -239,18 +247,18 @@ async fn revoke(caller: &Caller, grant: Option<&str>, output: Output) -> Outcome
     }
     let value = json!({"schema": "carecord.revocation/v1", "grant": found.id});
     output.result(&value, || format!("grant {} has ended", found.id));
-    let others = grants.iter().filter(|it| it.id != found.id && it.grantee == found.grantee);
+    let others = grants
+        .iter()
+        .map(|(_, it)| it)
+        .filter(|it| it.id != found.id && it.grantee == found.grantee);
     for Entry { id, .. } in others.filter(|it| permits(it)) {
         output.note(&format!("grant {id} to the same reader still holds"));
     }
     Ok(())
 }
 
-async fn list(caller: &Caller, output: Output) -> Outcome<()> {
-    let session = caller.open()?;
-    let person = caller.person(&session).await?;
-    let grants = person.my_grants().await.map_err(|error| from_sdk(&error))?;
-    show(&session, &grants, output);
+async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
+    show(&me.session, &me.joined(async |person| person.my_grants().await).await?, me.output);
     Ok(())
 }
 

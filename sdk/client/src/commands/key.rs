@@ -7,6 +7,7 @@ use carecord_health::ids::{Id, KeyHash};
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Purpose, Role};
 use carecord_sdk::health::{approve_recovery, recovery, start_recovery};
+use carecord_sdk::wrap::EncryptionKey;
 use clap::{Args, Subcommand};
 
 use crate::codes::Code;
@@ -111,47 +112,63 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     if Wallet::open(&me.user)?.has(&next) {
         me.note("an exchange that was interrupted is brought to its end; for a further key, run this again");
     }
-    // Vaults keep what is sealed to the last two keys: nothing may be left that only the former one opens.
+    let places = me.everywhere().await?;
+    for there in &places {
+        seal_to_present(there, &next).await?;
+    }
+    // Circles first: they need both their members, and whatever is refused there leaves the channel's key as it is.
+    for there in places.iter().rev() {
+        there.change(async |person| person.rotate_key(next.clone()).await).await?;
+    }
+    Wallet::use_next(&me.user)?;
+    for there in &places {
+        let person = me.session.person(&me.user, &there.channel)?;
+        for record in retry(|| person.reseal()).await.map_err(|error| from_sdk(&error))? {
+            me.note(&left_out(&record));
+        }
+    }
+    Wallet::exchange(&me.user)?;
+    me.show("key", &me.session.person(&me.user, &me.channel)?.kid());
+    me.note("this is your new key. Who has let you read their records runs `carecord key rewrap` before you exchange it again");
+    Ok(())
+}
+
+/// Vaults keep what is sealed to the last two keys: nothing may be left that only the former one opens.
+async fn seal_to_present(me: &Acting, next: &EncryptionKey) -> Outcome<()> {
+    // Who was entered in a circle by a registrar has no key there yet.
+    me.enter(me.own_id()).await?;
     let mut waits = 0..WAITS;
     let closed = loop {
-        let closed = me.ask(async |person| person.reseal_before(&next).await).await?;
+        let closed = me.ask(async |person| person.reseal_before(next).await).await?;
         if closed.is_empty() || waits.next().is_none() {
             break closed;
         }
         // Its keys may be on their way.
         tokio::time::sleep(WAIT).await;
     };
-    if let Some(record) = closed.first() {
-        let cause = format!(
-            "you have no key to record {record}, and would lose what may still be had of it"
-        );
-        return Err(Failure::new(Code::Seal, cause).hint(
-            "its author can run `carecord key rewrap`; if nobody can open it, `carecord record retract` takes it out of the way",
-        ));
-    }
-    me.change(async |person| person.rotate_key(next.clone()).await).await?;
-    Wallet::use_next(&me.user)?;
-    let person = me.session.person(&me.user, &me.channel)?;
-    for record in retry(|| person.reseal()).await.map_err(|error| from_sdk(&error))? {
-        me.note(&left_out(&record));
-    }
-    Wallet::exchange(&me.user)?;
-    me.show("key", &person.kid());
-    me.note("this is your new key. Who has let you read their records runs `carecord key rewrap` before you exchange it again");
-    Ok(())
+    let Some(record) = closed.first() else { return Ok(()) };
+    let cause =
+        format!("you have no key to record {record}, and would lose what may still be had of it");
+    Err(Failure::new(Code::Seal, cause).hint(
+        "its author can run `carecord key rewrap`; if nobody can open it, `carecord record retract` takes it out of the way",
+    ))
 }
 
 async fn rewrap(me: &Acting, purpose: Purposeful) -> Outcome<()> {
     let role = me.role_of(me.own_id()).await?;
     let purpose = purpose.purpose(Some(role))?;
-    let records = match role {
-        Role::Patient => me.ask(async |person| person.my_records().await).await?,
-        _ => {
-            let readable = me.ask(async |person| person.records_for_me(purpose).await).await?;
-            readable.into_iter().filter(|record| record.author == *me.own_id()).collect()
-        }
-    };
-    let sealed = seal_again(me, records, purpose).await?;
+    let mut sealed = Vec::new();
+    for there in me.everywhere().await? {
+        let records = match role {
+            Role::Patient => there.ask(async |person| person.my_records().await).await?,
+            _ => {
+                let readable =
+                    there.ask(async |person| person.records_for_me(purpose).await).await?;
+                readable.into_iter().filter(|record| record.author == *me.own_id()).collect()
+            }
+        };
+        sealed.extend(seal_again(&there, records, purpose).await?);
+    }
     me.list("records", &sealed, [("RECORD", "/id"), ("PATIENT", "/owner")]);
     Ok(())
 }

@@ -29,6 +29,10 @@ enum Command {
     Balance(By<In>),
     /// Give CARE to somebody.
     Send(By<Send>),
+    /// Bring CARE into your circle with another organisation; outsiders see how much, not into which.
+    Move(By<Move>),
+    /// Destroy CARE of yours, as before it is issued to you on another channel.
+    Burn(By<Burn>),
     /// What came and went.
     Statement(By<In>),
     /// Your payment channels.
@@ -56,6 +60,22 @@ pub(super) struct Send {
     /// To whom: a user, or an id.
     #[arg(long)]
     to: String,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Move {
+    #[command(flatten)]
+    money: Burn,
+    /// The circle's other member.
+    #[arg(long, value_name = "ORGANISATION")]
+    with: String,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Burn {
+    /// How much, in minor units.
+    #[arg(value_parser = spelt::<Amount>)]
+    amount: Amount,
 }
 
 #[derive(Debug, Args)]
@@ -101,6 +121,8 @@ impl Money {
         match self.command {
             Command::Balance(by) => by.act(output, balance).await,
             Command::Send(by) => by.act(output, send).await,
+            Command::Move(by) => by.act(output, move_in).await,
+            Command::Burn(by) => by.act(output, burn).await,
             Command::Statement(by) => by.act(output, statement).await,
             Command::Channels(by) => by.act(output, channels).await,
             Command::Begin(by) => by.administer(output, begin).await,
@@ -111,8 +133,39 @@ impl Money {
 }
 
 async fn balance(me: &Acting, of: In) -> Outcome<()> {
-    let amount = me.ask(async |person| person.balance(of.currency).await).await?;
-    me.show("balance", &serde_json::json!({"currency": of.currency, "amount": amount}));
+    let all = me.joined(async |person| Ok(vec![person.balance(of.currency).await?.0])).await?;
+    let sum = |amounts: &[u128]| Amount(amounts.iter().fold(0, |sum, it| it.saturating_add(sum)));
+    let mut balance = serde_json::json!({"currency": of.currency, "amount": sum(&all)});
+    if let [_, circles @ ..] = &all[..]
+        && !circles.is_empty()
+    {
+        balance["inCircles"] = serde_json::json!(sum(circles));
+    }
+    me.show("balance", &balance);
+    Ok(())
+}
+
+async fn move_in(me: &Acting, Move { money: Burn { amount }, with }: Move) -> Outcome<()> {
+    let file = me.session.file();
+    let circle = file
+        .circle(&me.channel, [&me.user.organisation, &file.organisation(&with)?.name])
+        .ok_or_else(|| {
+            Failure::new(
+                Code::NoCircle,
+                format!("{} has no circle with {with}", me.user.organisation),
+            )
+            .hint("`carecord circle list` shows yours")
+        })?;
+    let there = me.on(&circle.name)?;
+    there.enter(me.own_id()).await?;
+    there.bring_in(amount).await?;
+    me.show("moved", &serde_json::json!({"with": with, "amount": amount}));
+    Ok(())
+}
+
+async fn burn(me: &Acting, Burn { amount }: Burn) -> Outcome<()> {
+    me.change(async |person| person.burn(Currency::Care, amount).await).await?;
+    me.show("burnt", &serde_json::json!({"amount": amount}));
     Ok(())
 }
 
@@ -124,7 +177,8 @@ async fn send(me: &Acting, step: Send) -> Outcome<()> {
 }
 
 async fn statement(me: &Acting, of: In) -> Outcome<()> {
-    let entries = me.ask(async |person| person.statement_of(of.currency).await).await?;
+    let mut entries = me.joined(async |person| person.statement_of(of.currency).await).await?;
+    entries.sort_by_key(|entry| entry.at);
     let columns = [
         ("WHEN", "/at"),
         ("WHY", "/movement"),
@@ -178,6 +232,15 @@ async fn agree(me: &Acting, step: Agree) -> Outcome<()> {
 }
 
 async fn say(me: &Acting, proposal: &Proposal) -> Outcome<()> {
+    me.note(&match proposal {
+        Proposal::Rules(rules) => format!(
+            "at most {} CARE and {} CREDIT are ever issued",
+            rules.care_cap, rules.credit_cap
+        ),
+        Proposal::Money(it) => {
+            format!("{} {} for {}", it.amount, it.currency.as_str(), me.session.names().of(&it.to))
+        }
+    });
     let motion = match proposal {
         Proposal::Rules(rules) => {
             me.administer(async |admin| init_token(admin, rules).await).await?

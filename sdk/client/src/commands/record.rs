@@ -1,6 +1,7 @@
 //! `carecord record`.
 
 mod files;
+mod places;
 
 use std::path::{Path, PathBuf};
 
@@ -17,8 +18,9 @@ use crate::commands::acting::{Acting, By, Thing, meant};
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
-use crate::session::{Session, from_sdk};
+use crate::session::from_sdk;
 use crate::wallet::Wallet;
+use places::Places;
 
 /// A command of the group `record`.
 #[derive(Debug, Args)]
@@ -145,18 +147,24 @@ async fn open(
     output: Output,
 ) -> Outcome<()> {
     let session = caller.open()?;
-    let person = caller.person(&session).await?;
+    let places = Places::of(caller, &session).await?;
+    let purpose = purpose.purpose(caller.role(&session)?)?;
     let id = match record.and_then(Id::new) {
         Some(whole) => whole,
         None => {
-            let records = openable(caller, purpose, &session, &person).await?;
-            meant("record", records, |record| record.id.to_string(), record)?.id
+            meant(
+                "record",
+                places.openable(purpose).await?,
+                |record| record.id.to_string(),
+                record,
+            )?
+            .id
         }
     };
-    let purpose = purpose.purpose(caller.role(&session)?)?;
+    let person = places.keeping(&id).await?;
     let tx_id = match out.filter(|path| *path != Path::new(files::STANDARD_STREAM)) {
         Some(path) => {
-            let (bytes, tx_id) = files::open(&person, (&id, purpose), path).await?;
+            let (bytes, tx_id) = files::open(person, (&id, purpose), path).await?;
             let value = json!({
                 "schema": "carecord.access/v1", "record": id, "tx_id": tx_id,
                 "bytes": bytes, "out": path,
@@ -177,15 +185,22 @@ async fn open(
 
 async fn erase(caller: &Caller, records: &[String], output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let person = caller.person(&session).await?;
+    let places = Places::of(caller, &session).await?;
     let ids = records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;
     if let [only] = ids.as_slice() {
+        let person = places.keeping(only).await?;
         let (value, text) = told(&person.erase(only).await.map_err(|error| from_sdk(&error))?);
         output.result(&value, || text);
         return Ok(());
     }
     let mut erased = Vec::new();
-    let ended = person.erase_all(&ids, &mut erased).await;
+    let mut ended = Ok(());
+    for (person, ids) in places.in_runs(&ids).await? {
+        ended = person.erase_all(&ids, &mut erased).await;
+        if ended.is_err() {
+            break;
+        }
+    }
     let (values, texts): (Vec<Value>, Vec<String>) = erased.iter().map(told).unzip();
     output.result(&json!({"schema": "carecord.erasures/v1", "erasures": values}), || {
         texts.join("\n")
@@ -215,8 +230,8 @@ fn told(Erased { tombstone, receipts, silent }: &Erased) -> (Value, String) {
 
 async fn retract(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let person = caller.person(&session).await?;
-    person.retract(&parse_id(record)?).await.map_err(|error| from_sdk(&error))?;
+    let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
+    places.keeping(&id).await?.retract(&id).await.map_err(|error| from_sdk(&error))?;
     let value = json!({"schema": "carecord.retraction/v1", "record": record});
     output.result(&value, || format!("record {record} is retracted"));
     Ok(())
@@ -224,8 +239,8 @@ async fn retract(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
 
 async fn kept(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let person = caller.person(&session).await?;
-    let kept = person.kept(&parse_id(record)?).await.map_err(|error| from_sdk(&error))?;
+    let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
+    let kept = places.keeping(&id).await?.kept(&id).await.map_err(|error| from_sdk(&error))?;
     output.result(&json!({"schema": "carecord.kept/v1", "kept": kept}), || {
         let law = kept.until.map(|until| {
             ["law".to_owned(), format!("until {until} (seconds since 1970)"), String::new()]
@@ -239,26 +254,10 @@ async fn kept(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
     Ok(())
 }
 
-/// The records that somebody may open: a patient's own, and those of others.
-async fn openable(
-    caller: &Caller,
-    purpose: &Purposeful,
-    session: &Session,
-    person: &Person,
-) -> Outcome<Vec<Entry>> {
-    let role = caller.role(session)?;
-    let of_others = person.records_for_me(purpose.purpose(role)?).await;
-    let mut records = of_others.map_err(|error| from_sdk(&error))?;
-    if role == Some(Role::Patient) {
-        records.splice(..0, person.my_records().await.map_err(|error| from_sdk(&error))?);
-    }
-    Ok(records)
-}
-
 async fn list(caller: &Caller, purpose: &Purposeful, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let person = caller.person(&session).await?;
-    let records = openable(caller, purpose, &session, &person).await?;
+    let places = Places::of(caller, &session).await?;
+    let records = places.openable(purpose.purpose(caller.role(&session)?)?).await?;
     output.result(&json!({"schema": "carecord.records/v1", "records": records}), || {
         let names = session.names();
         let row = |record: &Entry| {
@@ -287,9 +286,10 @@ fn state(record: &Entry) -> &'static str {
 
 fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
     async move |me: &Acting, thing: Thing| {
-        let records = me.ask(async |person| person.my_records().await).await?;
-        let other = records.into_iter().filter(|record| record.hidden != hidden);
-        let record = meant("record", other, |record| record.id.to_string(), thing.id.as_deref())?;
+        let records = me.gather(async |person| person.my_records().await).await?;
+        let other = records.into_iter().filter(|(_, record)| record.hidden != hidden);
+        let (me, record) =
+            meant("record", other, |(_, record)| record.id.to_string(), thing.id.as_deref())?;
         let hide = async |person: &Person| match hidden {
             true => person.hide(&record).await,
             false => person.unhide(&record).await,

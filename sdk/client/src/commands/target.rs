@@ -146,6 +146,13 @@ impl Caller {
         Ok(person)
     }
 
+    /// The same, and then in each circle in which they are entered; each with its channel.
+    pub async fn everywhere(&self, session: &Session) -> Outcome<Vec<(String, Person)>> {
+        let (channel, here) = (self.chain.channel(session)?, self.person(session).await?);
+        let circles = session.in_circles(self.user(session)?, channel).await?;
+        Ok([(channel.to_owned(), here)].into_iter().chain(circles).collect())
+    }
+
     /// Says at which peers a gateway that could not be reached may be, and why this caller is refused.
     pub fn placed<T>(&self, result: Outcome<T>) -> Outcome<T> {
         self.chain.placed(result).map_err(|failure| {

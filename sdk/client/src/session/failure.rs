@@ -29,6 +29,10 @@ pub fn from_sdk(error: &Error) -> Failure {
     if let Some(refused) = error.refused() {
         return of_refused(refused);
     }
+    if error.lacks_witness() {
+        return Failure::new(Code::Witness, "this channel wants more endorsers than insurer and hospital, and they would see the claim")
+            .hint("nothing was sent to them. New plans have a circle; for this one name who may see it: --witness ORGANISATION");
+    }
     if let Some(wait) = error.come_again() {
         let hint = match error {
             Error::Gateway { step: "commit status", .. } => {

@@ -11,6 +11,8 @@ use crate::error::{Failure, Outcome};
 /// What a umask takes from is left to it.
 const PUBLIC_MODE: u32 = 0o666;
 const SECRET_MODE: u32 = 0o600;
+/// What a file is called while it is written; nobody calls their own so.
+const DRAFT: &str = "carecord-draft";
 /// What lies here is written to, never replaced: `--out /dev/stdout`.
 const STREAMS: [&str; 2] = ["/dev", "/dev/fd"];
 
@@ -31,7 +33,7 @@ fn replace(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
         return stream.and_then(|mut stream| stream.write_all(bytes)).map_err(failed);
     }
     std::fs::create_dir_all(folder_of(path)).map_err(failed)?;
-    let draft = path.with_extension("new");
+    let draft = path.with_added_extension(DRAFT);
     // Of somebody who was killed.
     let _ = std::fs::remove_file(&draft);
     let mut options = File::options();

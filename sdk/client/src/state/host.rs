@@ -3,6 +3,7 @@
 //! Place in the flow: the other members come from the newest configuration block that this host has verified. Their nodes are called
 //! `peer@HospitalB` and `orderer@HospitalB`, and have no files here but their organisation's TLS CAs.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use carecord_channel::Bundle;
@@ -31,12 +32,18 @@ pub fn kept_beside(genesis_file: &Path) -> PathBuf {
     genesis_file.with_extension("config")
 }
 
-/// The newest configuration block that is kept, if need be the first block, and what it says.
-pub fn newest_kept(genesis_file: &Path) -> Outcome<(Block, Bundle)> {
+/// The files of those blocks, oldest first.
+pub fn all_kept(genesis_file: &Path) -> Vec<PathBuf> {
     let folder = kept_beside(genesis_file);
     let names = std::fs::read_dir(&folder).into_iter().flatten().flatten().map(|it| it.file_name());
-    let numbers = names.filter_map(|name| name.to_str()?.strip_suffix(".block")?.parse().ok());
-    let path = numbers.max().map(|number: u64| folder.join(format!("{number}.block")));
+    let numbers: BTreeSet<u64> =
+        names.filter_map(|name| name.to_str()?.strip_suffix(".block")?.parse().ok()).collect();
+    numbers.iter().map(|number| folder.join(format!("{number}.block"))).collect()
+}
+
+/// The newest configuration block that is kept, if need be the first block, and what it says.
+pub fn newest_kept(genesis_file: &Path) -> Outcome<(Block, Bundle)> {
+    let path = all_kept(genesis_file).pop();
     let (path, hint) = match &path {
         Some(path) => (path.as_path(), "remove this file: it is fetched and verified again"),
         None => (genesis_file, "restore it from a backup"),
@@ -59,17 +66,32 @@ pub fn address_of(consenter: &Consenter) -> String {
     format!("{}:{}", consenter.host, consenter.port)
 }
 
-/// Each orderer of a channel: its organisation's name, where clients reach it, and its consenter, which is the next on that host.
+/// Each orderer of a channel: its organisation's name, where clients reach it, and its consenter, which is its next on that host.
 pub fn orderers(bundle: &Bundle) -> Vec<(&str, &str, Consenter)> {
     let Some(orderer) = bundle.orderer() else { return Vec::new() };
     let (mut consenters, mut found) = (orderer.raft().unwrap_or_default().consenters, Vec::new());
     for (name, organisation) in &orderer.organizations {
         for address in &organisation.endpoints {
-            let at = consenters.iter().position(|it| it.host == host_of(address));
+            let cas = bundle.msps().msp(&organisation.msp_id).into_iter();
+            let cas = Vec::from_iter(
+                cas.flat_map(|it| it.tls_root_certs().iter().chain(it.tls_intermediate_certs())),
+            );
+            let is_own = |it: &Consenter| {
+                cas.iter().any(|ca| has_issued(ca, &it.server_tls_cert) == Some(true))
+            };
+            let at = consenters.iter().position(|it| it.host == host_of(address) && is_own(it));
             found.extend(at.map(|at| (name.as_str(), address.as_str(), consenters.remove(at))));
         }
     }
     found
+}
+
+/// By the names in two certificates, PEM; the channel has verified the signature.
+fn has_issued(ca: &[u8], certificate: &[u8]) -> Option<bool> {
+    let [ca, certificate] =
+        [ca, certificate].map(|text| x509_parser::pem::parse_x509_pem(text).ok());
+    let (ca, certificate) = (ca?.1, certificate?.1);
+    Some(ca.parse_x509().ok()?.subject() == certificate.parse_x509().ok()?.issuer())
 }
 
 /// `address` without its port.

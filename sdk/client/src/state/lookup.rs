@@ -94,7 +94,10 @@ impl NetworkFile {
     pub fn channel(&self, name: Option<&str>) -> Outcome<&ChannelEntry> {
         let names = || self.channels.iter().map(|channel| channel.name.as_str());
         match name {
-            None => self.channels.first().ok_or_else(|| unknown("channel", "", names())),
+            None => self.channels.first().ok_or_else(|| {
+                Failure::new(Code::Unknown, "this folder is on no channel yet")
+                    .hint("a host joins one with `carecord network join FILE`")
+            }),
             Some(name) => self
                 .channels
                 .iter()

@@ -4,6 +4,7 @@
 //! decision is computed here as well; one whose commitment is another than the ledger's is not believed.
 
 mod bill;
+mod carry;
 mod insurer;
 mod openings;
 mod provider;
@@ -15,10 +16,9 @@ use carecord_health::claims::adjudication::{self, accumulate, take_back};
 use carecord_health::claims::opening::{self, AuthorisedService, Kind, MemberSecret, Salts};
 use carecord_health::claims::outcome::{Accumulators, ClaimLines, Outcome};
 use carecord_health::claims::terms::Schedule;
-use carecord_health::claims::{Authorisation, Claim, Enrolment, Plan};
+use carecord_health::claims::{Authorisation, Carry, Claim, Enrolment, Plan};
 use carecord_health::ids::{Commitment, Id, MspId};
 use carecord_health::vocabulary::Decision;
-use carecord_proto::protos::TxValidationCode;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -151,6 +151,13 @@ impl Insurance {
         Ok((outcome, after.map_err(impossible)?))
     }
 
+    /// The plan as it holds for a member who has paid `elsewhere`.
+    pub fn less(&self, elsewhere: Option<&Carry>) -> Self {
+        let mut left = self.clone();
+        left.plan.terms = elsewhere.map_or(left.plan.terms, |it| it.left_of(&self.plan.terms));
+        left
+    }
+
     /// How claims in `currency` are read for this plan.
     pub fn tariff(&self, currency: Currency) -> Result<Tariff, Error> {
         Ok(Tariff { currency, schedule: self.read_schedule()?, tag_key: self.tag_key })
@@ -226,14 +233,18 @@ impl Decided {
 
 /// What the calls have in common.
 impl Person {
+    /// The same person, who lets the peers of these organisations see claims' amounts, days and tags. Outside a circle the chaincode's
+    /// policy may want more endorsers than insurer and hospital; without a witness such calls are refused.
+    pub fn with_witnesses(self, witnesses: Vec<MspId>) -> Self {
+        Self { witnesses, ..self }
+    }
+
     fn own_msp(&self) -> Result<MspId, Error> {
         let own = self.gateway().signer().msp_id().to_owned();
         MspId::new(own).ok_or(Error::Answer("own MSP id"))
     }
 
-    /// Submits a call whose private values only the two sides' peers see.
-    ///
-    /// Where the chaincode's policy wants more organisations than two, one more is asked, and sees them too.
+    /// Submits a call whose private values the two sides' peers see, and no other unless the caller has named it a witness.
     async fn between<T: DeserializeOwned>(
         &self,
         function: &str,
@@ -241,45 +252,13 @@ impl Person {
         fields: Fields,
         sides: [&MspId; 2],
     ) -> Result<T, Error> {
-        let mut others = self.organisations()?;
-        others.retain(|org| !sides.contains(&org));
-        let mut sides = sides.map(MspId::clone).to_vec();
-        sides.dedup();
-        self.endorsed_by_enough((function, &args, &fields), sides, others).await
-    }
-
-    /// Submits a call with the endorsements of `endorsers`, and of as many others as the chaincode's policy wants.
-    async fn endorsed_by_enough<T: DeserializeOwned>(
-        &self,
-        (function, args, fields): (&str, &[String], &Fields),
-        mut endorsers: Vec<MspId>,
-        others: Vec<MspId>,
-    ) -> Result<T, Error> {
-        let mut others = others.into_iter();
-        loop {
-            let ended = self.endorsed_by(&endorsers, function, args, fields).await;
-            let Err(Error::Commit { code: TxValidationCode::EndorsementPolicyFailure, .. }) = ended
-            else {
-                return ended;
-            };
-            let Some(another) = others.next() else { return ended };
-            endorsers.push(another);
-        }
-    }
-
-    async fn endorsed_by<T: DeserializeOwned>(
-        &self,
-        endorsers: &[MspId],
-        function: &str,
-        args: &[String],
-        fields: &Fields,
-    ) -> Result<T, Error> {
-        let mut proposal = self.contract.proposal(function).arguments(args.iter().cloned());
+        let mut proposal = self.contract.proposal(function).arguments(args);
         for (name, bytes) in fields {
-            proposal = proposal.transient(name, bytes.clone());
+            proposal = proposal.transient(name, bytes);
         }
-        let organisations = endorsers.iter().map(MspId::as_str);
-        let transaction = proposal.organisations(organisations).build()?.endorse().await?;
+        let may_see =
+            BTreeSet::from_iter(sides.into_iter().chain(&self.witnesses).map(MspId::as_str));
+        let transaction = proposal.among(may_see).build()?.endorse().await?;
         let result = parse(transaction.result())?;
         transaction.submit().await?.wait_valid().await?;
         Ok(result)

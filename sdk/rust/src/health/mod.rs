@@ -18,6 +18,7 @@ mod hiding;
 mod identity;
 mod keepers;
 mod keeping;
+mod notes;
 mod providing;
 mod quorum;
 mod records;
@@ -84,6 +85,8 @@ pub struct Person {
     peers: Peers,
     /// The channel as each of them shows it.
     elsewhere: Arc<BTreeMap<String, Network>>,
+    /// Who may see a claim beside its two sides.
+    witnesses: Vec<MspId>,
 }
 
 // === impl Person ===
@@ -97,7 +100,7 @@ impl Person {
             (org.clone(), gateway.network(home.name()))
         };
         let elsewhere = Arc::new(peers.iter().map(at).collect());
-        Self { id, contract, encryption, former: None, peers, elsewhere }
+        Self { id, contract, encryption, former: None, peers, elsewhere, witnesses: Vec::new() }
     }
 
     /// The same with the key that they had before: what is still sealed to that opens, too.

@@ -19,13 +19,13 @@ pub(super) fn topology(hospitals: usize, spare: usize) -> String {
     )
 }
 
-fn organisation(name: &str, role: &str) -> String {
+pub(crate) fn organisation(name: &str, role: &str) -> String {
     let domain = format!("{}.carecord.test", name.to_lowercase());
     format!(
         "[[organisations]]\nname = '{name}'\nmsp_id = '{name}MSP'\ndomain = '{domain}'\nrole = '{role}'\n"
     )
 }
 
-fn node(name: &str, organisation: &str) -> String {
+pub(crate) fn node(name: &str, organisation: &str) -> String {
     format!("[[nodes]]\nname = '{name}'\norganisation = '{organisation}'\n")
 }

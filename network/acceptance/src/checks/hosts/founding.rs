@@ -1,6 +1,5 @@
 //! The page about hosts from top to bottom, and a search of every disk for the others' keys.
 
-use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use aho_corasick::AhoCorasick;
@@ -10,6 +9,7 @@ use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 
 use super::DOCUMENT;
+use crate::disk::files;
 use crate::lab::{HOSTS, Lab, Writers};
 use crate::{Context, Finding};
 
@@ -74,7 +74,8 @@ fn secrets(bytes: &[u8]) -> Vec<Vec<u8>> {
     let secret = |key: &pem::Pem| {
         let der = key.contents();
         let at = der.windows(BEFORE_SECRET.len()).position(|it| it == BEFORE_SECRET);
-        let from = at.map_or(der.len().saturating_sub(SECRET_BYTES), |at| at + BEFORE_SECRET.len());
+        let from = at
+            .map_or_else(|| der.len().saturating_sub(SECRET_BYTES), |at| at + BEFORE_SECRET.len());
         Vec::from_iter(der[from..].iter().copied().take(SECRET_BYTES))
     };
     let all = pem::parse_many(bytes).unwrap_or_default();
@@ -89,19 +90,4 @@ fn spellings(secret: &[u8]) -> impl Iterator<Item = Vec<u8>> {
 
 fn unwrapped(bytes: &[u8]) -> Vec<u8> {
     bytes.iter().copied().filter(|byte| *byte != b'\n').collect()
-}
-
-fn files(folder: &Path) -> Outcome<Vec<(PathBuf, Vec<u8>)>> {
-    let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).map_err(|error| Failure::file(folder, &error))?.flatten()
-    {
-        match entry.file_type() {
-            Ok(kind) if kind.is_dir() => found.extend(files(&entry.path())?),
-            Ok(kind) if kind.is_file() => {
-                found.extend(std::fs::read(entry.path()).map(|it| (entry.path(), it)))
-            }
-            _ => {}
-        }
-    }
-    Ok(found)
 }

@@ -15,7 +15,6 @@ use carecord_sdk::health::claims::{Basis, Lines, Membership};
 use futures::{StreamExt, stream};
 
 use super::office::{IN_FLIGHT, Office};
-use crate::trial::CHANNEL;
 
 /// How the ledger says that a service was claimed before.
 const TAKEN: &str = "CR-CC-040";
@@ -59,14 +58,14 @@ pub(super) async fn worked(office: &Office<'_>, books: &[Billing]) -> Outcome<Da
     for result in sealed {
         all.push(day.take(result).unwrap_or_default());
     }
-    chain::settle(office.trial.session(), CHANNEL).await?;
+    chain::settle(office.trial.session(), &office.circle).await?;
     let members = office.members.iter().map(|(_, member)| member);
     let handed_in: Vec<_> = stream::iter(members.zip(all))
         .map(|(member, claims)| submit_all(office, member, claims))
         .buffered(IN_FLIGHT)
         .collect()
         .await;
-    chain::settle(office.trial.session(), CHANNEL).await?;
+    chain::settle(office.trial.session(), &office.circle).await?;
     let decided: Vec<_> = stream::iter(handed_in.into_iter().zip(books))
         .map(|(handed_in, book)| decide_all(office, handed_in, book))
         .buffered(IN_FLIGHT)

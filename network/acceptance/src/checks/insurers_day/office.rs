@@ -19,7 +19,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::checks::main_job::FHIR;
 use crate::ledgers::data;
-use crate::registered::{register, registered};
+use crate::registered::register_on;
 use crate::trial::{CHANNEL, Trial};
 
 /// Calls under way at any time.
@@ -37,6 +37,7 @@ const FILING_DAYS: u32 = 36_600;
 /// Everybody who takes part.
 pub(super) struct Office<'a> {
     pub(super) trial: &'a Trial,
+    pub(super) circle: String,
     pub(super) clerk: Person,
     pub(super) doctor: Person,
     pub(super) insurance: Insurance,
@@ -78,17 +79,28 @@ impl<'a> Office<'a> {
     pub(super) async fn open(trial: &'a Trial, patients: usize) -> Outcome<Self> {
         let enrolled = enrol(trial.session(), patients)?;
         let session = Session::open(trial.dir())?;
-        let [clerk, doctor] = registered(&session, ["insurer-clerk", "doctor-a"]).await?;
-        let persons = register(&session, &enrolled.iter().collect::<Vec<_>>()).await?;
+        let circle = session
+            .file()
+            .circle(CHANNEL, ["Insurer", HOSPITAL])
+            .map(|it| it.name.clone())
+            .unwrap_or_default();
+        let [clerk, doctor] = ["insurer-clerk", "doctor-a"].map(|name| session.file().user(name));
+        let mut persons = register_on(
+            &session,
+            &circle,
+            &Vec::from_iter(enrolled.iter().chain([clerk?, doctor?])),
+        )
+        .await?;
+        let (doctor, clerk) = (persons.remove(patients + 1), persons.remove(patients));
         let insurance = insurance(&clerk).await?;
-        chain::settle(&session, CHANNEL).await?;
+        chain::settle(&session, &circle).await?;
         let members = stream::iter(persons)
             .map(|person| insured(&clerk, &insurance, person))
             .buffered(IN_FLIGHT)
             .try_collect()
             .await?;
-        chain::settle(&session, CHANNEL).await?;
-        Ok(Self { trial, clerk, doctor, insurance, members })
+        chain::settle(&session, &circle).await?;
+        Ok(Self { trial, circle, clerk, doctor, insurance, members })
     }
 }
 

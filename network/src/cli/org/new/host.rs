@@ -18,6 +18,9 @@ use crate::state::{NetworkDir, NetworkFile, read_text, replace_file};
 use crate::topology::User;
 
 const FIRST_PORT: u16 = 7050;
+const LABEL_MAX: usize = 63;
+/// Leaves room for a node's name.
+const DOMAIN_MAX: usize = 180;
 
 #[derive(Debug, Default, PartialEq, Args)]
 #[command(next_help_heading = "On a host of its own")]
@@ -98,6 +101,7 @@ impl New {
         let (organisation, mut users) = self.described()?;
         carecord_channel::config::names::check_key(&organisation.msp_id)
             .map_err(|error| Failure::new(Code::Argument, error).at("--msp-id"))?;
+        refuse_unfit_domain(&organisation.domain)?;
         if users.iter().all(|user| user.role.as_deref() != Some(people::REGISTRAR)) {
             users.insert(0, self.user(&format!("registrar:{}", people::REGISTRAR))?);
         }
@@ -119,6 +123,20 @@ impl New {
             first_port: self.own.first_port.unwrap_or(FIRST_PORT),
         };
         Ok(Plan { organisation, users, peer: peer.to_owned(), orders: self.own.orderer, place })
+    }
+}
+
+/// Certificates name the nodes below it.
+fn refuse_unfit_domain(domain: &str) -> Outcome<()> {
+    let is_label = |label: &str| {
+        (1..=LABEL_MAX).contains(&label.len()) && !label.starts_with('-') && !label.ends_with('-')
+    };
+    let is_number =
+        domain.rsplit('.').take(1).all(|last| last.bytes().all(|it| it.is_ascii_digit()));
+    match domain.split('.').all(is_label) && !is_number && domain.len() <= DOMAIN_MAX {
+        true => Ok(()),
+        false => Err(Failure::new(Code::Argument, format!("{domain:?} cannot be a domain"))
+            .hint("name one with --domain, like hospital.example")),
     }
 }
 

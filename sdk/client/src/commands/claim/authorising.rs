@@ -50,7 +50,8 @@ pub(in crate::commands) struct Answer {
 }
 
 pub(super) async fn ask(me: &Acting, step: Ask) -> Outcome<()> {
-    let (paper, path) = (PlanPaper::read(&step.member.plan)?, Path::new(&step.code));
+    let (paper, there) = PlanPaper::at_hospital(&step.member.plan, me).await?;
+    let (me, path) = (&there, Path::new(&step.code));
     if step.code.contains('|') || !(is_named_fhir(path) || path.exists()) {
         return ask_for(me, &step, &paper, &[step.code.clone()].into()).await;
     }
@@ -87,7 +88,8 @@ async fn ask_for(
 }
 
 pub(super) async fn authorise(me: &Acting, step: Answer) -> Outcome<()> {
-    let insurance = PlanPaper::read(&step.books.plan)?.insurance()?;
+    let mut plan = PlanPaper::read(&step.books.plan)?;
+    let insurance = plan.insurance()?;
     let mut books = Books::open(me, &step.books.books)?;
     let mut papers = AskedPaper::read(&step.request)?;
     let is_true = |AskedPaper { code, asked }: &AskedPaper| {
@@ -100,7 +102,8 @@ pub(super) async fn authorise(me: &Acting, step: Answer) -> Outcome<()> {
             .hint("let the hospital ask again: `carecord claim ask`"));
     }
     for AskedPaper { asked, .. } in &mut papers {
-        asked.authorisation = answer(me, &asked.authorisation.id, &step).await?;
+        let there = plan.part_for(&asked.authorisation.provider)?.desk_of(me).await?;
+        asked.authorisation = answer(&there, &asked.authorisation.id, &step).await?;
         books.answer(asked)?;
     }
     show(me, &papers);

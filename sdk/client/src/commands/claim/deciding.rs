@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use carecord_health::claims::outcome::{Outcome as Decision, Totals};
+use carecord_health::claims::outcome::{Accumulators, Outcome as Decision, Totals};
 use carecord_health::claims::{Claim, DecidedYear};
+use carecord_health::ids::Id;
 use carecord_health::vocabulary::ClaimStatus;
 use carecord_sdk::health::Person;
 use carecord_sdk::health::claims::{Asked, Basis, Decided, Insurance, Openings};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::books::Books;
 use super::insurer::BooksAt;
@@ -18,8 +19,8 @@ use crate::error::{Failure, Outcome};
 use crate::session::from_sdk;
 
 /// An insurer's clerk at work, with all that decisions can be opened with.
-pub(super) struct Desk<'a> {
-    pub(super) me: &'a Acting,
+pub(super) struct Desk {
+    pub(super) me: Acting,
     pub(super) insurance: Insurance,
     pub(super) books: Books,
 }
@@ -28,28 +29,9 @@ pub(super) struct Desk<'a> {
 ///
 /// One that cannot be decided, as its patient no longer lets the insurer read it, keeps no other from it.
 pub(super) async fn adjudicate(me: &Acting, step: BooksAt) -> Outcome<()> {
-    let mut desk = Desk::open(me, &step)?;
-    let mut claims = me.ask(async |person| person.claims().await).await?;
-    let plan = &desk.insurance.plan.id;
-    claims.retain(|it| it.plan == *plan && it.status != ClaimStatus::Adjudicated);
-    claims.sort_by_key(|claim| claim.submitted);
-    let (mut shown, mut undecided, mut away) = (Vec::new(), None, BTreeSet::new());
-    for claim in claims {
-        if away.contains(&claim.provider) {
-            continue;
-        }
-        let (id, patient, provider) =
-            (claim.id.clone(), claim.patient.clone(), claim.provider.clone());
-        match desk.decide(claim).await {
-            Ok(totals) => shown.push(json!({"claim": id, "patient": patient, "totals": totals})),
-            Err(failure) => {
-                me.note(&format!("claim {id} waits: {} {}", failure.code(), failure.cause()));
-                if failure.is_of_network() {
-                    away.insert(provider);
-                }
-                undecided = Some(failure);
-            }
-        }
+    let (mut shown, mut undecided) = (Vec::new(), None);
+    for part in PlanPaper::read(&step.plan)?.parts() {
+        undecided = Desk::open(me, &part, &step).await?.decide_all(&mut shown).await?.or(undecided);
     }
     if let Some(failure) = undecided.filter(|_| shown.is_empty()) {
         return Err(failure);
@@ -68,15 +50,66 @@ pub(super) async fn adjudicate(me: &Acting, step: BooksAt) -> Outcome<()> {
 
 // === impl Desk ===
 
-impl<'a> Desk<'a> {
-    pub(super) fn open(me: &'a Acting, step: &BooksAt) -> Outcome<Self> {
-        let insurance = PlanPaper::read(&step.plan)?.insurance()?;
-        Ok(Self { me, insurance, books: Books::open(me, &step.books)? })
+impl Desk {
+    pub(super) async fn open(me: &Acting, part: &PlanPaper, step: &BooksAt) -> Outcome<Self> {
+        let me = step.witnesses.of(&part.desk_of(me).await?)?;
+        Ok(Self { insurance: part.insurance()?, books: Books::open(&me, &step.books)?, me })
+    }
+
+    /// The claims on its plan.
+    pub(super) async fn claims(&self) -> Outcome<Vec<Claim>> {
+        let claims = self.me.ask(async |person| person.claims().await).await?;
+        Ok(claims.into_iter().filter(|claim| claim.plan == self.insurance.plan.id).collect())
+    }
+
+    /// What a member has paid under this plan in a year.
+    pub(super) async fn paid(
+        &mut self,
+        enrolment: &Id,
+        year: i64,
+    ) -> Outcome<Option<Accumulators>> {
+        let years = self.me.ask(async |person| person.decisions(enrolment).await).await?;
+        let Some(year) = years.into_iter().find(|it| it.year == year) else { return Ok(None) };
+        self.complete(&year, |openings| openings.paid(&year.sums.paid).is_some()).await?;
+        Ok(self.books.openings().paid(&year.sums.paid).cloned())
+    }
+
+    /// Adds each decision to `shown`; answers why the last claim that is left waits.
+    async fn decide_all(&mut self, shown: &mut Vec<Value>) -> Outcome<Option<Failure>> {
+        let mut claims = self.claims().await?;
+        claims.retain(|it| it.status != ClaimStatus::Adjudicated);
+        claims.sort_by_key(|claim| claim.submitted);
+        let (mut undecided, mut away) = (None, BTreeSet::new());
+        for claim in claims {
+            if away.contains(&claim.provider) {
+                continue;
+            }
+            let (id, patient, provider) =
+                (claim.id.clone(), claim.patient.clone(), claim.provider.clone());
+            match self.decide(claim).await {
+                Ok(totals) => {
+                    shown.push(json!({"claim": id, "patient": patient, "totals": totals}))
+                }
+                Err(failure) if failure.code() == Code::Witness.text() => return Err(failure),
+                Err(failure) => {
+                    self.me.note(&format!(
+                        "claim {id} waits: {} {}",
+                        failure.code(),
+                        failure.cause()
+                    ));
+                    if failure.is_of_network() {
+                        away.insert(provider);
+                    }
+                    undecided = Some(failure);
+                }
+            }
+        }
+        Ok(undecided)
     }
 
     /// Decides one claim, or says what another worker has decided.
     async fn decide(&mut self, claim: Claim) -> Outcome<Totals> {
-        let (me, insurance, id) = (self.me, self.insurance.clone(), claim.id.clone());
+        let (me, insurance, id) = (self.me.clone(), self.insurance.clone(), claim.id.clone());
         let open = async |person: &Person| person.open_bill(&insurance, &claim).await;
         let (lines, services) = me.ask(open).await?;
         let services = [services.as_slice(), self.books.services()].concat();
@@ -92,7 +125,9 @@ impl<'a> Desk<'a> {
             let (paid, earlier) = (paid.cloned(), earlier.cloned());
             let (paid, earlier) = (paid.as_ref(), earlier.as_ref());
             let basis = Basis { lines: &lines, paid, earlier, authorised: &authorised };
-            let proposed = insurance.propose_under(self.books.key(), &claim, basis);
+            let carried = me.ask(async |person| person.carried(&claim.enrolment).await).await?;
+            let left = insurance.less(carried.in_force(lines.lines.year()));
+            let proposed = left.propose_under(self.books.key(), &claim, basis);
             let proposed = proposed.map_err(|error| from_sdk(&error))?;
             self.books.enter(&proposed)?;
             let send =

@@ -1,6 +1,6 @@
 //! The insurer's side.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use carecord_health::claims::terms::{AMOUNT_MAX, Schedule, Service, Terms as PlanTerms, tag};
@@ -11,9 +11,11 @@ use carecord_sdk::fhir::amount::Currency as Billed;
 use carecord_sdk::health::{Person, random_id};
 use clap::Args;
 
+use super::Witnesses;
 use super::papers::PlanPaper;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
+use crate::commands::Found;
 use crate::commands::acting::{Acting, meant, spelt};
 use crate::error::{Failure, Outcome};
 use crate::session::from_sdk;
@@ -45,6 +47,9 @@ pub(in crate::commands) struct Terms {
     /// How many days after the last day of service a claim may be handed in.
     #[arg(long, default_value_t = 365)]
     filing_days: u32,
+    /// Keep it on this channel, in the sight of all its members, and not in a circle with each hospital.
+    #[arg(long)]
+    no_circle: bool,
     /// File to write, for the hospitals of the network.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -73,6 +78,8 @@ pub(in crate::commands) struct BooksAt {
     /// The insurer's own file of decisions; what is missing in it is found again.
     #[arg(long, value_name = "FILE")]
     pub(super) books: PathBuf,
+    #[command(flatten)]
+    pub(super) witnesses: Witnesses,
 }
 
 /// `system|code=amount`.
@@ -111,10 +118,10 @@ fn billed(own: Currency, given: Option<&str>) -> Outcome<Billed> {
     }
 }
 
-pub(super) async fn plan(me: &Acting, step: Terms) -> Outcome<()> {
+pub(super) async fn plan(me: &Acting, step: Terms, found: Found) -> Outcome<()> {
     let billed = billed(step.currency, step.billed.as_deref())?;
-    let network = step.hospitals.iter().map(|name| me.msp_of(name));
-    let network = network.collect::<Outcome<Vec<MspId>>>()?;
+    let network = step.hospitals.iter().map(|name| Ok((me.msp_of(name)?, name.as_str())));
+    let network = network.collect::<Outcome<BTreeMap<MspId, &str>>>()?;
     let terms = PlanTerms {
         currency: step.currency,
         deductible: step.deductible,
@@ -141,19 +148,34 @@ pub(super) async fn plan(me: &Acting, step: Terms) -> Outcome<()> {
         return Err(Failure::new(Code::Argument, "--authorise names a service twice"));
     }
     let schedule = Schedule { salt, services, excluded: vec![] };
-    let register = async |person: &Person| {
-        person.register_plan(terms.clone(), &schedule, network.clone(), key).await
-    };
-    let insurance = me.change(register).await?;
-    PlanPaper::new(&insurance, billed).write(&step.out)?;
-    me.show("plan", &insurance.plan);
+    let mut places = Vec::new();
+    for (hospital, name) in network.iter().filter(|_| !step.no_circle) {
+        places.push((
+            me.between([&me.user.organisation, name], found).await?,
+            vec![hospital.clone()],
+        ));
+    }
+    places.extend(step.no_circle.then(|| (me.clone(), network.into_keys().collect())));
+    let mut parts = Vec::new();
+    for (there, network) in places {
+        let register = async |person: &Person| {
+            person.register_plan(terms.clone(), &schedule, network.clone(), key).await
+        };
+        parts.push(PlanPaper::new(&there.change(register).await?, billed.clone(), &there));
+    }
+    let paper = PlanPaper::of_parts(parts)
+        .ok_or_else(|| Failure::new(Code::Argument, "no hospital is named"))?;
+    paper.write(&step.out)?;
+    me.show("plan", &paper.insurance()?.plan);
     Ok(())
 }
 
 pub(super) async fn enroll(me: &Acting, step: Enroll) -> Outcome<()> {
     let _alone = alone(&step.plan)?;
-    let mut paper = PlanPaper::read(&step.plan)?;
-    let (plan, patient) = (paper.insurance()?.plan, me.id_of(&step.patient)?);
+    let (mut whole, patient) = (PlanPaper::read(&step.plan)?, me.id_of(&step.patient)?);
+    let paper = whole.part_for(&me.at_home(&patient).await?.msp)?;
+    let (plan, me) = (paper.insurance()?.plan, paper.desk_of(me).await?);
+    me.enter(&patient).await?;
     let today = now_unix_s() / DAY_S;
     let until = today + i64::from(step.days);
     // Two covers of one day would pay for its services twice.
@@ -166,7 +188,7 @@ pub(super) async fn enroll(me: &Acting, step: Enroll) -> Outcome<()> {
     let enroll = async |person: &Person| person.enroll(&plan, &patient, from, until).await;
     let member = me.change(enroll).await?;
     paper.enter(&member);
-    paper.write(&step.plan)?;
+    whole.write(&step.plan)?;
     me.show("enrolment", &member.enrolment);
     Ok(())
 }
@@ -182,17 +204,18 @@ pub(in crate::commands) struct Flagged {
 
 /// Lets claims be paid although something about them was noticed.
 pub(super) async fn clear(me: &Acting, Flagged { id, all }: Flagged) -> Outcome<()> {
-    let claims = me.ask(async |person| person.claims().await).await?;
-    let flagged = || claims.iter().filter(|it| !it.flags.is_empty()).map(|it| &it.id);
-    let one = |given| meant("flagged claim", flagged(), ToString::to_string, given);
-    let chosen: BTreeSet<_> = match (all, id.is_empty()) {
+    let claims = me.gather(async |person| person.claims().await).await?;
+    let flagged =
+        || claims.iter().filter(|(_, it)| !it.flags.is_empty()).map(|(there, it)| (&it.id, there));
+    let one = |given| meant("flagged claim", flagged(), |(id, _)| id.to_string(), given);
+    let chosen: BTreeMap<_, _> = match (all, id.is_empty()) {
         (true, _) => flagged().collect(),
         (_, true) => [one(None)?].into(),
         _ => id.iter().map(|id| one(Some(id))).collect::<Outcome<_>>()?,
     };
     let mut cleared = Vec::new();
-    for claim in chosen {
-        cleared.push(me.change(async |person| person.clear_flags(claim).await).await?);
+    for (claim, there) in chosen {
+        cleared.push(there.change(async |person| person.clear_flags(claim).await).await?);
     }
     match cleared.as_slice() {
         [only] if !all && id.len() < 2 => me.show("claim", only),

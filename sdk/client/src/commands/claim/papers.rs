@@ -5,7 +5,7 @@ use std::path::Path;
 
 use carecord_health::claims::opening::MemberSecret;
 use carecord_health::claims::{Enrolment, Plan};
-use carecord_health::ids::Id;
+use carecord_health::ids::{Id, MspId};
 use carecord_sdk::fhir::amount::Currency;
 use carecord_sdk::fhir::claim::Tariff;
 use carecord_sdk::health::claims::{Asked, Insurance, Membership};
@@ -14,12 +14,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::codes::Code;
+use crate::commands::acting::Acting;
 use crate::error::{Failure, Outcome};
 use crate::session::from_sdk;
 use crate::state::{read_text, replace_secret};
 
 /// A plan with its schedule, its key and its members; whoever has it can tell codes from tags.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct PlanPaper {
     plan: Plan,
@@ -30,6 +31,12 @@ pub(super) struct PlanPaper {
     /// Of its minor unit; a file that does not say counts in hundredths.
     decimals: Option<u8>,
     members: BTreeMap<Id, MemberPaper>,
+    /// Where the plan lies; without one, on the channel that a command names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    circle: Option<String>,
+    /// The same plan in other hospitals' circles.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    more: Vec<PlanPaper>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -49,7 +56,7 @@ pub(super) struct AskedPaper {
 // === impl PlanPaper ===
 
 impl PlanPaper {
-    pub(super) fn new(insurance: &Insurance, billed: Currency) -> Self {
+    pub(super) fn new(insurance: &Insurance, billed: Currency, at: &Acting) -> Self {
         Self {
             billed: billed.code,
             decimals: Some(billed.decimals),
@@ -57,7 +64,59 @@ impl PlanPaper {
             schedule: String::from_utf8_lossy(&insurance.schedule).into_owned(),
             tag_key: hex::encode(insurance.tag_key),
             members: BTreeMap::new(),
+            circle: at.is_in_circle().then(|| at.channel.clone()),
+            more: Vec::new(),
         }
+    }
+
+    /// One paper of several circles' own.
+    pub(super) fn of_parts(parts: Vec<Self>) -> Option<Self> {
+        let mut parts = parts.into_iter();
+        let first = parts.next()?;
+        Some(Self { more: parts.collect(), ..first })
+    }
+
+    /// Its part for each circle.
+    pub(super) fn parts(mut self) -> Vec<Self> {
+        let more = std::mem::take(&mut self.more);
+        [self].into_iter().chain(more).collect()
+    }
+
+    /// The part under which `hospital` treats.
+    pub(super) fn part_for(&mut self, hospital: &MspId) -> Outcome<&mut Self> {
+        if self.circle.is_none() || self.plan.network.contains(hospital) {
+            return Ok(self);
+        }
+        self.more.iter_mut().find(|part| part.plan.network.contains(hospital)).ok_or_else(|| {
+            Failure::new(Code::NoCircle, format!("this plan is in no circle with {hospital}"))
+                .hint("the insurer makes one with `carecord claim plan --hospital`; a patient of two hospitals is registered at each")
+        })
+    }
+
+    /// `me` where this part lies, and entered there.
+    pub(super) async fn desk_of(&self, me: &Acting) -> Outcome<Acting> {
+        let channel = self.circle.as_deref();
+        if me.is_in_circle() && channel != Some(&me.channel) {
+            return Err(Failure::new(
+                Code::Argument,
+                format!("this plan does not lie on channel {}", me.channel),
+            )
+            .hint("leave --channel out: the plan's file says where it lies; nothing was sent"));
+        }
+        let Some(circle) = channel else { return Ok(me.clone()) };
+        me.session.file().channel(Some(circle)).map_err(|_| {
+            Failure::new(Code::NoCircle, "this folder is not in the plan's circle")
+                .hint("`carecord circle join FILE` takes the insurer's file")
+        })?;
+        let there = me.on(circle)?;
+        there.enter(me.own_id()).await.map(|()| there)
+    }
+
+    /// The part of the file `path` for the hospital of `me`, and they where it lies.
+    pub(super) async fn at_hospital(path: &Path, me: &Acting) -> Outcome<(Self, Acting)> {
+        let part = Self::read(path)?.part_for(&me.msp_of(&me.user.organisation)?)?.clone();
+        let there = part.desk_of(me).await?;
+        Ok((part, there))
     }
 
     pub(super) fn read(path: &Path) -> Outcome<Self> {

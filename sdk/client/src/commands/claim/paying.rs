@@ -10,6 +10,7 @@ use carecord_sdk::health::claims::Decided;
 
 use super::deciding::Desk;
 use super::insurer::BooksAt;
+use super::papers::PlanPaper;
 use crate::commands::acting::Acting;
 use crate::error::{Failure, Outcome};
 
@@ -32,38 +33,39 @@ struct Paid {
 }
 
 pub(super) async fn remit(me: &Acting, step: BooksAt) -> Outcome<()> {
-    let mut desk = Desk::open(me, &step)?;
-    let mut payments = Vec::new();
-    loop {
-        let claims = me.ask(async |person| person.claims().await).await?;
-        let claims: Vec<Claim> =
-            claims.into_iter().filter(|claim| claim.plan == desk.insurance.plan.id).collect();
-        let paid = pay(&mut desk, &claims).await?;
-        payments.extend(paid.payments);
-        if paid.overtaken {
-            continue;
+    let (mut payments, mut unpaid, mut flagged) = (Vec::new(), None, 0);
+    for part in PlanPaper::read(&step.plan)?.parts() {
+        let mut desk = Desk::open(me, &part, &step).await?;
+        loop {
+            let claims = desk.claims().await?;
+            let paid = pay(&mut desk, &claims).await?;
+            payments.extend(paid.payments);
+            if !paid.overtaken {
+                unpaid = paid.unpaid.or(unpaid);
+                flagged += claims.iter().filter(|claim| !claim.flags.is_empty()).count();
+                break;
+            }
         }
-        if let Some(failure) = paid.unpaid.filter(|_| payments.is_empty()) {
-            return Err(failure);
-        }
-        let flagged = claims.iter().filter(|claim| !claim.flags.is_empty()).count();
-        if flagged > 0 {
-            me.note(&format!(
-                "{flagged} claims have flags and are not paid: see `carecord claim list`, then `carecord claim clear`"
-            ));
-        }
-        let columns =
-            [("PAYMENT", "/id"), ("TO", "/practitioner"), ("TOTAL", "/total"), ("WHEN", "/at")];
-        me.list("payments", &payments, columns);
-        return Ok(());
     }
+    if let Some(failure) = unpaid.filter(|_| payments.is_empty()) {
+        return Err(failure);
+    }
+    if flagged > 0 {
+        me.note(&format!(
+            "{flagged} claims have flags and are not paid: see `carecord claim list`, then `carecord claim clear`"
+        ));
+    }
+    let columns =
+        [("PAYMENT", "/id"), ("TO", "/practitioner"), ("TOTAL", "/total"), ("WHEN", "/at")];
+    me.list("payments", &payments, columns);
+    Ok(())
 }
 
 /// Pays each practitioner; one who cannot be paid keeps no other from it, nor does a hospital whose peer is away.
-async fn pay(desk: &mut Desk<'_>, claims: &[Claim]) -> Outcome<Paid> {
+async fn pay(desk: &mut Desk, claims: &[Claim]) -> Outcome<Paid> {
     let mut paid = Paid::default();
     let payees = payees(desk, claims, &mut paid).await;
-    let me = desk.me;
+    let me = &desk.me;
     for due in payees.values().flat_map(|due| due.chunks(AT_ONCE)) {
         let (decided, before): (Vec<Decided>, Vec<Option<Decision>>) = due.iter().cloned().unzip();
         let before: Vec<Decision> = before.into_iter().flatten().collect();
@@ -71,7 +73,13 @@ async fn pay(desk: &mut Desk<'_>, claims: &[Claim]) -> Outcome<Paid> {
         if paid.away.contains(provider) {
             continue;
         }
-        let failure = match me.change(async |it| it.remit(&decided, &before, None).await).await {
+        let payment = async {
+            if desk.insurance.plan.terms.currency.is_on_ledger() {
+                me.cover(owed(due)).await?;
+            }
+            me.change(async |it| it.remit(&decided, &before, None).await).await
+        };
+        let failure = match payment.await {
             Ok(payment) => {
                 paid.payments.push(payment);
                 continue;
@@ -100,7 +108,7 @@ impl Paid {
 }
 
 /// What is due to whom.
-async fn payees(desk: &mut Desk<'_>, claims: &[Claim], paid: &mut Paid) -> BTreeMap<Id, Vec<Due>> {
+async fn payees(desk: &mut Desk, claims: &[Claim], paid: &mut Paid) -> BTreeMap<Id, Vec<Due>> {
     let mut payees: BTreeMap<Id, Vec<Due>> = BTreeMap::new();
     for claim in claims.iter().filter(|claim| is_due(claim)) {
         if paid.away.contains(&claim.provider) {
@@ -108,7 +116,7 @@ async fn payees(desk: &mut Desk<'_>, claims: &[Claim], paid: &mut Paid) -> BTree
         }
         let (decided, before) = match desk.due(claim).await {
             Err(failure) => {
-                paid.fail(desk.me, &format!("claim {}", claim.id), &claim.provider, failure);
+                paid.fail(&desk.me, &format!("claim {}", claim.id), &claim.provider, failure);
                 continue;
             }
             Ok(due) => due,
@@ -121,6 +129,17 @@ async fn payees(desk: &mut Desk<'_>, claims: &[Claim], paid: &mut Paid) -> BTree
         payees.entry(claim.practitioner.clone()).or_default().push((decided, before));
     }
     payees
+}
+
+fn owed(due: &[Due]) -> u128 {
+    let rest = |(decided, before): &Due| {
+        decided
+            .outcome
+            .totals
+            .insurer
+            .saturating_sub(before.as_ref().map_or(0, |it| it.totals.insurer))
+    };
+    due.iter().map(rest).map(u128::from).sum()
 }
 
 fn is_due(claim: &Claim) -> bool {

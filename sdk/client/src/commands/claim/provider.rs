@@ -17,6 +17,7 @@ use carecord_sdk::health::{Person, random_id};
 use clap::Args;
 use serde_json::json;
 
+use super::Witnesses;
 use super::papers::{AskedPaper, PlanPaper};
 use super::tray::{Member, Tray};
 use crate::clock::now_unix_s;
@@ -35,6 +36,8 @@ pub(in crate::commands) struct Submit {
     /// Request to which the insurer has said yes, a file of `claim ask`; may be given more than once.
     #[arg(long = "authorised", value_name = "FILE")]
     authorised: Vec<PathBuf>,
+    #[command(flatten)]
+    witnesses: Witnesses,
 }
 
 #[derive(Debug, Args)]
@@ -44,10 +47,14 @@ pub(in crate::commands) struct Appeal {
     /// Why: a file that the insurer gets by another way; only its hash is published.
     #[arg(long, value_name = "FILE")]
     because: PathBuf,
+    #[command(flatten)]
+    witnesses: Witnesses,
 }
 
 pub(super) async fn submit(me: &Acting, step: Submit) -> Outcome<()> {
-    let (document, paper) = (document(&step.bundle)?, PlanPaper::read(&step.member.plan)?);
+    let document = document(&step.bundle)?;
+    let (paper, there) = PlanPaper::at_hospital(&step.member.plan, me).await?;
+    let me = &step.witnesses.of(&there)?;
     let (insurance, tariff) = (paper.insurance()?, paper.tariff()?);
     let member = paper.membership(&me.id_of(&step.member.patient)?)?;
     let mut authorised = Vec::new();
@@ -142,9 +149,11 @@ async fn hand_in(
 }
 
 pub(super) async fn appeal(me: &Acting, step: Appeal) -> Outcome<()> {
-    let claims = me.ask(async |person| person.claims().await).await?;
-    let decided = claims.into_iter().filter(|claim| claim.status == ClaimStatus::Adjudicated);
-    let claim = meant("claim", decided, |claim| claim.id.to_string(), step.claim.id.as_deref())?;
+    let claims = me.gather(async |person| person.claims().await).await?;
+    let decided = claims.into_iter().filter(|(_, claim)| claim.status == ClaimStatus::Adjudicated);
+    let (there, claim) =
+        meant("claim", decided, |(_, it)| it.id.to_string(), step.claim.id.as_deref())?;
+    let me = step.witnesses.of(&there)?;
     let grounds =
         std::fs::read(&step.because).map_err(|error| Failure::file(&step.because, &error))?;
     let salt = random_id().map_err(|error| from_sdk(&error))?;

@@ -79,7 +79,7 @@ pub(super) async fn reject(me: &Acting, thing: Thing) -> Outcome<()> {
 
 /// What the caller may do, as somebody whom patients permitted something.
 pub(super) async fn permissions(me: &Acting, _: Nothing) -> Outcome<()> {
-    me.list("grants", &me.ask(async |person| person.grants_for_me().await).await?, COLUMNS);
+    me.list("grants", &me.joined(async |person| person.grants_for_me().await).await?, COLUMNS);
     Ok(())
 }
 

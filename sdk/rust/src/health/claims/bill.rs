@@ -7,13 +7,13 @@ use aws_lc_rs::hmac;
 use carecord_health::claims::opening::Kind;
 use carecord_health::claims::{Claim, Enrolment, NewClaim, record_tag};
 use carecord_health::error as refusal;
-use carecord_health::ids::{Id, MspId};
+use carecord_health::ids::Id;
 use carecord_health::model::Record;
 
 use super::{Asked, Fields, Insurance, Lines, Membership, sealed};
 use crate::Error;
 use crate::fhir::claim::Invoice;
-use crate::health::{Person, answer, json};
+use crate::health::{Person, json};
 
 const DOMAIN: &[u8] = b"carecord-bill-v1";
 /// Most records that tries which broke off can have left of one claim.
@@ -23,8 +23,6 @@ const TRIES_MAX: u32 = 100;
 #[derive(Clone, Debug)]
 pub struct Bill {
     member: Membership,
-    /// Hospitals that could tell codes from the tags in it.
-    network: Vec<MspId>,
     lines: Lines,
     text: String,
     new: NewClaim,
@@ -60,7 +58,6 @@ impl Person {
         let records: Vec<Id> = (0..TRIES_MAX).map(record).collect();
         Ok(Bill {
             member: member.clone(),
-            network: insurance.plan.network.clone(),
             text: sealed::text(claim, &lines, authorised)?,
             new: NewClaim {
                 id: claim_id,
@@ -106,23 +103,11 @@ impl Person {
         Err(Error::Untrusted("too many tries to hand this claim in have broken off"))
     }
 
-    /// Hands the claim in with its record.
-    ///
-    /// While the insurer's peer is away, others take its place as far as the chaincode's policy lets them; hospitals that could tell
-    /// codes from tags come last.
+    /// Hands the claim in with its record. While the insurer's peer is away, witnesses take its place as far as the chaincode's policy lets them.
     pub async fn hand_in(&self, bill: &Bill, record: &Record) -> Result<Claim, Error> {
         let new = NewClaim { record: record.id.clone(), ..bill.new.clone() };
-        let (function, args, own) = ("claims:Submit", vec![json(&new)], self.own_msp()?);
-        let insurer = &bill.member.enrolment.insurer;
-        let sides = [insurer, &own];
-        let handed_in = self.between(function, args.clone(), bill.fields()?, sides).await;
-        if handed_in.is_ok() || !self.is_away(insurer).await? {
-            return handed_in;
-        }
-        let mut others = self.organisations()?;
-        others.retain(|org| !sides.contains(&org));
-        others.sort_by_key(|org| bill.network.contains(org));
-        self.endorsed_by_enough((function, &args, &bill.fields()?), vec![own], others).await
+        let sides = [&bill.member.enrolment.insurer, &self.own_msp()?];
+        self.between("claims:Submit", vec![json(&new)], bill.fields()?, sides).await
     }
 
     /// Takes out of the chart what tries have left that did not become the claim.
@@ -139,13 +124,6 @@ impl Person {
             }
         }
         Ok(())
-    }
-
-    /// Whether no peer of an organisation answers.
-    async fn is_away(&self, org: &MspId) -> Result<bool, Error> {
-        let args = [self.id.to_string()];
-        let asked = answer(&self.network_at(org)?, org.as_str(), "identity:Get", &args).await;
-        Ok(asked.is_err_and(|error| error.is_unreached()))
     }
 }
 

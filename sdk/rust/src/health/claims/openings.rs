@@ -171,8 +171,11 @@ impl Person {
         let authorised = self.authorised(&claim, &[told.as_slice(), services].concat()).await?;
         let basis =
             Basis { lines: &lines, paid: paid.transpose()?, earlier, authorised: &authorised };
-        for key in keys {
-            let decided = insurance.propose_under(key, &claim, basis)?;
+        // The ledger does not note which of the member's sums from other circles counted then.
+        let carried = self.carried(&claim.enrolment).await?.agreed;
+        let carried = carried.iter().rev().map(Some).chain([None]);
+        for (elsewhere, key) in carried.flat_map(|it| keys.iter().map(move |key| (it, key))) {
+            let decided = insurance.less(elsewhere).propose_under(key, &claim, basis)?;
             let paid = sealed(Kind::Accumulators, &decided.paid)?.1;
             if paid == this.paid && decided.is_of(&this.claim) {
                 return Ok(Decided { claim: this.claim.clone(), ..decided });

@@ -1,0 +1,157 @@
+//! `carecord circle`.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use carecord_health::circle;
+use carecord_health::vocabulary::OrgKind;
+use clap::Subcommand;
+use serde_json::json;
+
+use crate::cli::host;
+use crate::cli::target::Chain;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::founding::Charter;
+use crate::output::{Output, table};
+use crate::session::{Session, from_sdk};
+use crate::wallet::Wallet;
+use crate::{circles, people};
+
+#[derive(Debug, Subcommand)]
+pub(super) enum Circle {
+    /// As an insurer, make your circle with a hospital; in one folder the first plan does so by itself.
+    Create {
+        #[command(flatten)]
+        chain: Chain,
+        /// The hospital.
+        hospital: String,
+        /// The insurer, in a folder that has several.
+        #[arg(long, value_name = "ORGANISATION")]
+        insurer: Option<String>,
+        /// Among hosts: where the file goes that the hospital joins.
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
+        /// Seconds to wait for the hospital; the same command goes on later.
+        #[arg(long, default_value_t = 900, value_name = "SECONDS")]
+        timeout: u64,
+    },
+    /// Join the circle of an insurer's file, as its hospital or as one of that hospital's people.
+    Join {
+        #[command(flatten)]
+        chain: Chain,
+        /// The file.
+        file: PathBuf,
+        /// Seconds to wait for the insurer; the same command goes on later.
+        #[arg(long, default_value_t = 900, value_name = "SECONDS")]
+        timeout: u64,
+    },
+    /// Enter one of your people in a circle; commands do so by themselves where the registrar's keys lie.
+    Enter {
+        #[command(flatten)]
+        chain: Chain,
+        /// A user, a contact, or an id.
+        person: String,
+        /// The circle's other member.
+        #[arg(long, value_name = "ORGANISATION")]
+        with: String,
+    },
+    /// The circles of this folder, with their channels.
+    List {
+        #[command(flatten)]
+        chain: Chain,
+    },
+}
+
+impl Circle {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let (Self::Create { chain, .. }
+        | Self::Join { chain, .. }
+        | Self::Enter { chain, .. }
+        | Self::List { chain }) = &self;
+        let session = chain.open()?;
+        let parent = chain.channel(&session)?;
+        let shown = match &self {
+            Self::Create { hospital, out, timeout, .. } if session.file().is_host() => {
+                begin(&session, (parent, hospital), out.as_deref(), *timeout, output).await?
+            }
+            Self::Create { hospital, insurer, .. } => {
+                let sides =
+                    [insurer.as_deref().map_or_else(|| only_insurer(&session), Ok)?, hospital];
+                circles::found(&session, parent, sides, output).await?;
+                chain.open()?.file().circle(parent, sides).map(|it| it.name.clone())
+            }
+            Self::Join { file, timeout, .. } => {
+                host::required(session.file(), "`carecord circle create` joins both")?;
+                let charter = Charter::read(file)?;
+                circles::join(&session, &charter, Duration::from_secs(*timeout), output).await?;
+                Some(charter.channel().to_owned())
+            }
+            Self::Enter { person, with, .. } => Some(enter(&session, parent, person, with).await?),
+            Self::List { .. } => None,
+        };
+        list(&chain.open()?, shown.as_deref(), output);
+        Ok(())
+    }
+}
+
+async fn begin(
+    session: &Session,
+    (parent, hospital): (&str, &str),
+    out: Option<&Path>,
+    timeout: u64,
+    output: Output,
+) -> Outcome<Option<String>> {
+    let out = out.ok_or_else(|| {
+        Failure::new(Code::Argument, "the hospital needs a file to join").hint("name it with --out")
+    })?;
+    let charter = circles::draft(session, parent, hospital).await?;
+    charter.write(out)?;
+    output.note(&format!(
+        "send {0} to {hospital} and nobody else: `carecord circle join {0}`",
+        out.display()
+    ));
+    circles::join(session, &charter, Duration::from_secs(timeout), output).await?;
+    Ok(Some(charter.channel().to_owned()))
+}
+
+async fn enter(session: &Session, parent: &str, person: &str, with: &str) -> Outcome<String> {
+    let (file, id) = (session.file(), Wallet::id_of(session, person)?);
+    let asking = people::registrar(
+        file,
+        file.organisations.iter().find(|it| it.role == "peer").map_or("", |it| &it.name),
+    )?;
+    let subject =
+        session.person(asking, parent)?.subject(&id).await.map_err(|error| from_sdk(&error))?;
+    let home = file.name_of(subject.msp.as_str())?;
+    let circle = file.circle(parent, [home, with]).ok_or_else(|| {
+        Failure::new(Code::NoCircle, format!("{home} has no circle with {with} here"))
+            .hint("`carecord circle list` shows those there are")
+    })?;
+    session.enter(&circle.name, &subject, asking).await.map(|()| circle.name.clone())
+}
+
+fn only_insurer(session: &Session) -> Outcome<&str> {
+    let file = session.file();
+    let names = file.organisations.iter().map(|it| it.name.as_str());
+    match Vec::from_iter(names.filter(|name| people::kind_of(file, name) == OrgKind::Insurer))[..] {
+        [only] => Ok(only),
+        _ => Err(Failure::new(Code::Argument, "this folder has no insurer, or several")
+            .hint("name one with --insurer")),
+    }
+}
+
+/// All, or the one that is named.
+fn list(session: &Session, only: Option<&str>, output: Output) {
+    let circles = session.file().channels.iter().filter(|it| circle::parent(&it.name).is_some());
+    let circles = Vec::from_iter(circles.filter(|it| only.is_none_or(|name| it.name == name)));
+    let entries = Vec::from_iter(circles.iter().map(
+        |it| json!({"channel": it.name, "members": it.organisations, "orderers": it.orderers}),
+    ));
+    output.result(&json!({"schema": "carecord.circles/v1", "circles": entries}), || {
+        let rows = circles
+            .iter()
+            .map(|it| [it.organisations.join(" and "), it.orderers.join(", "), it.name.clone()]);
+        table(["CIRCLE", "ORDERED BY", "CHANNEL"], rows)
+    });
+}

@@ -1,0 +1,154 @@
+//! Circles as a folder knows them, and how a person comes to be in one (decision 31).
+//!
+//! A person has the same id, certificate and encryption key in a circle as on its parent, and is entered by their own registrar.
+
+use carecord_health::circle;
+use carecord_health::error as refusal;
+use carecord_health::identity::PublicSubject;
+use carecord_health::ids::Id;
+use carecord_sdk::Error;
+use carecord_sdk::health::{Person, register_person};
+use futures::future::try_join_all;
+
+use crate::chain;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::session::{Session, from_sdk, retry};
+use crate::state::{ChannelEntry, NetworkFile, UserEntry};
+use crate::wallet::known_id;
+
+const REGISTRAR: &str = "hospital-admin";
+
+impl NetworkFile {
+    /// The circles of `parent` in which `organisation` is.
+    pub fn circles<'a>(
+        &'a self,
+        parent: &'a str,
+        organisation: &'a str,
+    ) -> impl Iterator<Item = &'a ChannelEntry> {
+        let of_parent =
+            self.channels.iter().filter(move |it| circle::parent(&it.name) == Some(parent));
+        of_parent.filter(move |it| it.organisations.iter().any(|member| member == organisation))
+    }
+
+    /// The circle of two organisations.
+    pub fn circle<'a>(
+        &'a self,
+        parent: &'a str,
+        [one, other]: [&'a str; 2],
+    ) -> Option<&'a ChannelEntry> {
+        self.circles(parent, one)
+            .find(|it| one != other && it.organisations.iter().any(|member| member == other))
+    }
+
+    /// The name of the organisation with this MSP id.
+    pub fn name_of(&self, msp_id: &str) -> Outcome<&str> {
+        let mut all = self.organisations.iter().chain(&self.others.organisations);
+        let unknown = || {
+            Failure::new(
+                Code::Unknown,
+                format!("the network has no organisation with the MSP id {msp_id:?}"),
+            )
+        };
+        Ok(&all.find(|it| it.msp_id == msp_id).ok_or_else(unknown)?.name)
+    }
+}
+
+impl Session {
+    /// `user` in each circle of `parent` in which they are entered, with its name.
+    pub async fn in_circles(
+        &self,
+        user: &UserEntry,
+        parent: &str,
+    ) -> Outcome<Vec<(String, Person)>> {
+        // One that is still being made has nobody in it.
+        let is_made =
+            |name: &str| self.file().chaincodes.iter().all(|it| it.channel != name || it.deployed);
+        let circles =
+            self.file().circles(parent, &user.organisation).filter(|it| is_made(&it.name));
+        let asked = circles.map(async |circle| {
+            let person = self.person(user, &circle.name)?;
+            let known = known_here(&person, user, person.id()).await?;
+            Ok(known.map(|_| (circle.name.clone(), person)))
+        });
+        let all: Outcome<Vec<_>> = try_join_all(asked).await;
+        Ok(all?.into_iter().flatten().collect())
+    }
+
+    /// Makes sure that `circle` knows `subject` of its parent; `by` asks. Who has keys in this folder gets their encryption key registered, too.
+    pub async fn enter(
+        &self,
+        circle: &str,
+        subject: &PublicSubject,
+        by: &UserEntry,
+    ) -> Outcome<()> {
+        let home = self.file().name_of(subject.msp.as_str())?;
+        let is_home = |user: &&UserEntry| user.organisation == home;
+        let mut local = self.file().users.iter().filter(is_home);
+        let own = local.clone().find(|user| known_id(user).as_ref() == Some(&subject.id));
+        let registrar = local.find(|user| user.role.as_deref() == Some(REGISTRAR));
+        let asking = registrar.or(own).unwrap_or(by);
+        let known = known_here(&self.person(asking, circle)?, asking, &subject.id).await?;
+        if known.is_none() {
+            let registrar = self.person(
+                registrar.ok_or_else(|| self.not_entered(circle, home, &subject.id))?,
+                circle,
+            )?;
+            let register = || {
+                register_person(registrar.contract(), &subject.id, &subject.key_hash, subject.role)
+            };
+            self.once(circle, retry(register).await).await?;
+        }
+        match own.filter(|_| known.is_none_or(|it| it.encryption_key.is_none())) {
+            Some(user) => {
+                let person = self.person(user, circle)?;
+                self.once(circle, retry(|| person.register_key()).await).await
+            }
+            None => Ok(()),
+        }
+    }
+
+    async fn once(&self, circle: &str, done: Result<(), Error>) -> Outcome<()> {
+        match done {
+            Err(error) if !error.is_refused(refusal::TAKEN.id) => Err(from_sdk(&error)),
+            _ => chain::settle(self, circle).await,
+        }
+    }
+
+    fn not_entered(&self, circle: &str, home: &str, id: &Id) -> Failure {
+        let members = self
+            .file()
+            .channel(Some(circle))
+            .map(|it| it.organisations.clone())
+            .unwrap_or_default();
+        let other = members.iter().find(|it| *it != home).map_or("", String::as_str);
+        Failure::new(
+            Code::NotInCircle,
+            format!("{} is not in the circle of {home} and {other} yet", self.names().of(id)),
+        )
+        .hint(format!("on the host of {home}: `carecord circle enter {id} --with {other}`"))
+    }
+}
+
+/// A registration, as the peer of `user`'s own organisation has it: no other learns about whom was asked.
+pub(crate) async fn known_here(
+    person: &Person,
+    user: &UserEntry,
+    id: &Id,
+) -> Outcome<Option<PublicSubject>> {
+    let ask = async || {
+        let proposal = person.contract().proposal("identity:Get").arguments([id.to_string()]);
+        proposal.organisations([&user.msp_id]).build()?.evaluate().await
+    };
+    match retry(ask).await {
+        Ok(answer) => {
+            serde_json::from_slice(&answer).map_err(|error| Failure::new(Code::Argument, error))
+        }
+        Err(error)
+            if [refusal::PERSON, refusal::ABSENT].iter().any(|it| error.is_refused(it.id)) =>
+        {
+            Ok(None)
+        }
+        Err(error) => Err(from_sdk(&error)),
+    }
+}

@@ -1,0 +1,167 @@
+//! How a command finds the circles of who acts: lists are joined, and a step goes where its thing lies.
+
+use std::sync::Arc;
+
+use carecord_health::circle;
+use carecord_health::error::FUNDS;
+use carecord_health::identity::PublicSubject;
+use carecord_health::ids::Id;
+use carecord_health::token::{Amount, Currency};
+use carecord_sdk::Error;
+use carecord_sdk::health::Person;
+use futures::future::{LocalBoxFuture, try_join_all};
+
+use crate::circles::known_here;
+use crate::codes::Code;
+use crate::commands::acting::Acting;
+use crate::error::{Failure, Outcome};
+use crate::output::Output;
+use crate::session::Session;
+
+/// Makes sure that an insurer and a hospital of a channel have their circle; it takes their administrators, which a client has not.
+pub type Found =
+    for<'a> fn(&'a Session, &'a str, [&'a str; 2], Output) -> LocalBoxFuture<'a, Outcome<()>>;
+
+/// A payment that a circle cannot cover brings in at least this share of what its payer has outside, so that the sum tells nothing of the payment.
+const LOT_SHARE: u128 = 16;
+
+impl Acting {
+    /// The same person on another channel.
+    pub(super) fn on(&self, channel: &str) -> Outcome<Self> {
+        if channel == self.channel {
+            return Ok(self.clone());
+        }
+        Ok(Self {
+            person: self.session.person(&self.user, channel)?,
+            channel: channel.to_owned(),
+            ..self.clone()
+        })
+    }
+
+    /// They on this channel, and in each of its circles in which they are entered.
+    pub(super) async fn everywhere(&self) -> Outcome<Vec<Self>> {
+        let circles = self.session.in_circles(&self.user, &self.channel).await?.into_iter();
+        Ok([self.clone()]
+            .into_iter()
+            .chain(circles.map(|(channel, person)| Self { person, channel, ..self.clone() }))
+            .collect())
+    }
+
+    /// A list of all those, each entry with where it lies.
+    pub(super) async fn gather<T>(
+        &self,
+        list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
+    ) -> Outcome<Vec<(Arc<Self>, T)>> {
+        let lists = self.everywhere().await?.into_iter().map(async |there| {
+            let (entries, there) = (there.ask(&list).await?, Arc::new(there));
+            Ok::<_, Failure>(Vec::from_iter(
+                entries.into_iter().map(|entry| (Arc::clone(&there), entry)),
+            ))
+        });
+        Ok(try_join_all(lists).await?.into_iter().flatten().collect())
+    }
+
+    /// The entries alone.
+    pub(super) async fn joined<T>(
+        &self,
+        list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
+    ) -> Outcome<Vec<T>> {
+        Ok(self.gather(list).await?.into_iter().map(|(_, entry)| entry).collect())
+    }
+
+    /// They in the circle of an insurer and a hospital, which `found` makes if need be. A channel of these two alone
+    /// is as good as one.
+    pub(super) async fn between(
+        &self,
+        [insurer, hospital]: [&str; 2],
+        found: Found,
+    ) -> Outcome<Self> {
+        let members = &self.session.file().channel(Some(&self.channel))?.organisations;
+        if members.len() <= 2
+            && [insurer, hospital].iter().all(|side| members.iter().any(|it| it == side))
+        {
+            return Ok(self.clone());
+        }
+        found(&self.session, self.parent(), [insurer, hospital], self.output).await?;
+        let anew =
+            Self { session: Arc::new(Session::open(self.session.dir().root())?), ..self.clone() };
+        let missing =
+            || Failure::new(Code::NoCircle, format!("{insurer} and {hospital} have no circle"));
+        let there = anew.on(&anew
+            .session
+            .file()
+            .circle(self.parent(), [insurer, hospital])
+            .ok_or_else(missing)?
+            .name)?;
+        there.enter(self.own_id()).await.map(|()| there)
+    }
+
+    /// Somebody as the parent channel knows them.
+    pub(super) async fn at_home(&self, id: &Id) -> Outcome<PublicSubject> {
+        let known = known_here(&self.on(self.parent())?.person, &self.user, id).await?;
+        known.filter(|it| it.active).ok_or_else(|| {
+            let name = self.session.names().of(id);
+            Failure::new(Code::Unknown, format!("{name} is not registered, or is suspended"))
+                .hint(format!("register them first: `carecord identity register {name}`"))
+        })
+    }
+
+    /// Makes sure that this channel knows somebody, if it is a circle.
+    pub(super) async fn enter(&self, id: &Id) -> Outcome<()> {
+        match self.is_in_circle() {
+            true => self.session.enter(&self.channel, &self.at_home(id).await?, &self.user).await,
+            false => Ok(()),
+        }
+    }
+
+    /// Brings `amount` from the parent into this circle.
+    pub(super) async fn bring_in(&self, amount: Amount) -> Outcome<()> {
+        let parent = self.on(self.parent())?;
+        self.redeem().await?;
+        // If another worker's note has come between, that is taken in first.
+        while !parent.change(async |person| person.write_note(&self.person, amount).await).await? {
+            if !self.redeem().await? {
+                return Err(Failure::new(
+                    Code::Deadline,
+                    "an earlier note waits, and a peer of the circle does not have it yet",
+                )
+                .hint("no money is lost; give the command again"));
+            }
+        }
+        self.redeem().await.map(drop)
+    }
+
+    /// Makes sure that they have `due` here, if this is a circle and they have enough outside it.
+    pub(super) async fn cover(&self, due: u128) -> Outcome<()> {
+        let balance = async |it: &Self| {
+            it.ask(async |person| person.balance(Currency::Care).await).await.map(|it| it.0)
+        };
+        if !self.is_in_circle() || balance(self).await? >= due {
+            return Ok(());
+        }
+        self.redeem().await?;
+        let (lacking, outside) =
+            (due.saturating_sub(balance(self).await?), balance(&self.on(self.parent())?).await?);
+        if lacking == 0 || outside < lacking {
+            return Ok(());
+        }
+        let lot = (outside / LOT_SHARE).max((lacking + 1).next_power_of_two()).min(outside);
+        match self.bring_in(Amount(lot)).await {
+            // Another worker has taken it; the payment will tell whether to this circle.
+            Err(failure) if failure.is(FUNDS) => Ok(()),
+            brought => brought,
+        }
+    }
+
+    pub(super) fn is_in_circle(&self) -> bool {
+        circle::parent(&self.channel).is_some()
+    }
+
+    async fn redeem(&self) -> Outcome<bool> {
+        Ok(self.change(async |person| person.redeem_note().await).await?.is_some())
+    }
+
+    fn parent(&self) -> &str {
+        circle::parent(&self.channel).unwrap_or(&self.channel)
+    }
+}

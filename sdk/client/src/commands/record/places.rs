@@ -1,0 +1,78 @@
+//! Where somebody's records lie: on the channel, and as sealed claims in its circles.
+
+use std::collections::BTreeMap;
+
+use carecord_health::ids::Id;
+use carecord_health::model::Record;
+use carecord_health::vocabulary::{Purpose, Role};
+use carecord_sdk::Error;
+use carecord_sdk::health::Person;
+use tokio::sync::OnceCell;
+
+use crate::commands::target::Caller;
+use crate::error::Outcome;
+use crate::session::{Session, from_sdk};
+
+pub(super) struct Places {
+    /// The caller on the channel, then in each circle.
+    persons: Vec<Person>,
+    role: Option<Role>,
+    /// The records of the circles, with their place among the persons.
+    in_circles: OnceCell<BTreeMap<Id, usize>>,
+}
+
+impl Places {
+    pub(super) async fn of(caller: &Caller, session: &Session) -> Outcome<Self> {
+        let persons =
+            caller.everywhere(session).await?.into_iter().map(|(_, person)| person).collect();
+        Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
+    }
+
+    /// The records that they may open: a patient's own, and those of others.
+    pub(super) async fn openable(&self, purpose: Purpose) -> Outcome<Vec<Record>> {
+        let mut records = Vec::new();
+        for person in &self.persons {
+            if self.role == Some(Role::Patient) {
+                records.extend(person.my_records().await.map_err(|error| from_sdk(&error))?);
+            }
+            records.extend(person.records_for_me(purpose).await.map_err(|error| from_sdk(&error))?);
+        }
+        Ok(records)
+    }
+
+    /// They in the circle that has a record; else on the channel.
+    pub(super) async fn keeping(&self, record: &Id) -> Outcome<&Person> {
+        Ok(&self.persons[self.place_of(record).await?])
+    }
+
+    /// `records` in their order, those together that follow each other in one place.
+    pub(super) async fn in_runs(&self, records: &[Id]) -> Outcome<Vec<(&Person, Vec<Id>)>> {
+        let mut runs: Vec<(usize, Vec<Id>)> = Vec::new();
+        for record in records {
+            match (self.place_of(record).await?, runs.last_mut()) {
+                (place, Some((last, run))) if place == *last => run.push(record.clone()),
+                (place, _) => runs.push((place, vec![record.clone()])),
+            }
+        }
+        Ok(runs.into_iter().map(|(place, run)| (&self.persons[place], run)).collect())
+    }
+
+    async fn place_of(&self, record: &Id) -> Outcome<usize> {
+        let found = self.in_circles.get_or_try_init(|| self.claimed()).await;
+        Ok(found.map_err(|error| from_sdk(&error))?.get(record).copied().unwrap_or_default())
+    }
+
+    /// A claim names its record also when that is erased, or closed to the caller.
+    async fn claimed(&self) -> Result<BTreeMap<Id, usize>, Error> {
+        let mut found = BTreeMap::new();
+        for (place, person) in self.persons.iter().enumerate().skip(1) {
+            found.extend(person.claims().await?.into_iter().map(|claim| (claim.record, place)));
+            if self.role == Some(Role::Patient) {
+                found.extend(
+                    person.my_records().await?.into_iter().map(|record| (record.id, place)),
+                );
+            }
+        }
+        Ok(found)
+    }
+}

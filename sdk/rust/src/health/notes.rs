@@ -1,0 +1,27 @@
+//! CARE on its way into a circle. Whatever breaks off in between, the next call brings in what has left.
+
+use carecord_health::error::{ABSENT, TAKEN};
+use carecord_health::ids::Id;
+use carecord_health::token::{Amount, Note};
+
+use super::Person;
+use crate::Error;
+
+impl Person {
+    /// On a circle's parent: takes `amount` out, for the same person in `circle`. False if an earlier note waits, and nothing was taken.
+    pub async fn write_note(&self, circle: &Self, amount: Amount) -> Result<bool, Error> {
+        let id: Id = circle.evaluate("token:NextNote", []).await?;
+        match self.submit::<()>("token:WriteNote", [id.to_string(), amount.to_string()]).await {
+            Err(error) if error.is_refused(TAKEN.id) => Ok(false),
+            written => written.map(|()| true),
+        }
+    }
+
+    /// In a circle: takes in the note that waits, if one does and both members' peers have it.
+    pub async fn redeem_note(&self) -> Result<Option<Amount>, Error> {
+        match self.submit::<Note>("token:RedeemNote", []).await {
+            Err(error) if error.is_refused(ABSENT.id) => Ok(None),
+            note => Ok(Some(note?.amount)),
+        }
+    }
+}
