@@ -4,6 +4,7 @@ use std::{collections::BTreeMap, path::PathBuf, sync::Arc, time::Duration};
 
 use carecord_chaincode::Chaincode;
 use carecord_comm::{ClientAuth, Limits, TlsIdentity};
+use carecord_ledger::Options;
 use carecord_monitoring::{PeerMetrics, Registry};
 use carecord_msp::{Msp, Signer};
 
@@ -133,7 +134,25 @@ pub(crate) const IDLE_BROADCAST_STREAMS: usize = 256;
 
 // === impl PeerConfig ===
 
+/// What the state of a small channel may take.
+const SMALL_MEMTABLE_BYTES: usize = 2 << 20;
+const SMALL_OPEN_FILES: i32 = 16;
+
 impl PeerConfig {
+    /// How the ledger of `channel` is opened.
+    pub(crate) fn ledger_options(&self, channel: &str) -> Options {
+        let msp_id = Some(self.signer.msp_id().to_owned());
+        let mut options = Options { history: self.history, msp_id, ..Options::default() };
+        if (self.is_small)(channel) {
+            options.state.memtable_bytes = SMALL_MEMTABLE_BYTES;
+            options.state.open_files = SMALL_OPEN_FILES;
+        }
+        if self.validation_threads > 0 {
+            options.threads = self.validation_threads;
+        }
+        options
+    }
+
     /// A peer with defaults for all but its names and its place.
     pub fn new(
         address: impl Into<String>,

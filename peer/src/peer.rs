@@ -19,7 +19,7 @@ use carecord_comm::{
         snapshot_server::SnapshotServer,
     },
 };
-use carecord_ledger::{Ledger, Options};
+use carecord_ledger::Ledger;
 use carecord_msp::Signer;
 use carecord_proto::{block, common::Block};
 use parking_lot::{Mutex, RwLock};
@@ -50,10 +50,6 @@ use crate::{
     remote::{RemotePeers, tls_roots},
     snapshot::{self, Joining, SnapshotService, Snapshots},
 };
-
-/// What the state of a small channel may take.
-const SMALL_MEMTABLE_BYTES: usize = 2 << 20;
-const SMALL_OPEN_FILES: i32 = 16;
 
 /// The folder of the ledgers, one folder a channel.
 const LEDGERS: &str = "ledgers";
@@ -207,9 +203,12 @@ impl Peer {
         if self.channel(&channel).is_some() {
             return Err(Error::AlreadyJoined(channel));
         }
-        let ledger =
-            Ledger::join(&self.ledgers().join(&channel), folder, self.ledger_options(&channel))
-                .map_err(|source| failed(&channel, source))?;
+        let ledger = Ledger::join(
+            &self.ledgers().join(&channel),
+            folder,
+            self.config.ledger_options(&channel),
+        )
+        .map_err(|source| failed(&channel, source))?;
         self.follow(ledger)
     }
 
@@ -345,7 +344,7 @@ impl Peer {
             if channel.starts_with('.') || self.channel(&channel).is_some() {
                 continue;
             }
-            let ledger = Ledger::open(&folder, self.ledger_options(&channel))
+            let ledger = Ledger::open(&folder, self.config.ledger_options(&channel))
                 .map_err(|source| Error::Ledger { channel, source })?;
             self.follow(ledger)?;
         }
@@ -376,7 +375,7 @@ impl Peer {
         let ledger = Ledger::create(
             &self.ledgers().join(channel_id),
             genesis,
-            self.ledger_options(channel_id),
+            self.config.ledger_options(channel_id),
         )
         .map_err(|source| Error::Ledger { channel: channel_id.to_owned(), source })?;
         std::fs::remove_file(joining)
@@ -406,7 +405,8 @@ impl Peer {
     }
 
     fn is_complete(&self, channel_id: &str) -> bool {
-        Ledger::open(&self.ledgers().join(channel_id), self.ledger_options(channel_id)).is_ok()
+        Ledger::open(&self.ledgers().join(channel_id), self.config.ledger_options(channel_id))
+            .is_ok()
     }
 
     fn follow(self: &Arc<Self>, ledger: Ledger) -> Result<Arc<Channel>, Error> {
@@ -443,19 +443,6 @@ impl Peer {
 
     fn ledgers(&self) -> PathBuf {
         self.config.data_dir.join(LEDGERS)
-    }
-
-    fn ledger_options(&self, channel: &str) -> Options {
-        let msp_id = Some(self.config.signer.msp_id().to_owned());
-        let mut options = Options { history: self.config.history, msp_id, ..Options::default() };
-        if (self.config.is_small)(channel) {
-            options.state.memtable_bytes = SMALL_MEMTABLE_BYTES;
-            options.state.open_files = SMALL_OPEN_FILES;
-        }
-        if self.config.validation_threads > 0 {
-            options.threads = self.config.validation_threads;
-        }
-        options
     }
 
     fn stop_tasks(&self) {

@@ -6,10 +6,11 @@ use carecord_channel::genesis::{ChannelLevel, ChannelSpec, OrganizationSpec, gen
 use carecord_msp::keystore;
 use carecord_proto::block;
 use carecord_proto::common::Block;
+use carecord_proto::msp::MspConfig;
 use carecord_proto::protos::AnchorPeer;
 use prost::Message;
 
-use super::consenters;
+use super::{Current, consenters};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::participation;
@@ -28,7 +29,7 @@ pub async fn create_channel(
     entry: &ChannelEntry,
     patience: Duration,
 ) -> Outcome<()> {
-    let block = first_block(session, entry)?;
+    let block = first_block(session, entry, known(session, entry).await?.as_ref())?;
     for name in &entry.orderers {
         participation::answers(session, session.file().node(name)?)?;
     }
@@ -58,10 +59,25 @@ pub async fn create_channel(
     Ok(())
 }
 
+/// The configuration from which a new channel takes its organisations: a circle's parent's, else the first channel's if that answers.
+async fn known(session: &Session, entry: &ChannelEntry) -> Outcome<Option<Current>> {
+    let (file, parent) = (session.file(), carecord_health::circle::parent(&entry.name));
+    let read = async {
+        let channel = file.channel(parent)?;
+        super::current(
+            session,
+            channel,
+            file.reader(channel.organisations.first().map_or("", String::as_str))?,
+        )
+        .await
+    };
+    if parent.is_some() { read.await.map(Some) } else { Ok(read.await.ok()) }
+}
+
 /// The first block that a try which did not get to its end has made, or a new one. One that says something else stays:
 /// nodes may have it, and two first blocks under one name would be two chains.
-fn first_block(session: &Session, entry: &ChannelEntry) -> Outcome<Block> {
-    let new = genesis(session, entry)?;
+fn first_block(session: &Session, entry: &ChannelEntry, known: Option<&Current>) -> Outcome<Block> {
+    let new = genesis(session, entry, known)?;
     let Ok(bytes) = std::fs::read(&entry.genesis_file) else { return Ok(new) };
     let says = |block: &Block| block::config_envelope(block).ok().flatten();
     let old = Block::decode(bytes.as_slice()).ok().filter(|old| says(old) == says(&new));
@@ -76,7 +92,7 @@ fn first_block(session: &Session, entry: &ChannelEntry) -> Outcome<Block> {
 
 /// The first block, with the policies, limits and times of the network's first channel when it was brought up; those of
 /// the demonstration network where the folder has no topology.
-fn genesis(session: &Session, channel: &ChannelEntry) -> Outcome<Block> {
+fn genesis(session: &Session, channel: &ChannelEntry, known: Option<&Current>) -> Outcome<Block> {
     let file = session.file();
     let wrong = |error: carecord_channel::Error| {
         Failure::new(Code::Genesis, error).at(format!("channel {}", channel.name))
@@ -101,15 +117,20 @@ fn genesis(session: &Session, channel: &ChannelEntry) -> Outcome<Block> {
         let endpoints: Vec<String> = own.map(|node| node.address.clone()).collect();
         if !endpoints.is_empty() {
             let (name, msp_id) = (&organisation.name, &organisation.msp_id);
-            let orderer = OrganizationSpec::orderer(name, msp_id, msp(organisation)?, endpoints);
+            let orderer =
+                OrganizationSpec::orderer(name, msp_id, msp(organisation, known)?, endpoints);
             spec.orderer.organizations.push(orderer.map_err(wrong)?);
         }
     }
     for name in &channel.organisations {
         let organisation = file.organisation(name)?;
         let anchors = anchors(file, name);
-        let member =
-            OrganizationSpec::application(name, &organisation.msp_id, msp(organisation)?, anchors);
+        let member = OrganizationSpec::application(
+            name,
+            &organisation.msp_id,
+            msp(organisation, known)?,
+            anchors,
+        );
         spec.application.organizations.push(member.map_err(wrong)?);
     }
     let mut nonce = vec![0; NONCE_BYTES];
@@ -117,7 +138,18 @@ fn genesis(session: &Session, channel: &ChannelEntry) -> Outcome<Block> {
     genesis_block(&spec, nonce.into(), crate::bringup::now_unix_s()).map_err(wrong)
 }
 
-fn msp(organisation: &OrganisationEntry) -> Outcome<carecord_proto::msp::MspConfig> {
+/// As the other channel has it: the folder knows of no revocation.
+fn msp(organisation: &OrganisationEntry, known: Option<&Current>) -> Outcome<MspConfig> {
+    let sections = known
+        .and_then(|it| it.bundle.config().channel_group.as_ref())
+        .into_iter()
+        .flat_map(|root| root.groups.values());
+    let in_force = sections
+        .filter_map(|section| section.groups.get(&organisation.name)?.values.get("MSP"))
+        .next();
+    if let Some(msp) = in_force.and_then(|it| MspConfig::decode(it.value.clone()).ok()) {
+        return Ok(msp);
+    }
     keystore::load_msp_config(&organisation.msp_dir, &organisation.msp_id)
         .map_err(|error| Failure::new(Code::Certificate, error).at(organisation.msp_dir.display()))
 }

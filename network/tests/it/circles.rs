@@ -85,6 +85,10 @@ fn a_claim_in_a_circle_leaves_no_block_on_the_channel_and_lists_have_it_all_the_
     assert_eq!(network.run("record list --as alice")["records"][0]["id"], record);
     assert!(network.run("audit list --as alice").to_string().contains("HPAYMT"));
 
+    network.run("audit prove --out proof --as alice");
+    network.run("audit verify proof");
+    assert_eq!(network.run("consent export --as alice")["entry"].as_array().unwrap().len(), 1);
+
     let record = record.as_str().unwrap();
     for line in
         ["key rotate", "key rotate", &format!("record open {record} --out r"), "consent revoke"]
@@ -208,7 +212,7 @@ fn there_is_no_circle_with_an_organisation_that_has_left() {
 }
 
 #[test]
-fn a_note_that_was_written_and_not_taken_in_comes_with_the_next_and_is_good_once() {
+fn a_note_that_was_written_and_not_taken_in_counts_in_the_balance_and_is_good_once() {
     let network = insured("", "");
     let circle = circle(&network);
     let call = |verb, channel: &str, call: &str| {
@@ -221,11 +225,54 @@ fn a_note_that_was_written_and_not_taken_in_comes_with_the_next_and_is_good_once
         .unwrap();
     network.run(&call("submit", "care", &format!("token:WriteNote {id} 700")));
     refused(&network, &call("submit", "care", "token:RedeemNote"), "no such note");
-    network.run("money move 50 --with HospitalA --as insurer-clerk");
+    assert_eq!(network.run("money balance --as insurer-clerk")["balance"]["amount"], "100000");
+    for amount in [700, 50] {
+        network.run(&format!("money move {amount} --with HospitalA --as insurer-clerk"));
+    }
     refused(&network, &call("submit", &circle, "token:RedeemNote"), "no such note");
     let balance = network.run("money balance --as insurer-clerk");
     assert_eq!(
         balance["balance"],
         json!({"currency": "CARE", "amount": "100000", "inCircles": "750"})
+    );
+}
+
+#[test]
+fn a_deductible_that_two_circles_have_taken_is_given_back_in_one() {
+    let network = insured("--hospital HospitalB --deductible 1000", "");
+    network.run("identity register alice-b --organisation HospitalB --role patient");
+    enrol(&network, "alice-b", "");
+    let visits = [("alice", "doctor-a", 2_000), ("alice-b", "doctor-b", 3_000)];
+    for (patient, doctor, _) in visits {
+        network.run(&submit(&network, patient, patient, doctor));
+        assert_eq!(decided(&network, ""), 2_000);
+    }
+    network.run(&format!("claim carry alice alice-b --year 2024 --out sums.json {CLERK}"));
+    for (patient, _, paid) in visits {
+        network.run(&format!("claim sign sums.json --as {patient}"));
+        network.run(&format!("claim appeal --because sums.json --as {patient}"));
+        assert_eq!(decided(&network, ""), paid);
+    }
+}
+
+#[test]
+fn a_circle_knows_of_earlier_revocations_takes_requests_for_consent_and_follows_the_channels_orderers()
+ {
+    let network = Running::with_people(&["alice", "doctor-a", "insurer-clerk"]);
+    network.run("cert revoke --user doctor-a");
+    let before = height(&network);
+    network.run("consent request --of alice --as insurer-clerk");
+    network.run("consent approve --as alice");
+    assert_eq!(height(&network), before);
+    let circle = circle(&network);
+    refused(
+        &network,
+        &format!("tx evaluate health identity:Me -C {circle} --as doctor-a"),
+        "access denied",
+    );
+    network.run("orderer replace orderer1 --with orderer4");
+    assert_eq!(
+        network.run("circle list")["circles"][0]["orderers"],
+        json!(["orderer2", "orderer3", "orderer4"])
     );
 }

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use carecord_health::circle;
 use clap::Args;
 use prost::Message;
 use serde_json::json;
@@ -29,11 +30,11 @@ const JOINED: &str = "channel already exists";
 const BEHIND_MAX: u64 = 1;
 
 /// Which channel, changed by whom.
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 pub(in crate::cli) struct Target {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Channel; the first one if not named. In one folder its circles are changed with it.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
     /// Administrators who sign; those of all organisations that order if none is named.
@@ -87,7 +88,8 @@ impl Add {
         if let Some(update) = self.target.for_members()? {
             return update.add(&self.name, output).await;
         }
-        let done = self.target.add(&self.name, self.organisation.as_deref(), output).await?;
+        let done =
+            self.target.add_with_circles(&self.name, self.organisation.as_deref(), output).await?;
         said(output, "added", &self.name, done);
         Ok(())
     }
@@ -100,7 +102,7 @@ impl Remove {
         if let Some(update) = self.target.for_members()? {
             return update.remove(&self.name, output).await;
         }
-        let done = self.target.remove(&self.name).await?;
+        let done = self.target.remove_with_circles(&self.name).await?;
         said(output, "removed", &self.name, done);
         Ok(())
     }
@@ -115,9 +117,9 @@ impl Replace {
         }
         let session = self.target.open()?;
         let organisation = session.file().node(&self.old)?.organisation.clone();
-        self.target.remove(&self.old).await?;
+        self.target.remove_with_circles(&self.old).await?;
         bringup::retire(session.dir(), &self.old)?;
-        let added = self.target.add(&self.new, Some(&organisation), output).await;
+        let added = self.target.add_with_circles(&self.new, Some(&organisation), output).await;
         let done = added.map_err(|failure| {
             let (old, new) = (&self.old, &self.new);
             failure
@@ -143,6 +145,36 @@ fn said(output: Output, what: &str, name: &str, done: Changed) {
 impl Target {
     fn open(&self) -> Outcome<Session> {
         Session::open(&self.folder.dir)
+    }
+
+    /// The same for each circle of the channel that has, or lacks, the orderer `name`.
+    fn circles(&self, name: &str, has: bool) -> Outcome<Vec<Self>> {
+        let session = self.open()?;
+        let parent = &session.file().channel(self.channel.as_deref())?.name;
+        let circles =
+            session.file().channels.iter().filter(|it| circle::parent(&it.name) == Some(parent));
+        let due = circles.filter(|it| it.orderers.iter().any(|other| other == name) == has);
+        Ok(due.map(|it| Self { channel: Some(it.name.clone()), ..self.clone() }).collect())
+    }
+
+    /// Circles first, so that the command can be repeated until the channel itself has the change.
+    async fn remove_with_circles(&self, name: &str) -> Outcome<Changed> {
+        for circle in self.circles(name, true)? {
+            circle.remove(name).await?;
+        }
+        self.remove(name).await
+    }
+
+    async fn add_with_circles(
+        &self,
+        name: &str,
+        organisation: Option<&str>,
+        output: Output,
+    ) -> Outcome<Changed> {
+        for circle in self.circles(name, false)? {
+            circle.add(name, organisation, output).await?;
+        }
+        self.add(name, organisation, output).await
     }
 
     /// On a host nothing is changed without the others.

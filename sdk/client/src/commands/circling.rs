@@ -24,6 +24,8 @@ pub type Found =
 
 /// A payment that a circle cannot cover brings in at least this share of what its payer has outside, so that the sum tells nothing of the payment.
 const LOT_SHARE: u128 = 16;
+const NOTE_TRIES: usize = 10;
+const ON_ITS_WAY: &str = "the money has left the channel and waits; when both members' peers are there, the same command brings it in, once";
 
 impl Acting {
     /// The same person on another channel.
@@ -114,21 +116,29 @@ impl Acting {
         }
     }
 
-    /// Brings `amount` from the parent into this circle.
+    /// Brings `amount` from the parent into this circle. If just so much waits from a try that broke off, that is it.
     pub(super) async fn bring_in(&self, amount: Amount) -> Outcome<()> {
         let parent = self.on(self.parent())?;
-        self.redeem().await?;
-        // If another worker's note has come between, that is taken in first.
-        while !parent.change(async |person| person.write_note(&self.person, amount).await).await? {
-            if !self.redeem().await? {
-                return Err(Failure::new(
-                    Code::Deadline,
-                    "an earlier note waits, and a peer of the circle does not have it yet",
-                )
-                .hint("no money is lost; give the command again"));
+        if self.redeem().await? == Some(amount) {
+            self.note("this sum was on its way already; for another, give the command again");
+            return Ok(());
+        }
+        for _ in 0..NOTE_TRIES {
+            let is_written =
+                parent.change(async |person| person.write_note(&self.person, amount).await).await?;
+            // If another worker's note has come between, this takes that in.
+            self.redeem().await.map_err(|it| it.hint(ON_ITS_WAY))?;
+            if is_written {
+                return Ok(());
             }
         }
-        self.redeem().await.map(drop)
+        Err(Failure::new(Code::Deadline, "other notes keep coming between")
+            .hint("nothing was moved; give the command again"))
+    }
+
+    /// CARE that has left the channel for this circle, and is not here yet.
+    pub(super) async fn on_its_way(&self) -> Outcome<Option<Amount>> {
+        self.on(self.parent())?.ask(async |person| person.waiting_note(&self.person).await).await
     }
 
     /// Makes sure that they have `due` here, if this is a circle and they have enough outside it.
@@ -157,11 +167,11 @@ impl Acting {
         circle::parent(&self.channel).is_some()
     }
 
-    async fn redeem(&self) -> Outcome<bool> {
-        Ok(self.change(async |person| person.redeem_note().await).await?.is_some())
+    async fn redeem(&self) -> Outcome<Option<Amount>> {
+        self.change(async |person| person.redeem_note().await).await
     }
 
-    fn parent(&self) -> &str {
+    pub(super) fn parent(&self) -> &str {
         circle::parent(&self.channel).unwrap_or(&self.channel)
     }
 }

@@ -84,7 +84,9 @@ impl Consent {
             Command::List(by) => by.act(output, list).await,
             Command::Import(by) => by.act(output, fhir::import).await,
             Command::Export(by) => by.act(output, fhir::export).await,
-            Command::Request(by) => by.act(output, asking::request).await,
+            Command::Request(by) => {
+                by.act(output, async |me, step| asking::request(me, step, found).await).await
+            }
             Command::Requests(by) => by.act(output, asking::requests).await,
             Command::Approve(by) => by.act(output, asking::approve).await,
             Command::Reject(by) => by.act(output, asking::reject).await,

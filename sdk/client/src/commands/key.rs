@@ -108,6 +108,8 @@ impl Key {
 
 async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     let _alone = Wallet::alone(&me.user)?;
+    // With the key that holds now: another exchange may have come between.
+    let me = &Acting { person: me.session.person(&me.user, &me.channel)?, ..me.clone() };
     let next = Wallet::next(&me.user)?;
     if Wallet::open(&me.user)?.has(&next) {
         me.note("an exchange that was interrupted is brought to its end; for a further key, run this again");

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use carecord_health::error::FUNDS;
 use carecord_health::ids::Id;
 use carecord_health::token::{Amount, Currency, NewMoney, NewSettings};
 use carecord_sdk::health::{init_token, mint, random_id};
@@ -132,23 +133,44 @@ impl Money {
     }
 }
 
-async fn balance(me: &Acting, of: In) -> Outcome<()> {
-    let all = me.joined(async |person| Ok(vec![person.balance(of.currency).await?.0])).await?;
-    let sum = |amounts: &[u128]| Amount(amounts.iter().fold(0, |sum, it| it.saturating_add(sum)));
-    let mut balance = serde_json::json!({"currency": of.currency, "amount": sum(&all)});
-    if let [_, circles @ ..] = &all[..]
-        && !circles.is_empty()
-    {
-        balance["inCircles"] = serde_json::json!(sum(circles));
+/// The amount is of the channel and its circles together.
+async fn balance(me: &Acting, In { currency }: In) -> Outcome<()> {
+    let (mut amount, mut circles) = (0_u128, Vec::new());
+    for there in me.everywhere().await? {
+        let has = there.ask(async |person| person.balance(currency).await).await?.0;
+        let is_further = there.channel != me.channel;
+        let waits =
+            if is_further && currency == Currency::Care { there.on_its_way().await? } else { None };
+        let has = has.saturating_add(waits.map_or(0, |it| it.0));
+        if let Some(waits) = waits {
+            me.note(&format!(
+                "{waits} are on their way into {}: `carecord money move {waits}` brings them in",
+                there.channel
+            ));
+        }
+        amount = amount.saturating_add(has);
+        circles.extend(is_further.then_some(has));
+    }
+    let mut balance = serde_json::json!({"currency": currency, "amount": Amount(amount)});
+    if let Some(sum) = circles.into_iter().reduce(u128::saturating_add) {
+        balance["inCircles"] = serde_json::json!(Amount(sum));
     }
     me.show("balance", &balance);
     Ok(())
 }
 
+/// Says of money that is lacking where else it may lie.
+fn lacking(me: &Acting, failure: Failure) -> Failure {
+    match failure.is(FUNDS) && me.session.file().circles(&me.channel, &me.user.organisation).next().is_some() {
+        true => failure.hint("what `carecord money balance` shows in circles is spent there, with -C and a channel of `carecord circle list`"),
+        false => failure,
+    }
+}
+
 async fn move_in(me: &Acting, Move { money: Burn { amount }, with }: Move) -> Outcome<()> {
     let file = me.session.file();
     let circle = file
-        .circle(&me.channel, [&me.user.organisation, &file.organisation(&with)?.name])
+        .circle(me.parent(), [&me.user.organisation, &file.organisation(&with)?.name])
         .ok_or_else(|| {
             Failure::new(
                 Code::NoCircle,
@@ -164,14 +186,18 @@ async fn move_in(me: &Acting, Move { money: Burn { amount }, with }: Move) -> Ou
 }
 
 async fn burn(me: &Acting, Burn { amount }: Burn) -> Outcome<()> {
-    me.change(async |person| person.burn(Currency::Care, amount).await).await?;
+    me.change(async |person| person.burn(Currency::Care, amount).await)
+        .await
+        .map_err(|it| lacking(me, it))?;
     me.show("burnt", &serde_json::json!({"amount": amount}));
     Ok(())
 }
 
 async fn send(me: &Acting, step: Send) -> Outcome<()> {
     let to = me.id_of(&step.to)?;
-    me.change(async |person| person.transfer(&to, step.amount).await).await?;
+    me.change(async |person| person.transfer(&to, step.amount).await)
+        .await
+        .map_err(|it| lacking(me, it))?;
     me.show("sent", &serde_json::json!({"to": to, "amount": step.amount}));
     Ok(())
 }

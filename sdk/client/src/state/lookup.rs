@@ -160,7 +160,9 @@ fn unknown<'a>(what: &str, name: &str, known: impl Iterator<Item = &'a str>) -> 
 fn nearest<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
     /// Least likeness, of 1, that is worth a question.
     const LIKENESS_MIN: f64 = 0.8;
-    let likeness = |other: &str| strsim::normalized_damerau_levenshtein(name, other);
+    let likeness = |other: &str| {
+        strsim::normalized_damerau_levenshtein(&name.to_lowercase(), &other.to_lowercase())
+    };
     let near = known.iter().max_by(|a, b| likeness(a).total_cmp(&likeness(b)))?;
     (likeness(near) >= LIKENESS_MIN).then_some(near)
 }

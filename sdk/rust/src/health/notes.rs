@@ -17,11 +17,21 @@ impl Person {
         }
     }
 
+    /// On a circle's parent: what has left it, and was not taken in by the same person in `circle` yet.
+    pub async fn waiting_note(&self, circle: &Self) -> Result<Option<Amount>, Error> {
+        let id: Id = circle.evaluate("token:NextNote", []).await?;
+        amount_of(self.evaluate("token:Note", [id.to_string()]).await)
+    }
+
     /// In a circle: takes in the note that waits, if one does and both members' peers have it.
     pub async fn redeem_note(&self) -> Result<Option<Amount>, Error> {
-        match self.submit::<Note>("token:RedeemNote", []).await {
-            Err(error) if error.is_refused(ABSENT.id) => Ok(None),
-            note => Ok(Some(note?.amount)),
-        }
+        amount_of(self.submit("token:RedeemNote", []).await)
+    }
+}
+
+fn amount_of(note: Result<Note, Error>) -> Result<Option<Amount>, Error> {
+    match note {
+        Err(error) if error.is_refused(ABSENT.id) => Ok(None),
+        note => Ok(Some(note?.amount)),
     }
 }

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use carecord_channel::Bundle;
 use carecord_health::audit::Entry;
+use carecord_health::circle;
 use carecord_proto::common::Block;
 use carecord_sdk::proof::{self, Proven};
 use clap::Args;
@@ -16,7 +17,7 @@ use crate::commands::target::Chain;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::from_sdk;
-use crate::state::replace_file;
+use crate::state::{ChannelEntry, replace_file};
 
 const WITHOUT_NETWORK: &str = "without a network's folder, --config names a configuration block of the channel: \
      channels/NAME.block of whoever has the network";
@@ -53,11 +54,13 @@ impl Prove {
     async fn prove(&self, output: Output, in_force: InForce) -> Outcome<()> {
         let caller = &self.trail.caller;
         let session = caller.open()?;
-        let person = caller.person(&session).await?;
-        let entries = self.trail.entries(&session, &person).await?;
+        let (entries, channels): (Vec<_>, Vec<_>) =
+            self.trail.everywhere(&session).await?.into_iter().unzip();
         let entry = meant(&entries, self.entry.as_deref())?;
+        let place = entries.iter().position(|it| it == entry).and_then(|at| channels.get(at));
+        let channel = session.file().channel(place.map(|name| &**name))?;
+        let person = session.person(caller.user(&session)?, &channel.name)?;
         let proof = person.prove(entry).await.map_err(|error| from_sdk(&error))?;
-        let channel = session.file().channel(caller.chain.channel.as_deref())?;
         let bundle = in_force(&session, channel, caller.user(&session)?).await?;
         // Whoever needs it years later could not ask again.
         let proven = verified(&proof, &bundle)?;
@@ -75,7 +78,14 @@ impl Verify {
             Some(path) => path.clone(),
             None => {
                 let session = self.chain.open().map_err(|failure| failure.hint(WITHOUT_NETWORK))?;
-                session.file().channel(self.chain.channel.as_deref())?.genesis_file.clone()
+                let (file, proof) = (session.file(), read(&self.proof)?);
+                let channel = file.channel(self.chain.channel.as_deref())?;
+                // A circle's name is long and random: a proof that holds it is meant for it.
+                let is_named = |it: &&ChannelEntry| {
+                    circle::parent(&it.name) == Some(&channel.name)
+                        && String::from_utf8_lossy(&proof).contains(&it.name)
+                };
+                file.channels.iter().find(is_named).unwrap_or(channel).genesis_file.clone()
             }
         };
         let bytes = read(&config)?;

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use carecord_health::calendar;
 use carecord_health::claims::Carry as Sums;
+use carecord_health::claims::terms::Terms;
 use carecord_health::error::ABSENT;
 use clap::Args;
 
@@ -20,12 +21,12 @@ const COLUMNS: [(&str, &str); 4] = [
     ("ENROLMENT", "/enrolment"),
     ("YEAR", "/year"),
     ("DEDUCTIBLE PAID ELSEWHERE", "/deductible"),
-    ("IN ALL", "/outOfPocket"),
+    ("OWN SHARE ELSEWHERE", "/outOfPocket"),
 ];
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Carry {
-    /// The member as each of their hospitals has registered them: users, or ids.
+    /// The member as each of their hospitals has registered them: users, or ids. What was paid twice stays with the first.
     #[arg(required = true, num_args = 2.., value_name = "PATIENT")]
     patients: Vec<String>,
     #[command(flatten)]
@@ -64,6 +65,7 @@ pub(super) async fn carry(me: &Acting, step: Carry) -> Outcome<()> {
             .map_or((0, 0), |it| (it.deductible, it.out_of_pocket));
         own.push((desk.me, Sums { enrolment, year, deductible, out_of_pocket }));
     }
+    count_once(&plan.insurance()?.plan.terms, own.iter_mut().map(|(_, sums)| sums));
     let mut proposed = Vec::new();
     for (there, here) in &own {
         let elsewhere =
@@ -86,6 +88,18 @@ pub(super) async fn carry(me: &Acting, step: Carry) -> Outcome<()> {
         step.out.display()
     ));
     Ok(())
+}
+
+/// What was paid beyond the plan's limits counts in no circle: told of each other's, two that both took the deductible would both give it back.
+fn count_once<'a>(terms: &Terms, own: impl Iterator<Item = &'a mut Sums>) {
+    let (mut deductible, mut most) =
+        (terms.deductible, terms.out_of_pocket_max.unwrap_or(u64::MAX));
+    for sums in own {
+        let beyond = sums.deductible.saturating_sub(deductible);
+        sums.out_of_pocket = sums.out_of_pocket.saturating_sub(beyond).min(most);
+        sums.deductible = (sums.deductible - beyond).min(sums.out_of_pocket);
+        (deductible, most) = (deductible - sums.deductible, most - sums.out_of_pocket);
+    }
 }
 
 pub(super) async fn sign(me: &Acting, Sign { file }: Sign) -> Outcome<()> {

@@ -240,6 +240,6 @@ fn answered(authorised: Vec<Asked>) -> Outcome<Vec<Asked>> {
 fn lost(why: Option<Failure>) -> Failure {
     let why = why.map(|why| format!(": {} {}", why.code(), why.cause())).unwrap_or_default();
     Failure::new(Code::Unknown, format!("an earlier decision for this member cannot be found again{why}")).hint(
-        "give the books that have it with --books; else it takes the clerk who decided, and the patient's consent to read the claim",
+        "give the books that have it with --books; else it takes the clerk who decided, and the earlier claims' records: not erased, consented to, and sealed to the clerk's key (`carecord key rewrap`)",
     )
 }

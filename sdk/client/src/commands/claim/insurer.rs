@@ -167,6 +167,14 @@ pub(super) async fn plan(me: &Acting, step: Terms, found: Found) -> Outcome<()> 
         .ok_or_else(|| Failure::new(Code::Argument, "no hospital is named"))?;
     paper.write(&step.out)?;
     me.show("plan", &paper.insurance()?.plan);
+    for part in paper.parts().iter().skip(1) {
+        let plan = part.insurance()?.plan;
+        me.note(&format!(
+            "in the circle with {} it is plan {}",
+            String::from_iter(plan.network.iter().map(MspId::as_str)),
+            plan.id
+        ));
+    }
     Ok(())
 }
 

@@ -90,7 +90,7 @@ async fn pay(desk: &mut Desk, claims: &[Claim]) -> Outcome<Paid> {
             paid.overtaken = true;
             continue;
         }
-        paid.fail(me, &practitioner.to_string(), provider, failure);
+        paid.fail(me, &me.session.names().of(practitioner), provider, failure);
     }
     Ok(paid)
 }

@@ -79,6 +79,13 @@ pub(super) async fn submit(me: &Acting, step: Submit) -> Outcome<()> {
                 let hint = "another claim has one of its codes for the same days; what was given twice stands on one claim";
                 tray.untaken(&filed, failure.hint(hint));
             }
+            Err(failure) if failure.is(refusal::ABSENT) => {
+                let place = if me.is_in_circle() { "" } else { " --no-circle" };
+                let hint = format!(
+                    "the patient consents first: `carecord consent grant --to CLERK --purpose HPAYMT{place}`"
+                );
+                tray.untaken(&filed, failure.hint(hint));
+            }
             Err(failure) if failure.is_refusal() => tray.untaken(&filed, failure),
             claim => {
                 let mut claim = json!(claim?);

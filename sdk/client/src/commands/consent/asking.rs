@@ -1,11 +1,14 @@
 //! Consent that somebody asks for, and why something is permitted.
 
+use std::sync::Arc;
+
 use carecord_health::consent::{Grant, NewRequest};
-use carecord_health::vocabulary::Verb;
+use carecord_health::vocabulary::{Purpose, Role, Verb};
 use carecord_sdk::health::random_id;
 use clap::Args;
 
 use crate::clock::now_unix_s;
+use crate::commands::Found;
 use crate::commands::acting::{Acting, Nothing, Thing, meant};
 use crate::commands::target::Purposeful;
 use crate::error::Outcome;
@@ -30,6 +33,9 @@ pub(in crate::commands) struct Ask {
     /// For how many days.
     #[arg(long, default_value_t = 30)]
     days: u32,
+    /// For a plan that has no circle: consent to payment is asked for on this channel, in the sight of all its members.
+    #[arg(long)]
+    no_circle: bool,
 }
 
 #[derive(Debug, Args)]
@@ -43,7 +49,7 @@ pub(in crate::commands) struct About {
     purpose: Purposeful,
 }
 
-pub(super) async fn request(me: &Acting, step: Ask) -> Outcome<()> {
+pub(super) async fn request(me: &Acting, step: Ask, found: Found) -> Outcome<()> {
     let role = me.role_of(me.own_id()).await?;
     let new = NewRequest {
         id: random_id().map_err(|error| from_sdk(&error))?,
@@ -55,23 +61,32 @@ pub(super) async fn request(me: &Acting, step: Ask) -> Outcome<()> {
         until: now_unix_s() + i64::from(step.days) * DAY_S,
         delegate: None,
     };
-    me.show("request", &me.change(async |person| person.request_consent(&new).await).await?);
+    let mut there = me.clone();
+    if (role, &new.purposes[..]) == (Role::Insurer, &[Purpose::Payment]) && !step.no_circle {
+        let home = me.at_home(&new.patient).await?.msp;
+        there = me
+            .between([&me.user.organisation, me.session.file().name_of(home.as_str())?], found)
+            .await?;
+        there.enter(&new.patient).await?;
+    }
+    me.show("request", &there.change(async |person| person.request_consent(&new).await).await?);
     Ok(())
 }
 
 pub(super) async fn requests(me: &Acting, _: Nothing) -> Outcome<()> {
-    me.list("requests", &me.ask(async |p| p.consent_requests().await).await?, COLUMNS);
+    me.list("requests", &me.joined(async |p| p.consent_requests().await).await?, COLUMNS);
     Ok(())
 }
 
 pub(super) async fn approve(me: &Acting, thing: Thing) -> Outcome<()> {
-    let asked = asked(me, &thing).await?;
+    let (me, asked) = asked(me, &thing).await?;
+    me.enter(me.own_id()).await?;
     me.show("grant", &me.change(async |person| person.approve_request(&asked.id).await).await?);
     Ok(())
 }
 
 pub(super) async fn reject(me: &Acting, thing: Thing) -> Outcome<()> {
-    let asked = asked(me, &thing).await?;
+    let (me, asked) = asked(me, &thing).await?;
     me.change(async |person| person.reject_request(&asked.id).await).await?;
     me.show("rejected", &asked);
     Ok(())
@@ -84,8 +99,9 @@ pub(super) async fn permissions(me: &Acting, _: Nothing) -> Outcome<()> {
 }
 
 pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {
-    let records = me.ask(async |person| person.my_records().await).await?;
-    let record = meant("record", records, |it| it.id.to_string(), step.record.id.as_deref())?;
+    let records = me.gather(async |person| person.my_records().await).await?;
+    let (me, record) =
+        meant("record", records, |(_, it)| it.id.to_string(), step.record.id.as_deref())?;
     let reader = me.id_of(&step.by)?;
     let purpose = step.purpose.purpose(Some(me.role_of(&reader).await?))?;
     let told =
@@ -94,7 +110,7 @@ pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {
     Ok(())
 }
 
-async fn asked(me: &Acting, thing: &Thing) -> Outcome<Grant> {
-    let requests = me.ask(async |person| person.consent_requests().await).await?;
-    meant("request", requests, |request| request.id.to_string(), thing.id.as_deref())
+async fn asked(me: &Acting, thing: &Thing) -> Outcome<(Arc<Acting>, Grant)> {
+    let requests = me.gather(async |person| person.consent_requests().await).await?;
+    meant("request", requests, |(_, request)| request.id.to_string(), thing.id.as_deref())
 }

@@ -91,7 +91,7 @@ pub(super) async fn import(me: &Acting, step: Import) -> Outcome<()> {
 }
 
 pub(super) async fn export(me: &Acting, step: Export) -> Outcome<()> {
-    let grants = me.ask(async |person| person.my_grants().await).await?;
+    let grants = me.joined(async |person| person.my_grants().await).await?;
     let written = |grant: &Grant| {
         consent::export(grant, &mut Tags::unmarked())
             .map_err(|error| Failure::new(Code::Argument, error).at(format!("grant {}", grant.id)))
