@@ -146,6 +146,6 @@ fn refuse_unfit([insurer, hospital]: [&str; 2], kinds: [OrgKind; 2]) -> Outcome<
                 "a circle is of an insurer and a hospital, which {insurer} and {hospital} are not"
             ),
         )
-        .hint("the insurer makes it, and names the hospital")),
+        .hint("the insurer makes it, and names the hospital; plans and consents between others take --no-circle")),
     }
 }
