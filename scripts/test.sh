@@ -6,7 +6,9 @@ CARECORD_LEFT_OUT=$(mktemp)
 export CARECORD_LEFT_OUT
 trap 'rm -f "$CARECORD_LEFT_OUT"' EXIT
 status=0
-cargo test --workspace --locked --no-fail-fast --quiet || status=$?
+# A program of tests that hangs is ended, and the others still run.
+limit='target."cfg(all())".runner = "timeout --verbose 20m"'
+cargo test --config "$limit" --workspace --locked --no-fail-fast --quiet || status=$?
 # With the binary that the tests were built with: built alone it has other features, and all below it is compiled again.
 CARECORD_BIN=${CARECORD_BIN:-$CARGO_TARGET_DIR/debug/carecord} scripts/compat.sh || status=$?
 # The consent decision against a judge that others wrote; a workspace of its own, for the judge's sake.

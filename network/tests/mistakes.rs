@@ -374,11 +374,11 @@ fn a_folder_of_another_version_is_refused_and_stays_as_it_is() {
     let place = Place::made();
     let path = place.dir().join("network.json");
     let text = fs::read_to_string(&path).expect("made");
-    let newer = text.replacen("carecord.network/v1", "carecord.network/v2", 1);
+    let newer = text.replacen("carecord.network/v1", "carecord.network/v9", 1);
     fs::write(&path, &newer).expect("written");
     for verb in ["up", "down", "status"] {
         let said = place.network(verb, &[]);
-        one_error(&said, 1, "CR-NET-019", &path.display().to_string(), "carecord.network/v2");
+        one_error(&said, 1, "CR-NET-019", &path.display().to_string(), "carecord.network/v9");
     }
     assert_eq!(fs::read_to_string(&path).expect("there"), newer);
     fs::write(&path, &text).expect("written");

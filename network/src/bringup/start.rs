@@ -20,6 +20,8 @@ use crate::state::{NetworkFile, NodeEntry};
 const POLL: Duration = Duration::from_millis(20);
 /// Lines of a log that a failure shows.
 const LOG_LINES: usize = 5;
+/// A node that ends without a word on a disk with less room had none to say so.
+const FULL_BYTES: u64 = 1 << 20;
 
 /// A node that was just spawned.
 struct Started<'a> {
@@ -169,6 +171,11 @@ fn stopped(node: &NodeEntry, log_begin: u64, how: &str) -> Failure {
     let log = String::from_utf8_lossy(&log[begin..]);
     if let Some(failure) = Failure::read(&log) {
         return failure;
+    }
+    let is_full =
+        |disk: rustix::fs::StatVfs| disk.f_bavail.saturating_mul(disk.f_frsize) < FULL_BYTES;
+    if rustix::fs::statvfs(&node.log_file).is_ok_and(is_full) {
+        return Failure::file(&node.log_file, &std::io::ErrorKind::StorageFull.into());
     }
     let lines: Vec<&str> = log.lines().rev().take(LOG_LINES).collect();
     let end: Vec<&str> = lines.into_iter().rev().collect();

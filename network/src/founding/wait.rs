@@ -9,7 +9,7 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::Session;
-use crate::state::{ChannelEntry, NetworkDir, UserEntry};
+use crate::state::{ChannelEntry, NetworkDir, NodeEntry, UserEntry};
 use crate::{bringup, chain, configuring, members, people};
 
 const PAUSE: Duration = Duration::from_millis(250);
@@ -78,7 +78,7 @@ async fn go_on(session: &Session, channel: &ChannelEntry) -> Outcome<Vec<String>
     Ok(in_force)
 }
 
-/// Fails unless the orderers have a leader, and the own peer has what they had a moment ago.
+/// Fails unless the orderers have a leader, the own one knows it, and the own peer has what they had a moment ago.
 async fn caught_up(session: &Session, channel: &ChannelEntry, admin: &UserEntry) -> Outcome<()> {
     let heights = members::heights(session, channel).await;
     let Some(ordered) =
@@ -89,6 +89,10 @@ async fn caught_up(session: &Session, channel: &ChannelEntry, admin: &UserEntry)
             Vec::from_iter(seen.filter_map(|it| Some(format!("{}: {}", it.node, it.problem?))));
         return Err(waiting(format!("the channel does not order yet: {}", problems.join("; "))));
     };
+    let is_idle = |node: &&NodeEntry| !heights.iter().any(|it| it.0.name == node.name);
+    if let Some(own) = configuring::nodes_of(session, channel).into_iter().find(is_idle) {
+        return Err(waiting(format!("{} does not serve the channel yet", own.name)));
+    }
     let peer = session.file().peer_of(&admin.organisation)?;
     if configuring::settled(session, peer, &channel.name, ordered - 1, Instant::now() + STEP)
         .await
