@@ -101,8 +101,10 @@ pub(crate) async fn pull(peer: Arc<Peer>, channel: Arc<Channel>) {
             if channel.ledger().height() > before {
                 pause = PAUSES.0;
             }
-            // From the start of the attempt: a source that was followed for long is replaced at once.
-            tokio::time::sleep_until(begun + pause).await;
+            // From the start of the attempt: a source that was followed for long is replaced at once, as is a silent one.
+            if !was_unreached {
+                tokio::time::sleep_until(begun + pause).await;
+            }
             pause = (pause * 2).min(PAUSES.1);
         }
         if channel.bundle().orderer().is_none() {

@@ -4,7 +4,7 @@ use std::{error::Error as _, io};
 
 use hyper_util::{client::legacy::connect::HttpConnector, rt::TokioIo};
 use rustls::pki_types::ServerName;
-use tokio::net::TcpStream;
+use tokio::{net::TcpStream, task::JoinSet};
 use tokio_rustls::{TlsConnector, client::TlsStream};
 use tonic::{codegen::http::Uri, transport::Channel};
 use tower::{ServiceExt, service_fn};
@@ -69,7 +69,20 @@ async fn connect(target: Uri, tls: Option<ClientTls>, name: ServerName<'static>)
     }
 }
 
+/// What the first try comes to that ends.
 async fn reach(target: Uri) -> io::Result<TcpStream> {
+    let mut tries = JoinSet::new();
+    loop {
+        tries.spawn(try_to_reach(target.clone()));
+        if let Ok(Some(ended)) =
+            tokio::time::timeout(limits::REACH_DISTANCE, tries.join_next()).await
+        {
+            return ended?;
+        }
+    }
+}
+
+async fn try_to_reach(target: Uri) -> io::Result<TcpStream> {
     let mut connector = HttpConnector::new();
     connector.enforce_http(false);
     connector.set_nodelay(true);

@@ -37,8 +37,10 @@ pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long what a client has sent may stay unconfirmed before it dials anew. TCP itself sends again at twice the distance each time, and
 /// would leave a line unused for as long as it was broken.
 pub(crate) const UNCONFIRMED_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long one try to reach a host may take: of many short ones, the first after a line is back comes sooner.
+/// How long a host is tried, and after how long another try goes beside those that are unanswered: TCP repeats its own ever more
+/// seldom, and a line that is back should be found at once.
 pub(crate) const REACH_TIMEOUT: Duration = Duration::from_millis(2_500);
+pub(crate) const REACH_DISTANCE: Duration = Duration::from_millis(500);
 /// How long a quiet connection may take to close before it is cut, if no call came meanwhile.
 pub(crate) const CLOSE_GRACE: Duration = Duration::from_secs(5);
 /// One connection gets one part in this many of a service's places, rounded up.

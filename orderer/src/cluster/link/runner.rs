@@ -10,7 +10,7 @@ use carecord_monitoring::OrdererMetrics;
 use carecord_proto::carecord::orderer::{StepRequest, StepResponse, Verdict, step_request};
 use carecord_proto::common::Status;
 use prometheus::{IntCounter, IntGauge};
-use tokio::sync::mpsc;
+use tokio::{sync::mpsc, time::Instant};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Streaming;
 
@@ -62,11 +62,13 @@ impl Runner {
         self.dropped().inc_by(0);
         let mut backoff = BACKOFF.0;
         while !queued.is_closed() {
+            // A try that met silence has waited enough.
+            let mut since = Instant::now();
             if self.converse(&mut queued).await {
-                backoff = BACKOFF.0;
+                (backoff, since) = (BACKOFF.0, Instant::now());
             }
             self.lost(&mut queued).await;
-            tokio::time::sleep(backoff).await;
+            tokio::time::sleep_until(since + backoff).await;
             backoff = (backoff * 2).min(BACKOFF.1);
         }
         self.lost(&mut queued).await;
