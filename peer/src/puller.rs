@@ -38,6 +38,10 @@ const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_
 /// How long a source may have no block before the next is asked.
 const SILENCE: Duration = Duration::from_secs(10);
 
+/// When blocks stop for so long the leader may be gone, and all orderers are probed: a transaction that has just waited for a silent
+/// host's peer should not wait for its orderer too.
+const STALL: Duration = Duration::from_millis(400);
+
 /// Why a source was left.
 #[derive(Debug, thiserror::Error)]
 enum Left {
@@ -165,6 +169,7 @@ async fn follow(
             // A bad block or a halt is learnt from the committing side.
             ended = &mut committing => return Err(ended_with(ended)),
             response = awaited(orderer, is_patient, blocks.message()) => response,
+            never = doubt_orderers(peer, channel) => match never {},
         };
         is_patient = false;
         let response = match response {
@@ -201,6 +206,12 @@ async fn follow(
             None => return Err(Left::Source("the orderer sent an empty message".to_owned())),
         }
     }
+}
+
+async fn doubt_orderers(peer: &Peer, channel: &Channel) -> std::convert::Infallible {
+    tokio::time::sleep(STALL).await;
+    peer.orderers().of_channel(&channel.bundle()).iter().for_each(|it| it.presence.doubt());
+    std::future::pending().await
 }
 
 /// What an orderer sends next, unless it has nothing for long or cannot be reached.

@@ -73,7 +73,8 @@ impl Presence {
         }
     }
 
-    fn doubt(&self) {
+    /// Has the node probed, unless that is under way: the next call may then know better than to wait for it.
+    pub fn doubt(&self) {
         let is_first = self.state.send_if_modified(|state| {
             let was_trusted = *state == State::Trusted;
             *state = if was_trusted { State::Probed } else { *state };
