@@ -16,6 +16,7 @@
 mod custody;
 mod facts;
 mod held;
+mod list;
 mod passing;
 mod stale;
 
@@ -33,6 +34,7 @@ use crate::{
 
 pub use custody::{emergency_granted, forbids_emergencies, is_custodian};
 pub use held::held_keys;
+pub use list::Browsing;
 pub use passing::{Passing, may_pass_on};
 pub use stale::is_stale;
 
@@ -186,6 +188,11 @@ pub fn current_content(state: &dyn Committed, record: &Id) -> Option<ContentId> 
 /// The data key of a record's current version.
 pub fn current_data_key(state: &dyn Committed, record: &Id) -> Option<Id> {
     read::<Record>(state, &records::keys::record(record)).ok().map(|record| record.data_key)
+}
+
+/// Whose record it is.
+pub fn owner(state: &dyn Committed, record: &Id) -> Option<Id> {
+    read::<Record>(state, &records::keys::record(record)).ok().map(|record| record.owner)
 }
 
 /// The organisation whose people made a record: its content's home.

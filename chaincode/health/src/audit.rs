@@ -168,6 +168,11 @@ impl Entry {
         keys::audit(&self.tx, &self.object)
     }
 
+    /// Whether it tells of a look through the cards of a patient's records, and of no one record.
+    pub fn is_of_list(&self) -> bool {
+        self.act == Act::Open && self.patient.as_ref() == Some(&self.object)
+    }
+
     /// What a person may know of it: to whom an access was denied does not learn whose the record is, or whether there is one.
     fn seen_by(self, person: &Id) -> Self {
         if self.decision == Decision::Permit || self.patient.as_ref() == Some(person) {

@@ -19,6 +19,8 @@ pub use crate::telemetry::events::*;
 pub const RECORD_ACCESS: &str = "RecordAccess";
 /// A patient opened several of their own records: a list of [`RecordAccess`].
 pub const CHART_ACCESS: &str = "ChartAccess";
+/// Somebody looked through the cards of a patient's records, or tried to: [`crate::records::ListAccess`].
+pub const LIST_ACCESS: &str = "ListAccess";
 /// A record or a version of one was added: [`RecordChange`].
 pub const RECORD_ADDED: &str = "RecordAdded";
 /// See [`RECORD_ADDED`].

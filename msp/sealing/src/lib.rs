@@ -6,6 +6,7 @@
 //! Whoever holds a data key makes the same seals and the same shares of it again ([`Seed`]): a lost share can be stored anew
 //! by any of them, and two clients that store shares at the same time store equal ones.
 
+mod beginning;
 pub mod custody;
 mod key;
 mod seed;
@@ -16,6 +17,7 @@ use hpke::kdf::HkdfSha256;
 use hpke::{Deserializable, OpModeR, OpModeS, Serializable};
 use zeroize::Zeroizing;
 
+pub use beginning::{CARD_KEY_BYTES, open_beginning};
 pub use key::EncryptionKey;
 pub use seed::Seed;
 

@@ -6,8 +6,8 @@ use carecord_channel::SignedData;
 use carecord_channel::policy::dsl;
 use carecord_health::ids::KeyHash;
 use carecord_proto::carecord::vault::{
-    ChartHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader, GetHeader, ProveHeader,
-    PutHeader, PutWrapsHeader, RefusalsHeader, ReleaseShareHeader, ReleaseWrapHeader,
+    CardsHeader, ChartHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader, GetHeader,
+    ProveHeader, PutHeader, PutWrapsHeader, RefusalsHeader, ReleaseShareHeader, ReleaseWrapHeader,
     SignedRequest,
 };
 use carecord_proto::common::msp_role::MspRoleType;
@@ -137,6 +137,7 @@ header! {
     ReleaseShareHeader = "ReleaseShare",
     DeleteWrapsHeader = "DeleteWraps",
     ChartHeader = "Chart",
+    CardsHeader = "Cards",
     CustodianHeader = "Custodian",
     RefusalsHeader = "Refusals",
     ProveHeader = "Prove",

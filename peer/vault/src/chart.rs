@@ -80,7 +80,7 @@ impl Inner {
         let (event, mut released) = (self.event(asked, CHART_ACCESS)?, Vec::new());
         for evidence in access::chart_granted(&event, (asked.by, asked.recipient), asked.now)? {
             access::still_granted(&self.state(asked.channel), &evidence)?;
-            if let wrap @ Some(_) = self.stored_for(asked, &evidence)? {
+            if let wrap @ Some(_) = self.permitted_wrap(asked, &evidence)? {
                 released.push(ChartWrap { record_id: evidence.record.to_string(), wrap });
             }
         }
@@ -88,7 +88,7 @@ impl Inner {
     }
 }
 
-fn ids(RecordIds { ids }: RecordIds) -> Result<Vec<Id>, Error> {
+pub(crate) fn ids(RecordIds { ids }: RecordIds) -> Result<Vec<Id>, Error> {
     if ids.len() > RECORDS_PER_REQUEST {
         return Err(Error::TooManyWraps);
     }

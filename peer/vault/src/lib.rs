@@ -8,6 +8,7 @@
 //! Everything here is primary data: it cannot be rebuilt from blocks, so it is durable before it is confirmed.
 
 mod caller;
+mod cards;
 mod chart;
 mod claims;
 mod contents;

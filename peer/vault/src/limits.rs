@@ -33,6 +33,8 @@ pub const WRAPS_PER_REQUEST: usize = 1_000;
 pub const RECORDS_PER_REQUEST: usize = 10_000;
 /// Lengths of `enc` and `ciphertext` of each suite: X25519 with a 32-byte key under AES-256-GCM.
 pub const WRAP_LENGTHS: &[(u32, usize, usize)] = &[(SUITE_X25519_AES256GCM, 32, 32 + 16)];
+/// A sealed card: three texts of 200 letters, a date, and what fills it up.
+pub const CARD_BYTES_MAX: usize = 3 << 10;
 /// Receipts in one answer about an erased record.
 pub const ERASURES_PER_ANSWER: usize = 1_000;
 /// Keys that one batch of a delete or of a sweep holds.

@@ -50,18 +50,28 @@ impl Inner {
     }
 
     fn wrap(&self, asked: &Asked<'_>) -> Result<Wrap, Reason> {
-        let wrap = self.stored_for(asked, &self.permitted(asked)?)?.ok_or(Reason::Nothing)?;
+        let wrap = self.permitted_wrap(asked, &self.permitted(asked)?)?.ok_or(Reason::Nothing)?;
         self.use_up(asked).map(|()| wrap)
     }
 
     /// The wrap that a permit is for.
-    pub(crate) fn stored_for(
+    pub(crate) fn permitted_wrap(
         &self,
         asked: &Asked<'_>,
         evidence: &RecordAccess,
     ) -> Result<Option<Wrap>, Error> {
         let Some(data_key) = &evidence.data_key else { return Ok(None) };
-        let sealed_to = |kid: &Kid| self.store.get(asked.channel, &evidence.record, data_key, kid);
+        self.stored_for(asked, &evidence.record, data_key)
+    }
+
+    /// The wrap of a data key to who asks.
+    pub(crate) fn stored_for(
+        &self,
+        asked: &Asked<'_>,
+        record: &Id,
+        data_key: &Id,
+    ) -> Result<Option<Wrap>, Error> {
+        let sealed_to = |kid: &Kid| self.store.get(asked.channel, record, data_key, kid);
         if let Some(wrap) = sealed_to(asked.recipient)? {
             return Ok(Some(wrap));
         }

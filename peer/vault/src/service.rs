@@ -7,8 +7,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use carecord_comm::Presence;
 use carecord_comm::vault::vault_server::Vault;
 use carecord_proto::carecord::vault::{
-    ChartResponse, CustodianResponse, DeleteWrapsResponse, ErasuresResponse, GetResponse,
-    ProveResponse, PutRequest, PutResponse, PutWrapsResponse, RefusalsResponse,
+    CardsResponse, ChartResponse, CustodianResponse, DeleteWrapsResponse, ErasuresResponse,
+    GetResponse, ProveResponse, PutRequest, PutResponse, PutWrapsResponse, RefusalsResponse,
     ReleaseWrapResponse, SignedRequest, put_request,
 };
 use carecord_sealing::EncryptionKey;
@@ -252,6 +252,14 @@ impl Vault for VaultService {
     ) -> Result<Response<DeleteWrapsResponse>, Status> {
         let signed = request.into_inner();
         self.serve("delete_wraps", move |inner| inner.delete_wraps(&signed)).await
+    }
+
+    async fn cards(
+        &self,
+        request: Request<SignedRequest>,
+    ) -> Result<Response<CardsResponse>, Status> {
+        let signed = request.into_inner();
+        self.serve("cards", move |inner| inner.cards(&signed)).await
     }
 
     async fn chart(

@@ -1,5 +1,6 @@
 //! The vault of one organisation: store and fetch ciphertexts, store, release and delete wraps.
 
+mod cards;
 mod chart;
 mod custody;
 mod large;

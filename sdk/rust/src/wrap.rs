@@ -6,7 +6,7 @@
 
 use carecord_proto::carecord::vault::Wrap;
 use carecord_sealing::shares::{self, Share};
-use carecord_sealing::{Seed, open, seal};
+use carecord_sealing::{Seed, open, open_beginning, seal};
 use zeroize::Zeroizing;
 
 use crate::seal::{Binding, DataKey};
@@ -86,6 +86,12 @@ pub fn unwrap(wrap: &Wrap, binding: Binding<'_>, reader: &EncryptionKey) -> Resu
     let bytes = open((&wrap.enc, &wrap.ciphertext), reader, (&bound.0, &bound.1))
         .map_err(|_| Error::NotAuthentic)?;
     DataKey::from_bytes(&bytes).ok_or(Error::NotAuthentic)
+}
+
+/// The beginning of a data key, from a wrap whose ciphertext is cut short: it opens the record's card.
+pub fn unwrap_beginning(begun: &Wrap, reader: &EncryptionKey) -> Result<Zeroizing<Vec<u8>>, Error> {
+    open_beginning((&begun.enc, &begun.ciphertext), reader, &info(&begun.recipient_kid))
+        .map_err(|_| Error::NotAuthentic)
 }
 
 fn info(recipient_kid: &str) -> Vec<u8> {

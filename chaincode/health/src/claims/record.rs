@@ -46,6 +46,11 @@ impl Claimed {
         Ok(Self(records))
     }
 
+    /// Those that have this tag.
+    pub(crate) fn with(self, tag: &Id) -> Vec<Id> {
+        self.0.into_iter().filter(|(_, tags)| tags.contains(tag)).map(|(id, _)| id).collect()
+    }
+
     /// A record as if it had been sealed as the claims that name it.
     pub(crate) fn mark(&self, mut record: Facts) -> Facts {
         record.tags.extend(self.0.get(&record.id).into_iter().flatten().cloned());

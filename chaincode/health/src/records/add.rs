@@ -81,7 +81,9 @@ pub(super) fn add(context: &mut Context<'_>, new: NewRecord) -> Result<Record, C
     let created = context.now();
     let draft = Facts { id: new.id.clone(), tags: tags.clone(), created, withdrawn: false };
     let patient = writable_patient(context, &author, &new.patient, &draft)?;
-    let is_taken = context.bytes(&keys::record(&new.id))?.is_some()
+    // In the trail, the patient's id stands for the list of their records.
+    let is_taken = new.id == patient.id
+        || context.bytes(&keys::record(&new.id))?.is_some()
         || context.bytes(&keys::erased(&new.id))?.is_some();
     if is_taken {
         return Err(error::TAKEN.because("the record id is taken").at("/record/id"));

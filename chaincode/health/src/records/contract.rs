@@ -2,7 +2,7 @@
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use super::{add, custody, erase, holds, list, open, retention, status, transfer, write};
+use super::{add, browse, custody, erase, holds, list, open, retention, status, transfer, write};
 use crate::{error::*, events::*};
 
 const PATIENT: &[&str] = &["patient"];
@@ -243,6 +243,17 @@ fn opening(contract: Contract) -> Contract {
             .roles(PATIENT)
             .errors(&[PERSON, ABSENT, codes::VALUE])
             .events(&[CHART_ACCESS]),
+        )
+        .function(
+            Function::submit(
+                "Browse",
+                "records an attempt to look through the cards of a patient's records",
+                &["patientId", "purpose"],
+                browse::browse,
+            )
+            .roles(READERS)
+            .errors(&[PERSON, LIMIT])
+            .events(&[LIST_ACCESS]),
         )
 }
 

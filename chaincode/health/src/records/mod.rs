@@ -6,6 +6,7 @@
 //! author has no standing right to what they wrote.
 
 mod add;
+mod browse;
 mod contract;
 mod custody;
 mod erase;
@@ -21,6 +22,7 @@ mod transfer;
 mod write;
 
 pub use add::{FORMAT_1, NewRecord, NewVersion, SIZE_MAX};
+pub use browse::ListAccess;
 pub(crate) use contract::contract;
 pub use custody::Custody;
 pub use holds::{ALONE_SECONDS, HOLDS_MAX, LegalHold};

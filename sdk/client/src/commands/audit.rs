@@ -153,7 +153,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
         let row = |entry: &Entry| {
             [
                 moment(entry.at),
-                word(&entry.act),
+                if entry.is_of_list() { "list".to_owned() } else { word(&entry.act) },
                 entry.object.to_string(),
                 names.of(&entry.actor),
                 entry.org.to_string(),

@@ -1,18 +1,19 @@
 //! `carecord record`.
 
+mod cards;
 mod files;
 mod places;
 
 use std::path::{Path, PathBuf};
 
 use carecord_health::ids::{Id, MspId};
-use carecord_health::model::{Record as Entry, RecordStatus};
+use carecord_health::model::Record as Entry;
 use carecord_health::vocabulary::Role;
+use carecord_sdk::card::Card;
 use carecord_sdk::health::{Erased, Person};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
-use crate::clock::moment;
 use crate::codes::Code;
 use crate::commands::acting::{Acting, By, Thing, meant};
 use crate::commands::target::{Caller, Purposeful};
@@ -39,6 +40,11 @@ enum Command {
         /// Patient whose record it is; may be left out by a patient, whose own record it then is.
         #[arg(long)]
         patient: Option<String>,
+        /// What lists call it; sealed like the content.
+        #[arg(long)]
+        title: Option<String>,
+        #[command(flatten)]
+        about: cards::About,
         /// File to store; `-` for standard input.
         file: PathBuf,
     },
@@ -53,6 +59,19 @@ enum Command {
         /// File to write; standard output if not named.
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
+    },
+    /// Give a record a title, or another one; as its patient, or as its author while you may open it.
+    Title {
+        #[command(flatten)]
+        caller: Caller,
+        #[command(flatten)]
+        purpose: Purposeful,
+        /// The record's id.
+        record: String,
+        /// What lists call it; sealed like the content.
+        title: String,
+        #[command(flatten)]
+        about: cards::About,
     },
     /// End a record for good: nodes delete it from their disks, unless a law or an order keeps it.
     Erase {
@@ -69,7 +88,7 @@ enum Command {
         /// The record's id.
         record: String,
     },
-    /// The records that you may open: your own, and those of others.
+    /// The records that you may open: your own, and those of others. Reading titles leaves one entry in each patient's trail.
     List {
         #[command(flatten)]
         caller: Caller,
@@ -95,8 +114,13 @@ impl Record {
     /// Runs it.
     pub async fn run(self, output: Output) -> Outcome<()> {
         match self.command {
-            Command::Add { caller, patient, file } => {
-                caller.placed(add(&caller, patient.as_deref(), &file, output).await)
+            Command::Add { caller, patient, title, about, file } => {
+                let card = title.map(|title| about.card(title)).transpose()?;
+                caller.placed(add(&caller, patient.as_deref(), (&file, card), output).await)
+            }
+            Command::Title { caller, purpose, record, title, about } => {
+                let card = about.card(title)?;
+                caller.placed(cards::title(&caller, &purpose, (&record, card), output).await)
             }
             Command::Open { caller, purpose, record, out } => {
                 let record = record.as_deref();
@@ -107,7 +131,7 @@ impl Record {
             }
             Command::Kept { caller, record } => caller.placed(kept(&caller, &record, output).await),
             Command::List { caller, purpose } => {
-                caller.placed(list(&caller, &purpose, output).await)
+                caller.placed(cards::list(&caller, &purpose, output).await)
             }
             Command::Hide(by) => by.act(output, hide(true)).await,
             Command::Unhide(by) => by.act(output, hide(false)).await,
@@ -118,7 +142,12 @@ impl Record {
     }
 }
 
-async fn add(caller: &Caller, patient: Option<&str>, file: &Path, output: Output) -> Outcome<()> {
+async fn add(
+    caller: &Caller,
+    patient: Option<&str>,
+    (file, card): (&Path, Option<Card>),
+    output: Output,
+) -> Outcome<()> {
     let session = caller.open()?;
     let person = caller.person(&session).await?;
     let patient = match patient {
@@ -132,7 +161,7 @@ async fn add(caller: &Caller, patient: Option<&str>, file: &Path, output: Output
             );
         }
     };
-    let record = files::add(&person, &patient, file).await?;
+    let record = files::add(&person, &patient, file, card.as_ref()).await?;
     output.result(&json!({"schema": "carecord.record/v1", "record": record}), || {
         format!("record {} is stored: {} bytes sealed as {}", record.id, record.size, record.cid)
     });
@@ -252,36 +281,6 @@ async fn kept(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
         table(["KEPT BY", "", "HASH OF THE ORDER"], law.into_iter().chain(orders))
     });
     Ok(())
-}
-
-async fn list(caller: &Caller, purpose: &Purposeful, output: Output) -> Outcome<()> {
-    let session = caller.open()?;
-    let places = Places::of(caller, &session).await?;
-    let records = places.openable(purpose.purpose(caller.role(&session)?)?).await?;
-    output.result(&json!({"schema": "carecord.records/v1", "records": records}), || {
-        let names = session.names();
-        let row = |record: &Entry| {
-            [
-                record.id.to_string(),
-                names.of(&record.owner),
-                names.of(&record.author),
-                moment(record.created),
-                record.size.to_string(),
-                state(record).to_owned(),
-            ]
-        };
-        table(["RECORD", "PATIENT", "BY", "WHEN", "BYTES", ""], records.iter().map(row))
-    });
-    Ok(())
-}
-
-/// Why only its patient can open a record; nothing if others may.
-fn state(record: &Entry) -> &'static str {
-    match (record.status, record.hidden) {
-        (RecordStatus::Active, false) => "",
-        (RecordStatus::Active, true) => "hidden",
-        _ => "retracted",
-    }
 }
 
 fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {

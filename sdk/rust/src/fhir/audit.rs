@@ -25,8 +25,9 @@ struct Deed {
 }
 
 impl Deed {
-    fn of(act: Act) -> Self {
-        let (interaction, resource, operation) = match act {
+    fn of(entry: &Entry) -> Self {
+        let (interaction, resource, operation) = match entry.act {
+            Act::Open if entry.is_of_list() => ("read", "List", None),
             Act::Open => ("read", "DocumentReference", None),
             Act::Add => ("create", "DocumentReference", Some("CREATE")),
             Act::AddVersion => ("update", "DocumentReference", Some("UPDATE")),
@@ -56,7 +57,7 @@ impl Deed {
 
 /// The AuditEvent of an entry of the ledger channel `channel`.
 pub fn audit_event(entry: &Entry, channel: &str) -> Value {
-    let deed = Deed::of(entry.act);
+    let deed = Deed::of(entry);
     let (action, profile) = deed.action();
     let permitted = entry.decision == Decision::Permit;
     let mut event = json!({
@@ -86,7 +87,7 @@ pub fn audit_event(entry: &Entry, channel: &str) -> Value {
 
 /// The Provenance of what an entry tells of, if it wrote or ended something.
 pub fn provenance(entry: &Entry) -> Option<Value> {
-    let deed = Deed::of(entry.act);
+    let deed = Deed::of(entry);
     let operation = deed.operation.filter(|_| entry.decision == Decision::Permit)?;
     Some(json!({
         "resourceType": "Provenance",

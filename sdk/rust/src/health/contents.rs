@@ -36,7 +36,7 @@ impl Person {
         patient: &Id,
         content: impl Read + Seek + Send + 'static,
     ) -> Result<Record, Error> {
-        self.add_from(&random_id()?, patient, Source::Reader(Box::new(content)), &[]).await
+        self.add_from(&random_id()?, patient, Source::Reader(Box::new(content)), (&[], None)).await
     }
 
     /// Like [`Person::open_record`], in constant memory; answers the record and the transaction that tells of the access.

@@ -5,6 +5,7 @@
 
 mod appointments;
 mod audit;
+mod cards;
 mod channels;
 mod chart;
 pub mod claims;

@@ -13,6 +13,7 @@ use super::identity::verified_key;
 use super::keepers::Under;
 use super::{Person, json, random_id};
 use crate::Error;
+use crate::card::Card;
 use crate::seal::{self, Binding, DataKey};
 use crate::wrap::{self, SUITE};
 
@@ -67,7 +68,7 @@ impl Person {
         content: &[u8],
         tags: &[Id],
     ) -> Result<Record, Error> {
-        self.add_from(id, patient, Source::Bytes(content), tags).await
+        self.add_from(id, patient, Source::Bytes(content), (tags, None)).await
     }
 
     pub(super) async fn add_from(
@@ -75,7 +76,7 @@ impl Person {
         id: &Id,
         patient: &Id,
         content: Source<'_>,
-        tags: &[Id],
+        (tags, card): (&[Id], Option<&Card>),
     ) -> Result<Record, Error> {
         // First: a record whose key could be wrapped to nobody must not come to be.
         let recipients = self.recipients(patient, tags).await?;
@@ -95,8 +96,12 @@ impl Person {
             tags: (!tags.is_empty()).then(|| tags.to_vec()),
         };
         let (record, tx_id) = self.submit_noted::<Record>("records:Add", [json(&new)]).await?;
-        if let Err(error) = self.hand_out((&record, &key), recipients, &tx_id).await {
-            // Nobody could open it, ever. The error is what counts.
+        let mut stored = self.hand_out((&record, &key), recipients, &tx_id).await;
+        if let (Ok(()), Some(card)) = (&stored, card) {
+            stored = Box::pin(self.store_card((&record, &key), card, &tx_id)).await;
+        }
+        if let Err(error) = stored {
+            // Nobody could open it, or nobody would find it. The error is what counts.
             let _ = self.retract(&record.id).await;
             return Err(error);
         }

@@ -9,6 +9,7 @@ use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use carecord_sdk::Error;
+use carecord_sdk::card::Card;
 use carecord_sdk::health::Person;
 
 use crate::codes::Code;
@@ -23,24 +24,41 @@ const WHOLE_BYTES_MAX: u64 = 512 << 10;
 pub(super) const STANDARD_STREAM: &str = "-";
 
 /// Stores a file as a record. What cannot be read twice, as a pipe, is held in memory: no plaintext goes to a disk.
-pub(super) async fn add(person: &Person, patient: &Id, path: &Path) -> Outcome<Record> {
+pub(super) async fn add(
+    person: &Person,
+    patient: &Id,
+    path: &Path,
+    card: Option<&Card>,
+) -> Outcome<Record> {
     let unread = |error: std::io::Error| Failure::file(path, &error);
     let source: Box<dyn Read> = if path == Path::new(STANDARD_STREAM) {
         Box::new(std::io::stdin())
     } else {
         let file = File::open(path).map_err(unread)?;
         if is_large(file.metadata().map_err(unread)?.len(), path)? {
-            return person.add_large_record(patient, file).await.map_err(failed(path));
+            return in_pieces(person, patient, file, card).await.map_err(failed(path));
         }
         Box::new(file)
     };
     let mut content = Vec::new();
     source.take(CONTENT_BYTES_MAX + 1).read_to_end(&mut content).map_err(unread)?;
-    let added = match is_large(content.len() as u64, path)? {
-        true => person.add_large_record(patient, Cursor::new(content)).await,
+    let added = match is_large(content.len() as u64, path)? || card.is_some() {
+        true => in_pieces(person, patient, Cursor::new(content), card).await,
         false => person.add_record(patient, &content).await,
     };
     added.map_err(failed(path))
+}
+
+async fn in_pieces(
+    person: &Person,
+    patient: &Id,
+    content: impl Read + Seek + Send + 'static,
+    card: Option<&Card>,
+) -> Result<Record, Error> {
+    match card {
+        Some(card) => person.add_record_with_card(patient, content, card).await,
+        None => person.add_large_record(patient, content).await,
+    }
 }
 
 /// Writes a record to a file, once all of it is verified; answers its bytes and the transaction that tells of the access.

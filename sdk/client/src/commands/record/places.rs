@@ -30,14 +30,24 @@ impl Places {
 
     /// The records that they may open: a patient's own, and those of others.
     pub(super) async fn openable(&self, purpose: Purpose) -> Outcome<Vec<Record>> {
-        let mut records = Vec::new();
+        Ok(self.openable_in_each(purpose).await?.into_iter().flat_map(|it| it.1).collect())
+    }
+
+    /// The same, place by place.
+    pub(super) async fn openable_in_each(
+        &self,
+        purpose: Purpose,
+    ) -> Outcome<Vec<(&Person, Vec<Record>)>> {
+        let mut all = Vec::new();
         for person in &self.persons {
+            let mut records = Vec::new();
             if self.role == Some(Role::Patient) {
                 records.extend(person.my_records().await.map_err(|error| from_sdk(&error))?);
             }
             records.extend(person.records_for_me(purpose).await.map_err(|error| from_sdk(&error))?);
+            all.push((person, records));
         }
-        Ok(records)
+        Ok(all)
     }
 
     /// They in the circle that has a record; else on the channel.

@@ -1,0 +1,66 @@
+//! Which cards a vault hands out against a committed `records:Browse`: those of the records that the reader could open now.
+
+use super::{ACCESS_SECONDS_MAX, CLOCK_SKEW, epoch, facts::subject};
+use crate::{
+    claims::record_tag,
+    committed::{Committed, NotGranted, read},
+    consent::decision::{Facts, Question, Reader, decide},
+    ids::{Id, KeyHash, Kid},
+    model::Record,
+    records::{self, ListAccess},
+    vocabulary::{Decision, Verb},
+};
+
+/// A look through a list that holds at this moment.
+#[derive(Debug)]
+pub struct Browsing {
+    evidence: ListAccess,
+    reader: Reader,
+    now: i64,
+}
+
+impl Browsing {
+    /// Whether a committed `ListAccess` event permits this reader with this key, and nothing was withdrawn since.
+    pub fn granted(
+        state: &dyn Committed,
+        event: &[u8],
+        (by, recipient): (&KeyHash, &Kid),
+        now: i64,
+    ) -> Result<Self, NotGranted> {
+        let mut evidence: ListAccess =
+            serde_json::from_slice(event).map_err(|_| NotGranted::Malformed)?;
+        if evidence.decision != Decision::Permit {
+            return Err(NotGranted::Denied);
+        }
+        if evidence.reader != *by {
+            return Err(NotGranted::Other);
+        }
+        if !(-CLOCK_SKEW..ACCESS_SECONDS_MAX).contains(&now.saturating_sub(evidence.at)) {
+            return Err(NotGranted::Expired);
+        }
+        let person = subject(state, by)?;
+        let key = person.encryption_key.filter(|key| key.revoked.is_none());
+        let is_own = key.is_some_and(|key| key.registration.kid == *recipient);
+        if !person.active || !is_own || epoch(state, &evidence.patient)? != evidence.epoch {
+            return Err(NotGranted::Withdrawn);
+        }
+        evidence.claimed.sort();
+        let groups = std::mem::take(&mut evidence.groups);
+        let reader = Reader { id: person.id, role: person.role, msp: person.msp, groups };
+        Ok(Self { evidence, reader, now })
+    }
+
+    /// The present data key of a record, if its card may be shown.
+    pub fn data_key(&self, state: &dyn Committed, id: &Id) -> Option<Id> {
+        let Self { evidence: ListAccess { patient, purpose, grants, claimed, .. }, reader, now } =
+            self;
+        let found: Record = read(state, &records::keys::record(id)).ok()?;
+        let mut record = Facts::from(&found);
+        record.tags.extend(claimed.binary_search(id).is_ok().then(|| record_tag(&reader.msp)));
+        let (verb, purpose, now) = (Verb::Read, *purpose, *now);
+        let question = Question { reader, owner: patient, record: &record, verb, purpose, now };
+        let is_shown =
+            found.owner == *patient && decide(&question, grants).decision == Decision::Permit;
+        is_shown.then_some(found.data_key)
+    }
+}

@@ -1,0 +1,97 @@
+//! What lists show of records: `record add --title`, `record title`, and `record list` itself.
+
+use std::collections::BTreeMap;
+
+use carecord_health::ids::Id;
+use carecord_health::model::{Record, RecordStatus};
+use carecord_sdk::card::Card;
+use clap::Args;
+use serde_json::json;
+
+use super::parse_id;
+use super::places::Places;
+use crate::clock::moment;
+use crate::codes::Code;
+use crate::commands::target::{Caller, Purposeful};
+use crate::error::{Failure, Outcome};
+use crate::output::{Output, table};
+use crate::session::from_sdk;
+use crate::wallet::Names;
+
+/// What a card says beside its title.
+#[derive(Debug, Args)]
+pub(super) struct About {
+    /// What it is: result, letter, image, prescription, vaccination, note, or a word of your own.
+    #[arg(long, requires = "title")]
+    kind: Option<String>,
+    /// The day of what it is about, YYYY-MM-DD.
+    #[arg(long, requires = "title")]
+    date: Option<String>,
+    /// Where it comes from, such as a laboratory.
+    #[arg(long, requires = "title")]
+    source: Option<String>,
+}
+
+impl About {
+    pub(super) fn card(self, title: String) -> Outcome<Card> {
+        Card::new(title, self.kind, self.date, self.source)
+            .map_err(|unfit| Failure::new(Code::Argument, unfit))
+    }
+}
+
+pub(super) async fn title(
+    caller: &Caller,
+    purpose: &Purposeful,
+    (record, card): (&str, Card),
+    output: Output,
+) -> Outcome<()> {
+    let session = caller.open()?;
+    let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
+    let (person, purpose) = (places.keeping(&id).await?, purpose.purpose(caller.role(&session)?)?);
+    person.set_card(&id, &card, purpose).await.map_err(|error| from_sdk(&error))?;
+    let value = json!({"schema": "carecord.card/v1", "record": id, "card": card});
+    output.result(&value, || format!("record {id} has the title: {}", card.title()));
+    Ok(())
+}
+
+pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) -> Outcome<()> {
+    let session = caller.open()?;
+    let places = Places::of(caller, &session).await?;
+    let purpose = purpose.purpose(caller.role(&session)?)?;
+    let (mut records, mut cards) = (Vec::new(), BTreeMap::new());
+    for (person, openable) in places.openable_in_each(purpose).await? {
+        match person.cards(&openable, purpose).await {
+            Ok(found) => cards.extend(found),
+            Err(error) => output.note(&format!("titles are missing: {}", from_sdk(&error).cause())),
+        }
+        records.extend(openable);
+    }
+    let value = json!({"schema": "carecord.records/v1", "records": records, "cards": cards});
+    output.result(&value, || listed(&records, &cards, &session.names()));
+    Ok(())
+}
+
+fn listed(records: &[Record], cards: &BTreeMap<Id, Card>, names: &Names) -> String {
+    let row = |record: &Record| {
+        [
+            record.id.to_string(),
+            names.of(&record.owner),
+            names.of(&record.author),
+            moment(record.created),
+            record.size.to_string(),
+            state(record).to_owned(),
+            cards.get(&record.id).map(Card::title).unwrap_or_default().to_owned(),
+        ]
+    };
+    let title = if cards.is_empty() { "" } else { "TITLE" };
+    table(["RECORD", "PATIENT", "BY", "WHEN", "BYTES", "", title], records.iter().map(row))
+}
+
+/// Why only its patient can open a record; nothing if others may.
+fn state(record: &Record) -> &'static str {
+    match (record.status, record.hidden) {
+        (RecordStatus::Active, false) => "",
+        (RecordStatus::Active, true) => "hidden",
+        _ => "retracted",
+    }
+}

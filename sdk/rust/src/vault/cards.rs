@@ -1,0 +1,57 @@
+//! The sealed cards of records at one vault.
+
+use carecord_comm::MAX_MESSAGE_BYTES;
+use carecord_proto::carecord::vault::{
+    CardsAsked, CardsHeader, CardsResponse, RecordIds, SealedCard, cards_header::Step,
+};
+
+use super::{Fresh, RECORDS_PER_REQUEST, Vault, WRAPS_PER_REQUEST, failed, fresh};
+use crate::Error;
+
+impl Vault {
+    /// Stores the card of a data key's version, in place of the one before.
+    pub async fn put_card(&self, card: SealedCard) -> Result<(), Error> {
+        self.cards("", Step::Store(card)).await.map(drop)
+    }
+
+    /// Those records that have a card.
+    pub async fn find_cards(&self, records: &[String]) -> Result<Vec<String>, Error> {
+        let mut found = Vec::new();
+        for ids in records.chunks(RECORDS_PER_REQUEST) {
+            found.extend(self.cards("", Step::Find(RecordIds { ids: ids.to_vec() })).await?.found);
+        }
+        Ok(found)
+    }
+
+    /// Against one's committed `records:Browse`: each card with the beginning of one's share.
+    pub async fn release_cards(
+        &self,
+        records: &[String],
+        kid: &str,
+        tx_id: &str,
+    ) -> Result<Vec<SealedCard>, Error> {
+        let mut released = Vec::new();
+        for ids in records.chunks(WRAPS_PER_REQUEST) {
+            let asked = CardsAsked { transaction_id: tx_id.to_owned(), ids: ids.to_vec() };
+            released.extend(self.cards(kid, Step::Release(asked)).await?.released);
+        }
+        Ok(released)
+    }
+
+    async fn cards(&self, kid: &str, step: Step) -> Result<CardsResponse, Error> {
+        let Fresh { timestamp, nanos, nonce } = fresh()?;
+        let header = CardsHeader {
+            channel_id: self.channel_id.clone(),
+            identity: self.signer.serialized(),
+            recipient_kid: kid.to_owned(),
+            step: Some(step),
+            timestamp,
+            nanos,
+            nonce,
+            vault: self.name.clone(),
+            call: "Cards".to_owned(),
+        };
+        let mut client = self.client.clone().max_decoding_message_size(MAX_MESSAGE_BYTES);
+        Ok(client.cards(self.sign(&header)?).await.map_err(failed)?.into_inner())
+    }
+}
