@@ -45,6 +45,7 @@ test: setup
 acceptance: setup
 	scripts/setup.sh acceptance
 	. scripts/env.sh
+	with_node
 	echo "building carecord for servers (half an hour the first time, seconds after) ..." >&2
 	scripts/release.sh
 	cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack
@@ -60,13 +61,14 @@ compat:
 fuzz: setup
 	scripts/fuzz.sh $(ONLY)
 
-## lint: formatting and clippy, warnings are errors
+## lint: formatting, clippy, and the linter and types of JavaScript; warnings are errors
 lint: setup
 	scripts/setup.sh lint
 	. scripts/env.sh
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path network/compat/fuzz/Cargo.toml -- --check
-	shellcheck --external-sources --shell=bash scripts/{deb,image}.sh network/pack/debian/DEBIAN/p*
+	shellcheck --external-sources --shell=bash scripts/{deb,image,javascript}.sh network/pack/debian/DEBIAN/p*
+	scripts/javascript.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings
 
 ## setup: what a bare Debian machine lacks, and RocksDB built once into the cache

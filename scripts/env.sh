@@ -15,3 +15,15 @@ record_is_for() { rustc -V && cargo tree --locked -p carecord --edges normal --p
 
 # The commit that `carecord --version` tells; nothing outside a checkout.
 revision() { git describe --always --dirty --exclude '*' 2>/dev/null || true; }
+
+# Puts Node 20 on the path: Debian's own is older, and the npm registry has the one that fits.
+node_major() { node -p 'process.versions.node.split(".")[0]' 2>/dev/null || echo 0; }
+with_node() {
+  local package
+  package=node-linux-$([ "$(uname -m)" = aarch64 ] && echo arm64 || echo x64)
+  PATH=$CARECORD_CACHE/node/node_modules/$package/bin:$PATH
+  if [ "$(node_major)" -lt 20 ] && command -v npm >/dev/null; then
+    npm install --silent --no-audit --no-fund --prefix "$CARECORD_CACHE/node" "$package@20" >/dev/null || true
+    hash -r
+  fi
+}

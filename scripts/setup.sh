@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs what the build needs and a bare Debian machine lacks; says in one line what it cannot install.
 # `setup.sh test` adds what the foreign clients of scripts/compat.sh and the scripts among the test data need, `setup.sh lint` the linters,
-# `setup.sh acceptance` what drops packets, slows a disk, measures memory and makes clean roots too. Both fetch Prometheus and promtool.
+# `setup.sh acceptance` what drops packets, slows a disk, measures memory and makes clean roots, and a browser and its judges' Java. Both fetch Prometheus and promtool.
 set -euo pipefail
 
 if ! command -v cargo >/dev/null; then
@@ -30,7 +30,7 @@ ls /usr/lib/*/libclang-[0-9]*.so* /usr/lib/llvm-*/lib/libclang*.so* 2>/dev/null 
 case ${1:-} in
   lint) tools=(shellcheck) ;;
   image) tools=(umoci) ;;
-  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci) ;;
+  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci chromium default-jre-headless) ;;
   *) tools=() ;;
 esac
 for package in "${tools[@]}"; do
@@ -44,8 +44,8 @@ if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
   dpkg -s libprotobuf-dev >/dev/null 2>&1 || missing+=(libprotobuf-dev)
   command -v jq >/dev/null || missing+=(jq)
   command -v python3 >/dev/null || missing+=(python3)
-  command -v npm >/dev/null || missing+=(npm)
 fi
+case ${1:-} in lint | test | acceptance) command -v npm >/dev/null || missing+=(npm) ;; esac
 [ ${#missing[@]} -eq 0 ] && ! $fetch_prometheus && exit 0
 
 run=()

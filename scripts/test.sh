@@ -6,11 +6,14 @@ CARECORD_LEFT_OUT=$(mktemp)
 export CARECORD_LEFT_OUT
 trap 'rm -f "$CARECORD_LEFT_OUT"' EXIT
 status=0
+with_node
 # A program of tests that hangs is ended, and the others still run.
 limit='target."cfg(all())".runner = "timeout --verbose 20m"'
 cargo test --config "$limit" --workspace --locked --no-fail-fast --quiet || status=$?
 # With the binary that the tests were built with: built alone it has other features, and all below it is compiled again.
-CARECORD_BIN=${CARECORD_BIN:-$CARGO_TARGET_DIR/debug/carecord} scripts/compat.sh || status=$?
+export CARECORD_BIN=${CARECORD_BIN:-$CARGO_TARGET_DIR/debug/carecord}
+scripts/compat.sh || status=$?
+scripts/javascript.sh test || status=$?
 # The consent decision against a judge that others wrote; a workspace of its own, for the judge's sake.
 cargo test --locked --quiet --manifest-path network/compat/faults/Cargo.toml --test cedar || status=$?
 echo "checks left out: $(sort -u "$CARECORD_LEFT_OUT" | wc -l)"

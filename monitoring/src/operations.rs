@@ -20,7 +20,7 @@ use axum::{
 use serde::{Deserialize, Serialize};
 use tokio::net::TcpListener;
 
-pub use serving::serve;
+pub use serving::{Bounds, serve, serve_within};
 
 use crate::{Registry, logging::LogSpec, stages};
 

@@ -42,6 +42,7 @@ pub use health::get as http_get;
 pub use init::init;
 pub(crate) use init::refuse_old_folder;
 pub use newcomer::{add_nodes, add_organisation};
+pub(crate) use ports::{check_free, free_address};
 pub(crate) use ready::take_in;
 pub use ready::{Unserved, ready};
 pub use restart::{renew_process, restart};

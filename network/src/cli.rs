@@ -23,6 +23,7 @@ mod network;
 mod node;
 mod orderer;
 mod org;
+mod portal;
 mod private;
 mod snapshot;
 mod tx;
@@ -87,6 +88,9 @@ enum Command {
     /// People of the network: certificates and registration.
     #[command(subcommand)]
     Identity(identity::Identity),
+    /// The pages for people, one portal for each organisation: add, run, open, verify.
+    #[command(subcommand)]
+    Portal(portal::Portal),
     /// Encrypted records: add, open, list, hide, erase.
     Record(record::Record),
     /// Keep ciphertexts for others, by contract and for pay: offer, provide.
@@ -250,6 +254,7 @@ fn run(command: Command, output: Output) -> Outcome<()> {
         Command::Channel(command) => in_runtime(command.run(output)),
         Command::Org(command) => in_runtime(command.run(output)),
         Command::Orderer(command) => in_runtime(command.run(output)),
+        Command::Portal(command) => command.run(output),
         Command::Ca(command) => command.run(output),
         Command::Identity(command) => in_runtime(command.run(output)),
         Command::Record(command) => in_runtime(command.run(output)),

@@ -26,6 +26,7 @@ pub mod node;
 pub mod pairs;
 pub mod participation;
 pub mod people;
+pub mod portals;
 pub mod process;
 pub mod receipts;
 pub mod renewal;

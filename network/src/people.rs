@@ -89,10 +89,7 @@ pub(crate) fn enrol_patient(
 
 /// Registers the organisation `name` on the health chaincode, if it is not yet, and the key of its vault as custodian.
 pub async fn register_organisation(session: &Session, channel: &str, name: &str) -> Outcome<()> {
-    let kind = match session.file().is_host() {
-        true => Card::read(&Card::own_file(session.dir()))?.kind,
-        false => kind_of(session.file(), name),
-    };
+    let kind = kind(session, name)?;
     let admin = registrar(session.file(), name)?;
     let contract = contract(session, admin, channel)?;
     once(|| register_org(&contract, kind)).await?;
@@ -247,7 +244,7 @@ pub(crate) async fn once<F: Future<Output = Result<(), Error>>>(
     }
 }
 
-fn contract(session: &Session, user: &UserEntry, channel: &str) -> Outcome<Contract> {
+pub(crate) fn contract(session: &Session, user: &UserEntry, channel: &str) -> Outcome<Contract> {
     Ok(session.gateway(user, None)?.network(channel).contract(NAME))
 }
 
@@ -258,6 +255,14 @@ pub(crate) fn registrar<'a>(file: &'a NetworkFile, organisation: &str) -> Outcom
     file.users.iter().find(fits).ok_or_else(|| {
         Failure::new(Code::Unknown, format!("organisation {organisation} has no user with the role {REGISTRAR}"))
             .hint("add one to the topology, or `carecord identity register NAME --organisation ORG --role hospital-admin`")
+    })
+}
+
+/// What an organisation of this folder is.
+pub(crate) fn kind(session: &Session, organisation: &str) -> Outcome<OrgKind> {
+    Ok(match session.file().is_host() {
+        true => Card::read(&Card::own_file(session.dir()))?.kind,
+        false => kind_of(session.file(), organisation),
     })
 }
 

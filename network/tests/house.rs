@@ -10,14 +10,16 @@ use std::process::Command;
 use serde_json::Value;
 
 /// The rooms from left to right: a folder imports only from folders to its left.
-const ROOMS: [&str; 8] =
-    ["monitoring", "proto", "msp", "chaincode", "sdk", "orderer", "peer", "network"];
+const ROOMS: [&str; 9] =
+    ["monitoring", "proto", "msp", "chaincode", "sdk", "portal", "orderer", "peer", "network"];
 
 /// Rooms further left that are closed all the same, with the one door that is open, if any.
-const CLOSED: [(&str, &str, &[&str]); 4] = [
+const CLOSED: [(&str, &str, &[&str]); 6] = [
     ("peer", "orderer", &["orderer/blocks"]), // a block is a thing an orderer makes and a peer reads
     ("peer", "sdk", &[]),                     // clients speak to a peer over the wire
+    ("peer", "portal", &[]),
     ("orderer", "sdk", &[]),
+    ("orderer", "portal", &[]),
     ("orderer", "chaincode", &[]),
 ];
 

@@ -24,19 +24,19 @@ use super::{Caller, TlsSource, addresses::Addresses};
 
 /// What a listener grants to those whom it does not know.
 #[derive(Clone, Copy, Debug)]
-struct Bounds {
+pub struct Bounds {
     /// Connections that are served at once; further ones wait.
-    connections: usize,
+    pub connections: usize,
     /// How many of them one address may hold; further ones are closed.
-    per_address: usize,
+    pub per_address: usize,
     /// How long a TLS handshake or a request's header may take.
-    header: Duration,
+    pub header: Duration,
     /// How long a request's body may take from the header on, whatever its size.
-    body: Duration,
+    pub body: Duration,
     /// How long a connection is kept before it is told to end with the request at work.
-    life: Duration,
+    pub life: Duration,
     /// How long that request may take then, its answer's reading included.
-    farewell: Duration,
+    pub farewell: Duration,
 }
 
 /// The unit (OU) of administrators' certificates, to the letter, as MSPs with node OUs have it.
@@ -56,7 +56,8 @@ pub async fn serve(listener: TcpListener, tls: Option<TlsSource>, routes: Router
     serve_within(BOUNDS, listener, tls, routes).await;
 }
 
-async fn serve_within(
+/// The same within other bounds. A request knows the address that it comes from, as an extension.
+pub async fn serve_within(
     bounds: Bounds,
     listener: TcpListener,
     tls: Option<TlsSource>,
@@ -81,6 +82,7 @@ async fn serve_within(
             continue;
         };
         let tls = tls.as_ref().map(|in_force| in_force());
+        let _ = stream.set_nodelay(true);
         let routes = routes.clone();
         connections.spawn(async move {
             connection(bounds, stream, address, tls, routes).await;
@@ -97,14 +99,14 @@ async fn connection(
     routes: Router,
 ) {
     let ended = match tls {
-        None => requests(bounds, stream, Caller::Unknown, routes).await,
+        None => requests(bounds, stream, (Caller::Unknown, address), routes).await,
         Some(config) => {
             let acceptor = tokio_rustls::TlsAcceptor::from(config);
             match timeout(bounds.header, acceptor.accept(stream)).await {
                 Ok(Ok(stream)) => {
                     let shown = stream.get_ref().1.peer_certificates();
                     let caller = shown.map_or(Caller::Anonymous, caller_of);
-                    requests(bounds, stream, caller, routes).await
+                    requests(bounds, stream, (caller, address), routes).await
                 }
                 Ok(Err(error)) => {
                     tracing::info!(%address, %error, "operations handshake failed");
@@ -123,7 +125,7 @@ async fn connection(
 async fn requests(
     bounds: Bounds,
     stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
-    caller: Caller,
+    caller: (Caller, SocketAddr),
     routes: Router,
 ) -> hyper::Result<()> {
     let mut http = hyper::server::conn::http1::Builder::new();
@@ -151,12 +153,13 @@ fn caller_of(shown: &[rustls::pki_types::CertificateDer<'_>]) -> Caller {
 fn answering(
     patience: Duration,
     routes: Router,
-    caller: Caller,
+    (caller, address): (Caller, SocketAddr),
 ) -> impl Fn(hyper::Request<hyper::body::Incoming>) -> Answering {
     move |request| {
         let deadline = Instant::now() + patience;
         let mut request = request.map(|body| until(deadline, Body::new(body)));
         request.extensions_mut().insert(caller);
+        request.extensions_mut().insert(address);
         let routes = routes.clone();
         Box::pin(async move { Ok(routes.oneshot(request).await.into_response()) })
     }

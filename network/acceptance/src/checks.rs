@@ -47,6 +47,7 @@ mod osnadmin;
 mod osnadmin_cryptogen;
 mod outside;
 mod outside_cases;
+mod portal;
 mod privacy;
 mod private_data;
 mod rapidcare;
@@ -122,6 +123,7 @@ pub(super) fn all() -> Vec<Check> {
         watch::CHECKS,
         hosts::CHECKS,
         privacy::CHECKS,
+        portal::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

@@ -54,13 +54,19 @@ pub(super) fn two(file: &NetworkFile, host: &str, node: &str) -> Outcome<(String
     Ok((format!("{host}:{first}"), format!("{host}:{second}")))
 }
 
+/// One, on this machine, for what is no node.
+pub(crate) fn free_address(file: &NetworkFile, name: &str) -> Outcome<std::net::SocketAddr> {
+    let host = std::net::Ipv4Addr::LOCALHOST;
+    Ok((host, Chooser::beside(file).free_on(&host.to_string(), name)?).into())
+}
+
 /// Whether somebody listens on `address`.
 pub(super) fn is_taken(address: &str) -> bool {
     bind(address).is_err_and(|error| error.kind() == ErrorKind::AddrInUse)
 }
 
 /// Fails if `node` cannot listen on `address`; `remedy` is what helps beside stopping who does.
-pub(super) fn check_free<R: std::fmt::Display>(
+pub(crate) fn check_free<R: std::fmt::Display>(
     node: &str,
     address: &str,
     remedy: impl FnOnce() -> R,

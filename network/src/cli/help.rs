@@ -6,7 +6,7 @@ use clap::Command;
 
 /// Every command that is shown, in the order in which a newcomer meets them.
 const GROUPS: [(&str, &[&str]); 4] = [
-    ("Start", &["demo", "network"]),
+    ("Start", &["demo", "network", "portal"]),
     (
         "Operate",
         &[

@@ -235,6 +235,8 @@ codes! {
     NoEntry = "CR-AUD-002", NotFound;
     /// Peers of fewer than two organisations sign what a proof says.
     FewWitnesses = "CR-AUD-003", Failed;
+    /// A portal does not serve the pages of this program.
+    PortalFiles = "CR-POR-008", Failed;
     /// The vault did not take or hand out a record or a key wrap.
     Vault = "CR-VLT-001", Failed;
     /// A record could not be encrypted or opened.

@@ -143,6 +143,11 @@ impl Wallet {
         })
     }
 
+    /// Its present encryption key, then the one before.
+    pub fn keys(&self) -> impl Iterator<Item = &EncryptionKey> {
+        std::iter::once(&self.encryption).chain(&self.former)
+    }
+
     /// Whether this is its present key.
     pub(crate) fn has(&self, key: &EncryptionKey) -> bool {
         self.encryption.public() == key.public()

@@ -26,6 +26,9 @@ impl Down {
         let file = dir.read()?;
         let named =
             self.nodes.iter().map(|name| file.own_node(name)).collect::<Outcome<Vec<_>>>()?;
+        if named.is_empty() {
+            crate::portals::stop(&dir)?;
+        }
         let stopped =
             if named.is_empty() { bringup::stop(&file)? } else { bringup::stop_nodes(&named)? };
         let value = json!({"schema": "carecord.down/v1", "stopped": stopped});

@@ -14,9 +14,13 @@ use crate::codes::Code;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
+use crate::portals::{self, Home};
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile};
 use crate::topology::Topology;
+
+/// The organisation of the demonstration network that has a portal.
+const DEMO_PORTAL: &str = "HospitalA";
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Up {
@@ -67,7 +71,7 @@ impl Up {
         };
         let unserved = brought_up.await.inspect_err(|_| tell_running(&file, output))?;
         let file = dir.read()?;
-        show(&dir, &file, begun.elapsed(), output);
+        show(&dir, &file, begun, output);
         if self.detach {
             return all_served(&unserved);
         }
@@ -78,7 +82,7 @@ impl Up {
                 channel.failure.cause()
             ));
         }
-        stay(&file, output).await
+        stay(&dir, &file, output).await
     }
 
     /// A host starts its own nodes, and says who else is missing: they will find each other.
@@ -108,11 +112,11 @@ impl Up {
                 }
             }
         }
-        show(dir, file, begun.elapsed(), output);
+        show(dir, file, begun, output);
         if let Some(lack) = host::lack_of_orderers(&session).await {
             output.note(&format!("waiting: {lack}"));
         }
-        if self.detach { Ok(()) } else { stay(file, output).await }
+        if self.detach { Ok(()) } else { stay(dir, file, output).await }
     }
 
     fn moved(
@@ -162,15 +166,19 @@ impl Up {
             return dir.read();
         }
         let file = bringup::init(dir, &topology, &text, output)?;
+        if self.demo {
+            Home::add((dir, &file), DEMO_PORTAL, &file.channel(None)?.name, None)?;
+        }
         output.note(&format!("{} is a new network in {}", file.name, dir.root().display()));
         Ok(file)
     }
 }
 
-async fn stay(file: &NetworkFile, output: Output) -> Outcome<()> {
+async fn stay(dir: &NetworkDir, file: &NetworkFile, output: Output) -> Outcome<()> {
     output.note("Ctrl-C stops the network; its data stays.");
     wait_for_interrupt().await?;
     let step = output.step("stop");
+    portals::stop(dir)?;
     let stopped = bringup::stop(file)?;
     step.done(&format!("{stopped} nodes"));
     Ok(())
@@ -211,7 +219,37 @@ fn refuse_second_start(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
         .hint("`carecord network status` shows it, `carecord network down` stops it"))
 }
 
-fn show(dir: &NetworkDir, file: &NetworkFile, took: Duration, output: Output) {
+/// Starts the portals; answers the addresses of those that serve. The network is up without them.
+fn with_portals(dir: &NetworkDir, output: Output) -> Vec<String> {
+    let started = |home: &Home| match home.start().and_then(|()| home.config()) {
+        Ok(config) => Some(config.url()),
+        Err(failure) => {
+            output.note(&format!("the portal of {} does not run: {failure}", home.organisation));
+            None
+        }
+    };
+    Home::all(dir).iter().filter_map(started).collect()
+}
+
+/// Where to look, and how to sign in as a patient, a doctor and an operator.
+fn ways_in(dir: &NetworkDir, file: &NetworkFile, portals: &[String]) -> String {
+    let Some(home) = Home::all(dir).into_iter().next().filter(|_| !portals.is_empty()) else {
+        return String::new();
+    };
+    let own = || file.users.iter().filter(|user| user.organisation == home.organisation);
+    let with = |role| own().find(|user| user.role.as_deref() == Some(role));
+    let users =
+        [with(PATIENT), with("practitioner"), own().find(|user| user.admin)].into_iter().flatten();
+    let root = dir.root().display();
+    let lines = users.map(|user| {
+        format!("\n      carecord portal open --dir {root} --as {}", file.full_name(user))
+    });
+    format!("\nportal: {}   (sign up there, or get a link that signs you in)", portals.join(", "))
+        + &lines.collect::<String>()
+}
+
+fn show(dir: &NetworkDir, file: &NetworkFile, begun: Instant, output: Output) {
+    let (portals, took) = (with_portals(dir, output), begun.elapsed());
     let value = json!({
         "schema": "carecord.up/v1",
         "dir": dir.root(),
@@ -220,6 +258,7 @@ fn show(dir: &NetworkDir, file: &NetworkFile, took: Duration, output: Output) {
         "nodes": file.nodes,
         "channels": file.channels,
         "chaincodes": file.chaincodes,
+        "portals": portals,
     });
     output.result(&value, || {
         let rows = file.nodes.iter().map(|node| {
@@ -236,10 +275,11 @@ fn show(dir: &NetworkDir, file: &NetworkFile, took: Duration, output: Output) {
             file.users.iter().filter(|user| !user.admin).map(|user| user.name.as_str()).collect();
         let [first, second] = next_steps(dir, file);
         format!(
-            "{nodes}\n\nup in {:.1} s; everything is in {}\npeople: {}\nnext: {first}\n      {second}",
+            "{nodes}\n\nup in {:.1} s; everything is in {}\npeople: {}\nnext: {first}\n      {second}{}",
             took.as_secs_f64(),
             dir.root().display(),
-            users.join(", ")
+            users.join(", "),
+            ways_in(dir, file, &portals)
         )
     });
 }

@@ -1,0 +1,86 @@
+//! Group `portal`: a real Chromium against a real network. The scripts lie in `portal/checks`, and end with a line of JSON.
+
+use std::time::Duration;
+
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
+use serde::Deserialize;
+
+use crate::program::Program;
+use crate::suite::{self, Suite, sources};
+use crate::{Check, Context, Finding};
+
+const PATIENCE: Duration = Duration::from_secs(1_800);
+const VECTORS: &[Suite<'static>] = &[Suite {
+    package: "carecord-sdk",
+    target: "javascript",
+    names: &["javascript"],
+    tests_min: 1,
+}];
+
+pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: "portal-patient",
+        group: "portal",
+        goal: "sign up, find, read, hide, let a doctor read, see him look, end it, see him refused; again on a second browser; under 5 s of waiting",
+        work: |it| Box::pin(script(it, "patient")),
+    },
+    Check {
+        name: "portal-roles",
+        group: "portal",
+        goal: "by clicks: a visit paid by the minute, a refund, a referral, an emergency, messages, a flagged claim, a study, admission, a mandate, the explorer",
+        work: |it| Box::pin(script(it, "roles")),
+    },
+    Check {
+        name: "portal-blind",
+        group: "portal",
+        goal: "no title, patient's name, message, word or key in the portal's memory, on any disk or in a log; no request to another host",
+        work: |it| Box::pin(script(it, "blind")),
+    },
+    Check {
+        name: "js-vectors",
+        group: "portal",
+        goal: "1,000 random cases of every format between Rust and JavaScript, both ways; the published vectors of HPKE and BIP-39",
+        work: |it| Box::pin(vectors(it)),
+    },
+    Check {
+        name: "portal-judges",
+        group: "portal",
+        goal: "on every page no violation by axe and IBM's engine, no error by html-validate and vnu; no finding in the CSP; Lighthouse 95",
+        work: |it| Box::pin(script(it, "judges")),
+    },
+    Check {
+        name: "portal-load",
+        group: "portal",
+        goal: "200 people sign up and read at once: no error, p95 under 1 s, bounded memory; of 2,000 at once each is served or told busy",
+        work: |it| Box::pin(script(it, "load")),
+    },
+];
+
+#[derive(Deserialize)]
+struct Verdict {
+    figure: String,
+    wrong: Vec<String>,
+}
+
+async fn script(context: &Context, name: &str) -> Outcome<Finding> {
+    let run = Program::new(sources().join("scripts/javascript.sh"))
+        .args(["check", name])
+        .env("CARECORD_BIN", &context.binary)
+        .env("CARECORD_SHOTS", context.reports.join("portal"));
+    let said = run.succeed(PATIENCE).await?;
+    let Verdict { figure, wrong } =
+        serde_json::from_str(said.out.lines().last().unwrap_or_default())
+            .map_err(|_| Failure::new(Code::Short, said.last_words()))?;
+    let finding = Finding::new(figure, wrong.is_empty());
+    Ok(wrong.into_iter().fold(finding, Finding::remark))
+}
+
+async fn vectors(context: &Context) -> Outcome<Finding> {
+    let between = suite::run(context, VECTORS, &[]).await?;
+    let published = Program::new("node")
+        .args(["--test", "sdk/javascript/test/published.test.js"])
+        .within(&sources());
+    published.succeed(PATIENCE).await?;
+    Ok(Finding { figure: format!("{}; the published vectors hold", between.figure), ..between })
+}

@@ -1,0 +1,135 @@
+//! `carecord portal`.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use carecord_monitoring::{Registry, logging};
+use carecord_portal::http::Url;
+use carecord_portal::{files, handover};
+use clap::Subcommand;
+use serde_json::json;
+
+use super::in_runtime;
+use super::target::{Caller, Chain, Folder};
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::output::Output;
+use crate::portals::Home;
+use crate::state::NetworkDir;
+use crate::{chain, people};
+
+#[derive(Debug, Subcommand)]
+pub(super) enum Portal {
+    /// Give an organisation a portal and start it; from then on `network up` and `down` start and stop it.
+    Add {
+        #[command(flatten)]
+        chain: Chain,
+        /// Whose it is.
+        organisation: String,
+        /// Where it listens; a free port of this machine if not named.
+        #[arg(long, value_name = "IP:PORT")]
+        listen: Option<SocketAddr>,
+    },
+    /// Run an organisation's portal in the foreground.
+    Run {
+        #[command(flatten)]
+        folder: Folder,
+        /// Whose it is.
+        organisation: String,
+    },
+    /// Print a link that signs a browser of this machine in as a user of the folder; it serves once, for five minutes.
+    Open(Caller),
+    /// Check that a portal serves the pages of this program, byte for byte.
+    Verify {
+        /// Its address, such as https://portal.hospital.example.
+        url: String,
+        /// The CA of its certificate, if not one of the system's.
+        #[arg(long, value_name = "FILE")]
+        ca: Option<PathBuf>,
+    },
+}
+
+impl Portal {
+    pub(super) fn run(self, output: Output) -> Outcome<()> {
+        match self {
+            Self::Add { chain, organisation, listen } => add(&chain, &organisation, listen, output),
+            Self::Run { folder, organisation } => run(&folder, &organisation),
+            Self::Open(caller) => in_runtime(open(&caller, output)),
+            Self::Verify { url, ca } => verify(&url, ca, output),
+        }
+    }
+}
+
+fn add(
+    chain: &Chain,
+    organisation: &str,
+    listen: Option<SocketAddr>,
+    output: Output,
+) -> Outcome<()> {
+    let session = chain.open()?;
+    let home =
+        Home::add((session.dir(), session.file()), organisation, chain.channel(&session)?, listen)?;
+    home.start()?;
+    let url = home.config()?.url();
+    let value = json!({"schema": "carecord.portal/v1", "url": url, "folder": home.path()});
+    output.result(&value, || format!("the portal of {organisation} is at {url}"));
+    Ok(())
+}
+
+fn run(folder: &Folder, organisation: &str) -> Outcome<()> {
+    let mut homes = Home::all(&NetworkDir::new(&folder.dir)?).into_iter();
+    let home =
+        homes.find(|home| home.organisation == organisation).ok_or_else(|| none(organisation))?;
+    let failed = |cause: String| Failure::new(Code::NodeConfig, cause);
+    logging::init("info", logging::Format::Text, &Registry::new())
+        .map_err(|it| failed(it.to_string()))?;
+    tokio::runtime::Runtime::new().map_err(|it| failed(it.to_string()))?.block_on(home.serve())
+}
+
+/// At the portal of the user's organisation; any other one relays for them, too.
+async fn open(caller: &Caller, output: Output) -> Outcome<()> {
+    let session = caller.chain.open()?;
+    let user = session.file().user(&caller.user)?;
+    let homes = Home::all(session.dir());
+    let own = homes.iter().find(|home| home.organisation == user.organisation);
+    let home = own.or_else(|| homes.first()).ok_or_else(|| none(&user.organisation))?;
+    let config = home.config()?;
+    if people::health_role(user).is_ok() {
+        people::register_organisations(&session, &config.channel, &user.organisation).await?;
+        chain::settle(&session, &config.channel).await?;
+    }
+    if people::is_person(user) {
+        people::register(&session, &config.channel, &[user])
+            .await
+            .into_iter()
+            .collect::<Outcome<()>>()?;
+    }
+    home.start()?;
+    let link = handover::leave(&home.path(), &config, user)?;
+    output.result(&json!({"schema": "carecord.link/v1", "link": link}), || link.clone());
+    Ok(())
+}
+
+fn verify(url: &str, ca: Option<PathBuf>, output: Output) -> Outcome<()> {
+    let mut others = Vec::new();
+    for (path, text) in files::ALL {
+        let address = format!("{}{path}", url.trim_end_matches('/'));
+        let served = Url::parse(&address).and_then(|it| it.ask(ca.as_deref(), None));
+        let served = served.map_err(|error| Failure::new(Code::PortalFiles, error).at(&address))?;
+        others.extend((!files::is_served(text, &served)).then_some(*path));
+    }
+    if !others.is_empty() {
+        let cause = format!("these are not the files of this program: {}", others.join(", "));
+        return Err(Failure::new(Code::PortalFiles, cause)
+            .at(url)
+            .hint("verify with the version that the portal runs"));
+    }
+    let value = json!({"schema": "carecord.portal-files/v1", "files": files::ALL.len()});
+    output.result(&value, || format!("all {} files are those of this program", files::ALL.len()));
+    Ok(())
+}
+
+fn none(organisation: &str) -> Failure {
+    Failure::new(Code::Unknown, format!("{organisation} has no portal in this folder"))
+        .hint(format!("`carecord portal add {organisation}` makes one"))
+}

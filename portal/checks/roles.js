@@ -1,0 +1,6 @@
+// portal-roles
+
+import { check } from "./stage.js";
+import { days } from "./stories/roles.js";
+
+await check(async (stage) => `${await days(stage)} days by clicks`);

@@ -1,0 +1,163 @@
+// A demonstration network, a Chromium, and people in front of it. A check ends with one line of JSON.
+
+import { execFileSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
+import { chromium } from "playwright-core";
+import { network } from "../../sdk/javascript/test/network.js";
+
+export const CHROMIUM = process.env.CHROME_PATH ?? `${execFileSync("sh", ["-c", "command -v chromium"])}`.trim();
+export const QUIET = [
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+  "--disable-quic",
+];
+const SHOTS = process.env.CARECORD_SHOTS ?? "portal-shots";
+const [WIDE, NARROW] = [
+  { width: 1280, height: 800 },
+  { width: 320, height: 640 },
+];
+
+/** `work` answers the figure, and notes in `stage.wrong` what is not as it should be. */
+export async function check(work) {
+  mkdirSync(SHOTS, { recursive: true });
+  const browser = await chromium.launch({ executablePath: CHROMIUM, args: QUIET });
+  const stage = new Stage(await network("doctor-a", "doctor-b"), browser);
+  let figure = "broken off";
+  try {
+    figure = await work(stage);
+  } catch (error) {
+    stage.wrong.push(`${error.stack}`.slice(0, 900));
+    await stage.last?.page.screenshot({ path: `${SHOTS}/broken-off.png`, fullPage: true });
+  } finally {
+    await browser.close();
+    await stage.net.down();
+  }
+  console.log(JSON.stringify({ figure, wrong: [...new Set(stage.wrong)] }));
+}
+
+class Stage {
+  wrong = [];
+  /** What nobody but its readers may learn. */
+  secrets = [];
+  requests = 0;
+  /** Called for each page that is shown, in each of its looks. */
+  judge = async () => {};
+
+  constructor(net, browser) {
+    Object.assign(this, { net, browser });
+  }
+
+  secret(text) {
+    this.secrets.push(text);
+    return text;
+  }
+
+  /** Somebody at a browser of their own; a user of the folder comes by their link. */
+  async visitor(user, options) {
+    const context = await this.browser.newContext({ viewport: WIDE, locale: "en-GB", ...options });
+    context.setDefaultTimeout(20_000);
+    context.on("request", (request) => {
+      this.requests++;
+      if (new URL(request.url()).origin !== this.net.url) this.wrong.push(`a request went to ${request.url()}`);
+    });
+    await context.addInitScript(stopwatch);
+    const visitor = await this.tab(context);
+    await visitor.page.goto(user ? (await this.net.run("portal", "open", "--as", user)).link : this.net.url);
+    await visitor.page.locator(user ? "nav" : "h1").waitFor();
+    return visitor.settled();
+  }
+
+  async tab(context) {
+    const page = await context.newPage();
+    page.on("pageerror", (error) => this.wrong.push(`a page threw: ${error.message}`));
+    page.on("console", (line) => /Content Security Policy|Trusted/.test(line.text()) && this.wrong.push(line.text()));
+    page.on("dialog", (dialog) => {
+      if (dialog.type() === "alert") this.wrong.push("a script ran");
+      return dialog.accept();
+    });
+    return new Visitor(this, page);
+  }
+}
+
+class Visitor {
+  constructor(stage, page) {
+    Object.assign(this, { stage, page });
+  }
+
+  async settled() {
+    this.stage.last = this;
+    await this.page.evaluate(() => window.settled());
+    return this;
+  }
+
+  /** A link or a button; `beside` is a text of its row. */
+  async click(name, beside) {
+    const within = beside ? this.page.locator("li", { hasText: beside }).first() : this.page;
+    const named = (role) => within.getByRole(role, { name, exact: true });
+    this.stage.last = this;
+    await named("button").or(named("link")).first().click();
+    return this.settled();
+  }
+
+  unfold = (title) => this.page.locator("summary", { hasText: title }).first().click();
+
+  async fill(fields) {
+    for (const [name, value] of Object.entries(fields)) {
+      const field = this.page.locator(`[name="${name}"]`).filter({ visible: true }).first();
+      if (typeof value === "boolean") await field.setChecked(value);
+      else if (value.buffer) await field.setInputFiles(value);
+      else await (value.label ? field.selectOption(value) : field.fill(value));
+    }
+  }
+
+  async sees(...texts) {
+    this.stage.last = this;
+    for (const text of texts) await this.page.getByText(text).filter({ visible: true }).first().waitFor();
+  }
+
+  async misses(text) {
+    if (await this.page.getByText(text).count()) throw new Error(`the page shows ${text}`);
+  }
+
+  async go(address) {
+    await this.page.evaluate((hash) => {
+      history.pushState(null, "", hash);
+      dispatchEvent(new Event("hashchange"));
+    }, address);
+    return this.settled();
+  }
+
+  /** Milliseconds in which the pages were at work. */
+  waited = () => this.page.evaluate(() => Number(sessionStorage.waited));
+
+  /** Wide and light, narrow and dark. */
+  async shot(name) {
+    for (const [look, size, colorScheme] of [
+      ["narrow", NARROW, "dark"],
+      ["wide", WIDE, "light"],
+    ]) {
+      await this.page.setViewportSize(size);
+      await this.page.emulateMedia({ colorScheme });
+      await this.page.screenshot({ path: `${SHOTS}/${name}-${look}.png`, fullPage: true, caret: "initial" });
+      if (await this.page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
+        this.stage.wrong.push(`${name} is too wide`);
+      await this.stage.judge(this.page, `${name}-${look}`);
+    }
+  }
+}
+
+/** In the page: it is at work from its start until it is shown, and while its main part or a button says so. */
+function stopwatch() {
+  const isIdle = () => document.querySelector("main[aria-busy=false]") && !document.querySelector("[aria-disabled]");
+  let since = 0;
+  new MutationObserver(() => {
+    if (isIdle() && since !== undefined)
+      sessionStorage.waited = Number(sessionStorage.waited ?? 0) + performance.now() - since;
+    since = isIdle() ? undefined : (since ?? performance.now());
+  }).observe(document, { subtree: true, attributes: true, childList: true });
+  window.settled = async () => {
+    do await new Promise((later) => setTimeout(later, 20));
+    while (!isIdle());
+  };
+}

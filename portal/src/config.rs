@@ -1,0 +1,113 @@
+//! `portal.toml`.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::state::{read_text, replace_file};
+use serde::{Deserialize, Serialize};
+
+const CODES_A_DAY: usize = 2_000;
+
+/// What an operator says of a portal.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Config {
+    /// Whose it is.
+    pub organisation: String,
+    /// On which channel its people are.
+    pub channel: String,
+    /// Where it listens.
+    pub listen: SocketAddr,
+    /// Whether a proxy before it ends TLS, and names the visitor last in `X-Forwarded-For`.
+    #[serde(default)]
+    pub behind_proxy: bool,
+    /// Where a one-time code is sent, as `POST {"to", "code"}`. Without it they stand on a page that only this machine sees.
+    pub code_hook: Option<String>,
+    /// The CA of an `https` hook, if not one of the system's.
+    pub code_hook_ca: Option<PathBuf>,
+    /// Most one-time codes on a day, to all numbers together.
+    #[serde(default = "codes_a_day")]
+    pub codes_a_day: usize,
+    /// Contacts of the folder who are staff of other organisations: members see their names.
+    #[serde(default)]
+    pub colleagues: Vec<String>,
+    /// Its own certificate.
+    pub tls: Option<Tls>,
+}
+
+/// A certificate that browsers trust, and its key; PEM.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Tls {
+    /// With the chain above it.
+    pub certificate: PathBuf,
+    /// Its key.
+    pub key: PathBuf,
+}
+
+impl Config {
+    /// Of a portal for trying out.
+    pub fn new(organisation: &str, channel: &str, listen: SocketAddr) -> Self {
+        Self {
+            organisation: organisation.to_owned(),
+            channel: channel.to_owned(),
+            listen,
+            behind_proxy: false,
+            code_hook: None,
+            code_hook_ca: None,
+            codes_a_day: CODES_A_DAY,
+            colleagues: Vec::new(),
+            tls: None,
+        }
+    }
+
+    /// Reads it.
+    pub fn load(path: &Path) -> Outcome<Self> {
+        let wrong = |cause: String| Failure::new(Code::NodeConfig, cause).at(path.display());
+        let config: Self = toml::from_str(&read_text(path)?).map_err(|it| wrong(it.to_string()))?;
+        if let Some(Err(error)) = config.code_hook.as_deref().map(crate::http::Url::parse) {
+            return Err(wrong(format!("code_hook: {error}")));
+        }
+        if config.tls.is_none() && !config.behind_proxy && !config.listen.ip().is_loopback() {
+            return Err(wrong("browsers of other machines make keys only under TLS".to_owned())
+                .hint("give it a [tls] section, or set behind_proxy"));
+        }
+        Ok(config)
+    }
+
+    /// Writes it.
+    pub fn save(&self, path: &Path) -> Outcome<()> {
+        replace_file(path, toml::to_string(self).expect("it is plain data").as_bytes())
+    }
+
+    /// Where a browser of this machine finds it.
+    pub fn url(&self) -> String {
+        let scheme = if self.tls.is_some() { "https" } else { "http" };
+        match self.listen.ip().is_unspecified() {
+            true => format!("{scheme}://localhost:{}", self.listen.port()),
+            false => format!("{scheme}://{}", self.listen),
+        }
+    }
+}
+
+fn codes_a_day() -> usize {
+    CODES_A_DAY
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_portal_without_tls_listens_on_this_machine_only() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let loaded = |listen: &str| {
+            Config::new("A", "care", listen.parse().unwrap()).save(file.path()).unwrap();
+            Config::load(file.path())
+        };
+        assert_eq!(loaded("127.0.0.1:8080").unwrap().url(), "http://127.0.0.1:8080");
+        assert!(loaded("0.0.0.0:8080").unwrap_err().cause().contains("only under TLS"));
+    }
+}

@@ -1,0 +1,104 @@
+//! The pages and modules, which are part of the program.
+
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::sync::{LazyLock, OnceLock};
+
+use axum::http::{HeaderMap, HeaderValue, StatusCode, Uri, header};
+use axum::response::{Html, IntoResponse, Response};
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use sha2::{Digest, Sha256};
+
+/// Each file's path and text.
+pub const ALL: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
+
+const TYPES: [(&str, &str); 5] = [
+    (".js", "text/javascript; charset=utf-8"),
+    (".css", "text/css; charset=utf-8"),
+    (".json", "application/json"),
+    (".webmanifest", "application/manifest+json"),
+    (".svg", "image/svg+xml"),
+];
+
+/// What stands in the first page where each answer has a nonce of its own.
+const ONCE: &str = r#"nonce="once""#;
+
+/// No script runs but those that are named and what they import; no text becomes markup; no other host is asked.
+pub(crate) fn policy(scripts: &str) -> HeaderValue {
+    let policy = format!(
+        "default-src 'none'; script-src '{scripts}'; style-src 'self'; img-src 'self' blob:; connect-src 'self'; \
+         manifest-src 'self'; worker-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; \
+         frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker"
+    );
+    policy.parse().expect("it is ASCII")
+}
+
+/// Whether a portal has served this text; the nonce of a first page is its own.
+pub fn is_served(text: &str, served: &[u8]) -> bool {
+    let Some((before, after)) = text.split_once(ONCE) else { return text.as_bytes() == served };
+    let nonce = std::str::from_utf8(served).ok().and_then(|it| {
+        it.strip_prefix(before)?.strip_suffix(after)?.strip_prefix("nonce=\"")?.strip_suffix('"')
+    });
+    nonce.is_some_and(|nonce| nonce.bytes().all(|it| it.is_ascii_hexdigit()))
+}
+
+static FILES: LazyLock<BTreeMap<&str, File>> =
+    LazyLock::new(|| ALL.iter().map(|(path, text)| (*path, File::new(path, text))).collect());
+
+struct File {
+    text: &'static str,
+    kind: &'static str,
+    tag: String,
+    packed: OnceLock<Option<Vec<u8>>>,
+}
+
+impl File {
+    fn new(path: &str, text: &'static str) -> Self {
+        let kind =
+            TYPES.iter().find(|(end, _)| path.ends_with(end)).map_or("text/plain", |it| it.1);
+        let tag = format!("W/\"{}\"", hex::encode(&Sha256::digest(text)[..16]));
+        Self { text, kind, tag, packed: OnceLock::new() }
+    }
+
+    fn packed(&self) -> Option<&[u8]> {
+        let pack = || {
+            let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
+            encoder.write_all(self.text.as_bytes()).and_then(|()| encoder.finish()).ok()
+        };
+        self.packed.get_or_init(pack).as_deref()
+    }
+}
+
+/// Those into which the pages are translated.
+pub(crate) fn languages() -> Vec<&'static str> {
+    ALL.iter().filter_map(|(path, _)| path.strip_prefix("/texts/")?.strip_suffix(".json")).collect()
+}
+
+pub(crate) async fn serve(uri: Uri, asked: HeaderMap) -> Response {
+    let Some(file) = FILES.get(uri.path()) else {
+        return (StatusCode::NOT_FOUND, "There is no such page.").into_response();
+    };
+    if uri.path() == "/" {
+        let nonce = crate::codes::reference();
+        let policy = [(header::CONTENT_SECURITY_POLICY, policy(&format!("nonce-{nonce}")))];
+        return (policy, Html(file.text.replace(ONCE, &format!("nonce=\"{nonce}\""))))
+            .into_response();
+    }
+    let says = |name, word: &str| {
+        asked.get(name).and_then(|it| it.to_str().ok()).is_some_and(|it| it.contains(word))
+    };
+    let headers = [
+        (header::CONTENT_TYPE, file.kind),
+        (header::ETAG, &file.tag),
+        (header::CACHE_CONTROL, "no-cache"),
+        (header::VARY, "accept-encoding"),
+    ];
+    if says(header::IF_NONE_MATCH, &file.tag) {
+        return (StatusCode::NOT_MODIFIED, headers).into_response();
+    }
+    match says(header::ACCEPT_ENCODING, "gzip").then(|| file.packed()).flatten() {
+        Some(packed) => (headers, [(header::CONTENT_ENCODING, "gzip")], packed).into_response(),
+        None => (headers, file.text).into_response(),
+    }
+}

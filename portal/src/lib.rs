@@ -1,0 +1,124 @@
+//! One organisation's portal. Keys stay in the browser: it serves the pages, relays signed bytes to the peers, and lets people join.
+//!
+//! ```text
+//! browser ─▶ files            the pages and the JavaScript SDK
+//!         ─▶ relay ─▶ peers   gateways and vaults, as for every other client
+//!         ─▶ onboarding ─▶ codes, members ─▶ Organisation: certificate, registration
+//!         ─▶ desk             names for ids; the registrar's and the operator's questions
+//! ```
+//!
+//! Place in the flow: between the SDK and the orderer; `network` gives it an [`Organisation`] and a listener.
+
+mod codes;
+mod config;
+mod desk;
+pub mod files;
+mod folder;
+pub mod handover;
+pub mod http;
+mod limits;
+mod members;
+mod onboarding;
+mod refusal;
+mod relay;
+mod signed;
+mod visitor;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::DefaultBodyLimit;
+use axum::middleware::from_fn;
+use axum::routing::{get, post};
+use carecord_client::error::Outcome;
+use carecord_client::session::Session;
+use carecord_health::ids::{Id, KeyHash};
+use carecord_health::vocabulary::Role;
+use parking_lot::Mutex;
+use tokio::sync::Semaphore;
+
+pub use config::{Config, Tls};
+pub use limits::CONNECTIONS;
+
+/// What only the organisation can do. Calls may block.
+pub trait Organisation: Send + Sync + 'static {
+    /// The roles that it gives.
+    fn roles(&self, session: &Session) -> Outcome<Vec<Role>>;
+    /// A certificate for somebody's key, PEM, and until when it holds; a patient's has no name.
+    fn certify(&self, session: &Session, spki: &[u8], role: Role) -> Outcome<(String, i64)>;
+    /// Enters a patient on the ledger, unless they are.
+    fn enter(&self, session: &Session, id: &Id, key: &KeyHash) -> Outcome<()>;
+    /// How its nodes and certificates fare.
+    fn status(&self, session: &Session) -> Outcome<serde_json::Value>;
+}
+
+/// A portal at work.
+pub struct Portal {
+    config: Config,
+    /// Its own folder.
+    home: PathBuf,
+    folder: folder::Folder,
+    organisation: Box<dyn Organisation>,
+    members: members::Members,
+    codes: Mutex<codes::Codes>,
+    outbox: Mutex<onboarding::Outbox>,
+    relayed: relay::Places,
+    /// For what blocks.
+    work: Semaphore,
+}
+
+impl Portal {
+    /// The portal whose own folder is `home`, in the network's folder `dir`.
+    pub fn open(
+        dir: &Path,
+        home: &Path,
+        config: Config,
+        organisation: impl Organisation,
+    ) -> Outcome<Self> {
+        Ok(Self {
+            folder: folder::Folder::open(dir, &config)?,
+            members: members::Members::open(home)?,
+            codes: Mutex::new(codes::Codes::new(config.codes_a_day)),
+            home: home.to_owned(),
+            organisation: Box::new(organisation),
+            outbox: Mutex::default(),
+            relayed: relay::Places::new(),
+            work: Semaphore::new(limits::WORK),
+            config,
+        })
+    }
+
+    /// All that it answers.
+    pub fn routes(self) -> Router {
+        Router::new()
+            .route("/api/network", get(desk::network))
+            .route("/api/outbox", get(onboarding::outbox))
+            .route("/api/register", post(onboarding::register))
+            .route("/api/verify", post(onboarding::verify))
+            .route("/api/signup", post(onboarding::sign_up))
+            .route("/api/me", post(onboarding::me))
+            .route("/api/handover", post(handover::take))
+            .route("/api/directory", post(desk::directory))
+            .route("/api/applicants", post(desk::applicants))
+            .route("/api/decide", post(desk::decide))
+            .route("/api/status", post(desk::status))
+            .layer(DefaultBodyLimit::max(limits::QUESTION_BYTES))
+            .route("/relay/{organisation}/{service}/{method}", post(relay::relay))
+            .fallback(get(files::serve))
+            .layer(from_fn(visitor::guard))
+            .with_state(Arc::new(self))
+    }
+
+    /// Does what may block, unless too much of that is under way.
+    async fn at_work<T: Send + 'static>(
+        self: Arc<Self>,
+        work: impl FnOnce(&Self) -> refusal::Answer<T> + Send + 'static,
+    ) -> refusal::Answer<T> {
+        let done = tokio::task::spawn_blocking(move || {
+            let _place = self.work.try_acquire().map_err(|_| refusal::Refusal::Busy)?;
+            work(&self)
+        });
+        done.await.map_err(|_| refusal::Refusal::Broken)?
+    }
+}

@@ -1,0 +1,47 @@
+//! Every limit of a portal, named, in one place. Those of one-time codes stand with them.
+
+use std::time::Duration;
+
+use carecord_monitoring::operations::Bounds;
+
+/// Browsers open six connections each, and a hospital's all come from one address.
+pub const CONNECTIONS: Bounds = Bounds {
+    connections: 16_384,
+    per_address: 12_288,
+    header: Duration::from_secs(20),
+    body: Duration::from_secs(60),
+    life: Duration::from_secs(300),
+    farewell: Duration::from_secs(60),
+};
+/// Calls under way to the peers; a peer gives one connection 1,000 places.
+pub(crate) const RELAYED: usize = 900;
+/// Those of them in which nothing new begins: who is let in finds a place to the end.
+pub(crate) const RELAYED_TO_END: usize = 300;
+/// How long such a call waits for one.
+pub(crate) const PLACE_PATIENCE: Duration = Duration::from_secs(10);
+/// How long a gateway is given, as gRPC writes it.
+pub(crate) const GATEWAY_PATIENCE: &str = "30S";
+/// One call's request: a record of 32 MiB, sealed and in frames.
+pub(crate) const RELAYED_BYTES: usize = 33 << 20;
+/// All requests that are held at once, apart from those up to [`QUESTION_BYTES`].
+pub(crate) const HELD_BYTES: usize = 256 << 20;
+/// A question to the portal itself.
+pub(crate) const QUESTION_BYTES: usize = 16 << 10;
+/// Sign-ups and other questions that read the disk or wait for the ledger.
+pub(crate) const WORK: usize = 256;
+/// When who is turned away should come again.
+pub(crate) const COME_AGAIN_MS: u64 = 1_000;
+/// How far the time in a signed question may be off, in seconds.
+pub(crate) const SIGNED_SECONDS: u64 = 120;
+/// Families share a telephone.
+pub(crate) const ACCOUNTS_PER_NUMBER: usize = 5;
+/// Applications that wait for a registrar.
+pub(crate) const APPLICANTS: usize = 1_000;
+/// Of a member of staff's name.
+pub(crate) const NAME_LETTERS: usize = 200;
+/// A certificate that ends sooner is renewed when its owner signs in.
+pub(crate) const RENEWAL_SECONDS: i64 = 30 * 86_400;
+/// How long a link of `carecord portal open` serves.
+pub(crate) const HANDOVER: Duration = Duration::from_secs(300);
+/// How old the portal's idea of the network's folder may be.
+pub(crate) const FOLDER_AGE: Duration = Duration::from_secs(1);

@@ -1,0 +1,126 @@
+//! gRPC-Web in, gRPC out: signed bytes go to a peer as they are, and its answer comes back as it is.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+
+use axum::body::{Body, to_bytes};
+use axum::extract::{Path, State};
+use axum::http::{HeaderMap, HeaderValue, Request, header};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use futures::{StreamExt, stream};
+use http_body_util::{BodyStream, Full};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tower::ServiceExt;
+
+use crate::Portal;
+use crate::limits::{
+    GATEWAY_PATIENCE, HELD_BYTES, PLACE_PATIENCE, QUESTION_BYTES, RELAYED, RELAYED_BYTES,
+    RELAYED_TO_END,
+};
+use crate::refusal::{Answer, Refusal};
+
+/// What people's clients call; each takes only requests that are signed.
+const RELAYED_CALLS: [(&str, &[&str]); 2] = [
+    ("gateway.Gateway", &["Evaluate", "Endorse", "Submit", "CommitStatus"]),
+    (
+        "carecord.vault.Vault",
+        &["Put", "Get", "PutWraps", "ReleaseWrap", "ReleaseShare", "Chart", "Cards"],
+    ),
+];
+const BEGINNING: [&str; 3] = ["Evaluate", "Endorse", "Put"];
+const WEB: [(header::HeaderName, &str); 1] = [(header::CONTENT_TYPE, "application/grpc-web+proto")];
+const TRAILERS: u8 = 0x80;
+const UNAVAILABLE: &str = "14";
+
+pub(crate) struct Places {
+    calls: Arc<Semaphore>,
+    bytes: Semaphore,
+}
+
+impl Places {
+    pub(crate) fn new() -> Self {
+        Self { calls: Arc::new(Semaphore::new(RELAYED)), bytes: Semaphore::new(HELD_BYTES) }
+    }
+
+    async fn take(&self, method: &str) -> Answer<OwnedSemaphorePermit> {
+        if BEGINNING.contains(&method) && self.calls.available_permits() <= RELAYED_TO_END {
+            return Err(Refusal::Busy);
+        }
+        let place = tokio::time::timeout(PLACE_PATIENCE, Arc::clone(&self.calls).acquire_owned());
+        place.await.ok().and_then(Result::ok).ok_or(Refusal::Busy)
+    }
+}
+
+/// A request is whole before it takes a place: who sends slowly holds up neither the portal nor a peer.
+pub(crate) async fn relay(
+    State(portal): State<Arc<Portal>>,
+    Path((organisation, service, method)): Path<(String, String, String)>,
+    headers: HeaderMap,
+    body: Body,
+) -> Answer<Response> {
+    let is_relayed =
+        RELAYED_CALLS.iter().any(|it| it.0 == service && it.1.contains(&method.as_str()));
+    let view = portal.folder.view();
+    let peer = view.peers.get(&organisation).filter(|_| is_relayed);
+    let peer = peer.ok_or(Refusal::Malformed("no such organisation or call"))?;
+    let length = length(&headers)?;
+    let counted = if length as usize > QUESTION_BYTES { length } else { 0 };
+    let _held = portal.relayed.bytes.try_acquire_many(counted).map_err(|_| Refusal::Busy)?;
+    let body = to_bytes(body, length as usize)
+        .await
+        .map_err(|_| Refusal::Malformed("the request is cut short"))?;
+    let place = portal.relayed.take(&method).await?;
+    let mut request = Request::post(format!("/{service}/{method}"));
+    if service == RELAYED_CALLS[0].0 {
+        request = request.header("grpc-timeout", GATEWAY_PATIENCE);
+    }
+    let request = request
+        .header(header::CONTENT_TYPE, "application/grpc")
+        .header(header::TE, "trailers")
+        .body(tonic::body::Body::new(Full::new(body)))
+        .map_err(|_| Refusal::Broken)?;
+    Ok(match peer.presence.unless_silent(peer.connection.clone().oneshot(request)).await {
+        Some(Ok(answer)) => in_web_frames(answer, place),
+        _ => (WEB, unreached()).into_response(),
+    })
+}
+
+fn length(headers: &HeaderMap) -> Answer<u32> {
+    let said =
+        headers.get(header::CONTENT_LENGTH).and_then(|it| it.to_str().ok()?.parse::<u32>().ok());
+    said.filter(|length| *length as usize <= RELAYED_BYTES)
+        .ok_or(Refusal::Malformed("a request says its length, of at most 33 MiB"))
+}
+
+/// Messages as they come; headers and trailers together in a last frame.
+fn in_web_frames(answer: Response<tonic::body::Body>, place: OwnedSemaphorePermit) -> Response {
+    let (head, body) = answer.into_parts();
+    let open = Some((BodyStream::new(body), head.headers, place));
+    let frames = stream::unfold(open, |open| async {
+        let (mut body, mut headers, place) = open?;
+        match body.next().await.map(|frame| frame.map(|frame| frame.into_data())) {
+            Some(Ok(Ok(data))) => return Some((data, Some((body, headers, place)))),
+            Some(Ok(Err(other))) => headers.extend(other.into_trailers().unwrap_or_default()),
+            Some(Err(_)) => return None,
+            None => {}
+        }
+        Some((trailers(&headers), None))
+    });
+    (WEB, Body::from_stream(frames.map(Ok::<_, Infallible>))).into_response()
+}
+
+fn unreached() -> Bytes {
+    let said = [("grpc-status", UNAVAILABLE), ("grpc-message", "the peer cannot be reached")];
+    let named = said
+        .map(|(name, it)| (header::HeaderName::from_static(name), HeaderValue::from_static(it)));
+    trailers(&HeaderMap::from_iter(named))
+}
+
+fn trailers(headers: &HeaderMap) -> Bytes {
+    let lines = headers
+        .iter()
+        .map(|(name, it)| [name.as_ref(), &b":"[..], it.as_bytes(), b"\r\n"].concat());
+    let lines = Vec::from_iter(lines.flatten());
+    [&[TRAILERS], &(lines.len() as u32).to_be_bytes()[..], &lines].concat().into()
+}

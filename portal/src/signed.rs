@@ -1,0 +1,76 @@
+//! A question that somebody's key has signed. There are no sessions and no cookies.
+//!
+//! Headers `carecord-key` (SubjectPublicKeyInfo), `carecord-time` (seconds since 1970) and `carecord-signature`, over the lines
+//! `carecord-portal-v1`, the portal's MSP id, the path, the time, and the body.
+
+use std::sync::Arc;
+
+use axum::extract::{FromRequest, Request};
+use axum::http::HeaderMap;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use bytes::Bytes;
+use carecord_client::clock::now_unix_s;
+use carecord_health::ids::KeyHash;
+use carecord_health::keys::verify_signature;
+use serde::de::DeserializeOwned;
+use sha2::{Digest, Sha256};
+
+use crate::Portal;
+use crate::limits::SIGNED_SECONDS;
+use crate::refusal::{Answer, Refusal};
+
+const UNSIGNED: Refusal = Refusal::Forbidden("the question is not signed, or not now");
+
+/// A question, and the key that asks.
+pub(crate) struct Signed<T>(pub(crate) Key, pub(crate) T);
+
+/// The same from anybody.
+pub(crate) struct Plain<T>(pub(crate) T);
+
+pub(crate) struct Key {
+    pub(crate) spki: Vec<u8>,
+    pub(crate) hash: KeyHash,
+}
+
+impl<T: DeserializeOwned> FromRequest<Arc<Portal>> for Signed<T> {
+    type Rejection = Refusal;
+
+    async fn from_request(request: Request, portal: &Arc<Portal>) -> Answer<Self> {
+        let (time, spki, signature) = claimed(request.headers()).ok_or(UNSIGNED)?;
+        let (portal, path) = (&portal.folder.view().msp_id, request.uri().path());
+        let head = format!("carecord-portal-v1\n{portal}\n{path}\n{time}\n");
+        let body = body(request).await?;
+        verify_signature(&spki, &[head.as_bytes(), &body].concat(), &signature)
+            .map_err(|_| UNSIGNED)?;
+        let hash = KeyHash::new(hex::encode(Sha256::digest(&spki))).ok_or(UNSIGNED)?;
+        Ok(Self(Key { spki, hash }, read(&body)?))
+    }
+}
+
+impl<T: DeserializeOwned, S: Sync> FromRequest<S> for Plain<T> {
+    type Rejection = Refusal;
+
+    async fn from_request(request: Request, _: &S) -> Answer<Self> {
+        read(&body(request).await?).map(Self)
+    }
+}
+
+/// Time, key and signature, if the time is now.
+fn claimed(headers: &HeaderMap) -> Option<(i64, Vec<u8>, Vec<u8>)> {
+    let text = |name| headers.get(name)?.to_str().ok();
+    let bytes = |name| STANDARD.decode(text(name)?).ok();
+    let time: i64 = text("carecord-time")?.parse().ok()?;
+    let claimed = (time, bytes("carecord-key")?, bytes("carecord-signature")?);
+    (time.abs_diff(now_unix_s()) <= SIGNED_SECONDS).then_some(claimed)
+}
+
+async fn body(request: Request) -> Answer<Bytes> {
+    Bytes::from_request(request, &())
+        .await
+        .map_err(|_| Refusal::Malformed("the question is too long"))
+}
+
+fn read<T: DeserializeOwned>(body: &[u8]) -> Answer<T> {
+    serde_json::from_slice(body).map_err(|_| Refusal::Malformed("the question cannot be read"))
+}

@@ -1,0 +1,110 @@
+//! Who is at the door, and what every answer tells their browser.
+
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::sync::Arc;
+
+use axum::extract::{FromRequestParts, Request};
+use axum::http::request::Parts;
+use axum::http::uri::Authority;
+use axum::http::{HeaderMap, HeaderValue, Method, header};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+
+use crate::Portal;
+use crate::files::policy;
+use crate::refusal::{Answer, Refusal};
+
+const ALWAYS: [(&str, &str); 6] = [
+    ("x-content-type-options", "nosniff"),
+    ("referrer-policy", "no-referrer"),
+    ("cross-origin-opener-policy", "same-origin"),
+    ("cross-origin-resource-policy", "same-origin"),
+    ("permissions-policy", "camera=(), microphone=(), geolocation=()"),
+    ("strict-transport-security", "max-age=31536000"),
+];
+
+/// Where a request comes from.
+pub(crate) struct Visitor {
+    /// Of IPv6 the /64 network.
+    pub(crate) address: IpAddr,
+    /// Whether it is a browser of this machine that has asked for this machine by name.
+    pub(crate) is_local: bool,
+}
+
+impl FromRequestParts<Arc<Portal>> for Visitor {
+    type Rejection = Refusal;
+
+    async fn from_request_parts(parts: &mut Parts, portal: &Arc<Portal>) -> Answer<Self> {
+        let peer = parts.extensions.get::<SocketAddr>().ok_or(Refusal::Broken)?;
+        Ok(Self::of(peer.ip(), &parts.headers, portal.config.behind_proxy))
+    }
+}
+
+impl Visitor {
+    fn of(peer: IpAddr, headers: &HeaderMap, behind_proxy: bool) -> Self {
+        let last = |name| headers.get_all(name).iter().next_back().and_then(|it| it.to_str().ok());
+        let forwarded = last("x-forwarded-for");
+        let named = forwarded.filter(|_| behind_proxy).and_then(|all| all.rsplit(',').next());
+        let address =
+            match named.and_then(|it| it.trim().parse().ok()).unwrap_or(peer).to_canonical() {
+                IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
+                address => address,
+            };
+        let host = last("host").and_then(|host| host.parse::<Authority>().ok());
+        let is_named =
+            host.is_some_and(|it| ["localhost", "127.0.0.1", "[::1]"].contains(&it.host()));
+        Self {
+            address,
+            is_local: peer.to_canonical().is_loopback() && forwarded.is_none() && is_named,
+        }
+    }
+
+    pub(crate) fn local(&self) -> Answer<()> {
+        self.is_local
+            .then_some(())
+            .ok_or(Refusal::Forbidden("this is for the portal's own machine"))
+    }
+}
+
+/// Other sites may link to the portal, and do nothing else.
+pub(crate) async fn guard(request: Request, next: Next) -> Response {
+    let site = request.headers().get("sec-fetch-site");
+    let is_foreign = request.method() == Method::POST && site.is_some_and(|it| it != "same-origin");
+    let mut answer = match is_foreign {
+        true => Refusal::Forbidden("the request comes from another site").into_response(),
+        false => next.run(request).await,
+    };
+    let headers = answer.headers_mut();
+    for (name, value) in ALWAYS {
+        headers.insert(name, HeaderValue::from_static(value));
+    }
+    headers.entry(header::CONTENT_SECURITY_POLICY).or_insert_with(|| policy("none"));
+    headers.entry(header::CACHE_CONTROL).or_insert_with(|| HeaderValue::from_static("no-store"));
+    answer
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn visitor(headers: &[(&'static str, &'static str)], behind_proxy: bool) -> Visitor {
+        let named = headers.iter().map(|(name, it)| (name.parse().unwrap(), it.parse().unwrap()));
+        Visitor::of([127, 0, 0, 1].into(), &named.collect(), behind_proxy)
+    }
+
+    #[test]
+    fn neither_a_proxy_nor_a_foreign_name_that_leads_here_makes_a_visitor_local() {
+        assert!(visitor(&[("host", "localhost:80")], false).is_local);
+        assert!(!visitor(&[("host", "rebound.example")], false).is_local);
+        assert!(
+            !visitor(&[("host", "localhost"), ("x-forwarded-for", "192.0.2.1")], false).is_local
+        );
+    }
+
+    #[test]
+    fn only_what_the_own_proxy_says_of_an_address_counts() {
+        let said = [("x-forwarded-for", "198.51.100.1, 2001:db8::7")];
+        assert_eq!(visitor(&said, true).address.to_string(), "2001:db8::");
+        assert_eq!(visitor(&said, false).address.to_string(), "127.0.0.1");
+    }
+}

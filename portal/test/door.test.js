@@ -1,0 +1,165 @@
+// What a portal lets in, and what it does not.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { appendFileSync, readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
+import { after, test } from "node:test";
+import { makeWords, Portal, secretsOf, signingKey, spkiOf, utf8 } from "../../sdk/javascript/src/index.js";
+import { fromFolder } from "../../sdk/javascript/src/node/index.js";
+import { network, personOf, signUp, verified } from "../../sdk/javascript/test/network.js";
+
+const net = await network("doctor-a");
+after(net.down);
+const { url } = net;
+const portal = await Portal.at(url);
+const fresh = async () => secretsOf(await makeWords());
+const post = async (path, body, headers) => (await fetch(url + path, { method: "POST", body, headers })).json();
+async function asker(name) {
+  const { certificate, key } = (await fromFolder(net.dir, name)).gateway.identity;
+  return { spki: spkiOf(certificate), key };
+}
+async function listening(t, answer) {
+  const server = createServer(answer).listen(0, "127.0.0.1");
+  t.after(() => server.close());
+  await once(server, "listening");
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+test("a patient who signs up stores a record, and the words alone find the account again", async () => {
+  const joined = await signUp(portal, url, "+447700900001", { role: "patient", name: "Not To Be Kept" });
+  const patient = await personOf(portal, joined);
+  await patient.records.add(utf8("hello"), { card: { title: "First" } });
+  assert.deepEqual(await portal.member(joined.secrets), { ...joined.member, name: null });
+  assert.equal((await (await personOf(portal, joined)).records.mine())[0].card.title, "First");
+  await assert.rejects(portal.member(await fresh()), { code: "CR-POR-005" });
+});
+
+test("only who has the telephone learns that a number is known", async () => {
+  const answers = await Promise.all(
+    ["+447700900001", "+447700900002"].map((phone) => portal.ask("register", { phone })),
+  );
+  assert.deepEqual(
+    answers.map((it) => JSON.stringify(it).length),
+    [64, 64],
+  );
+  assert.equal((await verified(portal, url, "+447700900001")).known, true);
+  assert.equal((await verified(portal, url, "+447700900002")).known, false);
+});
+
+test("a reference serves one key, however often that key repeats it", async () => {
+  const [{ reference }, secrets] = [await verified(portal, url, "+447700900003"), await fresh()];
+  const twice = await Promise.all([1, 2].map(() => portal.signUp(reference, secrets, { role: "patient" })));
+  assert.equal(twice[0].id, twice[1].id);
+  await assert.rejects(portal.signUp(reference, await fresh(), { role: "patient" }), { code: "CR-POR-003" });
+});
+
+test("nobody signs up with a key that they do not have, or as a registrar", async () => {
+  const [{ reference }, secrets] = [await verified(portal, url, "+447700900004"), await fresh()];
+  const question = { signup_reference_id: reference, role: "patient" };
+  await assert.rejects(
+    portal.ask("signup", question, { spki: (await fresh()).spki, key: await signingKey(secrets.signing) }),
+    { code: "CR-POR-006" },
+  );
+  for (const role of ["hospital-admin", "insurer"])
+    await assert.rejects(portal.signUp(reference, secrets, { role, name: "A" }), { code: "CR-POR-006" });
+  await assert.rejects(portal.signUp(reference, secrets, { role: "practitioner", name: "x".repeat(201) }), {
+    code: "CR-POR-001",
+  });
+});
+
+test("staff have no certificate until a registrar of this organisation admits them", async () => {
+  const { secrets, member } = await signUp(portal, url, "+447700900005", { role: "practitioner", name: "A Clinician" });
+  assert.deepEqual([member.state, member.certificate], ["waiting", null]);
+  const [own, decision] = [
+    { spki: secrets.spki, key: await signingKey(secrets.signing) },
+    { key: member.key, admit: true },
+  ];
+  await assert.rejects(portal.ask("directory", {}, own), { code: "CR-POR-005" });
+  for (const other of [own, await asker("doctor-a"), await asker("registrar-b")]) {
+    for (const name of ["decide", "applicants", "status"])
+      await assert.rejects(portal.ask(name, decision, other), { code: "CR-POR-006" });
+  }
+  await portal.ask("decide", decision, await asker("registrar-a"));
+  assert.match((await portal.member(secrets)).certificate[0], /BEGIN CERTIFICATE/);
+});
+
+test("the directory names staff and no patient", async () => {
+  await net.run("identity", "register", "alice");
+  const { staff } = await portal.ask("directory", {}, await asker("alice"));
+  assert.deepEqual(
+    ["doctor-a", "alice"].map((name) => staff.some((it) => it.name === name)),
+    [true, false],
+  );
+});
+
+test("a signed question does not serve minutes later", async () => {
+  const late = new Portal(url, { ...portal.network, now: Date.now() - 200_000 }, 0);
+  await assert.rejects(late.ask("status", {}, await asker("registrar-a")), { code: "CR-POR-006" });
+});
+
+test("a link serves once, and neither it nor the outbox through a proxy", async () => {
+  const id = (await net.run("portal", "open", "--as", "alice")).link.split("/").at(-2);
+  const forwarded = { "x-forwarded-for": "192.0.2.1" };
+  assert.equal((await post("/api/handover", JSON.stringify({ id }), forwarded)).code, "CR-POR-006");
+  assert.equal((await fetch(`${url}/api/outbox`, { headers: forwarded })).status, 403);
+  assert.ok(!Buffer.from(await portal.bytes("handover", { id })).includes("PRIVATE KEY"));
+  await assert.rejects(portal.bytes("handover", { id }), { code: "CR-POR-003" });
+  await assert.rejects(portal.bytes("handover", { id: "../pepper" }), { code: "CR-POR-001" });
+});
+
+test("another site can post nothing, and only people's calls are relayed", async () => {
+  assert.equal(
+    (await post("/api/register", '{"phone":"+447700900006"}', { "sec-fetch-site": "cross-site" })).code,
+    "CR-POR-006",
+  );
+  for (const call of ["HospitalAMSP/protos.Deliver/Deliver", "Nobody/gateway.Gateway/Evaluate"]) {
+    assert.equal((await post(`/relay/${call}`, "x")).code, "CR-POR-001");
+  }
+  await assert.rejects(portal.transport.call("HospitalAMSP", "/gateway.Gateway/Evaluate", [utf8("no message")]), {
+    retryable: false,
+  });
+});
+
+test("verify takes the portal's own pages and names one that was changed on the way", async (t) => {
+  assert.ok((await net.run("portal", "verify", url)).files > 50);
+  const changed = await listening(t, async (request, response) => {
+    response.end((await (await fetch(url + request.url)).text()) + (request.url === "/app/device.js" ? " " : ""));
+  });
+  await assert.rejects(net.run("portal", "verify", changed), /program: \/app\/device.js"/);
+});
+
+test("when its places are taken the portal says so at once, and still lets a transaction end", async () => {
+  const patient = await personOf(portal, await signUp(portal, url, "+447700900008"), { patienceMs: 0 });
+  const { txId } = await patient.noted("records:Browse", patient.id, "PATRQT");
+  // They wait for transactions that nobody made, until the next test stops the network.
+  for (let held = 0; held < 650; held++) patient.gateway.status(`${held}`.padStart(64, "0")).catch(() => {});
+  let refusal;
+  for (let tries = 0; tries < 1000 && !refusal; tries++)
+    refusal = await patient.contracts.identity.me().then(
+      () => undefined,
+      (error) => error,
+    );
+  assert.deepEqual([refusal?.code, refusal?.retryable, refusal?.comeAgainMs], ["CR-POR-002", true, 1000]);
+  await patient.gateway.status(txId);
+});
+
+test("with a hook a code goes there and into no outbox, and accounts outlast a restart", async (t) => {
+  const joined = await signUp(portal, url, "+447700900007");
+  let sent;
+  const hook = await listening(t, async (request, response) => {
+    sent = await json(request);
+    response.end();
+  });
+  appendFileSync(`${net.dir}/portals/HospitalA/portal.toml`, `code_hook = "${hook}/sms"\n`);
+  await net.run("network", "down");
+  await assert.rejects(fetch(url));
+  await net.run("network", "up", "--detach");
+  const registration = await portal.register("+44 7700 900007");
+  assert.equal(sent.to, "+447700900007");
+  assert.deepEqual(await (await fetch(`${url}/api/outbox`)).json(), []);
+  assert.equal((await portal.verify(registration, sent.code)).known, true);
+  assert.equal((await portal.member(joined.secrets)).id, joined.member.id);
+  assert.ok(!readFileSync(`${net.dir}/logs/portal-HospitalA.log`, "utf8").includes("7700"));
+});

@@ -1,0 +1,94 @@
+// A patient's records as their owner and their clinicians see them: the timeline, and the form that adds to it.
+
+import { filled, h } from "./dom.js";
+import { choice, field, form, lines } from "./forms.js";
+import { link, row, rows, tag } from "./parts.js";
+import { all, CONTENT_BYTES_MAX, utf8 } from "./sdk.js";
+import { go } from "./shell.js";
+import { apart, day, t } from "./texts.js";
+import { Mistake } from "./trouble.js";
+import { KINDS, said } from "./words.js";
+
+/** @import { Listed } from "./sdk.js" */
+/** @import { Session } from "./session.js" */
+
+/** Kinds of records that have a place of their own: the patient's name, and what is written in Messages. */
+export const PROFILE = "profile";
+export const MESSAGE = "message";
+
+/** What the caller may open of a patient, with cards, the newest first. @param {Session} me @param {string} patient */
+export async function chartOf(me, patient) {
+  const records =
+    patient === me.id
+      ? await all(me.contracts.records.listMine)
+      : (await me.person.records.forMe(me.purpose)).filter((it) => it.owner === patient);
+  return (await me.withCards(records)).sort((a, b) => dateOf(b).localeCompare(dateOf(a)) || b.created - a.created);
+}
+
+/** What the patient calls themselves. @param {Listed[]} chart */
+export const nameIn = (chart) =>
+  chart.find((it) => it.card?.kind === PROFILE && it.author === it.owner)?.card?.title ?? "";
+
+/** @param {Listed} record */
+export const isDocument = (record) =>
+  ![PROFILE, MESSAGE].includes(record.card?.kind ?? "") ||
+  (record.card?.kind === PROFILE && record.author !== record.owner);
+
+/** @param {Listed} record */
+export const titleOf = (record) => record.card?.title ?? t("Record of {day}", { day: day(record.created) });
+
+/** @param {Session} me @param {Listed} record */
+export function recordRow(me, record) {
+  const { id, card, author, org, hidden, status } = record;
+  const source = apart(card?.source ?? me.nameOf(author, org));
+  const state = status === "active" ? hidden && tag(t("Hidden")) : tag(t("Entered in error"), true);
+  return row(link(`#/record/${id}`, titleOf(record)), [day(dateOf(record)), said(KINDS, card?.kind), source], state);
+}
+
+/** @param {Session} me @param {Listed[]} chart @param {string} none */
+export function timeline(me, chart, none) {
+  const [documents, found] = [chart.filter(isDocument), h("div", { class: "card" })];
+  const plain = (/** @type {string} */ text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+  const show = (words = "") => {
+    const fitting = documents.filter(({ card }) =>
+      plain(`${card?.title} ${card?.source} ${said(KINDS, card?.kind)}`).includes(plain(words)),
+    );
+    filled(
+      found,
+      rows(fitting, (record) => recordRow(me, record), words ? t("No title has these words.") : none),
+    );
+  };
+  const input = (/** @type {Event} */ event) => show(/** @type {HTMLInputElement} */ (event.target).value.trim());
+  show();
+  return [
+    documents.length > 0 && field(t("Search the titles"), "search", { type: "search", required: false, input }),
+    found,
+  ];
+}
+
+/** @param {Session} me @param {string} patient */
+export function addForm(me, patient) {
+  const fields = [
+    field(t("Title"), "title", { maxlength: 200, dir: "auto" }),
+    choice(t("Kind"), "kind", Object.entries(KINDS)),
+    field(t("Date"), "date", { type: "date", value: new Date(1000 * me.now()).toLocaleDateString("sv") }),
+    field(t("File or photo"), "file", { type: "file", required: false }),
+    lines(t("Or write it here"), "text", { required: false }),
+  ];
+  return form(fields, t("Add the record"), async (typed) => {
+    const [file, text] = [typed.file("file"), typed.text("text")];
+    if (!file === !text) throw new Mistake(t("Choose a file or write a text: one of the two."));
+    const card = { title: typed.text("title"), kind: typed.text("kind"), date: typed.text("date") };
+    await me.person.records.add(file ? await bytesOf(file) : utf8(text), { patient, card });
+    go(t("The record is stored."));
+  });
+}
+
+/** @param {File} file @param {number} [most] bytes */
+export async function bytesOf(file, most = CONTENT_BYTES_MAX) {
+  if (file.size > most) throw new Mistake(t("The file is too large: {size} MB at most.", { size: most >> 20 }));
+  return new Uint8Array(await file.arrayBuffer());
+}
+
+/** @param {Listed} record */
+const dateOf = (record) => record.card?.date ?? new Date(1000 * record.created).toLocaleDateString("sv");

@@ -1,0 +1,116 @@
+// Forms and buttons: each does its work once at a time, and says beside itself what went wrong.
+
+import { filled, h } from "./dom.js";
+import { actions } from "./parts.js";
+import { t } from "./texts.js";
+import { Mistake, told } from "./trouble.js";
+
+/** @import { Attributes, Child } from "./dom.js" */
+/** @typedef {{ text(name: string): string, has(name: string): boolean, file(name: string): File | undefined }} Typed */
+
+/** @param {Child[]} fields @param {string} verb @param {(typed: Typed) => unknown} work @param {string} [name] if others have the same verb */
+export function form(fields, verb, work, name = verb) {
+  const [button, trouble] = [h("button", { type: "submit", class: "main" }, verb), alarm()];
+  const submit = (/** @type {Event} */ event) => {
+    event.preventDefault();
+    run(button, trouble, () => work(typedIn(whole)));
+  };
+  const whole = h("form", { submit, "aria-label": name }, ...fields, trouble, actions(button));
+  return whole;
+}
+
+/** @param {string} verb @param {() => unknown} work @param {{ main?: boolean, sure?: string }} [how] `sure` is asked first */
+export function button(verb, work, { main, sure } = {}) {
+  const trouble = alarm();
+  const element = h("button", { type: "button", class: sure ? "bad" : main && "main" }, verb);
+  element.addEventListener("click", () => (!sure || confirm(sure)) && run(element, trouble, work));
+  return [element, trouble];
+}
+
+/** @param {string} label @param {string} name @param {Attributes} [attributes] @param {string} [help] */
+export const field = (label, name, attributes = {}, help) =>
+  labelled(
+    label,
+    help,
+    h("input", {
+      name,
+      type: "text",
+      required: true,
+      autocomplete: attributes.type !== "file" && "off",
+      ...attributes,
+    }),
+  );
+
+/** @param {string} label @param {string} name @param {Attributes} [attributes] */
+export const lines = (label, name, attributes = {}) =>
+  labelled(label, undefined, h("textarea", { name, required: true, rows: 3, dir: "auto", ...attributes }));
+
+/** @param {string} label @param {string} name @param {[string, string][]} options value and text @param {string} [chosen] */
+export const choice = (label, name, options, chosen) =>
+  labelled(
+    label,
+    undefined,
+    h(
+      "select",
+      { name, required: chosen === "" },
+      options.map(([value, text]) => h("option", { value, selected: value === chosen }, text)),
+    ),
+  );
+
+/** Nobody is chosen by not looking. @param {string} label @param {string} name @param {[string, string][]} people */
+export const person = (label, name, people) => choice(label, name, [["", t("Choose")], ...people], "");
+
+/** @param {string} label @param {string} name @param {boolean} [checked] */
+export const box = (label, name, checked) =>
+  h("label", { class: "choice" }, h("input", { type: "checkbox", name, checked }), label);
+
+/** @param {string} label @param {string} name @param {string} [value] */
+export const amountField = (label, name, value) => field(label, name, { inputmode: "decimal", value });
+
+/** In minor units. Nothing is guessed of "1,000". @param {string} typed */
+export function amount(typed) {
+  const [, whole, cents = ""] = /^(\d{1,12})(?:[.,](\d{1,2}))?$/.exec(typed) ?? [];
+  if (!whole) throw new Mistake(t("Write an amount like 12.50, without separators of thousands."));
+  return `${BigInt(whole + cents.padEnd(2, "0"))}`;
+}
+
+/** A person's number, as it is shown or not. @param {string} typed */
+export function personNumber(typed) {
+  const id = typed.toLowerCase().replace(/[\s-]/g, "");
+  if (!/^[0-9a-f]{32}$/.test(id))
+    throw new Mistake(t("A number has 32 digits and letters. It stands on the person's page Account."));
+  return id;
+}
+
+/** @param {string} label @param {string | undefined} help @param {HTMLElement} control */
+const labelled = (label, help, control) => h("label", {}, label, help && h("small", {}, help), control);
+
+const alarm = () => h("p", { class: "notice bad", role: "alert" });
+
+/** @param {HTMLButtonElement} button @param {HTMLElement} trouble @param {() => unknown} work */
+async function run(button, trouble, work) {
+  if (button.ariaDisabled) return;
+  const hold = (/** @type {Event} */ leaving) => leaving.preventDefault();
+  button.ariaDisabled = "true";
+  addEventListener("beforeunload", hold);
+  filled(trouble);
+  try {
+    await work();
+  } catch (error) {
+    filled(trouble, told(error));
+    if (!trouble.isConnected) document.querySelector("h1")?.after(trouble);
+  } finally {
+    button.ariaDisabled = null;
+    removeEventListener("beforeunload", hold);
+  }
+}
+
+/** @param {HTMLFormElement} form @returns {Typed} */
+export function typedIn(form) {
+  const data = new FormData(form);
+  return {
+    text: (name) => `${data.get(name) ?? ""}`.trim(),
+    has: (name) => data.has(name),
+    file: (name) => data.getAll(name).flatMap((it) => (it instanceof File && it.name ? [it] : []))[0],
+  };
+}

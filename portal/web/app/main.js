@@ -1,0 +1,68 @@
+// From the address to the page.
+
+import { filled, h, landmark } from "./dom.js";
+import { PUBLIC, routesOf } from "./routes.js";
+import { notice, showConnection, showFooter, showHeader } from "./shell.js";
+import { t } from "./texts.js";
+import { told } from "./trouble.js";
+
+/** @import { Child } from "./dom.js" */
+/** @import { Page } from "./routes.js" */
+
+/** Counts the pages that were asked for: a slow one gives way to a later one. */
+let asked = 0;
+
+/** @param {Child} [said] */
+async function show(said) {
+  const [turn, main] = [++asked, landmark("main")];
+  main.ariaBusy = "true";
+  const { title, content } = await pageOf(location.hash.slice(2).split("/"), turn).catch(failed);
+  if (turn !== asked) return;
+  const heading = h("h1", { tabindex: -1, dir: "auto" }, title);
+  // A title may tell of somebody's health, and browsers keep those of their tabs.
+  document.title = `${document.querySelector("[aria-current]")?.textContent ?? t("Your health records")} · Carecord`;
+  filled(main, heading, filled(notice, said), ...content).ariaBusy = "false";
+  if (turn > 1) heading.focus();
+}
+
+/** @param {string[]} address @param {number} turn @returns {Promise<Page>} */
+async function pageOf([name, ...parts], turn) {
+  const me = localStorage.getItem("signed-in") ? await (await import("./session.js")).resume() : undefined;
+  if (turn === asked) showHeader(me, name);
+  const routes = me ? routesOf(me.role) : {};
+  if (me && Object.hasOwn(routes, name)) return (await routes[name].load()).page(me, ...parts);
+  if (Object.hasOwn(PUBLIC, name) || !me)
+    return (await (Object.hasOwn(PUBLIC, name) ? PUBLIC[name] : PUBLIC["sign-in"])()).page(...parts);
+  return { title: t("There is no such page"), content: [h("p", {}, h("a", { href: "#/" }, t("To the first page")))] };
+}
+
+/** @param {unknown} error @returns {Page} */
+function failed(error) {
+  const again = h("button", { type: "button", click: () => location.reload() }, t("Try again"));
+  return {
+    title: t("This cannot be shown"),
+    content: [h("p", { class: "notice bad" }, told(error)), h("div", { class: "actions" }, again)],
+  };
+}
+
+function keepPages() {
+  const { trustedTypes } = Object(window);
+  const address = trustedTypes?.createPolicy("worker", { createScriptURL: () => "/worker.js" }).createScriptURL("");
+  navigator.serviceWorker?.register(address ?? "/worker.js").catch(() => {});
+}
+
+addEventListener("hashchange", () => show());
+addEventListener("show", (event) => show(/** @type {CustomEvent} */ (event).detail));
+addEventListener("storage", ({ key }) => key === "signed-in" && location.reload());
+addEventListener("online", showConnection);
+addEventListener("offline", showConnection);
+showHeader(undefined, "");
+showConnection();
+await show();
+keepPages();
+fetch("/api/network")
+  .then((answer) => answer.json())
+  .then(
+    ({ languages }) => showFooter(languages),
+    () => {},
+  );

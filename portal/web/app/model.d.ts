@@ -1,0 +1,1 @@
+export type * from "../../../sdk/javascript/src/health/model.js";

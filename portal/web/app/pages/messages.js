@@ -1,0 +1,67 @@
+// The conversation of a patient with those who care for them.
+
+import { chartOf, MESSAGE } from "../chart.js";
+import { h } from "../dom.js";
+import { field, form, lines } from "../forms.js";
+import { readersOf, send } from "../message.js";
+import { card, faint, link } from "../parts.js";
+import { go } from "../shell.js";
+import { apart, moment, t } from "../texts.js";
+
+/** @import { Listed } from "../sdk.js" */
+/** @import { Session } from "../session.js" */
+
+/** @param {Session} me @param {string} [patient] */
+export async function page(me, patient = me.id) {
+  const [chart, readers] = await Promise.all([chartOf(me, patient), readersOf(me, patient).catch(() => undefined)]);
+  const messages = chart.filter((record) => record.card?.kind === MESSAGE).sort((a, b) => a.created - b.created);
+  const thread = messages.length
+    ? h(
+        "ol",
+        { class: "thread" },
+        messages.map((it) => bubble(me, it)),
+      )
+    : faint(t("There are no messages yet."));
+  return {
+    title: patient === me.id ? t("Messages") : t("Messages with {name}", { name: me.nameOf(patient) }),
+    content: [h("div", { class: "card" }, thread), card(t("Write"), writing(me, patient, readers))],
+  };
+}
+
+/** @param {Session} me @param {Listed} message */
+const bubble = (me, { id, author, org, created, card }) =>
+  h(
+    "li",
+    { class: author === me.id && "own" },
+    h("p", { dir: "auto" }, card?.title),
+    h(
+      "small",
+      {},
+      `${apart(me.nameOf(author, org))} · ${moment(created)} · `,
+      link(`#/record/${id}`, card?.source ?? t("Open")),
+    ),
+  );
+
+/** @param {Session} me @param {string} patient @param {string[]} [readers] unknown to who may not write */
+function writing(me, patient, readers) {
+  if (!readers) return faint(t("The patient has not let you write."));
+  if (!readers.length) return faint(t("Nobody would read this: first let a clinician read, under Sharing."));
+  const names = [patient, ...readers]
+    .filter((id) => id !== me.id)
+    .map((id) => apart(me.nameOf(id)))
+    .join(", ");
+  const fields = [
+    lines(t("Your message"), "text", { maxlength: 5000 }),
+    field(t("Attach a file"), "file", { type: "file", required: false }),
+  ];
+  return [
+    faint(
+      t("To {names}. Messages are part of the records: who is let in later can read them too. Not for emergencies.", {
+        names,
+      }),
+    ),
+    form(fields, t("Send"), (typed) =>
+      send(me, patient, typed.text("text"), typed.file("file")).then(() => go(t("Sent."))),
+    ),
+  ];
+}

@@ -1,0 +1,155 @@
+// Who may read: each permission as one sentence, and a new one with what it would open.
+
+import { chartOf, isDocument } from "../../chart.js";
+import { filled, h } from "../../dom.js";
+import { box, button, choice, form, person, typedIn } from "../../forms.js";
+import { card, faint, folded, row, rows } from "../../parts.js";
+import { all, randomId } from "../../sdk.js";
+import { go } from "../../shell.js";
+import { day, t } from "../../texts.js";
+import { PURPOSES, ROLES, said } from "../../words.js";
+
+/** @import { Typed } from "../../forms.js" */
+/** @import { Grant, Verb } from "../../model.js" */
+/** @import { Listed } from "../../sdk.js" */
+/** @import { Session } from "../../session.js" */
+
+const DAY_SECONDS = 86_400;
+const MANDATE_DAYS = 30;
+
+/** @param {Session} me */
+export async function page(me) {
+  const [grants, chart] = await Promise.all([all(me.contracts.consent.listMine), chartOf(me, me.id), me.learnNames()]);
+  const lasting = grants.filter((it) => !it.revoked && me.now() < it.until);
+  const auditors = staff(me, "auditor");
+  return {
+    title: t("Sharing"),
+    content: [
+      card(
+        t("Who may read now"),
+        rows(lasting, (it) => grantRow(me, it), t("Nobody but you.")),
+      ),
+      card(t("Let a clinician read"), granting(me, chart.filter(isDocument))),
+      auditors.length > 0 && folded(t("Let an auditor see who looked"), mandating(me, auditors)),
+    ],
+  };
+}
+
+/** @param {Session} me @param {string} role @returns {[string, string][]} */
+const staff = (me, role) =>
+  me.directory.staff
+    .filter((it) => (it.role ?? "practitioner") === role)
+    .map(({ id, name, org }) => [id, org ? `${name} (${me.organisation(org)})` : name]);
+
+/** @param {Session} me @param {Grant} grant */
+function grantRow(me, grant) {
+  const { grantee, effect, verbs, purposes, until, delegate, scope } = grant;
+  const who = { name: granteeName(me, grantee), day: day(until) };
+  const sentence =
+    effect === "deny"
+      ? t("{name} is shut out until {day}", who)
+      : verbs.includes("read")
+        ? t("{name} may read until {day}", who)
+        : t("{name} may add records until {day}", who);
+  const isNarrow = Object.values(scope).some((part) => (Array.isArray(part) ? part.length : part));
+  const beside = [
+    isNarrow && t("some records only"),
+    verbs.includes("read") && verbs.includes("submit") && t("may add records"),
+    Boolean(delegate) && t("may refer you on"),
+  ];
+  const end = () =>
+    me.person.consent.revoke(grant).then(() => go(t("Ended. What was read before cannot be taken back.")));
+  // A permission whose keys were not all handed on, because its page was closed, is finished by this.
+  const again =
+    "subject" in grantee &&
+    effect === "permit" &&
+    button(t("Send the keys again"), () => me.person.consent.handKeysOn(grantee.subject).then(() => go(t("Done."))));
+  return row(
+    sentence,
+    [...purposes.map((it) => said(PURPOSES, it)), ...beside],
+    button(t("End it"), end, { main: true }),
+    again,
+  );
+}
+
+/** @param {Session} me @param {Grant["grantee"]} grantee */
+function granteeName(me, grantee) {
+  if ("subject" in grantee) return me.nameOf(grantee.subject);
+  if ("group" in grantee) return t("A group of yours");
+  return "role" in grantee
+    ? `${me.organisation(grantee.org)} (${said(ROLES, grantee.role)})`
+    : me.organisation(grantee.org);
+}
+
+/** @param {Session} me @param {Listed[]} documents */
+function granting(me, documents) {
+  const clinicians = staff(me, "practitioner");
+  if (!clinicians.length) return faint(t("This portal knows no clinician yet. One can ask you, with your number."));
+  const hidden = documents.filter((it) => it.hidden || it.status !== "active").length;
+  const preview = h("p", { class: "notice", role: "status" });
+  const untilOf = (/** @type {Typed} */ typed) => me.now() + DAY_SECONDS * Number(typed.text("days"));
+  const fields = [
+    person(t("Who"), "who", clinicians),
+    choice(
+      t("For how long"),
+      "days",
+      [
+        ["7", t("A week")],
+        ["30", t("A month")],
+        ["365", t("A year")],
+      ],
+      "30",
+    ),
+    box(t("They may add records and write to me"), "writes", true),
+    box(t("They may refer me to a colleague"), "refers"),
+    preview,
+  ];
+  const whole = form(fields, t("Let them read"), async (typed) => {
+    /** @type {Verb[]} */
+    const verbs = ["read"];
+    if (typed.has("writes")) verbs.push("submit");
+    if (typed.has("refers")) verbs.push("forward");
+    const subject = typed.text("who");
+    await me.person.consent.give({
+      grantee: { subject },
+      verbs,
+      purposes: ["TREAT"],
+      until: untilOf(typed),
+      delegate: typed.has("refers") ? 1 : undefined,
+    });
+    go(t("{name} can read now.", { name: me.nameOf(subject) }));
+  });
+  const show = () => {
+    const values = {
+      name: me.nameOf(typedIn(whole).text("who")),
+      day: day(untilOf(typedIn(whole))),
+      open: documents.length - hidden,
+      hidden,
+    };
+    filled(
+      preview,
+      typedIn(whole).text("who") &&
+        t(
+          "Until {day}, {name} can read your name, your messages, {open} of your records and all new ones. Records that stay hidden: {hidden}.",
+          values,
+        ),
+    );
+  };
+  whole.addEventListener("change", show);
+  return whole;
+}
+
+/** @param {Session} me @param {[string, string][]} auditors */
+const mandating = (me, auditors) =>
+  form(
+    [
+      person(t("Auditor"), "who", auditors),
+      faint(t("For a month they see who did what in the last year. They open no record.")),
+    ],
+    t("Allow"),
+    async (typed) => {
+      const period = { since: me.now() - 365 * DAY_SECONDS, until: me.now() + MANDATE_DAYS * DAY_SECONDS };
+      await me.contracts.audit.mandate({ ...period, id: randomId(), auditor: typed.text("who"), purpose: "PATRQT" });
+      go(t("Done."));
+    },
+  );

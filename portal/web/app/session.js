@@ -1,0 +1,160 @@
+// The person who is signed in: their keys at work, and the names that they know.
+
+import { forget, isIdle, keep, recall, touch } from "./device.js";
+import { PATIENCE_MS, portal } from "./portal.js";
+import { base64, CarecordError, connect, encryptionKey, signingKey, spkiOf, unbase64 } from "./sdk.js";
+import { t } from "./texts.js";
+
+/** @import { Kept } from "./device.js" */
+/** @import { Listed, Person, Portal } from "./sdk.js" */
+/** @typedef {{ id: string, name: string, role?: string, org?: string }} Colleague */
+/** @typedef {{ staff: Colleague[], circles: { channel: string, members: string[] }[] }} Directory */
+
+const LOOK_MS = 15_000;
+/** How long the names of staff are used before they are asked for again. */
+const DIRECTORY_MS = 60_000;
+
+/** @type {Session | undefined} */
+let current;
+
+export class Session {
+  /** @type {Directory} */
+  directory = { staff: [], circles: [] };
+  /** By id and version, so that one look through a list serves a while. @type {Map<string, Listed["card"]>} */
+  #cards = new Map();
+  #asked = Number.NEGATIVE_INFINITY;
+
+  /** @param {Kept} kept @param {Person} person @param {Portal} portal */
+  constructor(kept, person, portal) {
+    this.kept = kept;
+    this.person = person;
+    this.portal = portal;
+    this.id = kept.id;
+    this.role = kept.role;
+    this.contracts = person.contracts;
+  }
+
+  get name() {
+    return this.kept.name;
+  }
+
+  /** Why this role reads. @returns {import("./model.js").Purpose} */
+  get purpose() {
+    return this.role === "practitioner" ? "TREAT" : this.role === "researcher" ? "HRESCH" : "PATRQT";
+  }
+
+  /** Seconds since 1970, by the portal's clock. */
+  now = () => Math.floor(this.portal.transport.now() / 1000);
+
+  /** A signed question to the portal. @param {string} name @param {object} [question] */
+  ask(name, question = {}) {
+    const { certificate, key } = this.person.gateway.identity;
+    return this.portal.ask(name, question, { spki: spkiOf(certificate), key });
+  }
+
+  async learnNames() {
+    this.directory = await this.ask("directory");
+    this.#asked = performance.now();
+  }
+
+  knowsNames = () => performance.now() - this.#asked < DIRECTORY_MS;
+
+  /** @param {string} id @param {string} [org] */
+  nameOf(id, org) {
+    if (id === this.id) return t("You");
+    const name = this.directory.staff.find((it) => it.id === id)?.name || this.kept.patients[id];
+    const number = id.slice(0, 8);
+    return (
+      name ||
+      (org
+        ? t("Person {number} of {organisation}", { number, organisation: this.organisation(org) })
+        : t("Person {number}", { number }))
+    );
+  }
+
+  /** @param {string} org */
+  organisation = (org) => this.portal.network.names[org] ?? org;
+
+  /** The records with their cards; only new ones cost an entry in the trail. @param {Listed[]} records @returns {Promise<Listed[]>} */
+  async withCards(records) {
+    const key = (/** @type {Listed} */ { id, version }) => `${id}/${version}`;
+    const unknown = records.filter((record) => !this.#cards.get(key(record)));
+    for (const record of await this.person.records.withCards(unknown, this.purpose))
+      this.#cards.set(key(record), record.card);
+    return records.map((record) => ({ ...record, card: this.#cards.get(key(record)) }));
+  }
+
+  forgetCards = () => this.#cards.clear();
+
+  /** @param {Partial<Kept>} changed */
+  remember = (changed) => keep(Object.assign(this.kept, changed));
+}
+
+/** Who this browser is signed in as. */
+export async function resume() {
+  if (!current) {
+    const kept = await recall();
+    current = kept && (await opened(kept));
+    if (current?.kept.joined) await renew(current);
+  }
+  if (current && !current.knowsNames()) await current.learnNames();
+  return current;
+}
+
+/** @param {Omit<Kept, "patients">} who */
+export async function signIn(who) {
+  const session = await opened({ ...who, patients: {} });
+  await session.remember({});
+  current = session;
+  return session;
+}
+
+/**
+ * The same for somebody who joined at this portal.
+ * @param {Awaited<ReturnType<Portal["member"]>>} member @param {import("./sdk.js").Secrets} secrets @param {boolean} stays
+ */
+export async function signInMember({ id, role, name, certificate }, secrets, stays) {
+  const [mspId, encryption] = [(await portal()).network.organisation, [base64(await secrets.encryption(0))]];
+  const who = {
+    id,
+    role,
+    name: name ?? "",
+    mspId,
+    certificate: certificate?.[0] ?? "",
+    signing: base64(secrets.signing),
+  };
+  const session = await opened({ ...who, encryption, stays, joined: true, patients: {} });
+  await session.person.registerKey();
+  return signIn(session.kept);
+}
+
+export async function signOut() {
+  await forget();
+  location.replace("/");
+}
+
+/** @param {Kept} kept */
+async function opened(kept) {
+  const identity = { mspId: kept.mspId, certificate: kept.certificate, key: await signingKey(unbase64(kept.signing)) };
+  const [at, keys] = await Promise.all([
+    portal(),
+    Promise.all(kept.encryption.map((it) => encryptionKey(unbase64(it)))),
+  ]);
+  return new Session(
+    kept,
+    await connect(at.transport, { id: kept.id, identity, keys }, { patienceMs: PATIENCE_MS }),
+    at,
+  );
+}
+
+/** @param {Session} session */
+async function renew(session) {
+  const [certificate] =
+    (await session.ask("me").catch((error) => (error instanceof CarecordError ? {} : Promise.reject(error))))
+      .certificate ?? [];
+  if (certificate && certificate !== session.kept.certificate) await signIn({ ...session.kept, certificate });
+}
+
+const lockIfIdle = () => current && isIdle(current.kept) && signOut();
+for (const event of ["pointerdown", "keydown"]) addEventListener(event, () => lockIfIdle() || touch());
+setInterval(lockIfIdle, LOOK_MS);

@@ -1,0 +1,40 @@
+// The pages are written in English; `texts/LANGUAGE.json` gives each sentence in another language.
+
+const RIGHT_TO_LEFT = /[\p{sc=Arabic}\p{sc=Hebrew}\p{Bidi_Control}]/u;
+
+export const language = localStorage.getItem("language") ?? navigator.language.split("-")[0];
+
+/** @type {Record<string, string>} */
+const texts = await (language === "en"
+  ? {}
+  : fetch(`/texts/${language}.json`)
+      .then((answer) => answer.json())
+      .catch(() => ({})));
+
+document.documentElement.lang = Object.keys(texts).length ? language : "en";
+
+const locale =
+  navigator.languages.find((it) => it.startsWith(document.documentElement.lang)) ?? document.documentElement.lang;
+
+/** @param {string} sentence with `{name}` for each value @param {Record<string, string | number>} [values] */
+export const t = (sentence, values = {}) =>
+  (texts[sentence] ?? sentence).replace(/\{(\w+)\}/g, (_, name) => apart(values[name].toLocaleString(locale)));
+
+/** Somebody's text keeps its direction to itself. @param {string} text */
+export const apart = (text) => (RIGHT_TO_LEFT.test(text) ? `\u2068${text}\u2069` : text);
+
+/** @param {number} seconds since 1970 */
+export const moment = (seconds) =>
+  new Date(1000 * seconds).toLocaleString(locale, { dateStyle: "medium", timeStyle: "short" });
+
+/** @param {number | string} when seconds since 1970, or `YYYY-MM-DD` */
+export const day = (when) =>
+  new Date(typeof when === "number" ? 1000 * when : `${when}T12:00`).toLocaleDateString(locale, {
+    dateStyle: "medium",
+  });
+
+/** @param {string | bigint | number} minor units */
+export function money(minor, currency = "CARE") {
+  const exact = /** @type {Intl.StringNumericLiteral} */ (`${minor}E-2`);
+  return `${new Intl.NumberFormat(locale, { minimumFractionDigits: 2 }).format(exact)}\u00a0${currency}`;
+}

@@ -1,0 +1,41 @@
+// What went wrong, in words for people, with the code for those whom they ask.
+
+import { h } from "./dom.js";
+import { t } from "./texts.js";
+
+/** @import { CarecordError } from "./sdk.js" */
+
+/** What somebody typed will not do; the message is ready to be shown. */
+export class Mistake extends Error {}
+
+/** @param {unknown} thrown */
+export function told(thrown) {
+  if (thrown instanceof Mistake) return [thrown.message];
+  const { code, message, unsure } = /** @type {CarecordError} */ (thrown);
+  if (typeof code !== "string")
+    return [navigator.onLine ? t("That did not work.") : t("There is no network."), h("small", {}, message)];
+  const sentence = unsure
+    ? t("The connection broke, and this may or may not have been done. Look before you repeat it.")
+    : sentences()[code];
+  return [sentence ?? t("That did not work."), h("small", { lang: "en" }, `${code}: ${message}`)];
+}
+
+/** @returns {Record<string, string>} */
+const sentences = () => ({
+  "CR-GW-001": t("The network cannot be reached. Try again when it is back."),
+  "CR-GW-008": t("Too many people are here at once. Try again in a minute."),
+  "CR-POR-002": t("Too many people are here at once. Try again in a minute."),
+  "CR-POR-003": t("This code or link is wrong, used or too old."),
+  "CR-POR-004": t("No more can be done with this number today."),
+  "CR-POR-005": t("Nobody has signed up here with these words."),
+  "CR-VLT-031": t("You may not open this record. The patient can see that you tried."),
+  "CR-CC-022": t("Your account is not active. Ask your organisation."),
+  "CR-CC-025": t("You are not named for emergencies."),
+  "CR-CC-027": t("Your hospital has not vouched for you in this specialty."),
+  "CR-CC-030": t("There is no such thing, or you may not see it."),
+  "CR-CC-050": t("This cannot be done now. It may have been done already, elsewhere."),
+  "CR-CC-051": t("Others have waited longer. Take one of them, or give a reason."),
+  "CR-CC-052": t("The law keeps this record for now. You can hide it."),
+  "CR-CC-053": t("An order keeps this record for now. You can hide it."),
+  "CR-CC-062": t("There is not enough in your account."),
+});

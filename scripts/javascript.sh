@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# The JavaScript of sdk/javascript and portal: `lint` (format, linter, types), `test` (needs CARECORD_BIN), `check NAME` (and Chromium).
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. scripts/env.sh
+with_node
+tools=sdk/javascript/node_modules/.bin
+install() { [ "$1/node_modules" -nt "$1/package-lock.json" ] || npm ci --prefix "$1" --silent --prefer-offline --no-audit --no-fund --ignore-scripts; }
+
+install sdk/javascript
+case $1 in
+  lint)
+    $tools/biome ci --error-on-warnings
+    $tools/tsc --project sdk/javascript
+    $tools/tsc --project portal
+    ;;
+  test) node --test --test-concurrency=1 --test-timeout=600000 --test-reporter=spec sdk/javascript/test/*.test.js portal/test/*.test.js ;;
+  check)
+    install portal
+    node "portal/checks/$2.js"
+    ;;
+esac

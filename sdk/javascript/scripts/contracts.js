@@ -1,0 +1,100 @@
+// From the metadata of the health contracts to the two files that make their calls.
+
+/**
+ * @typedef {object} Schema
+ * @property {string} [title]
+ * @property {string} [type]
+ * @property {string[]} [enum]
+ * @property {Schema[]} [oneOf]
+ * @property {Schema} [items]
+ * @property {Record<string, Schema>} [properties]
+ * @property {string[]} [required]
+ */
+/** @typedef {{ name: string, description: string, tag: string[], parameters: { name: string, schema: Schema }[], returns: Schema | null, "x-roles": string[], "x-transient": string[] }} Declared */
+/** @typedef {{ contracts: Record<string, { transactions: Declared[] }> }} Metadata */
+
+const HEAD = "// Written by scripts/generate.js from the contracts' metadata.\n";
+/** A list of more words than this gets a name of its own. */
+const WORDS_IN_PLACE = 3;
+
+/** @param {Metadata} metadata @returns {Record<string, string>} by path */
+export const generated = (metadata) => ({
+  "src/health/functions.js": functions(metadata),
+  "src/health/model.d.ts": new Model(metadata).text(),
+});
+
+/** @param {Metadata} metadata */
+function functions({ contracts }) {
+  const rows = Object.entries(contracts).map(([contract, { transactions }]) => {
+    const of = (/** @type {string} */ tag) => transactions.filter((it) => it.tag[0] === tag).map((it) => it.name);
+    return `  ${contract}: {\n    submit: "${of("submit").join(" ")}",\n    evaluate: "${of("evaluate").join(" ")}",\n  },\n`;
+  });
+  return `${HEAD}\nexport const FUNCTIONS = {\n${rows.join("")}};\n`;
+}
+
+class Model {
+  /** By what they are. @type {Map<string, string>} */
+  #names = new Map();
+  #contracts;
+  #contract = "";
+
+  /** @param {Metadata} metadata */
+  constructor({ contracts }) {
+    // Who declares a title first keeps it; the others put their contract's name before it.
+    const first = ["records", "consent", "audit"];
+    this.#contracts = [...new Set([...first, ...Object.keys(contracts)])].map((name) => ({ name, ...contracts[name] }));
+  }
+
+  text() {
+    const contracts = this.#contracts.map(({ name, transactions }) => {
+      this.#contract = name;
+      return `  ${name}: {\n${transactions.map((it) => this.#call(it)).join("")}  };\n`;
+    });
+    const types = Array.from(this.#names, ([body, name]) => `export type ${name} = ${body};\n`).sort();
+    const options = "export type Options = { transient?: Record<string, Uint8Array<ArrayBuffer> | string> };\n";
+    const page = "export type Page<T> = { items: T[]; next: string };\n";
+    return `${HEAD}\nexport interface Contracts {\n${contracts.join("")}}\n\n${options}${page}${types.join("")}`;
+  }
+
+  /** @param {Declared} call */
+  #call(call) {
+    const parameters = call.parameters.map(({ name, schema }) => `${name}: ${this.#type(schema, name)}`);
+    if (call["x-transient"].length) parameters.push("options: Options");
+    const roles = call["x-roles"].join(", ") || "any member";
+    const answer = call.returns ? this.#type(call.returns, call.name) : "void";
+    const name = call.name[0].toLowerCase() + call.name.slice(1);
+    return `    /** ${capital(call.description)}. For ${roles}. */\n    ${name}(${parameters.join(", ")}): Promise<${answer}>;\n`;
+  }
+
+  /** @param {Schema} schema @param {string} place what it is called where it stands @returns {string} */
+  #type(schema, place) {
+    const { title, type, oneOf, items, properties, required } = schema;
+    if (oneOf) return this.#named(place, oneOf.map((it) => this.#type(it, place)).join(" | "));
+    if (schema.enum) {
+      const words = schema.enum.map((word) => JSON.stringify(word)).join(" | ");
+      return schema.enum.length > WORDS_IN_PLACE ? this.#named(place, words) : `(${words})`;
+    }
+    if (items) return `${this.#type(items, place.replace(/ies$/, "y").replace(/s$/, ""))}[]`;
+    if (!properties) return type === "integer" ? "number" : type === "object" ? "object" : (type ?? "unknown");
+    if (!title && properties.next && properties.items?.items)
+      return `Page<${this.#type(properties.items.items, place)}>`;
+    const fields = Object.entries(properties).map(([name, field]) => {
+      const type = this.#type(field, title && name === "status" ? `${title}Status` : name);
+      return !required || required.includes(name) ? `${name}: ${type}` : `${name}?: ${type} | null`;
+    });
+    return title ? this.#named(title, `{\n${fields.map((it) => `  ${it};\n`).join("")}}`) : `{ ${fields.join("; ")} }`;
+  }
+
+  /** @param {string} wish @param {string} body */
+  #named(wish, body) {
+    const taken = new Set(this.#names.values());
+    const long = capital(this.#contract) + capital(wish);
+    const free = [capital(wish), long, `${long}${taken.size}`].find((name) => !taken.has(name));
+    const name = this.#names.get(body) ?? free ?? long;
+    this.#names.set(body, name);
+    return name;
+  }
+}
+
+/** @param {string} text */
+const capital = (text) => text[0].toUpperCase() + text.slice(1);

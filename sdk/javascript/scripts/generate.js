@@ -1,0 +1,8 @@
+// carecord tx evaluate --as alice health org.hyperledger.fabric:GetMetadata | npm run generate
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { generated } from "./contracts.js";
+
+for (const [path, text] of Object.entries(generated(JSON.parse(readFileSync(0, "utf8"))))) {
+  writeFileSync(new URL(`../${path}`, import.meta.url), text);
+}

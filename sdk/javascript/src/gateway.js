@@ -1,0 +1,106 @@
+// Fabric's gateway: evaluate, and endorse, submit and wait for the commit.
+
+import { CarecordError } from "./error.js";
+import { propose, resultOf } from "./proposal.js";
+import { enough, patiently } from "./wire/patience.js";
+import { encode, Message } from "./wire/protobuf.js";
+
+/** @import { Bytes } from "./bytes.js" */
+/** @import { SigningKey } from "./crypto/signature.js" */
+/** @import { Call, Proposal } from "./proposal.js" */
+/** @import { Transport } from "./wire/grpc.js" */
+/** @typedef {{ mspId: string, certificate: string, key: SigningKey }} Identity the certificate in PEM */
+/**
+ * @typedef {object} Committed
+ * @property {string} txId
+ * @property {Bytes} result
+ * @property {(org: string) => Promise<void>} knownAt waits until that organisation's peer has it too
+ */
+
+const PATIENCE_MS = 10_000;
+const VALID = 0;
+/** MVCC_READ_CONFLICT and PHANTOM_READ_CONFLICT. */
+const CONFLICTS = [11, 12];
+
+export class Gateway {
+  /** @param {Transport} transport @param {Identity} identity @param {number} [patienceMs] for how long a failure may pass */
+  constructor(transport, identity, patienceMs = PATIENCE_MS) {
+    this.transport = transport;
+    this.identity = identity;
+    this.patienceMs = patienceMs;
+    this.creator = encode({ 1: identity.mspId, 2: identity.certificate });
+  }
+
+  /** Runs a call on one peer; nothing is ordered. @param {Call} call */
+  evaluate = (call) => patiently(this.patienceMs, () => this.evaluateAt(this.identity.mspId, call));
+
+  /** One try, at this organisation's peer. @param {string} org @param {Call} call */
+  async evaluateAt(org, call) {
+    const request = await this.#request(await this.#propose(call), org);
+    return (await this.#ask(org, "Evaluate", request)).answer.at(1).bytes(3);
+  }
+
+  /** Ends when the call is valid on the ledger. It counts once, however often it is tried. @param {Call} call @returns {Promise<Committed>} */
+  submit = (call) => patiently(this.patienceMs, () => this.#submit(call));
+
+  /** Waits until a peer has a transaction, and fails unless it is valid. @param {string} txId @param {string} [org] */
+  async status(txId, org = this.identity.mspId) {
+    const request = await this.signed(encode({ 1: txId, 2: this.transport.channel, 3: this.creator }));
+    const { answer, headers } = await this.#ask(org, "CommitStatus", request);
+    if (answer.number(1) === VALID) return;
+    const retryable = CONFLICTS.includes(answer.number(1));
+    const cause = `the transaction is in block ${answer.number(2)} and not valid: ${headers["carecord-cause"] ?? answer.number(1)}`;
+    throw new CarecordError(retryable ? "CR-GW-005" : "CR-GW-004", cause, { class: "ABORTED", txId, retryable });
+  }
+
+  /** The message of bytes and their signature. @param {Bytes} bytes */
+  signed = async (bytes) => encode({ 1: bytes, 2: await this.identity.key.sign(bytes) });
+
+  /** @param {Call} call @returns {Promise<Committed>} */
+  async #submit(call) {
+    const [proposal, home] = [await this.#propose(call), this.identity.mspId];
+    const prepared = (await this.#ask(home, "Endorse", await this.#request(proposal))).answer.at(1).bytes(1);
+    const [result, txId] = [resultOf(proposal, prepared), proposal.txId];
+    await this.#order(txId, encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(prepared) }));
+    // The next call may build on it, so the other endorsers should have it.
+    const others = Object.keys(this.transport.peers).filter((org) => org !== home);
+    const known = new Map([
+      [home, Promise.resolve()],
+      ...others.map((org) => /** @type {const} */ ([org, this.status(txId, org)])),
+    ]);
+    await enough([...known.values()], 1);
+    const knownAt = (/** @type {string} */ org) =>
+      (known.get(org) ?? Promise.reject()).catch(() => this.status(txId, org));
+    return { txId, result, knownAt };
+  }
+
+  /** From here on nothing but this very transaction is handed over again: the ledger takes an id once. @param {string} txId @param {Bytes} request */
+  async #order(txId, request) {
+    /** @type {unknown} */
+    let verdict;
+    try {
+      await patiently(this.patienceMs, () => this.#ask(this.identity.mspId, "Submit", request));
+      await patiently(this.patienceMs, async () => {
+        verdict = await this.status(txId).catch((error) => (error.txId ? error : Promise.reject(error)));
+      });
+    } catch (error) {
+      if (!(error instanceof CarecordError) || error.class === "ABORTED") throw error;
+      const hint = "it may still count: ask for its status before you repeat it";
+      throw new CarecordError("CR-GW-003", error.message, { class: error.class, txId, unsure: true, hint });
+    }
+    if (verdict) throw verdict;
+  }
+
+  /** @param {Call} call */
+  #propose = (call) => propose(this.transport.channel, this.creator, this.transport.now(), call);
+
+  /** @param {Proposal} proposal @param {string} [org] */
+  #request = async ({ txId, bytes }, org) =>
+    encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(bytes), 4: org });
+
+  /** @param {string} org @param {string} method @param {Bytes} request */
+  async #ask(org, method, request) {
+    const { messages, headers } = await this.transport.call(org, `/gateway.Gateway/${method}`, [request]);
+    return { answer: new Message(messages[0]), headers };
+  }
+}

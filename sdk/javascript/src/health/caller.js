@@ -1,0 +1,56 @@
+// Somebody who acts on the health contracts: their calls, their keys, and the vaults as they reach them.
+
+import { untrusted } from "../error.js";
+import { Vault } from "../vault.js";
+import { enough, patiently } from "../wire/patience.js";
+import { agreed } from "./agreed.js";
+import { call, contracts, parsed } from "./contracts.js";
+import { verified } from "./registration.js";
+
+/** @import { EncryptionKey } from "../crypto/x25519.js" */
+/** @import { Committed, Gateway } from "../gateway.js" */
+
+export class Caller {
+  /** @param {Gateway} gateway @param {string} id @param {string} kid @param {EncryptionKey[]} keys the present one, then the one before */
+  constructor(gateway, id, kid, keys) {
+    this.gateway = gateway;
+    this.id = id;
+    this.kid = kid;
+    this.keys = keys;
+    this.org = gateway.identity.mspId;
+    const submit = (/** @type {ReturnType<typeof call>} */ it) => gateway.submit(it).then(({ result }) => result);
+    this.contracts = contracts({ submit, evaluate: gateway.evaluate });
+    /** The same, as peers of two organisations answer alike. */
+    this.agreed = contracts({ submit, evaluate: (it) => agreed(gateway, it) });
+  }
+
+  /** For a call whose transaction the vaults have to know. @param {string} name @param {unknown[]} args */
+  async noted(name, ...args) {
+    const committed = await this.gateway.submit(call(name, args));
+    return { ...committed, answer: parsed(committed.result) };
+  }
+
+  /** @param {string} org */
+  vault(org) {
+    if (!Object.hasOwn(this.gateway.transport.peers, org))
+      throw untrusted("the record names an organisation whose peer is not known");
+    return new Vault(this.gateway, org);
+  }
+
+  /**
+   * Asks the vaults of some organisations at once, each when its peer knows a transaction; `needed` must answer.
+   * @template T
+   * @param {string[]} orgs @param {number} needed @param {Committed | undefined} after @param {(vault: Vault, place: number) => Promise<T>} ask
+   */
+  atVaults(orgs, needed, after, ask) {
+    const one = async (/** @type {string} */ org, /** @type {number} */ place) => {
+      await after?.knownAt(org);
+      return ask(this.vault(org), place);
+    };
+    return patiently(this.gateway.patienceMs, () => enough(orgs.map(one), needed));
+  }
+
+  /** Somebody's encryption key, once their signature of it is checked. @param {string} id */
+  receiver = async (id) =>
+    verified(this.gateway.transport.channel, id, (await this.agreed.identity.get(id)).encryptionKey);
+}

@@ -1,0 +1,71 @@
+// Cards at the keepers: one look through a patient's list is one entry in their trail (decision 32).
+
+import { same } from "../bytes.js";
+import { openCard, sealCard } from "../card.js";
+import { unwrapBeginning } from "../wrap.js";
+import { byKeepers, grouped, idsOf } from "./chart.js";
+import { fromShares, needed } from "./keepers.js";
+
+/** @import { Bytes } from "../bytes.js" */
+/** @import { Card } from "../card.js" */
+/** @import { Committed } from "../gateway.js" */
+/** @import { Wrap } from "../wrap.js" */
+/** @import { Caller } from "./caller.js" */
+/** @import { Access } from "./keepers.js" */
+/** @import { Purpose, Record } from "./model.js" */
+/** @typedef {Record & { card?: Card }} Listed */
+
+/** @param {Caller} me @param {Access} opened @param {Card} card */
+export async function storeCard(me, { record, dataKey, committed }, card) {
+  const sealed = await sealCard(dataKey, record, card);
+  await me.atVaults(record.keepers, needed(record), committed, (vault) => vault.putCard(record, sealed));
+}
+
+/** The records, each with its card if it has one. @param {Caller} me @param {Record[]} records @param {Purpose} purpose @returns {Promise<Listed[]>} */
+export async function withCards(me, records, purpose) {
+  /** @type {Map<string, Card | undefined>} */
+  const cards = new Map();
+  for (const [patient, chart] of grouped(await carded(me, records), (record) => record.owner)) {
+    const committed = await me.noted("records:Browse", patient, purpose);
+    for (const alike of byKeepers(chart))
+      for (const [id, card] of await released(me, alike, committed)) cards.set(id, card);
+  }
+  return records.map((record) => ({ ...record, card: cards.get(record.id) }));
+}
+
+/** @param {Caller} me @param {Record[]} records */
+async function carded(me, records) {
+  const finding = byKeepers(records).map((alike) =>
+    me.atVaults(alike[0].keepers, needed(alike[0]), undefined, (vault) => vault.findCards(idsOf(alike))),
+  );
+  const found = new Set((await Promise.all(finding)).flat(2));
+  return records.filter(({ id }) => found.has(id));
+}
+
+/** @param {Caller} me @param {Record[]} records with the same keepers @param {Committed} committed */
+async function released(me, records, committed) {
+  const answers = await me.atVaults(records[0].keepers, needed(records[0]), committed, (vault) =>
+    vault.releaseCards(idsOf(records), me.kid, committed.txId),
+  );
+  const byRecord = grouped(answers.flat(), (it) => it.record);
+  return Promise.all(
+    records.map(
+      async (record) => /** @type {const} */ ([record.id, await opened(me, record, byRecord.get(record.id) ?? [])]),
+    ),
+  );
+}
+
+/** A keeper that was away may have an older card: what two have comes first. @param {Caller} me @param {Record} record @param {{ sealed: Bytes, wrap: Wrap }[]} answers */
+async function opened(me, record, answers) {
+  const copies = answers.map((it) => it.sealed).filter((it) => it.length);
+  const twice = copies.find((one, at) => copies.slice(at + 1).some((other) => same(one, other)));
+  for (const sealed of twice ? [twice] : copies) {
+    const card = await fromShares(
+      me,
+      answers.map((it) => it.wrap),
+      async (begun, key) => openCard(await unwrapBeginning(begun, key), record, sealed),
+    );
+    if (card) return card;
+  }
+  return undefined;
+}

@@ -1,0 +1,73 @@
+// A patient's data keys, many at a time: sealed to a reader's key, or deleted (decision 27).
+
+import { pieces } from "../bytes.js";
+import { inShares, unwrap, wrap } from "../wrap.js";
+import { fromShares, needed } from "./keepers.js";
+
+/** @import { Receiver } from "../wrap.js" */
+/** @import { Caller } from "./caller.js" */
+/** @import { Record } from "./model.js" */
+
+/** Records that one `records:OpenMine` opens. */
+const OPENED_MAX = 100;
+
+/** @template T @param {T[]} all @param {(one: T) => string} key @returns {Map<string, T[]>} */
+export function grouped(all, key) {
+  const groups = new Map();
+  for (const one of all) (groups.get(key(one)) ?? groups.set(key(one), []).get(key(one))).push(one);
+  return groups;
+}
+
+/** Records that have the same keepers, together. @param {Record[]} records */
+export const byKeepers = (records) => [...grouped(records, (record) => `${record.keepers}`).values()];
+
+/** @param {Record[]} records */
+export const idsOf = (records) => records.map((record) => record.id);
+
+/**
+ * Goes on where it was broken off; answers the records to which the caller has no key.
+ * @param {Caller} me @param {Record[]} records the caller's, whose keepers two peers agree on @param {Receiver} to
+ */
+export async function sealChart(me, records, to) {
+  const keyless = [];
+  for (const alike of byKeepers(records)) {
+    const found = await me.atVaults(
+      alike[0].keepers,
+      needed(alike[0]),
+      undefined,
+      async (vault) => new Set(await vault.findMany(idsOf(alike), to.kid)),
+    );
+    const lacking = alike.filter(({ id }) => found.some((there) => !there.has(id)));
+    for (const batch of pieces(lacking, OPENED_MAX)) keyless.push(...(await sealBatch(me, batch, to)));
+  }
+  return keyless;
+}
+
+/** At most one share of each wrap is left, which opens nothing; a vault that is away drops it when it is back. @param {Caller} me @param {Record[]} records @param {string} kid */
+export async function deleteWraps(me, records, kid) {
+  for (const alike of byKeepers(records)) {
+    const { keepers } = alike[0];
+    await me.atVaults(keepers, Math.max(keepers.length - 1, 1), undefined, (vault) =>
+      vault.deleteMany(idsOf(alike), kid),
+    );
+  }
+}
+
+/** @param {Caller} me @param {Record[]} records with the same keepers @param {Receiver} to */
+async function sealBatch(me, records, to) {
+  const [{ keepers }, enough] = [records[0], needed(records[0])];
+  const committed = await me.noted("records:OpenMine", idsOf(records));
+  const released = await me.atVaults(keepers, enough, committed, (vault) => vault.releaseMany(committed.txId, me.kid));
+  const own = grouped(released.flat(), (it) => it.record);
+  const sealing = records.map(async (record) => {
+    const dataKey = await fromShares(me, own.get(record.id)?.map((it) => it.wrap) ?? [], (whole, key) =>
+      unwrap(whole, record, key),
+    );
+    return { record, shares: dataKey ? await inShares(await wrap(dataKey, record, to), dataKey, keepers.length) : [] };
+  });
+  const all = await Promise.all(sealing);
+  const keptAt = (/** @type {number} */ place) =>
+    all.flatMap(({ record, shares }) => (shares.length ? [{ record: record.id, wrap: shares[place] }] : []));
+  await me.atVaults(keepers, enough, committed, (vault, place) => vault.storeMany(keptAt(place)));
+  return all.filter(({ shares }) => !shares.length).map(({ record }) => record);
+}

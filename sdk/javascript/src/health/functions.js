@@ -1,0 +1,52 @@
+// Written by scripts/generate.js from the contracts' metadata.
+
+export const FUNCTIONS = {
+  appointments: {
+    submit: "Qualify SetProfile PublishSlots WithdrawSlot Request Amend Cancel Claim ClaimBecause FreezeBatch RunMatching SubmitMatching Accept Decline Release Confirm CheckIn Start Stop NoShow",
+    evaluate: "VerifyMatching GetBatch GetBatchPart GetResult ListOpen ListMine ListMatches GetMatch GetProfile Stats",
+  },
+  audit: {
+    submit: "Mandate ApproveMandate EndMandate",
+    evaluate: "ListMine ListMyActs ListForAuditor Get ListMandates",
+  },
+  channels: {
+    submit: "Open Accept Cancel TopUp Delegate Invoice PayInvoice CloseCooperative CloseUnilateral Expire Challenge Witness Finalize",
+    evaluate: "Get Beats ListMine",
+  },
+  claims: {
+    submit: "RegisterPlan Enroll PriorAuth DecidePriorAuth Submit Adjudicate Appeal SignEncounter ConfirmEncounter ReportOverlap ClearFlags Remit CreatePlan MarkLate Default AcceptPlan DeclinePlan PayInstallment CarrySums",
+    evaluate: "CheckEligibility Authorisation CheckClaim PaymentPlan PaymentPlans Get Statement Decisions Carried",
+  },
+  consent: {
+    submit: "Grant Revoke Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
+    evaluate: "Check Explain ListReferrals ListRequests ListLinks GetEmergency Custodians Overdue Recipients RecipientsOf ListMine ListForMe",
+  },
+  governance: {
+    submit: "SetRetentionPolicy SetSeat StartCampaign AttestGoal ClaimReward EndCampaign",
+    evaluate: "GetPolicies Campaign Permissions",
+  },
+  identity: {
+    submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey RevokeKey NameEmergency ApproveEmergency EndEmergency RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact",
+    evaluate: "Orgs Me Get Keys Custodian Emergency Guardians Wards GetRecovery Directory Locate",
+  },
+  records: {
+    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
+    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ProveCustody",
+  },
+  research: {
+    submit: "PublishStudy Approve Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",
+    evaluate: "Get List ListMine Collect Answers",
+  },
+  storage: {
+    submit: "RegisterProvider Exit ReportLatency BuyQuota CloseQuota Settle Place Keep Repair Remove Drop Challenge Draw Reveal Respond Lapse",
+    evaluate: "ListDuties ListProviders GetQuota GetObject GetChallenge",
+  },
+  telemetry: {
+    submit: "LinkDevice AcceptLink UnlinkDevice Anchor SetRule EndRule RaiseAlert Ack Escalate",
+    evaluate: "ProveSample GetLink ListBatches ListAlerts",
+  },
+  token: {
+    submit: "Init Mint Burn Transfer Approve TransferFrom Compact CompactBurnt Hold ReleaseHold RecordReceipt WriteNote RedeemNote",
+    evaluate: "Burnt BalanceOf TotalSupply Settings Incoming Statement Receipt NextNote Note",
+  },
+};

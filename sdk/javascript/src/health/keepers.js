@@ -1,0 +1,97 @@
+// A record's data key at its keepers: of each wrap, each of three vaults has one share, and any two open it.
+
+import { NEEDED } from "../crypto/shares.js";
+import { custodianId, sealShare } from "../custody.js";
+import { CarecordError, untrusted } from "../error.js";
+import { attempt } from "../wire/patience.js";
+import { inShares, join, unwrap, wrap } from "../wrap.js";
+import { verified } from "./registration.js";
+
+/** @import { Bytes } from "../bytes.js" */
+/** @import { EncryptionKey } from "../crypto/x25519.js" */
+/** @import { Committed } from "../gateway.js" */
+/** @import { Wrap } from "../wrap.js" */
+/** @import { Caller } from "./caller.js" */
+/** @import { Purpose, Recipient, Record } from "./model.js" */
+/** @typedef {{ record: Record, dataKey: Bytes, committed: Committed }} Access a data key, and the transaction by which one has it */
+
+/** How many of a record's keepers open it. @param {Record} record */
+export const needed = (record) => Math.min(record.keepers.length, NEEDED);
+
+/** Submits the attempt to open a record; a refusal is on the ledger, as a permit is. @param {Caller} me @param {string} id @param {Purpose} purpose */
+export async function permitted(me, id, purpose) {
+  const committed = await me.noted("records:OpenAndGet", id, purpose);
+  /** @type {Record | null} */
+  const record = committed.answer.record;
+  if (record?.id === id) return { record, committed };
+  const hint = "ask the patient for consent; this attempt is on the ledger";
+  throw new CarecordError("CR-VLT-031", "no access to this record", {
+    class: "PERMISSION_DENIED",
+    txId: committed.txId,
+    hint,
+  });
+}
+
+/** @param {Caller} me @param {string} id @param {Purpose} purpose @returns {Promise<Access>} */
+export async function access(me, id, purpose) {
+  const { record, committed } = await permitted(me, id, purpose);
+  const shares = await me.atVaults(record.keepers, needed(record), committed, (vault) =>
+    vault.release("ReleaseWrap", id, me.kid, committed.txId),
+  );
+  const dataKey = await fromShares(me, shares, (whole, key) => unwrap(whole, record, key));
+  if (!dataKey) throw untrusted("what the vaults released does not fit together");
+  return { record, dataKey, committed };
+}
+
+/** The same for who hands the key on: more than one peer must name the vaults that keep it. @param {Caller} me @param {string} id @param {Purpose} purpose */
+export async function accessToShare(me, id, purpose) {
+  const [opened, agreed] = [await access(me, id, purpose), await me.agreed.records.get(id, purpose)];
+  if (`${agreed.keepers}` !== `${opened.record.keepers}`)
+    throw untrusted("a peer names other keepers of the record than others do");
+  return opened;
+}
+
+/**
+ * What the first two shares that belong together open, with one of the caller's keys.
+ * @template T
+ * @param {Caller} me @param {Wrap[]} shares @param {(whole: Wrap, key: EncryptionKey) => Promise<T>} open
+ */
+export async function fromShares(me, shares, open) {
+  for (const [one, other] of [...pairs(shares), ...shares.filter((it) => !it.share).map((whole) => [whole])]) {
+    for (const key of me.keys) {
+      const opened = await attempt(() => open(other ? join(one, other) : one, key));
+      if (opened) return opened;
+    }
+  }
+  return undefined;
+}
+
+/** @param {Wrap[]} shares @returns {[Wrap, Wrap][]} */
+export const pairs = (shares) =>
+  shares.flatMap((one, at) => shares.slice(at + 1).map((other) => /** @type {[Wrap, Wrap]} */ ([one, other])));
+
+/** Wraps the key of a version that was just written to everyone who may read it, and to the custodians. @param {Caller} me @param {Access} written @param {Recipient[]} recipients */
+export async function handOut(me, written, recipients) {
+  const { record, dataKey } = written;
+  const { channel } = me.gateway.transport;
+  // One reader's bad key must not keep a patient from having records; the patient's own must be good.
+  const wrapping = recipients.map(({ subject, key }) => {
+    const wrapped = async () => wrap(dataKey, record, await verified(channel, subject, key));
+    return subject === record.owner ? wrapped() : attempt(wrapped);
+  });
+  const [custodians, ...wraps] = await Promise.all([me.agreed.consent.custodians(record.id), ...wrapping]);
+  const sealing = (custodians.length < NEEDED ? [] : custodians).map(async ({ org, share, key }) =>
+    sealShare(dataKey, record, share, await verified(channel, await custodianId(org), key)),
+  );
+  await storeWraps(me, written, [...wraps.filter((it) => it !== undefined), ...(await Promise.all(sealing))]);
+}
+
+/** Of a whole wrap each keeper gets a share; what is a share already goes to its keeper. @param {Caller} me @param {Access} opened @param {Wrap[]} wraps @param {string} [referral] */
+export async function storeWraps(me, { record, dataKey, committed }, wraps, referral) {
+  const { id, keepers } = record;
+  const shares = (
+    await Promise.all(wraps.map((it) => (it.share ? [it] : inShares(it, dataKey, keepers.length))))
+  ).flat();
+  const keptAt = (/** @type {number} */ place) => shares.filter(({ share }) => !share || share === place + 1);
+  await me.atVaults(keepers, needed(record), committed, (vault, place) => vault.putWraps(id, keptAt(place), referral));
+}

@@ -1,0 +1,36 @@
+// A person at work: where everything of the health application begins.
+
+import { Gateway } from "../gateway.js";
+import { kidOf } from "../wrap.js";
+import { Caller } from "./caller.js";
+import { Consent } from "./consent.js";
+import { Records } from "./records.js";
+import { registration } from "./registration.js";
+
+/** @import { EncryptionKey } from "../crypto/x25519.js" */
+/** @import { Identity } from "../gateway.js" */
+/** @import { Transport } from "../wire/grpc.js" */
+/**
+ * @typedef {object} Wallet
+ * @property {string} id under which the ledger knows them
+ * @property {Identity} identity
+ * @property {EncryptionKey[]} keys the present encryption key, then the one before
+ */
+
+export class Person extends Caller {
+  records = new Records(this);
+  consent = new Consent(this);
+
+  /** Registers the first encryption key, unless the ledger has one. */
+  async registerKey() {
+    if ((await this.contracts.identity.me()).encryptionKey) return;
+    const { transport, identity } = this.gateway;
+    await this.contracts.identity.registerKey(
+      await registration(transport.channel, this.id, this.keys[0].public, identity.key),
+    );
+  }
+}
+
+/** @param {Transport} transport @param {Wallet} wallet @param {{ patienceMs?: number }} [options] for how long a failure may pass: 10 s */
+export const connect = async (transport, { id, identity, keys }, { patienceMs } = {}) =>
+  new Person(new Gateway(transport, identity, patienceMs), id, await kidOf(keys[0].public), keys);

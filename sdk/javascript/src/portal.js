@@ -1,0 +1,91 @@
+// A portal: the way to the peers from a browser, and where people join. The names of the steps are Patientory's.
+
+import { base64, textOf, unpem, utf8 } from "./bytes.js";
+import { children } from "./crypto/der.js";
+import { signingKey } from "./crypto/signature.js";
+import { patiently } from "./wire/patience.js";
+import { fetched, relayed } from "./wire/web.js";
+
+/** @import { Bytes } from "./bytes.js" */
+/** @import { SigningKey } from "./crypto/signature.js" */
+/** @import { Secrets } from "./words.js" */
+/**
+ * @typedef {object} Network
+ * @property {string} channel
+ * @property {string} organisation the portal's MSP id
+ * @property {Record<string, string>} peers addresses by MSP id
+ * @property {Record<string, string>} names by MSP id
+ * @property {string[]} roles that people can ask for
+ * @property {boolean} outbox whether codes stand on a page in place of being sent
+ * @property {number} now milliseconds since 1970
+ */
+/**
+ * @typedef {object} Member
+ * @property {string} id
+ * @property {string} key the hash by which the ledger knows their certificate's key
+ * @property {string} role
+ * @property {string | null} name of staff
+ * @property {"waiting" | "admitted" | "refused"} state
+ * @property {number} since
+ * @property {[string, number] | null} certificate PEM, and until when it holds
+ */
+
+const PATIENCE_MS = 10_000;
+
+export class Portal {
+  #address;
+  #patienceMs;
+
+  /** @param {string} address `https://portal.hospital.example` @param {number} [patienceMs] for how long a failure may pass */
+  static async at(address, patienceMs = PATIENCE_MS) {
+    return new Portal(address, JSON.parse(textOf(await fetched(`${address}/api/network`))), patienceMs);
+  }
+
+  /** @param {string} address @param {Network} network @param {number} patienceMs */
+  constructor(address, network, patienceMs) {
+    this.#address = address;
+    this.#patienceMs = patienceMs;
+    this.network = network;
+    this.transport = relayed(address, network);
+  }
+
+  /** Has a one-time code sent; answers the reference for `verify`. @param {string} phone with its country @returns {Promise<string>} */
+  register = async (phone) => (await this.ask("register", { phone })).registration_reference_id;
+
+  /** Answers the reference for `signUp`, and whether the number has an account. @param {string} registration @param {string} otp @returns {Promise<{ reference: string, known: boolean }>} */
+  async verify(registration, otp) {
+    const answer = await this.ask("verify", { registration_reference_id: registration, otp });
+    return { reference: answer.signup_reference_id, known: answer.known };
+  }
+
+  /** A patient is admitted at once, staff by a registrar. @param {string} reference @param {Secrets} secrets @param {{ role: string, name?: string }} who @returns {Promise<Member>} */
+  signUp = async (reference, secrets, who) =>
+    this.ask("signup", { signup_reference_id: reference, ...who }, await askerOf(secrets));
+
+  /** What a new device needs beside the twelve words. @param {Secrets} secrets @returns {Promise<Member>} */
+  member = async (secrets) => this.ask("me", {}, await askerOf(secrets));
+
+  /** @param {string} name @param {object} question @param {{ spki: Bytes, key: SigningKey }} [asker] who signs it */
+  ask = async (name, question, asker) => JSON.parse(textOf(await this.bytes(name, question, asker)));
+
+  /** The same, of an answer that is no JSON. @param {string} name @param {object} question @param {{ spki: Bytes, key: SigningKey }} [asker] */
+  bytes(name, question, asker) {
+    const [path, body] = [`/api/${name}`, JSON.stringify(question)];
+    return patiently(this.#patienceMs, async () => {
+      const time = `${Math.floor(this.transport.now() / 1000)}`;
+      const signed = utf8(["carecord-portal-v1", this.network.organisation, path, time, body].join("\n"));
+      const headers = asker && {
+        "carecord-key": base64(asker.spki),
+        "carecord-time": time,
+        "carecord-signature": base64(await asker.key.sign(signed)),
+      };
+      return fetched(this.#address + path, { method: "POST", headers, body });
+    });
+  }
+}
+
+/** A certificate's SubjectPublicKeyInfo: the seventh field of version 3. @param {string} certificate PEM */
+export const spkiOf = (certificate) => children(children(unpem(certificate))[0])[6];
+
+/** @param {Secrets} secrets */
+const askerOf = async ({ spki, signing }) => ({ spki, key: await signingKey(signing) });

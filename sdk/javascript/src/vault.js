@@ -1,0 +1,156 @@
+// The vault of one organisation (`proto/carecord/vault.proto`). Each request is signed for this vault and this call, and serves once.
+
+import { joined, pieces, random, textOf } from "./bytes.js";
+import { contentId } from "./content.js";
+import { untrusted } from "./error.js";
+import { encode, Message } from "./wire/protobuf.js";
+import { SUITE } from "./wrap.js";
+
+/** @import { Bytes } from "./bytes.js" */
+/** @import { Gateway } from "./gateway.js" */
+/** @import { Binding } from "./seal.js" */
+/** @import { Keyed, Wrap } from "./wrap.js" */
+/** @typedef {{ record: string, wrap: Wrap }} ChartWrap */
+
+const CHUNK_BYTES = 256 << 10;
+const NONCE_BYTES = 16;
+const WRAPS_PER_REQUEST = 1000;
+const CARDS_PER_REQUEST = 1000;
+const RECORDS_PER_REQUEST = 10_000;
+/** In which field of each call's header the seconds stand. */
+const SECONDS = { Put: 5, Get: 4, PutWraps: 5, ReleaseWrap: 6, ReleaseShare: 6, Chart: 4, Cards: 4 };
+
+export class Vault {
+  #gateway;
+
+  /** @param {Gateway} gateway @param {string} org */
+  constructor(gateway, org) {
+    this.#gateway = gateway;
+    this.org = org;
+  }
+
+  /** Stores a ciphertext that this version will name; answers its content id. @param {Bytes} sealed @param {Binding} binding */
+  async put(sealed, { id, version }) {
+    const cid = await contentId(sealed);
+    const header = await this.#signed("Put", { 3: cid, 4: sealed.length, 6: id, 7: version });
+    await this.#send("Put", [
+      encode({ 1: header }),
+      ...pieces(sealed, CHUNK_BYTES).map((chunk) => encode({ 2: chunk })),
+    ]);
+    return cid;
+  }
+
+  /** @param {string} cid */
+  async get(cid) {
+    const sealed = joined((await this.#send("Get", [await this.#signed("Get", { 3: cid })])).map((it) => it.bytes(1)));
+    if ((await contentId(sealed)) !== cid) throw untrusted("the vault sent bytes with another content id");
+    return sealed;
+  }
+
+  /** @param {string} record @param {Wrap[]} wraps this vault's shares @param {string} [referral] under which they are passed on */
+  async putWraps(record, wraps, referral) {
+    for (const some of pieces(wraps, WRAPS_PER_REQUEST))
+      await this.#ask("PutWraps", { 3: record, 4: some.map(written), 16: referral });
+  }
+
+  /**
+   * One's own share against one's committed access; in an emergency the custodian's.
+   * @param {"ReleaseWrap" | "ReleaseShare"} call @param {string} record @param {string} kid @param {string} txId
+   */
+  release = async (call, record, kid, txId) => read((await this.#ask(call, { 3: record, 4: kid, 5: txId })).at(1));
+
+  /** Those of the caller's records whose data key they have wrapped to this key. @param {string[]} records @param {string} kid */
+  findMany = async (records, kid) =>
+    texts(await this.#inParts("Chart", records, RECORDS_PER_REQUEST, (ids) => ({ 3: kid, 5: encode({ 1: ids }) })));
+
+  /** Against one's committed `records:OpenMine`. @param {string} txId @param {string} kid @returns {Promise<ChartWrap[]>} */
+  releaseMany = async (txId, kid) =>
+    (await this.#ask("Chart", { 3: kid, 6: txId }))
+      .messages(2)
+      .map((it) => ({ record: it.text(1), wrap: read(it.at(2)) }));
+
+  /** Up to 1,000, all or none. @param {ChartWrap[]} wraps */
+  async storeMany(wraps) {
+    await this.#ask("Chart", {
+      7: encode({ 1: wraps.map(({ record, wrap }) => encode({ 1: record, 2: written(wrap) })) }),
+    });
+  }
+
+  /**
+   * Deletes the wraps to one key, or all of erased records; of those it answers the signed receipts.
+   * @param {string[]} records @param {string} [kid]
+   */
+  deleteMany = async (records, kid) =>
+    (await this.#inParts("Chart", records, RECORDS_PER_REQUEST, (ids) => ({ 3: kid, 8: encode({ 1: ids }) }))).flatMap(
+      (it) => it.all(3),
+    );
+
+  /** @param {Keyed} record @param {Bytes} sealed */
+  async putCard({ id, dataKey }, sealed) {
+    await this.#ask("Cards", { 7: encode({ 1: id, 2: dataKey, 3: sealed }) });
+  }
+
+  /** Those that have a card. @param {string[]} records */
+  findCards = async (records) =>
+    texts(await this.#inParts("Cards", records, RECORDS_PER_REQUEST, (ids) => ({ 5: encode({ 1: ids }) })));
+
+  /** Against one's committed `records:Browse`: each card with the beginning of one's share. @param {string[]} records @param {string} kid @param {string} txId */
+  async releaseCards(records, kid, txId) {
+    const answers = await this.#inParts("Cards", records, CARDS_PER_REQUEST, (ids) => ({
+      3: kid,
+      6: encode({ 1: txId, 2: ids }),
+    }));
+    return answers
+      .flatMap((it) => it.messages(2))
+      .map((it) => ({ record: it.text(1), sealed: it.bytes(3), wrap: read(it.at(4)) }));
+  }
+
+  /** @param {keyof SECONDS} call @param {string[]} ids @param {number} atOnce @param {(ids: string[]) => Parameters<typeof encode>[0]} fields */
+  async #inParts(call, ids, atOnce, fields) {
+    const answers = [];
+    for (const some of pieces(ids, atOnce)) answers.push(await this.#ask(call, fields(some)));
+    return answers;
+  }
+
+  /** @param {keyof SECONDS} call @param {Parameters<typeof encode>[0]} fields */
+  #ask = async (call, fields) => (await this.#send(call, [await this.#signed(call, fields)]))[0] ?? new Message();
+
+  /** @param {keyof SECONDS} call @param {Bytes[]} requests */
+  async #send(call, requests) {
+    const { messages } = await this.#gateway.transport.call(this.org, `/carecord.vault.Vault/${call}`, requests);
+    return messages.map((bytes) => new Message(bytes));
+  }
+
+  /** @param {keyof SECONDS} call @param {Parameters<typeof encode>[0]} fields */
+  #signed(call, fields) {
+    const { transport, creator, signed } = this.#gateway;
+    const [now, name] = [transport.now(), `${this.org}@${transport.peers[this.org]}`];
+    const fresh = { [SECONDS[call]]: Math.floor(now / 1000), 13: random(NONCE_BYTES), 14: (now % 1000) * 1e6 };
+    return signed(encode({ ...fields, ...fresh, 1: transport.channel, 2: creator, 12: name, 15: call }));
+  }
+}
+
+/** @param {Message[]} answers */
+const texts = (answers) => answers.flatMap((answer) => answer.all(1).map(textOf));
+
+/** @param {Wrap} wrap */
+const written = (wrap) =>
+  encode({
+    1: wrap.dataKeyId,
+    2: wrap.recipientKid,
+    3: SUITE,
+    4: wrap.enc,
+    5: wrap.ciphertext,
+    6: wrap.recipientId,
+    7: wrap.share,
+  });
+
+/** @param {Message} wrap @returns {Wrap} */
+const read = (wrap) => ({
+  dataKeyId: wrap.text(1),
+  recipientKid: wrap.text(2),
+  enc: wrap.bytes(4),
+  ciphertext: wrap.bytes(5),
+  recipientId: wrap.text(6),
+  share: wrap.number(7),
+});

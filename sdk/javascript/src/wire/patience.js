@@ -1,0 +1,66 @@
+// Waiting: for a failure to pass, and for several nodes of which some may be away.
+
+import { CarecordError, untrusted } from "../error.js";
+
+const PAUSES_MS = [25, 1000];
+/** Once enough have answered, the others are waited for so long. */
+const LAST_PATIENCE_MS = 1000;
+
+/** @param {number} ms @returns {Promise<void>} */
+export const pause = (ms) => new Promise((done) => setTimeout(done, ms));
+
+/**
+ * Repeats a call while that may help.
+ * @template T
+ * @param {number} patienceMs @param {() => Promise<T>} call @returns {Promise<T>}
+ */
+export async function patiently(patienceMs, call) {
+  const end = performance.now() + patienceMs;
+  for (let wait = PAUSES_MS[0]; ; wait = Math.min(2 * wait, PAUSES_MS[1])) {
+    try {
+      return await call();
+    } catch (error) {
+      if (!(error instanceof CarecordError && error.retryable)) throw error;
+      const until = Math.max(wait, error.comeAgainMs ?? 0);
+      if (performance.now() + until > end) throw error;
+      await pause(until);
+    }
+  }
+}
+
+/**
+ * The answers of the calls that succeed, if `needed` do.
+ * @template T
+ * @param {Promise<T>[]} calls @param {number} needed @returns {Promise<T[]>}
+ */
+export function enough(calls, needed) {
+  return new Promise((resolve, reject) => {
+    /** @type {T[]} */
+    const answers = [];
+    /** @type {unknown} */
+    let failure = untrusted("too few organisations are known");
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    let timer;
+    const end = () => {
+      clearTimeout(timer);
+      return answers.length >= needed ? resolve([...answers]) : reject(failure);
+    };
+    const heard = calls.map(async (call) => {
+      try {
+        if (answers.push(await call) === needed) timer = setTimeout(end, LAST_PATIENCE_MS);
+      } catch (error) {
+        failure = error;
+      }
+    });
+    Promise.all(heard).then(end);
+  });
+}
+
+/** What a call answers, or nothing. @template T @param {() => Promise<T>} call @returns {Promise<T | undefined>} */
+export async function attempt(call) {
+  try {
+    return await call();
+  } catch {
+    return undefined;
+  }
+}

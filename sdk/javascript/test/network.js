@@ -1,0 +1,60 @@
+// A demonstration network for tests, made by the program that CARECORD_BIN names.
+
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { promisify } from "node:util";
+import { connect, encryptionKey, makeWords, secretsOf, signingKey } from "../src/index.js";
+
+export async function network(...people) {
+  const root = mkdtempSync(`${tmpdir()}/carecord-js-`);
+  const dir = `${root}/net`;
+  const env = { ...process.env, CARECORD_DIR: dir, CARECORD_OUTPUT: "json", CARECORD_QUIET: "true" };
+  const text = async (...args) =>
+    (await promisify(execFile)(process.env.CARECORD_BIN ?? "carecord", args, { env, cwd: root })).stdout;
+  const run = async (...args) => JSON.parse(await text(...args));
+  const { portals } = await run("network", "up", "--demo", "--detach");
+  const down = async () => {
+    await run("network", "down");
+    rmSync(root, { recursive: true });
+  };
+  try {
+    for (const name of people) await run("identity", "register", name);
+  } catch (error) {
+    await down();
+    throw error;
+  }
+  const file = (name, content) => {
+    writeFileSync(`${root}/${name}`, content);
+    return name;
+  };
+  return { root, dir, url: portals[0], run, text, file, down };
+}
+
+export const codeFor = async (url, phone) =>
+  (await (await fetch(`${url}/api/outbox`)).json()).find((it) => it.to === phone).code;
+
+export async function verified(portal, url, phone) {
+  const registration = await portal.register(phone);
+  return portal.verify(registration, await codeFor(url, phone));
+}
+
+export async function signUp(portal, url, phone, who = { role: "patient" }) {
+  const [{ reference }, secrets] = [await verified(portal, url, phone), await secretsOf(await makeWords())];
+  return { secrets, member: await portal.signUp(reference, secrets, who) };
+}
+
+export async function personOf(portal, { secrets, member }, options) {
+  const identity = {
+    mspId: portal.network.organisation,
+    certificate: member.certificate[0],
+    key: await signingKey(secrets.signing),
+  };
+  const person = await connect(
+    portal.transport,
+    { id: member.id, identity, keys: [await encryptionKey(await secrets.encryption(0))] },
+    options,
+  );
+  await person.registerKey();
+  return person;
+}

@@ -1,0 +1,25 @@
+// What `npm pack` gives works outside the checkout, with its types.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { test } from "node:test";
+import { network } from "./network.js";
+
+test("the package runs the README's examples in a folder of its own", async (t) => {
+  const [cwd, sources] = [mkdtempSync(`${tmpdir()}/carecord-js-`), new URL("..", import.meta.url).pathname];
+  t.after(() => rmSync(cwd, { recursive: true }));
+  execFileSync("npm", ["pack", "--silent", "--pack-destination", cwd], { cwd: sources });
+  writeFileSync(`${cwd}/package.json`, "{}");
+  execFileSync("npm", ["install", "--silent", "--offline", "--no-audit", "./carecord-0.1.0.tgz"], { cwd });
+  const net = await network("alice", "doctor-b", "insurer-clerk", "researcher");
+  t.after(net.down);
+  await net.run("identity", "register", "auditor", "--organisation", "HospitalB", "--role", "auditor");
+  const examples = readFileSync(`${sources}/README.md`, "utf8").matchAll(/```js\n(.*?)```/gs);
+  writeFileSync(`${cwd}/examples.mjs`, Array.from(examples, (found) => found[1]).join(""));
+  const said = execFileSync("node", ["examples.mjs"], { cwd, env: { ...process.env, CARECORD_DIR: net.dir } });
+  assert.match(`${said}`, /Blood count.*as expected.*revoke/s);
+  for (const file of ["index", "health/model"])
+    assert.ok(existsSync(`${cwd}/node_modules/carecord/types/${file}.d.ts`));
+});
