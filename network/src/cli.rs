@@ -88,7 +88,7 @@ enum Command {
     /// People of the network: certificates and registration.
     #[command(subcommand)]
     Identity(identity::Identity),
-    /// The pages for people, one portal for each organisation: add, run, open, verify.
+    /// The pages for people, one portal for each organisation: add, restart, run, open, verify.
     #[command(subcommand)]
     Portal(portal::Portal),
     /// Encrypted records: add, open, list, hide, erase.

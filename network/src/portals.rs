@@ -82,7 +82,7 @@ impl Home {
 
     /// Starts its process, unless that runs, and waits until it listens.
     pub fn start(&self) -> Outcome<()> {
-        if self.process().is_some() {
+        if self.runs() {
             return Ok(());
         }
         let (listen, log) = (self.config()?.listen, self.log_file());
@@ -104,6 +104,11 @@ impl Home {
             std::thread::sleep(POLL);
         }
         Ok(())
+    }
+
+    /// Whether its process runs.
+    pub fn runs(&self) -> bool {
+        self.process().is_some()
     }
 
     /// Ends its process.

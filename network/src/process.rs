@@ -14,6 +14,7 @@ use crate::state;
 const STATE: usize = 0;
 const USER_TICKS: usize = 11;
 const SYSTEM_TICKS: usize = 12;
+const THREADS: usize = 17;
 const START_TICKS: usize = 19;
 const POLL: Duration = Duration::from_millis(20);
 /// The variable by which systemd tells a service where to report.
@@ -73,12 +74,13 @@ impl Process {
         self.pid
     }
 
-    /// Whether it still runs; a zombie does not.
+    /// Whether it still runs. A zombie does until its last thread has ended: so long its ports and locks are held.
     pub fn is_alive(self) -> bool {
         let Some(fields) = stat(self.pid) else { return false };
         let same =
             fields.get(START_TICKS).is_some_and(|ticks| ticks.parse() == Ok(self.start_ticks));
-        same && fields.get(STATE).is_some_and(|state| state != "Z" && state != "X")
+        let has_threads = fields.get(THREADS).is_some_and(|it| it != "0" && it != "1");
+        same && fields.get(STATE).is_some_and(|state| has_threads || state != "Z" && state != "X")
     }
 
     /// Whether systemd has started it, and starts it again when it ends.

@@ -66,6 +66,15 @@ impl Codes {
         Ok((reference, code))
     }
 
+    /// A code that could not be sent does not count against its number.
+    pub(crate) fn take_back(&mut self, reference: &str) {
+        if let Some(count) =
+            self.sent.remove(reference).and_then(|sent| self.today.to.get_mut(&sent.number))
+        {
+            *count = count.saturating_sub(1);
+        }
+    }
+
     /// The reference for signing up, and whose number it is.
     pub(crate) fn verify(&mut self, asked: &str, code: &str, now: i64) -> Answer<(String, Number)> {
         let sent = self.sent.get_mut(asked).filter(|it| now < it.until && it.tries < TRIES);
@@ -139,6 +148,16 @@ mod tests {
         assert_eq!(codes.verify(&asked, &code, CODE_SECONDS), Err(Refusal::Spent));
         assert!((0..TRIES).all(|_| codes.verify(&asked, "no", 1).is_err()));
         assert_eq!(codes.verify(&asked, &code, 1), Err(Refusal::Spent));
+    }
+
+    #[test]
+    fn codes_that_were_never_sent_lock_no_number_out() {
+        let mut codes = Codes::new(800);
+        for _ in 0..A_DAY_PER_NUMBER {
+            let (asked, _) = issue(&mut codes, 1, 1, 0).unwrap();
+            codes.take_back(&asked);
+        }
+        assert!(issue(&mut codes, 1, 1, 0).is_ok());
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! `portal.toml`.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use carecord_client::codes::Code;
@@ -20,6 +20,8 @@ pub struct Config {
     pub channel: String,
     /// Where it listens.
     pub listen: SocketAddr,
+    /// The host name in its own certificate, for links.
+    pub name: Option<String>,
     /// Whether a proxy before it ends TLS, and names the visitor last in `X-Forwarded-For`.
     #[serde(default)]
     pub behind_proxy: bool,
@@ -54,6 +56,7 @@ impl Config {
             organisation: organisation.to_owned(),
             channel: channel.to_owned(),
             listen,
+            name: None,
             behind_proxy: false,
             code_hook: None,
             code_hook_ca: None,
@@ -63,16 +66,21 @@ impl Config {
         }
     }
 
-    /// Reads it.
+    /// Reads it; paths count from its folder.
     pub fn load(path: &Path) -> Outcome<Self> {
         let wrong = |cause: String| Failure::new(Code::NodeConfig, cause).at(path.display());
-        let config: Self = toml::from_str(&read_text(path)?).map_err(|it| wrong(it.to_string()))?;
+        let mut config: Self =
+            toml::from_str(&read_text(path)?).map_err(|it| wrong(it.to_string()))?;
         if let Some(Err(error)) = config.code_hook.as_deref().map(crate::http::Url::parse) {
             return Err(wrong(format!("code_hook: {error}")));
         }
         if config.tls.is_none() && !config.behind_proxy && !config.listen.ip().is_loopback() {
             return Err(wrong("browsers of other machines make keys only under TLS".to_owned())
                 .hint("give it a [tls] section, or set behind_proxy"));
+        }
+        let tls = config.tls.iter_mut().flat_map(|tls| [&mut tls.certificate, &mut tls.key]);
+        for file in tls.chain(&mut config.code_hook_ca) {
+            *file = path.with_file_name("").join(&file);
         }
         Ok(config)
     }
@@ -85,9 +93,16 @@ impl Config {
     /// Where a browser of this machine finds it.
     pub fn url(&self) -> String {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
-        match self.listen.ip().is_unspecified() {
-            true => format!("{scheme}://localhost:{}", self.listen.port()),
-            false => format!("{scheme}://{}", self.listen),
+        format!("{scheme}://{}:{}", self.host(), self.listen.port())
+    }
+
+    /// What a browser of this machine calls it.
+    pub(crate) fn host(&self) -> String {
+        match (self.name.as_ref().filter(|_| !self.behind_proxy), self.listen.ip()) {
+            (Some(name), _) => name.clone(),
+            (None, ip) if ip.is_unspecified() => "localhost".to_owned(),
+            (None, IpAddr::V6(ip)) => format!("[{ip}]"),
+            (None, ip) => ip.to_string(),
         }
     }
 }

@@ -128,8 +128,10 @@ impl Portal {
     /// The folder's users and contacts, and who was admitted here.
     fn staff(&self, view: &View) -> Answer<Vec<Value>> {
         let file = view.session.file();
-        let users =
-            file.users.iter().filter(|user| user.role.as_deref() != Some(Role::Patient.as_str()));
+        let users = file
+            .users
+            .iter()
+            .filter(|user| user.role.as_ref().is_some_and(|role| role != Role::Patient.as_str()));
         let users = users.filter_map(|user| {
             Some(json!({"id": known_id(user)?, "name": user.name, "role": user.role, "org": user.msp_id}))
         });

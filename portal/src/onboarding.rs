@@ -58,7 +58,9 @@ pub(crate) async fn register(
     let work = move |portal: &Portal| {
         let number = portal.members.number(&phone);
         let (reference, code) = portal.codes.lock().issue(number, visitor.address, now_unix_s())?;
-        portal.send(json!({"to": phone, "code": code}))?;
+        portal
+            .send(json!({"to": phone, "code": code}))
+            .inspect_err(|_| portal.codes.lock().take_back(&reference))?;
         Ok(Json(json!({"registration_reference_id": reference})))
     };
     portal.at_work(work).await

@@ -10,9 +10,9 @@ use axum::http::{HeaderMap, HeaderValue, Method, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 
-use crate::Portal;
 use crate::files::policy;
 use crate::refusal::{Answer, Refusal};
+use crate::{Config, Portal};
 
 const ALWAYS: [(&str, &str); 6] = [
     ("x-content-type-options", "nosniff"),
@@ -36,26 +36,30 @@ impl FromRequestParts<Arc<Portal>> for Visitor {
 
     async fn from_request_parts(parts: &mut Parts, portal: &Arc<Portal>) -> Answer<Self> {
         let peer = parts.extensions.get::<SocketAddr>().ok_or(Refusal::Broken)?;
-        Ok(Self::of(peer.ip(), &parts.headers, portal.config.behind_proxy))
+        Ok(Self::of(peer.ip(), &parts.headers, &portal.config))
     }
 }
 
 impl Visitor {
-    fn of(peer: IpAddr, headers: &HeaderMap, behind_proxy: bool) -> Self {
+    fn of(peer: IpAddr, headers: &HeaderMap, config: &Config) -> Self {
         let last = |name| headers.get_all(name).iter().next_back().and_then(|it| it.to_str().ok());
         let forwarded = last("x-forwarded-for");
-        let named = forwarded.filter(|_| behind_proxy).and_then(|all| all.rsplit(',').next());
+        let named =
+            forwarded.filter(|_| config.behind_proxy).and_then(|all| all.rsplit(',').next());
         let address =
             match named.and_then(|it| it.trim().parse().ok()).unwrap_or(peer).to_canonical() {
                 IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
                 address => address,
             };
         let host = last("host").and_then(|host| host.parse::<Authority>().ok());
-        let is_named =
-            host.is_some_and(|it| ["localhost", "127.0.0.1", "[::1]"].contains(&it.host()));
+        let is_named = host.is_some_and(|it| {
+            ["localhost", "127.0.0.1", "[::1]", &config.host()].contains(&it.host())
+        });
         Self {
             address,
-            is_local: peer.to_canonical().is_loopback() && forwarded.is_none() && is_named,
+            is_local: (peer.to_canonical().is_loopback() || peer == config.listen.ip())
+                && forwarded.is_none()
+                && is_named,
         }
     }
 
@@ -89,12 +93,16 @@ mod tests {
 
     fn visitor(headers: &[(&'static str, &'static str)], behind_proxy: bool) -> Visitor {
         let named = headers.iter().map(|(name, it)| (name.parse().unwrap(), it.parse().unwrap()));
-        Visitor::of([127, 0, 0, 1].into(), &named.collect(), behind_proxy)
+        let config = Config::new("A", "care", ([127, 0, 0, 1], 80).into());
+        let config = Config { behind_proxy, name: Some("portal.example".into()), ..config };
+        Visitor::of([127, 0, 0, 1].into(), &named.collect(), &config)
     }
 
     #[test]
     fn neither_a_proxy_nor_a_foreign_name_that_leads_here_makes_a_visitor_local() {
         assert!(visitor(&[("host", "localhost:80")], false).is_local);
+        assert!(visitor(&[("host", "portal.example")], false).is_local);
+        assert!(!visitor(&[("host", "portal.example")], true).is_local);
         assert!(!visitor(&[("host", "rebound.example")], false).is_local);
         assert!(
             !visitor(&[("host", "localhost"), ("x-forwarded-for", "192.0.2.1")], false).is_local

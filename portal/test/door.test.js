@@ -6,6 +6,7 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { after, test } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import { makeWords, Portal, secretsOf, signingKey, spkiOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { network, personOf, signUp, verified } from "../../sdk/javascript/test/network.js";
@@ -133,7 +134,7 @@ test("verify takes the portal's own pages and names one that was changed on the 
 test("when its places are taken the portal says so at once, and still lets a transaction end", async () => {
   const patient = await personOf(portal, await signUp(portal, url, "+447700900008"), { patienceMs: 0 });
   const { txId } = await patient.noted("records:Browse", patient.id, "PATRQT");
-  // They wait for transactions that nobody made, until the next test stops the network.
+  // They wait for transactions that nobody made, until the next test restarts the portal.
   for (let held = 0; held < 650; held++) patient.gateway.status(`${held}`.padStart(64, "0")).catch(() => {});
   let refusal;
   for (let tries = 0; tries < 1000 && !refusal; tries++)
@@ -153,13 +154,20 @@ test("with a hook a code goes there and into no outbox, and accounts outlast a r
     response.end();
   });
   appendFileSync(`${net.dir}/portals/HospitalA/portal.toml`, `code_hook = "${hook}/sms"\n`);
-  await net.run("network", "down");
-  await assert.rejects(fetch(url));
-  await net.run("network", "up", "--detach");
+  await net.run("portal", "restart", "HospitalA");
   const registration = await portal.register("+44 7700 900007");
   assert.equal(sent.to, "+447700900007");
   assert.deepEqual(await (await fetch(`${url}/api/outbox`)).json(), []);
   assert.equal((await portal.verify(registration, sent.code)).known, true);
   assert.equal((await portal.member(joined.secrets)).id, joined.member.id);
   assert.ok(!readFileSync(`${net.dir}/logs/portal-HospitalA.log`, "utf8").includes("7700"));
+});
+
+test("`network up` starts a portal that was killed, and `down` stops it", async () => {
+  process.kill(Number(readFileSync(`${net.dir}/portals/HospitalA/pid`)), "SIGKILL");
+  do await setTimeout(500);
+  while (await fetch(url).catch(() => false));
+  assert.deepEqual((await net.run("network", "up", "--detach")).portals, [url]);
+  await net.run("network", "down");
+  await assert.rejects(fetch(url));
 });

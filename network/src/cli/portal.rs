@@ -30,6 +30,13 @@ pub(super) enum Portal {
         #[arg(long, value_name = "IP:PORT")]
         listen: Option<SocketAddr>,
     },
+    /// Start an organisation's portal anew, as after a change of its portal.toml; the nodes run on.
+    Restart {
+        #[command(flatten)]
+        folder: Folder,
+        /// Whose it is.
+        organisation: String,
+    },
     /// Run an organisation's portal in the foreground.
     Run {
         #[command(flatten)]
@@ -53,6 +60,10 @@ impl Portal {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         match self {
             Self::Add { chain, organisation, listen } => add(&chain, &organisation, listen, output),
+            Self::Restart { folder, organisation } => {
+                let home = home_of(&folder, &organisation)?;
+                home.config().and_then(|_| home.stop()).and_then(|()| start(&home, output))
+            }
             Self::Run { folder, organisation } => run(&folder, &organisation),
             Self::Open(caller) => in_runtime(open(&caller, output)),
             Self::Verify { url, ca } => verify(&url, ca, output),
@@ -69,17 +80,24 @@ fn add(
     let session = chain.open()?;
     let home =
         Home::add((session.dir(), session.file()), organisation, chain.channel(&session)?, listen)?;
+    start(&home, output)
+}
+
+fn start(home: &Home, output: Output) -> Outcome<()> {
     home.start()?;
     let url = home.config()?.url();
     let value = json!({"schema": "carecord.portal/v1", "url": url, "folder": home.path()});
-    output.result(&value, || format!("the portal of {organisation} is at {url}"));
+    output.result(&value, || format!("the portal of {} is at {url}", home.organisation));
     Ok(())
 }
 
-fn run(folder: &Folder, organisation: &str) -> Outcome<()> {
+fn home_of(folder: &Folder, organisation: &str) -> Outcome<Home> {
     let mut homes = Home::all(&NetworkDir::new(&folder.dir)?).into_iter();
-    let home =
-        homes.find(|home| home.organisation == organisation).ok_or_else(|| none(organisation))?;
+    homes.find(|home| home.organisation == organisation).ok_or_else(|| none(organisation))
+}
+
+fn run(folder: &Folder, organisation: &str) -> Outcome<()> {
+    let home = home_of(folder, organisation)?;
     let failed = |cause: String| Failure::new(Code::NodeConfig, cause);
     logging::init("info", logging::Format::Text, &Registry::new())
         .map_err(|it| failed(it.to_string()))?;

@@ -71,6 +71,7 @@ impl Inner {
                 data_key_id: data_key.to_string(),
                 sealed: card.unwrap_or_default().ciphertext,
                 wrap: Some(wrap),
+                by_patient: self.store.has_owners(asked.channel, record, &data_key, &nobody()?)?,
             });
         }
         Ok(shown)
@@ -87,7 +88,8 @@ impl Inner {
             return Err(Error::Denied);
         }
         let by_owner = access::may_delete_wraps(&state, record, &once.caller);
-        if !by_owner && self.store.has_owners(channel, record, &data_key, &nobody()?)? {
+        let before = self.store.get(channel, record, &data_key, &nobody()?)?;
+        if !by_owner && before.is_some_and(|before| before.ciphertext != card.sealed) {
             return Err(Error::Denied);
         }
         self.check_disk(0)?;
@@ -96,7 +98,7 @@ impl Inner {
         let row = Wrap { recipient_id, ciphertext: card.sealed, ..Wrap::default() };
         let (wraps, mark) = (&[(data_key, nobody()?, row)], Mark { by_owner });
         let all = [Storing { record, wraps, mark }];
-        self.store.put(channel, &all, &|_, _, _| Ok(true), (once, now()), &self.limits)
+        self.store.put(channel, &all, &|_, _, _| Ok(by_owner), (once, now()), &self.limits)
     }
 }
 

@@ -22,6 +22,23 @@ export async function mishaps(stage) {
   for (const title of TITLES) await add(patient, title);
   await patient.sees(...TITLES);
   await patient.shot("odd-titles");
+  await patient.unfold("Add a record");
+  const order = {
+    resourceType: "MedicationRequest",
+    status: "stopped",
+    doNotPerform: true,
+    medicationCodeableConcept: { text: "Penicillin" },
+    authoredOn: "2026-02-31",
+  };
+  await patient.fill({
+    title: "Order",
+    file: { name: "order.json", mimeType: "application/json", buffer: Buffer.from(`\ufeff${JSON.stringify(order)}`) },
+  });
+  await patient.click("Add the record");
+  await patient.click("Order");
+  await patient.sees("MedicationRequest · 2026-02-31", /^stopped$/, "Must not be done", "order.json");
+  await patient.shot("order");
+  await patient.click("Records");
   await patient.click(SCRIPT);
   await patient.page.goBack();
   await patient.sees("Search the titles");
@@ -41,7 +58,7 @@ export async function mishaps(stage) {
   await other.page.goto(patient.page.url());
   await other.click("Hide it");
   await patient.click("Hide it");
-  await patient.sees("It may have been done already, elsewhere.");
+  await patient.sees("The record is hidden from everybody but you.");
   await other.page.close();
 
   await context.clock.setSystemTime(Date.now());

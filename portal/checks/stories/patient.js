@@ -50,7 +50,8 @@ export async function firstDay(stage) {
   const id = await numberOf(patient);
   await patient.shot("account");
 
-  const store = (file, ...card) => net.run("record", "add", file, "--patient", id, "--as", "doctor-a", ...card);
+  const store = (file, ...card) =>
+    net.run("record", "add", file, "--patient", id.replace(/.{4}/g, "$& "), "--as", "doctor-a", ...card);
   await store(
     net.file("result", JSON.stringify(RESULT)),
     "--title",

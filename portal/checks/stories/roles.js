@@ -201,6 +201,9 @@ async function audit({ stage, alice }) {
   await auditor.page.getByRole("link", { name: "Person" }).click();
   await auditor.sees("doctor-b declared an emergency");
   await auditor.shot("trail");
+  await alice.click("End it", "an auditor");
+  await auditor.go("#/");
+  await auditor.sees("Ended");
 }
 
 async function operating({ stage, run }) {

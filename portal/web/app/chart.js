@@ -29,20 +29,29 @@ export async function chartOf(me, patient) {
 export const nameIn = (chart) =>
   chart.find((it) => it.card?.kind === PROFILE && it.author === it.owner)?.card?.title ?? "";
 
+/** As its writer wrote it: else it is a record like any, whose page says who changed it. @param {Listed} record */
+export const isMessage = ({ card, retitled, version }) => card?.kind === MESSAGE && !retitled && version === 1;
+
 /** @param {Listed} record */
 export const isDocument = (record) =>
-  ![PROFILE, MESSAGE].includes(record.card?.kind ?? "") ||
-  (record.card?.kind === PROFILE && record.author !== record.owner);
+  !isMessage(record) && !(record.card?.kind === PROFILE && record.author === record.owner);
+
+/** What a reader should know before they believe it. @param {Listed} record */
+export const marksOf = ({ status, hidden, version, retitled }) => [
+  status !== "active" && tag(t("Entered in error"), true),
+  version > 1 && tag(t("Changed later"), true),
+  retitled && tag(t("Title by the patient")),
+  hidden && tag(t("Hidden")),
+];
 
 /** @param {Listed} record */
 export const titleOf = (record) => record.card?.title ?? t("Record of {day}", { day: day(record.created) });
 
 /** @param {Session} me @param {Listed} record */
 export function recordRow(me, record) {
-  const { id, card, author, org, hidden, status } = record;
-  const source = apart(card?.source ?? me.nameOf(author, org));
-  const state = status === "active" ? hidden && tag(t("Hidden")) : tag(t("Entered in error"), true);
-  return row(link(`#/record/${id}`, titleOf(record)), [day(dateOf(record)), said(KINDS, card?.kind), source], state);
+  const { id, card } = record;
+  const beneath = [day(dateOf(record)), said(KINDS, card?.kind), apart(card?.source ?? ""), me.authorOf(record)];
+  return row(link(`#/record/${id}`, titleOf(record)), beneath, marksOf(record));
 }
 
 /** @param {Session} me @param {Listed[]} chart @param {string} none */
@@ -78,10 +87,21 @@ export function addForm(me, patient) {
   return form(fields, t("Add the record"), async (typed) => {
     const [file, text] = [typed.file("file"), typed.text("text")];
     if (!file === !text) throw new Mistake(t("Choose a file or write a text: one of the two."));
-    const card = { title: typed.text("title"), kind: typed.text("kind"), date: typed.text("date") };
+    const card = {
+      title: typed.text("title"),
+      kind: typed.text("kind"),
+      date: typed.text("date"),
+      source: file && oneLine(file.name),
+    };
     await me.person.records.add(file ? await bytesOf(file) : utf8(text), { patient, card });
     go(t("The record is stored."));
   });
+}
+
+/** As much as a card takes. @param {string} words */
+export function oneLine(words) {
+  const letters = [...words.replace(/[\s\p{Cc}]+/gu, " ")];
+  return letters.length > 200 ? `${letters.slice(0, 199).join("")}…` : letters.join("");
 }
 
 /** @param {File} file @param {number} [most] bytes */

@@ -19,15 +19,15 @@ const KINDS = [
 
 /** @param {Bytes} bytes @param {string} title @returns {{ shown: import("./dom.js").Child, ending: string }} */
 export function contentOf(bytes, title) {
+  if (!bytes.length) return { ending: "txt", shown: faint(t("It is empty.")) };
   const kind = KINDS.find(({ begins }) => begins.test(hex(bytes.subarray(0, 12))));
-  if (kind?.image)
-    return {
-      ...kind,
-      shown: h("img", { src: URL.createObjectURL(new Blob([bytes], { type: kind.image })), alt: title }),
-    };
+  if (kind?.image) return { ...kind, shown: picture(new Blob([bytes], { type: kind.image }), title) };
   const text = kind || bytes.length > TEXT_BYTES_MAX ? undefined : textIn(bytes);
   if (text === undefined)
-    return { ending: kind?.ending ?? "bin", shown: faint(t("Save this file to open it with another program.")) };
+    return {
+      ending: kind?.ending ?? "bin",
+      shown: faint(t("This is no image and no Unicode text. Save it, and open it with another program.")),
+    };
   const resource = jsonIn(text);
   return {
     ending: resource ? "json" : "txt",
@@ -44,7 +44,14 @@ export function jsonIn(text) {
   }
 }
 
-/** @param {Bytes} bytes */
+/** @param {Blob} image @param {string} alt */
+function picture(image, alt) {
+  const shown = h("img", { src: URL.createObjectURL(image), alt });
+  shown.addEventListener("error", () => shown.replaceWith(faint(t("This image is damaged."))));
+  return shown;
+}
+
+/** Of an older encoding the letters are not guessed: µ and ± must not turn into others. @param {Bytes} bytes */
 function textIn(bytes) {
   const encoding = { fffe: "utf-16le", feff: "utf-16be" }[hex(bytes.subarray(0, 2))] ?? "utf-8";
   try {

@@ -1,13 +1,19 @@
 // FHIR resources as people read them: what it is, its value beside the usual range, and all of it for who wants to see.
 
 import { h } from "./dom.js";
-import { row, rows, tag } from "./parts.js";
+import { faint, row, rows, tag } from "./parts.js";
 import { day, t } from "./texts.js";
 
 /** @typedef {{ [name: string]: unknown }} Json nothing is taken for granted of it */
 
 const SOURCE_LETTERS_MAX = 200_000;
-const VOID = ["entered-in-error", "cancelled", "refuted", "not-done"];
+/** Of a resource that says nothing else, its name and value are the whole truth. */
+const PLAIN_STATES = ["final", "active", "completed", "confirmed", "finished"];
+/** What a line tells, or can do without. Whatever else there is, is named: it may turn the meaning round. */
+const KNOWN =
+  `resourceType id meta text identifier subject patient encounter category code vaccineCode medicationCodeableConcept
+  status clinicalStatus verificationStatus valueQuantity valueCodeableConcept valueString valueInteger valueBoolean component
+  referenceRange effectiveDateTime onsetDateTime occurrenceDateTime authoredOn issued`.split(/\s+/);
 
 /** @param {Json} resource */
 export function fhir(resource) {
@@ -17,32 +23,53 @@ export function fhir(resource) {
   const parts = resources.flatMap((it) => [it, ...list(it.component).map((part) => ({ status: it.status, ...part }))]);
   return [
     rows(parts, shown, t("It is empty.")),
-    source.length < SOURCE_LETTERS_MAX &&
-      h("details", {}, h("summary", {}, t("All details, as programs read them")), h("pre", {}, source)),
+    source.length > SOURCE_LETTERS_MAX
+      ? faint(t("For all details, save it as a file."))
+      : h("details", {}, h("summary", {}, t("All details, as programs read them")), h("pre", {}, source)),
   ];
 }
 
 /** @param {Json} it */
 function shown(it) {
-  const name =
-    concept(it.code ?? it.vaccineCode ?? it.medicationCodeableConcept ?? list(it.type)[0]) || text(it.resourceType);
+  const name = concept(it.code ?? it.vaccineCode ?? it.medicationCodeableConcept);
   const value =
     quantity(it.valueQuantity) ||
     concept(it.valueCodeableConcept) ||
     text(it.valueString ?? it.valueInteger ?? it.valueBoolean);
   const [range, ...others] = list(it.referenceRange);
-  const when = /^\d{4}-\d\d-\d\d/.exec(
-    text(it.effectiveDateTime ?? it.onsetDateTime ?? it.occurrenceDateTime ?? it.authoredOn),
-  )?.[0];
-  const states = [text(it.status), text(list(object(it.verificationStatus).coding)[0]?.code)];
-  const marks = states.filter((state) => VOID.includes(state)).map(() => tag(t("Does not hold"), true));
-  const usual = range && !others.length ? usualRange(range) : "";
+  const usual =
+    range && !others.length && Object.keys(range).every((part) => ["low", "high", "text"].includes(part))
+      ? usualRange(range)
+      : "";
+  const states = [
+    text(it.status),
+    ...[it.clinicalStatus, it.verificationStatus].map(
+      (state) => text(list(object(state).coding)[0]?.code) || concept(state),
+    ),
+  ];
+  const marks = states.filter((state) => state && !PLAIN_STATES.includes(state)).map((state) => tag(state, true));
+  const rest = [
+    ...Object.keys(it).filter((part) => !KNOWN.includes(part)),
+    ...(range && !usual ? ["referenceRange"] : []),
+  ];
   return row(
-    [h("bdi", {}, name), value && [": ", h("strong", {}, h("bdi", {}, value))]],
-    [usual, when && day(when)],
+    [h("bdi", {}, name || text(it.resourceType)), value && [": ", h("strong", {}, h("bdi", {}, value))]],
+    [
+      name && text(it.resourceType),
+      usual,
+      dateOf(it),
+      rest.length > 0 && t("more in the details: {parts}", { parts: rest.join(", ") }),
+    ],
     marks,
+    it.doNotPerform === true && tag(t("Must not be done"), true),
     usual && outside(object(it.valueQuantity), range),
   );
+}
+
+/** What is no day stands as it is. @param {Json} it */
+function dateOf(it) {
+  const written = text(it.effectiveDateTime ?? it.onsetDateTime ?? it.occurrenceDateTime ?? it.authoredOn).slice(0, 10);
+  return written.length === 10 && new Date(written).toJSON()?.startsWith(written) ? day(written) : written;
 }
 
 /** @param {Json} range */

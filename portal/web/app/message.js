@@ -1,6 +1,6 @@
 // A message is a record in the patient's chart that holds a FHIR Communication: sealed like any, and read by those whom they let read.
 
-import { bytesOf, MESSAGE } from "./chart.js";
+import { bytesOf, MESSAGE, oneLine } from "./chart.js";
 import { jsonIn } from "./content.js";
 import { h } from "./dom.js";
 import { list, object, text } from "./fhir.js";
@@ -67,10 +67,4 @@ export function messageIn(me, record, content) {
       ),
     );
   });
-}
-
-/** As much as a card takes. @param {string} words */
-function oneLine(words) {
-  const letters = [...words.replace(/[\s\p{Cc}]+/gu, " ")];
-  return letters.length > 200 ? `${letters.slice(0, 199).join("")}…` : letters.join("");
 }

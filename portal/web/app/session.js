@@ -3,7 +3,7 @@
 import { forget, isIdle, keep, recall, touch } from "./device.js";
 import { PATIENCE_MS, portal } from "./portal.js";
 import { base64, CarecordError, connect, encryptionKey, signingKey, spkiOf, unbase64 } from "./sdk.js";
-import { t } from "./texts.js";
+import { apart, t } from "./texts.js";
 
 /** @import { Kept } from "./device.js" */
 /** @import { Listed, Person, Portal } from "./sdk.js" */
@@ -20,7 +20,7 @@ let current;
 export class Session {
   /** @type {Directory} */
   directory = { staff: [], circles: [] };
-  /** By id and version, so that one look through a list serves a while. @type {Map<string, Listed["card"]>} */
+  /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled">>} */
   #cards = new Map();
   #asked = Number.NEGATIVE_INFINITY;
 
@@ -72,16 +72,22 @@ export class Session {
     );
   }
 
+  /** A patient chooses their own name, so it says what they are. @param {Listed} record */
+  authorOf({ author, owner, org }) {
+    const name = this.nameOf(author, org);
+    return author === owner && author !== this.id ? t("{name} (patient)", { name }) : apart(name);
+  }
+
   /** @param {string} org */
   organisation = (org) => this.portal.network.names[org] ?? org;
 
   /** The records with their cards; only new ones cost an entry in the trail. @param {Listed[]} records @returns {Promise<Listed[]>} */
   async withCards(records) {
     const key = (/** @type {Listed} */ { id, version }) => `${id}/${version}`;
-    const unknown = records.filter((record) => !this.#cards.get(key(record)));
+    const unknown = records.filter((record) => !this.#cards.get(key(record))?.card);
     for (const record of await this.person.records.withCards(unknown, this.purpose))
-      this.#cards.set(key(record), record.card);
-    return records.map((record) => ({ ...record, card: this.#cards.get(key(record)) }));
+      this.#cards.set(key(record), { card: record.card, retitled: record.retitled });
+    return records.map((record) => ({ ...record, ...this.#cards.get(key(record)) }));
   }
 
   forgetCards = () => this.#cards.clear();

@@ -160,7 +160,8 @@ impl Wallet {
 
     /// The id of the person that `name` means: a user or a contact of this folder, or an id as it is.
     pub fn id_of(session: &Session, name: &str) -> Outcome<Id> {
-        match (Id::new(name), session.file().user(name)) {
+        // The portal shows an id in groups of four.
+        match (Id::new(name.replace(' ', "")), session.file().user(name)) {
             (Some(id), _) => Ok(id),
             (None, Ok(user)) => Ok(Self::open(user)?.id),
             (None, Err(unknown)) => contacts::read(session.dir())?.remove(name).ok_or_else(|| match session.file().is_host() {

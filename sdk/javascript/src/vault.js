@@ -102,7 +102,7 @@ export class Vault {
     }));
     return answers
       .flatMap((it) => it.messages(2))
-      .map((it) => ({ record: it.text(1), sealed: it.bytes(3), wrap: read(it.at(4)) }));
+      .map((it) => ({ record: it.text(1), sealed: it.bytes(3), wrap: read(it.at(4)), byPatient: it.number(5) === 1 }));
   }
 
   /** @param {keyof SECONDS} call @param {string[]} ids @param {number} atOnce @param {(ids: string[]) => Parameters<typeof encode>[0]} fields */

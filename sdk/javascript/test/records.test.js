@@ -87,14 +87,37 @@ test("a record without a card lists, and a title that it gets later reaches who 
   await alice.consent.revoke(given);
 });
 
-test("an author corrects a title, until the patient has given one", async () => {
+test("an author cannot change a title, and a patient's is known as hers and keeps the date", async () => {
   const given = await grant(doctorA);
-  const { id } = await doctorA.records.add(utf8("x"), { patient: alice.id, card: { title: "Misspelt" } });
-  await doctorA.records.setCard(id, { title: "Corrected" }, "TREAT");
-  assert.ok((await titlesFor(doctorA)).includes("Corrected"));
-  await alice.records.setCard(id, { title: "Hers" }, "PATRQT");
-  await assert.rejects(doctorA.records.setCard(id, { title: "His" }, "TREAT"), { code: "CR-VLT-031" });
+  const { id } = await doctorA.records.add(utf8("x"), {
+    patient: alice.id,
+    card: { title: "His", date: "2020-01-31" },
+  });
+  const listed = async () =>
+    (await doctorA.records.withCards(await doctorA.records.forMe("TREAT"), "TREAT")).find((it) => it.id === id);
+  await assert.rejects(doctorA.records.setCard(id, { title: "Changed" }, "TREAT"), { code: "CR-VLT-031" });
+  assert.equal((await listed()).retitled, false);
+  await net.run("record", "title", id, "Hers", "--as", "alice");
+  const { card, retitled } = await listed();
+  assert.deepEqual([card, retitled], [{ title: "Hers", date: "2020-01-31" }, true]);
   await alice.consent.revoke(given);
+});
+
+test("a patient who opens a record gives a keeper the shares and the card that it missed", async () => {
+  const without = (missing) =>
+    through((call, org, method, messages) =>
+      org === missing() && method.includes("Vault") ? Promise.reject(unreachable("away")) : call(org, method, messages),
+    );
+  let record;
+  const others = Object.keys(alice.gateway.transport.peers).filter((org) => org !== alice.org);
+  const writer = await without(() => others[0]);
+  do record = await writer.records.add(utf8("twice kept"), { card: { title: "Mended" } });
+  while (!record.keepers.includes(others[0]));
+  const reader = await without(() => record.keepers.findLast((org) => org !== others[0]));
+  await assert.rejects(reader.records.open(record.id, "PATRQT"));
+  await alice.records.open(record.id, "PATRQT");
+  assert.equal(textOf((await reader.records.open(record.id, "PATRQT")).content), "twice kept");
+  assert.deepEqual(await alice.vault(others[0]).findCards([record.id]), [record.id]);
 });
 
 test("a look through the list is one entry in the trail, and gives half of each data key", async () => {

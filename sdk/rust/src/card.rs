@@ -57,6 +57,17 @@ impl Card {
         &self.title
     }
 
+    /// The same, with what `before` says where this one is silent.
+    pub fn over(self, before: Self) -> Self {
+        let Self { title, kind, date, source } = self;
+        Self {
+            title,
+            kind: kind.or(before.kind),
+            date: date.or(before.date),
+            source: source.or(before.source),
+        }
+    }
+
     /// Seals it for one version of a record.
     pub fn seal(&self, key: &DataKey, binding: Binding<'_>) -> Result<Vec<u8>, Error> {
         let mut nonce = [0; NONCE_LEN];
@@ -126,6 +137,13 @@ mod tests {
             Card::open(half, Binding { version: 2, ..FIRST }, &sealed),
             Err(Error::NotAuthentic)
         );
+    }
+
+    #[test]
+    fn a_new_title_keeps_the_date() {
+        let dated =
+            |title: &str| Card::new(title.into(), None, Some("2020-01-31".into()), None).unwrap();
+        assert_eq!(titled("new").unwrap().over(dated("old")), dated("new"));
     }
 
     #[test]

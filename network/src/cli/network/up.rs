@@ -211,7 +211,10 @@ fn tell_running(file: &NetworkFile, output: Output) {
 
 /// A bring-up that failed has left its nodes running, and may be repeated.
 fn refuse_second_start(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
-    if !bringup::waiting(file).is_empty() || file.chaincodes.iter().any(|it| !it.deployed) {
+    if !bringup::waiting(file).is_empty()
+        || !Home::all(dir).iter().all(Home::runs)
+        || file.chaincodes.iter().any(|it| !it.deployed)
+    {
         return Ok(());
     }
     Err(Failure::new(Code::AlreadyUp, "all nodes of this network run already")

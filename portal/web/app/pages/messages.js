@@ -1,6 +1,6 @@
 // The conversation of a patient with those who care for them.
 
-import { chartOf, MESSAGE } from "../chart.js";
+import { chartOf, isMessage, marksOf } from "../chart.js";
 import { h } from "../dom.js";
 import { field, form, lines } from "../forms.js";
 import { readersOf, send } from "../message.js";
@@ -14,7 +14,7 @@ import { apart, moment, t } from "../texts.js";
 /** @param {Session} me @param {string} [patient] */
 export async function page(me, patient = me.id) {
   const [chart, readers] = await Promise.all([chartOf(me, patient), readersOf(me, patient).catch(() => undefined)]);
-  const messages = chart.filter((record) => record.card?.kind === MESSAGE).sort((a, b) => a.created - b.created);
+  const messages = chart.filter(isMessage).sort((a, b) => a.created - b.created);
   const thread = messages.length
     ? h(
         "ol",
@@ -29,18 +29,16 @@ export async function page(me, patient = me.id) {
 }
 
 /** @param {Session} me @param {Listed} message */
-const bubble = (me, { id, author, org, created, card }) =>
-  h(
-    "li",
-    { class: author === me.id && "own" },
-    h("p", { dir: "auto" }, card?.title),
-    h(
-      "small",
-      {},
-      `${apart(me.nameOf(author, org))} · ${moment(created)} · `,
-      link(`#/record/${id}`, card?.source ?? t("Open")),
-    ),
+function bubble(me, message) {
+  const { id, author, created, card } = message;
+  const beneath = h(
+    "small",
+    {},
+    `${me.authorOf(message)} · ${moment(created)} · `,
+    link(`#/record/${id}`, card?.source ?? t("Open")),
   );
+  return h("li", { class: author === me.id && "own" }, marksOf(message), h("p", { dir: "auto" }, card?.title), beneath);
+}
 
 /** @param {Session} me @param {string} patient @param {string[]} [readers] unknown to who may not write */
 function writing(me, patient, readers) {

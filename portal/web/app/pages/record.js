@@ -1,11 +1,11 @@
 // One record. Showing this page is an access, and stands in the patient's trail.
 
-import { MESSAGE, titleOf } from "../chart.js";
+import { isMessage, marksOf, titleOf } from "../chart.js";
 import { contentOf } from "../content.js";
 import { h } from "../dom.js";
 import { button, choice, field, form, lines } from "../forms.js";
 import { messageIn, send } from "../message.js";
-import { actions, card, download, facts, faint, folded } from "../parts.js";
+import { actions, card, download, facts, faint, folded, link } from "../parts.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
 import { KINDS, said } from "../words.js";
@@ -15,26 +15,50 @@ import { KINDS, said } from "../words.js";
 
 /** @param {Session} me @param {string} id @param {string} [how] */
 export async function page(me, id, how) {
-  const { record: entry, content } = await me.person.records.open(id, how === "emergency" ? "ETREAT" : me.purpose);
+  const purpose = how === "emergency" ? "ETREAT" : me.purpose;
+  // Who is permitted and gets no key still sees what it is, and its patient can hide or erase it.
+  const { record: entry, content } = await me.person.records.open(id, purpose).catch(async (error) => {
+    if (error.code !== "CR-VLT-031" || error.class !== "NOT_FOUND") throw error;
+    return { record: await me.contracts.records.get(id, purpose), content: undefined };
+  });
   /** @type {Listed[]} */
   const [record] = how === "emergency" ? [entry] : await me.withCards([entry]);
-  const [title, isMessage] = [titleOf(record), record.card?.kind === MESSAGE];
-  const { shown, ending } = contentOf(content, title);
+  const changed = record.version > 1 ? (await me.contracts.records.history(id, purpose)).at(-1) : undefined;
   const about = facts([
-    [t("Kind"), !isMessage && said(KINDS, record.card?.kind)],
+    [t("Patient"), me.role === "practitioner" && link(`#/patient/${record.owner}`, me.nameOf(record.owner))],
+    [t("Kind"), !isMessage(record) && said(KINDS, record.card?.kind)],
     [t("Date"), record.card?.date && day(record.card.date)],
-    [t("Source"), !isMessage && record.card?.source],
-    [t("Added"), `${moment(record.created)} · ${me.nameOf(record.author, record.org)}`],
+    [t("Source"), !isMessage(record) && record.card?.source],
+    [t("Added"), `${moment(record.created)} · ${me.authorOf(record)}`],
+    [t("Changed later"), changed && `${moment(changed.at)} · ${me.authorOf({ ...record, author: changed.author })}`],
   ]);
-  const save = button(t("Save as a file"), () => download(`${title}.${ending}`, content));
+  const keyless = h(
+    "p",
+    { class: "notice bad" },
+    t("The key to this record cannot be had now. A hospital may be out of reach, or storing it was broken off."),
+  );
   return {
-    title: isMessage ? t("Message") : title,
+    title: isMessage(record) ? t("Message") : titleOf(record),
     content: [
-      h("div", { class: "card" }, isMessage ? messageIn(me, record, content) : shown),
-      h("div", { class: "card" }, about, actions(save)),
+      marksOf(record).some(Boolean) && actions(marksOf(record)),
+      content ? opened(me, record, content) : keyless,
+      h("div", { class: "card" }, about),
       record.owner === me.id && owners(me, record),
     ],
   };
+}
+
+/** A file that was added here is saved under the name that it had. @param {Session} me @param {Listed} record @param {import("../sdk.js").Bytes} content */
+function opened(me, record, content) {
+  const { shown, ending } = contentOf(content, titleOf(record));
+  const [message, source] = [isMessage(record) ? messageIn(me, record, content) : [], record.card?.source ?? ""];
+  const name = !message.length && /^[^/\\]+\.\w{2,5}$/.test(source) ? source : `${titleOf(record)}.${ending}`;
+  return h(
+    "div",
+    { class: "card" },
+    message.length ? message : shown,
+    actions(button(t("Save as a file"), () => download(name, content))),
+  );
 }
 
 /** What only its patient does with it. @param {Session} me @param {Listed} record */
@@ -50,17 +74,23 @@ function owners(me, record) {
     sure: t("Erase this record for good? Nobody can bring it back."),
   });
   const wrong = form(
-    [lines(t("What is wrong?"), "text", { maxlength: 5000 })],
+    [
+      lines(t("What is wrong?"), "text", { maxlength: 5000 }),
+      faint(t("Your clinicians get this as a message, with the record's title, even if it is hidden.")),
+    ],
     t("Tell my clinicians"),
     async (typed) => {
       await send(me, me.id, `${t("About “{title}”:", { title: titleOf(record) })} ${typed.text("text")}`);
       go(t("Sent. The answer will be here."), "#/messages");
     },
   );
-  const state = record.hidden ? t("Hidden: only you can open it.") : t("Those whom you let read can open it.");
+  const state =
+    record.hidden || record.status !== "active"
+      ? t("Only you can open it.")
+      : t("Those whom you let read can open it.");
   return [
     card(t("Who can open it"), faint(state), actions(hide, erase)),
-    folded(t("Change its title"), retitle(me, record)),
+    !isMessage(record) && folded(t("Change its title"), retitle(me, record)),
     folded(t("Something here is wrong"), wrong),
   ];
 }

@@ -3,7 +3,7 @@
 import { PROFILE } from "../chart.js";
 import { filled, h } from "../dom.js";
 import { box, choice, field, form } from "../forms.js";
-import { faint } from "../parts.js";
+import { actions, faint } from "../parts.js";
 import { portal } from "../portal.js";
 import { CarecordError, makeWords, secretsOf, utf8 } from "../sdk.js";
 import { signInMember } from "../session.js";
@@ -29,6 +29,8 @@ export async function page(kind) {
 
 class Steps {
   shown = h("section", { class: "card" });
+  /** They stay, also if another code is needed: they are on paper. @type {string[] | undefined} */
+  #words;
 
   /** @param {Portal} portal @param {boolean} isStaff */
   constructor(portal, isStaff) {
@@ -66,7 +68,8 @@ class Steps {
       );
     const check = async (/** @type {Typed} */ typed) => {
       const { reference, known } = await this.portal.verify(registration, typed.text("code").replace(/\s/g, ""));
-      this.words(reference, await makeWords(), known);
+      this.#words ??= await makeWords();
+      this.words(reference, this.#words, known);
     };
     const again = h("button", { type: "button", click: () => this.number() }, t("Get another code"));
     this.#show(2, t("The code that we sent"), outbox, form([code], t("Continue"), check), h("p", {}, again));
@@ -125,7 +128,12 @@ class Steps {
       return this.#finish(reference, words, typed);
     };
     const back = h("button", { type: "button", click: () => this.words(reference, words) }, t("Show the words again"));
-    this.#show(4, t("Check your paper"), form(fields, t("Make my account"), finish), h("p", {}, back));
+    this.#show(
+      4,
+      t("Check your paper"),
+      form(fields, t("Make my account"), finish),
+      actions(back, h("button", { type: "button", click: () => this.number() }, t("Get another code"))),
+    );
   }
 
   /** May be repeated. @param {string} reference @param {string[]} words @param {Typed} typed */

@@ -60,7 +60,7 @@ enum Command {
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    /// Give a record a title, or another one; as its patient, or as its author while you may open it.
+    /// Give a record a title: its first as its author, any as its patient. Kind, date and source stay unless named.
     Title {
         #[command(flatten)]
         caller: Caller,

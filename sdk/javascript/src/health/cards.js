@@ -13,7 +13,8 @@ import { fromShares, needed } from "./keepers.js";
 /** @import { Caller } from "./caller.js" */
 /** @import { Access } from "./keepers.js" */
 /** @import { Purpose, Record } from "./model.js" */
-/** @typedef {Record & { card?: Card }} Listed */
+/** @typedef {Record & { card?: Card, retitled?: boolean }} Listed `retitled`: the card is the patient's, and the record somebody else's */
+/** @typedef {{ sealed: Bytes, wrap: Wrap, byPatient: boolean }} Answer of one keeper */
 
 /** @param {Caller} me @param {Access} opened @param {Card} card */
 export async function storeCard(me, { record, dataKey, committed }, card) {
@@ -23,14 +24,14 @@ export async function storeCard(me, { record, dataKey, committed }, card) {
 
 /** The records, each with its card if it has one. @param {Caller} me @param {Record[]} records @param {Purpose} purpose @returns {Promise<Listed[]>} */
 export async function withCards(me, records, purpose) {
-  /** @type {Map<string, Card | undefined>} */
+  /** @type {Map<string, Pick<Listed, "card" | "retitled">>} */
   const cards = new Map();
   for (const [patient, chart] of grouped(await carded(me, records), (record) => record.owner)) {
     const committed = await me.noted("records:Browse", patient, purpose);
     for (const alike of byKeepers(chart))
       for (const [id, card] of await released(me, alike, committed)) cards.set(id, card);
   }
-  return records.map((record) => ({ ...record, card: cards.get(record.id) }));
+  return records.map((record) => ({ ...record, ...cards.get(record.id) }));
 }
 
 /** @param {Caller} me @param {Record[]} records */
@@ -55,17 +56,38 @@ async function released(me, records, committed) {
   );
 }
 
-/** A keeper that was away may have an older card: what two have comes first. @param {Caller} me @param {Record} record @param {{ sealed: Bytes, wrap: Wrap }[]} answers */
-async function opened(me, record, answers) {
+/** Gives the card to keepers that were away when it was stored; as the patient. @param {Caller} me @param {Record} record */
+export async function mendCard(me, record) {
+  if (!(await carded(me, [record])).length) return;
+  const committed = await me.noted("records:Browse", me.id, "PATRQT");
+  const answers = await me.atVaults(record.keepers, 1, committed, (vault) =>
+    vault.releaseCards([record.id], me.kid, committed.txId),
+  );
+  const [sealed] = copiesIn(answers.flat());
+  await me.atVaults(
+    record.keepers,
+    1,
+    undefined,
+    async (vault) => (await vault.findCards([record.id])).length || vault.putCard(record, sealed),
+  );
+}
+
+/** A keeper that was away may have an older card: what two have counts. @param {Answer[]} answers */
+function copiesIn(answers) {
   const copies = answers.map((it) => it.sealed).filter((it) => it.length);
   const twice = copies.find((one, at) => copies.slice(at + 1).some((other) => same(one, other)));
-  for (const sealed of twice ? [twice] : copies) {
-    const card = await fromShares(
-      me,
-      answers.map((it) => it.wrap),
-      async (begun, key) => openCard(await unwrapBeginning(begun, key), record, sealed),
+  return twice ? [twice] : copies;
+}
+
+/** @param {Caller} me @param {Record} record @param {Answer[]} answers */
+async function opened(me, record, answers) {
+  const shares = answers.map((it) => it.wrap);
+  for (const sealed of copiesIn(answers)) {
+    const card = await fromShares(me, shares, async (begun, key) =>
+      openCard(await unwrapBeginning(begun, key), record, sealed),
     );
-    if (card) return card;
+    const byPatient = answers.every((it) => it.byPatient || !same(it.sealed, sealed));
+    if (card) return { card, retitled: byPatient && record.author !== record.owner };
   }
-  return undefined;
+  return {};
 }

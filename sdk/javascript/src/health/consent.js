@@ -18,7 +18,7 @@ export class Consent {
     this.#me = me;
   }
 
-  /** Writes a grant; if it is to one person, what it covers is wrapped to them. @param {Omit<NewGrant, "id">} grant */
+  /** Writes a grant; if it is to one person, what it covers is wrapped to them, apart from the records in `keyless`. @param {Omit<NewGrant, "id">} grant */
   give = async (grant) => this.#followed(await this.#me.contracts.consent.grant({ id: randomId(), ...grant }));
 
   /** Grants what was asked for. @param {string} request */
@@ -81,8 +81,11 @@ export class Consent {
 
   /** @param {Grant} grant */
   async #followed(grant) {
-    if ("subject" in grant.grantee && grant.effect === "permit") await this.handKeysOn(grant.grantee.subject);
-    return grant;
+    const { grantee, effect } = grant;
+    return {
+      ...grant,
+      keyless: "subject" in grantee && effect === "permit" ? await this.handKeysOn(grantee.subject) : [],
+    };
   }
 }
 

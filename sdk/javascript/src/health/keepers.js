@@ -2,7 +2,7 @@
 
 import { NEEDED } from "../crypto/shares.js";
 import { custodianId, sealShare } from "../custody.js";
-import { CarecordError, untrusted } from "../error.js";
+import { CarecordError, hasCode, untrusted } from "../error.js";
 import { attempt } from "../wire/patience.js";
 import { inShares, join, unwrap, wrap } from "../wrap.js";
 import { verified } from "./registration.js";
@@ -32,15 +32,25 @@ export async function permitted(me, id, purpose) {
   });
 }
 
-/** @param {Caller} me @param {string} id @param {Purpose} purpose @returns {Promise<Access>} */
+/** `isLacking`: a keeper that is there has no share for the caller. @param {Caller} me @param {string} id @param {Purpose} purpose @returns {Promise<Access & { isLacking: boolean }>} */
 export async function access(me, id, purpose) {
   const { record, committed } = await permitted(me, id, purpose);
+  let isLacking = false;
+  const noted = (/** @type {unknown} */ error) => {
+    if (!hasCode(error, "CR-VLT-031")) throw error;
+    isLacking = true;
+    const hint = "a keeper may be away; else the patient opens the record once, which stores its keys again";
+    throw new CarecordError("CR-VLT-031", "too few vaults have a key to this record for this reader", {
+      class: "NOT_FOUND",
+      hint,
+    });
+  };
   const shares = await me.atVaults(record.keepers, needed(record), committed, (vault) =>
-    vault.release("ReleaseWrap", id, me.kid, committed.txId),
+    vault.release("ReleaseWrap", id, me.kid, committed.txId).catch(noted),
   );
   const dataKey = await fromShares(me, shares, (whole, key) => unwrap(whole, record, key));
   if (!dataKey) throw untrusted("what the vaults released does not fit together");
-  return { record, dataKey, committed };
+  return { record, dataKey, committed, isLacking };
 }
 
 /** The same for who hands the key on: more than one peer must name the vaults that keep it. @param {Caller} me @param {string} id @param {Purpose} purpose */

@@ -3,10 +3,10 @@
 import { random, randomId } from "../bytes.js";
 import { checkCard } from "../card.js";
 import { joinReleased } from "../custody.js";
-import { invalid, untrusted } from "../error.js";
+import { hasCode, invalid, untrusted } from "../error.js";
 import { commitment, DATA_KEY_BYTES, FORMAT, open, seal } from "../seal.js";
 import { attempt, patiently } from "../wire/patience.js";
-import { storeCard, withCards } from "./cards.js";
+import { mendCard, storeCard, withCards } from "./cards.js";
 import { deleteWraps, sealChart } from "./chart.js";
 import { all } from "./contracts.js";
 import { access, accessToShare, handOut, needed, pairs, permitted } from "./keepers.js";
@@ -19,6 +19,9 @@ import { access, accessToShare, handOut, needed, pairs, permitted } from "./keep
 
 /** A content is held in memory whole, and more than once. */
 export const CONTENT_BYTES_MAX = 32 << 20;
+
+/** So that what was broken off can be repeated. @param {unknown} error */
+const unlessSoAlready = (error) => hasCode(error, "CR-CC-050") || Promise.reject(error);
 
 export class Records {
   #me;
@@ -65,7 +68,7 @@ export class Records {
   /** @param {Record[]} records @param {Purpose} purpose */
   withCards = (records, purpose) => withCards(this.#me, records, purpose);
 
-  /** Gives a record a card, or another one; as its patient, or its author while they may read it. @param {string} id @param {Card} card @param {Purpose} purpose */
+  /** Gives a record its first card, as its patient or as its author who may open it; another one only as its patient. @param {string} id @param {Card} card @param {Purpose} purpose */
   async setCard(id, card, purpose) {
     checkCard(card);
     await storeCard(this.#me, await accessToShare(this.#me, id, purpose), card);
@@ -75,7 +78,7 @@ export class Records {
   async open(id, purpose) {
     const { record, dataKey, committed } = await (purpose === "ETREAT"
       ? this.#inEmergency(id)
-      : access(this.#me, id, purpose));
+      : this.#mended(id, purpose));
     const content = await open(dataKey, record, await this.#sealed(record));
     if ((await commitment(dataKey, content)) !== record.commitment)
       throw untrusted("the content is not the one committed on the ledger");
@@ -85,14 +88,14 @@ export class Records {
   /** From now on only its patient opens it, whatever was granted. @param {Record} record */
   async hide(record) {
     const readers = await this.#readers(record);
-    await this.#me.contracts.records.hide(record.id);
+    await this.#me.contracts.records.hide(record.id).catch(unlessSoAlready);
     for (const { key } of readers) await deleteWraps(this.#me, [record], key.registration.kid);
   }
 
   /** Lets the grants decide again. @param {Record} record */
   async unhide(record) {
     const me = this.#me;
-    await me.contracts.records.unhide(record.id);
+    await me.contracts.records.unhide(record.id).catch(unlessSoAlready);
     const agreed = await me.agreed.records.get(record.id, "PATRQT");
     for (const { subject } of await this.#readers(record)) await sealChart(me, [agreed], await me.receiver(subject));
   }
@@ -109,6 +112,19 @@ export class Records {
   /** @param {Record} record */
   #readers = async (record) =>
     (await this.#me.agreed.consent.recipientsOf(record.id)).filter(({ subject }) => subject !== record.owner);
+
+  /** A patient who opens a record stores again what a keeper has missed; a failure leaves it to the next time. @param {string} id @param {Purpose} purpose */
+  async #mended(id, purpose) {
+    const [me, opened] = [this.#me, await access(this.#me, id, purpose)];
+    const mend = async () => {
+      const record = await me.agreed.records.get(id, purpose);
+      if (record.dataKey !== opened.record.dataKey) return;
+      await handOut(me, { ...opened, record }, await me.agreed.consent.recipientsOf(id));
+      await mendCard(me, record);
+    };
+    if (opened.isLacking && opened.record.owner === me.id) await attempt(mend);
+    return opened;
+  }
 
   /** @param {string} id @returns {Promise<Access>} */
   async #inEmergency(id) {

@@ -43,6 +43,9 @@ async function walletOf(user) {
     .map(beside)
     .filter(existsSync)
     .map((path) => new Uint8Array(readFileSync(path)));
+  if (!existsSync(beside("subject.id")) && user.role && user.role !== "hospital-admin") {
+    throw unknown(`${user.name} is not registered`, `carecord identity register ${user.name}`);
+  }
   return {
     id: existsSync(beside("subject.id")) ? text(beside("subject.id")).trim() : "",
     identity: {

@@ -30,7 +30,7 @@ impl Person {
         self.add_from(&random_id()?, patient, content, (&[], Some(card))).await
     }
 
-    /// Gives a record a card, or another one; as its patient, or as its author while they may open it.
+    /// Gives a record its first card, as its patient or as its author who may open it; another one only as its patient.
     pub async fn set_card(&self, record: &Id, card: &Card, purpose: Purpose) -> Result<(), Error> {
         let access = self.open_to_share(record, purpose).await?;
         self.store_card((&access.record, &access.key), card, &access.tx_id).await
@@ -63,7 +63,7 @@ impl Person {
             record_id: record.id.to_string(),
             data_key_id: record.data_key.to_string(),
             sealed: card.seal(key, binding(record))?.into(),
-            wrap: None,
+            ..SealedCard::default()
         };
         let store = |keeper| async move {
             self.known_at(keeper, tx_id).await?;

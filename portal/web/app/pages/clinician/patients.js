@@ -6,7 +6,7 @@ import { button, field, form, personNumber } from "../../forms.js";
 import { card, folded, link, row, rows, tag } from "../../parts.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { day, t } from "../../texts.js";
+import { day, moment, t } from "../../texts.js";
 
 /** @import { Grant, Referral } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
@@ -21,6 +21,13 @@ export async function page(me) {
   ]);
   const permits = grants.filter((it) => it.effect === "permit");
   const patients = [...new Set([...permits.map((it) => it.patient), ...records.map((it) => it.owner)])];
+  const wrote = new Map(
+    records
+      .filter((it) => it.author === it.owner)
+      .sort((a, b) => a.created - b.created)
+      .map((it) => [it.owner, it.created]),
+  );
+  patients.sort((a, b) => (wrote.get(b) ?? 0) - (wrote.get(a) ?? 0));
   await learnNames(me, records);
   const offered = referrals.filter((it) => it.status === "offered" && me.now() < it.grant.until);
   const finding = form([field(t("The patient's number"), "id")], t("Go to the patient"), (typed) =>
@@ -44,6 +51,7 @@ export async function page(me) {
               me,
               id,
               permits.filter((it) => it.patient === id),
+              wrote.get(id),
             ),
           t("No patient lets you read yet."),
         ),
@@ -65,12 +73,16 @@ async function learnNames(me, records) {
   if (names.length) await me.remember({ patients: { ...me.kept.patients, ...Object.fromEntries(names) } });
 }
 
-/** @param {Session} me @param {string} id @param {Grant[]} grants */
-const patientRow = (me, id, grants) =>
+/** @param {Session} me @param {string} id @param {Grant[]} grants @param {number} [wrote] */
+const patientRow = (me, id, grants, wrote) =>
   row(
     link(`#/patient/${id}`, me.nameOf(id)),
-    [grants.length > 0 && t("until {day}", { day: day(Math.max(...grants.map((it) => it.until))) })],
+    [
+      wrote !== undefined && t("last wrote or added something on {moment}", { moment: moment(wrote) }),
+      grants.length > 0 && t("until {day}", { day: day(Math.max(...grants.map((it) => it.until))) }),
+    ],
     grants.some((it) => it.purposes.includes("ETREAT")) && tag(t("Emergency"), true),
+    link(`#/messages/${id}`, t("Messages")),
   );
 
 /** @param {Session} me @param {Referral} referral */

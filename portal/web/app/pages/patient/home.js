@@ -1,13 +1,14 @@
 // A patient's first page: what waits for an answer, who looked, what is new.
 
-import { chartOf, isDocument, recordRow, titleOf } from "../../chart.js";
+import { chartOf, isDocument, isMessage, recordRow, titleOf } from "../../chart.js";
 import { button } from "../../forms.js";
+import { given, termsOf } from "../../grant.js";
 import { card, link, row, rows } from "../../parts.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
 import { trailRow } from "../../trail.js";
-import { PURPOSES, said } from "../../words.js";
+import { ROLES, said } from "../../words.js";
 
 /** @import { Grant } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
@@ -28,13 +29,20 @@ export async function page(me) {
     .filter(isDocument)
     .sort((a, b) => b.created - a.created)
     .slice(0, NEWEST);
+  const [answer] = chart.filter((it) => isMessage(it) && it.status === "active").sort((a, b) => b.created - a.created);
   return {
     title: t("Overview"),
     content: [
       requests.length > 0 &&
         card(
           t("Waiting for your answer"),
-          rows(requests, (it) => requestRow(me, it), ""),
+          rows(await Promise.all(requests.map((it) => requestRow(me, it))), (shown) => shown, ""),
+        ),
+      answer &&
+        answer.author !== me.id &&
+        card(
+          t("The newest message"),
+          rows([answer], (it) => row(link("#/messages", titleOf(it)), [me.authorOf(it), day(it.created)]), ""),
         ),
       card(
         t("Who looked"),
@@ -49,20 +57,17 @@ export async function page(me) {
   };
 }
 
-/** @param {Session} me @param {Grant} request */
-function requestRow(me, { id, grantee, purposes, until, verbs, delegate }) {
-  const name = "subject" in grantee ? me.nameOf(grantee.subject) : "";
+/** Anybody can ask, so the row says what they are, and where. @param {Session} me @param {Grant} request */
+async function requestRow(me, request) {
+  const { id, grantee, until, verbs } = request;
+  const { role, msp, id: asker } = await me.contracts.identity.get("subject" in grantee ? grantee.subject : "");
+  const who = { name: `${me.nameOf(asker)} (${said(ROLES, role)}, ${me.organisation(msp)})`, day: day(until) };
   return row(
-    t("{name} asks to read your records", { name }),
-    [
-      ...purposes.map((it) => said(PURPOSES, it)),
-      t("until {day}", { day: day(until) }),
-      verbs.includes("submit") && t("may add records"),
-      Boolean(delegate) && t("may refer you on"),
-    ],
-    button(t("Allow"), () => me.person.consent.approve(id).then(() => go(t("{name} can read now.", { name }))), {
-      main: true,
-    }),
+    verbs.includes("read")
+      ? t("{name} asks to read your records until {day}", who)
+      : t("{name} asks to add records until {day}", who),
+    termsOf(me, request),
+    button(t("Allow"), () => me.person.consent.approve(id).then(({ keyless }) => go(given(keyless))), { main: true }),
     button(t("Refuse"), () => me.contracts.consent.reject(id).then(() => go(t("You have refused.")))),
   );
 }

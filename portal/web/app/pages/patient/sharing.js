@@ -3,11 +3,12 @@
 import { chartOf, isDocument } from "../../chart.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, form, person, typedIn } from "../../forms.js";
+import { given, termsOf } from "../../grant.js";
 import { card, faint, folded, row, rows } from "../../parts.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
-import { PURPOSES, ROLES, said } from "../../words.js";
+import { ROLES, said } from "../../words.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Grant, Verb } from "../../model.js" */
@@ -26,8 +27,12 @@ export async function page(me) {
     title: t("Sharing"),
     content: [
       card(
-        t("Who may read now"),
-        rows(lasting, (it) => grantRow(me, it), t("Nobody but you.")),
+        t("What you have allowed"),
+        rows(
+          [...lasting.map((it) => grantRow(me, it, lasting)), ...(await mandateRows(me))],
+          (shown) => shown,
+          t("Nothing: only you can read."),
+        ),
       ),
       card(t("Let a clinician read"), granting(me, chart.filter(isDocument))),
       auditors.length > 0 && folded(t("Let an auditor see who looked"), mandating(me, auditors)),
@@ -41,9 +46,9 @@ const staff = (me, role) =>
     .filter((it) => (it.role ?? "practitioner") === role)
     .map(({ id, name, org }) => [id, org ? `${name} (${me.organisation(org)})` : name]);
 
-/** @param {Session} me @param {Grant} grant */
-function grantRow(me, grant) {
-  const { grantee, effect, verbs, purposes, until, delegate, scope } = grant;
+/** @param {Session} me @param {Grant} grant @param {Grant[]} lasting */
+function grantRow(me, grant, lasting) {
+  const { grantee, effect, verbs, until } = grant;
   const who = { name: granteeName(me, grantee), day: day(until) };
   const sentence =
     effect === "deny"
@@ -51,25 +56,36 @@ function grantRow(me, grant) {
       : verbs.includes("read")
         ? t("{name} may read until {day}", who)
         : t("{name} may add records until {day}", who);
-  const isNarrow = Object.values(scope).some((part) => (Array.isArray(part) ? part.length : part));
-  const beside = [
-    isNarrow && t("some records only"),
-    verbs.includes("read") && verbs.includes("submit") && t("may add records"),
-    Boolean(delegate) && t("may refer you on"),
-  ];
-  const end = () =>
-    me.person.consent.revoke(grant).then(() => go(t("Ended. What was read before cannot be taken back.")));
-  // A permission whose keys were not all handed on, because its page was closed, is finished by this.
+  // "End it" must not leave the same reader another way in.
+  const alike = lasting.filter((it) => it.effect === effect && JSON.stringify(it.grantee) === JSON.stringify(grantee));
+  const end = async () => {
+    for (const one of alike)
+      await me.person.consent.revoke(one).catch((error) => error.code === "CR-CC-050" || Promise.reject(error));
+    go(t("Ended. What was read before cannot be taken back."));
+  };
   const again =
     "subject" in grantee &&
     effect === "permit" &&
-    button(t("Send the keys again"), () => me.person.consent.handKeysOn(grantee.subject).then(() => go(t("Done."))));
-  return row(
-    sentence,
-    [...purposes.map((it) => said(PURPOSES, it)), ...beside],
-    button(t("End it"), end, { main: true }),
-    again,
-  );
+    button(t("Send the keys again"), () =>
+      me.person.consent.handKeysOn(grantee.subject).then((keyless) => go(given(keyless))),
+    );
+  return row(sentence, termsOf(me, grant), button(t("End it"), end, { main: true }), again);
+}
+
+/** The ledger lists no mandates for who gave them, but the trail has them. @param {Session} me */
+async function mandateRows(me) {
+  const trail = await all(me.contracts.audit.listMine);
+  const ended = new Set(trail.filter((it) => it.act === "endMandate").map((it) => it.object));
+  const end = (/** @type {string} */ id) => me.contracts.audit.endMandate(id).then(() => go(t("Done.")));
+  return trail
+    .filter((it) => it.act === "mandate" && !ended.has(it.object))
+    .map(({ at, object }) =>
+      row(
+        t("On {day} you let an auditor see who looked", { day: day(at) }),
+        [],
+        button(t("End it"), () => end(object)),
+      ),
+    );
 }
 
 /** @param {Session} me @param {Grant["grantee"]} grantee */
@@ -110,14 +126,14 @@ function granting(me, documents) {
     if (typed.has("writes")) verbs.push("submit");
     if (typed.has("refers")) verbs.push("forward");
     const subject = typed.text("who");
-    await me.person.consent.give({
+    const { keyless } = await me.person.consent.give({
       grantee: { subject },
       verbs,
       purposes: ["TREAT"],
       until: untilOf(typed),
       delegate: typed.has("refers") ? 1 : undefined,
     });
-    go(t("{name} can read now.", { name: me.nameOf(subject) }));
+    go(given(keyless));
   });
   const show = () => {
     const values = {

@@ -48,6 +48,10 @@ pub(super) async fn title(
     let session = caller.open()?;
     let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
     let (person, purpose) = (places.keeping(&id).await?, purpose.purpose(caller.role(&session)?)?);
+    let mut meant = places.openable(purpose).await?;
+    meant.retain(|record| record.id == id);
+    let before = person.cards(&meant, purpose).await.map_err(|error| from_sdk(&error))?;
+    let card = before.into_values().fold(card, Card::over);
     person.set_card(&id, &card, purpose).await.map_err(|error| from_sdk(&error))?;
     let value = json!({"schema": "carecord.card/v1", "record": id, "card": card});
     output.result(&value, || format!("record {id} has the title: {}", card.title()));
