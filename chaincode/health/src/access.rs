@@ -32,18 +32,15 @@ use crate::{
     vocabulary::{Decision, Role},
 };
 
+pub use crate::events::{ACCESS_SECONDS_MAX, EVIDENCE_FORM};
 pub use custody::{emergency_granted, forbids_emergencies, is_custodian};
 pub use held::held_keys;
 pub use list::Browsing;
 pub use passing::{Passing, may_pass_on};
 pub use stale::is_stale;
 
-/// How long after its transaction a permit counts.
-pub const ACCESS_SECONDS_MAX: i64 = 15 * 60;
 /// How far the clock of who signed may run ahead of the vault's, in seconds.
 pub const CLOCK_SKEW: i64 = 60;
-/// The only form of evidence so far.
-pub const EVIDENCE_FORM: u32 = 1;
 
 /// What the request for a wrap says; the vault has checked that its signer owns `reader`.
 #[derive(Debug, Clone)]

@@ -94,6 +94,11 @@ pub const TOKEN_CHANGED: &str = "TokenChanged";
 /// A payment channel was opened or changed: [`ChannelChange`].
 pub const CHANNEL_CHANGED: &str = "ChannelChanged";
 
+/// How long after its transaction a permit counts.
+pub const ACCESS_SECONDS_MAX: i64 = 15 * 60;
+/// The only form of evidence so far.
+pub const EVIDENCE_FORM: u32 = 1;
+
 json_object! {
     /// The evidence of one attempt to open a record; a permit is what a vault releases a wrap against
     /// (see [`crate::access`]).

@@ -3,14 +3,13 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
-    access::{ACCESS_SECONDS_MAX, EVIDENCE_FORM},
     audit::{self, Act, Entry},
     consent::{
         decision::{Facts, Verdict},
         lookup,
     },
     error,
-    events::{CHART_ACCESS, RECORD_ACCESS, RecordAccess},
+    events::{ACCESS_SECONDS_MAX, CHART_ACCESS, EVIDENCE_FORM, RECORD_ACCESS, RecordAccess},
     ids::{Id, Kid},
     model::{Record, Subject, Version},
     person,
