@@ -77,7 +77,7 @@ pub const TRANSFER_ELECTIONS: u64 = 1;
 /// Election timeouts more in which somebody must be elected, once this node does not lead any more.
 pub const ELECTED_ELECTIONS: u64 = 2;
 
-/// Election timeouts in which a leader that was replaced may still answer what was forwarded to it.
+/// Election timeouts after its last word in which a leader that was replaced may still answer what was forwarded to it.
 pub const OLD_LEADER_ELECTIONS: u32 = 1;
 
 /// Blocks asked for in one fetch.

@@ -139,6 +139,7 @@ async fn offer(
 /// only pass the envelope on to it. Another may be there and not reach the leader, as just after its line was broken.
 async fn overdue(orderer: &Orderer, leads: bool) {
     match leads {
+        _ if orderer.presence.is_silent() => {}
         true => orderer.presence.silence().await,
         false => drop(tokio::time::timeout(FOLLOWER_PATIENCE, orderer.presence.silence()).await),
     }

@@ -62,6 +62,12 @@ impl Calls {
         self.0.values().flatten().filter_map(Call::promise).collect()
     }
 
+    /// How long after its beginning the last call ended that took over `most` and was under way in `time`.
+    pub(crate) fn slow_until(&self, time: &Range<SystemTime>, most: Duration) -> Duration {
+        let slow = self.0.values().flatten().filter(|it| it.begun < time.end && it.took() > most);
+        slow.filter_map(|it| it.ended.duration_since(time.start).ok()).max().unwrap_or_default()
+    }
+
     /// How the calls fared that were under way at some moment of `time`, on all hosts but `apart_from`.
     pub(crate) fn during(&self, time: &Range<SystemTime>, apart_from: &str) -> Fared {
         let mut fared = Fared::default();

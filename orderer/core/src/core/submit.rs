@@ -107,11 +107,11 @@ impl ChannelCore {
     }
 
     /// A leader that was replaced answers all that it took, and may have ordered it before it handed over; its answers are
-    /// on their way. When the link to it breaks, the shell says so.
+    /// on their way. When the link to it breaks, the shell says so; one that was replaced for its silence is not waited for.
     pub(super) fn hurry_old_leader(&mut self, leader: Option<NodeId>) {
         let patience = limits::OLD_LEADER_ELECTIONS.saturating_mul(self.params.raft.election_tick);
-        let soon = self.ticks + u64::from(patience);
         for forwarded in self.forwarded.values_mut().filter(|f| Some(f.to) != leader) {
+            let soon = self.heard.get(&forwarded.to).map_or(0, |at| at + u64::from(patience));
             if soon < forwarded.deadline {
                 (forwarded.deadline, forwarded.late) = (soon, "leadership changed");
             }

@@ -48,7 +48,7 @@ async fn inside(context: &Context, bad: Duration) -> Outcome<Finding> {
     let spells = break_lines(&lab, bad).await?;
     let calls = writers.stop(&lab).await?;
     let verdict = lab.judge(&FOUNDERS, &calls.promises()).await?;
-    let (mut longest, mut after, mut failed) = (Vec::new(), Duration::ZERO, 0);
+    let (mut longest, mut mended, mut failed) = (Vec::new(), Duration::ZERO, 0);
     let mut wrong = Vec::from_iter(verdict.wrong());
     for Spell { fault, host, leads, time } in &spells {
         let others = calls.during(&(time.start..time.end + MENDING), host);
@@ -65,7 +65,7 @@ async fn inside(context: &Context, bad: Duration) -> Outcome<Finding> {
             failed += fared.failed.len();
         }
         longest.push((*fault, *leads, others.longest));
-        after = after.max(all.longest);
+        mended = mended.max(calls.slow_until(&(time.end..time.end + REST - CLEAR), CALL_MAX));
     }
     let most = |fault, leads| {
         let of = longest.iter().filter(|it| (it.0, it.1) == (fault, leads));
@@ -74,9 +74,9 @@ async fn inside(context: &Context, bad: Duration) -> Outcome<Finding> {
     let told = FAULTS
         .map(|(it, _)| format!("{it} {:.1} s (leader {:.1} s)", most(it, false), most(it, true)));
     let figure = format!(
-        "{failed} calls failed; the others' longest: {}; from 5 s after, on all: {:.1} s; {verdict}",
+        "{failed} calls failed; the others' longest: {}; all as before {:.1} s after the line is back; {verdict}",
         told.join(", "),
-        after.as_secs_f64()
+        mended.as_secs_f64()
     );
     let finding = Finding::new(figure, wrong.is_empty() && verdict.ok());
     Ok(wrong.into_iter().fold(finding, Finding::remark))
