@@ -25,10 +25,12 @@ pub mod governance;
 pub mod identity;
 pub mod ids;
 pub mod keys;
+pub mod links;
 pub mod merkle;
 pub mod model;
 pub mod motion;
 pub mod page;
+pub mod passport;
 mod person;
 pub mod policy;
 pub mod records;
@@ -58,6 +60,8 @@ pub fn chaincode() -> Contracts {
         telemetry::contract(),
         storage::contract(),
         governance::contract(),
+        passport::contract(),
+        links::contract(),
     ];
     Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts)
 }

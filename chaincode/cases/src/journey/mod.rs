@@ -8,6 +8,8 @@ mod consent;
 mod emergency;
 mod identity;
 mod keeping;
+mod links;
+mod passport;
 mod payments;
 mod people;
 mod records;
@@ -31,6 +33,8 @@ const PARTS: &[Part] = &[
     audit::read,
     consent::give,
     records::open,
+    links::share,
+    passport::issue,
     emergency::break_glass,
     token::fund,
     token::spend,
