@@ -51,7 +51,8 @@ class Model {
       return `  ${name}: {\n${transactions.map((it) => this.#call(it)).join("")}  };\n`;
     });
     const types = Array.from(this.#names, ([body, name]) => `export type ${name} = ${body};\n`).sort();
-    const options = "export type Options = { transient?: Record<string, Uint8Array<ArrayBuffer> | string> };\n";
+    const options =
+      "export type Options = { transient?: Record<string, Uint8Array<ArrayBuffer> | string>; endorsers?: string[] };\n";
     const page = "export type Page<T> = { items: T[]; next: string };\n";
     return `${HEAD}\nexport interface Contracts {\n${contracts.join("")}}\n\n${options}${page}${types.join("")}`;
   }

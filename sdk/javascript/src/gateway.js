@@ -59,7 +59,9 @@ export class Gateway {
   /** @param {Call} call @returns {Promise<Committed>} */
   async #submit(call) {
     const [proposal, home] = [await this.#propose(call), this.identity.mspId];
-    const prepared = (await this.#ask(home, "Endorse", await this.#request(proposal))).answer.at(1).bytes(1);
+    const prepared = (await this.#ask(home, "Endorse", await this.#request(proposal, call.endorsers))).answer
+      .at(1)
+      .bytes(1);
     const [result, txId] = [resultOf(proposal, prepared), proposal.txId];
     await this.#order(txId, encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(prepared) }));
     // The next call may build on it, so the other endorsers should have it.
@@ -94,7 +96,7 @@ export class Gateway {
   /** @param {Call} call */
   #propose = (call) => propose(this.transport.channel, this.creator, this.transport.now(), call);
 
-  /** @param {Proposal} proposal @param {string} [org] */
+  /** @param {Proposal} proposal @param {string | string[]} [org] */
   #request = async ({ txId, bytes }, org) =>
     encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(bytes), 4: org });
 

@@ -13,6 +13,7 @@ import { fetched, relayed } from "./wire/web.js";
  * @typedef {object} Network
  * @property {string} channel
  * @property {string} organisation the portal's MSP id
+ * @property {string} address what passports and links call it
  * @property {Record<string, string>} peers addresses by MSP id
  * @property {Record<string, string>} names by MSP id
  * @property {string[]} roles that people can ask for

@@ -6,7 +6,7 @@ import { untrusted } from "./error.js";
 import { encode, Message } from "./wire/protobuf.js";
 
 /** @import { Bytes } from "./bytes.js" */
-/** @typedef {{ chaincode: string, args: (Bytes | string)[], transient?: Record<string, Bytes | string> }} Call the function comes first */
+/** @typedef {{ chaincode: string, args: (Bytes | string)[], transient?: Record<string, Bytes | string>, endorsers?: string[] }} Call the function comes first */
 /** @typedef {{ txId: string, bytes: Bytes, header: Bytes, input: Bytes }} Proposal */
 
 const NONCE_BYTES = 24;

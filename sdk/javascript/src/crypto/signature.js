@@ -43,13 +43,16 @@ export async function verifies(spki, message, signature) {
   try {
     const { how, order } = kindOf(children(spki)[0]);
     const key = await crypto.subtle.importKey("spki", spki, how, false, ["verify"]);
-    const half = (order?.toString(16).length ?? 0) / 2;
-    const raw = order ? joined(children(signature).map((it) => bigEndian(bigint(body(it)), half))) : signature;
+    const raw = order ? sideBySide(signature, order.toString(16).length / 2) : signature;
     return await crypto.subtle.verify(how, key, raw, message);
   } catch {
     return false;
   }
 }
+
+/** The two numbers of ECDSA's DER, as WebCrypto, JOSE and COSE want them. @param {Bytes} signature @param {number} bytes of each */
+export const sideBySide = (signature, bytes) =>
+  joined(children(signature).map((it) => bigEndian(bigint(body(it)), bytes)));
 
 /** @param {Bytes | undefined} algorithm */
 function kindOf(algorithm) {

@@ -1,5 +1,6 @@
 // Somebody who acts on the health contracts: their calls, their keys, and the vaults as they reach them.
 
+import { hmac, sha256 } from "../crypto/hash.js";
 import { untrusted } from "../error.js";
 import { Vault } from "../vault.js";
 import { enough, patiently } from "../wire/patience.js";
@@ -9,6 +10,9 @@ import { verified } from "./registration.js";
 
 /** @import { EncryptionKey } from "../crypto/x25519.js" */
 /** @import { Committed, Gateway } from "../gateway.js" */
+
+/** Its hash is a public key to which nobody has the private one. */
+const NOBODYS_KEY = "carecord-own-secret-v1";
 
 export class Caller {
   /** @param {Gateway} gateway @param {string} id @param {string} kid @param {EncryptionKey[]} keys the present one, then the one before */
@@ -49,6 +53,9 @@ export class Caller {
     };
     return patiently(this.gateway.patienceMs, () => enough(orgs.map(one), needed));
   }
+
+  /** 32 bytes that only the owner of this key can make, the same each time. @param {string} purpose */
+  secret = async (purpose, key = this.keys[0]) => hmac(await key.agree(await sha256([NOBODYS_KEY])), [purpose]);
 
   /** Somebody's encryption key, once their signature of it is checked. @param {string} id */
   receiver = async (id) =>

@@ -25,14 +25,15 @@ export function contracts(run) {
   return Object.fromEntries(all);
 }
 
-/** Texts go as they are, all else as JSON; a last argument with `transient` goes beside them. @param {string} name @param {unknown[]} args @returns {Call} */
+/** Texts go as they are, all else as JSON; a last argument with `transient` goes beside them, to its `endorsers` alone if it names any. @param {string} name @param {unknown[]} args @returns {Call} */
 export function call(name, args) {
-  const { transient } = Object(args.at(-1));
+  const { transient, endorsers } = Object(args.at(-1));
   const given = transient ? args.slice(0, -1) : args;
   return {
     chaincode: CHAINCODE,
     args: [name, ...given.map((it) => (typeof it === "string" ? it : JSON.stringify(it)))],
     transient,
+    endorsers,
   };
 }
 

@@ -29,6 +29,14 @@ export const FUNCTIONS = {
     submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey RevokeKey NameEmergency ApproveEmergency EndEmergency RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact",
     evaluate: "Orgs Me Get Keys Custodian Emergency Guardians Wards GetRecovery Directory Locate",
   },
+  links: {
+    submit: "Share Open Revoke",
+    evaluate: "Get Mine",
+  },
+  passport: {
+    submit: "NameIssuer EndIssuer Revoke",
+    evaluate: "Issuers Revoked",
+  },
   records: {
     submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
     evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ProveCustody",

@@ -385,6 +385,30 @@ export interface Contracts {
     /** Answers which hospital to ask for somebody with this contact. For hospital-admin. */
     locate(contact: string): Promise<Located>;
   };
+  links: {
+    /** Makes a link to records of the caller. For patient. */
+    share(link: NewLink): Promise<Link>;
+    /** Counts an opening or a wrong passcode at the caller's portal; answers what is left. For hospital-admin. */
+    open(linkId: string, decision: ("permit" | "deny")): Promise<Link>;
+    /** Ends a link of the caller. For patient. */
+    revoke(linkId: string): Promise<Link>;
+    /** Answers a link of the caller or their portal. For patient, hospital-admin. */
+    get(linkId: string): Promise<Link>;
+    /** Answers the caller's links, those that ended lately too. For patient. */
+    mine(): Promise<Link[]>;
+  };
+  passport: {
+    /** Lets a practitioner of the caller's hospital sign passports. For hospital-admin. */
+    nameIssuer(subjectId: string, address: string): Promise<Issuer>;
+    /** Retires an issuer of the caller's hospital, or withdraws all that they signed. For hospital-admin. */
+    endIssuer(keyHash: string, standing: ("active" | "retired" | "withdrawn")): Promise<Issuer>;
+    /** Revokes a passport, by its issuer or an administrator of their hospital. For practitioner, hospital-admin. */
+    revoke(keyHash: string, passportId: string): Promise<Issuer>;
+    /** Lists all issuers. For any member. */
+    issuers(after: string, limit: number): Promise<Page<Issuer>>;
+    /** Answers an issuer's revoked passports. For any member. */
+    revoked(keyHash: string): Promise<string[]>;
+  };
   research: {
     /** Publishes a study and sets all its rewards apart. For researcher. */
     publishStudy(study: NewStudy): Promise<Study>;
@@ -463,9 +487,9 @@ export interface Contracts {
   };
   telemetry: {
     /** Asks a device of the patient's home to measure the patient. For patient. */
-    linkDevice(link: NewLink): Promise<Link>;
+    linkDevice(link: TelemetryNewLink): Promise<TelemetryLink>;
     /** Takes a link on and begins its chain. For device. */
-    acceptLink(linkId: string): Promise<Link>;
+    acceptLink(linkId: string): Promise<TelemetryLink>;
     /** Ends a link. For patient, device. */
     unlinkDevice(linkId: string): Promise<void>;
     /** Adds a signed batch to the chain of a link. For device. */
@@ -483,7 +507,7 @@ export interface Contracts {
     /** Checks that a sample is in an anchored batch. For patient, device, practitioner. */
     proveSample(proof: SampleProof): Promise<TelemetryProven>;
     /** Answers a link and the end of its chain. For patient, device, practitioner. */
-    getLink(linkId: string): Promise<{ link: Link; tip: Tip }>;
+    getLink(linkId: string): Promise<{ link: TelemetryLink; tip: Tip }>;
     /** Lists the batches of a link, oldest first. For patient, device, practitioner. */
     listBatches(linkId: string, after: string, limit: number): Promise<Page<Batch>>;
     /** Lists the alerts of a link, oldest first. For patient, device, practitioner. */
@@ -537,7 +561,7 @@ export interface Contracts {
   };
 }
 
-export type Options = { transient?: Record<string, Uint8Array<ArrayBuffer> | string> };
+export type Options = { transient?: Record<string, Uint8Array<ArrayBuffer> | string>; endorsers?: string[] };
 export type Page<T> = { items: T[]; next: string };
 export type Acceptance = {
   grant: string;
@@ -976,6 +1000,16 @@ export type Invoice = {
   meterSeconds: number;
   total: string;
 };
+export type Issuer = {
+  address: string;
+  key: string;
+  org: string;
+  revoked: number;
+  since: number;
+  spki: string;
+  standing: ("active" | "retired" | "withdrawn");
+  subject: string;
+};
 export type Keep = "DUO:0000015" | "DUO:0000018" | "DUO:0000019" | "DUO:0000020" | "DUO:0000021" | "DUO:0000029" | "DUO:0000044" | "DUO:0000045" | "DUO:0000046";
 export type Kept = {
   holds: LegalHold[];
@@ -997,13 +1031,15 @@ export type LegalHold = {
   released: string[];
 };
 export type Link = {
-  device: string;
-  from: number;
-  home: string;
   id: string;
+  openings: number;
   patient: string;
-  status: ("proposed" | "active" | "ended");
+  portal: string;
+  records: string[];
+  status: ("open" | "paused" | "ended");
+  tries: number;
   until: number;
+  versions: number[];
 };
 export type Linked = {
   group: string;
@@ -1194,8 +1230,10 @@ export type NewHold = {
   until: number;
 };
 export type NewLink = {
-  device: string;
   id: string;
+  openings: number;
+  portal: string;
+  records: string[];
   until: number;
 };
 export type NewMandate = {
@@ -1726,6 +1764,20 @@ export type Supply = {
   rate: number;
   specialties: Specialty[];
   start: number;
+};
+export type TelemetryLink = {
+  device: string;
+  from: number;
+  home: string;
+  id: string;
+  patient: string;
+  status: ("proposed" | "active" | "ended");
+  until: number;
+};
+export type TelemetryNewLink = {
+  device: string;
+  id: string;
+  until: number;
 };
 export type TelemetryProven = {
   at: number;

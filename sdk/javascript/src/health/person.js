@@ -7,6 +7,7 @@ import { Consent } from "./consent.js";
 import { Records } from "./records.js";
 import { registration } from "./registration.js";
 
+/** @import { Bytes } from "../bytes.js" */
 /** @import { EncryptionKey } from "../crypto/x25519.js" */
 /** @import { Identity } from "../gateway.js" */
 /** @import { Transport } from "../wire/grpc.js" */
@@ -15,11 +16,22 @@ import { registration } from "./registration.js";
  * @property {string} id under which the ledger knows them
  * @property {Identity} identity
  * @property {EncryptionKey[]} keys the present encryption key, then the one before
+ * @property {Bytes} [decisions] the key under which an insurer's clerk decides by commands
  */
 
 export class Person extends Caller {
   records = new Records(this);
   consent = new Consent(this);
+  /** @type {Bytes | undefined} */
+  decisions;
+
+  /** The same person in a circle. @param {string} channel @param {string[]} members their MSP ids */
+  inCircle(channel, members) {
+    const { transport, identity, patienceMs } = this.gateway;
+    const peers = Object.fromEntries(Object.entries(transport.peers).filter(([org]) => members.includes(org)));
+    const gateway = new Gateway({ ...transport, channel, peers }, identity, patienceMs);
+    return Object.assign(new Person(gateway, this.id, this.kid, this.keys), { decisions: this.decisions });
+  }
 
   /** Registers the first encryption key, unless the ledger has one. */
   async registerKey() {
@@ -32,5 +44,7 @@ export class Person extends Caller {
 }
 
 /** @param {Transport} transport @param {Wallet} wallet @param {{ patienceMs?: number }} [options] for how long a failure may pass: 10 s */
-export const connect = async (transport, { id, identity, keys }, { patienceMs } = {}) =>
-  new Person(new Gateway(transport, identity, patienceMs), id, await kidOf(keys[0].public), keys);
+export const connect = async (transport, { id, identity, keys, decisions }, { patienceMs } = {}) =>
+  Object.assign(new Person(new Gateway(transport, identity, patienceMs), id, await kidOf(keys[0].public), keys), {
+    decisions,
+  });

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { random, unpem } from "../bytes.js";
+import { hmac } from "../crypto/hash.js";
 import { signingKey } from "../crypto/signature.js";
 import { encryptionKey } from "../crypto/x25519.js";
 import { CarecordError } from "../error.js";
@@ -54,6 +55,9 @@ async function walletOf(user) {
       key: await signingKey(unpem(text(user.key_file))),
     },
     keys: await Promise.all((secrets.length ? secrets : [random(32)]).map(encryptionKey)),
+    decisions: existsSync(beside("decisions.key"))
+      ? new Uint8Array(readFileSync(beside("decisions.key")))
+      : secrets[0] && (await hmac(secrets[0], ["carecord-decision-key-v1"])),
   };
 }
 

@@ -1,0 +1,89 @@
+// An issuer makes passports out of records, and revokes them. A passport is a record of its patient (decision 34).
+
+import { base64, hex, textOf, unbase64, unhex, utf8 } from "../bytes.js";
+import { sha256 } from "../crypto/hash.js";
+import { jsonIn } from "../formats/json.js";
+import { certifiable, checkHolder } from "../passport/bundle.js";
+import { makeEuCertificate } from "../passport/eu-certificate.js";
+import { makeHealthCard } from "../passport/health-card.js";
+import { uncertifiable } from "../passport/refusals.js";
+import { spkiOf } from "../portal.js";
+import { all } from "./contracts.js";
+
+/** @import { Holder } from "../passport/bundle.js" */
+/** @import { Particulars } from "../passport/eu-content.js" */
+/** @import { Verified } from "../passport/passport.js" */
+/** @import { Issuer, Record } from "./model.js" */
+/** @import { Person } from "./person.js" */
+/**
+ * @typedef {object} Wish
+ * @property {Holder} holder as the issuer has seen it on their papers
+ * @property {string} title of the new record
+ * @property {number[]} [facts] which of those that `certifiable` finds; all, if not said
+ * @property {Particulars & { hospital: string }} [eu] makes it an EU certificate, which is of one fact
+ */
+
+export const PASSPORT = "passport";
+
+/** The caller as an issuer, if they were ever named. @param {Person} me */
+export async function issuerOf(me) {
+  const spki = base64(spkiOf(me.gateway.identity.certificate));
+  return (await all(me.contracts.passport.issuers)).find((it) => it.spki === spki);
+}
+
+/** Answers the new record, and its text. @param {Person} me @param {string} id of the record that it is made of @param {Wish} wish */
+export async function issuePassport(me, id, { holder, title, facts: places, eu }) {
+  checkHolder(holder);
+  const issuer = await issuerOf(me);
+  if (issuer?.standing !== "active") throw uncertifiable("the caller's hospital has not named them an issuer");
+  const { record, content } = await me.records.open(id, "TREAT");
+  await checkWriters(me, record);
+  const facts = certifiable(jsonIn(textOf(content))).facts.filter((_, at) => places?.includes(at) ?? true);
+  if (!facts.length)
+    throw uncertifiable("the record has no completed vaccination or final result in FHIR, with code and date");
+  if (eu && facts.length > 1) throw uncertifiable("an EU certificate is of one vaccination or test", "facts");
+  const by = {
+    iss: `${issuer.address}/issuers/${issuer.org}`,
+    name: eu?.hospital ?? "",
+    spki: unbase64(issuer.spki),
+    key: me.gateway.identity.key,
+    rid: unhex((await unrevoked(me, issuer, id))[0]),
+    now: Math.floor(me.gateway.transport.now() / 1000),
+  };
+  const text = await (eu ? makeEuCertificate(by, holder, facts[0], eu) : makeHealthCard(by, holder, facts));
+  return { text, record: await me.records.add(utf8(text), { patient: record.owner, card: { title, kind: PASSPORT } }) };
+}
+
+/** All that the caller has made of a record so far; they need not be able to open it. @param {Person} me @param {string} id */
+export async function revokePassportsOf(me, id) {
+  const issuer = await issuerOf(me);
+  if (!issuer) throw uncertifiable("the caller was never an issuer");
+  for (const rid of await unrevoked(me, issuer, id)) await me.contracts.passport.revoke(issuer.key, rid);
+}
+
+/** One that is at hand, by its issuer or their registrar. @param {Person} me @param {Verified} passport */
+export const revokePassport = async (me, { spki, rid }) =>
+  me.contracts.passport.revoke(hex(await sha256([spki])), hex(unbase64(rid)));
+
+/** Nobody gets a passport for what they have written themselves. @param {Person} me @param {Record} record */
+async function checkWriters(me, { id, version, author }) {
+  const last = version > 1 ? (await me.contracts.records.history(id, "TREAT")).at(-1)?.author : author;
+  if ((await me.agreed.identity.get(last ?? "")).role !== "practitioner")
+    throw uncertifiable("the record was not written by a clinician");
+}
+
+/**
+ * The id that passports of a record have now, under each of the issuer's keys. Nobody else can tell the record from it.
+ * @param {Person} me @param {Issuer} issuer @param {string} record
+ */
+async function unrevoked(me, issuer, record) {
+  const revoked = new Set(issuer.revoked ? await me.contracts.passport.revoked(issuer.key) : []);
+  return Promise.all(
+    me.keys.map(async (key) => {
+      for (let round = 0; ; round++) {
+        const rid = hex((await me.secret(`passport ${record} ${round}`, key)).subarray(0, 16));
+        if (!revoked.has(rid)) return rid;
+      }
+    }),
+  );
+}

@@ -1,0 +1,79 @@
+// A patient shares records by a link: the ledger counts, a portal keeps a sealed copy, and the key is in the link alone.
+
+import { base64, base64url, hex, random, textOf, utf8 } from "../bytes.js";
+import { hmac, sha256 } from "../crypto/hash.js";
+import { invalid } from "../error.js";
+import { jsonIn, object } from "../formats/json.js";
+import { spkiOf } from "../portal.js";
+import { attempt } from "../wire/patience.js";
+import { sealFile, writeLink } from "./link.js";
+
+/** @import { Bytes } from "../bytes.js" */
+/** @import { Listed } from "../health/cards.js" */
+/** @import { Person } from "../health/person.js" */
+/** @import { Portal } from "../portal.js" */
+/** @import { File } from "./link.js" */
+/** @typedef {{ until: number, openings: number, passcode?: string, label?: string }} Terms who has the link reads its label */
+
+export const SHARED_BYTES_MAX = 8 << 20;
+export const FHIR = "application/fhir+json";
+const LABEL_LETTERS_MAX = 80;
+/** By how files begin. */
+const TYPES = { "89504e47": "image/png", ffd8ff: "image/jpeg", 25504446: "application/pdf" };
+
+/** Answers the link, which nobody can show again, and its id on the ledger. @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms} terms */
+export async function shareByLink(me, portal, records, { until, openings, passcode, label }) {
+  if ((label?.length ?? 0) > LABEL_LETTERS_MAX) throw invalid(`a label has at most ${LABEL_LETTERS_MAX} letters`);
+  if (records.reduce((sum, it) => sum + it.size, 0) > SHARED_BYTES_MAX)
+    throw invalid(`a link takes at most ${SHARED_BYTES_MAX} bytes of records`);
+  const [secret, key, { organisation, address }] = [base64url(random(32)), random(32), portal.network];
+  const id = hex((await sha256([secret])).subarray(0, 16));
+  await me.contracts.links.share({ id, portal: organisation, records: records.map((it) => it.id), until, openings });
+  try {
+    const files = await Promise.all(records.map((record) => sealed(me, record, key)));
+    const asker = { spki: spkiOf(me.gateway.identity.certificate), key: me.gateway.identity.key };
+    await portal.ask(
+      "link",
+      { id, files, passcode: passcode ? hex(await hmac(utf8(secret), [passcode])) : null },
+      asker,
+    );
+  } catch (error) {
+    await attempt(() => me.contracts.links.revoke(id));
+    throw error;
+  }
+  const link = {
+    url: `${address}/links/${secret}`,
+    key: base64url(key),
+    exp: until,
+    flag: passcode ? "P" : undefined,
+    label: label || undefined,
+  };
+  return { id, link: `${address}/#${writeLink(link)}` };
+}
+
+/** @param {Person} me @param {Listed} record @param {Bytes} key */
+async function sealed(me, record, key) {
+  const file = fileOf(record, (await me.records.open(record.id, "PATRQT")).content);
+  return [file.type, await sealFile(key, file)];
+}
+
+/** FHIR and health cards go as they are, all else as an attachment. @param {Listed} record @param {Bytes} content @returns {File} */
+function fileOf({ card }, content) {
+  const { resourceType, verifiableCredential } = object(jsonIn(textOf(content)));
+  if (verifiableCredential) return { type: "application/smart-health-card", content };
+  if (resourceType) return { type: FHIR, content };
+  const attachment = {
+    contentType: typeOf(content),
+    title: card?.title,
+    creation: card?.date,
+    data: base64(content) || undefined,
+  };
+  const document = { resourceType: "DocumentReference", status: "current", content: [{ attachment }] };
+  return { type: FHIR, content: utf8(JSON.stringify(document)) };
+}
+
+/** @param {Bytes} content */
+function typeOf(content) {
+  const known = Object.entries(TYPES).find(([begins]) => hex(content.subarray(0, 4)).startsWith(begins));
+  return known?.[1] ?? (/[\0\ufffd]/.test(textOf(content)) ? "application/octet-stream" : "text/plain; charset=utf-8");
+}

@@ -1,0 +1,12 @@
+// Test data that others have published; a test whose data are missing says so.
+
+import { appendFileSync, existsSync } from "node:fs";
+import { test } from "node:test";
+
+export const DATA = process.env.CARECORD_TESTDATA ?? new URL("../../../../shared/data", import.meta.url).pathname;
+
+export function withData(name, file, work) {
+  const isThere = existsSync(`${DATA}/${file}`);
+  if (!isThere) appendFileSync(process.env.CARECORD_LEFT_OUT ?? "/dev/stderr", `left out: ${file}\n`);
+  test(name, { skip: !isThere }, () => work(`${DATA}/${file}`));
+}

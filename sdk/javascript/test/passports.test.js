@@ -1,0 +1,124 @@
+// Passports from the record to the verifier.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { base45, unbase45 } from "../src/formats/base45.js";
+import { uncbor } from "../src/formats/cbor.js";
+import { packed } from "../src/formats/zip.js";
+import { textOf, unhex, utf8 } from "../src/index.js";
+import { fromFolder } from "../src/node/index.js";
+import {
+  certifiable,
+  issuePassport,
+  revokePassport,
+  revokePassportsOf,
+  Trust,
+  verifyPassports,
+} from "../src/passport/index.js";
+import { pause } from "../src/wire/patience.js";
+import { network } from "./network.js";
+import { HOLDER, SWAB, VACCINATION } from "./samples.js";
+
+const EU = { hospital: "HospitalA", country: "DE", dose: 2, doses: 2 };
+/** A portal's idea of the issuers may be so old. */
+const TRUST_MS = 2100;
+let net, alice, doctor, registrar, issuer;
+
+before(async () => {
+  net = await network("alice", "doctor-a", "doctor-b");
+  [alice, doctor, registrar] = await Promise.all(
+    ["alice", "doctor-a", "registrar-a"].map((it) => fromFolder(net.dir, it)),
+  );
+  for (const subject of [doctor.id, (await fromFolder(net.dir, "doctor-b")).id])
+    await alice.consent.give({
+      grantee: { subject },
+      verbs: ["read"],
+      purposes: ["TREAT"],
+      until: Math.floor(Date.now() / 1000) + 3600,
+    });
+  issuer = await registrar.contracts.passport.nameIssuer(doctor.id, net.url);
+});
+after(() => net.down());
+
+const stored = async (resource, by = doctor) =>
+  (await by.records.add(utf8(JSON.stringify(resource)), { patient: alice.id })).id;
+const issue = (id, more, by = doctor) => issuePassport(by, id, { holder: HOLDER, title: "Passport", ...more });
+const trust = async () =>
+  new Trust(await (await pause(TRUST_MS).then(() => fetch(`${net.url}/trust-list.json`))).text());
+
+test("a passport of either format is its patient's record, and says what the clinician's record says", async () => {
+  const [id, trusted] = [await stored(VACCINATION), await trust()];
+  const [card, certificate, swab] = [
+    await issue(id),
+    await issue(id, { eu: EU }),
+    await issue(await stored(SWAB), { eu: EU }),
+  ];
+  const [read] = await verifyPassports(textOf((await alice.records.open(card.record.id, "PATRQT")).content), trusted);
+  assert.deepEqual([read.issuer, read.holder, read.remarks], ["HospitalA", HOLDER, []]);
+  assert.doesNotMatch(JSON.stringify(read.facts), /display|Encounter|urn:/);
+  const [[{ content }], [tested]] = [
+    await verifyPassports(certificate.text, trusted),
+    await verifyPassports(swab.text, trusted),
+  ];
+  assert.deepEqual(
+    [content.nam.fnt, content.nam.gnt, content.v[0].mp, content.v[0].dt],
+    ["MUESTER<FRAU", "TRIAL<RENEE", "EU/1/20/1528", "2026-11-02"],
+  );
+  assert.deepEqual([tested.content.t[0].tr, tested.content.t[0].sc], ["260415000", "2026-11-02T07:30:00Z"]);
+  await assert.rejects(verifyPassports(swab.text, trusted, tested.expires + 1), { code: "CR-PAS-004" });
+  await assert.rejects(verifyPassports(card.text, trusted, read.issued - 600), { code: "CR-PAS-004" });
+  await assert.rejects(verifyPassports(card.text, new Trust('{"issuerInfo": []}')), { code: "CR-PAS-002" });
+});
+
+test("none is made by who is no issuer, of what a patient wrote, or of what was not done", async () => {
+  const refused = (making, message) => assert.rejects(making, { code: "CR-PAS-007", message });
+  const id = await stored(VACCINATION);
+  await refused(issue(id, {}, await fromFolder(net.dir, "doctor-b")), /not named/);
+  await refused(issue(await stored(VACCINATION, alice)), /not written by a clinician/);
+  await refused(issue(await stored({ ...VACCINATION, status: "not-done" })), /no completed/);
+  await refused(issue(id, { holder: { ...HOLDER, birthDate: "1990-02-31" } }), /date of birth/);
+  await refused(issue(id, { holder: { ...HOLDER, family: "מבחן" }, eu: EU }), /Latin/);
+  await refused(issue(id, { eu: { ...EU, dose: undefined } }), /which dose/);
+});
+
+test("a bundle of two people's vaccinations gives no passport", () => {
+  const entry = ["1", "2"].map((it) => ({ resource: { ...VACCINATION, patient: { reference: `Patient/${it}` } } }));
+  assert.equal(certifiable({ resourceType: "Bundle", entry: entry.slice(1) }).facts.length, 1);
+  assert.deepEqual(certifiable({ resourceType: "Bundle", entry }).facts, []);
+});
+
+test("revoking ends a record's passports and no others, and a new one counts", async () => {
+  const [id, other] = [await stored(VACCINATION), await stored(VACCINATION)];
+  const [card, certificate, unrelated] = [await issue(id), await issue(id, { eu: EU }), await issue(other)];
+  await revokePassportsOf(doctor, id);
+  const [again, trusted] = [await issue(id), await trust()];
+  for (const { text } of [card, certificate])
+    await assert.rejects(verifyPassports(text, trusted), { code: "CR-PAS-005" });
+  await verifyPassports(again.text, trusted);
+  const [atHand] = await verifyPassports(unrelated.text, trusted);
+  await revokePassport(registrar, atHand);
+  await assert.rejects(revokePassport(registrar, atHand), { code: "CR-CC-040" });
+});
+
+test("what a retired issuer has signed counts, and what a withdrawn one has does not", async () => {
+  const { text } = await issue(await stored(VACCINATION));
+  await pause(1000);
+  await registrar.contracts.passport.endIssuer(issuer.key, "retired");
+  await verifyPassports(text, await trust());
+  await registrar.contracts.passport.endIssuer(issuer.key, "withdrawn");
+  await assert.rejects(verifyPassports(text, await trust()), { code: "CR-PAS-002" });
+});
+
+test("a code that unpacks to much, is nested deeply or is cut short is refused at once", async () => {
+  const code = async (bytes) => `HC1:${base45(await packed(bytes, "deflate"))}`;
+  const cases = [
+    [new Uint8Array(1 << 24), "/compression"],
+    [new Uint8Array(9999).fill(0x81), "/cose"],
+    [unhex("9bffffffffffffffff"), "/cose"],
+  ];
+  for (const [bytes, pointer] of cases)
+    await assert.rejects(verifyPassports(await code(bytes), new Trust()), { code: "CR-PAS-001", pointer });
+  assert.throws(() => uncbor(unhex("a201010102")), /twice/);
+  assert.deepEqual([base45(utf8("ietf!")), textOf(unbase45("BB8"))], ["QED8WEX0", "AB"]);
+  assert.throws(() => unbase45("GGW"), RangeError);
+});
