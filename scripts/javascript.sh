@@ -5,7 +5,7 @@ cd "$(dirname "$0")/.."
 . scripts/env.sh
 with_node
 tools=sdk/javascript/node_modules/.bin
-install() { [ "$1/node_modules" -nt "$1/package-lock.json" ] || npm ci --prefix "$1" --silent --prefer-offline --no-audit --no-fund --ignore-scripts; }
+install() { [ "$1/node_modules" -nt "$1/package-lock.json" ] || npm ci --prefix "$1" --silent --prefer-offline --no-audit --no-fund --ignore-scripts --legacy-peer-deps; }
 
 install sdk/javascript
 case $1 in

@@ -58,7 +58,7 @@ async function lowestScore({ net }) {
     scores.push(...Object.values(lhr.categories).map((it) => Math.round(100 * it.score)));
   };
   try {
-    for (const address of ["", "sign-up", "sign-in"]) await score(address);
+    for (const address of ["", "sign-up", "sign-in", "verify"]) await score(address);
     await browser.pages()[0].goto((await net.run("portal", "open", "--as", "alice")).link);
     await browser.pages()[0].locator("nav").waitFor();
     for (const address of ["", "records", "sharing"]) await score(address);

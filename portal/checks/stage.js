@@ -1,7 +1,7 @@
 // A demonstration network, a Chromium, and people in front of it. A check ends with one line of JSON.
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { chromium } from "playwright-core";
 import { network } from "../../sdk/javascript/test/network.js";
 
@@ -98,6 +98,23 @@ class Visitor {
     this.stage.last = this;
     await named("button").or(named("link")).first().click();
     return this.settled();
+  }
+
+  /** The file that a click hands out, ready to be chosen elsewhere. */
+  async saved(name, beside) {
+    const [file] = await Promise.all([this.page.waitForEvent("download"), this.click(name, beside)]);
+    return {
+      name: file.suggestedFilename(),
+      mimeType: "application/octet-stream",
+      buffer: readFileSync(await file.path()),
+    };
+  }
+
+  /** Opens a folded form, fills it, and clicks its button; answers as `then` does. */
+  async submit(title, fields, verb, then = "click") {
+    await this.unfold(title);
+    await this.fill(fields);
+    return this[then](verb);
   }
 
   unfold = (title) => this.page.locator("summary", { hasText: title }).first().click();

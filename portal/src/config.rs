@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::state::{read_text, replace_file};
+use carecord_health::passport::Address;
 use serde::{Deserialize, Serialize};
 
 const CODES_A_DAY: usize = 2_000;
@@ -22,6 +23,8 @@ pub struct Config {
     pub listen: SocketAddr,
     /// The host name in its own certificate, for links.
     pub name: Option<String>,
+    /// What people's browsers call it, if not its own name and port: passports and shared links name it for good.
+    pub address: Option<Address>,
     /// Whether a proxy before it ends TLS, and names the visitor last in `X-Forwarded-For`.
     #[serde(default)]
     pub behind_proxy: bool,
@@ -57,6 +60,7 @@ impl Config {
             channel: channel.to_owned(),
             listen,
             name: None,
+            address: None,
             behind_proxy: false,
             code_hook: None,
             code_hook_ca: None,
@@ -78,6 +82,10 @@ impl Config {
             return Err(wrong("browsers of other machines make keys only under TLS".to_owned())
                 .hint("give it a [tls] section, or set behind_proxy"));
         }
+        if config.behind_proxy && config.address.is_none() {
+            return Err(wrong("behind a proxy it does not know what people call it".to_owned())
+                .hint("add address = \"https://portal.hospital.example\""));
+        }
         let tls = config.tls.iter_mut().flat_map(|tls| [&mut tls.certificate, &mut tls.key]);
         for file in tls.chain(&mut config.code_hook_ca) {
             *file = path.with_file_name("").join(&file);
@@ -94,6 +102,12 @@ impl Config {
     pub fn url(&self) -> String {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
         format!("{scheme}://{}:{}", self.host(), self.listen.port())
+    }
+
+    /// Where everybody else does.
+    pub(crate) fn address(&self) -> String {
+        let own = || self.url().to_lowercase().trim_end_matches(":443").to_owned();
+        self.address.as_ref().map_or_else(own, Address::to_string)
     }
 
     /// What a browser of this machine calls it.

@@ -9,13 +9,15 @@ use axum::extract::State as Shared;
 use carecord_client::contacts;
 use carecord_client::state::UserEntry;
 use carecord_client::wallet::{key_hash, known_id};
-use carecord_health::ids::KeyHash;
+use carecord_health::identity::PublicSubject;
+use carecord_health::ids::{Id, KeyHash};
 use carecord_health::vocabulary::Role;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
+use tokio::runtime::Handle;
 
-use crate::folder::{Peer, View};
+use crate::folder::{Peer, View, registrar};
 use crate::members::{Member, State};
 use crate::refusal::{Answer, Refusal};
 use crate::signed::{Key, Signed};
@@ -27,6 +29,12 @@ pub(crate) struct Decide {
     admit: bool,
 }
 
+#[derive(Deserialize)]
+pub(crate) struct Enter {
+    id: Id,
+    circle: String,
+}
+
 /// For anybody.
 pub(crate) async fn network(Shared(portal): Shared<Arc<Portal>>) -> Answer<Json<Value>> {
     let view = portal.folder.view();
@@ -36,6 +44,7 @@ pub(crate) async fn network(Shared(portal): Shared<Arc<Portal>>) -> Answer<Json<
     Ok(Json(json!({
         "channel": portal.config.channel,
         "organisation": view.msp_id,
+        "address": portal.config.address(),
         "peers": each(|peer| &peer.address),
         "names": each(|peer| &peer.organisation),
         "roles": portal.organisation.roles(&view.session)?,
@@ -61,6 +70,30 @@ pub(crate) async fn directory(
             circles.map(|it| json!({"channel": it.name, "members": it.organisations})),
         );
         Ok(Json(json!({"staff": portal.staff(&view)?, "circles": circles})))
+    };
+    portal.at_work(work).await
+}
+
+/// Somebody has themselves entered in a circle of their organisation.
+pub(crate) async fn enter(
+    Shared(portal): Shared<Arc<Portal>>,
+    Signed(key, Enter { id, circle }): Signed<Enter>,
+) -> Answer<Json<()>> {
+    let work = move |portal: &Portal| {
+        let (view, runtime) = (portal.folder.view(), Handle::current());
+        let subject =
+            runtime.block_on(view.ledger.ask::<PublicSubject>("identity:Get", &[id.as_str()]))?;
+        let file = view.session.file();
+        let organisation = file.name_of(subject.msp.as_str())?;
+        let is_theirs =
+            file.circles(&portal.config.channel, organisation).any(|it| it.name == circle);
+        if subject.key_hash != key.hash || !subject.active || !is_theirs {
+            return Err(Refusal::Forbidden(
+                "people enter themselves, in their organisation's circles",
+            ));
+        }
+        let by = registrar(file, &portal.config.organisation)?;
+        Ok(Json(runtime.block_on(view.session.enter(&circle, &subject, by))?))
     };
     portal.at_work(work).await
 }

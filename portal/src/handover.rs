@@ -14,6 +14,7 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_client::state::{UserEntry, read_text, replace_secret};
 use carecord_client::wallet::Wallet;
 use carecord_health::ids::Id;
+use carecord_health::vocabulary::Role;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -34,11 +35,14 @@ pub(crate) struct Take {
 /// Leaves the keys of `user` in the portal's folder `home`; answers the link.
 pub fn leave(home: &Path, config: &Config, user: &UserEntry) -> Outcome<String> {
     let (wallet, folder) = (Wallet::open(user)?, home.join(FOLDER));
+    let is_clerk = user.role.as_deref() == Some(Role::Insurer.as_str());
+    let decisions = is_clerk.then(|| Wallet::decisions(user)).transpose()?;
     let mut sealed = json!({
         "id": wallet.id(), "name": user.name, "mspId": user.msp_id,
         "role": if user.admin { Some("operator") } else { user.role.as_deref() },
         "certificate": read_text(&user.certificate_file)?, "signing": read_text(&user.key_file)?,
         "encryption": Vec::from_iter(wallet.keys().map(|key| STANDARD.encode(key.to_bytes()))),
+        "decisions": decisions.map(|key| STANDARD.encode(key.as_bytes())),
     })
     .to_string()
     .into_bytes();

@@ -5,6 +5,7 @@
 //!         ─▶ relay ─▶ peers   gateways and vaults, as for every other client
 //!         ─▶ onboarding ─▶ codes, members ─▶ Organisation: certificate, registration
 //!         ─▶ desk             names for ids; the registrar's and the operator's questions
+//! anybody ─▶ trust, links ─▶ ledger   who signs passports; sealed files that a patient shares
 //! ```
 //!
 //! Place in the flow: between the SDK and the orderer; `network` gives it an [`Organisation`] and a listener.
@@ -16,12 +17,15 @@ pub mod files;
 mod folder;
 pub mod handover;
 pub mod http;
+mod ledger;
 mod limits;
+mod links;
 mod members;
 mod onboarding;
 mod refusal;
 mod relay;
 mod signed;
+mod trust;
 mod visitor;
 
 use std::path::{Path, PathBuf};
@@ -29,7 +33,7 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
-use axum::middleware::from_fn;
+use axum::middleware::{from_fn, from_fn_with_state};
 use axum::routing::{get, post};
 use carecord_client::error::Outcome;
 use carecord_client::session::Session;
@@ -64,6 +68,8 @@ pub struct Portal {
     codes: Mutex<codes::Codes>,
     outbox: Mutex<onboarding::Outbox>,
     relayed: relay::Places,
+    links: links::Links,
+    trust: trust::Published,
     /// For what blocks.
     work: Semaphore,
 }
@@ -84,13 +90,28 @@ impl Portal {
             organisation: Box::new(organisation),
             outbox: Mutex::default(),
             relayed: relay::Places::new(),
+            links: links::Links::open(home)?,
+            trust: trust::Published::default(),
             work: Semaphore::new(limits::WORK),
             config,
         })
     }
 
-    /// All that it answers.
+    /// All that it answers; called in a runtime.
     pub fn routes(self) -> Router {
+        let portal = Arc::new(self);
+        tokio::spawn(links::sweep(Arc::downgrade(&portal)));
+        let for_any_site = Router::new()
+            .route("/trust-list.json", get(trust::list))
+            .route("/issuers/{*path}", get(trust::of_issuer))
+            .route("/links/{secret}", post(links::manifest))
+            .route("/files/{ticket}", get(links::file))
+            .layer(DefaultBodyLimit::max(limits::QUESTION_BYTES))
+            .layer(from_fn(visitor::welcome));
+        let large = (
+            DefaultBodyLimit::max(limits::LINK_BYTES),
+            from_fn_with_state(Arc::clone(&portal), relay::held),
+        );
         Router::new()
             .route("/api/network", get(desk::network))
             .route("/api/outbox", get(onboarding::outbox))
@@ -103,11 +124,14 @@ impl Portal {
             .route("/api/applicants", post(desk::applicants))
             .route("/api/decide", post(desk::decide))
             .route("/api/status", post(desk::status))
+            .route("/api/enter", post(desk::enter))
             .layer(DefaultBodyLimit::max(limits::QUESTION_BYTES))
+            .route("/api/link", post(links::leave).layer(large))
             .route("/relay/{organisation}/{service}/{method}", post(relay::relay))
             .fallback(get(files::serve))
             .layer(from_fn(visitor::guard))
-            .with_state(Arc::new(self))
+            .merge(for_any_site)
+            .with_state(portal)
     }
 
     /// Does what may block, unless too much of that is under way.

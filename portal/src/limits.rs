@@ -45,3 +45,15 @@ pub(crate) const RENEWAL_SECONDS: i64 = 30 * 86_400;
 pub(crate) const HANDOVER: Duration = Duration::from_secs(300);
 /// How old the portal's idea of the network's folder may be.
 pub(crate) const FOLDER_AGE: Duration = Duration::from_secs(1);
+/// How old its idea of the issuers and their revocations may be.
+pub(crate) const TRUST_AGE: Duration = Duration::from_secs(2);
+/// The request that leaves a link's files: 8 MiB of records, written in base64 twice.
+pub(crate) const LINK_BYTES: usize = 16 << 20;
+/// All links' files together, of which each link's count as at least the second.
+pub(crate) const ALL_LINKS_BYTES: u64 = 8 << 30;
+pub(crate) const LINK_BYTES_MIN: u64 = 256 << 10;
+/// Files of opened links that wait to be fetched, and for how long.
+pub(crate) const TICKETS: usize = 10_000;
+pub(crate) const TICKET: Duration = Duration::from_secs(300);
+/// Between two looks for links that have ended.
+pub(crate) const SWEEP_DISTANCE: Duration = Duration::from_secs(600);

@@ -22,6 +22,8 @@ pub(crate) enum Refusal {
     /// Nobody here has the key that signed.
     Stranger,
     Forbidden(&'static str),
+    /// A shared link or an issuer is not there, or no more.
+    Gone,
     /// The ledger, the hook or the disk failed; the log says how.
     Broken,
 }
@@ -54,6 +56,9 @@ impl IntoResponse for Refusal {
                 (Http::NOT_FOUND, "CR-POR-005", "NOT_FOUND", "nobody here has this key")
             }
             Self::Forbidden(cause) => (Http::FORBIDDEN, "CR-POR-006", "PERMISSION_DENIED", cause),
+            Self::Gone => {
+                (Http::NOT_FOUND, "CR-POR-009", "NOT_FOUND", "it is not here, or no more")
+            }
             Self::Broken => {
                 (Http::BAD_GATEWAY, "CR-POR-007", "UNAVAILABLE", "the portal could not do it")
             }

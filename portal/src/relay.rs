@@ -6,6 +6,7 @@ use std::sync::Arc;
 use axum::body::{Body, to_bytes};
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, Request, header};
+use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use futures::{StreamExt, stream};
@@ -35,12 +36,22 @@ const UNAVAILABLE: &str = "14";
 
 pub(crate) struct Places {
     calls: Arc<Semaphore>,
-    bytes: Semaphore,
+    bytes: Arc<Semaphore>,
 }
 
 impl Places {
     pub(crate) fn new() -> Self {
-        Self { calls: Arc::new(Semaphore::new(RELAYED)), bytes: Semaphore::new(HELD_BYTES) }
+        Self {
+            calls: Arc::new(Semaphore::new(RELAYED)),
+            bytes: Arc::new(Semaphore::new(HELD_BYTES)),
+        }
+    }
+
+    /// Room for so many bytes in memory.
+    pub(crate) fn hold(&self, bytes: u64) -> Answer<OwnedSemaphorePermit> {
+        let counted = if bytes > QUESTION_BYTES as u64 { bytes } else { 0 };
+        let counted = u32::try_from(counted).unwrap_or(u32::MAX);
+        Arc::clone(&self.bytes).try_acquire_many_owned(counted).map_err(|_| Refusal::Busy)
     }
 
     async fn take(&self, method: &str) -> Answer<OwnedSemaphorePermit> {
@@ -65,8 +76,7 @@ pub(crate) async fn relay(
     let peer = view.peers.get(&organisation).filter(|_| is_relayed);
     let peer = peer.ok_or(Refusal::Malformed("no such organisation or call"))?;
     let length = length(&headers)?;
-    let counted = if length as usize > QUESTION_BYTES { length } else { 0 };
-    let _held = portal.relayed.bytes.try_acquire_many(counted).map_err(|_| Refusal::Busy)?;
+    let _held = portal.relayed.hold(length.into())?;
     let body = to_bytes(body, length as usize)
         .await
         .map_err(|_| Refusal::Malformed("the request is cut short"))?;
@@ -84,6 +94,16 @@ pub(crate) async fn relay(
         Some(Ok(answer)) => in_web_frames(answer, place),
         _ => (WEB, unreached()).into_response(),
     })
+}
+
+/// For another request that is large.
+pub(crate) async fn held(
+    State(portal): State<Arc<Portal>>,
+    request: Request<Body>,
+    next: Next,
+) -> Answer<Response> {
+    let _held = portal.relayed.hold(length(request.headers())?.into())?;
+    Ok(next.run(request).await)
 }
 
 fn length(headers: &HeaderMap) -> Answer<u32> {

@@ -23,6 +23,12 @@ const ALWAYS: [(&str, &str); 6] = [
     ("strict-transport-security", "max-age=31536000"),
 ];
 
+const TO_ANY_SITE: [(&str, &str); 3] = [
+    ("access-control-allow-origin", "*"),
+    ("access-control-allow-headers", "content-type"),
+    ("cross-origin-resource-policy", "cross-origin"),
+];
+
 /// Where a request comes from.
 pub(crate) struct Visitor {
     /// Of IPv6 the /64 network.
@@ -70,17 +76,27 @@ impl Visitor {
     }
 }
 
-/// Other sites may link to the portal, and do nothing else.
+/// Other sites may link to the portal's own pages, and do nothing else with them.
 pub(crate) async fn guard(request: Request, next: Next) -> Response {
     let site = request.headers().get("sec-fetch-site");
     let is_foreign = request.method() == Method::POST && site.is_some_and(|it| it != "same-origin");
-    let mut answer = match is_foreign {
+    let answer = match is_foreign {
         true => Refusal::Forbidden("the request comes from another site").into_response(),
         false => next.run(request).await,
     };
+    guarded(answer, &[])
+}
+
+/// Trust lists and shared links are for other people's programs and pages.
+pub(crate) async fn welcome(request: Request, next: Next) -> Response {
+    let is_preflight = request.method() == Method::OPTIONS;
+    guarded(if is_preflight { ().into_response() } else { next.run(request).await }, &TO_ANY_SITE)
+}
+
+fn guarded(mut answer: Response, more: &[(&'static str, &'static str)]) -> Response {
     let headers = answer.headers_mut();
-    for (name, value) in ALWAYS {
-        headers.insert(name, HeaderValue::from_static(value));
+    for (name, value) in ALWAYS.iter().chain(more) {
+        headers.insert(*name, HeaderValue::from_static(value));
     }
     headers.entry(header::CONTENT_SECURITY_POLICY).or_insert_with(|| policy("none"));
     headers.entry(header::CACHE_CONTROL).or_insert_with(|| HeaderValue::from_static("no-store"));

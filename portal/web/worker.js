@@ -1,4 +1,4 @@
-// Keeps the pages, so that they open and say so when there is no network. It never keeps an answer of the portal or a peer.
+// Keeps the pages and the list of issuers, so that they open when there is no network. It never keeps what is somebody's.
 
 /** @typedef {Event & { request: Request, respondWith(answer: Promise<Response>): void }} FetchEvent */
 
@@ -10,7 +10,8 @@ addEventListener("install", async () => (await caches.open("pages")).addAll(FIRS
 addEventListener("fetch", (event) => {
   const fetching = /** @type {FetchEvent} */ (event);
   const { method, url } = fetching.request;
-  if (method === "GET" && !new URL(url).pathname.startsWith("/api/")) fetching.respondWith(newest(fetching.request));
+  if (method === "GET" && !/^\/(api|files)\//.test(new URL(url).pathname))
+    fetching.respondWith(newest(fetching.request));
 });
 
 /** @param {Request} request */

@@ -1,5 +1,8 @@
-// The days of docs/journeys.md, by clicks. Commands do what no page does: money is issued, a claim handed in, a record de-identified.
+// The days of docs/journeys.md, by clicks. Commands only make the cast and a circle, and stop a node.
 
+import { family, money } from "./agreements.js";
+import { claims } from "./claims.js";
+import { link, passports } from "./passports.js";
 import { numberOf, signUp } from "./patient.js";
 
 export async function days(stage) {
@@ -7,20 +10,23 @@ export async function days(stage) {
   for (const name of ["alice", "insurer-clerk", "researcher"]) await run("identity", "register", name);
   await run("identity", "register", "ethics", "--organisation", "HospitalA", "--role", "regulator");
   await run("identity", "register", "auditor", "--organisation", "HospitalB", "--role", "auditor");
-  const agreed = async (...motion) => {
-    await run("money", ...motion, "--out", "motion", "--as", "registrar-a");
-    await run("money", "agree", "motion", "--as", "registrar-b");
+  const cast = { stage, run };
+  const users = {
+    alice: "alice",
+    doctor: "doctor-a",
+    clerk: "insurer-clerk",
+    researcher: "researcher",
+    registrar: "registrar-a",
+    second: "registrar-b",
   };
-  await agreed("begin");
-  for (const name of ["alice", "researcher"]) await agreed("issue", "10000", "--to", name);
-  const cast = { stage, run, alice: await stage.visitor("alice"), doctor: await stage.visitor("doctor-a") };
-  const all = [admission, visit, care, emergency, claim, study, audit, operating];
+  for (const [part, user] of Object.entries(users)) cast[part] = await stage.visitor(user);
+  const all = [money, admission, visit, care, emergency, claims, study, passports, link, family, audit, operating];
   for (const day of all) await day(cast);
   return all.length;
 }
 
-async function admission({ stage }) {
-  const [newcomer, registrar] = [await stage.visitor(), await stage.visitor("registrar-a")];
+async function admission({ stage, registrar }) {
+  const newcomer = await stage.visitor();
   await newcomer.click("I work here, and need an account");
   const words = await signUp(newcomer, "+447700900102", { name: "Trial Clinician", role: { label: "Clinician" } });
   await newcomer.sees("Read the check");
@@ -121,8 +127,11 @@ async function care({ stage, alice, doctor }) {
   await alice.click("End it", "doctor-a");
 }
 
-async function emergency({ stage, run, alice }) {
-  for (const registrar of ["registrar-b", "registrar-a"]) await run("emergency", "name", "doctor-b", "--as", registrar);
+async function emergency({ stage, alice, registrar, second }) {
+  for (const one of [second, registrar]) {
+    await one.go("#/together");
+    await one.submit("Name a clinician for emergencies", { who: { label: "doctor-b (HospitalB)" } }, "Name them");
+  }
   const doctor = await stage.visitor("doctor-b");
   await doctor.go(`#/patient/${await numberOf(alice)}`);
   await doctor.unfold("Declare an emergency");
@@ -135,31 +144,8 @@ async function emergency({ stage, run, alice }) {
   await alice.sees("doctor-b declared an emergency", "in an emergency");
 }
 
-async function claim({ stage, run }) {
-  const now = `${new Date().toISOString().slice(0, 19)}Z`;
-  const net = { value: 12.5, currency: "USD" };
-  const item = [
-    { sequence: 1, net, productOrService: { coding: [{ system: "http://snomed.info/sct", code: "185349003" }] } },
-  ];
-  const resource = { resourceType: "Claim", id: "visit-1", billablePeriod: { start: now, end: now }, item, total: net };
-  const bundle = stage.net.file(
-    "bundle.json",
-    JSON.stringify({ resourceType: "Bundle", type: "collection", entry: [{ resource }] }),
-  );
-  await run("claim", "plan", "--hospital", "HospitalA", "--out", "plan", "--as", "insurer-clerk");
-  await run("claim", "enroll", "alice", "--plan", "plan", "--back", "1", "--as", "insurer-clerk");
-  await run("consent", "grant", "--to", "insurer-clerk", "--purpose", "HPAYMT", "--as", "alice");
-  await run("claim", "submit", bundle, "--patient", "alice", "--plan", "plan", "--as", "doctor-a");
-  await run("claim", "adjudicate", "--plan", "plan", "--books", "books", "--as", "insurer-clerk");
-  const clerk = await stage.visitor("insurer-clerk");
-  await clerk.sees("The patient has not confirmed the visit.");
-  await clerk.shot("claims");
-  await clerk.click("I have checked it");
-  await clerk.sees("No claim has a flag.");
-}
-
-async function study({ stage, run, alice, doctor }) {
-  const researcher = await stage.visitor("researcher");
+async function study({ stage, alice, doctor, researcher }) {
+  await researcher.go("#/");
   await researcher.unfold("Publish a study");
   await researcher.fill({ protocol: "How long patients wait.", ethics: { label: "HospitalA" } });
   await researcher.shot("publishing");
@@ -171,17 +157,7 @@ async function study({ stage, run, alice, doctor }) {
   await alice.click("Studies");
   await alice.shot("offer");
   await alice.click("Take part");
-  await run(
-    "study",
-    "contribute",
-    "--patient",
-    "alice",
-    "--file",
-    stage.net.file("waited", "Waited three days."),
-    "--reviewed",
-    "--as",
-    "doctor-a",
-  );
+  await doctor.submit("Contribute to a study", { given: "Waited three days.", reviewed: true }, "Contribute");
   await researcher.go("#/");
   await researcher.shot("studies");
   await researcher.page.getByRole("link", { name: "Contribution" }).click();

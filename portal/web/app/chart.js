@@ -7,7 +7,7 @@ import { all, CONTENT_BYTES_MAX, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { apart, day, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
-import { KINDS, said } from "./words.js";
+import { ALL_KINDS, KINDS, said } from "./words.js";
 
 /** @import { Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
@@ -50,7 +50,7 @@ export const titleOf = (record) => record.card?.title ?? t("Record of {day}", { 
 /** @param {Session} me @param {Listed} record */
 export function recordRow(me, record) {
   const { id, card } = record;
-  const beneath = [day(dateOf(record)), said(KINDS, card?.kind), apart(card?.source ?? ""), me.authorOf(record)];
+  const beneath = [day(dateOf(record)), said(ALL_KINDS, card?.kind), apart(card?.source ?? ""), me.authorOf(record)];
   return row(link(`#/record/${id}`, titleOf(record)), beneath, marksOf(record));
 }
 
@@ -60,7 +60,7 @@ export function timeline(me, chart, none) {
   const plain = (/** @type {string} */ text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
   const show = (words = "") => {
     const fitting = documents.filter(({ card }) =>
-      plain(`${card?.title} ${card?.source} ${said(KINDS, card?.kind)}`).includes(plain(words)),
+      plain(`${card?.title} ${card?.source} ${said(ALL_KINDS, card?.kind)}`).includes(plain(words)),
     );
     filled(
       found,

@@ -3,7 +3,7 @@
 import { h } from "./dom.js";
 import { fhir } from "./fhir.js";
 import { faint } from "./parts.js";
-import { hex } from "./sdk.js";
+import { hex, jsonIn, object } from "./sdk.js";
 import { t } from "./texts.js";
 
 /** @import { Bytes } from "./sdk.js" */
@@ -17,8 +17,16 @@ const KINDS = [
   { begins: /^25504446/, ending: "pdf" },
 ];
 
+/** A passport is shown as its code, verified. @param {Bytes} bytes @param {string} title */
+export async function shownOf(bytes, title) {
+  const [text, plain] = [bytes.length > TEXT_BYTES_MAX ? "" : (textIn(bytes) ?? ""), contentOf(bytes, title)];
+  if (!/^\s*(HC1:|\{\s*"verifiableCredential")/.test(text)) return plain;
+  const { passportOf } = await import("./passport.js");
+  return { shown: await passportOf(text), ending: plain.ending === "json" ? "smart-health-card" : "txt" };
+}
+
 /** @param {Bytes} bytes @param {string} title @returns {{ shown: import("./dom.js").Child, ending: string }} */
-export function contentOf(bytes, title) {
+function contentOf(bytes, title) {
   if (!bytes.length) return { ending: "txt", shown: faint(t("It is empty.")) };
   const kind = KINDS.find(({ begins }) => begins.test(hex(bytes.subarray(0, 12))));
   if (kind?.image) return { ...kind, shown: picture(new Blob([bytes], { type: kind.image }), title) };
@@ -31,17 +39,8 @@ export function contentOf(bytes, title) {
   const resource = jsonIn(text);
   return {
     ending: resource ? "json" : "txt",
-    shown: resource?.resourceType ? fhir(resource) : h("pre", { dir: "auto" }, text),
+    shown: object(resource).resourceType ? fhir(object(resource)) : h("pre", { dir: "auto" }, text),
   };
-}
-
-/** @param {string} text */
-export function jsonIn(text) {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** @param {Blob} image @param {string} alt */

@@ -12,6 +12,8 @@ import { decrypt, encrypt, textOf, utf8 } from "./sdk.js";
  * @property {string} certificate PEM
  * @property {string} signing PKCS#8, base64
  * @property {string[]} encryption base64: the present key, then the one before
+ * @property {string | null} [decisions] base64: the key under which a clerk decides by commands
+ * @property {import("./sdk/claims.js").Paper[]} [plans] that a clerk or a clinician has loaded
  * @property {boolean} joined whether they signed up at the portal, which then renews their certificate
  * @property {boolean} stays
  * @property {Record<string, string>} patients the names that a clinician has read

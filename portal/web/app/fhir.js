@@ -2,18 +2,27 @@
 
 import { h } from "./dom.js";
 import { faint, row, rows, tag } from "./parts.js";
+import { list, object, text } from "./sdk.js";
 import { day, t } from "./texts.js";
 
-/** @typedef {{ [name: string]: unknown }} Json nothing is taken for granted of it */
+/** @import { Json } from "./sdk.js" */
 
 const SOURCE_LETTERS_MAX = 200_000;
+/** A code that comes without its words is told with its list. @type {Record<string, string>} */
+const SYSTEMS = Object.assign(Object.create(null), {
+  "http://hl7.org/fhir/sid/cvx": "CVX",
+  "http://loinc.org": "LOINC",
+  "http://snomed.info/sct": "SNOMED CT",
+});
 /** Of a resource that says nothing else, its name and value are the whole truth. */
 const PLAIN_STATES = ["final", "active", "completed", "confirmed", "finished"];
 /** What a line tells, or can do without. Whatever else there is, is named: it may turn the meaning round. */
 const KNOWN =
   `resourceType id meta text identifier subject patient encounter category code vaccineCode medicationCodeableConcept
   status clinicalStatus verificationStatus valueQuantity valueCodeableConcept valueString valueInteger valueBoolean component
-  referenceRange effectiveDateTime onsetDateTime occurrenceDateTime authoredOn issued`.split(/\s+/);
+  referenceRange effectiveDateTime onsetDateTime occurrenceDateTime authoredOn issued lotNumber protocolApplied`.split(
+    /\s+/,
+  );
 
 /** @param {Json} resource */
 export function fhir(resource) {
@@ -22,7 +31,7 @@ export function fhir(resource) {
   const source = JSON.stringify(resource, null, 2);
   const parts = resources.flatMap((it) => [it, ...list(it.component).map((part) => ({ status: it.status, ...part }))]);
   return [
-    rows(parts, shown, t("It is empty.")),
+    rows(parts, resourceRow, t("It is empty.")),
     source.length > SOURCE_LETTERS_MAX
       ? faint(t("For all details, save it as a file."))
       : h("details", {}, h("summary", {}, t("All details, as programs read them")), h("pre", {}, source)),
@@ -30,8 +39,8 @@ export function fhir(resource) {
 }
 
 /** @param {Json} it */
-function shown(it) {
-  const name = concept(it.code ?? it.vaccineCode ?? it.medicationCodeableConcept);
+export function resourceRow(it) {
+  const name = nameOf(it);
   const value =
     quantity(it.valueQuantity) ||
     concept(it.valueCodeableConcept) ||
@@ -58,6 +67,7 @@ function shown(it) {
       name && text(it.resourceType),
       usual,
       dateOf(it),
+      ...list(it.protocolApplied).map(doseOf),
       rest.length > 0 && t("more in the details: {parts}", { parts: rest.join(", ") }),
     ],
     marks,
@@ -66,10 +76,20 @@ function shown(it) {
   );
 }
 
+/** What it is, in a line. @param {Json} it */
+export const nameOf = (it) => concept(it.code ?? it.vaccineCode ?? it.medicationCodeableConcept);
+
 /** What is no day stands as it is. @param {Json} it */
-function dateOf(it) {
+export function dateOf(it) {
   const written = text(it.effectiveDateTime ?? it.onsetDateTime ?? it.occurrenceDateTime ?? it.authoredOn).slice(0, 10);
   return written.length === 10 && new Date(written).toJSON()?.startsWith(written) ? day(written) : written;
+}
+
+/** @param {Json} applied */
+function doseOf(applied) {
+  const dose = text(applied.doseNumberPositiveInt ?? applied.doseNumberString);
+  const doses = text(applied.seriesDosesPositiveInt ?? applied.seriesDosesString);
+  return dose && (doses ? t("dose {dose} of {doses}", { dose, doses }) : t("dose {dose}", { dose }));
 }
 
 /** @param {Json} range */
@@ -101,14 +121,6 @@ function quantity(value) {
 /** @param {unknown} value */
 function concept(value) {
   const [it, coding] = [object(value), list(object(value).coding)[0]];
-  return text(it.text ?? coding?.display ?? coding?.code);
+  const system = SYSTEMS[text(coding?.system)];
+  return text(it.text ?? coding?.display) || [system, text(coding?.code)].filter(Boolean).join(" ");
 }
-
-/** @param {unknown} value */
-export const text = (value) => (["string", "number", "boolean"].includes(typeof value) ? `${value}` : "");
-
-/** @param {unknown} value @returns {Json} */
-export const object = (value) => (value && typeof value === "object" ? /** @type {Json} */ (value) : {});
-
-/** @param {unknown} value */
-export const list = (value) => (Array.isArray(value) ? value.map(object) : []);

@@ -8,6 +8,8 @@ import { Mistake, told } from "./trouble.js";
 /** @import { Attributes, Child } from "./dom.js" */
 /** @typedef {{ text(name: string): string, has(name: string): boolean, file(name: string): File | undefined }} Typed */
 
+const TEXT_FILE_BYTES_MAX = 16 << 20;
+
 /** @param {Child[]} fields @param {string} verb @param {(typed: Typed) => unknown} work @param {string} [name] if others have the same verb */
 export function form(fields, verb, work, name = verb) {
   const [button, trouble] = [h("button", { type: "submit", class: "main" }, verb), alarm()];
@@ -64,8 +66,23 @@ export const person = (label, name, people) => choice(label, name, [["", t("Choo
 export const box = (label, name, checked) =>
   h("label", { class: "choice" }, h("input", { type: "checkbox", name, checked }), label);
 
+/** @param {string} label @param {string} name */
+export const fileField = (label, name, required = true) => field(label, name, { type: "file", required });
+
+/** @param {string} label @param {string} name @param {number} value @param {number} min @param {number} max */
+export const countField = (label, name, value, min, max) => field(label, name, { type: "number", value, min, max });
+
 /** @param {string} label @param {string} name @param {string} [value] */
 export const amountField = (label, name, value) => field(label, name, { inputmode: "decimal", value });
+
+/** The text of a file that was chosen, as Windows saves it too. @param {Typed} typed @param {string} name */
+export async function fileText(typed, name) {
+  const file = typed.file(name);
+  if (file && file.size > TEXT_FILE_BYTES_MAX)
+    throw new Mistake(t("The file is too large: {size} MB at most.", { size: TEXT_FILE_BYTES_MAX >> 20 }));
+  const bytes = new Uint8Array((await file?.arrayBuffer()) ?? []);
+  return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);
+}
 
 /** In minor units. Nothing is guessed of "1,000". @param {string} typed */
 export function amount(typed) {

@@ -16,7 +16,7 @@ let asked = 0;
 async function show(said) {
   const [turn, main] = [++asked, landmark("main")];
   main.ariaBusy = "true";
-  const { title, content } = await pageOf(location.hash.slice(2).split("/"), turn).catch(failed);
+  const { title, content } = await pageOf(location.hash.replace(/^#\/?/, "").split("/"), turn).catch(failed);
   if (turn !== asked) return;
   const heading = h("h1", { tabindex: -1, dir: "auto" }, title);
   // A title may tell of somebody's health, and browsers keep those of their tabs.

@@ -1,12 +1,10 @@
 // A message is a record in the patient's chart that holds a FHIR Communication: sealed like any, and read by those whom they let read.
 
 import { bytesOf, MESSAGE, oneLine } from "./chart.js";
-import { jsonIn } from "./content.js";
 import { h } from "./dom.js";
-import { list, object, text } from "./fhir.js";
 import { button } from "./forms.js";
 import { actions, download, faint } from "./parts.js";
-import { base64, textOf, unbase64, utf8 } from "./sdk.js";
+import { base64, jsonIn, list, object, text, textOf, unbase64, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { t } from "./texts.js";
 import { Mistake } from "./trouble.js";

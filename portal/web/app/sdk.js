@@ -4,6 +4,7 @@ export { same, unpem } from "../../../sdk/javascript/src/bytes.js";
 export { aesKey, decrypt, encrypt } from "../../../sdk/javascript/src/crypto/aes.js";
 export { element, integer, SEQUENCE } from "../../../sdk/javascript/src/crypto/der.js";
 export { sha256 } from "../../../sdk/javascript/src/crypto/hash.js";
+export { jsonIn, list, object, text } from "../../../sdk/javascript/src/formats/json.js";
 export { CONTENT_BYTES_MAX } from "../../../sdk/javascript/src/health/records.js";
 export * from "../../../sdk/javascript/src/index.js";
 export { Message } from "../../../sdk/javascript/src/wire/protobuf.js";
@@ -11,3 +12,4 @@ export { Message } from "../../../sdk/javascript/src/wire/protobuf.js";
 /** @typedef {import("../../../sdk/javascript/src/bytes.js").Bytes} Bytes */
 /** @typedef {import("../../../sdk/javascript/src/card.js").Card} Card */
 /** @typedef {import("../../../sdk/javascript/src/health/cards.js").Listed} Listed */
+/** @typedef {import("../../../sdk/javascript/src/formats/json.js").Json} Json */

@@ -78,6 +78,12 @@ export class Session {
     return author === owner && author !== this.id ? t("{name} (patient)", { name }) : apart(name);
   }
 
+  /** Id and name of each, to choose from. @param {string} role @param {string} [only] of this organisation @returns {[string, string][]} */
+  staff = (role, only) =>
+    this.directory.staff
+      .filter((it) => (it.role ?? "practitioner") === role && (!only || it.org === only))
+      .map(({ id, name, org }) => [id, org && !only ? `${name} (${this.organisation(org)})` : name]);
+
   /** @param {string} org */
   organisation = (org) => this.portal.network.names[org] ?? org;
 
@@ -148,7 +154,11 @@ async function opened(kept) {
   ]);
   return new Session(
     kept,
-    await connect(at.transport, { id: kept.id, identity, keys }, { patienceMs: PATIENCE_MS }),
+    await connect(
+      at.transport,
+      { id: kept.id, identity, keys, decisions: kept.decisions ? unbase64(kept.decisions) : undefined },
+      { patienceMs: PATIENCE_MS },
+    ),
     at,
   );
 }

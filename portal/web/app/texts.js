@@ -34,7 +34,7 @@ export const day = (when) =>
   });
 
 /** @param {string | bigint | number} minor units */
-export function money(minor, currency = "CARE") {
-  const exact = /** @type {Intl.StringNumericLiteral} */ (`${minor}E-2`);
-  return `${new Intl.NumberFormat(locale, { minimumFractionDigits: 2 }).format(exact)}\u00a0${currency}`;
+export function money(minor, currency = "CARE", decimals = 2) {
+  const exact = /** @type {Intl.StringNumericLiteral} */ (`${minor}E-${decimals}`);
+  return `${new Intl.NumberFormat(locale, { minimumFractionDigits: decimals }).format(exact)}\u00a0${currency}`;
 }

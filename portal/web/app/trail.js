@@ -9,8 +9,10 @@ import { PURPOSES, said } from "./words.js";
 
 /** @param {Session} me @param {Entry} entry @param {string} [title] of the record, if the reader knows it */
 export function trailRow(me, entry, title) {
-  const { actor, org, at, purpose, decision, object } = entry;
-  const sentence = sentenceOf(entry, me.nameOf(actor, org));
+  const { actor, org, at, purpose, decision, object, grants } = entry;
+  const withLink =
+    decision === "deny" ? t("Somebody with a link gave a wrong passcode") : t("Somebody with a link opened a record");
+  const sentence = grants[0] === actor ? withLink : sentenceOf(entry, me.nameOf(actor, org));
   const isAlarming = decision === "deny" || purpose === "ETREAT" || entry.act === "breakGlass";
   return row(
     [sentence, title && [": ", link(`#/record/${object}`, title)]],

@@ -31,6 +31,9 @@ export const KINDS = {
   vaccination: t("Vaccination"),
 };
 
+/** Those that nobody chooses, too. @type {Words} */
+export const ALL_KINDS = { ...KINDS, passport: t("Passport") };
+
 /** @type {Words} */
 export const PURPOSES = {
   TREAT: t("for treatment"),

@@ -28,7 +28,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "portal-roles",
         group: "portal",
-        goal: "by clicks: a visit paid by the minute, a refund, a referral, an emergency, messages, a flagged claim, a study, admission, a mandate, the explorer",
+        goal: "by clicks: money, admission, a visit paid by the minute and a refund, messages and a referral, an emergency, claims from plan to payment, a study, passports, a link, a guardian, a mandate, the explorer",
         work: |it| Box::pin(script(it, "roles")),
     },
     Check {
@@ -48,6 +48,18 @@ pub(super) const CHECKS: &[Check] = &[
         group: "portal",
         goal: "on every page no violation by axe and IBM's engine, no error by html-validate and vnu; no finding in the CSP; Lighthouse 95",
         work: |it| Box::pin(script(it, "judges")),
+    },
+    Check {
+        name: "passport-judges",
+        group: "portal",
+        goal: "others' verifiers take issued cards, certificates and links, and refuse changed ones; all published ones are judged as their files say",
+        work: |it| Box::pin(script(it, "passports")),
+    },
+    Check {
+        name: "portal-many",
+        group: "portal",
+        goal: "a patient with 5,000 records finds one, and waits at most 15 times as long as with 500",
+        work: |it| Box::pin(script(it, "many")),
     },
     Check {
         name: "portal-load",

@@ -1,5 +1,6 @@
 // One's account of CARE.
 
+import { circlesOf, ifEntered } from "../circles.js";
 import { h } from "../dom.js";
 import { amount, amountField, field, form, personNumber } from "../forms.js";
 import { card, folded, row, rows } from "../parts.js";
@@ -13,7 +14,9 @@ import { moment, money, t } from "../texts.js";
 /** @param {Session} me */
 export async function page(me) {
   const { token } = me.contracts;
+  await me.learnNames();
   const [balance, entries] = await Promise.all([token.balanceOf(me.id, "CARE"), all(token.statement, "CARE")]);
+  const inCircles = (await Promise.all(circlesOf(me).map((it) => ifEntered(circleRows(me, it))))).flat();
   const sending = form(
     [field(t("The receiver's number"), "to"), amountField(t("Amount"), "amount")],
     t("Send"),
@@ -26,6 +29,11 @@ export async function page(me) {
     title: t("Money"),
     content: [
       card(t("Balance"), h("p", { class: "figure" }, money(balance.amount))),
+      inCircles.length > 0 &&
+        card(
+          t("For and from claims"),
+          rows(inCircles, (it) => it, ""),
+        ),
       card(
         t("Movements"),
         rows(entries.reverse(), (entry) => movement(me, entry), t("Nothing has moved yet.")),
@@ -33,6 +41,12 @@ export async function page(me) {
       folded(t("Send money"), sending),
     ],
   };
+}
+
+/** Money stays in its circle. @param {Session} me @param {ReturnType<typeof circlesOf>[0]} circle */
+async function circleRows(me, { other, person }) {
+  const { amount } = await person.contracts.token.balanceOf(me.id, "CARE");
+  return amount === "0" ? [] : [row(me.organisation(other), [], h("strong", {}, money(amount)))];
 }
 
 /** @param {Session} me @param {TokenEntry} entry */

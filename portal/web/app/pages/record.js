@@ -1,14 +1,14 @@
 // One record. Showing this page is an access, and stands in the patient's trail.
 
 import { isMessage, marksOf, titleOf } from "../chart.js";
-import { contentOf } from "../content.js";
+import { shownOf } from "../content.js";
 import { h } from "../dom.js";
 import { button, choice, field, form, lines } from "../forms.js";
 import { messageIn, send } from "../message.js";
 import { actions, card, download, facts, faint, folded, link } from "../parts.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
-import { KINDS, said } from "../words.js";
+import { ALL_KINDS, KINDS, said } from "../words.js";
 
 /** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
@@ -25,8 +25,8 @@ export async function page(me, id, how) {
   const [record] = how === "emergency" ? [entry] : await me.withCards([entry]);
   const changed = record.version > 1 ? (await me.contracts.records.history(id, purpose)).at(-1) : undefined;
   const about = facts([
-    [t("Patient"), me.role === "practitioner" && link(`#/patient/${record.owner}`, me.nameOf(record.owner))],
-    [t("Kind"), !isMessage(record) && said(KINDS, record.card?.kind)],
+    [t("Patient"), record.owner !== me.id && patientLink(me, record.owner)],
+    [t("Kind"), !isMessage(record) && said(ALL_KINDS, record.card?.kind)],
     [t("Date"), record.card?.date && day(record.card.date)],
     [t("Source"), !isMessage(record) && record.card?.source],
     [t("Added"), `${moment(record.created)} · ${me.authorOf(record)}`],
@@ -41,16 +41,17 @@ export async function page(me, id, how) {
     title: isMessage(record) ? t("Message") : titleOf(record),
     content: [
       marksOf(record).some(Boolean) && actions(marksOf(record)),
-      content ? opened(me, record, content) : keyless,
+      content ? await opened(me, record, content) : keyless,
       h("div", { class: "card" }, about),
+      content && purpose === "TREAT" && (await (await import("./clinician/issuing.js")).issuing(me, record, content)),
       record.owner === me.id && owners(me, record),
     ],
   };
 }
 
 /** A file that was added here is saved under the name that it had. @param {Session} me @param {Listed} record @param {import("../sdk.js").Bytes} content */
-function opened(me, record, content) {
-  const { shown, ending } = contentOf(content, titleOf(record));
+async function opened(me, record, content) {
+  const { shown, ending } = await shownOf(content, titleOf(record));
   const [message, source] = [isMessage(record) ? messageIn(me, record, content) : [], record.card?.source ?? ""];
   const name = !message.length && /^[^/\\]+\.\w{2,5}$/.test(source) ? source : `${titleOf(record)}.${ending}`;
   return h(
@@ -88,8 +89,13 @@ function owners(me, record) {
     record.hidden || record.status !== "active"
       ? t("Only you can open it.")
       : t("Those whom you let read can open it.");
+  const sharing =
+    !record.hidden &&
+    record.status === "active" &&
+    !isMessage(record) &&
+    h("a", { class: "button", href: `#/links/${record.id}` }, t("Share by a link"));
   return [
-    card(t("Who can open it"), faint(state), actions(hide, erase)),
+    card(t("Who can open it"), faint(state), actions(sharing, hide, erase)),
     !isMessage(record) && folded(t("Change its title"), retitle(me, record)),
     folded(t("Something here is wrong"), wrong),
   ];
@@ -97,7 +103,7 @@ function owners(me, record) {
 
 /** @param {Session} me @param {Listed} record */
 function retitle(me, { id, card }) {
-  const kinds = Object.entries({ ...(card?.kind ? { [card.kind]: card.kind } : {}), ...KINDS });
+  const kinds = Object.entries({ ...(card?.kind ? { [card.kind]: said(ALL_KINDS, card.kind) } : {}), ...KINDS });
   const fields = [
     field(t("Title"), "title", { maxlength: 200, dir: "auto", value: card?.title }),
     choice(t("Kind"), "kind", kinds, card?.kind),
@@ -107,4 +113,10 @@ function retitle(me, { id, card }) {
     me.forgetCards();
     go(t("Saved."), "#/records");
   });
+}
+
+/** @param {Session} me @param {string} id */
+function patientLink(me, id) {
+  const page = { practitioner: "patient", patient: "family" }[me.role];
+  return page && link(`#/${page}/${id}`, me.nameOf(id));
 }

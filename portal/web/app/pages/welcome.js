@@ -34,6 +34,7 @@ export const page = () => ({
         faint(t("Each attempt to open a record is written down where no single hospital can change it.")),
       ),
     ),
+    h("p", {}, link("#/verify", t("Verify a passport"))),
     h("p", {}, link("#/sign-up/staff", t("I work here, and need an account"))),
   ],
 });

@@ -2,13 +2,14 @@
 
 import { addForm, chartOf, nameIn, timeline, titleOf } from "../../chart.js";
 import { h } from "../../dom.js";
-import { button, choice, form, lines, person } from "../../forms.js";
+import { button, form, lines, person } from "../../forms.js";
 import { actions, card, download, faint, folded, link, row, rows } from "../../parts.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
+import { studying } from "./studying.js";
 
-/** @import { Grant, Study } from "../../model.js" */
+/** @import { Grant } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
 const MONTH_SECONDS = 30 * 86_400;
@@ -31,19 +32,20 @@ export async function page(me, patient) {
   ];
   const mayRead = chart.length > 0 || own.some((it) => it.purposes.includes("TREAT"));
   const open = studies.filter((it) => it.status === "approved" && me.now() < it.until);
+  const billing = h("a", { class: "button", href: `#/billing/${patient}` }, t("Billing"));
   return {
     title: me.nameOf(patient),
     content: [
       isEmergency && (await inEmergency(me, patient)),
       mayRead
         ? [
-            actions(h("a", { class: "button", href: `#/messages/${patient}` }, t("Messages"))),
+            actions(h("a", { class: "button", href: `#/messages/${patient}` }, t("Messages")), billing),
             ...timeline(me, chart, t("There are no records that you may open.")),
           ]
-        : asking(me, patient),
+        : [asking(me, patient), actions(billing)],
       folded(t("Add a record"), addForm(me, patient)),
       passable && folded(t("Refer to a colleague"), referring(me, passable)),
-      open.length > 0 && folded(t("Offer a place in a study"), offering(me, patient, open)),
+      open.length > 0 && studying(me, patient, open),
       !isEmergency && folded(t("Declare an emergency"), declaring(me, patient)),
     ],
   };
@@ -97,31 +99,6 @@ function referring(me, grant) {
     me.person.consent.refer(grant, typed.text("to")).then(() => go(t("Referred."))),
   );
 }
-
-/** @param {Session} me @param {string} patient @param {Study[]} studies */
-const offering = (me, patient, studies) =>
-  form(
-    [
-      choice(
-        t("Study"),
-        "study",
-        studies.map((it) => [it.id, `${it.id.slice(0, 8)} (${me.organisation(it.sponsor)})`]),
-      ),
-    ],
-    t("Offer"),
-    async (typed) => {
-      const places = studies.find((it) => it.id === typed.text("study"))?.places ?? 0;
-      // The ledger tells which place is free only by refusing the others.
-      for (let place = 0; ; place++) {
-        const refusal = await me.contracts.research.offer(typed.text("study"), patient, place).then(
-          () => undefined,
-          (error) => error,
-        );
-        if (!refusal) return go(t("Done."));
-        if (place + 1 >= places || !refusal.pointer?.endsWith("/place")) throw refusal;
-      }
-    },
-  );
 
 /** @param {Session} me @param {string} patient */
 function declaring(me, patient) {

@@ -4,7 +4,7 @@ import { chartOf, isDocument } from "../../chart.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, form, person, typedIn } from "../../forms.js";
 import { given, termsOf } from "../../grant.js";
-import { card, faint, folded, row, rows } from "../../parts.js";
+import { actions, card, faint, folded, row, rows } from "../../parts.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
@@ -22,7 +22,7 @@ const MANDATE_DAYS = 30;
 export async function page(me) {
   const [grants, chart] = await Promise.all([all(me.contracts.consent.listMine), chartOf(me, me.id), me.learnNames()]);
   const lasting = grants.filter((it) => !it.revoked && me.now() < it.until);
-  const auditors = staff(me, "auditor");
+  const auditors = me.staff("auditor");
   return {
     title: t("Sharing"),
     content: [
@@ -35,16 +35,15 @@ export async function page(me) {
         ),
       ),
       card(t("Let a clinician read"), granting(me, chart.filter(isDocument))),
+      actions(
+        h("a", { class: "button", href: "#/links" }, t("Share by a link")),
+        h("a", { class: "button", href: "#/insurance" }, t("Insurance")),
+        h("a", { class: "button", href: "#/family" }, t("Family")),
+      ),
       auditors.length > 0 && folded(t("Let an auditor see who looked"), mandating(me, auditors)),
     ],
   };
 }
-
-/** @param {Session} me @param {string} role @returns {[string, string][]} */
-const staff = (me, role) =>
-  me.directory.staff
-    .filter((it) => (it.role ?? "practitioner") === role)
-    .map(({ id, name, org }) => [id, org ? `${name} (${me.organisation(org)})` : name]);
 
 /** @param {Session} me @param {Grant} grant @param {Grant[]} lasting */
 function grantRow(me, grant, lasting) {
@@ -99,7 +98,7 @@ function granteeName(me, grantee) {
 
 /** @param {Session} me @param {Listed[]} documents */
 function granting(me, documents) {
-  const clinicians = staff(me, "practitioner");
+  const clinicians = me.staff("practitioner");
   if (!clinicians.length) return faint(t("This portal knows no clinician yet. One can ask you, with your number."));
   const hidden = documents.filter((it) => it.hidden || it.status !== "active").length;
   const preview = h("p", { class: "notice", role: "status" });

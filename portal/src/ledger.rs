@@ -1,0 +1,36 @@
+//! The health contracts, called as the organisation's registrar: for those who have no key of their own.
+
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::session::{from_sdk, retry};
+use carecord_sdk::Contract;
+use serde::de::DeserializeOwned;
+
+pub(crate) struct Ledger(pub(crate) Contract);
+
+impl Ledger {
+    pub(crate) async fn ask<T: DeserializeOwned>(
+        &self,
+        function: &str,
+        args: &[&str],
+    ) -> Outcome<T> {
+        read(retry(|| self.0.evaluate(function, owned(args))).await)
+    }
+
+    pub(crate) async fn change<T: DeserializeOwned>(
+        &self,
+        function: &str,
+        args: &[&str],
+    ) -> Outcome<T> {
+        read(retry(|| self.0.submit(function, owned(args))).await)
+    }
+}
+
+fn owned(args: &[&str]) -> Vec<String> {
+    args.iter().map(|it| (*it).to_owned()).collect()
+}
+
+fn read<T: DeserializeOwned>(answer: Result<bytes::Bytes, carecord_sdk::Error>) -> Outcome<T> {
+    serde_json::from_slice(&answer.map_err(|error| from_sdk(&error))?)
+        .map_err(|error| Failure::new(Code::Argument, error))
+}

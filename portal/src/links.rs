@@ -1,0 +1,181 @@
+//! SMART Health Links: a patient leaves sealed files, and who has the link gets them once the ledger has counted it (decision 35).
+//!
+//! The key is in the link alone. Of the secret in its address and of its passcode only hashes lie here.
+
+mod copies;
+
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
+use std::time::Instant;
+
+use aws_lc_rs::hmac;
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use carecord_client::error::Outcome;
+use carecord_health::error::{ABSENT, STATE};
+use carecord_health::identity::PublicSubject;
+use carecord_health::ids::{Commitment, Id};
+use carecord_health::links::{Link, LinkStatus};
+use carecord_health::vocabulary::Decision;
+use parking_lot::Mutex;
+use serde::Deserialize;
+use serde_json::json;
+use sha2::{Digest, Sha256};
+use tokio::sync::OwnedSemaphorePermit;
+
+use crate::Portal;
+use crate::codes::reference;
+use crate::limits::{SWEEP_DISTANCE, TICKET, TICKETS};
+use crate::refusal::{Answer, Refusal};
+use crate::signed::{Plain, Signed};
+use copies::{Copies, Kind};
+
+/// The sealed files, and who may fetch one.
+pub(crate) struct Links {
+    copies: Copies,
+    tickets: Mutex<HashMap<String, Ticket>>,
+}
+
+struct Ticket {
+    link: Id,
+    file: usize,
+    given: Instant,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Left {
+    id: Id,
+    /// HMAC of the passcode under the secret in the link's address.
+    passcode: Option<Commitment>,
+    files: Vec<(Kind, String)>,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Asked {
+    /// The standard wants it. Nothing proves it, so it is not kept.
+    #[serde(rename = "recipient")]
+    _recipient: String,
+    passcode: Option<String>,
+}
+
+/// Bytes that count as held until they are sent.
+struct Held(Vec<u8>, #[expect(dead_code, reason = "it is only held")] OwnedSemaphorePermit);
+
+impl AsRef<[u8]> for Held {
+    fn as_ref(&self) -> &[u8] {
+        &self.0
+    }
+}
+
+impl Links {
+    pub(crate) fn open(home: &std::path::Path) -> Outcome<Self> {
+        Ok(Self { copies: Copies::open(home)?, tickets: Mutex::default() })
+    }
+
+    fn has_room(&self) -> bool {
+        let mut tickets = self.tickets.lock();
+        tickets.retain(|_, ticket| ticket.given.elapsed() < TICKET);
+        tickets.len() < TICKETS
+    }
+
+    fn ticket(&self, link: &Id, file: usize) -> String {
+        let (name, link) = (reference() + &reference(), link.clone());
+        self.tickets.lock().insert(name.clone(), Ticket { link, file, given: Instant::now() });
+        name
+    }
+
+    fn is_awaited(&self, link: &Id) -> bool {
+        self.tickets.lock().values().any(|it| it.link == *link && it.given.elapsed() < TICKET)
+    }
+}
+
+/// By the patient whose link it is on the ledger.
+pub(crate) async fn leave(
+    State(portal): State<Arc<Portal>>,
+    Signed(key, left): Signed<Left>,
+) -> Answer<Json<()>> {
+    let view = portal.folder.view();
+    let link: Link = view.ledger.ask("links:Get", &[left.id.as_str()]).await.map_err(gone)?;
+    let patient: PublicSubject = view.ledger.ask("identity:Get", &[link.patient.as_str()]).await?;
+    if patient.key_hash != key.hash || link.status != LinkStatus::Open {
+        return Err(Refusal::Gone);
+    }
+    if left.files.len() != link.records.len() {
+        return Err(Refusal::Malformed("a link has one file for each of its records"));
+    }
+    portal
+        .at_work(move |it| it.links.copies.keep(&left.id, left.passcode, &left.files).map(Json))
+        .await
+}
+
+/// The answer waits for the ledger whether the passcode is right or wrong, so that no guess goes uncounted.
+pub(crate) async fn manifest(
+    State(portal): State<Arc<Portal>>,
+    Path(secret): Path<String>,
+    Plain(asked): Plain<Asked>,
+) -> Answer<Response> {
+    let id = Id::new(hex::encode(&Sha256::digest(&secret)[..16])).ok_or(Refusal::Broken)?;
+    let copy = portal.links.copies.find(&id)?;
+    let _place =
+        portal.work.try_acquire().ok().filter(|_| portal.links.has_room()).ok_or(Refusal::Busy)?;
+    let is_right =
+        copy.passcode.is_none_or(|it| fits(&secret, &asked.passcode.unwrap_or_default(), &it));
+    let decision = if is_right { Decision::Permit } else { Decision::Deny };
+    let (view, args) = (portal.folder.view(), [id.as_str(), decision.as_str()]);
+    let link: Link = view.ledger.change("links:Open", &args).await.map_err(gone)?;
+    if !is_right {
+        return Ok((StatusCode::UNAUTHORIZED, Json(json!({"remainingAttempts": link.tries})))
+            .into_response());
+    }
+    let files = copy.kinds.iter().enumerate().map(|(file, kind)| {
+        let location =
+            format!("{}/files/{}", portal.config.address(), portal.links.ticket(&id, file));
+        json!({"contentType": kind, "location": location})
+    });
+    Ok(Json(json!({"files": Vec::from_iter(files)})).into_response())
+}
+
+/// A ticket serves once.
+pub(crate) async fn file(
+    State(portal): State<Arc<Portal>>,
+    Path(name): Path<String>,
+) -> Answer<Response> {
+    let read = move |portal: &Portal| {
+        let Links { copies, tickets } = &portal.links;
+        let named =
+            |it: &Ticket| (it.given.elapsed() < TICKET).then(|| copies.path(&it.link, it.file));
+        let path = tickets.lock().get(&name).and_then(named).ok_or(Refusal::Gone)?;
+        let place = portal.relayed.hold(path.metadata().map_err(|_| Refusal::Gone)?.len())?;
+        tickets.lock().remove(&name).ok_or(Refusal::Gone)?;
+        Ok(Bytes::from_owner(Held(std::fs::read(path).map_err(|_| Refusal::Gone)?, place)))
+    };
+    Ok(([(header::CONTENT_TYPE, "application/jose")], portal.at_work(read).await?).into_response())
+}
+
+/// Deletes the files of links that have ended, for as long as the portal lives.
+pub(crate) async fn sweep(portal: Weak<Portal>) {
+    while let Some(portal) = portal.upgrade() {
+        for id in portal.links.copies.all() {
+            let link = portal.folder.view().ledger.ask::<Link>("links:Get", &[id.as_str()]).await;
+            let Ok(link) = link else { continue };
+            if link.status == LinkStatus::Ended && !portal.links.is_awaited(&id) {
+                portal.links.copies.delete(&id);
+            }
+        }
+        drop(portal);
+        tokio::time::sleep(SWEEP_DISTANCE).await;
+    }
+}
+
+fn fits(secret: &str, passcode: &str, kept: &Commitment) -> bool {
+    let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
+    hex::decode(kept.as_str())
+        .is_ok_and(|kept| hmac::verify(&key, passcode.as_bytes(), &kept).is_ok())
+}
+
+fn gone(failure: carecord_client::error::Failure) -> Refusal {
+    if failure.is(ABSENT) || failure.is(STATE) { Refusal::Gone } else { failure.into() }
+}

@@ -1,0 +1,115 @@
+//! The sealed files of links: a folder for each, which counts once its `link.json` is there.
+
+use std::path::{Path, PathBuf};
+
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::state::replace_secret;
+use carecord_health::ids::{Commitment, Id};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+
+use crate::limits::{ALL_LINKS_BYTES, LINK_BYTES_MIN};
+use crate::refusal::{Answer, Refusal};
+
+const ABOUT: &str = "link.json";
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) enum Kind {
+    #[serde(rename = "application/fhir+json")]
+    Fhir,
+    #[serde(rename = "application/smart-health-card")]
+    HealthCard,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct About {
+    pub(super) passcode: Option<Commitment>,
+    pub(super) kinds: Vec<Kind>,
+}
+
+pub(super) struct Copies {
+    folder: PathBuf,
+    /// Of all; held while one is written or deleted.
+    bytes: Mutex<u64>,
+}
+
+impl Copies {
+    pub(super) fn open(home: &Path) -> Outcome<Self> {
+        let copies = Self { folder: home.join("links"), bytes: Mutex::new(0) };
+        std::fs::create_dir_all(&copies.folder).map_err(|it| Failure::file(&copies.folder, &it))?;
+        *copies.bytes.lock() = copies.all().iter().map(|id| copies.bytes_of(id)).sum();
+        Ok(copies)
+    }
+
+    pub(super) fn all(&self) -> Vec<Id> {
+        entries(&self.folder).filter_map(|it| Id::new(it.file_name().into_string().ok()?)).collect()
+    }
+
+    pub(super) fn path(&self, id: &Id, file: usize) -> PathBuf {
+        self.of(id).join(file.to_string())
+    }
+
+    pub(super) fn find(&self, id: &Id) -> Answer<About> {
+        let text = std::fs::read(self.of(id).join(ABOUT)).map_err(|_| Refusal::Gone)?;
+        serde_json::from_slice(&text).map_err(|_| Refusal::Broken)
+    }
+
+    /// What was left first stays.
+    pub(super) fn keep(
+        &self,
+        id: &Id,
+        passcode: Option<Commitment>,
+        files: &[(Kind, String)],
+    ) -> Answer<()> {
+        let mut bytes = self.bytes.lock();
+        if self.find(id).is_ok() {
+            return Ok(());
+        }
+        if *bytes >= ALL_LINKS_BYTES {
+            return Err(Refusal::TooMany("the portal has no room for another link"));
+        }
+        *bytes = bytes.saturating_sub(self.bytes_of(id));
+        let written = self.write(id, passcode, files);
+        *bytes += self.bytes_of(id);
+        Ok(written?)
+    }
+
+    pub(super) fn delete(&self, id: &Id) {
+        let (mut bytes, freed) = (self.bytes.lock(), self.bytes_of(id));
+        match std::fs::remove_dir_all(self.of(id)) {
+            Ok(()) => *bytes = bytes.saturating_sub(freed),
+            Err(error) => tracing::warn!(%error, "the files of a link that has ended stay"),
+        }
+    }
+
+    fn write(
+        &self,
+        id: &Id,
+        passcode: Option<Commitment>,
+        files: &[(Kind, String)],
+    ) -> Outcome<()> {
+        std::fs::create_dir_all(self.of(id))
+            .map_err(|error| Failure::file(&self.folder, &error))?;
+        for (file, (_, sealed)) in files.iter().enumerate() {
+            replace_secret(&self.path(id, file), sealed.as_bytes())?;
+        }
+        let about = About { passcode, kinds: files.iter().map(|(kind, _)| *kind).collect() };
+        replace_secret(
+            &self.of(id).join(ABOUT),
+            &serde_json::to_vec(&about).expect("it is plain data"),
+        )
+    }
+
+    fn bytes_of(&self, id: &Id) -> u64 {
+        let sizes = entries(&self.of(id)).filter_map(|it| Some(it.metadata().ok()?.len()));
+        sizes.reduce(u64::saturating_add).map_or(0, |sum| sum.max(LINK_BYTES_MIN))
+    }
+
+    fn of(&self, id: &Id) -> PathBuf {
+        self.folder.join(id.as_str())
+    }
+}
+
+fn entries(folder: &Path) -> impl Iterator<Item = std::fs::DirEntry> + use<> {
+    std::fs::read_dir(folder).into_iter().flatten().flatten()
+}

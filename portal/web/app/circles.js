@@ -1,0 +1,78 @@
+// Claims lie in circles of one insurer and one hospital; a person is entered in one when they first have to do with it.
+
+import { fileText } from "./forms.js";
+import { download } from "./parts.js";
+import { readPlans } from "./sdk/claims.js";
+import { t } from "./texts.js";
+import { Mistake } from "./trouble.js";
+
+/** @import { Typed } from "./forms.js" */
+/** @import { Paper } from "./sdk/claims.js" */
+/** @import { Session } from "./session.js" */
+
+/** Those of the own organisation, each with its other member and the caller in it. @param {Session} me */
+export function circlesOf(me) {
+  const { names } = me.portal.network;
+  return me.directory.circles.map(({ channel, members }) => {
+    const orgs = Object.keys(names).filter((org) => members.includes(names[org]));
+    return {
+      channel,
+      other: orgs.find((org) => org !== me.person.org) ?? "",
+      person: me.person.inCircle(channel, orgs),
+    };
+  });
+}
+
+/** @param {Session} me @param {string} channel */
+export async function enter(me, channel) {
+  await me.learnNames();
+  const circle = circlesOf(me).find((it) => it.channel === channel);
+  if (!circle) throw new Mistake(t("Your organisation is not in this plan's circle."));
+  await me.ask("enter", { id: me.id, circle: channel });
+  await circle.person.registerKey();
+  return circle.person;
+}
+
+/** What the caller may list in a circle; nothing where they are not entered. @template T @param {Promise<T[]>} listing */
+export const ifEntered = (listing) =>
+  listing.catch((error) => (error.code === "CR-CC-022" ? /** @type {T[]} */ ([]) : Promise.reject(error)));
+
+/** This device keeps the parts that concern the own organisation. @param {Session} me @param {Typed} typed */
+export async function loadPlans(me, typed) {
+  const own = readPlans(await fileText(typed, "plan")).filter(({ plan }) =>
+    [plan.insurer, ...plan.network].includes(me.person.org),
+  );
+  if (!own.length) throw new Mistake(t("This plan is not your organisation's."));
+  for (const paper of own) {
+    if (paper.circle) await enter(me, paper.circle);
+    await keepPlan(me, paper);
+  }
+}
+
+/** An older file takes no member away. @param {Session} me @param {Paper} paper */
+export function keepPlan(me, paper) {
+  const plans = me.kept.plans ?? [];
+  const known = plans.find((it) => it.plan.id === paper.plan.id);
+  const members = [known, paper]
+    .flatMap((it) => Object.entries(it?.members ?? {}))
+    .sort((a, b) => a[1].enrolment.until - b[1].enrolment.until);
+  return me.remember({
+    plans: [{ ...paper, members: Object.fromEntries(members) }, ...plans.filter((it) => it !== known)],
+  });
+}
+
+/** @param {Paper} paper */
+export const savePlan = (paper) => download(`plan-${paper.plan.id.slice(0, 8)}.json`, JSON.stringify(paper, null, 2));
+
+/** @param {Session} me @param {Paper} paper */
+export function planName(me, { plan }) {
+  const others = [plan.insurer, ...plan.network].filter((it) => it !== me.person.org).map(me.organisation);
+  return t("Plan {number} with {organisation}", { number: plan.id.slice(0, 8), organisation: others.join(", ") });
+}
+
+/** `system|code`, as claims and plans name a service. @param {string} typed */
+export function serviceCode(typed) {
+  const code = /^\d{6,18}$/.test(typed) ? `http://snomed.info/sct|${typed}` : typed.replace(/\s*\|\s*/, "|");
+  if (!/^\S+\|\S+$/.test(code)) throw new Mistake(t("Write a service as its number in SNOMED CT, or as system|code."));
+  return code;
+}

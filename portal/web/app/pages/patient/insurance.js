@@ -1,0 +1,94 @@
+// A patient lets an insurer read what is claimed, which is not the chart.
+
+import { circlesOf, enter, ifEntered } from "../../circles.js";
+import { button, form, person } from "../../forms.js";
+import { card, faint, row, rows } from "../../parts.js";
+import { all } from "../../sdk.js";
+import { go } from "../../shell.js";
+import { day, moment, t } from "../../texts.js";
+import { trailRow } from "../../trail.js";
+import { stateOf } from "../insurer/desk.js";
+
+/** @import { Grant } from "../../model.js" */
+/** @import { Person } from "../../sdk.js" */
+/** @import { Session } from "../../session.js" */
+
+const YEAR_SECONDS = 365 * 86_400;
+
+/** @param {Session} me */
+export async function page(me) {
+  await me.learnNames();
+  const circles = circlesOf(me);
+  /** @template T @param {(there: Person) => Promise<T[]>} list */
+  const gathered = async (list) => (await Promise.all(circles.map((it) => ifEntered(list(it.person))))).flat();
+  const [grants, claims, trail] = await Promise.all([
+    gathered(async (there) =>
+      (await all(there.contracts.consent.listMine))
+        .filter((it) => !it.revoked && me.now() < it.until)
+        .map((it) => grantRow(me, there, it)),
+    ),
+    gathered((there) => all(there.contracts.claims.statement)),
+    gathered((there) => all(there.contracts.audit.listMine)),
+  ]);
+  const looks = trail.filter((it) => it.actor !== me.id && it.act === "open").sort((a, b) => b.at - a.at);
+  return {
+    title: t("Insurance"),
+    content: [
+      card(
+        t("What you have allowed"),
+        rows(grants, (it) => it, t("No insurer may read.")),
+      ),
+      card(
+        t("Claims"),
+        rows(
+          claims.sort((a, b) => b.submitted - a.submitted),
+          (it) => row(me.nameOf(it.practitioner), [moment(it.submitted), me.organisation(it.insurer)], stateOf(it)),
+          t("There are none."),
+        ),
+      ),
+      looks.length > 0 &&
+        card(
+          t("Who looked"),
+          rows(looks, (it) => trailRow(me, it), ""),
+        ),
+      card(t("Let an insurer read what is claimed"), allowing(me, circles)),
+    ],
+  };
+}
+
+/** @param {Session} me @param {Person} there @param {Grant} grant */
+function grantRow(me, there, grant) {
+  const name = "subject" in grant.grantee ? me.nameOf(grant.grantee.subject) : "";
+  const end = () => there.consent.revoke(grant).then(() => go(t("Ended. What was read before cannot be taken back.")));
+  return row(
+    t("{name} may read what is claimed until {day}", { name, day: day(grant.until) }),
+    [],
+    button(t("End it"), end),
+  );
+}
+
+/** @param {Session} me @param {ReturnType<typeof circlesOf>} circles */
+function allowing(me, circles) {
+  const clerks = circles.flatMap(({ channel, other }) =>
+    me
+      .staff("insurer", other)
+      .map(
+        ([id, name]) => /** @type {[string, string]} */ ([`${channel} ${id}`, `${name} (${me.organisation(other)})`]),
+      ),
+  );
+  if (!clerks.length) return faint(t("Your hospital works with no insurer here yet."));
+  const fields = [
+    person(t("Who"), "who", clerks),
+    faint(t("For a year they read the bills of your hospital, and none of your records.")),
+  ];
+  return form(fields, t("Allow"), async (typed) => {
+    const [channel, subject] = typed.text("who").split(" ");
+    await (await enter(me, channel)).consent.give({
+      grantee: { subject },
+      verbs: ["read"],
+      purposes: ["HPAYMT"],
+      until: me.now() + YEAR_SECONDS,
+    });
+    go(t("Allowed."));
+  });
+}

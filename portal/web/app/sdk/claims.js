@@ -1,0 +1,1 @@
+export * from "../../../../sdk/javascript/src/claims/index.js";
