@@ -11,7 +11,7 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").canonicalize().expect("the workspace")
 }
 
-/// Every Rust file of ours below a `src` folder; tests may make codes up.
+/// Every Rust or JavaScript file of ours below a `src` folder; tests may make codes up.
 fn sources(folder: &Path, in_src: bool, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(folder).expect("readable") {
         let path = entry.expect("readable").path();
@@ -21,7 +21,7 @@ fn sources(folder: &Path, in_src: bool, found: &mut Vec<PathBuf>) {
             if !foreign && !name.starts_with('.') {
                 sources(&path, in_src || name == "src", found);
             }
-        } else if in_src && name.ends_with(".rs") {
+        } else if in_src && (name.ends_with(".rs") || name.ends_with(".js")) {
             found.push(path);
         }
     }

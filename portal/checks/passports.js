@@ -45,7 +45,7 @@ function drawnCodes() {
   return sizes.size;
 }
 
-/** The reader fetches key and revocations from the issuer's address. */
+/** The reader fetches the key from the issuer's address. */
 async function healthCard({ picture, file }, ours) {
   const reader = new SHCReader({});
   const [scanned, filed] = [
@@ -102,8 +102,12 @@ await check(async (stage) => {
   await euCertificate(certificate, ours, list.issuerInfo[0].keys);
   await link(await shared(cast, ["Second vaccination", "Health card: Second vaccination"], "right"));
   await revoked(cast);
-  for (const config of [{}, { issuerDirectory: Directory.fromJSON(await listOf(stage.net)) }])
-    await assert.rejects(new SHCReader(config).fromFileContent(`${card.file.buffer}`), /revoked/i);
+  const directories = [
+    await Directory.fromURLs([list.issuerInfo[0].issuer.iss]),
+    Directory.fromJSON(await listOf(stage.net)),
+  ];
+  for (const issuerDirectory of directories)
+    await assert.rejects(new SHCReader({ issuerDirectory }).fromFileContent(`${card.file.buffer}`), /revoked/i);
   const judged = `others' programs take card, certificate and link, refuse changed ones and a revoked card, and scan ${drawnCodes()} sizes of code`;
   if (!existsSync(`${DATA}/shc`)) throw new Error("the test data are missing: see CARECORD_TESTDATA");
   const [eu, cards] = [await judgeEuCertificates(DATA, scan), await judgeHealthCards(DATA, scan)];

@@ -36,7 +36,10 @@ export async function claims({ stage, run, alice, doctor, clerk }) {
 
   await clerk.click("Claims");
   for (const _ of [VISIT, SURGERY]) {
-    await clerk.page.getByRole("link", { name: "Claim " }).first().click();
+    await clerk.page
+      .getByRole("link", { name: /^Claim [0-9a-f]/ })
+      .first()
+      .click();
     await clerk.sees(/^(10|3,200)\.00\sCARE/, "covered · share of the patient");
     await clerk.shot("claim");
     await clerk.click("Decide so");

@@ -1,5 +1,6 @@
 // FHIR resources as people read them: what it is, its value beside the usual range, and all of it for who wants to see.
 
+import { codeName } from "./codes.js";
 import { h } from "./dom.js";
 import { faint, row, rows, tag } from "./parts.js";
 import { list, object, text } from "./sdk.js";
@@ -8,12 +9,6 @@ import { day, t } from "./texts.js";
 /** @import { Json } from "./sdk.js" */
 
 const SOURCE_LETTERS_MAX = 200_000;
-/** A code that comes without its words is told with its list. @type {Record<string, string>} */
-const SYSTEMS = Object.assign(Object.create(null), {
-  "http://hl7.org/fhir/sid/cvx": "CVX",
-  "http://loinc.org": "LOINC",
-  "http://snomed.info/sct": "SNOMED CT",
-});
 /** Of a resource that says nothing else, its name and value are the whole truth. */
 const PLAIN_STATES = ["final", "active", "completed", "confirmed", "finished"];
 /** What a line tells, or can do without. Whatever else there is, is named: it may turn the meaning round. */
@@ -121,6 +116,5 @@ function quantity(value) {
 /** @param {unknown} value */
 function concept(value) {
   const [it, coding] = [object(value), list(object(value).coding)[0]];
-  const system = SYSTEMS[text(coding?.system)];
-  return text(it.text ?? coding?.display) || [system, text(coding?.code)].filter(Boolean).join(" ");
+  return text(it.text ?? coding?.display) || codeName(text(coding?.system), text(coding?.code));
 }

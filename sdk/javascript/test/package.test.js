@@ -18,8 +18,11 @@ test("the package runs the README's examples in a folder of its own", async (t) 
   await net.run("identity", "register", "auditor", "--organisation", "HospitalB", "--role", "auditor");
   const examples = readFileSync(`${sources}/README.md`, "utf8").matchAll(/```js\n(.*?)```/gs);
   writeFileSync(`${cwd}/examples.mjs`, Array.from(examples, (found) => found[1]).join(""));
-  const said = execFileSync("node", ["examples.mjs"], { cwd, env: { ...process.env, CARECORD_DIR: net.dir } });
-  assert.match(`${said}`, /Blood count.*as expected.*revoke/s);
+  const said = execFileSync("node", ["examples.mjs"], {
+    cwd,
+    env: { ...process.env, CARECORD_DIR: net.dir, CARECORD_PORTAL: net.url },
+  });
+  assert.match(`${said}`, /Blood count.*as expected.*revoke.*HospitalB.*fhir/s);
   for (const file of ["index", "health/model"])
     assert.ok(existsSync(`${cwd}/node_modules/carecord/types/${file}.d.ts`));
 });

@@ -3,7 +3,7 @@
 import { oneLine, titleOf } from "../../chart.js";
 import { h } from "../../dom.js";
 import { dateOf, nameOf } from "../../fhir.js";
-import { box, button, choice, countField, field, form } from "../../forms.js";
+import { box, button, choice, field, form } from "../../forms.js";
 import { actions, faint, folded } from "../../parts.js";
 import { certifiable, isForEu, issuePassport, issuerOf, revokePassportsOf } from "../../sdk/passports.js";
 import { jsonIn, textOf } from "../../sdk.js";
@@ -13,6 +13,8 @@ import { t } from "../../texts.js";
 /** @import { Typed } from "../../forms.js" */
 /** @import { Bytes, Json, Listed } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
+
+const DOSES = { type: "number", min: 1, max: 9, required: false };
 
 /** @param {Session} me @param {Listed} record @param {Bytes} content */
 export async function issuing(me, record, content) {
@@ -57,8 +59,8 @@ function euFields() {
     { class: "stack", disabled: true, hidden: true },
     h("legend", {}, t("For the EU certificate")),
     field(t("Country"), "country", { maxlength: 2, pattern: "[A-Za-z]{2}" }, t("Two letters, such as DE")),
-    countField(t("Which dose, unless the record says"), "dose", 1, 1, 9),
-    countField(t("Of how many"), "doses", 1, 1, 9),
+    field(t("Which dose, unless the record says"), "dose", DOSES),
+    field(t("Of how many"), "doses", DOSES),
     field(
       t("The name in Latin capitals"),
       "standardName",

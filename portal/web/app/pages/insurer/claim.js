@@ -8,7 +8,7 @@ import { go } from "../../shell.js";
 import { day, moment, money, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 import { said } from "../../words.js";
-import { claimName, deskOf, flagsOf, stateOf } from "./desk.js";
+import { claimName, deskOf, flagsOf, serviceName, stateOf } from "./desk.js";
 
 const REASONS = {
   late: t("handed in too late"),
@@ -35,7 +35,7 @@ export async function page(me, plan, id) {
     money(minor, currency, currency === "CARE" ? 2 : (desk.paper.decimals ?? 2));
   const lineRow = (/** @type {[number, typeof lines]} */ [at, codes]) =>
     row(
-      codes.map((it) => it.code.replace("http://snomed.info/sct|", "SNOMED CT ")).join(", "),
+      codes.map((it) => serviceName(it.code)).join(", "),
       shares[at].reasons.map((it) => said(REASONS, it)),
       h("strong", {}, sum(shares[at].submitted)),
     );

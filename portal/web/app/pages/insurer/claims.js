@@ -39,7 +39,7 @@ export async function page(me) {
         t("Need a look"),
         shown(
           decided.filter((it) => it.flags.length),
-          t("No claim has a flag."),
+          t("There are none."),
         ),
       ),
       card(

@@ -1,5 +1,6 @@
 // What an insurer's pages share.
 
+import { codeName } from "../../codes.js";
 import { h } from "../../dom.js";
 import { tag } from "../../parts.js";
 import { Desk } from "../../sdk/claims.js";
@@ -20,6 +21,9 @@ export function deskOf(me, plan) {
 
 /** @param {Claim} claim */
 export const claimName = ({ id }) => t("Claim {number}", { number: id.slice(0, 8) });
+
+/** @param {string} code `system|code` */
+export const serviceName = (code) => codeName(code.replace(/\|?[^|]*$/, ""), code.replace(/.*\|/, ""));
 
 /** @param {Claim} claim */
 export function stateOf({ status, outcome, remitted }) {

@@ -19,7 +19,7 @@ import { enroll, makePlan, readRequests } from "../../sdk/claims.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
-import { deskOf } from "./desk.js";
+import { deskOf, serviceName } from "./desk.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Paper } from "../../sdk/claims.js" */
@@ -158,7 +158,7 @@ function requestOf(me, plans, request) {
   return [
     facts([
       [t("Patient"), me.nameOf(member.member)],
-      [t("Service"), request.code],
+      [t("Service"), serviceName(request.code)],
     ]),
     actions(button(t("Authorise for 90 days"), answer("permit"), { main: true }), button(t("Refuse"), answer("deny"))),
   ];
