@@ -81,8 +81,9 @@ pub(crate) async fn enter(
 ) -> Answer<Json<()>> {
     let work = move |portal: &Portal| {
         let (view, runtime) = (portal.folder.view(), Handle::current());
-        let subject =
-            runtime.block_on(view.ledger.ask::<PublicSubject>("identity:Get", &[id.as_str()]))?;
+        let subject: PublicSubject = runtime
+            .block_on(view.ledger.ask("identity:Get", &[id.as_str()]))
+            .map_err(Refusal::gone)?;
         let file = view.session.file();
         let organisation = file.name_of(subject.msp.as_str())?;
         let is_theirs =

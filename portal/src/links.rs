@@ -15,7 +15,6 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use carecord_client::error::Outcome;
-use carecord_health::error::{ABSENT, STATE};
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Commitment, Id};
 use carecord_health::links::{Link, LinkStatus};
@@ -98,7 +97,8 @@ pub(crate) async fn leave(
     Signed(key, left): Signed<Left>,
 ) -> Answer<Json<()>> {
     let view = portal.folder.view();
-    let link: Link = view.ledger.ask("links:Get", &[left.id.as_str()]).await.map_err(gone)?;
+    let link: Link =
+        view.ledger.ask("links:Get", &[left.id.as_str()]).await.map_err(Refusal::gone)?;
     let patient: PublicSubject = view.ledger.ask("identity:Get", &[link.patient.as_str()]).await?;
     if patient.key_hash != key.hash || link.status != LinkStatus::Open {
         return Err(Refusal::Gone);
@@ -125,7 +125,7 @@ pub(crate) async fn manifest(
         copy.passcode.is_none_or(|it| fits(&secret, &asked.passcode.unwrap_or_default(), &it));
     let decision = if is_right { Decision::Permit } else { Decision::Deny };
     let (view, args) = (portal.folder.view(), [id.as_str(), decision.as_str()]);
-    let link: Link = view.ledger.change("links:Open", &args).await.map_err(gone)?;
+    let link: Link = view.ledger.change("links:Open", &args).await.map_err(Refusal::gone)?;
     if !is_right {
         return Ok((StatusCode::UNAUTHORIZED, Json(json!({"remainingAttempts": link.tries})))
             .into_response());
@@ -174,8 +174,4 @@ fn fits(secret: &str, passcode: &str, kept: &Commitment) -> bool {
     let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
     hex::decode(kept.as_str())
         .is_ok_and(|kept| hmac::verify(&key, passcode.as_bytes(), &kept).is_ok())
-}
-
-fn gone(failure: carecord_client::error::Failure) -> Refusal {
-    if failure.is(ABSENT) || failure.is(STATE) { Refusal::Gone } else { failure.into() }
 }

@@ -4,6 +4,7 @@ use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use carecord_client::error::Failure;
+use carecord_health::error::{ABSENT, STATE};
 use serde_json::json;
 
 use crate::limits::COME_AGAIN_MS;
@@ -22,10 +23,17 @@ pub(crate) enum Refusal {
     /// Nobody here has the key that signed.
     Stranger,
     Forbidden(&'static str),
-    /// A shared link or an issuer is not there, or no more.
+    /// A shared link, an issuer or a person is not there, or no more.
     Gone,
     /// The ledger, the hook or the disk failed; the log says how.
     Broken,
+}
+
+impl Refusal {
+    /// Of a call to the ledger about something that need not be there.
+    pub(crate) fn gone(failure: Failure) -> Self {
+        if failure.is(ABSENT) || failure.is(STATE) { Self::Gone } else { failure.into() }
+    }
 }
 
 impl From<Failure> for Refusal {

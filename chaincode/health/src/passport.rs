@@ -136,9 +136,11 @@ fn name(context: &mut Context<'_>, id: Id, address: Address) -> Result<Issuer, C
         Some(_) => return Err(TAKEN.because("this key was named before")),
         None => Issuer { key, spki, subject: id, org, address, standing, since, revoked: 0 },
     };
-    issuer
-        .point()
-        .ok_or_else(|| STATE.because("the practitioner has registered no key of P-256"))?;
+    issuer.point().ok_or_else(|| {
+        STATE.because(
+            "the practitioner has not signed in yet, or has another kind of key than P-256",
+        )
+    })?;
     save(context, issuer)
 }
 

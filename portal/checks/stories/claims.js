@@ -50,9 +50,12 @@ export async function claims({ stage, run, alice, doctor, clerk }) {
   await clerk.click("I have checked it");
   await clerk.click("Pay them");
   await clerk.sees(/3,210\.00\sCARE are paid/);
+  await doctor.go(`#/billing/${id}`);
+  await doctor.sees("Paid");
   await doctor.click("Money");
   await doctor.sees(/3,210\.00\sCARE/);
   await alice.go("#/insurance");
-  await alice.sees("Paid", "insurer-clerk opened a record");
+  await alice.click("What was claimed");
+  await alice.sees("Paid", "insurer-clerk opened a bill", /SNOMED CT \d+: (4,000\.00|12\.50)/);
   await alice.shot("insurance");
 }

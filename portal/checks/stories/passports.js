@@ -68,6 +68,8 @@ export async function passports(cast) {
   await guard.click("Verify");
   await guard.sees("Not valid: it was revoked.");
   await guard.shot("verify-revoked");
+  await cast.alice.click("Passports");
+  await cast.alice.sees("Not valid");
 }
 
 /** Answers the link, and a picture of its code. */

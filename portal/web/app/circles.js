@@ -62,7 +62,11 @@ export function keepPlan(me, paper) {
 }
 
 /** @param {Paper} paper */
-export const savePlan = (paper) => download(`plan-${paper.plan.id.slice(0, 8)}.json`, JSON.stringify(paper, null, 2));
+export const savePlan = (paper) =>
+  download(
+    `plan-${paper.plan.id.slice(0, 8)}-members-${Object.keys(paper.members).length}.json`,
+    JSON.stringify(paper, null, 2),
+  );
 
 /** @param {Session} me @param {Paper} paper */
 export function planName(me, { plan }) {

@@ -1,5 +1,6 @@
 // Forms and buttons: each does its work once at a time, and says beside itself what went wrong.
 
+import { savedText } from "../../../sdk/javascript/src/bytes.js";
 import { filled, h } from "./dom.js";
 import { actions } from "./parts.js";
 import { t } from "./texts.js";
@@ -80,8 +81,7 @@ export async function fileText(typed, name) {
   const file = typed.file(name);
   if (file && file.size > TEXT_FILE_BYTES_MAX)
     throw new Mistake(t("The file is too large: {size} MB at most.", { size: TEXT_FILE_BYTES_MAX >> 20 }));
-  const bytes = new Uint8Array((await file?.arrayBuffer()) ?? []);
-  return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);
+  return savedText(new Uint8Array((await file?.arrayBuffer()) ?? []));
 }
 
 /** In minor units. Nothing is guessed of "1,000". @param {string} typed */

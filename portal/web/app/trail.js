@@ -16,14 +16,15 @@ export function trailRow(me, entry, title) {
   const isAlarming = decision === "deny" || purpose === "ETREAT" || entry.act === "breakGlass";
   return row(
     [sentence, title && [": ", link(`#/record/${object}`, title)]],
-    [moment(at), me.organisation(org), said(PURPOSES, purpose)],
+    [moment(at), me.organisation(org), grants[0] !== actor && said(PURPOSES, purpose)],
     isAlarming && tag(decision === "deny" ? t("Refused") : t("Emergency"), true),
   );
 }
 
 /** @param {Entry} entry @param {string} name */
-function sentenceOf({ act, decision, object, patient }, name) {
+function sentenceOf({ act, decision, object, patient, purpose }, name) {
   const who = { name };
+  if (act === "open" && purpose === "HPAYMT" && decision === "permit") return t("{name} opened a bill", who);
   if (act === "open" && object === patient) {
     return decision === "deny"
       ? t("{name} tried to see the list of records", who)

@@ -36,7 +36,7 @@ const sentences = () => ({
   "CR-PAS-004": t("Not valid at this time."),
   "CR-PAS-005": t("Not valid: it was revoked."),
   "CR-PAS-006": t("The list of issuers has a fault."),
-  "CR-PAS-007": t("No passport can be made of this."),
+  "CR-PAS-007": t("No passport was made."),
   "CR-VLT-031": t("You may not open this record. The patient can see that you tried."),
   "CR-CC-022": t("Your account is not active. Ask your organisation."),
   "CR-CC-025": t("You are not named for emergencies."),
@@ -47,5 +47,5 @@ const sentences = () => ({
   "CR-CC-051": t("Others have waited longer. Take one of them, or give a reason."),
   "CR-CC-052": t("The law keeps this record for now. You can hide it."),
   "CR-CC-053": t("An order keeps this record for now. You can hide it."),
-  "CR-CC-062": t("There is not enough in your account."),
+  "CR-CC-062": t("There is not enough in your account. Registrars issue money."),
 });

@@ -76,3 +76,7 @@ export const pieces = (whole, length) =>
     { length: Math.ceil(whole.length / length) },
     (_, number) => /** @type {T} */ (whole.slice(number * length, (number + 1) * length)),
   );
+
+/** A file's text, also as Windows saves it. @param {Bytes} bytes */
+export const savedText = (bytes) =>
+  new TextDecoder({ fffe: "utf-16le", feff: "utf-16be" }[hex(bytes.subarray(0, 2))]).decode(bytes);

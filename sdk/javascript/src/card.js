@@ -4,6 +4,7 @@ import { joined, random, textOf, utf8 } from "./bytes.js";
 import { aesKey, decrypt, encrypt, NONCE_BYTES } from "./crypto/aes.js";
 import { hmac } from "./crypto/hash.js";
 import { invalid, notAuthentic } from "./error.js";
+import { isDay } from "./formats/date.js";
 import { associatedData } from "./seal.js";
 
 /** @import { Bytes } from "./bytes.js" */
@@ -56,6 +57,3 @@ export async function openCard(dataKey, binding, sealed) {
 
 /** @param {Bytes} dataKey */
 const keyOf = async (dataKey) => aesKey(await hmac(dataKey.subarray(0, KEY_BYTES), ["carecord-card-v1"]));
-
-/** @param {string} date */
-const isDay = (date) => /^\d{4}-\d\d-\d\d$/.test(date) && new Date(date).toJSON()?.startsWith(date);

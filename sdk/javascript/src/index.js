@@ -1,6 +1,6 @@
 // All that runs in browsers and on Node alike; `carecord/node` adds the direct way to the peers.
 
-export { base64, base64url, hex, randomId, textOf, unbase64, unhex, utf8 } from "./bytes.js";
+export { base64, base64url, hex, randomId, savedText, textOf, unbase64, unhex, utf8 } from "./bytes.js";
 export { signingKey } from "./crypto/signature.js";
 export { encryptionKey } from "./crypto/x25519.js";
 export { CarecordError } from "./error.js";

@@ -95,3 +95,8 @@ test("a service that was claimed before is refused, and leaves nothing in the ch
   await assert.rejects(bill(commands, [{ code: "s|once", charge: 1 }]), { code: "CR-CC-040" });
   assert.equal(await count(), before);
 });
+
+test("a member gets no second cover, by the newest file or an older one", async () => {
+  await assert.rejects(enroll(clerk, commands, alice.id, { days: 400 }), /a member already/);
+  await assert.rejects(enroll(clerk, { ...commands, members: {} }, alice.id), /has claims on this plan/);
+});

@@ -13,7 +13,7 @@ test("the package runs the README's examples in a folder of its own", async (t) 
   execFileSync("npm", ["pack", "--silent", "--pack-destination", cwd], { cwd: sources });
   writeFileSync(`${cwd}/package.json`, "{}");
   execFileSync("npm", ["install", "--silent", "--offline", "--no-audit", "./carecord-0.1.0.tgz"], { cwd });
-  const net = await network("alice", "doctor-b", "insurer-clerk", "researcher");
+  const net = await network("alice", "doctor-a", "doctor-b", "insurer-clerk", "researcher");
   t.after(net.down);
   await net.run("identity", "register", "auditor", "--organisation", "HospitalB", "--role", "auditor");
   const examples = readFileSync(`${sources}/README.md`, "utf8").matchAll(/```js\n(.*?)```/gs);
@@ -22,7 +22,7 @@ test("the package runs the README's examples in a folder of its own", async (t) 
     cwd,
     env: { ...process.env, CARECORD_DIR: net.dir, CARECORD_PORTAL: net.url },
   });
-  assert.match(`${said}`, /Blood count.*as expected.*revoke.*HospitalB.*fhir/s);
+  assert.match(`${said}`, /Blood count.*as expected.*revoke.*HospitalA.*fhir/s);
   for (const file of ["index", "health/model"])
     assert.ok(existsSync(`${cwd}/node_modules/carecord/types/${file}.d.ts`));
 });

@@ -17,7 +17,7 @@ import {
 } from "../src/passport/index.js";
 import { pause } from "../src/wire/patience.js";
 import { network } from "./network.js";
-import { HOLDER, SWAB, VACCINATION } from "./samples.js";
+import { HOLDER, SWAB, VACCINATION, YESTERDAY } from "./samples.js";
 
 const EU = { hospital: "HospitalA", country: "DE", dose: 2, doses: 2 };
 /** A portal's idea of the issuers may be so old. */
@@ -64,7 +64,7 @@ test("a passport of either format is its patient's record, and says what the cli
     [content.nam.fnt, content.nam.gnt, content.v[0].mp, content.v[0].dt],
     ["MUESTER<FRAU", "TRIAL<RENEE", "EU/1/20/1528", "2026-11-02"],
   );
-  assert.deepEqual([tested.content.t[0].tr, tested.content.t[0].sc], ["260415000", "2026-11-02T07:30:00Z"]);
+  assert.deepEqual([tested.content.t[0].tr, tested.content.t[0].sc], ["260415000", `${YESTERDAY}T07:30:00Z`]);
   await assert.rejects(verifyPassports(swab.text, trusted, tested.expires + 1), { code: "CR-PAS-004" });
   await assert.rejects(verifyPassports(card.text, trusted, read.issued - 600), { code: "CR-PAS-004" });
   await assert.rejects(verifyPassports(card.text, new Trust('{"issuerInfo": []}')), { code: "CR-PAS-002" });
@@ -79,12 +79,37 @@ test("none is made by who is no issuer, of what a patient wrote, or of what was 
   await refused(issue(id, { holder: { ...HOLDER, birthDate: "1990-02-31" } }), /date of birth/);
   await refused(issue(id, { holder: { ...HOLDER, family: "מבחן" }, eu: EU }), /Latin/);
   await refused(issue(id, { eu: { ...EU, dose: undefined } }), /which dose/);
+  await refused(issue(await stored({ ...SWAB, effectiveDateTime: "2021-01-01T10:00:00Z" }), { eu: EU }), /week old/);
 });
 
-test("a bundle of two people's vaccinations gives no passport", () => {
-  const entry = ["1", "2"].map((it) => ({ resource: { ...VACCINATION, patient: { reference: `Patient/${it}` } } }));
-  assert.equal(certifiable({ resourceType: "Bundle", entry: entry.slice(1) }).facts.length, 1);
-  assert.deepEqual(certifiable({ resourceType: "Bundle", entry }).facts, []);
+test("nothing is certified that is about somebody else, has a reservation, or has no such day", () => {
+  const bundle = (...resources) => ({ resourceType: "Bundle", entry: resources.map((resource) => ({ resource })) });
+  const [patient, of] = [{ resourceType: "Patient", id: "1" }, (patient) => ({ ...VACCINATION, patient })];
+  assert.equal(
+    certifiable(bundle(patient, of({ reference: "Patient/1" }), of({ reference: "Patient/2" }))).facts.length,
+    1,
+  );
+  const refused = [
+    bundle(of({ reference: "Patient/1" }), of({ reference: "Patient/2" })),
+    bundle(of({ identifier: { value: "1" } }), of({ identifier: { value: "2" } })),
+    { ...SWAB, focus: [{ reference: "RelatedPerson/1" }] },
+    { ...SWAB, subject: { reference: "Group/1" } },
+    { ...SWAB, valueCodeableConcept: undefined, valueQuantity: { unit: "g" } },
+    { ...VACCINATION, primarySource: false },
+    { ...VACCINATION, protocolApplied: [{ modifierExtension: [{}] }] },
+    ...["2021-02-30", "2999-01-01"].map((occurrenceDateTime) => ({ ...VACCINATION, occurrenceDateTime })),
+  ];
+  assert.deepEqual(
+    refused.flatMap((it) => certifiable(it).facts),
+    [],
+  );
+});
+
+test("the record's dose beats the one that is typed, and a code that a mail has wrapped is read", async () => {
+  const id = await stored({ ...VACCINATION, protocolApplied: [{ doseNumberString: "1", seriesDosesString: "3" }] });
+  const wrapped = (await issue(id, { eu: EU })).text.replace(/.{72}/g, "$&\r\n");
+  const [{ dn, sd }] = (await verifyPassports(wrapped, await trust()))[0].content.v;
+  assert.deepEqual([dn, sd], [1, 3]);
 });
 
 test("revoking ends a record's passports and no others, and a new one counts", async () => {

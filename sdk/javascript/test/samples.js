@@ -1,5 +1,7 @@
 // Records of a patient who does not exist, as a hospital's system writes them.
 
+export const YESTERDAY = new Date(Date.now() - 86_400_000).toISOString().slice(0, 10);
+
 export const HOLDER = { family: "Müster-Frau", given: "Trial Renée", birthDate: "1964-08-12" };
 
 export const VACCINATION = {
@@ -17,5 +19,5 @@ export const SWAB = {
   status: "final",
   code: { coding: [{ system: "http://loinc.org", code: "94500-6" }], text: "SARS-CoV-2 RNA" },
   valueCodeableConcept: { coding: [{ system: "http://snomed.info/sct", code: "260385009", display: "Negative" }] },
-  effectiveDateTime: "2026-11-02T09:30:00+02:00",
+  effectiveDateTime: `${YESTERDAY}T09:30:00+02:00`,
 };

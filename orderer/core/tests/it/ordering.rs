@@ -44,6 +44,19 @@ fn light_load_does_not_wait_for_the_batch_timeout() {
 }
 
 #[test]
+fn what_was_passed_on_to_a_silent_leader_is_answered_as_soon_as_another_leads() {
+    for seed in 0..20 {
+        let (mut world, old) = elected(Setting::calm(3, seed));
+        world.isolate(old);
+        let follower = old % 3 + 1;
+        let names: Vec<u64> = (0..8).map(|_| world.submit(follower)).collect();
+        assert!(world.run_until(10_000, |w| w.leader().is_some_and(|leader| leader != old)));
+        world.run(300);
+        assert!(names.iter().all(|it| world.answer(*it) == Some(Status::ServiceUnavailable)));
+    }
+}
+
+#[test]
 fn a_burst_shares_blocks_up_to_the_count_and_several_are_under_way_at_once() {
     let (mut world, leader) = elected(Setting { delay_ms: 50, ..Setting::calm(3, 2) });
     let names: Vec<u64> = (0..45).map(|_| world.submit(leader)).collect();

@@ -3,7 +3,7 @@
 import { circlesOf, ifEntered } from "../circles.js";
 import { h } from "../dom.js";
 import { amount, amountField, field, form, personNumber } from "../forms.js";
-import { card, folded, row, rows } from "../parts.js";
+import { card, faint, folded, row, rows } from "../parts.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
 import { moment, money, t } from "../texts.js";
@@ -33,6 +33,9 @@ export async function page(me) {
         card(
           t("For and from claims"),
           rows(inCircles, (it) => it, ""),
+          faint(
+            t("This lies apart, where only hospital and insurer see it. What goes there is listed below as redeemed."),
+          ),
         ),
       card(
         t("Movements"),

@@ -44,7 +44,7 @@ async function fileCard(file) {
     resource.resourceType === "DocumentReference" && Object.keys(resource).length === 3 ? list(resource.content) : [];
   const attachment = object(more.length ? undefined : only?.attachment);
   const [title, content] = [
-    text(attachment.title) || t("Record"),
+    text(attachment.title) || (resource.verifiableCredential ? t("Passport") : t("Record")),
     attachment.data ? unbase64(text(attachment.data)) : file,
   ];
   const { shown, ending } = await shownOf(content, title);

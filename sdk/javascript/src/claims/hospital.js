@@ -2,10 +2,11 @@
 
 import { randomId, utf8 } from "../bytes.js";
 import { invalid } from "../error.js";
+import { hasCome, isDay } from "../formats/date.js";
 import { jsonIn, object } from "../formats/json.js";
 import { attempt } from "../wire/patience.js";
 import { commitment, recordTag, tagOf } from "./opening.js";
-import { among, atPlan, membership, today } from "./plan.js";
+import { among, atPlan, membership } from "./plan.js";
 
 /** @import { Authorisation } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
@@ -23,7 +24,12 @@ import { among, atPlan, membership, today } from "./plan.js";
 /** @param {string} file @returns {Request[]} */
 export function readRequests(file) {
   const all = [jsonIn(file)].flat().map(object);
-  if (!all.every(({ code, asked }) => typeof code === "string" && object(asked).service && object(asked).authorisation))
+  if (
+    !all.every(
+      ({ code, asked }) =>
+        typeof code === "string" && object(object(asked).service).salt && object(object(asked).authorisation).id,
+    )
+  )
     throw invalid("this is not the file of a request to authorise a service");
   return /** @type {Request[]} */ (all);
 }
@@ -68,9 +74,10 @@ export async function handIn(me, paper, patient, bill) {
 
 /** @param {Person} me @param {Paper} paper @param {Bill} bill */
 async function linesOf(me, { tagKey }, { day, items }) {
-  const from = Date.parse(`${day}T00:00Z`) / 86_400_000;
-  // Somewhere it is tomorrow already.
-  if (!(from <= today(me) + 1)) throw invalid("the day of service is written YYYY-MM-DD, and is not still to come");
+  const from = Date.parse(day) / 86_400_000;
+  if (!items.every(({ code }) => typeof code === "string" && code.trim())) throw invalid("each item has a code");
+  if (!isDay(day) || !hasCome(day, me.gateway.transport.now() / 1000))
+    throw invalid("the day of service is written YYYY-MM-DD, and is not still to come");
   const tagged = items.map(async ({ code, diagnoses = [], charge, units = 1 }) => ({
     tag: await tagOf(tagKey, code),
     diagnoses: await Promise.all(diagnoses.map((it) => tagOf(tagKey, it))),

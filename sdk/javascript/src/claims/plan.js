@@ -3,6 +3,7 @@
 import { hex, random, randomId } from "../bytes.js";
 import { CarecordError, invalid } from "../error.js";
 import { jsonIn, list, object } from "../formats/json.js";
+import { all } from "../health/contracts.js";
 import { commitment, tagOf } from "./opening.js";
 
 /** @import { ClaimsTerms, Enrolment, Plan } from "../health/model.js" */
@@ -35,7 +36,11 @@ export function readPlans(file) {
 }
 
 /** The caller where a plan lies. @param {Person} me @param {Paper} paper */
-export const atPlan = (me, { circle, plan }) => (circle ? me.inCircle(circle, [plan.insurer, ...plan.network]) : me);
+export function atPlan(me, { circle, plan }) {
+  const members = [plan.insurer, ...plan.network];
+  if (circle && !members.includes(me.org)) throw invalid("the plan lies in a circle of other organisations");
+  return circle ? me.inCircle(circle, members) : me;
+}
 
 /** Who sees a claim's amounts, days and tags. @param {Person} me @param {string[]} sides @param {string[]} witnesses */
 export const among = (me, sides, witnesses) => [...new Set([me.org, ...sides, ...witnesses])];
@@ -50,6 +55,7 @@ export const today = (me) => Math.floor(me.gateway.transport.now() / DAY_MS);
  * @returns {Promise<Paper>}
  */
 export async function makePlan(clerk, { hospital, terms, services = {}, billed = "USD" }) {
+  if (!/^[A-Z]{3}$/.test(billed)) throw invalid("a currency is written with its three capitals of ISO 4217");
   const tagKey = hex(random(32));
   const tagged = await Promise.all(
     Object.entries(services).map(async ([code, it]) => ({ tag: await tagOf(tagKey, code), ...it })),
@@ -77,12 +83,16 @@ export async function makePlan(clerk, { hospital, terms, services = {}, billed =
 
 /** Answers the paper with its new member. @param {Person} clerk @param {Paper} paper @param {string} member @param {{ back?: number, days?: number }} [cover] @returns {Promise<Paper>} */
 export async function enroll(clerk, paper, member, { back = 0, days = 365 } = {}) {
-  // Two covers of one day would pay for its services twice.
-  const from = Math.max(today(clerk) - back, (paper.members[member]?.enrolment.until ?? -1) + 1);
+  const [known, { claims }] = [paper.members[member]?.enrolment, atPlan(clerk, paper).contracts];
+  // Two covers of one day would pay for its services twice, and a file has one cover of each member.
+  if (known && known.until >= today(clerk))
+    throw invalid("the patient is a member already", "enrol them again when this cover has ended");
+  if (!known && (await all(claims.statement)).some((it) => it.plan === paper.plan.id && it.patient === member))
+    throw invalid("the patient has claims on this plan, and is not in this file", "take the plan's newest file");
+  const from = Math.max(today(clerk) - back, (known?.until ?? -1) + 1);
   const [until, secret] = [today(clerk) + days, { secret: randomId() }];
-  if (from > until) throw invalid("the patient is a member for this time already");
   const wish = { id: randomId(), plan: paper.plan.id, member, secret: await commitment("member", secret), from, until };
-  const enrolment = await atPlan(clerk, paper).contracts.claims.enroll(wish);
+  const enrolment = await claims.enroll(wish);
   return { ...paper, members: { ...paper.members, [member]: { enrolment, secret } } };
 }
 

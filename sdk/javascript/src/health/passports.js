@@ -1,7 +1,8 @@
 // An issuer makes passports out of records, and revokes them. A passport is a record of its patient (decision 34).
 
-import { base64, hex, textOf, unbase64, unhex, utf8 } from "../bytes.js";
+import { base64, hex, savedText, unbase64, unhex, utf8 } from "../bytes.js";
 import { sha256 } from "../crypto/hash.js";
+import { invalid } from "../error.js";
 import { jsonIn } from "../formats/json.js";
 import { certifiable, checkHolder } from "../passport/bundle.js";
 import { makeEuCertificate } from "../passport/eu-certificate.js";
@@ -33,14 +34,17 @@ export async function issuerOf(me) {
 
 /** Answers the new record, and its text. @param {Person} me @param {string} id of the record that it is made of @param {Wish} wish */
 export async function issuePassport(me, id, { holder, title, facts: places, eu }) {
-  checkHolder(holder);
+  const now = Math.floor(me.gateway.transport.now() / 1000);
+  checkHolder(holder, now);
   const issuer = await issuerOf(me);
   if (issuer?.standing !== "active") throw uncertifiable("the caller's hospital has not named them an issuer");
   const { record, content } = await me.records.open(id, "TREAT");
   await checkWriters(me, record);
-  const facts = certifiable(jsonIn(textOf(content))).facts.filter((_, at) => places?.includes(at) ?? true);
+  const facts = certifiable(jsonIn(savedText(content)), now).facts.filter((_, at) => places?.includes(at) ?? true);
   if (!facts.length)
-    throw uncertifiable("the record has no completed vaccination or final result in FHIR, with code and date");
+    throw uncertifiable(
+      "the record has no completed vaccination or final result of one patient in FHIR, with code and date and without reservation",
+    );
   if (eu && facts.length > 1) throw uncertifiable("an EU certificate is of one vaccination or test", "facts");
   const by = {
     iss: `${issuer.address}/issuers/${issuer.org}`,
@@ -48,7 +52,7 @@ export async function issuePassport(me, id, { holder, title, facts: places, eu }
     spki: unbase64(issuer.spki),
     key: me.gateway.identity.key,
     rid: unhex((await unrevoked(me, issuer, id))[0]),
-    now: Math.floor(me.gateway.transport.now() / 1000),
+    now,
   };
   const text = await (eu ? makeEuCertificate(by, holder, facts[0], eu) : makeHealthCard(by, holder, facts));
   return { text, record: await me.records.add(utf8(text), { patient: record.owner, card: { title, kind: PASSPORT } }) };
@@ -56,6 +60,7 @@ export async function issuePassport(me, id, { holder, title, facts: places, eu }
 
 /** All that the caller has made of a record so far; they need not be able to open it. @param {Person} me @param {string} id */
 export async function revokePassportsOf(me, id) {
+  if (!/^[0-9a-f]{32}$/.test(id)) throw invalid("a record's id has 32 hexadecimal digits, in lower case");
   const issuer = await issuerOf(me);
   if (!issuer) throw uncertifiable("the caller was never an issuer");
   for (const rid of await unrevoked(me, issuer, id)) await me.contracts.passport.revoke(issuer.key, rid);

@@ -20,7 +20,7 @@ export const writeLink = (link) => SCHEME + base64url(utf8(JSON.stringify(link))
 
 /** With a viewer's address before it, or without. @param {string} written @returns {Link} */
 export function readLink(written) {
-  const [, payload = ""] = /(?:^|#)shlink:\/((?:[\w-]{4})*(?:[\w-]{2,3})?)$/.exec(written.trim()) ?? [];
+  const [, payload = ""] = /shlink:\/((?:[\w-]{4})*(?:[\w-]{2,3})?)/.exec(written.replace(/\s/g, "")) ?? [];
   const { url, key, exp, flag, label, v = 1 } = object(jsonIn(textOf(unbase64(payload))));
   if (!/^https?:\/\/\S+$/.test(text(url)) || !/^[\w-]{43}$/.test(text(key)) || v !== 1)
     throw invalid("this is no SMART Health Link of version 1, or not all of it");
@@ -32,6 +32,9 @@ export function readLink(written) {
     label: text(label),
   };
 }
+
+/** The same however a keyboard composes its letters. @param {string | undefined} typed */
+export const passcodeOf = (typed) => text(typed).trim().normalize() || undefined;
 
 /** As a JWE. @param {Bytes} key @param {File} file */
 export async function sealFile(key, { type, content }) {
@@ -58,7 +61,8 @@ export async function openFile({ key }, jwe) {
 }
 
 /** Each call counts as one opening, or as one wrong passcode: it is never repeated here. @param {Link} link @param {{ recipient: string, passcode?: string }} asking @returns {Promise<File[]>} */
-export async function openLink(link, asking) {
+export async function openLink(link, { recipient, passcode }) {
+  const asking = { recipient: text(recipient), passcode: passcodeOf(passcode) };
   if (link.flag?.includes("U")) throw invalid("links that lead straight to one file are not opened here");
   const headers = { "content-type": "application/json" };
   const { files } = object(jsonIn(await answerOf(link.url, { method: "POST", headers, body: JSON.stringify(asking) })));

@@ -6,7 +6,7 @@ import { invalid } from "../error.js";
 import { jsonIn, object } from "../formats/json.js";
 import { spkiOf } from "../portal.js";
 import { attempt } from "../wire/patience.js";
-import { sealFile, writeLink } from "./link.js";
+import { passcodeOf, sealFile, writeLink } from "./link.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Listed } from "../health/cards.js" */
@@ -15,17 +15,19 @@ import { sealFile, writeLink } from "./link.js";
 /** @import { File } from "./link.js" */
 /** @typedef {{ until: number, openings: number, passcode?: string, label?: string }} Terms who has the link reads its label */
 
-export const SHARED_BYTES_MAX = 8 << 20;
-export const FHIR = "application/fhir+json";
+/** 8 MiB, and what sealing adds. */
+export const SHARED_BYTES_MAX = (8 << 20) + 4096;
+const FHIR = "application/fhir+json";
 const LABEL_LETTERS_MAX = 80;
 /** By how files begin. */
 const TYPES = { "89504e47": "image/png", ffd8ff: "image/jpeg", 25504446: "application/pdf" };
 
 /** Answers the link, which nobody can show again, and its id on the ledger. @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms} terms */
-export async function shareByLink(me, portal, records, { until, openings, passcode, label }) {
+export async function shareByLink(me, portal, records, terms) {
+  const [{ until, openings, label }, passcode] = [terms, passcodeOf(terms.passcode)];
   if ((label?.length ?? 0) > LABEL_LETTERS_MAX) throw invalid(`a label has at most ${LABEL_LETTERS_MAX} letters`);
   if (records.reduce((sum, it) => sum + it.size, 0) > SHARED_BYTES_MAX)
-    throw invalid(`a link takes at most ${SHARED_BYTES_MAX} bytes of records`);
+    throw invalid(`a link takes at most ${SHARED_BYTES_MAX >> 20} MiB of records`);
   const [secret, key, { organisation, address }] = [base64url(random(32)), random(32), portal.network];
   const id = hex((await sha256([secret])).subarray(0, 16));
   await me.contracts.links.share({ id, portal: organisation, records: records.map((it) => it.id), until, openings });

@@ -1,5 +1,6 @@
 // The FHIR inside a health card: what a record gives for one, and what a verifier asks of it.
 
+import { hasCome } from "../formats/date.js";
 import { inside, list, object, text } from "../formats/json.js";
 import { uncertifiable, unreadable } from "./refusals.js";
 
@@ -9,20 +10,23 @@ import { uncertifiable, unreadable } from "./refusals.js";
 const PATIENT = { reference: "resource:0" };
 const NAME_LETTERS_MAX = 80;
 /** What a card says of a fact. */
-const TOLD = `status vaccineCode occurrenceDateTime lotNumber isSubpotent protocolApplied code effectiveDateTime
-  valueCodeableConcept valueQuantity valueString referenceRange`.split(/\s+/);
+const TOLD = `status vaccineCode occurrenceDateTime lotNumber protocolApplied code effectiveDateTime
+  valueCodeableConcept valueQuantity valueString interpretation`.split(/\s+/);
 /** What nobody needs to verify it. */
-const NEEDLESS = "id text display gender identifier address telecom managingOrganization extension".split(" ");
+const NEEDLESS = "id text extension reference".split(" ");
+/** What turns a fact's meaning, and a card would leave out. */
+const QUALIFYING = "modifierExtension component focus subpotentReason dataAbsentReason".split(" ");
+/** Lists whose codes everybody can look up. */
+const PUBLIC = /^http:\/\/(hl7\.org\/fhir\/sid\/cvx|loinc\.org|snomed\.info\/sct)$/;
 
 /** The vaccinations that were given and the final results in a resource or bundle, and whose it says they are. @param {unknown} content */
-export function certifiable(content) {
-  const whole = object(content);
-  const resources = whole.resourceType === "Bundle" ? list(whole.entry).map((it) => object(it.resource)) : [whole];
-  const patients = resources.filter((it) => it.resourceType === "Patient");
-  const facts = resources.filter(isFact);
-  const isOfOne =
-    patients.length < 2 && new Set(facts.map((it) => object(it.patient ?? it.subject).reference)).size < 2;
-  return { facts: isOfOne ? facts : [], holder: patients.length === 1 ? holderOf(patients[0]) : undefined };
+export function certifiable(content, now = Date.now() / 1000) {
+  const entries = object(content).resourceType === "Bundle" ? list(object(content).entry) : [{ resource: content }];
+  const [patient, ...others] = entries.filter((it) => object(it.resource).resourceType === "Patient");
+  const facts = entries.map((it) => object(it.resource)).filter((it) => isFact(it, now) && isAbout(it, patient));
+  const whose = facts.map((it) => JSON.stringify(subjectOf(it).reference ?? subjectOf(it).identifier ?? subjectOf(it)));
+  if (others.length || (!patient && new Set(whose).size > 1)) return { facts: [], holder: undefined };
+  return { facts, holder: patient && holderOf(object(patient.resource)) };
 }
 
 /** @param {Json} patient @returns {Holder} */
@@ -31,12 +35,14 @@ export function holderOf({ name, birthDate }) {
   return { family: text(family ?? whole), given: [given].flat().map(text).join(" "), birthDate: text(birthDate) };
 }
 
-/** @param {Holder} holder */
-export function checkHolder({ family, given, birthDate }) {
-  if (!family.trim() || [family, given].some((it) => it.length > NAME_LETTERS_MAX || /\p{Cc}/u.test(it)))
-    throw uncertifiable(`a passport has a family name, and names of at most ${NAME_LETTERS_MAX} letters`, "holder");
-  if (!/^(19|20)\d\d(-\d\d){0,2}$/.test(birthDate) || !new Date(birthDate).toJSON()?.startsWith(birthDate))
-    throw uncertifiable("a date of birth is written YYYY-MM-DD", "holder/birthDate");
+/** @param {Holder} holder @param {number} now */
+export function checkHolder({ family, given, birthDate }, now) {
+  const isName = (/** @type {unknown} */ it) =>
+    typeof it === "string" && it.length <= NAME_LETTERS_MAX && !/\p{Cc}/u.test(it);
+  if (![family, given].every(isName) || !/\p{L}/u.test(family))
+    throw uncertifiable(`a holder has a family name and given names, of at most ${NAME_LETTERS_MAX} letters`, "holder");
+  if (!/^(19|20)/.test(birthDate) || !hasCome(birthDate, now))
+    throw uncertifiable("a date of birth is written YYYY-MM-DD, and is not still to come", "holder/birthDate");
 }
 
 /** @param {Holder} holder @param {Json[]} facts */
@@ -80,14 +86,28 @@ export function checkBundle(bundle) {
 export const codesOf = (concept) =>
   list(object(concept).coding).flatMap(({ system, code }) => (system && code ? [`${system}|${code}`] : []));
 
-/** None whose meaning hangs on a part that the card would leave out. @param {Json} it */
-function isFact(it) {
-  if (it.modifierExtension || it.component) return false;
-  if (it.resourceType === "Immunization")
-    return it.status === "completed" && codesOf(it.vaccineCode).length > 0 && Boolean(it.occurrenceDateTime);
-  const hasValue = codesOf(it.valueCodeableConcept).length > 0 || Boolean(it.valueQuantity ?? it.valueString);
-  const isFinal = ["final", "amended", "corrected"].includes(text(it.status)) && Boolean(it.effectiveDateTime);
+/** @param {Json} it @param {number} now */
+function isFact(it, now) {
+  const isPlain =
+    !inside(it).some(([name]) => QUALIFYING.includes(name)) && !it.isSubpotent && it.primarySource !== false;
+  if (!isPlain || !hasCome(text(it.occurrenceDateTime ?? it.effectiveDateTime).slice(0, 10), now)) return false;
+  if (it.resourceType === "Immunization") return it.status === "completed" && codesOf(it.vaccineCode).length > 0;
+  const hasValue =
+    codesOf(it.valueCodeableConcept).length > 0 ||
+    typeof object(it.valueQuantity).value === "number" ||
+    Boolean(it.valueString);
+  const isFinal = ["final", "amended", "corrected"].includes(text(it.status));
   return it.resourceType === "Observation" && isFinal && hasValue && codesOf(it.code).length > 0;
+}
+
+/** @param {Json} fact */
+const subjectOf = (fact) => object(fact.patient ?? fact.subject);
+
+/** Whether it is about the bundle's patient; without one, about no herd, place or thing. @param {Json} fact @param {Json | undefined} patient an entry */
+function isAbout(fact, patient) {
+  const { reference, type = "Patient" } = subjectOf(fact);
+  if (patient) return [patient.fullUrl, `Patient/${object(patient.resource).id}`].includes(text(reference));
+  return type === "Patient" && /^$|^(urn|resource):|(^|\/)Patient[/?]/.test(text(reference));
 }
 
 /** @param {Json} fact */
@@ -100,11 +120,9 @@ function shortened(fact) {
 /** @param {unknown} value @returns {unknown} */
 function without(value) {
   if (typeof value !== "object") return value === "" ? undefined : value;
+  const needless = PUBLIC.test(text(object(value).system)) ? [...NEEDLESS, "display"] : NEEDLESS;
   const kept = Object.entries(value ?? {})
-    .map(
-      ([name, it]) =>
-        /** @type {const} */ ([name, [...NEEDLESS, "reference"].includes(name) ? undefined : without(it)]),
-    )
+    .map(([name, it]) => /** @type {const} */ ([name, needless.includes(name) ? undefined : without(it)]))
     .filter(([, it]) => it !== undefined);
   if (!kept.length) return undefined;
   return Array.isArray(value) ? kept.map(([, it]) => it) : Object.fromEntries(kept);

@@ -9,7 +9,7 @@ import { packed, unpacked } from "../formats/zip.js";
 import { attempt } from "../wire/patience.js";
 import { curveOf } from "./certificate.js";
 import { asFact, entryOf, euContent, euHolder } from "./eu-content.js";
-import { altered, checkTime, reading, unknownIssuer, unreadable } from "./refusals.js";
+import { altered, checkTime, reading, uncertifiable, unknownIssuer, unreadable } from "./refusals.js";
 import { shortId } from "./trust.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -22,7 +22,7 @@ import { shortId } from "./trust.js";
 export const PREFIX = "HC1:";
 const [SIGN1, ALGORITHM, KEY_ID, ES256, PS256] = [18, 1, 4, -7, -37];
 const [COUNTRY, EXPIRES, ISSUED, HEALTH, EU] = [1, 4, 6, -260, 1];
-const VALID_DAYS = { v: 365, t: 7 };
+const [VACCINATION_SECONDS, TEST_SECONDS] = [365 * 86_400, 7 * 86_400];
 const PAYLOAD_BYTES_MAX = 1 << 16;
 /** 1.3.6.1.4.1.1847.2021.1.N, which some write with a 0 before 1847: a signer who has any of these signs only those kinds. */
 const USAGE = /^2b06010401(?:00)?8e378f65010([123])$/;
@@ -31,7 +31,8 @@ const KINDS = " tvr";
 /** @param {Issuing} by @param {Holder} holder @param {Json} fact @param {Particulars} particulars */
 export async function makeEuCertificate(by, holder, fact, particulars) {
   const content = euContent(by, holder, fact, particulars);
-  const expires = by.now + 86_400 * VALID_DAYS["v" in content ? "v" : "t"];
+  const expires = content.t ? Date.parse(content.t[0].sc) / 1000 + TEST_SECONDS : by.now + VACCINATION_SECONDS;
+  if (expires <= by.now) throw uncertifiable("the test is more than a week old");
   const header = cbor(new Map().set(ALGORITHM, ES256).set(KEY_ID, await shortId(by.spki)));
   const claims = new Map().set(COUNTRY, particulars.country).set(EXPIRES, expires).set(ISSUED, by.now);
   const payload = cbor(claims.set(HEALTH, new Map().set(EU, content)));

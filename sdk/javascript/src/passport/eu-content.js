@@ -104,7 +104,8 @@ export function asFact({ kind, entry }) {
 /** @param {Json} fact @param {Particulars} particulars */
 function vaccination(fact, { dose, doses }) {
   const [{ vp, mp, ma }, [applied]] = [object(vaccineOf(fact)), list(fact.protocolApplied)];
-  const [dn, sd] = [applied?.doseNumberPositiveInt ?? dose, applied?.seriesDosesPositiveInt ?? doses];
+  const dn = Number(applied?.doseNumberPositiveInt ?? applied?.doseNumberString ?? dose);
+  const sd = Number(applied?.seriesDosesPositiveInt ?? applied?.seriesDosesString ?? doses);
   const dt = /^\d{4}-\d\d-\d\d/.exec(text(fact.occurrenceDateTime))?.[0];
   if (![dn, sd].every(isCount)) throw uncertifiable("it is not said which dose of how many this was", "dose");
   if (!dt) throw uncertifiable("the vaccination has no day");
@@ -120,10 +121,8 @@ function test(fact) {
 }
 
 /** @param {Json} fact */
-const vaccineOf = ({ vaccineCode, isSubpotent }) =>
-  VACCINES.find(
-    ({ cvx }) => !isSubpotent && cvx.some((it) => codesOf(vaccineCode).includes(`http://hl7.org/fhir/sid/cvx|${it}`)),
-  );
+const vaccineOf = ({ vaccineCode }) =>
+  VACCINES.find(({ cvx }) => cvx.some((it) => codesOf(vaccineCode).includes(`http://hl7.org/fhir/sid/cvx|${it}`)));
 
 /** @param {Json} fact */
 function resultOf({ code, valueCodeableConcept }) {

@@ -37,12 +37,13 @@ export const inDigits = (jws) =>
     ? undefined
     : `shc:/${jws.replace(/./g, (it) => `${it.charCodeAt(0) - HYPHEN}`.padStart(2, "0"))}`;
 
-/** The signed cards in a file, in a server's answer, in scanned codes (one a line), or standing alone. @param {string} given */
+/** The signed cards in a file, in a server's answer, in scanned codes, or standing alone. @param {string} given */
 export function cardsIn(given) {
-  if (/^shc:/i.test(given)) return [ofDigits(given.split(/\s+/))];
+  const unwrapped = given.replace(/\s/g, "");
+  if (/^shc:/i.test(given)) return [ofDigits([...new Set(unwrapped.split(/(?=shc:)/i))])];
   const { verifiableCredential, parameter } = object(jsonIn(given));
   const answered = list(parameter).flatMap((it) => (it.name === "verifiableCredential" ? [it.valueString] : []));
-  return /^eyJ\S+\.\S+\.\S+$/.test(given) ? [given] : texts(verifiableCredential ?? answered);
+  return unwrapped.startsWith("eyJ") ? [unwrapped] : texts(verifiableCredential ?? answered);
 }
 
 /** @param {string} jws @param {Trust} trust @param {number} now @returns {Promise<Verified>} */

@@ -34,7 +34,7 @@ const LETTERS_MAX = 1 << 20;
 export async function verifyPassports(given, trust, now = Date.now() / 1000) {
   if (given.length > LETTERS_MAX) throw unreadable("it is too long for a passport", "prefix");
   const written = given.trim();
-  if (written.startsWith(PREFIX)) return [await verifyEuCertificate(written, trust, now)];
+  if (written.startsWith(PREFIX)) return [await verifyEuCertificate(written.replace(/[\r\n]/g, ""), trust, now)];
   const cards = cardsIn(written);
   if (!cards.length) throw unreadable("it is neither a SMART Health Card nor an EU certificate", "prefix");
   const isPadded = given.replace(/^\ufeff|\r?\n$/g, "") !== written || cards.some((it) => it !== it.trim());

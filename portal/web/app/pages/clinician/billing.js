@@ -1,18 +1,20 @@
 // A clinician bills a patient's insurer for one service. A hospital's own system hands in FHIR by `carecord claim submit`.
 
 import { loadPlans, planName, serviceCode } from "../../circles.js";
+import { claimName, stateOf } from "../../claim.js";
 import { amount, amountField, choice, field, fileField, fileText, form } from "../../forms.js";
-import { card, download, faint, folded } from "../../parts.js";
-import { askAuthorisation, handIn, readRequests } from "../../sdk/claims.js";
+import { card, download, faint, folded, row, rows } from "../../parts.js";
+import { askAuthorisation, atPlan, handIn, readRequests } from "../../sdk/claims.js";
+import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { t } from "../../texts.js";
+import { moment, t } from "../../texts.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Paper } from "../../sdk/claims.js" */
 /** @import { Session } from "../../session.js" */
 
 /** @param {Session} me @param {string} patient */
-export function page(me, patient) {
+export async function page(me, patient) {
   // Amounts are typed in hundredths.
   const plans = (me.kept.plans ?? []).filter((it) => Object.hasOwn(it.members, patient) && (it.decimals ?? 2) === 2);
   const loading = form([fileField(t("The plan's file"), "plan")], t("Load"), (typed) =>
@@ -23,6 +25,14 @@ export function page(me, patient) {
     content: plans.length
       ? [
           card(t("Hand in a claim"), claiming(me, patient, plans)),
+          card(
+            t("Claims"),
+            rows(
+              await handedIn(me, patient, plans),
+              (it) => row(claimName(it), [moment(it.submitted)], stateOf(it)),
+              t("There are none."),
+            ),
+          ),
           folded(t("Ask the insurer first"), asking(me, patient, plans)),
           folded(t("Load a plan's file"), loading),
         ]
@@ -34,6 +44,16 @@ export function page(me, patient) {
           ),
         ],
   };
+}
+
+/** The newest first. @param {Session} me @param {string} patient @param {Paper[]} plans */
+async function handedIn(me, patient, plans) {
+  const lists = plans.map(async (paper) =>
+    (await all(atPlan(me.person, paper).contracts.claims.statement)).filter(
+      (it) => it.patient === patient && it.plan === paper.plan.id,
+    ),
+  );
+  return (await Promise.all(lists)).flat().sort((a, b) => b.submitted - a.submitted);
 }
 
 /** @param {Session} me @param {Paper[]} plans */

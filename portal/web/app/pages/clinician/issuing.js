@@ -6,7 +6,7 @@ import { dateOf, nameOf } from "../../fhir.js";
 import { box, button, choice, field, form } from "../../forms.js";
 import { actions, faint, folded } from "../../parts.js";
 import { certifiable, isForEu, issuePassport, issuerOf, revokePassportsOf } from "../../sdk/passports.js";
-import { jsonIn, textOf } from "../../sdk.js";
+import { jsonIn, savedText } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 
@@ -18,9 +18,9 @@ const DOSES = { type: "number", min: 1, max: 9, required: false };
 
 /** @param {Session} me @param {Listed} record @param {Bytes} content */
 export async function issuing(me, record, content) {
-  const { facts, holder } = certifiable(jsonIn(textOf(content)));
-  if (!facts.length || record.author === record.owner || (await issuerOf(me.person))?.standing !== "active")
-    return undefined;
+  const { facts, holder } = certifiable(jsonIn(savedText(content)), me.now());
+  const issuer = facts.length && record.author !== record.owner && (await issuerOf(me.person));
+  if (!issuer) return undefined;
   const fields = [
     faint(t("You sign for your hospital that this is true of the person whose papers you have seen.")),
     field(t("Given names"), "given", { value: holder?.given, maxlength: 80, dir: "auto", required: false }),
@@ -35,14 +35,22 @@ export async function issuing(me, record, content) {
   };
   const revoke = button(
     t("Revoke its passports"),
-    () => revokePassportsOf(me.person, record.id).then(() => go(t("Revoked."))),
+    () =>
+      revokePassportsOf(me.person, record.id).then(() =>
+        go(t("If you have made any of this record, they count no more.")),
+      ),
     {
       sure: t("Revoke all passports that you have made of this record?"),
     },
   );
   return folded(
     t("Passport"),
-    h("div", { class: "stack" }, form(fields, t("Issue the passport"), issue), actions(revoke)),
+    h(
+      "div",
+      { class: "stack" },
+      issuer.standing === "active" && form(fields, t("Issue the passport"), issue),
+      actions(revoke),
+    ),
   );
 }
 

@@ -1,5 +1,6 @@
 // One claim: what was done, and who pays what and why. Showing it stands in the patient's trail.
 
+import { claimName, deskOf, flagsOf, serviceName, stateOf } from "../../claim.js";
 import { h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { actions, card, facts, row, rows } from "../../parts.js";
@@ -8,7 +9,6 @@ import { go } from "../../shell.js";
 import { day, moment, money, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 import { said } from "../../words.js";
-import { claimName, deskOf, flagsOf, serviceName, stateOf } from "./desk.js";
 
 const REASONS = {
   late: t("handed in too late"),

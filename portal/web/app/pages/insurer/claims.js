@@ -1,6 +1,7 @@
 // An insurer's claims, on the channel and in its circles, by what they wait for.
 
 import { circlesOf, ifEntered } from "../../circles.js";
+import { claimName, deskOf, flagsOf, stateOf } from "../../claim.js";
 import { h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { actions, card, link, row, rows } from "../../parts.js";
@@ -8,7 +9,6 @@ import { isDue } from "../../sdk/claims.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { moment, money, t } from "../../texts.js";
-import { claimName, deskOf, flagsOf, stateOf } from "./desk.js";
 
 /** @import { Claim } from "../../model.js" */
 /** @import { Person } from "../../sdk.js" */
@@ -34,7 +34,7 @@ export async function page(me) {
     content: [
       claims.some((it) => !deskOf(me, it.plan) && it.remitted !== (it.outcome ?? "")) &&
         h("p", { class: "notice" }, link("#/plans", t("Some claims need their plan's file on this device."))),
-      card(t("To be decided"), shown(waiting, t("Nobody is waiting."))),
+      card(t("To be decided"), shown(waiting, t("There are none."))),
       card(
         t("Need a look"),
         shown(

@@ -1,6 +1,7 @@
 // An insurer's plans. Each is a file that its hospital gets, too; the ledger has only its terms.
 
 import { circlesOf, enter, keepPlan, loadPlans, planName, savePlan, serviceCode } from "../../circles.js";
+import { deskOf, serviceName } from "../../claim.js";
 import { filled, h } from "../../dom.js";
 import {
   amount,
@@ -19,7 +20,6 @@ import { enroll, makePlan, readRequests } from "../../sdk/claims.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
-import { deskOf, serviceName } from "./desk.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Paper } from "../../sdk/claims.js" */
@@ -121,8 +121,12 @@ function enrolling(me, plans) {
       t("They allow it first, under Sharing and Insurance. The cover lasts a year from today."),
     ),
   ];
-  return form(fields, t("Enrol"), async ({ text }) =>
-    kept(me, await enroll(me.person, plans[Number(text("which"))], personNumber(text("id")))),
+  const unknown = new Mistake(t("Nobody with this number has allowed it yet, under Sharing and Insurance."));
+  return form(fields, t("Enrol"), ({ text }) =>
+    enroll(me.person, plans[Number(text("which"))], personNumber(text("id"))).then(
+      (paper) => kept(me, paper),
+      (error) => Promise.reject(error.code === "CR-CC-030" ? unknown : error),
+    ),
   );
 }
 

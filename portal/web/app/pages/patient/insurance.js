@@ -1,15 +1,16 @@
 // A patient lets an insurer read what is claimed, which is not the chart.
 
 import { circlesOf, enter, ifEntered } from "../../circles.js";
+import { serviceName, stateOf } from "../../claim.js";
+import { filled, h } from "../../dom.js";
 import { button, form, person } from "../../forms.js";
 import { card, faint, row, rows } from "../../parts.js";
-import { all } from "../../sdk.js";
+import { all, jsonIn, list, object, text, textOf } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { day, moment, t } from "../../texts.js";
+import { day, moment, money, t } from "../../texts.js";
 import { trailRow } from "../../trail.js";
-import { stateOf } from "../insurer/desk.js";
 
-/** @import { Grant } from "../../model.js" */
+/** @import { Claim, Grant } from "../../model.js" */
 /** @import { Person } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
 
@@ -27,7 +28,7 @@ export async function page(me) {
         .filter((it) => !it.revoked && me.now() < it.until)
         .map((it) => grantRow(me, there, it)),
     ),
-    gathered((there) => all(there.contracts.claims.statement)),
+    gathered(async (there) => (await all(there.contracts.claims.statement)).map((claim) => ({ ...claim, there }))),
     gathered((there) => all(there.contracts.audit.listMine)),
   ]);
   const looks = trail.filter((it) => it.actor !== me.id && it.act === "open").sort((a, b) => b.at - a.at);
@@ -42,7 +43,7 @@ export async function page(me) {
         t("Claims"),
         rows(
           claims.sort((a, b) => b.submitted - a.submitted),
-          (it) => row(me.nameOf(it.practitioner), [moment(it.submitted), me.organisation(it.insurer)], stateOf(it)),
+          (it) => claimRow(me, it.there, it),
           t("There are none."),
         ),
       ),
@@ -54,6 +55,24 @@ export async function page(me) {
       card(t("Let an insurer read what is claimed"), allowing(me, circles)),
     ],
   };
+}
+
+/** @param {Session} me @param {Person} there @param {Claim} claim */
+function claimRow(me, there, claim) {
+  const services = h("div", { role: "status" });
+  const show = async () => {
+    const { items } = object(jsonIn(textOf((await there.records.open(claim.record, "PATRQT")).content)));
+    filled(
+      services,
+      list(items).map((it) => h("p", {}, `${serviceName(text(it[0]))}: ${money(text(it[2]), "").trim()}`)),
+    );
+  };
+  return row(
+    [me.nameOf(claim.practitioner), services],
+    [moment(claim.submitted), me.organisation(claim.insurer)],
+    stateOf(claim),
+    button(t("What was claimed"), show),
+  );
 }
 
 /** @param {Session} me @param {Person} there @param {Grant} grant */

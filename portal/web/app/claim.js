@@ -1,13 +1,13 @@
-// What an insurer's pages share.
+// A claim as its insurer, its clinician and its patient see it.
 
-import { codeName } from "../../codes.js";
-import { h } from "../../dom.js";
-import { tag } from "../../parts.js";
-import { Desk } from "../../sdk/claims.js";
-import { t } from "../../texts.js";
+import { codeName } from "./codes.js";
+import { h } from "./dom.js";
+import { tag } from "./parts.js";
+import { Desk } from "./sdk/claims.js";
+import { t } from "./texts.js";
 
-/** @import { Claim } from "../../model.js" */
-/** @import { Session } from "../../session.js" */
+/** @import { Claim } from "./model.js" */
+/** @import { Session } from "./session.js" */
 
 /** By plan, for as long as the page is open: each has the claims that it has opened. @type {Map<string, Desk>} */
 const desks = new Map();
