@@ -13,7 +13,10 @@ pub(super) fn issue(play: &mut Play<'_>) -> Result<(), String> {
         .colleagues(&["hospital-admin"])
         .call("passport:Revoke", |c| args![c.id("issuer"), c.new_id("passport")])?;
     play.by("patient").public(PUBLIC).call("passport:Issuers", |_| args!["", "10"])?;
-    play.by("patient").public(PUBLIC).call("passport:Revoked", |c| args![c.id("issuer")])?;
+    play.by("patient")
+        .public(PUBLIC)
+        .free(&["issuer"])
+        .call("passport:Revoked", |c| args![c.id("issuer")])?;
     play.by("hospital-admin")
         .org()
         .call("passport:EndIssuer", |c| args![c.id("issuer"), "retired"])?;
