@@ -67,8 +67,9 @@ lint: setup
 	. scripts/env.sh
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path network/compat/fuzz/Cargo.toml -- --check
-	shellcheck --external-sources --shell=bash scripts/{deb,image,javascript}.sh network/pack/debian/DEBIAN/p*
+	shellcheck --external-sources --shell=bash scripts/{deb,image,insurers,javascript,python}.sh network/pack/debian/DEBIAN/p*
 	scripts/javascript.sh lint
+	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings
 
 ## setup: what a bare Debian machine lacks, and RocksDB built once into the cache

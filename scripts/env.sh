@@ -27,3 +27,13 @@ with_node() {
     hash -r
   fi
 }
+
+# `python_with NAME REQUIREMENTS` answers the folder of programs of an environment in the cache that has them.
+python_with() {
+  local place=$CARECORD_CACHE/venv-$1
+  if ! cmp -s "$2" "$place/requirements.txt"; then
+    python3 -m venv "$place" && "$place/bin/pip" install --quiet --disable-pip-version-check --requirement "$2" >&2 || return
+    cp "$2" "$place/requirements.txt"
+  fi
+  echo "$place/bin"
+}

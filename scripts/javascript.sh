@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The JavaScript of sdk/javascript and portal: `lint` (format, linter, types), `test` (needs CARECORD_BIN), `check NAME` (and Chromium).
+# The JavaScript of sdk and portal: `lint` (format, linter, types), `test` (needs CARECORD_BIN), `check ROOM NAME` (and Chromium), `pack FOLDER`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
@@ -14,9 +14,11 @@ case $1 in
     $tools/tsc --project sdk/javascript
     $tools/tsc --project portal
     ;;
-  test) node --test --test-concurrency=1 --test-timeout=600000 --test-reporter=spec sdk/javascript/test/*.test.js portal/test/*.test.js ;;
+  test) node --test --test-concurrency=1 --test-timeout=600000 --test-reporter=spec sdk/{javascript,systems}/test/*.test.js portal/test/*.test.js ;;
   check)
     install portal
-    node "portal/checks/$2.js"
+    install "$2"
+    node "$2/checks/$3.js"
     ;;
+  pack) cd sdk/javascript && npm pack --silent --pack-destination "$2" ;;
 esac

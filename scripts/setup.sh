@@ -43,9 +43,12 @@ if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
   command -v protoc >/dev/null || missing+=(protobuf-compiler)
   dpkg -s libprotobuf-dev >/dev/null 2>&1 || missing+=(libprotobuf-dev)
   command -v jq >/dev/null || missing+=(jq)
-  command -v python3 >/dev/null || missing+=(python3)
 fi
-case ${1:-} in lint | test | acceptance) command -v npm >/dev/null || missing+=(npm) ;; esac
+case ${1:-} in lint | test | acceptance)
+  command -v npm >/dev/null || missing+=(npm)
+  python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
+  ;;
+esac
 [ ${#missing[@]} -eq 0 ] && ! $fetch_prometheus && exit 0
 
 run=()

@@ -14,6 +14,7 @@ cargo test --config "$limit" --workspace --locked --no-fail-fast --quiet || stat
 export CARECORD_BIN=${CARECORD_BIN:-$CARGO_TARGET_DIR/debug/carecord}
 scripts/compat.sh || status=$?
 scripts/javascript.sh test || status=$?
+scripts/python.sh test || status=$?
 # The consent decision against a judge that others wrote; a workspace of its own, for the judge's sake.
 cargo test --locked --quiet --manifest-path network/compat/faults/Cargo.toml --test cedar || status=$?
 echo "checks left out: $(sort -u "$CARECORD_LEFT_OUT" | wc -l)"

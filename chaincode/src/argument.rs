@@ -125,7 +125,14 @@ impl<T: Schema> Schema for Option<T> {
     const OPTIONAL: bool = true;
 
     fn schema() -> Value {
-        T::schema()
+        crate::schema::or_null(T::schema())
+    }
+}
+
+/// As a function's last argument it may be left out.
+impl<T: Argument> Argument for Option<T> {
+    fn parse(raw: &[u8], name: &str) -> Result<Self, ContractError> {
+        if matches!(raw, b"" | b"null") { Ok(None) } else { T::parse(raw, name).map(Some) }
     }
 }
 
@@ -177,35 +184,28 @@ impl<T: Serialize + Schema> Reply for T {
 
 /// Declares a JSON object that contracts take, store or answer: a struct, its serde form and its schema in one place.
 ///
-/// Unknown fields are refused; a field of type `Option` may be left out.
+/// Unknown fields are refused; a field of type `Option` may be left out, and is `null` in an answer. The documentation of struct and
+/// fields stands in the schema, and a number's unit is taken from it.
 #[macro_export]
 macro_rules! json_object {
-    ($(#[$outer:meta])* pub struct $name:ident {
-        $($(#[$inner:meta])* pub $field:ident: $type:ty),* $(,)?
-    }) => {
-        $(#[$outer])*
+    ($(#[$($outer:tt)*])* pub struct $name:ident { $($(#[$($inner:tt)*])* pub $field:ident: $type:ty),* $(,)? }) => {
+        $(#[$($outer)*])*
         #[derive(Clone, Debug, PartialEq, Eq, $crate::serde::Serialize, $crate::serde::Deserialize)]
         #[serde(crate = "carecord_chaincode::serde", rename_all = "camelCase", deny_unknown_fields)]
-        pub struct $name { $($(#[$inner])* pub $field: $type),* }
+        pub struct $name {
+            $($(#[$($inner)*])* pub $field: $type),*
+        }
 
         impl $crate::Schema for $name {
             fn schema() -> $crate::serde_json::Value {
-                let mut properties = $crate::serde_json::Map::new();
-                $(properties.insert(
-                    $crate::camel_case(stringify!($field)),
-                    <$type as $crate::Schema>::schema(),
-                );)*
-                let mut required: Vec<String> = Vec::new();
-                $(if !<$type as $crate::Schema>::OPTIONAL {
-                    required.push($crate::camel_case(stringify!($field)));
-                })*
-                $crate::serde_json::json!({
-                    "type": "object",
-                    "title": stringify!($name),
-                    "additionalProperties": false,
-                    "properties": properties,
-                    "required": required,
-                })
+                $crate::schema::object(stringify!($name), concat!($($crate::doc_of!($($outer)*)),*), &[$(
+                    $crate::schema::Field {
+                        name: stringify!($field),
+                        doc: concat!($($crate::doc_of!($($inner)*)),*),
+                        schema: <$type as $crate::Schema>::schema,
+                        optional: <$type as $crate::Schema>::OPTIONAL,
+                    }
+                ),*])
             }
         }
 
@@ -214,6 +214,18 @@ macro_rules! json_object {
                 $crate::parse_json(raw, name)
             }
         }
+    };
+}
+
+/// The text of an attribute, if it is documentation.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! doc_of {
+    (doc = $text:expr) => {
+        $text
+    };
+    ($($other:tt)*) => {
+        ""
     };
 }
 

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use serde_json::Value;
 
+use crate::schema::is_of_type;
 use crate::{Argument, Context, ContractError, ErrorCode, Reply, codes};
 
 /// How a function is meant to be called.
@@ -112,7 +113,8 @@ impl Function {
     ) -> Result<Bytes, ContractError> {
         self.check_role(context)?;
         self.check_transient(context)?;
-        if args.len() != self.arguments.len() {
+        let left_out = self.arguments.get(args.len()..);
+        if left_out.is_none_or(|rest| rest.iter().any(|(_, schema)| !is_of_type(schema, "null"))) {
             let names: Vec<_> = self.arguments.iter().map(|(name, _)| *name).collect();
             let reason = format!(
                 "{} takes {} arguments ({}), {} were given",
@@ -180,7 +182,7 @@ pub trait Handler<A>: Send + Sync + 'static {
     fn arguments() -> Vec<Value>;
     /// The schema of the result.
     fn result() -> Value;
-    /// Parses the arguments and runs the function; there are as many as [`Handler::arguments`] says.
+    /// Parses the arguments and runs the function; one that is left out is empty.
     fn call(
         &self,
         context: &mut Context<'_>,
@@ -210,7 +212,7 @@ macro_rules! handler {
                 _args: &[Bytes],
                 _names: &[&'static str],
             ) -> Result<Bytes, ContractError> {
-                (self)(context, $($argument::parse(&_args[$index], _names[$index])?),*)?.payload()
+                (self)(context, $($argument::parse(_args.get($index).map_or(&[], AsRef::as_ref), _names[$index])?),*)?.payload()
             }
         }
     };

@@ -3,13 +3,15 @@
 use std::{
     collections::BTreeMap,
     panic::{AssertUnwindSafe, catch_unwind},
+    sync::OnceLock,
 };
 
 use bytes::Bytes;
 
 use crate::caller::Callers;
 use crate::{
-    Chaincode, Context, Contract, ContractError, Function, Response, Stub, codes, metadata,
+    Chaincode, Context, Contract, ContractError, Function, Glossary, Response, Stub, codes,
+    metadata,
 };
 
 /// A chaincode made of contracts.
@@ -19,6 +21,9 @@ pub struct Contracts {
     contracts: Vec<Contract>,
     functions: BTreeMap<(&'static str, &'static str), (usize, usize)>,
     default: Option<&'static str>,
+    glossary: fn() -> Glossary,
+    /// The metadata as they are answered.
+    published: OnceLock<Bytes>,
     pub(crate) callers: Callers,
 }
 
@@ -32,7 +37,16 @@ impl Contracts {
                 assert!(before.is_none(), "{}:{} is declared once", contract.name, function.name);
             }
         }
-        Self { name, version, contracts, functions, default: None, callers: Callers::default() }
+        Self {
+            name,
+            version,
+            contracts,
+            functions,
+            default: None,
+            glossary: Glossary::default,
+            published: OnceLock::new(),
+            callers: Callers::default(),
+        }
     }
 
     /// Functions called without a contract's name are looked for in this one.
@@ -42,9 +56,19 @@ impl Contracts {
         self
     }
 
+    /// What the metadata explain beside the functions.
+    pub fn glossary(self, glossary: fn() -> Glossary) -> Self {
+        Self { glossary, ..self }
+    }
+
     /// The published metadata, as JSON.
     pub fn metadata(&self) -> serde_json::Value {
-        metadata::document(self.name, self.version, self.default, &self.contracts)
+        metadata::document(
+            (self.name, self.version),
+            self.default,
+            &self.contracts,
+            &(self.glossary)(),
+        )
     }
 
     /// Every function as (contract, function, roles that may call it), for tests generated from the declaration.
@@ -84,7 +108,7 @@ impl Contracts {
         let function = std::str::from_utf8(function)
             .map_err(|_| codes::FUNCTION.because("the function's name is not UTF-8 text"))?;
         if function == metadata::METADATA_FUNCTION {
-            return Ok(self.metadata().to_string().into());
+            return Ok(self.published.get_or_init(|| self.metadata().to_string().into()).clone());
         }
         self.find(function)?.call(&mut Context::within(stub, self), args)
     }

@@ -17,6 +17,8 @@ mod error;
 pub mod key;
 mod metadata;
 mod response;
+#[doc(hidden)]
+pub mod schema;
 mod stub;
 #[cfg(feature = "test-util")]
 pub mod test_util;
@@ -29,7 +31,7 @@ pub use context::{Context, Proxy};
 pub use contract::{Contract, Function, Handler, Mode};
 pub use dispatch::Contracts;
 pub use error::{Class, ContractError, ErrorCode, codes};
-pub use metadata::METADATA_FUNCTION;
+pub use metadata::{Glossary, METADATA_FUNCTION};
 pub use response::Response;
 pub use stub::{KeyModification, KeyValue, Stub, StubError, Timestamp};
 

@@ -1,68 +1,115 @@
 //! The contract metadata: the document that Fabric's tools ask a chaincode for, drawn from the declaration.
 //!
-//! Fabric's own fields are kept; roles, errors and events stand in `x-` fields, which its schema leaves free.
+//! Fabric's own fields are kept; all else stands in `x-` fields, which its schema leaves free.
+
+mod titles;
 
 use serde_json::{Map, Value, json};
 
-use crate::{Contract, Function, Mode};
+use crate::schema::is_of_type;
+use crate::{Contract, ErrorCode, Function, Mode, codes};
 
 /// The function under which Fabric's contract APIs publish metadata.
 pub const METADATA_FUNCTION: &str = "org.hyperledger.fabric:GetMetadata";
+
 const SCHEMA: &str =
     "https://hyperledger.github.io/fabric-chaincode-node/main/api/contract-schema.json";
+/// What any call can end with, whatever the function does.
+const ANY_CALL: [&ErrorCode; 6] =
+    [codes::ARITY, codes::TYPE, codes::PEER, codes::TRANSIENT, codes::CREATOR, codes::FAILED];
+
+/// What functions name and do not explain.
+#[derive(Default)]
+pub struct Glossary {
+    /// The schema of each event's payload.
+    pub events: Vec<(&'static str, Value)>,
+    /// The schema of each transient field.
+    pub transients: Vec<(&'static str, Value)>,
+    /// Each limit, as `contract::NAME`; `*` is every contract, here and below.
+    pub limits: Vec<(&'static str, i64)>,
+    /// Rules of who endorses: a word, what it means, and the contracts or `contract:Function`s whose changes can need it.
+    pub endorsers: Vec<(&'static str, &'static str, &'static [&'static str])>,
+}
 
 /// Writes the whole document.
 pub(crate) fn document(
-    name: &str,
-    version: &str,
+    (name, version): (&str, &str),
     default: Option<&str>,
     contracts: &[Contract],
+    glossary: &Glossary,
 ) -> Value {
-    let contracts: Map<String, Value> = contracts
-        .iter()
-        .map(|c| (c.name.to_owned(), contract(c, version, default == Some(c.name))))
-        .collect();
+    let mut titles = titles::Titles::default();
+    let mut written = |it: &Contract| {
+        let mut contract = contract(it, version, default == Some(it.name), glossary);
+        titles.make_unique(it.name, &mut contract);
+        (it.name.to_owned(), contract)
+    };
+    let contracts = Map::from_iter(contracts.iter().map(&mut written));
+    let rules =
+        glossary.endorsers.iter().map(|(word, meaning, _)| ((*word).to_owned(), json!(meaning)));
     json!({
         "$schema": SCHEMA,
         "info": {"title": name, "version": version},
         "contracts": contracts,
-        "components": {"schemas": {}},
+        "components": {"schemas": titles.schemas()},
+        "x-endorsers": Map::from_iter(rules),
     })
 }
 
-fn contract(contract: &Contract, version: &str, default: bool) -> Value {
+fn contract(contract: &Contract, version: &str, default: bool, glossary: &Glossary) -> Value {
+    let own = |(path, value): &(&str, i64)| {
+        let (module, name) = path.split_once("::")?;
+        ["*", contract.name].contains(&module).then(|| (name.to_owned(), json!(value)))
+    };
+    let functions = contract.functions.iter().map(|it| function(contract.name, it, glossary));
     json!({
         "name": contract.name,
         "info": {"title": contract.name, "description": contract.purpose, "version": version},
         "default": default,
-        "transactions": contract.functions.iter().map(function).collect::<Vec<_>>(),
+        "transactions": Vec::from_iter(functions),
+        "x-limits": Map::from_iter(glossary.limits.iter().filter_map(own)),
     })
 }
 
-fn function(function: &Function) -> Value {
-    let parameters: Vec<_> = function
-        .arguments
-        .iter()
-        .map(|(name, schema)| json!({"name": name, "schema": schema}))
-        .collect();
+fn function(contract: &str, function: &Function, glossary: &Glossary) -> Value {
+    let parameter = |(name, schema): &(&str, Value)| json!({"name": name, "schema": schema, "required": !is_of_type(schema, "null")});
     let tag = match function.mode {
         Mode::Submit => "submit",
         Mode::Evaluate => "evaluate",
     };
-    let errors: Vec<_> = function
-        .errors
-        .iter()
-        .map(|e| json!({"code": e.id, "class": e.class.to_string(), "hint": e.hint}))
-        .collect();
     json!({
         "name": function.name,
         "description": function.purpose,
         "tag": [tag],
-        "parameters": parameters,
+        "parameters": Vec::from_iter(function.arguments.iter().map(parameter)),
         "returns": function.result,
         "x-roles": function.roles,
-        "x-errors": errors,
+        "x-errors": errors(function),
         "x-events": function.events,
+        "x-event-schemas": explained(function.events, &glossary.events),
         "x-transient": function.transient,
+        "x-transient-schemas": explained(function.transient.unwrap_or_default(), &glossary.transients),
+        "x-endorsers": endorsers(contract, function, glossary),
     })
+}
+
+fn errors(function: &Function) -> Vec<Value> {
+    let role = (!function.roles.is_empty()).then_some(codes::ROLE);
+    let common = ANY_CALL.into_iter().chain(role).filter(|it| !function.errors.contains(it));
+    let told =
+        |it: &ErrorCode| json!({"code": it.id, "class": it.class.to_string(), "hint": it.hint});
+    function.errors.iter().copied().chain(common).map(told).collect()
+}
+
+fn explained(names: &[&str], schemas: &[(&str, Value)]) -> Map<String, Value> {
+    let named = schemas.iter().filter(|(name, _)| names.contains(name));
+    named.map(|(name, schema)| ((*name).to_owned(), schema.clone())).collect()
+}
+
+fn endorsers(contract: &str, function: &Function, glossary: &Glossary) -> Vec<&'static str> {
+    let name = format!("{contract}:{}", function.name);
+    let is_meant =
+        |it: &&str| *it == name || (function.mode == Mode::Submit && ["*", contract].contains(it));
+    let rules = glossary.endorsers.iter().filter(|(_, _, places)| places.iter().any(is_meant));
+    rules.map(|(word, ..)| *word).collect()
 }

@@ -12,6 +12,7 @@ mod bare_key;
 mod cache;
 mod config_yaml;
 mod current;
+mod device;
 mod error;
 mod identity;
 pub mod keystore;
@@ -34,6 +35,7 @@ mod x509;
 
 pub use bare_key::verify_with_point;
 pub use current::CurrentSigner;
+pub use device::DeviceIdentity;
 pub use error::Error;
 pub use identity::{Identity, OrganizationalUnit};
 pub use manager::MspManager;

@@ -134,6 +134,15 @@ impl Ecdsa {
         Ok(Ecdsa { r: positive(r, 'R')?, s: positive(s, 'S')? })
     }
 
+    /// Reads the two numbers, each as long as the curve's field.
+    pub(crate) fn side_by_side(bytes: &[u8], curve: Curve) -> Option<Ecdsa> {
+        let (r, s) =
+            bytes.split_at_checked(curve.field_bytes()).filter(|(r, s)| r.len() == s.len())?;
+        let number =
+            |digits: &[u8]| Some(digits[digits.iter().position(|it| *it != 0)?..].to_vec());
+        Some(Ecdsa { r: number(r)?, s: number(s)? })
+    }
+
     /// Reads the one canonical encoding.
     pub(crate) fn from_strict_der(bytes: &[u8]) -> Result<Ecdsa, Error> {
         let signature = Self::from_der(bytes)?;

@@ -91,7 +91,7 @@ enum Command {
     /// The pages for people, one portal for each organisation: add, restart, run, open, verify.
     #[command(subcommand)]
     Portal(portal::Portal),
-    /// Encrypted records: add, open, list, hide, erase.
+    /// Encrypted records: add, open, list, search, hide, erase.
     Record(record::Record),
     /// Keep ciphertexts for others, by contract and for pay: offer, provide.
     Storage(storage::Storage),
@@ -118,6 +118,12 @@ enum Command {
     Monitor(monitor::Monitor),
     /// Research: publish, approve, take part, collect.
     Study(study::Study),
+    /// Counts over people at many hospitals, within a privacy budget: pool, join, ask, answer.
+    Question(carecord_systems::Question),
+    /// Keep patients' records equal to what a hospital's FHIR server, or a folder, has of them.
+    Sync(Box<carecord_systems::Sync>),
+    /// The records that you may open, as a FHIR server on this machine.
+    Fhir(carecord_systems::Fhir),
     /// Chaincode: package, install, approve, commit, deploy, call.
     #[command(subcommand)]
     Chaincode(chaincode::Chaincode),
@@ -272,6 +278,12 @@ fn run(command: Command, output: Output) -> Outcome<()> {
         Command::Circle(command) => in_runtime(command.run(output)),
         Command::Monitor(command) => in_runtime(command.run(output)),
         Command::Study(command) => in_runtime(command.run(output)),
+        Command::Question(command) => in_runtime(command.run(output)),
+        Command::Sync(command) => in_runtime(command.run(output)),
+        Command::Fhir(command) => in_runtime(
+            command
+                .run(output, |session, by, channel| Box::pin(people::admit(session, by, channel))),
+        ),
         Command::Chaincode(command) => in_runtime(command.run(output)),
         Command::Private(command) => in_runtime(command.run(output)),
         Command::Tx(command) => in_runtime(command.run(output)),
@@ -282,6 +294,13 @@ fn run(command: Command, output: Output) -> Outcome<()> {
         Command::Cert(command) => in_runtime(command.run(output)),
         Command::Bench(command) => in_runtime(command.run(output)),
     }
+}
+
+/// Runs a command as a part of another, without a word.
+fn run_silently(line: &[&str]) -> Outcome<()> {
+    let arguments = Arguments::try_parse_from(["carecord"].iter().chain(line))
+        .map_err(|error| misread(&error))?;
+    run(arguments.command, Output::silent())
 }
 
 /// Boxed, the work is compiled once and not for each kind of runtime: a quarter of this crate's build time.

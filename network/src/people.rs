@@ -87,10 +87,27 @@ pub(crate) fn enrol_patient(
     Ok(enrol_all(dir, organisation, &[patient])?.pop().expect("one for each who was given"))
 }
 
+/// A new patient of the organisation of `by`, registered on `channel`, whose keys stay in this folder.
+pub(crate) async fn admit(
+    session: &Session,
+    by: &UserEntry,
+    channel: &str,
+) -> Outcome<carecord_sdk::health::Person> {
+    let random = carecord_sdk::health::random_id().map_err(|error| from_sdk(&error))?;
+    let patient = enrol_patient(
+        session.dir(),
+        &by.organisation,
+        &format!("patient-{}", &random.as_str()[..12]),
+    )?;
+    register(session, channel, &[&patient]).await.into_iter().collect::<Outcome<()>>()?;
+    chain::settle(session, channel).await?;
+    session.person(&patient, channel)
+}
+
 /// Registers the organisation `name` on the health chaincode, if it is not yet, and the key of its vault as custodian.
 pub async fn register_organisation(session: &Session, channel: &str, name: &str) -> Outcome<()> {
     let kind = kind(session, name)?;
-    let admin = registrar(session.file(), name)?;
+    let admin = session.file().registrar(name)?;
     let contract = contract(session, admin, channel)?;
     once(|| register_org(&contract, kind)).await?;
     // An endorser that does not know the organisation yet would refuse its custodian.
@@ -107,7 +124,7 @@ pub async fn register_organisations(session: &Session, channel: &str, own: &str)
     register_organisation(session, channel, own).await?;
     let members = &session.file().channel(Some(channel))?.organisations;
     for other in members.iter().filter(|member| *member != own) {
-        if registrar(session.file(), other).is_ok() {
+        if session.file().registrar(other).is_ok() {
             // What another organisation lacks keeps nobody from being registered here.
             let _ = register_organisation(session, channel, other).await;
         }
@@ -154,7 +171,7 @@ pub async fn register_key(session: &Session, channel: &str, user: &UserEntry) ->
 
 async fn enter(session: &Session, channel: &str, user: &UserEntry) -> Outcome<()> {
     let role = health_role(user)?;
-    let admin = registrar(session.file(), &user.organisation)?;
+    let admin = session.file().registrar(&user.organisation)?;
     let contract = contract(session, admin, channel)?;
     let wallet = Wallet::open(user)?;
     let key_hash = key_hash(user)?;
@@ -246,16 +263,6 @@ pub(crate) async fn once<F: Future<Output = Result<(), Error>>>(
 
 pub(crate) fn contract(session: &Session, user: &UserEntry, channel: &str) -> Outcome<Contract> {
     Ok(session.gateway(user, None)?.network(channel).contract(NAME))
-}
-
-pub(crate) fn registrar<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a UserEntry> {
-    let fits = |user: &&UserEntry| {
-        user.organisation == organisation && user.role.as_deref() == Some(REGISTRAR)
-    };
-    file.users.iter().find(fits).ok_or_else(|| {
-        Failure::new(Code::Unknown, format!("organisation {organisation} has no user with the role {REGISTRAR}"))
-            .hint("add one to the topology, or `carecord identity register NAME --organisation ORG --role hospital-admin`")
-    })
 }
 
 /// What an organisation of this folder is.

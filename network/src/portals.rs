@@ -55,7 +55,7 @@ impl Home {
         listen: Option<SocketAddr>,
     ) -> Outcome<Self> {
         file.organisation(organisation)?;
-        crate::people::registrar(file, organisation)?;
+        file.registrar(organisation)?;
         let home = Self { dir: dir.clone(), organisation: organisation.to_owned() };
         if home.config_file().exists() && listen.is_some() {
             return Err(Failure::new(Code::Argument, "the organisation has a portal already")

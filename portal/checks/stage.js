@@ -12,7 +12,8 @@ export const QUIET = [
   "--disable-sync",
   "--disable-quic",
 ];
-const SHOTS = process.env.CARECORD_SHOTS ?? "portal-shots";
+export const browser = () => chromium.launch({ executablePath: CHROMIUM, args: QUIET });
+export const SHOTS = process.env.CARECORD_SHOTS ?? "portal-shots";
 const [WIDE, NARROW] = [
   { width: 1280, height: 800 },
   { width: 320, height: 640 },
@@ -21,8 +22,8 @@ const [WIDE, NARROW] = [
 /** `work` answers the figure, and notes in `stage.wrong` what is not as it should be. */
 export async function check(work) {
   mkdirSync(SHOTS, { recursive: true });
-  const browser = await chromium.launch({ executablePath: CHROMIUM, args: QUIET });
-  const stage = new Stage(await network("doctor-a", "doctor-b"), browser);
+  const launched = await browser();
+  const stage = new Stage(await network("doctor-a", "doctor-b"), launched);
   let figure = "broken off";
   try {
     figure = await work(stage);
@@ -30,7 +31,7 @@ export async function check(work) {
     stage.wrong.push(`${error.stack}`.slice(0, 900));
     await stage.last?.page.screenshot({ path: `${SHOTS}/broken-off.png`, fullPage: true });
   } finally {
-    await browser.close();
+    await launched.close();
     await stage.net.down();
   }
   console.log(JSON.stringify({ figure, wrong: [...new Set(stage.wrong)] }));

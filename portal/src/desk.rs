@@ -17,7 +17,7 @@ use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use tokio::runtime::Handle;
 
-use crate::folder::{Peer, View, registrar};
+use crate::folder::{Peer, View};
 use crate::members::{Member, State};
 use crate::refusal::{Answer, Refusal};
 use crate::signed::{Key, Signed};
@@ -93,7 +93,7 @@ pub(crate) async fn enter(
                 "people enter themselves, in their organisation's circles",
             ));
         }
-        let by = registrar(file, &portal.config.organisation)?;
+        let by = file.registrar(&portal.config.organisation)?;
         Ok(Json(runtime.block_on(view.session.enter(&circle, &subject, by))?))
     };
     portal.at_work(work).await

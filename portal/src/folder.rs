@@ -5,12 +5,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
-use carecord_client::codes::Code;
-use carecord_client::error::{Failure, Outcome};
+use carecord_client::error::Outcome;
 use carecord_client::session::Session;
-use carecord_client::state::{NetworkFile, UserEntry};
 use carecord_comm::Presence;
-use carecord_health::vocabulary::Role;
 use parking_lot::Mutex;
 use tonic::transport::Channel;
 
@@ -78,14 +75,8 @@ impl View {
             let presence = Presence::new(connection.clone());
             peers.insert(node.msp_id.clone(), Peer { organisation, address, connection, presence });
         }
-        let gateway = session.gateway(registrar(file, &config.organisation)?, None)?;
+        let gateway = session.gateway(file.registrar(&config.organisation)?, None)?;
         let ledger = Ledger(gateway.network(&config.channel).contract(carecord_health::NAME));
         Ok(Self { msp_id: carrier.msp_id.clone(), peers, ledger, session })
     }
-}
-
-pub(crate) fn registrar<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a UserEntry> {
-    let mut own = file.users.iter().filter(|user| user.organisation == organisation);
-    own.find(|user| user.role.as_deref() == Some(Role::Admin.as_str()))
-        .ok_or_else(|| Failure::new(Code::Unknown, format!("{organisation} has no registrar")))
 }

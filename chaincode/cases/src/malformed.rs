@@ -1,6 +1,6 @@
 //! A good call with something wrong in its form, made from the schemas that the metadata publish.
 
-use carecord_chaincode::ARGUMENT_BYTES_MAX;
+use carecord_chaincode::{ARGUMENT_BYTES_MAX, schema::is_of_type};
 use serde_json::{Value, json};
 
 use crate::Call;
@@ -20,7 +20,7 @@ pub(crate) struct Wrong {
 /// Every wrong form of a good call: missing, extra, too long, of another type, with a field too many or too few.
 pub(crate) fn variants(parameters: &[(String, Value)], good: &Call) -> Vec<Wrong> {
     let mut all = vec![arity(good, "one argument too many", |args| args.push("x".to_owned()))];
-    if !good.args.is_empty() {
+    if parameters.last().is_some_and(|(_, schema)| !is_of_type(schema, "null")) {
         all.push(arity(good, "one argument too few", |args| drop(args.pop())));
     }
     let mut transient = Call { commit: false, ..good.clone() };
@@ -53,7 +53,7 @@ fn arity(good: &Call, what: &str, change: impl Fn(&mut Vec<String>)) -> Wrong {
 
 /// Whether a schema leaves no room for free text.
 fn closed(schema: &Value) -> bool {
-    schema["type"] != "string" || schema["pattern"].is_string() || schema["enum"].is_array()
+    !is_of_type(schema, "string") || schema["pattern"].is_string() || schema["enum"].is_array()
 }
 
 /// The value with one thing wrong at one place, for each thing and place.
@@ -80,7 +80,7 @@ fn wrongs(schema: &Value, good: &Value, depth: usize) -> Vec<(String, Value)> {
             fields.insert(name.clone(), other_type(value));
         });
         let inner = known.get(name).unwrap_or(&Value::Null);
-        if value.is_string() && closed(inner) && inner["type"] == "string" {
+        if value.is_string() && closed(inner) && is_of_type(inner, "string") {
             with(format!("{name} is free text"), &|fields| {
                 fields.insert(name.clone(), json!(FREE_TEXT));
             });

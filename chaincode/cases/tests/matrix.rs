@@ -6,8 +6,11 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use carecord_cases::{Call, Hand, Told, Wanted, World, cast::Signs};
-use carecord_chaincode::test_util::{KeyKind, MemoryLedger, TestIdentity, Verdict};
+use carecord_chaincode::test_util::{KeyKind, MemoryLedger, Published, TestIdentity, Verdict};
 use sha2::{Digest, Sha256};
+
+static PUBLISHED: std::sync::LazyLock<Published> =
+    std::sync::LazyLock::new(|| Published::of(&carecord_health::chaincode().metadata()));
 
 /// A ledger in memory, and everybody's keys.
 struct Memory {
@@ -84,7 +87,7 @@ impl Memory {
 
 #[test]
 fn nobody_does_what_is_not_theirs_and_everybody_what_is() {
-    let ledger = MemoryLedger::new(carecord_health::chaincode());
+    let ledger = MemoryLedger::new(carecord_health::chaincode()).held_to(&PUBLISHED);
     let mut memory = Memory { ledger, people: Vec::new() };
     let report = carecord_cases::play(&mut memory).unwrap_or_else(|error| panic!("{error}"));
     println!("{}", report.figure());

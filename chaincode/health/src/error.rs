@@ -110,6 +110,13 @@ pub const FUNDS: &ErrorCode = &ErrorCode::new(
     Class::ResourceExhausted,
     "ask for the balance, fold waiting credits with token:Compact, or move less",
 );
+/// A pool's privacy budget does not cover the question.
+pub const BUDGET: &ErrorCode = &ErrorCode::new(
+    "CR-CC-063",
+    Class::ResourceExhausted,
+    "ask with a smaller epsilon; a budget is never filled again, and a new pool needs its people's word anew",
+);
+
 /// A signature or key id does not fit what it is said to cover.
 pub const PROOF: &ErrorCode = &ErrorCode::new(
     "CR-CC-070",
@@ -143,6 +150,7 @@ pub const ALL: &[&ErrorCode] = &[
     UNATTESTED,
     LIMIT,
     FUNDS,
+    BUDGET,
     PROOF,
     OPENING,
 ];

@@ -80,7 +80,7 @@ json_object! {
         pub signer_key: String,
         /// When it was registered, seconds since 1970.
         pub registered: i64,
-        /// When it was revoked; absent while it counts.
+        /// When it was revoked, seconds since 1970; absent while it counts.
         pub revoked: Option<i64>,
         /// The certificate key that a recovery replaced by `signer`; who pinned the chain asks the person before wrapping to it.
         pub recovered_from: Option<KeyHash>,

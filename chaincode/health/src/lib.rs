@@ -21,6 +21,7 @@ mod committed;
 pub mod consent;
 pub mod error;
 pub mod events;
+mod glossary;
 pub mod governance;
 pub mod identity;
 pub mod ids;
@@ -33,6 +34,7 @@ pub mod page;
 pub mod passport;
 mod person;
 pub mod policy;
+pub mod questions;
 pub mod records;
 pub mod research;
 pub mod storage;
@@ -62,6 +64,7 @@ pub fn chaincode() -> Contracts {
         governance::contract(),
         passport::contract(),
         links::contract(),
+        questions::contract(),
     ];
-    Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts)
+    Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts).glossary(glossary::glossary)
 }

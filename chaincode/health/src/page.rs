@@ -26,7 +26,7 @@ pub struct Page<T> {
 
 impl<T: Schema> Schema for Page<T> {
     fn schema() -> Value {
-        json!({"type": "object", "properties": {
+        json!({"type": "object", "required": ["items", "next"], "properties": {
             "items": {"type": "array", "items": T::schema()},
             "next": {"type": "string"},
         }})

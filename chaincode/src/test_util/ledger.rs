@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use bytes::Bytes;
 
-use super::{MemoryStub, TestIdentity};
+use super::{MemoryStub, Published, TestIdentity};
 use crate::{Chaincode, KeyModification, Response, Timestamp};
 
 /// One committed value.
@@ -83,6 +83,7 @@ pub struct MemoryLedger {
     pub transient: BTreeMap<String, Bytes>,
     /// The time of the calls to come, seconds since 1970.
     pub now: i64,
+    published: Option<&'static Published>,
     calls: u64,
     commits: u64,
 }
@@ -96,6 +97,11 @@ impl MemoryLedger {
         let mut ledger = Self { now: 1_700_000_000, ..Self::default() };
         ledger.define(chaincode);
         ledger
+    }
+
+    /// The same, which stops the test at any call that does what these metadata do not say.
+    pub fn held_to(self, published: &'static Published) -> Self {
+        Self { published: Some(published), ..self }
     }
 
     /// Defines one more chaincode.
@@ -116,12 +122,16 @@ impl MemoryLedger {
             timestamp: Timestamp { seconds: self.now, nanos: 0 },
             ..Simulation::default()
         };
+        let function =
+            args.first().map(|it| String::from_utf8_lossy(it.as_ref())).unwrap_or_default();
         let args = args.iter().map(|a| Bytes::copy_from_slice(a.as_ref())).collect();
         let code = Arc::clone(&self.chaincodes[chaincode]);
         let mut stub = MemoryStub::new(self, &mut simulation, chaincode, who.creator(), args);
         let response = code.invoke(&mut stub);
         simulation.event = stub.into_event();
         simulation.response = Some(response);
+        let undeclared = self.published.and_then(|it| it.undeclared(&function, &simulation));
+        assert_eq!(undeclared, None, "the metadata of {function} do not say this");
         simulation
     }
 

@@ -5,8 +5,10 @@
 
 mod identity;
 mod ledger;
+mod published;
 mod stub;
 
 pub use identity::{KeyKind, TestIdentity};
 pub use ledger::{Committed, MemoryLedger, Simulation, StateKey, Value, Verdict};
+pub use published::Published;
 pub use stub::MemoryStub;

@@ -1,5 +1,9 @@
-//! An X25519 key pair, which stays with its owner.
+//! An X25519 key pair, which stays with its owner: in memory, or in a device that only agrees on secrets.
 
+use std::sync::Arc;
+
+use aws_lc_rs::agreement::{self, PrivateKey, UnparsedPublicKey, X25519};
+use aws_lc_rs::digest::{SHA256, digest};
 use hpke::kem::X25519HkdfSha256;
 use hpke::{Deserializable, Kem as _, Serializable};
 use zeroize::Zeroizing;
@@ -7,12 +11,23 @@ use zeroize::Zeroizing;
 use crate::Error;
 
 pub(crate) type Kem = X25519HkdfSha256;
+type Private = <Kem as hpke::Kem>::PrivateKey;
+type Agree = dyn Fn(&[u8; 32]) -> Option<[u8; 32]> + Send + Sync;
+
+/// Its hash is a public key to which nobody has the private one.
+const NOBODYS_KEY: &[u8] = b"carecord-own-secret-v1";
 
 /// A decryption key of a reader or a custodian.
 #[derive(Clone)]
 pub struct EncryptionKey {
-    private: <Kem as hpke::Kem>::PrivateKey,
+    place: Place,
     public: [u8; 32],
+}
+
+#[derive(Clone)]
+enum Place {
+    Memory(Private),
+    Device { agree: Arc<Agree>, own_secret: Zeroizing<[u8; 32]> },
 }
 
 // === impl EncryptionKey ===
@@ -21,24 +36,62 @@ impl EncryptionKey {
     /// A fresh key pair from the operating system's randomness.
     pub fn random() -> Self {
         let (private, public) = Kem::gen_keypair(&mut rand::rng());
-        Self { private, public: public.to_bytes().into() }
+        Self { place: Place::Memory(private), public: public.to_bytes().into() }
     }
 
     /// The key pair of a stored private key; refuses other lengths than 32 bytes.
     pub fn from_bytes(private: &[u8]) -> Result<Self, Error> {
-        let private =
-            <Kem as hpke::Kem>::PrivateKey::from_bytes(private).map_err(|_| Error::BadKey)?;
+        let private = Private::from_bytes(private).map_err(|_| Error::BadKey)?;
         let public = Kem::sk_to_pk(&private).to_bytes().into();
-        Ok(Self { private, public })
+        Ok(Self { place: Place::Memory(private), public })
     }
 
-    /// The private key, to store it under its owner's protection.
+    /// The key of a device that computes X25519 with another's public key, or fails with nothing.
+    pub fn in_device(
+        agree: impl Fn(&[u8; 32]) -> Option<[u8; 32]> + Send + Sync + 'static,
+    ) -> Result<Self, Error> {
+        let base_point = std::array::from_fn(|at| if at == 0 { 9 } else { 0 });
+        let (public, own_secret) =
+            agree(&base_point).zip(agree(&nobodys())).ok_or(Error::BadKey)?;
+        let place =
+            Place::Device { agree: Arc::new(agree), own_secret: Zeroizing::new(own_secret) };
+        Ok(Self { place, public })
+    }
+
+    /// The private key, to store it under its owner's protection. A device gives none: then it is [`Self::own_secret`].
     pub fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
-        Zeroizing::new(self.private.to_bytes().to_vec())
+        Zeroizing::new(match &self.place {
+            Place::Memory(private) => private.to_bytes().to_vec(),
+            Place::Device { own_secret, .. } => own_secret.to_vec(),
+        })
     }
 
-    pub(crate) fn private(&self) -> &<Kem as hpke::Kem>::PrivateKey {
-        &self.private
+    /// The secret that this key has in common with another's public key.
+    pub fn agree(&self, other: &[u8]) -> Result<Zeroizing<[u8; 32]>, Error> {
+        let other: &[u8; 32] = other.try_into().map_err(|_| Error::BadKey)?;
+        let agreed = match &self.place {
+            Place::Device { agree, .. } => agree(other),
+            Place::Memory(_) => {
+                PrivateKey::from_private_key(&X25519, &self.to_bytes()).ok().and_then(|own| {
+                    let other = UnparsedPublicKey::new(&X25519, other);
+                    agreement::agree(&own, other, (), |secret| secret.try_into().map_err(drop)).ok()
+                })
+            }
+        };
+        // A point of small order gives zero, whatever the key is.
+        agreed.filter(|secret| *secret != [0; 32]).map(Zeroizing::new).ok_or(Error::BadKey)
+    }
+
+    /// What only the owner of this key can make, the same wherever the key lies.
+    pub fn own_secret(&self) -> Result<Zeroizing<[u8; 32]>, Error> {
+        self.agree(&nobodys())
+    }
+
+    pub(crate) fn private(&self) -> Option<&Private> {
+        match &self.place {
+            Place::Memory(private) => Some(private),
+            Place::Device { .. } => None,
+        }
     }
 
     /// The public key, to register it.
@@ -53,15 +106,6 @@ impl std::fmt::Debug for EncryptionKey {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_stored_key_is_the_same_key() {
-        let key = EncryptionKey::random();
-        let again = EncryptionKey::from_bytes(&key.to_bytes()).unwrap();
-        assert_eq!(again.public(), key.public());
-        assert_eq!(EncryptionKey::from_bytes(&[1; 31]).err(), Some(Error::BadKey));
-    }
+fn nobodys() -> [u8; 32] {
+    digest(&SHA256, NOBODYS_KEY).as_ref().try_into().expect("a SHA-256 has 32 bytes")
 }

@@ -6,9 +6,9 @@
 //! Whoever holds a data key makes the same seals and the same shares of it again ([`Seed`]): a lost share can be stored anew
 //! by any of them, and two clients that store shares at the same time store equal ones.
 
-mod beginning;
 pub mod custody;
 mod key;
+mod schedule;
 mod seed;
 pub mod shares;
 
@@ -17,8 +17,8 @@ use hpke::kdf::HkdfSha256;
 use hpke::{Deserializable, OpModeR, OpModeS, Serializable};
 use zeroize::Zeroizing;
 
-pub use beginning::{CARD_KEY_BYTES, open_beginning};
 pub use key::EncryptionKey;
+pub use schedule::{CARD_KEY_BYTES, open_beginning};
 pub use seed::Seed;
 
 use key::Kem;
@@ -89,8 +89,11 @@ pub fn open(
     own: &EncryptionKey,
     (info, aad): (&[u8], &[u8]),
 ) -> Result<Zeroizing<Vec<u8>>, Error> {
+    let Some(private) = own.private() else {
+        return schedule::open_whole((enc, ciphertext), own, (info, aad));
+    };
     let enc = <Kem as hpke::Kem>::EncappedKey::from_bytes(enc).map_err(|_| Error::NotAuthentic)?;
-    let (mode, private) = (OpModeR::Base, own.private());
+    let mode = OpModeR::Base;
     hpke::single_shot_open::<AesGcm256, HkdfSha256, Kem>(
         &mode, private, &enc, info, ciphertext, aad,
     )

@@ -59,6 +59,7 @@ mod sixteen;
 mod stories;
 mod suites;
 mod syncs;
+mod systems;
 mod threats;
 mod under_load;
 mod vaults;
@@ -124,6 +125,7 @@ pub(super) fn all() -> Vec<Check> {
         hosts::CHECKS,
         privacy::CHECKS,
         portal::CHECKS,
+        systems::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

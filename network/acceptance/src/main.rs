@@ -16,6 +16,7 @@ mod namespace;
 mod program;
 mod registered;
 mod run;
+mod script;
 mod status;
 mod suite;
 mod trial;

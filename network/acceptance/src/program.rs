@@ -127,6 +127,28 @@ impl Started {
         false
     }
 
+    /// What it has written to its standard output so far.
+    pub(super) fn out(&self) -> String {
+        self.out.text()
+    }
+
+    /// The same of its standard error.
+    pub(super) fn err(&self) -> String {
+        self.err.text()
+    }
+
+    /// Whether it has ended by itself.
+    pub(super) fn has_ended(&mut self) -> bool {
+        !matches!(self.child.try_wait(), Ok(None))
+    }
+
+    /// `kill -9`.
+    pub(super) async fn kill(mut self) -> Outcome<Said> {
+        // One that has ended cannot be killed, and is what was wanted.
+        let _ = self.child.start_kill();
+        self.end(Duration::from_secs(10)).await
+    }
+
     /// Waits for its end, at most for `patience`, and collects what it has said.
     pub(super) async fn end(mut self, patience: Duration) -> Outcome<Said> {
         let status = tokio::time::timeout(patience, self.child.wait()).await;

@@ -6,6 +6,8 @@ use carecord::error::{Failure, Outcome};
 use carecord::people;
 use carecord::session::{Session, from_sdk};
 use carecord::state::UserEntry;
+use carecord_ca::attributes::PATIENT;
+use carecord_ca::{KeyKind, Person as NewPerson};
 use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 
@@ -54,4 +56,19 @@ pub(super) async fn refused<T>(
         Err(error) => Err(from_sdk(&error)),
         Ok(_) => Err(Failure::new(Code::Short, format!("it was not refused with {code}"))),
     }
+}
+
+/// Gives `count` new patients of a hospital their certificates; they are named `PREFIX-0001` and so on.
+pub(super) fn enrol(
+    session: &Session,
+    (hospital, prefix): (&str, &str),
+    count: usize,
+) -> Outcome<Vec<UserEntry>> {
+    let person = |number| NewPerson {
+        name: format!("{prefix}-{number:04}"),
+        role: Some(PATIENT.to_owned()),
+        admin: false,
+        key: KeyKind::P256,
+    };
+    people::enrol_all(session.dir(), hospital, &Vec::from_iter((1..=count).map(person)))
 }

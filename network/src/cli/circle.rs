@@ -117,8 +117,7 @@ async fn begin(
 
 async fn enter(session: &Session, parent: &str, person: &str, with: &str) -> Outcome<String> {
     let (file, id) = (session.file(), Wallet::id_of(session, person)?);
-    let asking = people::registrar(
-        file,
+    let asking = file.registrar(
         file.organisations.iter().find(|it| it.role == "peer").map_or("", |it| &it.name),
     )?;
     let subject =

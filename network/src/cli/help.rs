@@ -5,7 +5,7 @@ use std::fmt::Write;
 use clap::Command;
 
 /// Every command that is shown, in the order in which a newcomer meets them.
-const GROUPS: [(&str, &[&str]); 4] = [
+const GROUPS: [(&str, &[&str]); 5] = [
     ("Start", &["demo", "network", "portal"]),
     (
         "Operate",
@@ -33,6 +33,7 @@ const GROUPS: [(&str, &[&str]); 4] = [
             "storage",
         ],
     ),
+    ("Hospitals' systems", &["sync", "fhir", "question"]),
 ];
 
 /// Gives `command` a help that lists its subcommands by group.

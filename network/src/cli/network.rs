@@ -5,6 +5,7 @@ mod check;
 mod down;
 mod init;
 mod join;
+mod sample;
 mod status;
 mod up;
 
@@ -21,6 +22,8 @@ pub(super) enum Network {
     Init(init::Init),
     /// Start a network, making it first if asked to, and deploy its chaincodes.
     Up(up::Up),
+    /// Start a small network with a plan and claims that wait, for the tests of an insurer's program.
+    Sample(sample::Sample),
     /// Stop a network or some of its nodes; their data stays.
     Down(down::Down),
     /// Which nodes run, how far their chains are, and whether they agree.
@@ -44,6 +47,7 @@ impl Network {
         match self {
             Self::Init(command) => command.run(output),
             Self::Up(command) => command.run(output).await,
+            Self::Sample(command) => command.run(output).await,
             Self::Down(command) => command.run(output),
             Self::Status(command) => command.run(output).await,
             Self::Draft(command) => command.run(output).await,

@@ -145,7 +145,7 @@ async fn refuse_registered(
     name: &str,
     id: &Id,
 ) -> Outcome<()> {
-    let registrar = super::registrar(session.file(), &session.file().reader("")?.organisation)?;
+    let registrar = session.file().registrar(&session.file().reader("")?.organisation)?;
     match session.person(registrar, &channel.name)?.subject(id).await {
         Ok(_) => Err(Failure::new(
             Code::Argument,
@@ -193,7 +193,7 @@ pub async fn enter_enrolled(session: &Session, channel: &str) -> Outcome<Vec<(Id
     let own = &session.file().reader("")?.organisation;
     let ca = ca_of(session.file(), own)?;
     let (client, at_ca) = (membership::client(ca)?, membership::registrar(ca)?);
-    let contract = super::contract(session, super::registrar(session.file(), own)?, channel)?;
+    let contract = super::contract(session, session.file().registrar(own)?, channel)?;
     let mut entered = Vec::new();
     for identity in client.identities(&at_ca).map_err(said)? {
         let attribute = |name: &str| {

@@ -80,11 +80,8 @@ impl Organisation for Issuer {
         self.runtime.block_on(async {
             let register = || people::register_organisations(session, channel, organisation);
             self.is_registered.get_or_try_init(register).await?;
-            let registrar = people::contract(
-                session,
-                people::registrar(session.file(), organisation)?,
-                channel,
-            )?;
+            let registrar =
+                people::contract(session, session.file().registrar(organisation)?, channel)?;
             people::once(|| register_person(&registrar, id, key, Role::Patient)).await?;
             // A key is only taken from somebody whom every endorser knows.
             chain::settle(session, channel).await

@@ -41,7 +41,12 @@ export async function mishaps(stage) {
   await patient.click("Records");
   await patient.click(SCRIPT);
   await patient.page.goBack();
-  await patient.sees("Search the titles");
+  await patient.fill({ search: "STOPPED 2026-02" });
+  await patient.sees("No title has these words.");
+  await patient.click("Search inside the records");
+  await patient.sees("order.json");
+  await patient.misses(SCRIPT);
+  await patient.shot("searched");
 
   await context.setOffline(true);
   const adding = add(patient, "Written in a tunnel");

@@ -2,8 +2,9 @@
 
 import { filled, h } from "./dom.js";
 import { choice, field, form, lines } from "./forms.js";
-import { link, row, rows, tag } from "./parts.js";
+import { faint, link, row, rows, tag } from "./parts.js";
 import { all, CONTENT_BYTES_MAX, utf8 } from "./sdk.js";
+import { inside, plain } from "./search.js";
 import { go } from "./shell.js";
 import { apart, day, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
@@ -57,22 +58,26 @@ export function recordRow(me, record) {
 /** @param {Session} me @param {Listed[]} chart @param {string} none */
 export function timeline(me, chart, none) {
   const [documents, found] = [chart.filter(isDocument), h("div", { class: "card" })];
-  const plain = (/** @type {string} */ text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
-  const show = (words = "") => {
-    const fitting = documents.filter(({ card }) =>
-      plain(`${card?.title} ${card?.source} ${said(ALL_KINDS, card?.kind)}`).includes(plain(words)),
-    );
+  const show = (/** @type {Listed[]} */ some, /** @type {string} */ otherwise, unread = 0) =>
     filled(
       found,
-      rows(fitting, (record) => recordRow(me, record), words ? t("No title has these words.") : none),
+      rows(some, (record) => recordRow(me, record), otherwise),
+      unread > 0 && faint(t("Not searched, as they are no text: {count}", { count: unread })),
     );
+  const input = (/** @type {Event} */ event) => {
+    const words = plain(/** @type {HTMLInputElement} */ (event.target).value.trim());
+    const fits = (/** @type {Listed} */ { card }) =>
+      plain(`${card?.title} ${card?.source} ${said(ALL_KINDS, card?.kind)}`).includes(words);
+    show(documents.filter(fits), words ? t("No title has these words.") : none);
   };
-  const input = (/** @type {Event} */ event) => show(/** @type {HTMLInputElement} */ (event.target).value.trim());
-  show();
-  return [
-    documents.length > 0 && field(t("Search the titles"), "search", { type: "search", required: false, input }),
-    found,
-  ];
+  const help = t("Searching inside opens each record, and the patient's trail says so.");
+  const search = field(t("Search the titles"), "search", { type: "search", input }, help);
+  const deeply = form([search], t("Search inside the records"), async (typed) => {
+    const { found, unread } = await inside(me, documents, typed.text("search"));
+    show(found, t("No record has these words."), unread);
+  });
+  show(documents, none);
+  return [documents.length > 0 && deeply, found];
 }
 
 /** @param {Session} me @param {string} patient */

@@ -19,19 +19,18 @@ const KINDS = [
 
 /** A passport is shown as its code, verified. @param {Bytes} bytes @param {string} title */
 export async function shownOf(bytes, title) {
-  const [text, plain] = [bytes.length > TEXT_BYTES_MAX ? "" : (textIn(bytes) ?? ""), contentOf(bytes, title)];
-  if (!/^\s*(HC1:|\{\s*"verifiableCredential")/.test(text)) return plain;
+  const text = bytes.length > TEXT_BYTES_MAX ? undefined : textIn(bytes);
+  if (!text || !/^\s*(HC1:|\{\s*"verifiableCredential")/.test(text)) return contentOf(bytes, text, title);
   const { passportOf } = await import("./passport.js");
-  return { shown: await passportOf(text), ending: plain.ending === "json" ? "smart-health-card" : "txt" };
+  return { shown: await passportOf(text), ending: jsonIn(text) ? "smart-health-card" : "txt" };
 }
 
-/** @param {Bytes} bytes @param {string} title @returns {{ shown: import("./dom.js").Child, ending: string }} */
-function contentOf(bytes, title) {
+/** @param {Bytes} bytes @param {string | undefined} text @param {string} title @returns {{ shown: import("./dom.js").Child, ending: string }} */
+function contentOf(bytes, text, title) {
   if (!bytes.length) return { ending: "txt", shown: faint(t("It is empty.")) };
   const kind = KINDS.find(({ begins }) => begins.test(hex(bytes.subarray(0, 12))));
   if (kind?.image) return { ...kind, shown: picture(new Blob([bytes], { type: kind.image }), title) };
-  const text = kind || bytes.length > TEXT_BYTES_MAX ? undefined : textIn(bytes);
-  if (text === undefined)
+  if (kind || text === undefined)
     return {
       ending: kind?.ending ?? "bin",
       shown: faint(t("This is no image and no Unicode text. Save it, and open it with another program.")),
@@ -51,7 +50,7 @@ function picture(image, alt) {
 }
 
 /** Of an older encoding the letters are not guessed: µ and ± must not turn into others. @param {Bytes} bytes */
-function textIn(bytes) {
+export function textIn(bytes) {
   const encoding = { fffe: "utf-16le", feff: "utf-16be" }[hex(bytes.subarray(0, 2))] ?? "utf-8";
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);

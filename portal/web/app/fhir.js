@@ -21,16 +21,31 @@ const KNOWN =
 
 /** @param {Json} resource */
 export function fhir(resource) {
-  const resources =
-    resource.resourceType === "Bundle" ? list(resource.entry).map((entry) => object(entry.resource)) : [resource];
   const source = JSON.stringify(resource, null, 2);
-  const parts = resources.flatMap((it) => [it, ...list(it.component).map((part) => ({ status: it.status, ...part }))]);
+  const parts = current(resource).flatMap((it) => [
+    it,
+    ...list(it.component).map((part) => ({ status: it.status, ...part })),
+  ]);
   return [
     rows(parts, resourceRow, t("It is empty.")),
     source.length > SOURCE_LETTERS_MAX
       ? faint(t("For all details, save it as a file."))
       : h("details", {}, h("summary", {}, t("All details, as programs read them")), h("pre", {}, source)),
   ];
+}
+
+/** A bundle's resources; of a history, the newest version of those that are not deleted. @param {Json} resource */
+export function current(resource) {
+  if (resource.resourceType !== "Bundle") return [resource];
+  if (resource.type !== "history") return list(resource.entry).map((entry) => object(entry.resource));
+  const named = (/** @type {Json} */ { resource, request }) =>
+    resource ? `${object(resource).resourceType}/${object(resource).id}` : text(object(request).url);
+  const newest = new Map(
+    list(resource.entry)
+      .map((entry) => /** @type {const} */ ([named(entry), entry]))
+      .reverse(),
+  );
+  return [...newest.values()].flatMap((entry) => (entry.resource ? [object(entry.resource)] : []));
 }
 
 /** @param {Json} it */

@@ -32,7 +32,7 @@ export const KINDS = {
 };
 
 /** Those that nobody chooses, too. @type {Words} */
-export const ALL_KINDS = { ...KINDS, passport: t("Passport") };
+export const ALL_KINDS = { ...KINDS, passport: t("Passport"), visit: t("Visit"), patient: t("Personal details") };
 
 /** @type {Words} */
 export const PURPOSES = {

@@ -17,8 +17,6 @@ use crate::session::{Session, from_sdk, retry};
 use crate::state::{ChannelEntry, NetworkFile, UserEntry};
 use crate::wallet::known_id;
 
-const REGISTRAR: &str = "hospital-admin";
-
 impl NetworkFile {
     /// The circles of `parent` in which `organisation` is.
     pub fn circles<'a>(
@@ -84,9 +82,13 @@ impl Session {
     ) -> Outcome<()> {
         let home = self.file().name_of(subject.msp.as_str())?;
         let is_home = |user: &&UserEntry| user.organisation == home;
-        let mut local = self.file().users.iter().filter(is_home);
-        let own = local.clone().find(|user| known_id(user).as_ref() == Some(&subject.id));
-        let registrar = local.find(|user| user.role.as_deref() == Some(REGISTRAR));
+        let own = self
+            .file()
+            .users
+            .iter()
+            .filter(is_home)
+            .find(|user| known_id(user).as_ref() == Some(&subject.id));
+        let registrar = self.file().registrar(home).ok();
         let asking = registrar.or(own).unwrap_or(by);
         let known = known_here(&self.person(asking, circle)?, asking, &subject.id).await?;
         if known.is_none() {

@@ -235,6 +235,20 @@ codes! {
     NoEntry = "CR-AUD-002", NotFound;
     /// Peers of fewer than two organisations sign what a proof says.
     FewWitnesses = "CR-AUD-003", Failed;
+    /// A hospital's FHIR server does not answer, or not in time.
+    EhrUnreachable = "CR-EHR-001", Unreachable;
+    /// It answers what is not FHIR, or pages without end.
+    EhrAnswer = "CR-EHR-002", Failed;
+    /// It does not let the caller in.
+    EhrLogin = "CR-EHR-003", Denied;
+    /// A synchronisation of this name runs already, or is of another source.
+    SyncTaken = "CR-EHR-004", Conflict;
+    /// Some patients could not be synchronised or counted.
+    PatientsWait = "CR-EHR-005", Failed;
+    /// The FHIR facade refuses a request.
+    FhirRequest = "CR-FHR-001", Usage;
+    /// A question waits for hospitals.
+    Unanswered = "CR-QST-001", Timeout;
     /// A portal does not serve the pages of this program.
     PortalFiles = "CR-POR-008", Failed;
     /// The vault did not take or hand out a record or a key wrap.

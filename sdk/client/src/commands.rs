@@ -1,6 +1,6 @@
 //! The commands of patients, clinicians, insurers, researchers and auditors: one group per file.
 
-mod acting;
+pub(crate) mod acting;
 pub mod audit;
 mod circling;
 pub mod claim;

@@ -51,6 +51,7 @@ struct Said {
     place: Option<String>,
     hint: Option<String>,
     tx_id: Option<String>,
+    pointer: Option<String>,
 }
 
 /// The result of a command and of everything below it in this crate.
@@ -71,7 +72,15 @@ impl Failure {
 
     fn said(code: Cow<'static, str>, exit: Exit, cause: impl fmt::Display) -> Self {
         let cause = cause.to_string();
-        Self(Box::new(Said { code, exit, cause, place: None, hint: None, tx_id: None }))
+        Self(Box::new(Said {
+            code,
+            exit,
+            cause,
+            place: None,
+            hint: None,
+            tx_id: None,
+            pointer: None,
+        }))
     }
 
     /// Says where: a file, `file:line`, an address or a node's name.
@@ -92,6 +101,13 @@ impl Failure {
     #[must_use]
     pub fn tx(mut self, tx_id: impl fmt::Display) -> Self {
         self.0.tx_id = Some(tx_id.to_string());
+        self
+    }
+
+    /// Says where in the input, for programs.
+    #[must_use]
+    pub(crate) fn pointing_at(mut self, pointer: Option<&str>) -> Self {
+        self.0.pointer = pointer.map(str::to_owned);
         self
     }
 
@@ -169,6 +185,24 @@ impl Failure {
         &self.0.code
     }
 
+    /// Where in the input a contract found the fault, as a JSON pointer.
+    pub fn pointer(&self) -> Option<&str> {
+        self.0.pointer.as_deref()
+    }
+
+    /// What to do.
+    pub fn what_to_do(&self) -> String {
+        self.0
+            .hint
+            .clone()
+            .unwrap_or_else(|| format!("`carecord explain {}` says what to do", self.0.code))
+    }
+
+    /// The transaction that it tells of.
+    pub fn tx_id(&self) -> Option<&str> {
+        self.0.tx_id.as_deref()
+    }
+
     /// Whether a contract refused it for this reason.
     pub fn is(&self, refusal: &ErrorCode) -> bool {
         self.0.code == refusal.id
@@ -193,6 +227,11 @@ impl Failure {
     /// What went wrong, without code, place and hint.
     pub fn cause(&self) -> &str {
         &self.0.cause
+    }
+
+    /// Where, and what went wrong there.
+    pub fn placed_cause(&self) -> String {
+        self.0.place.iter().fold(self.0.cause.clone(), |cause, place| format!("{place}: {cause}"))
     }
 
     /// The exit code this failure ends the process with.
@@ -224,18 +263,11 @@ impl Failure {
 /// One line with what and where; a second with what to do, which the code's page says if nothing shorter does.
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{PREFIX}{}: ", self.0.code)?;
-        if let Some(place) = &self.0.place {
-            write!(f, "{place}: ")?;
-        }
-        f.write_str(&self.0.cause)?;
+        write!(f, "{PREFIX}{}: {}", self.0.code, self.placed_cause())?;
         if let Some(tx_id) = &self.0.tx_id {
             write!(f, " (transaction {tx_id})")?;
         }
-        match &self.0.hint {
-            Some(hint) => write!(f, "\n{HINT}{hint}"),
-            None => write!(f, "\n{HINT}`carecord explain {}` says what to do", self.0.code),
-        }
+        write!(f, "\n{HINT}{}", self.what_to_do())
     }
 }
 

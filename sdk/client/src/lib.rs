@@ -4,6 +4,8 @@
 //! DIR ─▶ state (network.json) ─▶ session (connections) ─▶ wallet (keys) ─▶ Person ─▶ commands ─▶ output, error
 //! ```
 //!
+//! An insurer's program begins with [`insurer::connect`].
+//!
 //! Place in the flow: on top of the SDK. It speaks to nodes over the wire only, and links none of them.
 
 pub mod chain;
@@ -13,6 +15,7 @@ pub mod codes;
 pub mod commands;
 pub mod contacts;
 pub mod error;
+pub mod insurer;
 pub mod output;
 pub mod session;
 pub mod state;

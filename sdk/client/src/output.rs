@@ -28,6 +28,7 @@ pub enum Format {
 pub struct Output {
     format: Format,
     quiet: bool,
+    silent: bool,
 }
 
 /// A step of work that is going on.
@@ -43,7 +44,12 @@ pub struct Step {
 impl Output {
     /// Shows results as `format`; `quiet` leaves progress out.
     pub fn new(format: Format, quiet: bool) -> Self {
-        Self { format, quiet }
+        Self { format, quiet, silent: false }
+    }
+
+    /// Shows neither results nor progress: for a command that is a part of something else.
+    pub fn silent() -> Self {
+        Self { silent: true, ..Self::new(Format::Json, true) }
     }
 
     /// Whether results are JSON.
@@ -53,6 +59,9 @@ impl Output {
 
     /// Prints a result: as JSON, or what `table` makes for people.
     pub fn result<T: Serialize>(self, value: &T, table: impl FnOnce() -> String) {
+        if self.silent {
+            return;
+        }
         let text = match self.format {
             Format::Json => serde_json::to_string_pretty(value)
                 .expect("results are plain data and always have a JSON form"),

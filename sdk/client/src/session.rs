@@ -16,6 +16,7 @@ use carecord_comm::tls::TlsIdentity;
 use carecord_comm::{ClientTls, Endpoint, dial};
 use carecord_msp::{Signer, SigningIdentity};
 use carecord_sdk::Gateway;
+use carecord_sdk::wrap::EncryptionKey;
 use tonic::transport::Channel;
 
 use crate::codes::Code;
@@ -39,6 +40,14 @@ pub struct Session {
     connections: Mutex<BTreeMap<(String, PathBuf), Channel>>,
     /// By organisation.
     carriers: Mutex<BTreeMap<String, Vec<UserEntry>>>,
+    pub(crate) held: Option<Held>,
+}
+
+/// A user whose keys are in no file.
+pub(crate) struct Held {
+    pub(crate) user: UserEntry,
+    pub(crate) signer: Arc<dyn Signer>,
+    pub(crate) encryption: EncryptionKey,
 }
 
 // === impl Session ===
@@ -53,7 +62,7 @@ impl Session {
 
     /// The folder `dir` as if it held `file`.
     pub fn of(dir: NetworkDir, file: NetworkFile) -> Self {
-        Self { dir, file, connections: Mutex::default(), carriers: Mutex::default() }
+        Self { dir, file, connections: Mutex::default(), carriers: Mutex::default(), held: None }
     }
 
     /// Its folder.
@@ -93,8 +102,15 @@ impl Session {
         self.connect(node, &carriers[spread % CARRIERS_MAX])
     }
 
+    pub(crate) fn held(&self, user: &UserEntry) -> Option<&Held> {
+        self.held.as_ref().filter(|held| held.user == *user)
+    }
+
     /// The keys of `user`.
     pub fn signer(&self, user: &UserEntry) -> Outcome<Arc<dyn Signer>> {
+        if let Some(held) = self.held(user) {
+            return Ok(Arc::clone(&held.signer));
+        }
         let certificate = read_credential(&user.certificate_file)?;
         let key = read_credential(&user.key_file)?;
         let identity =

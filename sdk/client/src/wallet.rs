@@ -34,6 +34,8 @@ const FORMER_FILE: &str = "encryption.former";
 
 /// What the studies' names for patients come from, and by how many days their dates are moved.
 const STUDIES_FILE: &str = "studies.secret";
+/// See [`Wallet::sync_secret`].
+const SYNC_FILE: &str = "sync.secret";
 /// What an insurer's decisions can be found again with, see [`DecisionKey`].
 const DECISIONS_FILE: &str = "decisions.key";
 /// The role whose wallet has it.
@@ -120,22 +122,21 @@ impl Wallet {
 
     /// The secret by which `user` de-identifies what they give of `patient` to studies: the same each time.
     pub fn study_secret(user: &UserEntry, patient: &Id) -> Outcome<Secret> {
-        let path = folder(user).join(STUDIES_FILE);
-        let bytes = kept(&path, || {
-            let mut bytes = vec![0; 32];
-            getrandom::fill(&mut bytes).map_err(|error| Failure::new(Code::File, error))?;
-            Ok(bytes)
-        })?;
-        let bytes = <[u8; 32]>::try_from(bytes);
-        let unusable = |_| Failure::new(Code::File, "not 32 bytes").at(path.display());
-        Ok(Secret::new(bytes.map_err(unusable)?).of_patient(patient))
+        Ok(Secret::new(secret(&folder(user).join(STUDIES_FILE))?).of_patient(patient))
+    }
+
+    /// What the ids of the records come from that `user` writes out of other systems.
+    pub fn sync_secret(user: &UserEntry) -> Outcome<[u8; 32]> {
+        secret(&folder(user).join(SYNC_FILE))
     }
 
     /// The key behind an insurer's decisions: the first encryption key's, for good.
     pub fn decisions(user: &UserEntry) -> Outcome<DecisionKey> {
-        let encryption = key_in(&folder(user).join(ENCRYPTION_FILE))?;
-        let path = folder(user).join(DECISIONS_FILE);
-        let bytes = kept(&path, || Ok(DecisionKey::of(&encryption).as_bytes().to_vec()))?;
+        let (path, first) = (folder(user).join(DECISIONS_FILE), folder(user).join(ENCRYPTION_FILE));
+        let encryption = if path.exists() { None } else { Some(key_in(&first)?) };
+        let bytes = kept(&path, || {
+            Ok(encryption.map(|it| DecisionKey::of(&it).as_bytes().to_vec()).unwrap_or_default())
+        })?;
         DecisionKey::new(&bytes).ok_or_else(|| {
             Failure::new(Code::Certificate, "this key has not 32 bytes")
                 .at(path.display())
@@ -198,13 +199,32 @@ impl Session {
 
     /// The same with another gateway as their home's.
     pub fn person_through(&self, user: &UserEntry, home: &Network) -> Outcome<Person> {
-        let wallet = Wallet::open(user)?;
+        let wallet = self.wallet(user)?;
         let peers = self.peers(user, home.name())?;
         let person = Person::new(wallet.id, home, wallet.encryption, peers);
         Ok(match wallet.former {
             Some(former) => person.with_former(former),
             None => person,
         })
+    }
+
+    /// The keys under which an insurer's clerk decides, the one for new decisions first: that of their wallet, if it has a key.
+    pub(crate) fn decision_keys(&self, user: &UserEntry) -> Outcome<Vec<DecisionKey>> {
+        let wallet = self.wallet(user)?;
+        let has_file =
+            [DECISIONS_FILE, ENCRYPTION_FILE].iter().any(|name| folder(user).join(name).exists());
+        let agreed =
+            wallet.keys().map(|key| DecisionKey::agreed(key).map_err(|error| from_sdk(&error)));
+        has_file.then(|| Wallet::decisions(user)).into_iter().chain(agreed).collect()
+    }
+
+    fn wallet(&self, user: &UserEntry) -> Outcome<Wallet> {
+        match self.held(user).zip(known_id(user)) {
+            Some((held, id)) => {
+                Ok(Wallet { id, encryption: held.encryption.clone(), former: None })
+            }
+            None => Wallet::open(user),
+        }
     }
 
     /// `user`'s connections to one peer of each member of `channel`, by MSP id.
@@ -264,6 +284,16 @@ fn kept(path: &Path, make: impl FnOnce() -> Outcome<Vec<u8>>) -> Outcome<Vec<u8>
     let bytes = make()?;
     replace_secret(path, &bytes)?;
     Ok(bytes)
+}
+
+/// 32 random bytes, the same each time.
+fn secret(path: &Path) -> Outcome<[u8; 32]> {
+    let bytes = kept(path, || {
+        let mut bytes = vec![0; 32];
+        getrandom::fill(&mut bytes).map_err(|error| Failure::new(Code::File, error))?;
+        Ok(bytes)
+    })?;
+    bytes.try_into().map_err(|_| Failure::new(Code::File, "not 32 bytes").at(path.display()))
 }
 
 fn key_in(path: &Path) -> Outcome<EncryptionKey> {

@@ -1,17 +1,20 @@
 // From the metadata of the health contracts to the two files that make their calls.
 
+import { python } from "./python.js";
+
 /**
  * @typedef {object} Schema
  * @property {string} [title]
- * @property {string} [type]
- * @property {string[]} [enum]
+ * @property {string} [description]
+ * @property {string | string[]} [type]
+ * @property {(string | null)[]} [enum]
  * @property {Schema[]} [oneOf]
  * @property {Schema} [items]
  * @property {Record<string, Schema>} [properties]
  * @property {string[]} [required]
  */
-/** @typedef {{ name: string, description: string, tag: string[], parameters: { name: string, schema: Schema }[], returns: Schema | null, "x-roles": string[], "x-transient": string[] }} Declared */
-/** @typedef {{ contracts: Record<string, { transactions: Declared[] }> }} Metadata */
+/** @typedef {{ name: string, description: string, tag: string[], parameters: { name: string, schema: Schema, required: boolean }[], returns: Schema | null, "x-roles": string[], "x-transient": string[] }} Declared */
+/** @typedef {{ contracts: Record<string, { transactions: Declared[] }>, components: { schemas: Record<string, Schema> } }} Metadata */
 
 const HEAD = "// Written by scripts/generate.js from the contracts' metadata.\n";
 /** A list of more words than this gets a name of its own. */
@@ -21,6 +24,7 @@ const WORDS_IN_PLACE = 3;
 export const generated = (metadata) => ({
   "src/health/functions.js": functions(metadata),
   "src/health/model.d.ts": new Model(metadata).text(),
+  "../python/carecord/model.py": python(metadata),
 });
 
 /** @param {Metadata} metadata */
@@ -40,7 +44,7 @@ class Model {
 
   /** @param {Metadata} metadata */
   constructor({ contracts }) {
-    // Who declares a title first keeps it; the others put their contract's name before it.
+    // Who has a list of words first names it; the others put their contract's name before it.
     const first = ["records", "consent", "audit"];
     this.#contracts = [...new Set([...first, ...Object.keys(contracts)])].map((name) => ({ name, ...contracts[name] }));
   }
@@ -59,21 +63,25 @@ class Model {
 
   /** @param {Declared} call */
   #call(call) {
-    const parameters = call.parameters.map(({ name, schema }) => `${name}: ${this.#type(schema, name)}`);
+    const parameters = call.parameters.map(
+      (it) => `${it.name}${it.required ? "" : "?"}: ${this.#type(it.schema, it.name)}`,
+    );
     if (call["x-transient"].length) parameters.push("options: Options");
     const roles = call["x-roles"].join(", ") || "any member";
-    const answer = call.returns ? this.#type(call.returns, call.name) : "void";
+    const orNull = call.returns?.type?.includes("null") ? " | null" : "";
+    const answer = call.returns ? this.#type(call.returns, call.name) + orNull : "void";
     const name = call.name[0].toLowerCase() + call.name.slice(1);
     return `    /** ${capital(call.description)}. For ${roles}. */\n    ${name}(${parameters.join(", ")}): Promise<${answer}>;\n`;
   }
 
   /** @param {Schema} schema @param {string} place what it is called where it stands @returns {string} */
   #type(schema, place) {
-    const { title, type, oneOf, items, properties, required } = schema;
+    const { title, items, properties, required } = schema;
+    const [[type], oneOf] = [[schema.type].flat(), schema.oneOf?.filter((it) => it.type !== "null")];
     if (oneOf) return this.#named(place, oneOf.map((it) => this.#type(it, place)).join(" | "));
     if (schema.enum) {
-      const words = schema.enum.map((word) => JSON.stringify(word)).join(" | ");
-      return schema.enum.length > WORDS_IN_PLACE ? this.#named(place, words) : `(${words})`;
+      const words = schema.enum.filter(Boolean).map((word) => JSON.stringify(word));
+      return words.length > WORDS_IN_PLACE ? this.#named(place, words.join(" | ")) : `(${words.join(" | ")})`;
     }
     if (items) return `${this.#type(items, place.replace(/ies$/, "y").replace(/s$/, ""))}[]`;
     if (!properties) return type === "integer" ? "number" : type === "object" ? "object" : (type ?? "unknown");

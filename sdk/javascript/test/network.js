@@ -1,18 +1,36 @@
 // A demonstration network for tests, made by the program that CARECORD_BIN names.
 
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { connect, encryptionKey, makeWords, secretsOf, signingKey } from "../src/index.js";
 
+/** The program at a network's folder. */
+export function commands(dir, cwd = dir) {
+  const program = process.env.CARECORD_BIN ?? "carecord";
+  const options = { cwd, maxBuffer: 1 << 28 };
+  options.env = { ...process.env, CARECORD_DIR: dir, CARECORD_OUTPUT: "json", CARECORD_QUIET: "true" };
+  const text = async (...args) => (await promisify(execFile)(program, args, options)).stdout;
+  /** One that goes on: `next()` is what it says next, and `kill()` ends it at once. */
+  const start = (...args) => {
+    const child = spawn(program, args, { ...options, stdio: ["ignore", "pipe", "inherit"] });
+    const [lines, ended] = [createInterface(child.stdout)[Symbol.asyncIterator](), once(child, "exit")];
+    const next = async (said = "") => {
+      const { value, done } = await lines.next();
+      if (done) throw new Error(`carecord ${args[0]} has ended`);
+      return value === "}" ? JSON.parse(`${said}}`) : next(said + value);
+    };
+    return { next, kill: () => Promise.all([child.kill("SIGKILL"), ended]) };
+  };
+  return { dir, text, run: async (...args) => JSON.parse(await text(...args)), start };
+}
+
 export async function network(...people) {
   const root = mkdtempSync(`${tmpdir()}/carecord-js-`);
-  const dir = `${root}/net`;
-  const env = { ...process.env, CARECORD_DIR: dir, CARECORD_OUTPUT: "json", CARECORD_QUIET: "true" };
-  const text = async (...args) =>
-    (await promisify(execFile)(process.env.CARECORD_BIN ?? "carecord", args, { env, cwd: root })).stdout;
-  const run = async (...args) => JSON.parse(await text(...args));
+  const { dir, text, run, start } = commands(`${root}/net`, root);
   const { portals } = await run("network", "up", "--demo", "--detach");
   const down = async () => {
     await run("network", "down");
@@ -28,7 +46,7 @@ export async function network(...people) {
     writeFileSync(`${root}/${name}`, content);
     return name;
   };
-  return { root, dir, url: portals[0], run, text, file, down };
+  return { root, dir, url: portals[0], run, text, start, file, down };
 }
 
 export const codeFor = async (url, phone) =>

@@ -57,6 +57,11 @@ impl Card {
         &self.title
     }
 
+    /// What sort of record it is.
+    pub fn kind(&self) -> Option<&str> {
+        self.kind.as_deref()
+    }
+
     /// The same, with what `before` says where this one is silent.
     pub fn over(self, before: Self) -> Self {
         let Self { title, kind, date, source } = self;

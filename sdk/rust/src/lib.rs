@@ -23,6 +23,7 @@ mod lines;
 mod network;
 pub mod proof;
 mod proposal;
+pub mod questions;
 mod refusal;
 pub mod seal;
 mod span;

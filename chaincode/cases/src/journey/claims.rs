@@ -152,7 +152,9 @@ fn flags(play: &mut Play<'_>) -> Result<(), String> {
     play.by("insurer")
         .colleagues(&["insurer", "practitioner"])
         .own()
-        .call("claims:Statement", |_| args!["", "10"])?;
+        .call("claims:Statement", |_| {
+            args!["", "10", json!({"states": ["submitted"], "from": 0})]
+        })?;
     Ok(())
 }
 
@@ -194,6 +196,7 @@ fn decide(play: &mut Play<'_>) -> Result<(), String> {
         .call("claims:Remit", |c| {
             args![json!({"id": c.new_id("remittance"), "claims": [c.id("claim")]})]
         })?;
+    play.by("insurer").org().call("claims:Remittance", |c| args![c.id("remittance")])?;
     play.by("practitioner").org().call("claims:Appeal", |c| {
         args![json!({"claim": c.id("claim"), "grounds": c.commitment()})]
     })?;

@@ -76,6 +76,11 @@ fn write(play: &mut Play<'_>) -> Result<(), String> {
         .own()
         .call("records:GrantWrite", |c| args![c.new_id("write grant"), c.org("specialist")])?;
     play.by("patient").own().call("governance:Permissions", |_| args!["", "10"])?;
+    play.by("specialist").org().own().call("records:ListWritable", |_| args!["", "10"])?;
+    play.by("specialist")
+        .org()
+        .free(&["record"])
+        .call("records:Written", |c| args![c.id("patient"), json!([c.id("record")])])?;
     play.by("patient").call("records:RevokeWrite", |c| args![c.org("specialist")])?;
     Ok(())
 }

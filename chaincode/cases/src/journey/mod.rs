@@ -12,6 +12,7 @@ mod links;
 mod passport;
 mod payments;
 mod people;
+mod questions;
 mod records;
 mod research;
 mod storage;
@@ -40,6 +41,7 @@ const PARTS: &[Part] = &[
     token::spend,
     channels::visits,
     research::join,
+    questions::ask,
     telemetry::measure,
     appointments::arrange,
     visits::take_place,

@@ -48,7 +48,7 @@ json_object! {
         pub id: Id,
         /// When it begins, seconds since 1970.
         pub start: i64,
-        /// When it ends.
+        /// When it ends, seconds since 1970.
         pub end: i64,
         /// How one meets.
         pub mode: Mode,
@@ -184,7 +184,7 @@ json_object! {
         pub practitioner: Id,
         /// When the slot begins, seconds since 1970.
         pub start: i64,
-        /// When it ends.
+        /// When it ends, seconds since 1970.
         pub end: i64,
         /// Price of a minute when the match was made, minor units.
         pub rate: u64,
@@ -196,17 +196,17 @@ json_object! {
         pub pick: Option<Pick>,
         /// Its state.
         pub status: MatchStatus,
-        /// When it was made.
+        /// When it was made, seconds since 1970.
         pub made: i64,
-        /// When the practitioner accepted.
+        /// When the practitioner accepted, seconds since 1970.
         pub accepted: Option<i64>,
         /// The channel out of which it is paid, once the patient has confirmed with a deposit.
         pub channel: Option<ChannelId>,
-        /// When the patient checked in.
+        /// When the patient checked in, seconds since 1970.
         pub arrived: Option<i64>,
-        /// When the visit began.
+        /// When the visit began, seconds since 1970.
         pub started: Option<i64>,
-        /// When the visit ended.
+        /// When the visit ended, seconds since 1970.
         pub stopped: Option<i64>,
     }
 }

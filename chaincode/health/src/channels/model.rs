@@ -74,7 +74,7 @@ json_object! {
         pub deposit_payee: Amount,
         /// Hundredths of a percent of a cheating closer's balance that go to the other side; 10,000 if absent.
         pub penalty_bps: Option<u32>,
-        /// How long a close waits for objections; two hours if absent.
+        /// How long a close waits for objections, in seconds; two hours if absent.
         pub window_seconds: Option<i64>,
         /// How many blocks it waits besides; see [`super::WINDOW_BLOCKS_MIN`].
         pub window_blocks: Option<u32>,
@@ -158,7 +158,7 @@ json_object! {
         pub funding: u64,
         /// The division that holds without signatures.
         pub base: State,
-        /// See [`NewChannel::penalty_bps`].
+        /// See [`NewChannel::penalty_bps`], in basis points.
         pub penalty_bps: u32,
         /// See [`NewChannel::window_seconds`].
         pub window_seconds: i64,

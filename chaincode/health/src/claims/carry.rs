@@ -29,7 +29,7 @@ json_object! {
         pub year: i64,
         /// Towards the deductible, minor units.
         pub deductible: u64,
-        /// Out of their own pocket.
+        /// Out of their own pocket, in minor units.
         pub out_of_pocket: u64,
     }
 }

@@ -14,7 +14,7 @@ json_object! {
     pub struct Instalment {
         /// When it is due, seconds since 1970.
         pub due: i64,
-        /// How much, without a fee for being late.
+        /// How much, without a fee for being late, in minor units.
         pub amount: u64,
         /// Whether it was paid after the days of grace, or is still unpaid then.
         pub late: bool,

@@ -34,13 +34,18 @@ use events::*;
 pub use carry::{CARRIED_MAX, Carried, Carry};
 pub use decide::{ADJUDICATE_TRANSIENT, facts};
 pub use decisions::{DecidedYear, PAST_MAX, PastDecision};
+pub(crate) use instalments::INSTALMENTS_MAX;
+pub use lists::ClaimFilter;
 pub use model::{Authorisation, Claim, Encounter, Enrolment, Plan, Sums};
+pub(crate) use opening::OPENING_BYTES_MAX;
+pub(crate) use outcome::{CODES_MAX, DIAGNOSES_MAX, LINES_MAX, UNITS_MAX};
 pub use payplan::{DAYS_MAX, NewPaymentPlan, Payment, PaymentPlan};
 pub use plans::{Eligibility, NETWORK_MAX, NewAuthorisation, NewEnrolment, NewPlan};
 pub(crate) use record::Claimed;
 pub use record::record_tag;
 pub use remit::{CLAIMS_MAX, NewRemittance, Remittance};
 pub use submit::{APPEAL_SECONDS_MAX, AUTHORISATIONS_MAX, NewAppeal, NewClaim};
+pub(crate) use terms::{AMOUNT_MAX, EXCLUDED_MAX, SERVICES_MAX};
 
 const INSURER: &[&str] = &["insurer"];
 const PROVIDER: &[&str] = &["practitioner"];
@@ -93,7 +98,7 @@ fn planning(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "DecidePriorAuth",
-                "authorises a service until a day, or does not",
+                "authorises a service until a day, in days since 1970, or does not",
                 &["authorisationId", "decision", "until"],
                 plans::decide_prior_auth,
             )
@@ -309,6 +314,16 @@ fn owing(contract: Contract) -> Contract {
 fn reading(contract: Contract) -> Contract {
     contract
         .function(
+            Function::evaluate(
+                "Remittance",
+                "answers a payment to its insurer, and to who was paid",
+                &["remittanceId"],
+                remit::get,
+            )
+            .roles(SIDES)
+            .errors(&[PERSON, ABSENT]),
+        )
+        .function(
             Function::evaluate("Get", "answers a claim to its parties", &["claimId"], lists::get)
                 .roles(PARTIES)
                 .errors(&[PERSON, ABSENT]),
@@ -317,7 +332,7 @@ fn reading(contract: Contract) -> Contract {
             Function::evaluate(
                 "Statement",
                 "lists the claims of the calling patient, insurer or hospital",
-                &["after", "limit"],
+                &["after", "limit", "filter"],
                 lists::statement,
             )
             .roles(PARTIES)

@@ -43,7 +43,7 @@ json_object! {
         pub secret: Commitment,
         /// The first day that is covered, days since 1970.
         pub from: i64,
-        /// The last day that is covered.
+        /// The last day that is covered, days since 1970.
         pub until: i64,
         /// When it was made, seconds since 1970.
         pub registered: i64,
@@ -65,7 +65,7 @@ json_object! {
         pub facts: Commitment,
         /// When the practitioner signed, seconds since 1970.
         pub signed: i64,
-        /// When the patient confirmed; absent until then.
+        /// When the patient confirmed, seconds since 1970; absent until then.
         pub confirmed: Option<i64>,
     }
 }

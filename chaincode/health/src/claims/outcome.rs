@@ -56,7 +56,7 @@ json_object! {
         pub salt: Id,
         /// The first day of service, days since 1970.
         pub from: i64,
-        /// The last day of service, in the same benefit year.
+        /// The last day of service, in the same benefit year, days since 1970.
         pub until: i64,
         /// In the order in which they are adjudicated.
         pub lines: Vec<Line>,
@@ -70,9 +70,9 @@ json_object! {
     pub struct Accumulators {
         /// Makes the commitment unguessable.
         pub salt: Id,
-        /// Towards the deductible.
+        /// Towards the deductible, in minor units.
         pub deductible: u64,
-        /// Towards the out-of-pocket maximum; the deductible is part of it.
+        /// Towards the out-of-pocket maximum, in minor units; the deductible is part of it.
         pub out_of_pocket: u64,
     }
 }
@@ -80,23 +80,23 @@ json_object! {
 json_object! {
     /// Who pays what of a line, in minor units: `insurer + patient + writeOff = submitted`.
     pub struct LineOutcome {
-        /// What the provider asked for.
+        /// What the provider asked for, in minor units.
         pub submitted: u64,
-        /// What the plan recognises.
+        /// What the plan recognises, in minor units.
         pub allowed: u64,
-        /// The patient's fixed part of the allowed amount.
+        /// The patient's fixed part of the allowed amount, in minor units.
         pub copay: u64,
-        /// The patient's part that counts towards the deductible.
+        /// The patient's part that counts towards the deductible, in minor units.
         pub deductible: u64,
-        /// The patient's share of the rest of the allowed amount.
+        /// The patient's share of the rest of the allowed amount, in minor units.
         pub coinsurance: u64,
-        /// What the patient pays outside the plan.
+        /// What the patient pays outside the plan, in minor units.
         pub uncovered: u64,
-        /// All that the patient pays: the four before it.
+        /// All that the patient pays: the four before it, in minor units.
         pub patient: u64,
-        /// What the insurer pays.
+        /// What the insurer pays, in minor units.
         pub insurer: u64,
-        /// What the provider may ask of nobody.
+        /// What the provider may ask of nobody, in minor units.
         pub write_off: u64,
         /// Why, in the order of the rules.
         pub reasons: Vec<Reason>,
@@ -106,13 +106,13 @@ json_object! {
 json_object! {
     /// The sums over a claim's lines.
     pub struct Totals {
-        /// What the provider asked for.
+        /// What the provider asked for, in minor units.
         pub submitted: u64,
-        /// What the insurer pays.
+        /// What the insurer pays, in minor units.
         pub insurer: u64,
-        /// What the patient pays.
+        /// What the patient pays, in minor units.
         pub patient: u64,
-        /// What the provider may ask of nobody.
+        /// What the provider may ask of nobody, in minor units.
         pub write_off: u64,
     }
 }
@@ -130,9 +130,9 @@ json_object! {
         pub lines: Vec<LineOutcome>,
         /// Their sums.
         pub totals: Totals,
-        /// What the claim added to the member's deductible.
+        /// What the claim added to the member's deductible, in minor units.
         pub deductible: u64,
-        /// What the claim added to the member's out-of-pocket amount.
+        /// What the claim added to the member's out-of-pocket amount, in minor units.
         pub out_of_pocket: u64,
     }
 }

@@ -41,11 +41,11 @@ json_object! {
         pub claims: Vec<Id>,
         /// In which currency.
         pub currency: Currency,
-        /// What is owed.
+        /// What is owed, in minor units.
         pub principal: u64,
-        /// What the plan costs beside it.
+        /// What the plan costs beside it, in minor units.
         pub fee: u64,
-        /// What each late instalment costs beside its amount.
+        /// What each late instalment costs beside its amount, in minor units.
         pub late_fee: u64,
         /// How many days after its day an instalment is not late yet, at least 1.
         pub grace_days: u32,
@@ -81,7 +81,7 @@ json_object! {
         pub plan: Id,
         /// Which instalment, from 1.
         pub number: u32,
-        /// How much is paid, the late fee included.
+        /// How much is paid, the late fee included, in minor units.
         pub amount: u64,
         /// The receipt, for money outside the ledger.
         pub receipt: Option<Id>,

@@ -48,7 +48,7 @@ json_object! {
         pub secret: Commitment,
         /// The first day that is covered, days since 1970.
         pub from: i64,
-        /// The last day that is covered.
+        /// The last day that is covered, days since 1970.
         pub until: i64,
     }
 }

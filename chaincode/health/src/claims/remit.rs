@@ -114,6 +114,14 @@ pub(super) fn remit(
     Ok(remittance)
 }
 
+/// `Remittance(remittanceId)`.
+pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Remittance, ContractError> {
+    let caller = person::caller(context)?;
+    let found: Option<Remittance> = context.get(&keys::remittance(&id))?;
+    let found = found.filter(|it| it.insurer == caller.msp || it.practitioner == caller.id);
+    found.ok_or_else(|| error::ABSENT.because("no such remittance of the caller"))
+}
+
 /// Claims on the caller's insurer that are decided, not flagged, and not paid as they are decided now.
 fn payable(
     context: &mut Context<'_>,

@@ -23,13 +23,13 @@ json_object! {
     pub struct Terms {
         /// In which currency all its amounts are.
         pub currency: Currency,
-        /// What a member pays in a benefit year before the plan pays.
+        /// What a member pays in a benefit year before the plan pays, in minor units.
         pub deductible: u64,
         /// The member's share of what remains, in basis points, within the network.
         pub coinsurance_bps: u32,
         /// The member's share outside the network, in basis points; absent if nothing is covered there.
         pub outside_bps: Option<u32>,
-        /// The most that a member pays in a benefit year for covered services; absent if there is no limit.
+        /// The most that a member pays in a benefit year for covered services, in minor units; absent if there is no limit.
         pub out_of_pocket_max: Option<u64>,
         /// How a service that the schedule does not name is covered.
         pub unscheduled: Unscheduled,
@@ -43,9 +43,9 @@ json_object! {
     pub struct Service {
         /// The service's tag.
         pub tag: Id,
-        /// The allowed amount of one unit.
+        /// The allowed amount of one unit, in minor units.
         pub allowed: u64,
-        /// What the member pays for each line with it, before everything else.
+        /// What the member pays for each line with it, before everything else, in minor units.
         pub copay: u64,
         /// Whether the deductible applies to it.
         pub deductible: bool,

@@ -1,5 +1,6 @@
 //! A grant: what a patient lets somebody do, or forbids them.
 
+use carecord_chaincode::schema::choice;
 use carecord_chaincode::{Context, ContractError, Schema, codes, json_object};
 use serde_json::{Value, json};
 
@@ -62,12 +63,11 @@ impl Grantee {
 
 impl Schema for Grantee {
     fn schema() -> Value {
-        let object = |properties: Value| json!({"type": "object", "properties": properties, "additionalProperties": false});
         json!({"oneOf": [
-            object(json!({"subject": Id::schema()})),
-            object(json!({"org": MspId::schema()})),
-            object(json!({"role": Role::schema(), "org": MspId::schema()})),
-            object(json!({"group": Id::schema()})),
+            choice(json!({"subject": Id::schema()})),
+            choice(json!({"org": MspId::schema()})),
+            choice(json!({"role": Role::schema(), "org": MspId::schema()})),
+            choice(json!({"group": Id::schema()})),
         ]})
     }
 }
@@ -107,9 +107,9 @@ json_object! {
         pub tags: Option<Vec<Id>>,
         /// Not records with one of these tags.
         pub except_tags: Option<Vec<Id>>,
-        /// Only records created at or after this second.
+        /// Only records created at or after this second, seconds since 1970.
         pub created_from: Option<i64>,
-        /// Only records created before this second.
+        /// Only records created before this second, seconds since 1970.
         pub created_until: Option<i64>,
     }
 }
@@ -125,9 +125,9 @@ json_object! {
         pub tags: Vec<Id>,
         /// Not records with one of these tags.
         pub except_tags: Vec<Id>,
-        /// Only records created at or after this second.
+        /// Only records created at or after this second, seconds since 1970.
         pub created_from: Option<i64>,
-        /// Only records created before this second.
+        /// Only records created before this second, seconds since 1970.
         pub created_until: Option<i64>,
     }
 }
@@ -151,11 +151,11 @@ json_object! {
         pub scope: Scope,
         /// From when, seconds since 1970.
         pub from: i64,
-        /// Until when, not including.
+        /// Until when, not including, seconds since 1970.
         pub until: i64,
-        /// When it was given.
+        /// When it was given, seconds since 1970.
         pub created: i64,
-        /// When it was revoked; absent while it holds.
+        /// When it was revoked, seconds since 1970; absent while it holds.
         pub revoked: Option<i64>,
         /// How many times in a row it may still be passed on; absent for not at all.
         pub delegate: Option<u32>,

@@ -30,6 +30,7 @@ pub use emergency::{
 };
 pub use functions::{Answer, Explanation};
 pub(crate) use functions::{end, give};
+pub(crate) use grant::{DELEGATE_MAX, LIST_MAX, PERIOD_SECONDS_MAX};
 pub use grant::{FOREVER, Grant, Grantee, NewGrant, NewScope, Scope};
 pub use groups::{Linked, MEMBERS_MAX};
 pub use lists::Recipient;

@@ -73,7 +73,7 @@ json_object! {
         pub rewards: u32,
         /// Until when it can be claimed, not including, seconds since 1970.
         pub until: i64,
-        /// When the funder took the rest back; absent before.
+        /// When the funder took the rest back, seconds since 1970; absent before.
         pub ended: Option<i64>,
     }
 }
@@ -93,7 +93,7 @@ json_object! {
         pub evidence: Commitment,
         /// When it was attested, seconds since 1970.
         pub at: i64,
-        /// When the reward was paid; absent before.
+        /// When the reward was paid, seconds since 1970; absent before.
         pub paid: Option<i64>,
     }
 }

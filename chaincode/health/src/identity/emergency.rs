@@ -22,7 +22,7 @@ json_object! {
         pub named: i64,
         /// The other organisation, once it has approved.
         pub approved_by: Option<MspId>,
-        /// When it ended; absent while it holds.
+        /// When it ended, seconds since 1970; absent while it holds.
         pub ended: Option<i64>,
     }
 }

@@ -122,6 +122,16 @@ fn moving(contract: Contract) -> Contract {
 fn permitting(contract: Contract) -> Contract {
     contract
         .function(
+            Function::evaluate("ListWritable", "lists the patients who have said that the caller may add records", &["after", "limit"], write::writable)
+                .roles(&["practitioner"])
+                .errors(&[PERSON, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate("Written", "answers those of some records that the caller wrote for such a patient", &["patientId", "recordIds"], write::written)
+                .roles(&["practitioner"])
+                .errors(&[PERSON, ABSENT, codes::VALUE]),
+        )
+        .function(
             Function::submit(
                 "GrantWrite",
                 "lets the practitioners of an organisation add records for the caller",

@@ -19,9 +19,9 @@ use crate::{
 };
 
 /// Most patients and records that one call looks at; then its page ends, however short.
-const SCAN_MAX: usize = 10_000;
+pub(super) const SCAN_MAX: usize = 10_000;
 /// No id comes after it.
-const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
+pub(super) const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
 
 /// A reader's way through other people's records, for one page.
 struct Scan {

@@ -3,13 +3,26 @@
 //! Both are plain grants of the verb `submit`, which [`super::may_write`] asks like any other: there is no second list of
 //! who may write.
 
-use carecord_chaincode::{Context, ContractError};
+use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
-    consent::{self, Grant, Grantee, NewGrant, grant::PERIOD_SECONDS_MAX, lookup},
+    consent::{
+        self, Grant, Grantee, NewGrant,
+        decision::Facts,
+        grant::PERIOD_SECONDS_MAX,
+        lists::granting_patient,
+        lookup,
+        writing::{Ground, may_write},
+    },
     error,
     ids::{Id, MspId},
+    model::{Record, Subject},
+    page::{self, PAGE_MAX, Page},
     person,
+    records::{
+        keys,
+        list::{LAST_ID, SCAN_MAX},
+    },
     vocabulary::{Effect, Purpose, Role, Verb},
 };
 
@@ -41,6 +54,73 @@ pub(super) fn revoke(context: &mut Context<'_>, org: MspId) -> Result<(), Contra
         return Err(error::ABSENT.because("the organisation has no such grant of the caller"));
     }
     ids.iter().try_for_each(|id| consent::end(context, &patient, id))
+}
+
+/// `ListWritable(after, limit)`: the patients who have said that the caller may write; to be at home there is not enough.
+pub(super) fn writable(
+    context: &mut Context<'_>,
+    mut after: String,
+    limit: u32,
+) -> Result<Page<Id>, ContractError> {
+    let (author, limit, mut items) = (person::caller(context)?, page::limit(limit)?, Vec::new());
+    for _ in 0..SCAN_MAX {
+        let Some(patient) = granting_patient(context, &author, &after)? else {
+            return Ok(Page { items, next: String::new() });
+        };
+        after = format!("{patient}~{LAST_ID}");
+        items.extend(permitting(context, &author, &patient)?.map(|_| patient));
+        if items.len() == limit {
+            break;
+        }
+    }
+    Ok(Page { items, next: after })
+}
+
+/// `Written(patientId, recordIds)`: what the caller wrote for such a patient and may write again, without the right to read it.
+pub(super) fn written(
+    context: &mut Context<'_>,
+    patient: Id,
+    ids: Vec<Id>,
+) -> Result<Vec<Record>, ContractError> {
+    let author = person::caller(context)?;
+    if ids.len() > PAGE_MAX as usize {
+        return Err(codes::VALUE
+            .because(format!("at most {PAGE_MAX} records are asked for"))
+            .at("/recordIds"));
+    }
+    let absent = || {
+        error::ABSENT.because("no such patient, or they have not said that the caller may write")
+    };
+    let patient = permitting(context, &author, &patient)?.ok_or_else(absent)?;
+    let mut written = Vec::new();
+    for id in &ids {
+        let record = context.get::<Record>(&keys::record(id))?;
+        let Some(record) = record.filter(|it| it.owner == patient.id && it.author == author.id)
+        else {
+            continue;
+        };
+        written
+            .extend(may_write(context, &author, &patient, &Facts::from(&record))?.map(|_| record));
+    }
+    Ok(written)
+}
+
+/// The patient, if a grant of theirs lets `author` add records.
+fn permitting(
+    context: &mut Context<'_>,
+    author: &Subject,
+    patient: &Id,
+) -> Result<Option<Subject>, ContractError> {
+    let Some(patient) = person::patient(context, patient)? else { return Ok(None) };
+    // No record has its patient's id.
+    let draft = Facts {
+        id: patient.id.clone(),
+        tags: Vec::new(),
+        created: context.now(),
+        withdrawn: false,
+    };
+    Ok((may_write(context, author, &patient, &draft)? == Some(Ground::Permitted))
+        .then_some(patient))
 }
 
 fn is_for_writing(grant: &Grant, now: i64) -> bool {

@@ -66,7 +66,7 @@ json_object! {
         pub owner: Id,
         /// How much can be placed, bytes.
         pub bytes: u64,
-        /// How much of it is taken.
+        /// How much of it is taken, in bytes.
         pub used: u64,
         /// The first epoch that is no longer covered.
         pub until: u64,
@@ -98,7 +98,7 @@ json_object! {
         pub copies: u32,
         /// In which jurisdictions it may lie; in any if empty.
         pub residency: Vec<Country>,
-        /// The most that a provider may ask for a mebibyte and epoch; whatever they ask if absent.
+        /// The most that a provider may ask for a mebibyte and epoch, in minor units; whatever they ask if absent.
         pub price_max: Option<u64>,
     }
 }

@@ -33,7 +33,7 @@ json_object! {
         pub home: MspId,
         /// Since when, seconds since 1970.
         pub from: i64,
-        /// Until when, not including.
+        /// Until when, not including, seconds since 1970.
         pub until: i64,
         /// Its state.
         pub status: LinkStatus,
@@ -51,7 +51,7 @@ json_object! {
         pub prev_hash: Hash,
         /// The time of its first sample, milliseconds since 1970.
         pub from: i64,
-        /// The time after its last sample.
+        /// The time after its last sample, milliseconds since 1970.
         pub to: i64,
         /// Number of samples.
         pub samples: u32,
@@ -165,7 +165,7 @@ json_object! {
         pub level: u32,
         /// Who acknowledged it.
         pub by: Option<Id>,
-        /// When.
+        /// When, seconds since 1970.
         pub acknowledged: Option<i64>,
     }
 }

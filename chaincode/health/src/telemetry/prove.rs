@@ -37,7 +37,7 @@ json_object! {
         pub at: i64,
         /// The time of its first sample, milliseconds since 1970.
         pub from: i64,
-        /// The time after its last.
+        /// The time after its last, milliseconds since 1970.
         pub to: i64,
     }
 }

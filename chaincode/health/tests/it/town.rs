@@ -3,11 +3,14 @@
 use aws_lc_rs::rand::{SecureRandom, SystemRandom};
 use carecord_chaincode::{
     serde_json::{self, Value, json},
-    test_util::{Committed, KeyKind, MemoryLedger, TestIdentity, Verdict},
+    test_util::{Committed, KeyKind, MemoryLedger, Published, TestIdentity, Verdict},
 };
 use carecord_health::{events::RecordAccess, ids::Id, keys};
 use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
+
+static PUBLISHED: std::sync::LazyLock<Published> =
+    std::sync::LazyLock::new(|| Published::of(&carecord_health::chaincode().metadata()));
 
 /// The year, as long as it needs to last.
 pub(crate) const YEAR: i64 = 365 * 24 * 3600;
@@ -112,7 +115,7 @@ impl Town {
     /// Everyone registered, with encryption keys; no record, no grant.
     pub(crate) fn new() -> Self {
         let admin = |msp| TestIdentity::new(msp, "hospital-admin");
-        let mut ledger = MemoryLedger::new(carecord_health::chaincode());
+        let mut ledger = MemoryLedger::new(carecord_health::chaincode()).held_to(&PUBLISHED);
         let admins = ["HospitalAMSP", "HospitalBMSP", "InsurerMSP", "ResearchMSP"].map(admin);
         for (admin, kind) in admins.iter().zip(["hospital", "hospital", "insurer", "research"]) {
             assert_valid(&ledger.submit("health", admin, &["identity:RegisterOrg", kind]));

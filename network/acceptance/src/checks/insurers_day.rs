@@ -1,9 +1,9 @@
 //! Group `health`: the insurer's day on a running network, and claims and studies in numbers.
 
 mod authorised;
-mod day;
+pub(super) mod day;
 mod leak;
-mod office;
+pub(super) mod office;
 
 use std::time::Duration;
 

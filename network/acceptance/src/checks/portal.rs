@@ -1,14 +1,12 @@
-//! Group `portal`: a real Chromium against a real network. The scripts lie in `portal/checks`, and end with a line of JSON.
+//! Group `portal`: a real Chromium against a real network. The scripts lie in `portal/checks`.
 
 use std::time::Duration;
 
-use carecord::codes::Code;
-use carecord::error::{Failure, Outcome};
-use serde::Deserialize;
+use carecord::error::Outcome;
 
 use crate::program::Program;
 use crate::suite::{self, Suite, sources};
-use crate::{Check, Context, Finding};
+use crate::{Check, Context, Finding, script};
 
 const PATIENCE: Duration = Duration::from_secs(1_800);
 const VECTORS: &[Suite<'static>] = &[Suite {
@@ -69,23 +67,8 @@ pub(super) const CHECKS: &[Check] = &[
     },
 ];
 
-#[derive(Deserialize)]
-struct Verdict {
-    figure: String,
-    wrong: Vec<String>,
-}
-
 async fn script(context: &Context, name: &str) -> Outcome<Finding> {
-    let run = Program::new(sources().join("scripts/javascript.sh"))
-        .args(["check", name])
-        .env("CARECORD_BIN", &context.binary)
-        .env("CARECORD_SHOTS", context.reports.join("portal"));
-    let said = run.succeed(PATIENCE).await?;
-    let Verdict { figure, wrong } =
-        serde_json::from_str(said.out.lines().last().unwrap_or_default())
-            .map_err(|_| Failure::new(Code::Short, said.last_words()))?;
-    let finding = Finding::new(figure, wrong.is_empty());
-    Ok(wrong.into_iter().fold(finding, Finding::remark))
+    script::verdict(script::check(context, "portal", name)).await
 }
 
 async fn vectors(context: &Context) -> Outcome<Finding> {

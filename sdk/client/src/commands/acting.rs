@@ -49,13 +49,13 @@ pub(super) struct Thing {
 
 /// A person, or an administrator, at work.
 #[derive(Clone)]
-pub(super) struct Acting {
-    pub(super) session: Arc<Session>,
+pub(crate) struct Acting {
+    pub(crate) session: Arc<Session>,
     /// Whose keys are used.
-    pub(super) user: UserEntry,
-    pub(super) person: Person,
-    pub(super) channel: String,
-    pub(super) output: Output,
+    pub(crate) user: UserEntry,
+    pub(crate) person: Person,
+    pub(crate) channel: String,
+    pub(crate) output: Output,
 }
 
 // === impl By ===
@@ -125,7 +125,7 @@ impl Acting {
     }
 
     /// Asks; again while peers are a block apart.
-    pub(super) async fn ask<T>(
+    pub(crate) async fn ask<T>(
         &self,
         call: impl AsyncFn(&Person) -> Result<T, Error>,
     ) -> Outcome<T> {
@@ -133,7 +133,7 @@ impl Acting {
     }
 
     /// Changes something, and waits until the other peers know: the next command may build on it.
-    pub(super) async fn change<T>(
+    pub(crate) async fn change<T>(
         &self,
         call: impl AsyncFn(&Person) -> Result<T, Error>,
     ) -> Outcome<T> {

@@ -41,7 +41,7 @@ impl Acting {
     }
 
     /// They on this channel, and in each of its circles in which they are entered.
-    pub(super) async fn everywhere(&self) -> Outcome<Vec<Self>> {
+    pub(crate) async fn everywhere(&self) -> Outcome<Vec<Self>> {
         let circles = self.session.in_circles(&self.user, &self.channel).await?.into_iter();
         Ok([self.clone()]
             .into_iter()
@@ -50,7 +50,7 @@ impl Acting {
     }
 
     /// A list of all those, each entry with where it lies.
-    pub(super) async fn gather<T>(
+    pub(crate) async fn gather<T>(
         &self,
         list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
     ) -> Outcome<Vec<(Arc<Self>, T)>> {

@@ -3,10 +3,10 @@
 mod authorising;
 mod books;
 mod carrying;
-mod deciding;
+pub(crate) mod deciding;
 mod insurer;
-mod papers;
-mod paying;
+pub(crate) mod papers;
+pub(crate) mod paying;
 mod provider;
 mod tray;
 

@@ -40,6 +40,8 @@ pub struct Consent {
 enum Command {
     /// Let somebody read: all records, or those named; for payment what is claimed from them, for research those named.
     Grant(By<What>),
+    /// Let a hospital's practitioners, and its system, add records for you; `revoke` ends it.
+    AllowWriting(By<Hospital>),
     /// Hand on the keys that a grant's reader lacks, after `grant` or `approve` was interrupted.
     Complete(By<Thing>),
     /// End a grant; keys that were made for it are deleted.
@@ -79,6 +81,7 @@ impl Consent {
             Command::Grant(by) => {
                 by.act(output, async |me, what| grant(me, &what, found).await).await
             }
+            Command::AllowWriting(by) => by.act(output, allow_writing).await,
             Command::Revoke(by) => by.act(output, revoke).await,
             Command::Complete(by) => by.act(output, complete).await,
             Command::List(by) => by.act(output, list).await,
@@ -164,6 +167,29 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
         format!("grant {id} lets {to} read for {days} days, for {}", purposes.join(", "))
     });
     keyless.iter().for_each(|record| output.note(&left_out(record)));
+    Ok(())
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Hospital {
+    /// The organisation's name.
+    hospital: String,
+}
+
+/// Given twice it stays one grant, so that one revocation ends it.
+async fn allow_writing(me: &Acting, step: Hospital) -> Outcome<()> {
+    let org = me.msp_of(&step.hospital)?;
+    let grantee = Grantee::Role { role: Role::Practitioner, org: org.clone() };
+    let mut grants = me.ask(async |person| person.my_grants().await).await?.into_iter();
+    let grant = match grants
+        .find(|it| permits(it) && it.grantee == grantee && it.verbs == [Verb::Submit])
+    {
+        Some(given) => given,
+        None => me.change(async |person| person.grant_write(&org).await).await?,
+    };
+    me.output.result(&json!({"schema": "carecord.grant/v1", "grant": grant}), || {
+        format!("grant {} lets {} add records, and read none", grant.id, step.hospital)
+    });
     Ok(())
 }
 

@@ -3,6 +3,7 @@
 mod cards;
 mod files;
 mod places;
+mod search;
 
 use std::path::{Path, PathBuf};
 
@@ -95,6 +96,8 @@ enum Command {
         #[command(flatten)]
         purpose: Purposeful,
     },
+    /// Find words and codes in what you may read. Each record that is searched stands in its patient's trail.
+    Search(search::Search),
     /// Hide one of your records from everybody else, whatever they were granted.
     Hide(By<Thing>),
     /// Let your grants decide about it again.
@@ -133,6 +136,7 @@ impl Record {
             Command::List { caller, purpose } => {
                 caller.placed(cards::list(&caller, &purpose, output).await)
             }
+            Command::Search(step) => step.caller.placed(search::search(&step, output).await),
             Command::Hide(by) => by.act(output, hide(true)).await,
             Command::Unhide(by) => by.act(output, hide(false)).await,
             Command::Retract { caller, record } => {

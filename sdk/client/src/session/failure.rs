@@ -78,6 +78,7 @@ pub fn from_sdk(error: &Error) -> Failure {
             )
         }
         Error::Untrusted(reason) => Failure::new(Code::Vault, reason),
+        Error::Sign(error) => Failure::new(Code::Certificate, error),
         other => Failure::new(Code::Endorse, other),
     }
 }
@@ -142,7 +143,8 @@ fn of_refused(Refused { code, class, pointer, reason, hint, .. }: Refused<'_>) -
         return Failure::new(Code::Endorse, reason);
     }
     let at = pointer.map(|pointer| format!(" at {pointer}")).unwrap_or_default();
-    let failure = Failure::foreign(code, exit_of_class(class), format!("{class}{at}: {reason}"));
+    let failure = Failure::foreign(code, exit_of_class(class), format!("{class}{at}: {reason}"))
+        .pointing_at(pointer);
     match if NOT_REGISTERED.contains(&code) { Some(REGISTER) } else { hint } {
         Some(hint) => failure.hint(in_commands(hint)),
         None => failure,

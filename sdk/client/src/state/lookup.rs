@@ -1,5 +1,7 @@
 //! Nodes, people, organisations and channels by their names.
 
+use carecord_health::vocabulary::Role;
+
 use super::{ChannelEntry, NetworkFile, NodeEntry, OrganisationEntry, UserEntry};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -71,6 +73,18 @@ impl NetworkFile {
             .iter()
             .find(|user| user.admin && user.organisation == organisation)
             .ok_or_else(|| unknown("administrator of", organisation, std::iter::empty()))
+    }
+
+    /// Who registers the people of `organisation`.
+    pub fn registrar(&self, organisation: &str) -> Outcome<&UserEntry> {
+        let role = Role::Admin.as_str();
+        let fits = |user: &&UserEntry| {
+            user.organisation == organisation && user.role.as_deref() == Some(role)
+        };
+        self.users.iter().find(fits).ok_or_else(|| {
+            Failure::new(Code::Unknown, format!("organisation {organisation} has no user with the role {role}"))
+                .hint("add one to the topology, or `carecord identity register NAME --organisation ORG --role hospital-admin`")
+        })
     }
 
     /// Who asks a node of `organisation` for what every member may read: its administrator, or whoever has keys here.

@@ -1,12 +1,12 @@
 // Who pays what of a claim. The rules stand in `chaincode/health/src/claims/adjudication.rs`; the peers compute the same, and a
 // decision counts only if its commitment is theirs, so the order of fields matters.
 
-/** @import { ClaimsTerms } from "../health/model.js" */
+/** @import { Terms } from "../health/model.js" */
 /** @typedef {{ tag: string, diagnoses: string[], charge: number, units: number, minutes: number }} Line without units, one more code of the line before */
 /** @typedef {{ tag: string, allowed: number, copay: number, deductible: boolean, authorisation: boolean, excluded: boolean }} Service */
 /** @typedef {{ salt: string, services: Service[], excluded: string[] }} Schedule */
 /** @typedef {{ deductible: number, outOfPocket: number }} Paid by a member in a year */
-/** @typedef {{ terms: ClaimsTerms, schedule: Schedule, isInNetwork: boolean, isLate: boolean, authorised: string[] }} Rules */
+/** @typedef {{ terms: Terms, schedule: Schedule, isInNetwork: boolean, isLate: boolean, authorised: string[] }} Rules */
 /** @typedef {ReturnType<typeof blank>} Share of one service, in minor units */
 
 const BASIS = 10_000n;

@@ -16,7 +16,7 @@ import { commitment, idOf, tagOf } from "./opening.js";
 /** @typedef {{ salt: string, claim: string, round: number } & ReturnType<typeof adjudicate>} Outcome */
 /** @typedef {{ salt: string } & Paid} Sums */
 /** @typedef {{ outcome: Outcome, paid: Sums }} Decision with what the member has paid after it */
-/** @typedef {{ text: string, year: number, until: number, lines: (Line & { code: string })[], services: Authorised[], authorised: string[] }} Opened */
+/** @typedef {{ text: string, year: number, from: number, until: number, lines: (Line & { code: string })[], services: Authorised[], authorised: string[] }} Opened */
 /** @typedef {{ opened: Opened, paid?: Sums, earlier?: Outcome }} Basis */
 
 export class Decisions {
@@ -143,7 +143,14 @@ export class Decisions {
     const told = list(sealed.authorised).map(({ salt, tag }) => ({ salt: text(salt), tag: text(tag) }));
     const coded = lines.map((line, at) => ({ ...line, code: text(items[at][0]) }));
     const year = new Date(86_400_000 * from).getUTCFullYear();
-    return { text: text(sealed.lines), year, until, lines: coded, ...(await this.#authorised(claim, told, until)) };
+    return {
+      text: text(sealed.lines),
+      year,
+      from,
+      until,
+      lines: coded,
+      ...(await this.#authorised(claim, told, until)),
+    };
   }
 
   /** What a claim refers to, and the tags of what was permitted in time. @param {Claim} claim @param {Authorised[]} told @param {number} last day */

@@ -8,12 +8,12 @@ import { Decisions } from "./decisions.js";
 import { commitment, openings, tagOf } from "./opening.js";
 import { among, atPlan, today } from "./plan.js";
 
-/** @import { Claim } from "../health/model.js" */
+/** @import { Claim, ClaimFilter } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
 /** @import { Request } from "./hospital.js" */
 /** @import { Paper } from "./plan.js" */
 
-const CLAIMS_AT_ONCE = 50;
+export const CLAIMS_AT_ONCE = 50;
 /** A circle that lacks money gets at least this share of what is outside, so that the sum tells nothing of a payment. */
 const LOT_SHARE = 16n;
 
@@ -37,9 +37,9 @@ export class Desk {
     this.contract = this.#me.contracts.claims;
   }
 
-  /** Oldest first. */
-  claims = async () =>
-    (await all(this.contract.statement))
+  /** Oldest first. @param {ClaimFilter} [filter] */
+  claims = async (filter) =>
+    (await all((after, limit) => this.contract.statement(after, limit, filter)))
       .filter((it) => it.plan === this.paper.plan.id)
       .sort((a, b) => a.submitted - b.submitted);
 
@@ -80,7 +80,7 @@ export class Desk {
     const now = await Promise.all(claims.map((it) => this.contract.get(it.id)));
     const payments = [];
     for (const theirs of grouped(now.filter(isDue), (it) => it.practitioner).values())
-      for (const some of pieces(theirs, CLAIMS_AT_ONCE)) payments.push(await this.#pay(some));
+      for (const some of pieces(theirs, CLAIMS_AT_ONCE)) payments.push(await this.pay(randomId(), some));
     return payments;
   }
 
@@ -95,8 +95,8 @@ export class Desk {
     return this.contract.decidePriorAuth(id, decision, today(this.#me) + days);
   }
 
-  /** Of a claim that was paid before an appeal, only the rest. @param {Claim[]} claims */
-  async #pay(claims) {
+  /** One payment, for due claims of one practitioner; of one that was paid before an appeal, only the rest. @param {string} id @param {Claim[]} claims */
+  async pay(id, claims) {
     const [outcomes, paid] = [
       /** @type {import("./decisions.js").Outcome[]} */ ([]),
       /** @type {import("./decisions.js").Outcome[]} */ ([]),
@@ -111,7 +111,7 @@ export class Desk {
       transient: { outcomes: openings(outcomes), paid: openings(paid) },
       endorsers: this.#endorsers(claims[0]),
     };
-    return this.contract.remit({ id: randomId(), claims: claims.map((it) => it.id) }, options);
+    return this.contract.remit({ id, claims: claims.map((it) => it.id) }, options);
   }
 
   /** Brings money into the circle, if it has too little and there is enough outside. @param {bigint} due */

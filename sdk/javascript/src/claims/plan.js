@@ -6,7 +6,7 @@ import { jsonIn, list, object } from "../formats/json.js";
 import { all } from "../health/contracts.js";
 import { commitment, tagOf } from "./opening.js";
 
-/** @import { ClaimsTerms, Enrolment, Plan } from "../health/model.js" */
+/** @import { Terms, Enrolment, Plan } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
 /** @import { Service } from "./adjudication.js" */
 /**
@@ -51,7 +51,7 @@ export const today = (me) => Math.floor(me.gateway.transport.now() / DAY_MS);
 /**
  * Keep what it answers: nobody else has the plan's key.
  * @param {Person} clerk in the circle with the hospital
- * @param {{ hospital: string, terms: ClaimsTerms, services?: Record<string, Omit<Service, "tag">>, billed?: string }} wish services by `system|code`
+ * @param {{ hospital: string, terms: Terms, services?: Record<string, Omit<Service, "tag">>, billed?: string }} wish services by `system|code`
  * @returns {Promise<Paper>}
  */
 export async function makePlan(clerk, { hospital, terms, services = {}, billed = "USD" }) {

@@ -3,6 +3,7 @@
 import { bigEndian, bigint, hex, joined } from "../bytes.js";
 import { invalid } from "../error.js";
 import { body, children, element, integer, SEQUENCE } from "./der.js";
+import { sha256 } from "./hash.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /**
@@ -31,12 +32,29 @@ export async function signingKey(pkcs8) {
   return {
     async sign(message) {
       const raw = new Uint8Array(await crypto.subtle.sign(how, key, message));
-      if (!order) return raw;
-      const [r, s] = [bigint(raw.subarray(0, raw.length / 2)), bigint(raw.subarray(raw.length / 2))];
-      return element(SEQUENCE, [integer(r), integer(s > order / 2n ? order - s : s)]);
+      return order ? lowDer(halves(raw), order) : raw;
     },
   };
 }
+
+/** A key in a device, which signs digests. @param {(digest: Bytes) => Uint8Array | Promise<Uint8Array>} sign @param {Bytes} certificate DER @returns {SigningKey} */
+export function signingKeyIn(sign, certificate) {
+  const { order } = kindOf(children(children(children(certificate)[0])[6])[0]);
+  if (!order) throw invalid("a key of Ed25519 signs no digest", "let the user have a key of P-256");
+  return {
+    async sign(message) {
+      const made = new Uint8Array(await sign(await sha256([message])));
+      const isRaw = made.length === order.toString(16).length;
+      return lowDer(isRaw ? halves(made) : children(made).map((it) => bigint(body(it))), order);
+    },
+  };
+}
+
+/** @param {Bytes} raw */
+const halves = (raw) => [bigint(raw.subarray(0, raw.length / 2)), bigint(raw.subarray(raw.length / 2))];
+
+/** @param {bigint[]} numbers @param {bigint} order */
+const lowDer = ([r = 0n, s = 0n], order) => element(SEQUENCE, [integer(r), integer(s > order / 2n ? order - s : s)]);
 
 /** @param {Bytes} spki @param {Bytes} message @param {Bytes} signature */
 export async function verifies(spki, message, signature) {

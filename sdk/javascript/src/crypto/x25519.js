@@ -26,3 +26,13 @@ export async function encryptionKey(secret) {
   };
   return { public: await agree(BASE_POINT), agree };
 }
+
+/** A key in a device. @param {(other: Bytes) => Uint8Array | Promise<Uint8Array>} device @returns {Promise<EncryptionKey>} */
+export async function encryptionKeyIn(device) {
+  const agree = async (/** @type {Bytes} */ other) => {
+    const secret = new Uint8Array(await device(other));
+    if (secret.length !== 32 || !secret.some(Boolean)) throw invalid("the keys agree on no secret of X25519");
+    return secret;
+  };
+  return { public: await agree(BASE_POINT), agree };
+}

@@ -28,7 +28,7 @@ export function contracts(run) {
 /** Texts go as they are, all else as JSON; a last argument with `transient` goes beside them, to its `endorsers` alone if it names any. @param {string} name @param {unknown[]} args @returns {Call} */
 export function call(name, args) {
   const { transient, endorsers } = Object(args.at(-1));
-  const given = transient ? args.slice(0, -1) : args;
+  const given = transient || args.at(-1) === undefined ? args.slice(0, -1) : args;
   return {
     chaincode: CHAINCODE,
     args: [name, ...given.map((it) => (typeof it === "string" ? it : JSON.stringify(it)))],
@@ -42,9 +42,9 @@ export const parsed = (result) => (result.length ? JSON.parse(textOf(result)) : 
 
 /**
  * All entries of a list, page after page: `all(contracts.records.listForMe, "TREAT")`.
- * @template {unknown[]} A
+ * @template {unknown[]} const A
  * @template T
- * @param {(...args: [...A, string, number]) => Promise<Page<T>>} list @param {A} args @returns {Promise<T[]>}
+ * @param {(...args: NoInfer<[...A, string, number]>) => Promise<Page<T>>} list @param {A} args @returns {Promise<T[]>}
  */
 export async function all(list, ...args) {
   const items = [];

@@ -15,7 +15,7 @@ export const FUNCTIONS = {
   },
   claims: {
     submit: "RegisterPlan Enroll PriorAuth DecidePriorAuth Submit Adjudicate Appeal SignEncounter ConfirmEncounter ReportOverlap ClearFlags Remit CreatePlan MarkLate Default AcceptPlan DeclinePlan PayInstallment CarrySums",
-    evaluate: "CheckEligibility Authorisation CheckClaim PaymentPlan PaymentPlans Get Statement Decisions Carried",
+    evaluate: "CheckEligibility Authorisation CheckClaim PaymentPlan PaymentPlans Remittance Get Statement Decisions Carried",
   },
   consent: {
     submit: "Grant Revoke Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
@@ -37,9 +37,13 @@ export const FUNCTIONS = {
     submit: "NameIssuer EndIssuer Revoke",
     evaluate: "Issuers Revoked",
   },
+  questions: {
+    submit: "OpenPool NameAnswerer Join Leave Ask Answer",
+    evaluate: "Pools Joined Members Get Mine",
+  },
   records: {
     submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
-    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ProveCustody",
+    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ProveCustody",
   },
   research: {
     submit: "PublishStudy Approve Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",

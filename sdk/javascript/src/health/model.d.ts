@@ -42,6 +42,10 @@ export interface Contracts {
     hold(recordId: string, order: string): Promise<LegalHold>;
     /** Ends a hold, once each organisation that holds has called it. For hospital-admin, regulator. */
     releaseHold(recordId: string, order: string): Promise<LegalHold>;
+    /** Lists the patients who have said that the caller may add records. For practitioner. */
+    listWritable(after: string, limit: number): Promise<Page<string>>;
+    /** Answers those of some records that the caller wrote for such a patient. For practitioner. */
+    written(patientId: string, recordIds: string[]): Promise<Record[]>;
     /** Lets the practitioners of an organisation add records for the caller. For patient. */
     grantWrite(grantId: string, org: string): Promise<Grant>;
     /** Takes back what GrantWrite gave to an organisation. For patient. */
@@ -139,7 +143,7 @@ export interface Contracts {
     /** Asks for a visit. For patient. */
     request(request: AppointmentsNewRequest): Promise<Request>;
     /** Changes the terms of an open request. For patient. */
-    amend(requestId: string, terms: Terms): Promise<Request>;
+    amend(requestId: string, terms: AppointmentsTerms): Promise<Request>;
     /** Takes a request back, and undoes its match until the patient has checked in. For patient. */
     cancel(requestId: string): Promise<void>;
     /** Picks one of the best open requests for one of the caller's slots. For practitioner. */
@@ -232,7 +236,7 @@ export interface Contracts {
     checkEligibility(enrolmentId: string): Promise<Eligibility>;
     /** Asks the insurer to authorise a service. For practitioner. */
     priorAuth(authorisation: NewAuthorisation): Promise<Authorisation>;
-    /** Authorises a service until a day, or does not. For insurer. */
+    /** Authorises a service until a day, in days since 1970, or does not. For insurer. */
     decidePriorAuth(authorisationId: string, decision: ("permit" | "deny"), until: number): Promise<Authorisation>;
     /** Answers what a provider asked to be authorised, with the insurer's answer, to both. For practitioner, insurer. */
     authorisation(authorisationId: string): Promise<Authorisation>;
@@ -270,10 +274,12 @@ export interface Contracts {
     paymentPlan(planId: string): Promise<PaymentPlan>;
     /** Lists the payment plans of the calling patient or insurer. For patient, insurer. */
     paymentPlans(after: string, limit: number): Promise<Page<PaymentPlan>>;
+    /** Answers a payment to its insurer, and to who was paid. For practitioner, insurer. */
+    remittance(remittanceId: string): Promise<Remittance>;
     /** Answers a claim to its parties. For patient, practitioner, insurer. */
     get(claimId: string): Promise<Claim>;
     /** Lists the claims of the calling patient, insurer or hospital. For patient, practitioner, insurer. */
-    statement(after: string, limit: number): Promise<Page<Claim>>;
+    statement(after: string, limit: number, filter?: ClaimFilter): Promise<Page<Claim>>;
     /** Answers all decisions on a member's claims, in their order, to the insurer. For insurer. */
     decisions(enrolmentId: string): Promise<DecidedYear[]>;
     /** Says what a member has paid in other circles; in a circle it counts once insurer and then member have said it alike. For patient, insurer. */
@@ -291,9 +297,9 @@ export interface Contracts {
     /** Sets rewards apart for patients who reach a goal. For insurer, researcher. */
     startCampaign(campaign: NewCampaign): Promise<Campaign>;
     /** Says that a patient reached the goal of a campaign. For practitioner, device. */
-    attestGoal(attestation: NewAttestation): Promise<Attestation>;
+    attestGoal(attestation: GovernanceNewAttestation): Promise<GovernanceAttestation>;
     /** Pays the calling patient the reward of a goal that was attested. For patient. */
-    claimReward(campaignId: string): Promise<Attestation>;
+    claimReward(campaignId: string): Promise<GovernanceAttestation>;
     /** Takes back the rewards that nobody claimed in time. For insurer, researcher. */
     endCampaign(campaignId: string): Promise<Campaign>;
     /** Answers a campaign. For any member. */
@@ -371,9 +377,9 @@ export interface Contracts {
     /** Answers a recovery under way to those it concerns. For any member. */
     getRecovery(patientId: string): Promise<Recovery>;
     /** Vouches for a fact about a practitioner of another organisation. For hospital-admin. */
-    attestProvider(attestation: IdentityNewAttestation): Promise<IdentityAttestation>;
+    attestProvider(attestation: NewAttestation): Promise<Attestation>;
     /** Says that what another organisation vouches for is wrong. For hospital-admin. */
-    disputeAttestation(providerId: string, fact: Fact, org: string): Promise<IdentityAttestation>;
+    disputeAttestation(providerId: string, fact: Fact, org: string): Promise<Attestation>;
     /** Lists practitioners with what other organisations vouch for. For any member. */
     directory(after: string, limit: number): Promise<Page<Provider>>;
     /** Sets money apart for the organisations that check a fact about a practitioner. For patient, practitioner, insurer, researcher, storage-provider. */
@@ -387,15 +393,15 @@ export interface Contracts {
   };
   links: {
     /** Makes a link to records of the caller. For patient. */
-    share(link: NewLink): Promise<Link>;
+    share(link: LinksNewLink): Promise<LinksLink>;
     /** Counts an opening or a wrong passcode at the caller's portal; answers what is left. For hospital-admin. */
-    open(linkId: string, decision: ("permit" | "deny")): Promise<Link>;
+    open(linkId: string, decision: ("permit" | "deny")): Promise<LinksLink>;
     /** Ends a link of the caller. For patient. */
-    revoke(linkId: string): Promise<Link>;
+    revoke(linkId: string): Promise<LinksLink>;
     /** Answers a link of the caller or their portal. For patient, hospital-admin. */
-    get(linkId: string): Promise<Link>;
+    get(linkId: string): Promise<LinksLink>;
     /** Answers the caller's links, those that ended lately too. For patient. */
-    mine(): Promise<Link[]>;
+    mine(): Promise<LinksLink[]>;
   };
   passport: {
     /** Lets a practitioner of the caller's hospital sign passports. For hospital-admin. */
@@ -408,6 +414,30 @@ export interface Contracts {
     issuers(after: string, limit: number): Promise<Page<Issuer>>;
     /** Answers an issuer's revoked passports. For any member. */
     revoked(keyHash: string): Promise<string[]>;
+  };
+  questions: {
+    /** Opens a pool that the caller's organisation may ask. For researcher, practitioner. */
+    openPool(pool: NewPool): Promise<Pool>;
+    /** Agrees to a pool for the caller's hospital, and says who answers. For hospital-admin. */
+    nameAnswerer(poolId: string, subjectId: string): Promise<Pool>;
+    /** Lets the calling patient be counted in a pool. For patient. */
+    join(poolId: string): Promise<Pool>;
+    /** Takes that back. For patient. */
+    leave(poolId: string): Promise<void>;
+    /** Lists all pools. For patient, practitioner, researcher, hospital-admin, regulator. */
+    pools(after: string, limit: number): Promise<Page<Pool>>;
+    /** Lists the pools in which the calling patient is counted. For patient. */
+    joined(after: string, limit: number): Promise<Page<string>>;
+    /** Lists whom the caller counts for a pool. For practitioner. */
+    members(poolId: string, after: string, limit: number): Promise<Page<string>>;
+    /** Asks a pool's hospitals, and pays from its budget. For researcher, practitioner. */
+    ask(question: NewQuestion): Promise<Question>;
+    /** Gives the masked part of the caller's hospital, once. For practitioner. */
+    answer(questionId: string, numbers: string): Promise<void>;
+    /** Answers a question and its parts so far, to asker and answerers. For researcher, practitioner. */
+    get(questionId: string): Promise<Answered>;
+    /** Lists the questions that the caller has asked, or has to answer. For researcher, practitioner. */
+    mine(after: string, limit: number): Promise<Page<string>>;
   };
   research: {
     /** Publishes a study and sets all its rewards apart. For researcher. */
@@ -487,9 +517,9 @@ export interface Contracts {
   };
   telemetry: {
     /** Asks a device of the patient's home to measure the patient. For patient. */
-    linkDevice(link: TelemetryNewLink): Promise<TelemetryLink>;
+    linkDevice(link: NewLink): Promise<Link>;
     /** Takes a link on and begins its chain. For device. */
-    acceptLink(linkId: string): Promise<TelemetryLink>;
+    acceptLink(linkId: string): Promise<Link>;
     /** Ends a link. For patient, device. */
     unlinkDevice(linkId: string): Promise<void>;
     /** Adds a signed batch to the chain of a link. For device. */
@@ -507,7 +537,7 @@ export interface Contracts {
     /** Checks that a sample is in an anchored batch. For patient, device, practitioner. */
     proveSample(proof: SampleProof): Promise<TelemetryProven>;
     /** Answers a link and the end of its chain. For patient, device, practitioner. */
-    getLink(linkId: string): Promise<{ link: TelemetryLink; tip: Tip }>;
+    getLink(linkId: string): Promise<{ link: Link; tip: Tip }>;
     /** Lists the batches of a link, oldest first. For patient, device, practitioner. */
     listBatches(linkId: string, after: string, limit: number): Promise<Page<Batch>>;
     /** Lists the alerts of a link, oldest first. For patient, device, practitioner. */
@@ -597,26 +627,38 @@ export type Amendment = {
 export type Answer = {
   decision: ("permit" | "deny");
 };
+export type Answered = {
+  parts: Part[];
+  question: Question;
+};
 export type AppointmentsNewRequest = {
   condition?: Condition | null;
   id: string;
   specialty: Specialty;
-  terms: Terms;
+  terms: AppointmentsTerms;
   urgency: number;
 };
 export type AppointmentsReason = "continuity" | "expertise" | "asked-for" | "logistics";
+export type AppointmentsTerms = {
+  languages: string[];
+  minutes: number;
+  mode: ("in-person" | "video" | "phone");
+  pay: Pay;
+  periods: Period[];
+  prefs: string[];
+  reach: Reach[];
+};
 export type Attempt = {
   access: RecordAccess;
   record?: Record | null;
 };
 export type Attestation = {
   at: number;
-  by: string;
-  campaign: string;
-  evidence: string;
-  number: number;
-  paid?: number | null;
-  patient: string;
+  commitment: string;
+  disputedBy: string[];
+  org: string;
+  payTo?: string | null;
+  until: number;
 };
 export type Attested = {
   attested: number;
@@ -756,14 +798,11 @@ export type Claim = {
   status: ("submitted" | "adjudicated" | "appealed");
   submitted: number;
 };
-export type ClaimsTerms = {
-  coinsuranceBps: number;
-  currency: Currency;
-  deductible: number;
-  filingDays: number;
-  outOfPocketMax?: number | null;
-  outsideBps?: number | null;
-  unscheduled: ("charge" | "none");
+export type ClaimFilter = {
+  from?: number | null;
+  states?: ("submitted" | "adjudicated" | "appealed")[] | null;
+  unpaid?: boolean | null;
+  until?: number | null;
 };
 export type Close = {
   pending?: boolean | null;
@@ -923,6 +962,21 @@ export type Fold = {
   transactions: string[];
 };
 export type Gap = "power" | "network" | "sensor" | "taken-off" | "clock";
+export type GovernanceAttestation = {
+  at: number;
+  by: string;
+  campaign: string;
+  evidence: string;
+  number: number;
+  paid?: number | null;
+  patient: string;
+};
+export type GovernanceNewAttestation = {
+  campaign: string;
+  evidence: string;
+  number: number;
+  patient: string;
+};
 export type Grant = {
   created: number;
   delegate?: number | null;
@@ -966,21 +1020,6 @@ export type Hold = {
   id: string;
   owner: string;
   released?: ("pay" | "refund") | null;
-  until: number;
-};
-export type IdentityAttestation = {
-  at: number;
-  commitment: string;
-  disputedBy: string[];
-  org: string;
-  payTo?: string | null;
-  until: number;
-};
-export type IdentityNewAttestation = {
-  commitment: string;
-  fact: Fact;
-  payTo?: string | null;
-  provider: string;
   until: number;
 };
 export type Instalment = {
@@ -1031,6 +1070,19 @@ export type LegalHold = {
   released: string[];
 };
 export type Link = {
+  device: string;
+  from: number;
+  home: string;
+  id: string;
+  patient: string;
+  status: ("proposed" | "active" | "ended");
+  until: number;
+};
+export type Linked = {
+  group: string;
+  subject: string;
+};
+export type LinksLink = {
   id: string;
   openings: number;
   patient: string;
@@ -1041,9 +1093,12 @@ export type Link = {
   until: number;
   versions: number[];
 };
-export type Linked = {
-  group: string;
-  subject: string;
+export type LinksNewLink = {
+  id: string;
+  openings: number;
+  portal: string;
+  records: string[];
+  until: number;
 };
 export type ListAccess = {
   at: number;
@@ -1128,10 +1183,11 @@ export type NewAppeal = {
   lines?: string | null;
 };
 export type NewAttestation = {
-  campaign: string;
-  evidence: string;
-  number: number;
-  patient: string;
+  commitment: string;
+  fact: Fact;
+  payTo?: string | null;
+  provider: string;
+  until: number;
 };
 export type NewAuthorisation = {
   enrolment: string;
@@ -1230,10 +1286,8 @@ export type NewHold = {
   until: number;
 };
 export type NewLink = {
+  device: string;
   id: string;
-  openings: number;
-  portal: string;
-  records: string[];
   until: number;
 };
 export type NewMandate = {
@@ -1277,13 +1331,27 @@ export type NewPlan = {
   id: string;
   network: string[];
   schedule: string;
-  terms: ClaimsTerms;
+  terms: Terms;
+};
+export type NewPool = {
+  budget: number;
+  exact: boolean;
+  hospitals: string[];
+  id: string;
+  smallest: number;
 };
 export type NewProvider = {
   capacity: number;
   jurisdiction: string;
   price: number;
   region: string;
+};
+export type NewQuestion = {
+  cells: number;
+  epsilon?: number | null;
+  id: string;
+  pool: string;
+  sealed: SealedQuestion;
 };
 export type NewQuota = {
   bytes: number;
@@ -1422,6 +1490,10 @@ export type Org = {
   msp: string;
   registered: number;
 };
+export type Part = {
+  numbers: string;
+  org: string;
+};
 export type Party = {
   accepted?: number | null;
   by: string;
@@ -1482,7 +1554,21 @@ export type Plan = {
   network: string[];
   registered: number;
   schedule: string;
-  terms: ClaimsTerms;
+  terms: Terms;
+};
+export type Pool = {
+  budget: number;
+  exact: boolean;
+  exactQuestion?: string | null;
+  hospitals: PoolHospital[];
+  id: string;
+  org: string;
+  smallest: number;
+  spent: number;
+};
+export type PoolHospital = {
+  answerer?: string | null;
+  org: string;
 };
 export type Power = "records" | "consent" | "appointments" | "trail";
 export type Profile = {
@@ -1509,6 +1595,21 @@ export type PublicSubject = {
   role: Role;
 };
 export type Purpose = "TREAT" | "ETREAT" | "HPAYMT" | "HOPERAT" | "HRESCH" | "PATRQT";
+export type Question = {
+  asked: number;
+  cells: number;
+  epsilon?: number | null;
+  id: string;
+  parties: QuestionParty[];
+  pool: string;
+  sealed: SealedQuestion;
+  smallest: number;
+};
+export type QuestionParty = {
+  key: EncryptionKey;
+  org: string;
+  subject: string;
+};
 export type Quota = {
   bytes: number;
   closed: boolean;
@@ -1615,7 +1716,7 @@ export type Request = {
   patient: string;
   specialty: Specialty;
   status: RequestStatus;
-  terms: Terms;
+  terms: AppointmentsTerms;
   urgency: number;
 };
 export type RequestStatus = "open" | "matched" | "served" | "closed";
@@ -1673,6 +1774,11 @@ export type Score = {
   mode: number;
   preference: number;
   specialty: number;
+};
+export type SealedQuestion = {
+  commitment: string;
+  keys: string[];
+  text: string;
 };
 export type Search = {
   at: number;
@@ -1765,33 +1871,19 @@ export type Supply = {
   specialties: Specialty[];
   start: number;
 };
-export type TelemetryLink = {
-  device: string;
-  from: number;
-  home: string;
-  id: string;
-  patient: string;
-  status: ("proposed" | "active" | "ended");
-  until: number;
-};
-export type TelemetryNewLink = {
-  device: string;
-  id: string;
-  until: number;
-};
 export type TelemetryProven = {
   at: number;
   from: number;
   to: number;
 };
 export type Terms = {
-  languages: string[];
-  minutes: number;
-  mode: ("in-person" | "video" | "phone");
-  pay: Pay;
-  periods: Period[];
-  prefs: string[];
-  reach: Reach[];
+  coinsuranceBps: number;
+  currency: Currency;
+  deductible: number;
+  filingDays: number;
+  outOfPocketMax?: number | null;
+  outsideBps?: number | null;
+  unscheduled: ("charge" | "none");
 };
 export type Tip = {
   gaps: number;

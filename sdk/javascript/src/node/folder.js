@@ -1,68 +1,52 @@
 // A person of a network's folder, as the commands know them.
 
 import { existsSync, readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { random, unpem } from "../bytes.js";
 import { hmac } from "../crypto/hash.js";
-import { signingKey } from "../crypto/signature.js";
-import { encryptionKey } from "../crypto/x25519.js";
-import { CarecordError } from "../error.js";
+import { signingKey, signingKeyIn } from "../crypto/signature.js";
+import { encryptionKey, encryptionKeyIn } from "../crypto/x25519.js";
 import { connect } from "../health/person.js";
 import { direct } from "./grpc.js";
+import { Folder, unknown } from "./network.js";
 
-/** @typedef {Record<string, string>} Entry of `network.json` */
-/** @typedef {{ schema: string, users: Entry[], nodes: Entry[], channels: { name: string, organisations: string[] }[] }} NetworkFile */
+/** @import { Bytes } from "../bytes.js" */
+/** @import { Entry } from "./network.js" */
+/**
+ * All that is asked of somebody's two private keys, so that an HSM or a key service can hold them.
+ * @typedef {object} Keys
+ * @property {(digest: Bytes) => Uint8Array | Promise<Uint8Array>} sign a SHA-256 digest with the certificate's ECDSA key: DER, or the two numbers side by side
+ * @property {(other: Bytes) => Uint8Array | Promise<Uint8Array>} agree X25519 of the encryption key and another's public key
+ */
 
-const WHOLE_NETWORK = "carecord.network/v1";
-
-/** @param {string} dir of a whole network @param {string} name as for `--as` @param {{ channel?: string, patienceMs?: number }} [options] */
+/**
+ * @param {string} dir of a whole network, or of one host @param {string} name as for `--as`
+ * @param {{ channel?: string, patienceMs?: number, keys?: Keys }} [options]
+ */
 export async function fromFolder(dir, name, options = {}) {
-  if (!existsSync(resolve(dir, "network.json"))) throw unknown(`there is no network in ${dir}`);
-  /** @type {NetworkFile} */
-  const file = JSON.parse(text(resolve(dir, "network.json")));
-  if (file.schema !== WHOLE_NETWORK)
-    throw unknown(`the folder has the form ${file.schema}`, "on one host of several, use `direct` or `Portal`");
-  const [user, ...namesakes] = file.users.filter((it) => [it.name, `${it.name}@${it.organisation}`].includes(name));
-  if (!user || namesakes.length)
-    throw unknown(`the network has no one user "${name}"`, "NAME@ORGANISATION tells namesakes apart");
-  const channel = file.channels.find((it) => it.name === (options.channel ?? it.name));
-  if (!channel) throw unknown(`the network has no channel "${options.channel}"`);
-  const peers = file.nodes
-    .filter((it) => it.role === "peer" && channel.organisations.includes(it.organisation))
-    .map((it) => [
-      it.msp_id,
-      { address: it.address, dialled: it.local_address, serverName: it.tls_server_name, ca: text(it.tls_ca_file) },
-    ]);
-  const tls = { cert: text(user.tls_certificate_file), key: text(user.tls_key_file) };
-  return connect(direct(channel.name, Object.fromEntries(peers.reverse()), tls), await walletOf(user), options);
+  const folder = new Folder(dir);
+  const [user, channel] = [folder.user(name), folder.channel(options.channel)];
+  const tls = { cert: folder.text(user.tls_certificate_file), key: folder.text(user.tls_key_file) };
+  return connect(direct(channel.name, folder.peers(channel), tls), await walletOf(folder, user, options.keys), options);
 }
 
-/** An administrator acts by the certificate alone, and has neither id nor encryption key. @param {Entry} user */
-async function walletOf(user) {
-  const beside = (/** @type {string} */ name) => resolve(user.certificate_file, "../../../carecord", name);
-  const secrets = ["encryption.key", "encryption.former"]
-    .map(beside)
-    .filter(existsSync)
-    .map((path) => new Uint8Array(readFileSync(path)));
-  if (!existsSync(beside("subject.id")) && user.role && user.role !== "hospital-admin") {
+/** An administrator acts by the certificate alone, and has neither id nor encryption key. @param {Folder} folder @param {Entry} user @param {Keys} [held] */
+async function walletOf(folder, user, held) {
+  const beside = (/** @type {string} */ name) => folder.path(user.certificate_file, "../../../carecord", name);
+  const read = (/** @type {string} */ name) =>
+    existsSync(beside(name)) ? [new Uint8Array(readFileSync(beside(name)))] : [];
+  const id = existsSync(beside("subject.id")) ? folder.text(beside("subject.id")).trim() : "";
+  if (!id && user.role && user.role !== "hospital-admin")
     throw unknown(`${user.name} is not registered`, `carecord identity register ${user.name}`);
+  const [mspId, certificate] = [user.msp_id, folder.text(user.certificate_file)];
+  if (held) {
+    const key = signingKeyIn((digest) => held.sign(digest), unpem(certificate));
+    return { id, identity: { mspId, certificate, key }, keys: [await encryptionKeyIn((other) => held.agree(other))] };
   }
+  const secrets = ["encryption.key", "encryption.former"].flatMap(read);
   return {
-    id: existsSync(beside("subject.id")) ? text(beside("subject.id")).trim() : "",
-    identity: {
-      mspId: user.msp_id,
-      certificate: text(user.certificate_file),
-      key: await signingKey(unpem(text(user.key_file))),
-    },
+    id,
+    identity: { mspId, certificate, key: await signingKey(unpem(folder.text(user.key_file))) },
     keys: await Promise.all((secrets.length ? secrets : [random(32)]).map(encryptionKey)),
-    decisions: existsSync(beside("decisions.key"))
-      ? new Uint8Array(readFileSync(beside("decisions.key")))
-      : secrets[0] && (await hmac(secrets[0], ["carecord-decision-key-v1"])),
+    decisions: read("decisions.key")[0] ?? (secrets[0] && (await hmac(secrets[0], ["carecord-decision-key-v1"]))),
   };
 }
-
-/** @param {string} path */
-const text = (path) => readFileSync(path, "utf8");
-
-/** @param {string} cause @param {string} [hint] */
-const unknown = (cause, hint) => new CarecordError("CR-CLI-002", cause, { class: "NOT_FOUND", hint });

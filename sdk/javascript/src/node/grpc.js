@@ -1,9 +1,10 @@
 // The direct way to the peers: gRPC over TLS.
 
 import { connect } from "node:http2";
+import { isIP } from "node:net";
 import { joined } from "../bytes.js";
-import { unreachable } from "../error.js";
-import { CALL_MS_MAX, checked, frames, inFrames } from "../wire/grpc.js";
+import { hasCode, unreachable } from "../error.js";
+import { CALL_MS_MAX, checked, frames, inFrames, wholeFrames } from "../wire/grpc.js";
 
 /** @import { ClientHttp2Session } from "node:http2" */
 /** @import { Bytes } from "../bytes.js" */
@@ -17,39 +18,85 @@ import { CALL_MS_MAX, checked, frames, inFrames } from "../wire/grpc.js";
  */
 
 /**
- * Connects when first used and again after each loss; an idle connection keeps no program alive.
- * @param {string} channel @param {Record<string, Peer>} peers by MSP id @param {{ cert: string, key: string }} [tls] to show, PEM
+ * Connects when first used and again after each loss; an idle connection keeps no program alive. Of an organisation's peers the first
+ * has its vault, and each can be its gateway.
+ * @param {string} channel @param {Record<string, Peer | Peer[]>} peers by MSP id @param {{ cert: string, key: string }} [tls] to show, PEM
  * @returns {Transport}
  */
 export function direct(channel, peers, tls) {
-  /** @type {Map<string, ClientHttp2Session>} */
+  /** @type {Map<Peer, ClientHttp2Session>} */
   const sessions = new Map();
-  const sessionOf = (/** @type {string} */ org) => {
-    const known = sessions.get(org);
-    if (known && !known.closed && !known.destroyed) return known;
-    const { address, dialled = address, serverName: servername, ca } = peers[org];
-    // A session's failure reaches each of its calls.
-    const session = connect(`https://${dialled}`, { ...tls, ca, servername }).on("error", () => {});
-    session.unref();
-    sessions.set(org, session);
+  const gateways = Object.fromEntries(Object.entries(peers).map(([org, some]) => [org, [some].flat()]));
+  const vaults = Object.fromEntries(Object.entries(gateways).map(([org, [first]]) => [org, first]));
+  const sessionOf = (/** @type {Peer} */ peer) => {
+    const known = sessions.get(peer);
+    const session = known && !known.closed && !known.destroyed ? known : dial(peer, tls);
+    sessions.set(peer, session);
     return session;
+  };
+  const passOver = (/** @type {string} */ org, /** @type {Peer} */ peer) => {
+    gateways[org] = [...gateways[org].filter((it) => it !== peer), peer];
   };
   return {
     channel,
-    peers: Object.fromEntries(Object.entries(peers).map(([org, { address }]) => [org, address])),
+    peers: Object.fromEntries(Object.entries(vaults).map(([org, { address }]) => [org, address])),
     now: Date.now,
-    call: async (org, method, messages) => checked(await exchange(sessionOf(org), method, messages)),
+    async call(org, method, messages) {
+      const peer = method.startsWith("/gateway.") ? gateways[org][0] : vaults[org];
+      try {
+        return checked(await exchange(sessionOf(peer), method, messages));
+      } catch (error) {
+        if (hasCode(error, "CR-GW-001")) passOver(org, peer);
+        throw error;
+      }
+    },
+    async *stream(org, method, message, signal) {
+      const [peer] = gateways[org];
+      passOver(org, peer);
+      yield* messagesOf(dial(peer, tls), method, message, signal);
+    },
   };
+}
+
+/** @param {Peer} peer @param {{ cert: string, key: string }} [tls] */
+function dial({ address, dialled = address, serverName, ca }, tls) {
+  // A session's failure reaches each of its calls.
+  const session = connect(`https://${dialled}`, { ...tls, ca, servername: isIP(serverName) ? "" : serverName });
+  session.on("error", () => {}).unref();
+  return session;
+}
+
+/** @param {ClientHttp2Session} session @param {string} method */
+const begin = (session, method) =>
+  session.request({ ":method": "POST", ":path": method, "content-type": "application/grpc", te: "trailers" });
+
+/** On a connection of its own, which ends with it. @param {ClientHttp2Session} session @param {string} method @param {Bytes} message @param {AbortSignal} signal */
+async function* messagesOf(session, method, message, signal) {
+  /** @type {Record<string, string>} */
+  const headers = {};
+  const [request, end] = [begin(session, method), () => session.destroy()];
+  for (const part of ["response", "trailers"]) request.on(part, (more) => Object.assign(headers, more));
+  signal.addEventListener("abort", end);
+  request.end(inFrames([message]));
+  let rest = new Uint8Array();
+  try {
+    for await (const piece of request) {
+      rest = joined([rest, piece]);
+      const whole = wholeFrames(rest);
+      yield* whole.found.map(({ bytes }) => bytes);
+      rest = whole.rest;
+    }
+  } catch (error) {
+    throw unreachable(Object(error).message);
+  } finally {
+    end();
+  }
+  checked({ messages: [], headers });
 }
 
 /** @param {ClientHttp2Session} session @param {string} method @param {Bytes[]} messages @returns {Promise<Answer>} */
 function exchange(session, method, messages) {
-  const request = session.request({
-    ":method": "POST",
-    ":path": method,
-    "content-type": "application/grpc",
-    te: "trailers",
-  });
+  const request = begin(session, method);
   const timer = setTimeout(() => session.destroy(new Error("no answer in time")), CALL_MS_MAX);
   /** @type {Bytes[]} */
   const body = [];

@@ -11,6 +11,7 @@ import { Message, malformed } from "./protobuf.js";
  * @property {string} channel
  * @property {Record<string, string>} peers by MSP id, the address by which each peer's vault is known
  * @property {(org: string, method: string, messages: Bytes[]) => Promise<Answer>} call
+ * @property {(org: string, method: string, message: Bytes, signal: AbortSignal) => AsyncIterable<Bytes>} [stream] where answers can come one by one
  * @property {() => number} now milliseconds since 1970
  */
 /** @typedef {{ messages: Bytes[], headers: Record<string, string> }} Answer */
@@ -38,16 +39,22 @@ const ENDORSERS_DIFFER = "ProposalResponsePayloads do not match";
 export const inFrames = (messages) =>
   joined(messages.flatMap((message) => [Uint8Array.of(0), bigEndian(message.length, 4), message]));
 
-/** @param {Bytes} body @returns {{ flags: number, bytes: Bytes }[]} */
+/** @param {Bytes} body */
 export function frames(body) {
-  const found = [];
-  for (let at = 0; at < body.length; ) {
-    const end = at + HEAD_BYTES + Number(bigint(body.subarray(at + 1, at + HEAD_BYTES)));
-    if (end > body.length) throw malformed();
-    found.push({ flags: body[at], bytes: body.subarray(at + HEAD_BYTES, end) });
-    at = end;
-  }
+  const { found, rest } = wholeFrames(body);
+  if (rest.length) throw malformed();
   return found;
+}
+
+/** Those that have arrived, and the beginning of the next. @param {Bytes} body */
+export function wholeFrames(body) {
+  const found = [];
+  for (let rest = body; ; ) {
+    const end = HEAD_BYTES + Number(bigint(rest.subarray(1, HEAD_BYTES)));
+    if (end > rest.length) return { found, rest };
+    found.push({ flags: rest[0], bytes: rest.subarray(HEAD_BYTES, end) });
+    rest = rest.subarray(end);
+  }
 }
 
 /** The answer, unless its status tells of a failure. @param {Answer} answer */

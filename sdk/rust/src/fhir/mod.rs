@@ -8,6 +8,7 @@ pub mod charts;
 pub mod claim;
 pub mod consent;
 pub mod date;
+pub mod find;
 pub mod folder;
 pub mod read;
 

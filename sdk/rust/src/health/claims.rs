@@ -29,6 +29,7 @@ use crate::fhir::claim::Tariff;
 
 pub use bill::Bill;
 pub use openings::{DecisionKey, Openings};
+pub use sealed::OpenedBill;
 
 /// A plan with what insurer and providers keep to themselves.
 #[derive(Clone, Debug)]

@@ -78,6 +78,22 @@ impl Person {
         content: Source<'_>,
         (tags, card): (&[Id], Option<&Card>),
     ) -> Result<Record, Error> {
+        let (record, keyed) = self.first_version(id, patient, content, (tags, card)).await?;
+        if keyed.is_err() {
+            // Nobody could open it, or nobody would find it. The error is what counts.
+            let _ = self.retract(&record.id).await;
+        }
+        keyed.map(|()| record)
+    }
+
+    /// The record on the ledger, and whether its readers have their keys.
+    pub(super) async fn first_version(
+        &self,
+        id: &Id,
+        patient: &Id,
+        content: Source<'_>,
+        (tags, card): (&[Id], Option<&Card>),
+    ) -> Result<(Record, Result<(), Error>), Error> {
         // First: a record whose key could be wrapped to nobody must not come to be.
         let recipients = self.recipients(patient, tags).await?;
         let (key, data_key) = (DataKey::random()?, random_id()?);
@@ -96,34 +112,43 @@ impl Person {
             tags: (!tags.is_empty()).then(|| tags.to_vec()),
         };
         let (record, tx_id) = self.submit_noted::<Record>("records:Add", [json(&new)]).await?;
-        let mut stored = self.hand_out((&record, &key), recipients, &tx_id).await;
-        if let (Ok(()), Some(card)) = (&stored, card) {
-            stored = Box::pin(self.store_card((&record, &key), card, &tx_id)).await;
-        }
-        if let Err(error) = stored {
-            // Nobody could open it, or nobody would find it. The error is what counts.
-            let _ = self.retract(&record.id).await;
-            return Err(error);
-        }
-        Ok(record)
+        let keyed = self.hand_out((&record, &key), (recipients, card), &tx_id).await;
+        Ok((record, keyed))
     }
 
-    /// Wraps the key of a version that was just written to everyone who may read it, and to the custodians.
+    /// Wraps the key of a version that was just written to everyone who may read it, and to the custodians; then stores its card.
     async fn hand_out(
         &self,
         (record, key): (&Record, &DataKey),
-        recipients: Vec<Recipient>,
+        (recipients, card): (Vec<Recipient>, Option<&Card>),
         tx_id: &str,
     ) -> Result<(), Error> {
         let custody = self.emergency_shares(record, key).await?;
         let mut wraps = self.wraps((record, key), recipients)?;
         wraps.extend(custody);
-        self.store_wraps((record, key), &wraps, Under { tx_id, referral: "" }).await
+        self.store_wraps((record, key), &wraps, Under { tx_id, referral: "" }).await?;
+        match card {
+            Some(card) => Box::pin(self.store_card((record, key), card, tx_id)).await,
+            None => Ok(()),
+        }
     }
 
     /// Stores the next version of a record, sealed under a key of its own; the earlier one cannot be opened any more.
     pub async fn add_version(&self, record: &Record, content: &[u8]) -> Result<Record, Error> {
-        let recipients = self.recipients(&record.owner, &record.tags).await?;
+        self.next_version(record, content, None).await
+    }
+
+    pub(super) async fn next_version(
+        &self,
+        record: &Record,
+        content: &[u8],
+        card: Option<&Card>,
+    ) -> Result<Record, Error> {
+        // Owner and author also learn who was granted this very record.
+        let recipients = match [&record.owner, &record.author].contains(&&self.id) {
+            true => self.agreed("consent:RecipientsOf", &[record.id.to_string()]).await?,
+            false => self.recipients(&record.owner, &record.tags).await?,
+        };
         let (key, data_key) = (DataKey::random()?, random_id()?);
         let binding = Binding { record_id: record.id.as_str(), version: record.version + 1 };
         let vault = self.vault(&record.org)?;
@@ -139,7 +164,7 @@ impl Person {
         };
         let (changed, tx_id) =
             self.submit_noted::<Record>("records:AddVersion", [json(&new)]).await?;
-        self.hand_out((&changed, &key), recipients, &tx_id).await?;
+        self.hand_out((&changed, &key), (recipients, card), &tx_id).await?;
         Ok(changed)
     }
 

@@ -1,5 +1,6 @@
 //! What a batch is made of: everything that matching looks at, frozen, and nothing else.
 
+use carecord_chaincode::schema::choice;
 use carecord_chaincode::{Schema, json_object, serde_json};
 
 use crate::{
@@ -10,9 +11,9 @@ use crate::{
 json_object! {
     /// A stretch of time, seconds since 1970.
     pub struct Period {
-        /// Its first second.
+        /// Its first second, seconds since 1970.
         pub start: i64,
-        /// The second after its last.
+        /// The second after its last, seconds since 1970.
         pub end: i64,
     }
 }
@@ -35,10 +36,9 @@ pub enum Pay {
 
 impl Schema for Pay {
     fn schema() -> serde_json::Value {
-        let object = |properties: serde_json::Value| serde_json::json!({"type": "object", "properties": properties, "additionalProperties": false});
         serde_json::json!({"oneOf": [
-            object(serde_json::json!({"insurance": MspId::schema()})),
-            object(serde_json::json!({"budget": u64::schema()})),
+            choice(serde_json::json!({"insurance": MspId::schema()})),
+            choice(serde_json::json!({"budget": u64::schema()})),
         ]})
     }
 }
@@ -98,7 +98,7 @@ json_object! {
         pub org: MspId,
         /// When it begins, seconds since 1970.
         pub start: i64,
-        /// When it ends.
+        /// When it ends, seconds since 1970.
         pub end: i64,
         /// How one meets.
         pub mode: Mode,

@@ -53,7 +53,7 @@ json_object! {
         pub commitment: Commitment,
         /// Since when, seconds since 1970.
         pub at: i64,
-        /// Until when, not including.
+        /// Until when, not including, seconds since 1970.
         pub until: i64,
         /// Who takes its share of rewards.
         pub pay_to: Option<Id>,

@@ -50,7 +50,7 @@ json_object! {
         pub amount: Amount,
         /// Since when, seconds since 1970.
         pub at: i64,
-        /// Until when organisations can earn it.
+        /// Until when organisations can earn it, seconds since 1970.
         pub until: i64,
         /// How many organisations got a share; absent while it waits.
         pub shared_by: Option<u32>,

@@ -85,9 +85,9 @@ json_object! {
         pub approved_by: Option<MspId>,
         /// When the patient approved it, seconds since 1970.
         pub consented: Option<i64>,
-        /// When the guardian accepted.
+        /// When the guardian accepted, seconds since 1970.
         pub accepted: Option<i64>,
-        /// When it was ended before its time.
+        /// When it was ended before its time, seconds since 1970.
         pub ended: Option<i64>,
     }
 }

@@ -152,7 +152,7 @@ async fn decide_all(
     day
 }
 
-fn is_equal(line: &LineOutcome, expected: &Paid) -> bool {
+pub(in crate::checks) fn is_equal(line: &LineOutcome, expected: &Paid) -> bool {
     let found = (line.submitted, line.allowed, line.deductible, line.coinsurance, line.insurer);
     let Paid { submitted, allowed, deductible, coinsurance, insurer, .. } = *expected;
     found == (submitted, allowed, deductible, coinsurance, insurer)

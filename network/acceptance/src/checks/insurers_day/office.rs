@@ -1,13 +1,13 @@
 //! The insurer's clerk, the hospital's doctor and the patients, registered and insured.
 
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use carecord::chain;
 use carecord::clock::now_unix_s;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::session::{Session, from_sdk, retry};
-use carecord::state::UserEntry;
-use carecord::{chain, people};
-use carecord_ca::attributes::PATIENT;
-use carecord_ca::{KeyKind, Person as NewPerson};
 use carecord_health::claims::terms::{Schedule, Terms};
 use carecord_health::ids::MspId;
 use carecord_health::token::Currency;
@@ -19,7 +19,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::checks::main_job::FHIR;
 use crate::ledgers::data;
-use crate::registered::register_on;
+use crate::registered::{enrol, register_on};
 use crate::trial::{CHANNEL, Trial};
 
 /// Calls under way at any time.
@@ -44,31 +44,28 @@ pub(super) struct Office<'a> {
     pub(super) members: Vec<(Person, Membership)>,
 }
 
-/// The claims of the first patients of the test data, and what was paid of them.
-pub(super) fn books(patients: usize) -> Outcome<Vec<Billing>> {
+/// The bundles of the first patients of the test data.
+pub(in crate::checks) fn bundles(patients: usize) -> Outcome<Vec<PathBuf>> {
     let folder = data(FHIR)?;
-    let failed = |error: std::io::Error| Failure::file(&folder, &error);
-    let mut files = Vec::new();
-    for entry in std::fs::read_dir(&folder).map_err(failed)? {
-        let path = entry.map_err(failed)?.path();
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        // Hospitals and practitioners have no given and family name.
-        if name.ends_with(".json") && name.contains('_') {
-            files.push(path);
-        }
-    }
-    files.sort();
-    let mut books = Vec::with_capacity(files.len());
-    for path in files.iter().take(patients) {
+    let entries = std::fs::read_dir(&folder).map_err(|error| Failure::file(&folder, &error))?;
+    // Hospitals and practitioners have no given and family name.
+    let names = entries.flatten().filter(|it| {
+        it.file_name().to_str().is_some_and(|it| it.ends_with(".json") && it.contains('_'))
+    });
+    Ok(BTreeSet::from_iter(names.map(|it| it.path())).into_iter().take(patients).collect())
+}
+
+/// Their claims, and what was paid of them.
+pub(in crate::checks) fn books(patients: usize) -> Outcome<Vec<Billing>> {
+    let book = |path: &PathBuf| {
         let text = std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))?;
-        let book = billing(&text).map_err(|error| Failure::new(Code::Argument, error))?;
-        books.push(book);
-    }
-    Ok(books)
+        billing(&text).map_err(|error| Failure::new(Code::Argument, error))
+    };
+    bundles(patients)?.iter().map(book).collect()
 }
 
 /// How many items the explanations of benefit have.
-pub(super) fn items(books: &[Billing]) -> usize {
+pub(in crate::checks) fn items(books: &[Billing]) -> usize {
     books.iter().flat_map(|book| book.paid.values()).map(Vec::len).sum()
 }
 
@@ -77,7 +74,7 @@ pub(super) fn items(books: &[Billing]) -> usize {
 impl<'a> Office<'a> {
     /// Registers everybody, and insures the patients, who let the clerk read what is to be paid.
     pub(super) async fn open(trial: &'a Trial, patients: usize) -> Outcome<Self> {
-        let enrolled = enrol(trial.session(), patients)?;
+        let enrolled = enrol(trial.session(), (HOSPITAL, "patient"), patients)?;
         let session = Session::open(trial.dir())?;
         let circle = session
             .file()
@@ -102,18 +99,6 @@ impl<'a> Office<'a> {
         chain::settle(&session, &circle).await?;
         Ok(Self { trial, circle, clerk, doctor, insurance, members })
     }
-}
-
-fn enrol(session: &Session, patients: usize) -> Outcome<Vec<UserEntry>> {
-    let persons: Vec<NewPerson> = (1..=patients)
-        .map(|number| NewPerson {
-            name: format!("patient-{number:04}"),
-            role: Some(PATIENT.to_owned()),
-            admin: false,
-            key: KeyKind::P256,
-        })
-        .collect();
-    people::enrol_all(session.dir(), HOSPITAL, &persons)
 }
 
 async fn insurance(clerk: &Person) -> Outcome<Insurance> {

@@ -11,7 +11,7 @@ import { apart, moment, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
 /** @import { Typed } from "../../forms.js" */
-/** @import { Link } from "../../model.js" */
+/** @import { LinksLink } from "../../model.js" */
 /** @import { Listed } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
 
@@ -63,7 +63,7 @@ function shown(link) {
   );
 }
 
-/** @param {Session} me @param {Link} link @param {Map<string, string>} titles */
+/** @param {Session} me @param {LinksLink} link @param {Map<string, string>} titles */
 function linkRow(me, { id, records, status, until, openings }, titles) {
   const isEnded = status === "ended";
   const end = () =>

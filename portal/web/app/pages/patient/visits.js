@@ -9,7 +9,7 @@ import { moment, money, t } from "../../texts.js";
 import { cost, isOpen, OFF, step, visitRow, visitsOf, watch } from "../../visit.js";
 import { MODES, SPECIALTIES, said } from "../../words.js";
 
-/** @import { Channel, Request, Specialty, Terms } from "../../model.js" */
+/** @import { Channel, Request, Specialty, AppointmentsTerms } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 /** @import { Visit } from "../../visit.js" */
 
@@ -94,11 +94,11 @@ function asking(me) {
     amountField(t("The most that you would pay, in CARE"), "budget", "20"),
   ];
   return form(fields, t("Ask"), async (typed) => {
-    /** @type {Terms} */
+    /** @type {AppointmentsTerms} */
     const terms = {
       periods: [{ start: me.now() + 60, end: me.now() + WITHIN_SECONDS }],
       languages: [...new Set([document.documentElement.lang, "en"])],
-      mode: /** @type {Terms["mode"]} */ (typed.text("mode")),
+      mode: /** @type {AppointmentsTerms["mode"]} */ (typed.text("mode")),
       minutes: MINUTES,
       pay: { budget: Number(amount(typed.text("budget"))) },
       prefs: [],

@@ -27,9 +27,10 @@ const DAMAGED: &str = "damaged";
 
 /// What is known of earlier decisions, and the file that has it.
 pub(super) struct Books {
-    file: PathBuf,
-    /// What salts follow from: the key of the clerk who began the books, and that of the one who has them open.
-    keys: [DecisionKey; 2],
+    /// None for a program that finds everything again after each start.
+    file: Option<PathBuf>,
+    /// What salts follow from: the key of the clerk who began the books, and those of the one who has them open.
+    keys: Vec<DecisionKey>,
     openings: Openings,
     services: Vec<AuthorisedService>,
     tail: Option<Tail>,
@@ -71,7 +72,21 @@ struct Entry {
 impl Books {
     /// The books in a file, which need not be there or be whole; says what was damaged.
     pub(super) fn open(me: &Acting, file: &Path) -> Outcome<Self> {
-        Self::begin(Wallet::decisions(&me.user)?, file, |text| me.note(text))
+        let mut books = Self::begin(Wallet::decisions(&me.user)?, file, |text| me.note(text))?;
+        books.keys.extend(me.session.decision_keys(&me.user)?.into_iter().skip(1));
+        Ok(books)
+    }
+
+    /// Books without a file.
+    pub(super) fn in_memory(keys: Vec<DecisionKey>) -> Self {
+        Self {
+            file: None,
+            keys,
+            openings: Openings::default(),
+            services: vec![],
+            tail: None,
+            entered: BTreeSet::new(),
+        }
     }
 
     fn begin(own: DecisionKey, file: &Path, note: impl FnOnce(&str)) -> Outcome<Self> {
@@ -94,15 +109,7 @@ impl Books {
         let key = key.unwrap_or_else(|| own.clone());
         pages.key = hex::encode(key.as_bytes());
         pages.write(file)?;
-        let (file, openings) = (file.to_owned(), Openings::default());
-        let mut books = Self {
-            file,
-            keys: [key, own],
-            openings,
-            services: vec![],
-            tail: None,
-            entered: BTreeSet::new(),
-        };
+        let mut books = Self { file: Some(file.to_owned()), ..Self::in_memory(vec![key, own]) };
         books.take(&pages);
         Ok(books)
     }
@@ -134,16 +141,20 @@ impl Books {
     }
 
     fn add(&mut self, entry: Entry) -> Outcome<()> {
-        let _alone = alone(&self.file)?;
-        if let Some(mut tail) = self.caught_up()? {
+        let Some(file) = &self.file.clone() else {
+            self.learn(&entry);
+            return Ok(());
+        };
+        let _alone = alone(file)?;
+        if let Some(mut tail) = self.caught_up(file)? {
             if !self.entered.contains(&entry.text()) {
-                tail.add(&entry.text()).map_err(|error| Failure::file(&self.file, &error))?;
+                tail.add(&entry.text()).map_err(|error| Failure::file(file, &error))?;
             }
             self.learn(&entry);
             self.tail = Some(tail);
             return Ok(());
         }
-        self.change(|pages| {
+        self.change(file, |pages| {
             if !pages.decided.contains(&entry) {
                 pages.decided.push(entry);
             }
@@ -151,33 +162,36 @@ impl Books {
     }
 
     /// Takes in what other workers have written; answers the file's end, if an entry can be added there.
-    fn caught_up(&mut self) -> Outcome<Option<Tail>> {
+    fn caught_up(&mut self, file: &Path) -> Outcome<Option<Tail>> {
         if let Some(mut tail) = self.tail.take()
-            && let Some(news) = tail.news(&self.file)
+            && let Some(news) = tail.news(file)
         {
             whole(&news).iter().for_each(|entry| self.learn(entry));
             return Ok(Some(tail));
         }
-        let Ok(pages) = Pages::read(&self.file)? else { return Ok(None) };
+        let Ok(pages) = Pages::read(file)? else { return Ok(None) };
         self.take(&pages);
-        let Ok(mut tail) = Tail::of(&self.file) else { return Ok(None) };
-        Ok(tail.news(&self.file).map(|_| tail))
+        let Ok(mut tail) = Tail::of(file) else { return Ok(None) };
+        Ok(tail.news(file).map(|_| tail))
     }
 
     /// Enters what was answered to a hospital.
     pub(super) fn answer(&mut self, asked: &Asked) -> Outcome<()> {
-        let _alone = alone(&self.file)?;
-        self.change(|pages| drop(pages.asked.insert(asked.authorisation.id.clone(), asked.clone())))
+        let Some(file) = &self.file.clone() else { return Ok(()) };
+        let _alone = alone(file)?;
+        self.change(file, |pages| {
+            drop(pages.asked.insert(asked.authorisation.id.clone(), asked.clone()))
+        })
     }
 
     /// Writes the whole file anew; the caller is alone with it.
-    fn change(&mut self, edit: impl FnOnce(&mut Pages)) -> Outcome<()> {
-        let mut pages = Pages::read(&self.file)?.unwrap_or_else(|text| Pages::of_damaged(&text));
+    fn change(&mut self, file: &Path, edit: impl FnOnce(&mut Pages)) -> Outcome<()> {
+        let mut pages = Pages::read(file)?.unwrap_or_else(|text| Pages::of_damaged(&text));
         if pages.key.is_empty() {
             pages.key = hex::encode(self.key().as_bytes());
         }
         edit(&mut pages);
-        pages.write(&self.file)?;
+        pages.write(file)?;
         self.take(&pages);
         Ok(())
     }

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use carecord_health::claims::outcome::{Accumulators, Outcome as Decision, Totals};
-use carecord_health::claims::{Claim, DecidedYear};
-use carecord_health::ids::Id;
+use carecord_health::claims::outcome::{Accumulators, Outcome as Decision};
+use carecord_health::claims::{Claim, DecidedYear, Sums};
+use carecord_health::ids::{Commitment, Id};
 use carecord_health::vocabulary::ClaimStatus;
 use carecord_sdk::health::Person;
-use carecord_sdk::health::claims::{Asked, Basis, Decided, Insurance, Openings};
+use carecord_sdk::health::claims::{Asked, Basis, Decided, Insurance, Lines, OpenedBill, Openings};
 use serde_json::{Value, json};
 
 use super::books::Books;
@@ -19,10 +19,22 @@ use crate::error::{Failure, Outcome};
 use crate::session::from_sdk;
 
 /// An insurer's clerk at work, with all that decisions can be opened with.
-pub(super) struct Desk {
-    pub(super) me: Acting,
-    pub(super) insurance: Insurance,
+pub(crate) struct Desk {
+    pub(crate) me: Acting,
+    pub(crate) insurance: Insurance,
     pub(super) books: Books,
+    /// The claim that was opened last: each opening stands in its patient's trail.
+    opened: Option<(Commitment, OpenedBill)>,
+}
+
+/// What a decision rests on, and what it comes to.
+struct Proposal {
+    lines: Lines,
+    authorised: Vec<Asked>,
+    sums: Option<Sums>,
+    paid: Option<Accumulators>,
+    earlier: Option<Decision>,
+    decided: Decided,
 }
 
 /// Decides all claims on the plan that wait, in the order in which they were handed in.
@@ -53,7 +65,19 @@ pub(super) async fn adjudicate(me: &Acting, step: BooksAt) -> Outcome<()> {
 impl Desk {
     pub(super) async fn open(me: &Acting, part: &PlanPaper, step: &BooksAt) -> Outcome<Self> {
         let me = step.witnesses.of(&part.desk_of(me).await?)?;
-        Ok(Self { insurance: part.insurance()?, books: Books::open(&me, &step.books)?, me })
+        Ok(Self {
+            insurance: part.insurance()?,
+            books: Books::open(&me, &step.books)?,
+            me,
+            opened: None,
+        })
+    }
+
+    /// The same with books in memory.
+    pub(crate) async fn of_program(me: &Acting, part: &PlanPaper) -> Outcome<Self> {
+        let (me, books) =
+            (part.desk_of(me).await?, Books::in_memory(me.session.decision_keys(&me.user)?));
+        Ok(Self { insurance: part.insurance()?, books, me, opened: None })
     }
 
     /// The claims on its plan.
@@ -87,7 +111,7 @@ impl Desk {
             let (id, patient, provider) =
                 (claim.id.clone(), claim.patient.clone(), claim.provider.clone());
             match self.decide(claim).await {
-                Ok(totals) => {
+                Ok(Decision { totals, .. }) => {
                     shown.push(json!({"claim": id, "patient": patient, "totals": totals}))
                 }
                 Err(failure) if failure.code() == Code::Witness.text() => return Err(failure),
@@ -107,39 +131,69 @@ impl Desk {
         Ok(undecided)
     }
 
-    /// Decides one claim, or says what another worker has decided.
-    async fn decide(&mut self, claim: Claim) -> Outcome<Totals> {
-        let (me, insurance, id) = (self.me.clone(), self.insurance.clone(), claim.id.clone());
-        let open = async |person: &Person| person.open_bill(&insurance, &claim).await;
-        let (lines, services) = me.ask(open).await?;
+    /// What was done, with its codes.
+    pub(crate) async fn bill(&mut self, claim: &Claim) -> Outcome<OpenedBill> {
+        if let Some((_, bill)) = self.opened.as_ref().filter(|(lines, _)| *lines == claim.lines) {
+            return Ok(bill.clone());
+        }
+        let bill =
+            self.me.ask(async |person| person.open_coded(&self.insurance, claim).await).await?;
+        Ok(self.opened.insert((claim.lines.clone(), bill)).1.clone())
+    }
+
+    /// Who pays what, as it is decided or would be now; nothing is sent.
+    pub(crate) async fn propose(&mut self, claim: &Claim) -> Outcome<Decision> {
+        match claim.status {
+            ClaimStatus::Adjudicated => Ok(self.decided(claim).await?.outcome),
+            _ => Ok(self.proposal(claim).await?.decided.outcome),
+        }
+    }
+
+    async fn proposal(&mut self, claim: &Claim) -> Outcome<Proposal> {
+        let OpenedBill { lines, services, .. } = self.bill(claim).await?;
         let services = [services.as_slice(), self.books.services()].concat();
-        let authorised = async |person: &Person| person.authorised(&claim, &services).await;
-        let authorised = answered(me.ask(authorised).await?)?;
+        let authorised =
+            answered(self.me.ask(async |person| person.authorised(claim, &services).await).await?)?;
+        let sums = self.year_before(claim, lines.lines.year()).await?.map(|year| year.sums);
+        let openings = self.books.openings();
+        let paid = sums.as_ref().and_then(|sums| openings.paid(&sums.paid)).cloned();
+        let earlier = claim.outcome.as_ref().and_then(|outcome| openings.outcome(outcome)).cloned();
+        let basis = Basis {
+            lines: &lines,
+            paid: paid.as_ref(),
+            earlier: earlier.as_ref(),
+            authorised: &authorised,
+        };
+        let carried = self.me.ask(async |person| person.carried(&claim.enrolment).await).await?;
+        let left = self.insurance.less(carried.in_force(lines.lines.year()));
+        let decided =
+            left.propose_under(self.books.key(), claim, basis).map_err(|error| from_sdk(&error))?;
+        Ok(Proposal { lines, authorised, sums, paid, earlier, decided })
+    }
+
+    /// Decides one claim, or says what another worker has decided.
+    pub(crate) async fn decide(&mut self, claim: Claim) -> Outcome<Decision> {
+        let (me, insurance, id) = (self.me.clone(), self.insurance.clone(), claim.id.clone());
         let mut tried = None;
         loop {
-            let year = self.year_before(&claim, lines.lines.year()).await?;
-            let sums = year.map(|year| year.sums);
-            let openings = self.books.openings();
-            let paid = sums.as_ref().and_then(|sums| openings.paid(&sums.paid));
-            let earlier = claim.outcome.as_ref().and_then(|outcome| openings.outcome(outcome));
-            let (paid, earlier) = (paid.cloned(), earlier.cloned());
-            let (paid, earlier) = (paid.as_ref(), earlier.as_ref());
-            let basis = Basis { lines: &lines, paid, earlier, authorised: &authorised };
-            let carried = me.ask(async |person| person.carried(&claim.enrolment).await).await?;
-            let left = insurance.less(carried.in_force(lines.lines.year()));
-            let proposed = left.propose_under(self.books.key(), &claim, basis);
-            let proposed = proposed.map_err(|error| from_sdk(&error))?;
-            self.books.enter(&proposed)?;
-            let send =
-                async |person: &Person| person.adjudicate(&insurance, &proposed, basis).await;
+            let Proposal { lines, authorised, sums, paid, earlier, decided } =
+                self.proposal(&claim).await?;
+            let basis = Basis {
+                lines: &lines,
+                paid: paid.as_ref(),
+                earlier: earlier.as_ref(),
+                authorised: &authorised,
+            };
+            self.books.enter(&decided)?;
+            let send = async |person: &Person| person.adjudicate(&insurance, &decided, basis).await;
             let failure = match me.change(send).await {
-                Ok(decided) => return Ok(decided.outcome.totals),
+                Ok(decided) => return Ok(decided.outcome),
                 Err(failure) => failure,
             };
             // It may be decided all the same: an answer was lost, or another worker was faster.
             let now = me.change(async |person| person.claim(&id).await).await?;
             if now.status == ClaimStatus::Adjudicated {
-                return Ok(self.decided(&now).await?.outcome.totals);
+                return Ok(self.decided(&now).await?.outcome);
             }
             // Another worker decided on another claim of the member; if nobody did, the refusal stands.
             if failure.is_of_network() || tried.replace(sums.clone()) == Some(sums) {
@@ -149,7 +203,7 @@ impl Desk {
     }
 
     /// A decided claim with its decision, and with what was paid for it before its last appeal.
-    pub(super) async fn due(&mut self, claim: &Claim) -> Outcome<(Decided, Option<Decision>)> {
+    pub(crate) async fn due(&mut self, claim: &Claim) -> Outcome<(Decided, Option<Decision>)> {
         let decided = self.decided(claim).await?;
         let Some(remitted) = &claim.remitted else { return Ok((decided, None)) };
         self.find(claim, |openings| openings.outcome(remitted).is_some()).await?;

@@ -22,7 +22,7 @@ use crate::state::{read_text, replace_secret};
 /// A plan with its schedule, its key and its members; whoever has it can tell codes from tags.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct PlanPaper {
+pub(crate) struct PlanPaper {
     plan: Plan,
     schedule: String,
     tag_key: String,
@@ -77,7 +77,7 @@ impl PlanPaper {
     }
 
     /// Its part for each circle.
-    pub(super) fn parts(mut self) -> Vec<Self> {
+    pub(crate) fn parts(mut self) -> Vec<Self> {
         let more = std::mem::take(&mut self.more);
         [self].into_iter().chain(more).collect()
     }
@@ -119,7 +119,7 @@ impl PlanPaper {
         Ok((part, there))
     }
 
-    pub(super) fn read(path: &Path) -> Outcome<Self> {
+    pub(crate) fn read(path: &Path) -> Outcome<Self> {
         read(path)
     }
 

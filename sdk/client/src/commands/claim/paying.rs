@@ -7,12 +7,14 @@ use carecord_health::claims::{Claim, Remittance};
 use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::ClaimStatus;
 use carecord_sdk::health::claims::Decided;
+use carecord_sdk::health::random_id;
 
 use super::deciding::Desk;
 use super::insurer::BooksAt;
 use super::papers::PlanPaper;
 use crate::commands::acting::Acting;
 use crate::error::{Failure, Outcome};
+use crate::session::from_sdk;
 
 /// Claims of one payment.
 const AT_ONCE: usize = carecord_health::claims::CLAIMS_MAX;
@@ -67,32 +69,34 @@ async fn pay(desk: &mut Desk, claims: &[Claim]) -> Outcome<Paid> {
     let payees = payees(desk, claims, &mut paid).await;
     let me = &desk.me;
     for due in payees.values().flat_map(|due| due.chunks(AT_ONCE)) {
-        let (decided, before): (Vec<Decided>, Vec<Option<Decision>>) = due.iter().cloned().unzip();
-        let before: Vec<Decision> = before.into_iter().flatten().collect();
-        let Claim { practitioner, provider, .. } = &decided[0].claim;
+        let Claim { practitioner, provider, .. } = &due[0].0.claim;
         if paid.away.contains(provider) {
             continue;
         }
-        let payment = async {
-            if desk.insurance.plan.terms.currency.is_on_ledger() {
-                me.cover(owed(due)).await?;
-            }
-            me.change(async |it| it.remit(&decided, &before, None).await).await
-        };
-        let failure = match payment.await {
+        let failure = match send(desk, random_id().map_err(|error| from_sdk(&error))?, due).await {
             Ok(payment) => {
                 paid.payments.push(payment);
                 continue;
             }
             Err(failure) => failure,
         };
-        if !failure.is_of_network() && is_overtaken(me, &decided).await? {
+        if !failure.is_of_network() && is_overtaken(me, due).await? {
             paid.overtaken = true;
             continue;
         }
         paid.fail(me, &me.session.names().of(practitioner), provider, failure);
     }
     Ok(paid)
+}
+
+/// One payment to one practitioner.
+pub(crate) async fn send(desk: &Desk, id: Id, due: &[Due]) -> Outcome<Remittance> {
+    let (decided, before): (Vec<Decided>, Vec<Option<Decision>>) = due.iter().cloned().unzip();
+    let before: Vec<Decision> = before.into_iter().flatten().collect();
+    if desk.insurance.plan.terms.currency.is_on_ledger() {
+        desk.me.cover(owed(due)).await?;
+    }
+    desk.me.change(async |it| it.remit_as(id.clone(), &decided, &before, None).await).await
 }
 
 // === impl Paid ===
@@ -142,14 +146,14 @@ fn owed(due: &[Due]) -> u128 {
     due.iter().map(rest).map(u128::from).sum()
 }
 
-fn is_due(claim: &Claim) -> bool {
+pub(crate) fn is_due(claim: &Claim) -> bool {
     let decided = claim.status == ClaimStatus::Adjudicated && claim.flags.is_empty();
     decided && claim.remitted != claim.outcome
 }
 
 /// Whether a claim is no longer due as it was.
-async fn is_overtaken(me: &Acting, decided: &[Decided]) -> Outcome<bool> {
-    for Decided { claim, .. } in decided {
+async fn is_overtaken(me: &Acting, due: &[Due]) -> Outcome<bool> {
+    for (Decided { claim, .. }, _) in due {
         let now = me.ask(async |person| person.claim(&claim.id).await).await?;
         if !is_due(&now) || now.outcome != claim.outcome {
             return Ok(true);

@@ -68,6 +68,11 @@ pub struct Resource<'a> {
     within: &'a str,
 }
 
+/// The text of a file in UTF-8 or UTF-16; none of a PDF, or of anything else that is no plain text.
+pub fn text(bytes: &[u8]) -> Option<String> {
+    text::decoded(bytes).ok().filter(|text| !text.contains('\0') && !text.starts_with("%PDF"))
+}
+
 // === impl Document ===
 
 impl Document {

@@ -7,20 +7,24 @@ pub(super) fn text(bytes: &[u8]) -> Result<String, Error> {
     if bytes.len() > FILE_BYTES_MAX {
         return Err(Error::Large);
     }
-    let text = match bytes {
-        [0xef, 0xbb, 0xbf, rest @ ..] => utf8(rest)?,
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes)?,
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes)?,
-        // JSON begins with a sign of one byte: the zero beside it tells UTF-16 without a mark.
-        [b'{' | b'[', 0, ..] => utf16(bytes, u16::from_le_bytes)?,
-        [0, b'{' | b'[', ..] => utf16(bytes, u16::from_be_bytes)?,
-        [0x1f, 0x8b, ..] | [b'P', b'K', 3, 4, ..] => return Err(Error::Compressed),
-        _ => utf8(bytes)?,
-    };
+    let text = decoded(bytes)?;
     match text.trim_start().chars().next() {
         None => Err(Error::Empty),
         Some('<') => Err(Error::Xml),
         Some(_) => Ok(text),
+    }
+}
+
+pub(super) fn decoded(bytes: &[u8]) -> Result<String, Error> {
+    match bytes {
+        [0xef, 0xbb, 0xbf, rest @ ..] => utf8(rest),
+        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
+        // JSON begins with a sign of one byte: the zero beside it tells UTF-16 without a mark.
+        [b'{' | b'[', 0, ..] => utf16(bytes, u16::from_le_bytes),
+        [0, b'{' | b'[', ..] => utf16(bytes, u16::from_be_bytes),
+        [0x1f, 0x8b, ..] | [b'P', b'K', 3, 4, ..] => Err(Error::Compressed),
+        _ => utf8(bytes),
     }
 }
 

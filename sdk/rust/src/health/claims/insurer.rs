@@ -162,9 +162,20 @@ impl Person {
         paid: &[Outcome],
         receipt: Option<Id>,
     ) -> Result<Remittance, Error> {
+        self.remit_as(random_id()?, claims, paid, receipt).await
+    }
+
+    /// The same under an id of the caller's choice, by which [`Person::remittance`] finds it again.
+    pub async fn remit_as(
+        &self,
+        id: Id,
+        claims: &[Decided],
+        paid: &[Outcome],
+        receipt: Option<Id>,
+    ) -> Result<Remittance, Error> {
         let first = &claims.first().ok_or(Error::Answer("no claims"))?.claim;
         let ids = claims.iter().map(|decided| decided.claim.id.clone()).collect();
-        let new = NewRemittance { id: random_id()?, claims: ids, receipt };
+        let new = NewRemittance { id, claims: ids, receipt };
         let mut fields = vec![("outcomes", outcomes(claims)?)];
         if !paid.is_empty() {
             fields.push(("paid", openings(Kind::Outcome, paid.iter())?));

@@ -43,6 +43,12 @@ impl DecisionKey {
         Self::new(hmac::sign(&key, KEY_DOMAIN).as_ref()).expect("an HMAC-SHA256 has 32 bytes")
     }
 
+    /// The key of one who has no more than [`EncryptionKey::agree`], as in a browser or with a key service.
+    pub fn agreed(encryption: &EncryptionKey) -> Result<Self, Error> {
+        let key = hmac::Key::new(hmac::HMAC_SHA256, encryption.own_secret()?.as_slice());
+        Ok(Self::new(hmac::sign(&key, b"decisions").as_ref()).expect("an HMAC-SHA256 has 32 bytes"))
+    }
+
     /// A key that was kept; none if these are not 32 bytes.
     pub fn new(bytes: &[u8]) -> Option<Self> {
         Some(Self(Zeroizing::new(bytes.try_into().ok()?)))

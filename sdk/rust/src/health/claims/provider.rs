@@ -4,14 +4,14 @@ use carecord_health::claims::opening::{AuthorisedService, Kind};
 use carecord_health::claims::outcome::EncounterFacts;
 use carecord_health::claims::terms::tag;
 use carecord_health::claims::{
-    Authorisation, Claim, Eligibility, Encounter, NewAppeal, NewAuthorisation, NewClaim, Payment,
-    PaymentPlan,
+    Authorisation, Claim, ClaimFilter, Eligibility, Encounter, NewAppeal, NewAuthorisation,
+    NewClaim, Payment, PaymentPlan, Remittance,
 };
 use carecord_health::ids::{Commitment, Id};
 
 use super::{Asked, Fields, Insurance, Lines, Membership, sealed};
 use crate::Error;
-use crate::health::{Person, json, random_id};
+use crate::health::{Person, json, pages, random_id};
 
 /// For the provider.
 impl Person {
@@ -113,6 +113,17 @@ impl Person {
     /// All claims of which the caller is a party.
     pub async fn claims(&self) -> Result<Vec<Claim>, Error> {
         self.list("claims:Statement", &[]).await
+    }
+
+    /// Those of them that a filter takes.
+    pub async fn claims_where(&self, filter: &ClaimFilter) -> Result<Vec<Claim>, Error> {
+        pages(&[], |page| self.evaluate("claims:Statement", [page, vec![json(filter)]].concat()))
+            .await
+    }
+
+    /// A payment of the caller's insurer, or to the caller.
+    pub async fn remittance(&self, id: &Id) -> Result<Remittance, Error> {
+        self.evaluate("claims:Remittance", [id.to_string()]).await
     }
 
     /// Accepts a payment plan, or declines it.

@@ -13,6 +13,17 @@ use crate::Error;
 use crate::fhir::claim::{Claim as FhirClaim, Invoice};
 use crate::health::{Person, json, random_id};
 
+/// A claim as its insurer reads it.
+#[derive(Clone, Debug)]
+pub struct OpenedBill {
+    /// What the ledger has the commitment of.
+    pub lines: Lines,
+    /// The code of each line, as `system|code`.
+    pub codes: Vec<String>,
+    /// The authorised services to which the hospital refers.
+    pub services: Vec<AuthorisedService>,
+}
+
 /// What is sealed: the codes in the clear, and the lines as the ledger has the commitment of them.
 #[derive(Serialize, Deserialize)]
 struct Sealed {
@@ -59,6 +70,15 @@ impl Person {
         insurance: &Insurance,
         claim: &Claim,
     ) -> Result<(Lines, Vec<AuthorisedService>), Error> {
+        self.open_coded(insurance, claim).await.map(|bill| (bill.lines, bill.services))
+    }
+
+    /// The same, with the codes.
+    pub async fn open_coded(
+        &self,
+        insurance: &Insurance,
+        claim: &Claim,
+    ) -> Result<OpenedBill, Error> {
         let opened = self.open_record(&claim.record, Purpose::Payment).await?;
         let sealed: Sealed =
             serde_json::from_slice(&opened.content).map_err(|_| Error::Answer("a sealed claim"))?;
@@ -73,7 +93,8 @@ impl Person {
                 },
             );
         if same {
-            return Ok((lines, sealed.authorised));
+            let codes = sealed.items.into_iter().map(|(code, ..)| code).collect();
+            return Ok(OpenedBill { lines, codes, services: sealed.authorised });
         }
         Err(Error::Untrusted("the lines are not those of the sealed claim"))
     }

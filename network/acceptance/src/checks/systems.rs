@@ -1,0 +1,72 @@
+//! Group `systems`: insurers' programs, a foreign EHR, foreign FHIR clients, and questions to many hospitals.
+
+mod attack;
+mod cohort;
+mod insurer;
+mod questions;
+
+use carecord::error::Outcome;
+use carecord_sdk::health::Person;
+
+use crate::ledgers::data;
+use crate::registered::{enrol, register};
+use crate::trial::{DEMO, Trial};
+use crate::{Check, Context, Finding, script};
+
+/// Synthea's, a tenth of the many, and the many.
+const SYNCED: usize = 31 + 100 + 1_000;
+
+pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: "sdk-insurer",
+        group: "systems",
+        goal: "the insurer's day in 40 lines each of TypeScript, Python and Rust, from their packages: 404 of 404 items as explained, through kills of program and peers, nothing paid twice",
+        work: |it| Box::pin(insurer::days(it)),
+    },
+    Check {
+        name: "sync",
+        group: "systems",
+        goal: "31 Synthea patients from sekmet through 20 kills, each resource once and byte for byte; a change within 10 s; 1,000 patients in at most 15 times the time of 100",
+        work: |it| Box::pin(with_patients(it, "sync", SYNCED)),
+    },
+    Check {
+        name: "fhir-clients",
+        group: "systems",
+        goal: "fhir-kit-client, @medplum/core, fhirpy and fhirclient (SMART, in Chromium) read, search and write; sekmet's conformance_smoke passes; 31 summaries pass fhir.resources",
+        work: |it| Box::pin(with_patients(it, "clients", 31)),
+    },
+    Check {
+        name: "questions",
+        group: "systems",
+        goal: "on 615 people exact answers equal a plain computation, the noise is as theory says, the budget holds, and 100,000 questions single nobody out",
+        work: |it| Box::pin(questions::asked(it)),
+    },
+];
+
+/// A script of `sdk/systems/checks`, on a network that has so many patients.
+async fn with_patients(context: &Context, name: &str, count: usize) -> Outcome<Finding> {
+    let mut trial = Trial::up(context, name, DEMO).await?;
+    people(&mut trial, &[("HospitalA", "patient", count)]).await?;
+    let check = script::check(context, "sdk/systems", name).env("CARECORD_DIR", trial.dir());
+    script::verdict(check.env("CARECORD_TESTDATA", data(".")?)).await
+}
+
+/// Registers the staff, and new patients by hospital and name; answers the patients.
+async fn people(trial: &mut Trial, wanted: &[(&str, &str, usize)]) -> Outcome<Vec<Person>> {
+    let mut users = Vec::new();
+    for (hospital, prefix, count) in wanted {
+        users.extend(enrol(trial.session(), (hospital, prefix), *count)?);
+    }
+    trial.reopen()?;
+    let staff = ["doctor-a", "doctor-b", "insurer-clerk", "researcher"]
+        .map(|it| trial.session().file().user(it));
+    let all = users.iter().map(Ok).chain(staff).collect::<Outcome<Vec<_>>>()?;
+    Ok(register(trial.session(), &all).await?.into_iter().take(users.len()).collect())
+}
+
+/// A command on the network, as words between blanks and then as they are; answers its JSON.
+async fn run(trial: &Trial, words: &str, more: &[&str]) -> Outcome<serde_json::Value> {
+    let line = Vec::from_iter(words.split(' ').chain(more.iter().copied()).chain(["-o", "json"]));
+    let said = trial.run(&line, std::time::Duration::from_secs(300)).await?;
+    Ok(serde_json::from_str(&said.out).unwrap_or_default())
+}

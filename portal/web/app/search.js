@@ -1,0 +1,48 @@
+// Searching inside records. They are sealed, so each is opened here, and stands in its patient's trail.
+
+import { textIn } from "./content.js";
+import { current } from "./fhir.js";
+import { jsonIn, object } from "./sdk.js";
+import { t } from "./texts.js";
+import { Mistake } from "./trouble.js";
+
+/** @import { Listed } from "./sdk.js" */
+/** @import { Session } from "./session.js" */
+
+const RECORDS_MAX = 500;
+const BYTES_MAX = 4 << 20;
+const AT_ONCE = 6;
+
+/** Without case and accents. @param {string} text */
+export const plain = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+
+/** Those in which one resource, or the text, has all the words; and how many are neither. @param {Session} me @param {Listed[]} records @param {string} typed */
+export async function inside(me, records, typed) {
+  if (records.length > RECORDS_MAX)
+    throw new Mistake(t("At most {count} records are searched inside.", { count: RECORDS_MAX }));
+  const [words, waiting] = [
+    plain(typed).split(/[\s|]+/),
+    records.filter((it) => it.status === "active" && it.size <= BYTES_MAX),
+  ];
+  const [found, read] = [new Set(), new Set()];
+  const search = async () => {
+    for (let record = waiting.pop(); record; record = waiting.pop()) {
+      const text = textIn((await me.person.records.open(record.id, me.purpose)).content);
+      if (text === undefined || text.startsWith("%PDF")) continue;
+      read.add(record);
+      if (passages(text).some((it) => words.every((word) => it.includes(word)))) found.add(record);
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, search));
+  return { found: records.filter((it) => found.has(it)), unread: records.length - read.size };
+}
+
+/** @param {string} text */
+function passages(text) {
+  const resource = object(jsonIn(text));
+  return (resource.resourceType ? current(resource).map(values) : [text]).map(plain);
+}
+
+/** @param {unknown} value @returns {string} */
+const values = (value) =>
+  value && typeof value === "object" ? Object.values(value).map(values).join(" ") : `${value}`;

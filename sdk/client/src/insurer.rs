@@ -1,0 +1,155 @@
+//! An insurer's back office, with the same calls as in JavaScript and Python; `sdk/client/README.md` shows a day's work.
+//!
+//! Every call may be repeated, by this program or another: the ledger decides and pays each claim once. While nodes are away a call tries
+//! again by itself, for as long as [`Options::patience`] says.
+
+mod claims;
+mod error;
+mod events;
+mod keys;
+mod payments;
+mod records;
+mod sample;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+pub use carecord_health::claims::outcome::{Outcome as Decision, Totals};
+pub use carecord_health::claims::{Claim, ClaimFilter, Remittance};
+use carecord_health::error::PERSON;
+pub use carecord_health::{
+    ids::Id,
+    model::Record,
+    vocabulary::{ClaimStatus, Flag},
+};
+use tokio::sync::Mutex;
+
+use crate::codes::Code;
+use crate::commands::acting::Acting;
+use crate::commands::claim::{deciding::Desk, papers::PlanPaper};
+use crate::error::{Failure, Outcome};
+use crate::output::Output;
+use crate::session::Session;
+use crate::wallet::known_id;
+pub use claims::{Bill, BillLine, Claims};
+pub use error::Error;
+pub use events::{Event, Events};
+pub use keys::Keys;
+pub use payments::Payments;
+pub use records::Records;
+pub use sample::{SampleNetwork, start_network};
+
+const PAUSE: Duration = Duration::from_millis(200);
+
+/// Who connects to what.
+#[derive(Clone)]
+pub struct Options {
+    /// The folder of a network, or of the insurer's host.
+    pub network: PathBuf,
+    /// The clerk, as for `--as`.
+    pub user: String,
+    /// The files of the plans whose claims are worked on.
+    pub plans: Vec<PathBuf>,
+    /// The clerk's keys, if they are not in the folder.
+    pub keys: Option<Arc<dyn Keys>>,
+    /// The folder's first if not named.
+    pub channel: Option<String>,
+    /// For how long a call tries again: 30 s.
+    pub patience: Duration,
+}
+
+/// A clerk at work.
+pub struct Insurer {
+    me: Acting,
+    /// One for each plan in each circle.
+    desks: Vec<(Id, Mutex<Desk>)>,
+    patience: Duration,
+}
+
+impl Options {
+    /// With one plan, and the keys of the folder.
+    pub fn new(network: impl Into<PathBuf>, user: &str, plan: impl Into<PathBuf>) -> Self {
+        let (network, user, plans) = (network.into(), user.to_owned(), vec![plan.into()]);
+        Self { network, user, plans, keys: None, channel: None, patience: Duration::from_secs(30) }
+    }
+}
+
+/// Connects, and makes sure that the ledger knows this clerk with these keys.
+pub async fn connect(options: Options) -> Result<Insurer, Error> {
+    let mut insurer =
+        Insurer { me: acting(&options)?, desks: Vec::new(), patience: options.patience };
+    insurer.patiently(async || check_key(&insurer.me).await).await?;
+    for plan in &options.plans {
+        for part in PlanPaper::read(plan)?.parts() {
+            let desk =
+                insurer.patiently(async || Desk::of_program(&insurer.me, &part).await).await?;
+            if insurer.desks.iter().all(|(plan, _)| *plan != desk.insurance.plan.id) {
+                insurer.desks.push((desk.insurance.plan.id.clone(), Mutex::new(desk)));
+            }
+        }
+    }
+    Ok(insurer)
+}
+
+fn acting(options: &Options) -> Outcome<Acting> {
+    let mut session = Session::open(&options.network)?;
+    let user = session.file().user(&options.user)?.clone();
+    if known_id(&user).is_none() {
+        let hint = format!("carecord identity register {}", user.name);
+        return Err(
+            Failure::new(Code::Unknown, format!("{} is not registered", user.name)).hint(hint)
+        );
+    }
+    session.held = options.keys.clone().map(|keys| keys::held(&user, keys)).transpose()?;
+    let channel = session.file().channel(options.channel.as_deref())?.name.clone();
+    let person = session.person(&user, &channel)?;
+    Ok(Acting { session: Arc::new(session), user, person, channel, output: Output::silent() })
+}
+
+async fn check_key(me: &Acting) -> Outcome<()> {
+    let known = me.ask(async |person| person.subject(person.id()).await).await?;
+    if known.encryption_key.is_some_and(|key| key.registration.kid == me.person.kid()) {
+        return Ok(());
+    }
+    let cause = "the ledger has another encryption key of this user, or none";
+    Err(Failure::foreign(PERSON.id, crate::error::Exit::Denied, cause)
+        .hint("give the key that `carecord identity register` has registered"))
+}
+
+impl Insurer {
+    /// The claims on the plans.
+    pub fn claims(&self) -> Claims<'_> {
+        Claims(self)
+    }
+
+    /// What is paid for them.
+    pub fn payments(&self) -> Payments<'_> {
+        Payments(self)
+    }
+
+    /// The records that patients let the clerk read.
+    pub fn records(&self) -> Records<'_> {
+        Records(self)
+    }
+
+    fn desk(&self, claim: &Claim) -> Outcome<&Mutex<Desk>> {
+        let found = self.desks.iter().find(|(plan, _)| *plan == claim.plan).map(|(_, desk)| desk);
+        found.ok_or_else(|| {
+            Failure::new(Code::Unknown, "the claim is on another plan")
+                .hint("name that plan's file when you connect")
+        })
+    }
+
+    async fn patiently<T>(&self, call: impl AsyncFn() -> Outcome<T>) -> Result<T, Error> {
+        let begun = Instant::now();
+        loop {
+            match Box::pin(call()).await.map_err(Error::from) {
+                Err(error) if error.retryable && begun.elapsed() < self.patience => {
+                    tokio::time::sleep(PAUSE).await
+                }
+                ended => return ended,
+            }
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! Events of the channel and of the clerk's circles, from whichever peer answers.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use carecord_health::NAME;
+use carecord_proto::common::BlockchainInfo;
+use carecord_sdk::Network;
+use carecord_sdk::events::{BlockEvents, From};
+use futures::stream::{self, BoxStream, SelectAll, StreamExt};
+use prost::Message;
+use serde::{Deserialize, Serialize};
+use tokio::time::{sleep, timeout};
+
+use super::{Error, Insurer, PAUSE};
+use crate::codes::Code;
+use crate::commands::acting::Acting;
+use crate::error::{Exit, Failure, Outcome};
+use crate::session::from_sdk;
+use crate::state::{read_text, replace_file};
+
+/// A peer that has said nothing for so long is asked anew: it may have fallen silent.
+const SILENCE: Duration = Duration::from_secs(30);
+const OPENING: Duration = Duration::from_secs(3);
+
+/// What a valid transaction has announced.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Event {
+    /// Such as `ClaimChanged`.
+    pub name: String,
+    /// As the contracts' metadata describe it.
+    pub payload: serde_json::Value,
+    /// Where.
+    pub channel: String,
+    /// In which block.
+    pub block: u64,
+    /// By which transaction.
+    pub tx_id: String,
+}
+
+/// Events in the order of each channel.
+pub struct Events {
+    names: Vec<String>,
+    checkpoint: Option<PathBuf>,
+    /// By channel; a checkpoint's content.
+    places: BTreeMap<String, Place>,
+    is_saved: bool,
+    streams: SelectAll<BoxStream<'static, Outcome<(Event, Place)>>>,
+}
+
+/// So many events of this block are behind the reader.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct Place {
+    block: u64,
+    events: usize,
+}
+
+/// One channel at its peers, the clerk's own first.
+struct Feed {
+    peers: Vec<Network>,
+    place: Place,
+    open: Option<BoxStream<'static, Result<BlockEvents, carecord_sdk::Error>>>,
+    ready: VecDeque<(Event, Place)>,
+}
+
+impl Insurer {
+    /// The events of these names, or all. Without a checkpoint they begin now; with one where it says, and at first with the chain.
+    pub async fn events(&self, names: &[&str], checkpoint: Option<&Path>) -> Result<Events, Error> {
+        let (mut places, mut streams) = (read(checkpoint)?, SelectAll::new());
+        for there in self.patiently(async || self.me.everywhere().await).await? {
+            let place = match checkpoint {
+                Some(_) => places.get(&there.channel).copied().unwrap_or_default(),
+                None => {
+                    Place { block: self.patiently(async || height(&there).await).await?, events: 0 }
+                }
+            };
+            places.insert(there.channel.clone(), place);
+            let feed = Feed { peers: peers(&there)?, place, open: None, ready: VecDeque::new() };
+            streams.push(
+                stream::unfold(feed, |mut feed| async { Some((feed.next().await, feed)) }).boxed(),
+            );
+        }
+        let (names, checkpoint) =
+            (names.iter().map(ToString::to_string).collect(), checkpoint.map(Path::to_owned));
+        Ok(Events { names, checkpoint, places, is_saved: false, streams })
+    }
+}
+
+impl Events {
+    /// Notes that the last event is dealt with, and waits for the next. One whose program died first comes again.
+    pub async fn next(&mut self) -> Result<Event, Error> {
+        self.save()?;
+        loop {
+            let (event, place) = self.streams.next().await.expect("a feed has no end")?;
+            self.places.insert(event.channel.clone(), place);
+            if self.names.is_empty() || self.names.contains(&event.name) {
+                self.is_saved = false;
+                return Ok(event);
+            }
+        }
+    }
+
+    /// Notes that the last event is dealt with, as before a program ends.
+    pub fn save(&mut self) -> Result<(), Error> {
+        if let Some(file) = self.checkpoint.as_ref().filter(|_| !self.is_saved) {
+            replace_file(
+                file,
+                &serde_json::to_vec(&self.places).expect("numbers have a JSON form"),
+            )?;
+        }
+        self.is_saved = true;
+        Ok(())
+    }
+}
+
+impl Feed {
+    async fn next(&mut self) -> Outcome<(Event, Place)> {
+        loop {
+            if let Some(next) = self.ready.pop_front() {
+                return Ok(next);
+            }
+            let Some(open) = &mut self.open else {
+                self.connect().await?;
+                continue;
+            };
+            match timeout(SILENCE, open.next()).await {
+                Ok(Some(Ok(block))) => self.take(block),
+                Err(_) => self.open = None,
+                Ok(_) => {
+                    // Another peer may have what this one cannot give.
+                    self.peers.rotate_left(1);
+                    self.open = None;
+                    sleep(PAUSE).await;
+                }
+            }
+        }
+    }
+
+    /// Fails only if all peers refuse the caller.
+    async fn connect(&mut self) -> Outcome<()> {
+        let (from, mut refusals) =
+            (From { block: Some(self.place.block), after_transaction: None }, Vec::new());
+        for _ in 0..self.peers.len() {
+            match timeout(OPENING, self.peers[0].chaincode_events(NAME, from.clone())).await {
+                Ok(Ok(open)) => {
+                    self.open = Some(open.boxed());
+                    return Ok(());
+                }
+                Ok(Err(error)) => {
+                    refusals.extend(Some(from_sdk(&error)).filter(|it| it.kind() == Exit::Denied))
+                }
+                Err(_) => {}
+            }
+            self.peers.rotate_left(1);
+        }
+        sleep(PAUSE).await;
+        if refusals.len() == self.peers.len() { refusals.pop().map_or(Ok(()), Err) } else { Ok(()) }
+    }
+
+    fn take(&mut self, BlockEvents { block, events }: BlockEvents) {
+        for (at, event) in events.into_iter().enumerate() {
+            let (place, channel) =
+                (Place { block, events: at + 1 }, self.peers[0].name().to_owned());
+            if place > self.place {
+                let payload = serde_json::from_slice(&event.payload).unwrap_or_default();
+                self.ready.push_back((
+                    Event { name: event.event_name, payload, channel, block, tx_id: event.tx_id },
+                    place,
+                ));
+                self.place = place;
+            }
+        }
+    }
+}
+
+fn peers(Acting { session, user, channel, .. }: &Acting) -> Outcome<Vec<Network>> {
+    let mut nodes = Vec::from_iter(session.file().peers_on(session.file().channel(Some(channel))?));
+    nodes.sort_by_key(|node| node.organisation != user.organisation);
+    nodes.iter().map(|node| Ok(session.gateway(user, Some(&node.name))?.network(channel))).collect()
+}
+
+async fn height(me: &Acting) -> Outcome<u64> {
+    let chain = me.person.contract().network().contract("qscc");
+    let info = me.ask(async |_| chain.evaluate("GetChainInfo", [me.channel.clone()]).await).await?;
+    Ok(BlockchainInfo::decode(info).map_err(|error| Failure::new(Code::Deliver, error))?.height)
+}
+
+fn read(checkpoint: Option<&Path>) -> Outcome<BTreeMap<String, Place>> {
+    let Some(file) = checkpoint.filter(|file| file.exists()) else { return Ok(BTreeMap::new()) };
+    serde_json::from_str(&read_text(file)?).map_err(|_| {
+        Failure::new(Code::Argument, "this file is no checkpoint")
+            .at(file.display())
+            .hint("without it, events begin with the chain")
+    })
+}

@@ -1,0 +1,56 @@
+// What all calls of an insurer share: the clerk, a desk for each plan, and patience.
+
+import { CarecordError, hasCode } from "../../error.js";
+import { patiently } from "../../wire/patience.js";
+import { unknown } from "../network.js";
+
+/** @import { Desk } from "../../claims/desk.js" */
+/** @import { Claim } from "../../health/model.js" */
+/** @import { Person } from "../../health/person.js" */
+/** @import { Folder } from "../network.js" */
+
+/** Of the gateway: a node is away or behind, or a transaction's end is not known. Here it does no harm to repeat any of them. */
+const PASSING = /^CR-GW-00[1-6]$/;
+
+export class Office {
+  #folder;
+  #patienceMs;
+
+  /** @param {Person} me @param {Folder} folder @param {Desk[]} desks @param {number} patienceMs */
+  constructor(me, folder, desks, patienceMs) {
+    this.me = me;
+    this.desks = new Map(desks.map((desk) => [desk.paper.plan.id, desk]));
+    this.#folder = folder;
+    this.#patienceMs = patienceMs;
+  }
+
+  /** @param {Claim} claim */
+  desk({ plan }) {
+    const desk = this.desks.get(plan);
+    if (!desk) throw unknown("the claim is on another plan", "name that plan's file when you connect");
+    return desk;
+  }
+
+  /** @template T @param {() => Promise<T>} call */
+  patiently = (call) =>
+    patiently(this.#patienceMs, () =>
+      call().catch((error) => {
+        if (error instanceof CarecordError && PASSING.test(error.code)) error.retryable = true;
+        throw error;
+      }),
+    );
+
+  /** The clerk on the channel, and in each circle in which they are entered. */
+  async everywhere() {
+    const places = [this.me];
+    for (const circle of this.#folder.circles(this.me.gateway.transport.channel)) {
+      const members = Object.keys(this.#folder.peers(circle));
+      if (!members.includes(this.me.org)) continue;
+      const there = this.me.inCircle(circle.name, members);
+      const known = this.patiently(() => there.contracts.identity.me());
+      if (await known.catch((error) => (hasCode(error, "CR-CC-022") ? null : Promise.reject(error))))
+        places.push(there);
+    }
+    return places;
+  }
+}

@@ -1,0 +1,52 @@
+// Payments. A payment's id follows from the caller's key and from its claims, so another try finds it.
+
+import { pieces } from "../../bytes.js";
+import { CLAIMS_AT_ONCE, isDue } from "../../claims/desk.js";
+import { idOf } from "../../claims/opening.js";
+import { sha256 } from "../../crypto/hash.js";
+import { hasCode, invalid } from "../../error.js";
+import { grouped } from "../../health/chart.js";
+
+/** @import { Desk } from "../../claims/desk.js" */
+/** @import { Claim, Remittance } from "../../health/model.js" */
+/** @import { Office } from "./office.js" */
+
+const [ABSENT, TAKEN, STATE] = ["CR-CC-030", "CR-CC-040", "CR-CC-050"];
+
+export class Payments {
+  #office;
+
+  /** @param {Office} office */
+  constructor(office) {
+    this.#office = office;
+  }
+
+  /**
+   * Pays what is due of these claims, each practitioner's together. With the same key and claims it answers the same payments again.
+   * @param {Claim[]} claims @param {{ idempotencyKey: string }} options
+   */
+  async remit(claims, options) {
+    if (typeof options?.idempotencyKey !== "string") throw invalid("a payment needs an idempotencyKey, a text");
+    const [key, payments] = [await sha256([options.idempotencyKey]), /** @type {Remittance[]} */ ([])];
+    for (const theirs of grouped(claims, (it) => it.plan + it.practitioner).values())
+      for (const ids of pieces([...new Set(theirs.map((it) => it.id))].sort(), CLAIMS_AT_ONCE)) {
+        const id = idOf(await sha256(["carecord-remittance-v1", key, ...ids]));
+        payments.push(...(await this.#office.patiently(() => pay(this.#office.desk(theirs[0]), id, ids))));
+      }
+    return payments;
+  }
+}
+
+/** @param {Desk} desk @param {string} id @param {string[]} ids @param {number} [tried] how many were due last time @returns {Promise<Remittance[]>} */
+async function pay(desk, id, ids, tried) {
+  const due = (await Promise.all(ids.map((it) => desk.contract.get(it)))).filter(isDue);
+  const found = await desk.contract.remittance(id).catch((it) => (hasCode(it, ABSENT) ? null : Promise.reject(it)));
+  if (found || !due.length) return found ? [found] : [];
+  try {
+    return [await desk.pay(id, due)];
+  } catch (error) {
+    // Another worker was faster, if fewer claims are due next time.
+    if ((hasCode(error, STATE) || hasCode(error, TAKEN)) && tried !== due.length) return pay(desk, id, ids, due.length);
+    throw error;
+  }
+}

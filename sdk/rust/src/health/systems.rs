@@ -1,0 +1,74 @@
+//! For programs that keep another system's data in a patient's records, and that answer out of records which they have opened before.
+
+use carecord_health::ids::Id;
+use carecord_health::model::Record;
+use carecord_health::page::Page;
+use carecord_health::records::ListAccess;
+use carecord_health::vocabulary::Purpose;
+
+use super::contents::Source;
+use super::{PAGE, Person, json};
+use crate::Error;
+use crate::card::Card;
+
+impl Person {
+    /// The patients who have said that the caller may add records.
+    pub async fn writable_patients(&self) -> Result<Vec<Id>, Error> {
+        self.list("records:ListWritable", &[]).await
+    }
+
+    /// Those of these records that the caller wrote for such a patient, and may write again.
+    pub async fn written(&self, patient: &Id, records: &[Id]) -> Result<Vec<Record>, Error> {
+        let mut all = Vec::new();
+        for some in records.chunks(PAGE) {
+            all.extend(
+                self.evaluate::<Vec<_>>("records:Written", [patient.to_string(), json(&some)])
+                    .await?,
+            );
+        }
+        Ok(all)
+    }
+
+    /// Stores a record under an id of the caller's choice, or the version after `before`.
+    ///
+    /// A call that fails may leave a version without keys; the next one mends that.
+    pub async fn put_record(
+        &self,
+        (id, patient): (&Id, &Id),
+        before: Option<&Record>,
+        content: &[u8],
+        card: &Card,
+    ) -> Result<Record, Error> {
+        let Some(before) = before else {
+            let (record, keyed) =
+                self.first_version(id, patient, Source::Bytes(content), (&[], Some(card))).await?;
+            return keyed.map(|()| record);
+        };
+        self.next_version(before, content, Some(card)).await
+    }
+
+    /// The records of one patient that the caller may open.
+    pub async fn records_of(&self, patient: &Id, purpose: Purpose) -> Result<Vec<Record>, Error> {
+        if *patient == self.id {
+            return self.my_records().await;
+        }
+        let (mut all, mut after) = (Vec::new(), format!("{patient}~{:032}", 0));
+        while after.starts_with(patient.as_str()) {
+            let args = [purpose.as_str().to_owned(), after, PAGE.to_string()];
+            let page: Page<Record> = self.evaluate("records:ListForMe", args).await?;
+            all.extend(page.items.into_iter().filter(|record| record.owner == *patient));
+            after = page.next;
+        }
+        Ok(all)
+    }
+
+    /// Puts one more access to a record on the ledger, and fetches nothing; [`Error::Denied`] if it is not permitted now.
+    pub async fn note_access(&self, record: &Id, purpose: Purpose) -> Result<Record, Error> {
+        Ok(self.permitted(record, purpose).await?.0)
+    }
+
+    /// Puts a look through a patient's records on the ledger, permitted or not.
+    pub async fn note_look(&self, patient: &Id, purpose: Purpose) -> Result<ListAccess, Error> {
+        self.submit("records:Browse", [patient.to_string(), purpose.as_str().to_owned()]).await
+    }
+}

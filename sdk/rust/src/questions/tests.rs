@@ -1,0 +1,127 @@
+#![allow(clippy::unwrap_used, reason = "a test that cannot go on should stop")]
+
+use carecord_health::questions::Masked;
+
+use super::*;
+use crate::fhir::{charts::Charts, folder::File, read::Document};
+use crate::wrap::EncryptionKey;
+
+fn query(all: &[&str], by: &[&str]) -> Result<Query, String> {
+    let texts = |all: &[&str]| all.iter().map(ToString::to_string).collect();
+    Wording { all: texts(all), by: texts(by), measure: None }.try_into()
+}
+
+/// The asker, and a hospital for each tally.
+fn seats(hospitals: usize) -> Vec<Seat> {
+    let keys = Vec::from_iter((0..=hospitals).map(|_| EncryptionKey::random()));
+    let public = Vec::from_iter(keys.iter().map(|key| key.public().to_vec()));
+    keys.iter()
+        .enumerate()
+        .map(|(place, key)| Seat::new(key, place, &public, "care/1").unwrap())
+        .collect()
+}
+
+fn asked(epsilon: Option<u32>, tallies: &[(&[u64], u64)]) -> (Vec<Seat>, Vec<Masked>, Terms) {
+    let (seats, terms) =
+        (seats(tallies.len()), Terms { epsilon, smallest: 11, cells: tallies[0].0.len() });
+    let part = |(seat, (cells, outside)): (&Seat, &(&[u64], u64))| {
+        seat.part(&Tally { cells: cells.to_vec(), outside: *outside }, terms)
+    };
+    let parts = seats[1..].iter().zip(tallies).map(part).collect();
+    (seats, parts, terms)
+}
+
+fn totals(epsilon: Option<u32>, tallies: &[(&[u64], u64)]) -> Vec<Option<i64>> {
+    let (seats, parts, terms) = asked(epsilon, tallies);
+    seats[0].totals(&parts, terms).unwrap()
+}
+
+#[test]
+fn an_exact_cell_is_told_if_one_hospital_alone_has_enough_people_in_it() {
+    let told = totals(None, &[(&[11, 0, 10, 1], 11), (&[2, 40, 10, 0], 11), (&[0, 3, 10, 0], 0)]);
+    assert_eq!(told, [Some(13), Some(43), None, None]);
+}
+
+#[test]
+fn an_exact_question_that_fits_nearly_everybody_is_not_answered() {
+    assert_eq!(totals(None, &[(&[300], 1), (&[300], 10)]), [None]);
+}
+
+#[test]
+fn a_hospital_that_sums_all_parts_learns_nothing() {
+    let (seats, parts, terms) = asked(Some(10_000), &[(&[5, 5], 0), (&[7, 7], 0)]);
+    assert!(
+        seats[1]
+            .totals(&parts, terms)
+            .unwrap()
+            .iter()
+            .flatten()
+            .all(|sum| sum.unsigned_abs() > 1 << 32)
+    );
+    assert!(seats[0].totals(&parts[..1], terms).is_err());
+}
+
+#[test]
+fn the_noise_has_the_mean_and_the_variance_of_two_discrete_laplace_draws() {
+    let errors = Vec::from_iter(
+        (0..200).flat_map(|_| totals(Some(500), &[(&[0; 100], 0), (&[0; 100], 0)])).flatten(),
+    );
+    let mean = |of: fn(i64) -> i64| {
+        errors.iter().map(|it| of(*it)).sum::<i64>() as f64 / errors.len() as f64
+    };
+    let decay = (-0.25_f64).exp();
+    let variance = 2.0 * 2.0 * decay / (1.0 - decay).powi(2);
+    assert!(mean(|it| it).abs() < 0.35);
+    assert!((mean(|it| it * it) / variance - 1.0).abs() < 0.09);
+}
+
+#[test]
+fn all_parties_read_one_text_and_a_stranger_none() {
+    let (seats, strangers) = (seats(2), seats(2));
+    let sealed = seats[0].seal(b"has=44054006");
+    assert!(seats.iter().all(|seat| seat.open(&sealed).unwrap().trim_ascii() == b"has=44054006"));
+    assert!(strangers[1].open(&sealed).is_err());
+}
+
+#[test]
+fn what_could_be_misread_is_no_question() {
+    for text in [
+        "4548-4>6.5",
+        "born>1950 a",
+        "sex=f",
+        "has=",
+        "has=1,2",
+        "age",
+        "born=>1950",
+        "4548-4>6,5 %",
+    ] {
+        assert!(query(&[text], &[]).is_err(), "{text}");
+    }
+    assert!(query(&[], &["born=1960,1940"]).is_err());
+    assert!(query(&[], &["sex", "sex", "sex", "sex"]).is_err());
+}
+
+#[test]
+fn the_newest_value_counts_in_its_own_unit_and_an_error_is_no_fact() {
+    let measured = |day: &str, status: &str, value: &str| {
+        format!(
+            r#"{{"resourceType":"Observation","status":"{status}","code":{{"coding":[{{"system":"l","code":"w"}}]}},
+            "effectiveDateTime":"{day}","valueQuantity":{{"value":{value},"code":"kg"}}}}"#
+        )
+    };
+    let patient =
+        r#"{"resourceType":"Patient","id":"p","gender":"female","birthDate":"1960-02-03"}"#
+            .to_owned();
+    let text = [
+        patient,
+        measured("2020-01-01", "final", "8.00e1"),
+        measured("2019-01-01", "final", "95"),
+        measured("2021-01-01", "entered-in-error", "9"),
+    ];
+    let files =
+        [File { name: String::new(), document: Document::read(text.concat().as_bytes()).unwrap() }];
+    let facts = Facts::of(&Charts::sort(&files).charts[0].resources);
+    let cells = |all, by| query(all, by).unwrap().tally([&facts]).cells;
+    assert_eq!(cells(&["l|w=80 kg", "sex=female", "has=w"], &["born=1950, 1960"]), [0, 0, 1]);
+    assert_eq!(cells(&["w>1 [lb_av]"], &[]), [0]);
+}

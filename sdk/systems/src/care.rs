@@ -1,0 +1,81 @@
+//! What a clinician is told out of a whole chart: a summary, and warnings. Nothing here reads a clock or the ledger.
+
+pub(crate) mod summary;
+pub(crate) mod warnings;
+
+use std::collections::BTreeSet;
+
+use carecord_sdk::fhir::find;
+use serde_json::{Value, json};
+
+use crate::chart::{Chart, Item};
+use crate::resource::{items, texts, word};
+
+/// What a resource is about: its own concept, or that of the Medication that it names.
+fn subject<'a>(chart: &'a Chart, resource: &'a Value) -> &'a Value {
+    let named = resource["medicationReference"]["reference"].as_str();
+    let contained = named.and_then(|it| {
+        items(&resource["contained"])
+            .iter()
+            .find(|inner| it.strip_prefix('#') == inner["id"].as_str())
+    });
+    contained.or_else(|| Some(&chart.at(named?)?.value)).unwrap_or(resource)
+}
+
+/// A concept's codes, as `system|code`.
+fn codes(concept: &Value) -> BTreeSet<String> {
+    let coded = items(&concept["coding"]).iter().filter(|it| it["code"].is_string());
+    coded.map(|it| format!("{}|{}", word(it, "system"), word(it, "code"))).collect()
+}
+
+fn label<'a>(chart: &'a Chart, resource: &'a Value) -> &'a str {
+    let named = || resource["medicationReference"]["display"].as_str();
+    find::label(subject(chart, resource))
+        .or_else(named)
+        .unwrap_or_else(|| word(resource, "resourceType"))
+}
+
+/// The day on which it was; empty if it does not say.
+fn day(resource: &Value) -> &str {
+    find::moment(resource).map_or("", |it| it.get(..10).unwrap_or(it))
+}
+
+/// One word for whether it holds: `active`, `resolved`, `refuted`, `final` and their like.
+fn state(resource: &Value) -> &str {
+    let denied = texts(resource, "verificationStatus.coding.code")
+        .into_iter()
+        .find(|it| matches!(*it, "refuted" | "entered-in-error"));
+    let said = || {
+        texts(resource, "clinicalStatus.coding.code")
+            .first()
+            .copied()
+            .or_else(|| resource["status"].as_str())
+    };
+    denied.or_else(said).unwrap_or("active")
+}
+
+/// A DetectedIssue about resources of a chart; `code` is of HL7's ActCode.
+fn issue(
+    chart: &Chart,
+    (code, severity): (&str, &str),
+    detail: String,
+    implicated: &[&Item],
+) -> Item {
+    let names = Vec::from_iter(implicated.iter().map(|it| it.name()));
+    Item::made(json!({
+        "resourceType": "DetectedIssue",
+        "id": crate::chart::id_of(&chart.patient, &chart.patient, &format!("{code} {}", names.join(" "))),
+        "status": "preliminary",
+        "code": {"coding": [{"system": "http://terminology.hl7.org/CodeSystem/v3-ActCode", "code": code}]},
+        "severity": severity,
+        "patient": chart.reference(),
+        "implicated": Vec::from_iter(names.iter().map(|name| json!({"reference": name}))),
+        "detail": detail,
+    }))
+}
+
+/// Text as it stands in a page.
+pub(crate) fn escaped(text: &str) -> String {
+    let plain = String::from_iter(text.chars().filter(|it| !it.is_control()));
+    plain.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+}

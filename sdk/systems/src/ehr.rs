@@ -1,0 +1,152 @@
+//! Where a hospital's FHIR comes from: a server that is asked patient by patient, its bulk export, or a folder.
+
+mod bulk;
+mod changes;
+mod files;
+mod http;
+mod links;
+mod login;
+mod pages;
+mod patient;
+mod server;
+mod who;
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
+use carecord_sdk::fhir::charts::Charted;
+use clap::{Args, ValueEnum};
+use serde::{Deserialize, Serialize};
+
+pub(crate) use changes::Change;
+pub(crate) use files::{Files, People, name_of};
+pub(crate) use links::Links;
+pub(crate) use server::Server;
+
+/// Which system, and how it is reached.
+#[derive(Debug, Args)]
+pub(crate) struct Ehr {
+    /// The address of a FHIR R4 server, or a folder that holds all of each of its patients.
+    source: String,
+    /// How a server is read: by $everything if it has that, else by search.
+    #[arg(long, value_enum)]
+    via: Option<Via>,
+    /// With --via bulk, export this Group and not all patients.
+    #[arg(long, value_name = "ID")]
+    group: Option<String>,
+    /// Who is who, where the system has no identifiers of urn:carecord:id: lines of a patient's id here, a comma, and Patient/ID or SYSTEM|VALUE.
+    #[arg(long, value_name = "FILE")]
+    patients: Option<PathBuf>,
+    #[command(flatten)]
+    access: http::Access,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Via {
+    /// Patient/ID/$everything.
+    Everything,
+    /// One search for each type of resource.
+    Search,
+    /// Bulk Data's $export, of everybody at once.
+    Bulk,
+}
+
+/// An open source.
+pub(crate) enum Source {
+    Patients(Server),
+    Export(Server, Option<String>),
+    Folder(PathBuf),
+}
+
+/// What was there when somebody was read last.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Known {
+    /// The system's ids of them.
+    pub(crate) patients: BTreeSet<String>,
+    /// Their resources, as `Type/id`.
+    pub(crate) names: BTreeSet<String>,
+}
+
+/// What a source has of somebody.
+pub(crate) enum Finding<'a> {
+    Chart(Vec<Charted<'a>>),
+    /// Nothing any more, and why: what was taken from it is withdrawn.
+    Gone(&'static str),
+    /// Nothing that can be trusted, and why: what was taken from it stays.
+    Unclear(&'static str),
+}
+
+/// Something that is not taken. It names a resource, and has nothing of what stands there.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub(crate) struct LeftOut {
+    pub(crate) what: String,
+    pub(crate) reason: String,
+}
+
+impl Ehr {
+    /// The same for each spelling of one source.
+    pub(crate) fn address(&self) -> String {
+        let folder =
+            (!self.is_server()).then(|| std::fs::canonicalize(&self.source).ok()).flatten();
+        folder.map_or_else(
+            || self.source.trim_end_matches('/').to_owned(),
+            |it| it.display().to_string(),
+        )
+    }
+
+    pub(crate) async fn open(&self) -> Outcome<Source> {
+        if self.group.is_some() && self.via != Some(Via::Bulk) {
+            return Err(Failure::new(Code::Argument, "--group is for --via bulk"));
+        }
+        if !self.is_server() {
+            let folder = PathBuf::from(&self.source);
+            let unread = |error| {
+                Failure::file(&folder, &error).hint("a server's address begins with https://")
+            };
+            return std::fs::metadata(&folder)
+                .map_err(unread)
+                .map(|_| Source::Folder(folder.clone()));
+        }
+        let server =
+            Server::open(http::Http::new(&self.address(), &self.access)?, self.via).await?;
+        Ok(if self.via == Some(Via::Bulk) {
+            Source::Export(server, self.group.clone())
+        } else {
+            Source::Patients(server)
+        })
+    }
+
+    pub(crate) fn links(&self, session: &carecord_client::session::Session) -> Outcome<Links> {
+        self.patients
+            .as_deref()
+            .map_or_else(|| Ok(Links::default()), |file| Links::read(file, session))
+    }
+
+    fn is_server(&self) -> bool {
+        self.source.contains("://")
+    }
+}
+
+impl Source {
+    /// All at once, unless it is asked patient by patient.
+    pub(crate) async fn files(&self) -> Outcome<Option<Files>> {
+        match self {
+            Self::Patients(_) => Ok(None),
+            Self::Export(server, group) => bulk::export(server, group.as_deref()).await.map(Some),
+            Self::Folder(folder) => Files::of_folder(folder).map(Some),
+        }
+    }
+}
+
+impl LeftOut {
+    pub(crate) fn new(what: impl ToString, reason: impl ToString) -> Self {
+        Self { what: what.to_string(), reason: reason.to_string() }
+    }
+}
+
+/// A server's answer that cannot be used.
+fn unusable(cause: impl std::fmt::Display) -> Failure {
+    Failure::new(Code::EhrAnswer, cause)
+}

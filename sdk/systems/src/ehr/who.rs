@@ -1,0 +1,76 @@
+//! Which Patients of a system are one person of the ledger, merges included. In doubt nobody gets anything.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use carecord_health::ids::Id;
+use serde_json::Value;
+
+use super::{Finding, Links};
+use crate::resource::{items, target, word};
+
+/// Most merges in a row.
+pub(super) const MERGES_MAX: usize = 10;
+
+/// Patients by their ids, and what is known of who they are.
+pub(super) struct Register<'a> {
+    patients: &'a BTreeMap<String, Value>,
+    links: &'a Links,
+    /// Who stands for somebody after all merges, and for whom else.
+    families: BTreeMap<&'a str, BTreeSet<&'a str>>,
+    survivors: BTreeMap<Id, BTreeSet<&'a str>>,
+}
+
+impl<'a> Register<'a> {
+    pub(super) fn new(patients: &'a BTreeMap<String, Value>, links: &'a Links) -> Self {
+        let mut register =
+            Self { patients, links, families: BTreeMap::new(), survivors: BTreeMap::new() };
+        for (id, patient) in patients {
+            let next = |id: &&str| {
+                linked(&patients[*id], "replaced-by")
+                    .find_map(|it| Some(patients.get_key_value(it)?.0.as_str()))
+            };
+            let survivor = std::iter::successors(Some(id.as_str()), next)
+                .take(MERGES_MAX)
+                .last()
+                .unwrap_or(id);
+            register.families.entry(survivor).or_default().insert(id);
+            for person in links.people(patient) {
+                register.survivors.entry(person).or_default().insert(survivor);
+            }
+        }
+        register
+    }
+
+    /// The ids of somebody's Patients, the survivor first; none if the system has nobody who is said to be them.
+    pub(super) fn family(&self, person: &Id) -> Option<Result<Vec<&'a str>, Finding<'static>>> {
+        let survivors = self.survivors.get(person)?;
+        let (survivor, family) = self.families.get_key_value(survivors.first()?)?;
+        let own = self.links.people(&self.patients[*survivor]);
+        let said = BTreeSet::from_iter(
+            family.iter().flat_map(|it| self.links.people(&self.patients[*it])),
+        );
+        Some(if survivors.len() > 1 {
+            Err(Finding::Unclear(
+                "several patients of the system are said to be them, and are not merged",
+            ))
+        } else if own.len() > 1 || (own.is_empty() && said.len() > 1) {
+            Err(Finding::Unclear("their patient in the system is said to be somebody else, too"))
+        } else if own.first().is_some_and(|other| other != person) {
+            Err(Finding::Gone("they were merged into a patient who has another id here"))
+        } else {
+            Ok([*survivor]
+                .into_iter()
+                .chain(family.iter().copied().filter(|it| it != survivor))
+                .collect())
+        })
+    }
+}
+
+/// The ids of the Patients to which one has a link of this type.
+pub(super) fn linked<'a>(patient: &'a Value, kind: &'a str) -> impl Iterator<Item = &'a str> {
+    let links = items(&patient["link"]).iter().filter(move |it| it["type"] == kind);
+    links.filter_map(|it| {
+        let other = word(&it["other"], "reference");
+        other.strip_prefix("urn:uuid:").or_else(|| target(other)?.strip_prefix("Patient/"))
+    })
+}

@@ -1,0 +1,185 @@
+//! `carecord fhir`: the records that somebody may open, as a FHIR R4 server on their own machine (decision 37).
+//!
+//! ```text
+//! request ─▶ door (host, token) ─▶ routes ─▶ shelf (records, each access on the ledger) ─▶ chart ─▶ answer
+//!                └▶ smart (launch)     └▶ writing ─▶ records
+//! ```
+
+mod answer;
+mod capability;
+mod door;
+mod export;
+mod operations;
+mod pages;
+mod routes;
+mod scopes;
+mod search;
+mod shelf;
+mod smart;
+mod writing;
+
+use std::net::Ipv4Addr;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use carecord_client::codes::Code;
+use carecord_client::commands::target::{Caller, Purposeful};
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::output::Output;
+use carecord_client::session::Session;
+use carecord_client::state::{UserEntry, read_text, replace_secret};
+use carecord_health::vocabulary::Role;
+use carecord_sdk::health::Person;
+use clap::{Args, Subcommand};
+use futures::StreamExt;
+use futures::future::LocalBoxFuture;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use serde_json::json;
+use tokio::net::TcpListener;
+use tokio::sync::Mutex;
+use tokio_stream::wrappers::TcpListenerStream;
+
+use shelf::Shelf;
+use smart::Smart;
+
+/// More wait until one has ended.
+const CONNECTIONS_MAX: usize = 256;
+const IDLE: Duration = Duration::from_secs(15);
+const TOKEN_CHARS_MIN: usize = 20;
+
+/// Makes a new patient of a user's organisation on a channel; it takes their CA and registrar, which a client has not.
+pub type Admit =
+    for<'a> fn(&'a Session, &'a UserEntry, &'a str) -> LocalBoxFuture<'a, Outcome<Person>>;
+
+/// The group of commands.
+#[derive(Debug, Args)]
+#[command(subcommand_required = true, arg_required_else_help = true)]
+pub struct Fhir {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    /// Answer FHIR R4 on this machine, with what you may read and write. Every read is an access on the ledger.
+    Serve(Serve),
+}
+
+#[derive(Debug, Args)]
+struct Serve {
+    #[command(flatten)]
+    caller: Caller,
+    #[command(flatten)]
+    purpose: Purposeful,
+    /// On 127.0.0.1; 0 takes a free one.
+    #[arg(long, default_value_t = 8480)]
+    port: u16,
+    /// The file with the token that programs show; it is made if it is not there. Without it a new token is printed.
+    #[arg(long, value_name = "FILE")]
+    token_file: Option<PathBuf>,
+    /// The launch address of a SMART app that may be started; may be given more than once.
+    #[arg(long = "app", value_name = "URL")]
+    apps: Vec<String>,
+    /// Let a Patient be created: they are registered with keys that stay in this folder, and let you read for 30 days.
+    #[arg(long)]
+    admit: bool,
+}
+
+/// A server at work.
+struct Facade {
+    /// `http://127.0.0.1:PORT`.
+    origin: String,
+    /// The same with `/fhir`.
+    base: String,
+    shelf: Shelf,
+    smart: Smart,
+    admitting: Option<(Admit, Session, UserEntry)>,
+    /// One write at a time: each looks first at what is there.
+    writing: Mutex<()>,
+}
+
+impl Fhir {
+    /// Runs it.
+    pub async fn run(self, output: Output, admit: Admit) -> Outcome<()> {
+        let Command::Serve(serve) = self.command;
+        serve.caller.placed(serve.run(output, admit).await)
+    }
+}
+
+impl Serve {
+    async fn run(&self, output: Output, admit: Admit) -> Outcome<()> {
+        let session = self.caller.open()?;
+        let (user, role) = (self.caller.user(&session)?.clone(), self.caller.role(&session)?);
+        if self.admit {
+            session.file().registrar(&user.organisation)?;
+            (role == Some(Role::Practitioner)).then_some(()).ok_or_else(|| {
+                Failure::new(Code::Argument, "only a practitioner admits patients")
+            })?;
+        }
+        let shelf = Shelf::new(
+            self.caller.person(&session).await?,
+            self.purpose.purpose(role)?,
+            role == Some(Role::Patient),
+        );
+        let token = self.token_file.as_deref().map_or_else(crate::random, token_in)?;
+        let taken = |error| {
+            Failure::new(Code::PortTaken, error).at(self.port).hint("name another with --port")
+        };
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, self.port)).await.map_err(taken)?;
+        let origin = format!("http://{}", listener.local_addr().map_err(taken)?);
+        let (base, smart, admitting) = (
+            format!("{origin}/fhir"),
+            Smart::new(&token, &self.apps)?,
+            self.admit.then_some((admit, session, user)),
+        );
+        let shown = self.token_file.is_none().then_some(token);
+        output.result(
+            &json!({"schema": "carecord.fhir/v1", "url": base, "token": shown, "apps": origin}),
+            || {
+                let apps =
+                    if self.apps.is_empty() { String::new() } else { format!("\napps   {origin}") };
+                format!("FHIR   {base}\ntoken  {}{apps}", shown.as_deref().unwrap_or("in its file"))
+            },
+        );
+        Facade { origin, base, shelf, smart, admitting, writing: Mutex::default() }
+            .serve(listener)
+            .await;
+        Ok(())
+    }
+}
+
+impl Facade {
+    async fn serve(&self, listener: TcpListener) {
+        let mut http = http1::Builder::new();
+        // A write goes on to its end when its caller has left.
+        http.timer(TokioTimer::new()).header_read_timeout(IDLE).half_close(true);
+        let answer = |request| {
+            Box::pin(async { Ok::<_, std::convert::Infallible>(self.at_door(request).await) })
+        };
+        let serve = async |accepted| match accepted {
+            // A connection that breaks concerns nobody else.
+            Ok(stream) => {
+                drop(http.serve_connection(TokioIo::new(stream), service_fn(answer)).await)
+            }
+            Err(_) => tokio::time::sleep(IDLE / 100).await,
+        };
+        TcpListenerStream::new(listener).for_each_concurrent(CONNECTIONS_MAX, |it| serve(it)).await;
+    }
+}
+
+fn token_in(file: &Path) -> Outcome<String> {
+    if !file.exists() {
+        replace_secret(file, crate::random()?.as_bytes())?;
+    }
+    let token = read_text(file)?.trim_start_matches('\u{feff}').trim().to_owned();
+    match token.len() >= TOKEN_CHARS_MIN && token.bytes().all(|it| it.is_ascii_graphic()) {
+        true => Ok(token),
+        false => Err(Failure::new(
+            Code::Argument,
+            format!("a token is one word of {TOKEN_CHARS_MIN} letters at least"),
+        )
+        .at(file.display())),
+    }
+}

@@ -1,0 +1,104 @@
+//! The operations on one patient: `$everything`, `$summary` and `$warnings`.
+
+use carecord_client::clock::now_unix_s;
+use carecord_health::ids::Id;
+use carecord_sdk::fhir::date::moments;
+use serde_json::json;
+
+use super::Facade;
+use super::answer::{Answer, fhir, refuse, searchset};
+use super::door::{Asked, Parameters};
+use super::routes::behind;
+use super::search::Paging;
+use super::shelf::Reading;
+use super::writing::sound;
+use crate::care::{summary::summary, warnings};
+use crate::chart::Item;
+
+impl Facade {
+    pub(super) async fn everything(
+        &self,
+        reading: &Reading<'_>,
+        id: &str,
+        given: &Parameters,
+    ) -> Answer {
+        let (paging, is_wanted) =
+            (Paging::of(given, Paging::COUNT_MAX)?, wanted(given, &["_count", "_offset"])?);
+        let chart = reading.chart(Id::new(id), &[]).await?;
+        let mut all = Vec::from_iter(chart.items.values().filter(|it| is_wanted(it)));
+        all.sort_by_key(|it| it.kind() != "Patient");
+        let page = paging.page(&all);
+        reading.tell(page.iter().copied()).await?;
+        let links =
+            paging.links(&format!("{}/Patient/{id}/$everything", self.base), given, all.len());
+        Ok(searchset(
+            &self.base,
+            all.len(),
+            links,
+            &Vec::from_iter(page.iter().map(|it| (*it, "match"))),
+        ))
+    }
+
+    /// Only for who may read all types: a summary of some would say that there is no allergy.
+    pub(super) async fn summary(&self, reading: &Reading<'_>, id: &str) -> Answer {
+        reading.access.needs("*", 'r')?;
+        let chart = reading.chart(Id::new(id), &[]).await?;
+        let (document, shown) =
+            summary(&chart, &self.base, (&uuid::Uuid::new_v4().to_string(), now_unix_s()));
+        reading.tell(shown.iter().chain(&chart.registrations)).await?;
+        Ok(fhir(200, document))
+    }
+
+    /// Against an order that is not given yet; nothing is stored.
+    pub(super) async fn warnings(&self, reading: &Reading<'_>, id: &str, asked: &Asked) -> Answer {
+        reading.access.needs("*", 'r')?;
+        let mut order = sound(&asked.body)?;
+        if !matches!(order["resourceType"].as_str(), Some("MedicationRequest" | "ServiceRequest")) {
+            return Err(refuse(400, "an order is a MedicationRequest or a ServiceRequest"));
+        }
+        order["id"] = order.get("id").cloned().unwrap_or_else(|| json!("draft"));
+        let chart = reading.chart(Id::new(id), &[]).await?;
+        let mut found = warnings::against(&chart, &Item::made(order), now_unix_s());
+        reading.tell(behind(&chart, &found)).await?;
+        let (total, unread) = (
+            found.len(),
+            format!("{} records could not be read as FHIR, and were not looked at", chart.unread),
+        );
+        let issue = json!([{"severity": "warning", "code": "incomplete", "diagnostics": unread}]);
+        found.extend((chart.unread > 0).then(|| {
+            Item::made(json!({"resourceType": "OperationOutcome", "id": "unread", "issue": issue}))
+        }));
+        let entries = found
+            .iter()
+            .enumerate()
+            .map(|(at, it)| (it, if at < total { "match" } else { "outcome" }));
+        let link =
+            json!([{"relation": "self", "url": format!("{}/Patient/{id}/$warnings", self.base)}]);
+        Ok(searchset(&self.base, total, link, &Vec::from_iter(entries)))
+    }
+}
+
+/// What `_type` and `_since` leave; any parameter but these and `others` is refused.
+pub(super) fn wanted<'a>(
+    given: &'a Parameters,
+    others: &[&str],
+) -> Answer<impl Fn(&Item) -> bool + use<'a>> {
+    let is_known =
+        |name: &str| ["_type", "_since", "_format"].contains(&name) || others.contains(&name);
+    if given.0.iter().any(|(name, _)| !is_known(name)) {
+        return Err(refuse(
+            400,
+            format!("this operation takes _type, _since, {}", others.join(", ")),
+        ));
+    }
+    let kinds = Vec::from_iter(given.all("_type").flat_map(|it| it.split(',')));
+    let since = given
+        .get("_since")
+        .map(|it| moments(&it.replace(' ', "+")))
+        .transpose()
+        .map_err(|_| refuse(400, "_since is no date"))?;
+    Ok(move |item: &Item| {
+        (kinds.is_empty() || kinds.contains(&item.kind()))
+            && since.is_none_or(|(since, _)| item.changed() >= since)
+    })
+}

@@ -1,0 +1,205 @@
+//! The records behind an answer. What was opened stays in memory for a while, but no answer leaves before the ledger has permitted it anew:
+//! an access to each record that it shows something of, or else a look through the patient's list.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use carecord_client::error::Outcome;
+use carecord_health::ids::Id;
+use carecord_health::model::{Record, RecordStatus};
+use carecord_health::vocabulary::Purpose;
+use carecord_sdk::fhir::read::Document;
+use carecord_sdk::health::Person;
+use futures::{StreamExt, TryStreamExt, stream};
+
+use super::answer::{Answer, absent, refuse};
+use super::scopes::Access;
+use crate::chart::{Chart, Item, Sheet};
+use crate::ledger;
+use crate::resource::PATIENT_CARD;
+
+/// What one request may open.
+const PATIENTS_MAX: usize = 200;
+const RECORDS_MAX: usize = 10_000;
+const BYTES_MAX: u64 = 256 << 20;
+/// A larger record is taken for a picture.
+const RECORD_BYTES_MAX: u64 = 32 << 20;
+const AT_ONCE: usize = 16;
+/// What is open is forgotten after so long, and whenever it is more than [`BYTES_MAX`].
+const MEMORY: Duration = Duration::from_secs(15 * 60);
+
+pub(super) struct Shelf {
+    pub(super) me: Person,
+    pub(super) is_patient: bool,
+    purpose: Purpose,
+    /// By data key, so by version.
+    open: RefCell<(BTreeMap<Id, Arc<Sheet>>, Instant)>,
+}
+
+/// One request's way through records.
+pub(super) struct Reading<'a> {
+    shelf: &'a Shelf,
+    pub(super) access: Access,
+    /// The patients whose records it has looked at, and the records of which the ledger has its access.
+    noted: RefCell<BTreeMap<Id, BTreeSet<Id>>>,
+}
+
+impl Shelf {
+    pub(super) fn new(me: Person, purpose: Purpose, is_patient: bool) -> Self {
+        Self { me, purpose, is_patient, open: RefCell::new((BTreeMap::new(), Instant::now())) }
+    }
+
+    pub(super) fn reading(&self, access: Access) -> Reading<'_> {
+        let (open, since) = &mut *self.open.borrow_mut();
+        if since.elapsed() > MEMORY
+            || open.values().map(|it| it.record.size).sum::<u64>() > BYTES_MAX
+        {
+            (*open, *since) = (BTreeMap::new(), Instant::now());
+        }
+        Reading { shelf: self, access, noted: RefCell::default() }
+    }
+
+    fn sheet(&self, record: &Record) -> Option<Arc<Sheet>> {
+        self.open.borrow().0.get(&record.data_key).cloned()
+    }
+}
+
+impl Reading<'_> {
+    /// One patient's; refused alike if there is none and if it may not be read.
+    pub(super) async fn chart(&self, patient: Option<Id>, kinds: &[&str]) -> Answer<Chart> {
+        let Some(patient) = patient else { return Err(absent()) };
+        match self.charts(Some(vec![patient]), kinds).await?.pop() {
+            Some(chart) => Ok(chart),
+            None => self.tell([]).await.and(Err(absent())),
+        }
+    }
+
+    /// Of these patients, or of all, with what the token may read. If only Patients are asked for, only their records are opened.
+    pub(super) async fn charts(&self, whom: Option<Vec<Id>>, kinds: &[&str]) -> Answer<Vec<Chart>> {
+        let mut lists = self.lists(whom).await?;
+        if kinds == ["Patient"] && lists.len() <= PATIENTS_MAX {
+            stream::iter(lists.values_mut().map(Ok))
+                .try_for_each_concurrent(AT_ONCE, |it| self.keep_registrations(it))
+                .await?;
+        }
+        let all = || lists.values().flatten();
+        if lists.len() > PATIENTS_MAX
+            || all().count() > RECORDS_MAX
+            || all().map(|it| it.size).filter(|it| *it <= RECORD_BYTES_MAX).sum::<u64>() > BYTES_MAX
+        {
+            let limits = format!(
+                "{PATIENTS_MAX} patients, {RECORDS_MAX} records and {} MiB",
+                BYTES_MAX >> 20
+            );
+            return Err(refuse(413, format!("a request opens at most {limits}: name a patient")));
+        }
+        let sheets: Vec<_> =
+            stream::iter(all()).map(|it| self.open(it)).buffered(AT_ONCE).try_collect().await?;
+        let mut sheets = sheets.into_iter();
+        let chart = |(patient, records): (&Id, &Vec<Record>)| {
+            let mut chart =
+                Chart::new(patient, &Vec::from_iter(sheets.by_ref().take(records.len())));
+            chart
+                .items
+                .retain(|_, it| self.access.may(it.kind(), 'r') || self.access.may(it.kind(), 's'));
+            chart.registrations.retain(|_| self.access.may("Patient", 'r'));
+            chart
+        };
+        Ok(lists.iter().map(chart).collect())
+    }
+
+    /// Puts on the ledger that these are about to be shown.
+    pub(super) async fn tell<'i>(&self, shown: impl IntoIterator<Item = &'i Item>) -> Answer<()> {
+        let Shelf { me, purpose, .. } = self.shelf;
+        let records = shown.into_iter().filter_map(|it| it.sheet.as_ref()).map(|it| &it.record);
+        let unnoted = Vec::from_iter(records.filter(|it| self.note(it)));
+        let access =
+            async |record: &Record| ledger(|| me.note_access(&record.id, *purpose)).await.map(drop);
+        stream::iter(unnoted)
+            .map(|it| access(it))
+            .buffer_unordered(AT_ONCE)
+            .try_collect::<()>()
+            .await?;
+        let untold =
+            Vec::from_iter(self.noted.take().into_iter().filter(|(_, records)| records.is_empty()));
+        let look = async |patient: Id| ledger(|| me.note_look(&patient, *purpose)).await.map(drop);
+        Ok(stream::iter(untold)
+            .map(|(patient, _)| look(patient))
+            .buffer_unordered(AT_ONCE)
+            .try_collect()
+            .await?)
+    }
+
+    async fn lists(&self, whom: Option<Vec<Id>>) -> Outcome<BTreeMap<Id, Vec<Record>>> {
+        let Shelf { me, purpose, is_patient, .. } = self.shelf;
+        let whom = match self.access.patient() {
+            Some(own) => {
+                Some(Vec::from_iter(whom.is_none_or(|it| it.contains(own)).then(|| own.clone())))
+            }
+            None => whom,
+        };
+        let mut records =
+            if whom.is_none() { ledger(|| me.records_for_me(*purpose)).await? } else { Vec::new() };
+        let mut lists = BTreeMap::new();
+        for patient in BTreeSet::from_iter(
+            whom.unwrap_or_else(|| Vec::from_iter(is_patient.then(|| me.id().clone()))),
+        ) {
+            records.extend(ledger(|| me.records_of(&patient, *purpose)).await?);
+            lists.extend(
+                (patient == *me.id() && *is_patient).then(|| (patient.clone(), Vec::new())),
+            );
+            self.noted.borrow_mut().entry(patient).or_default();
+        }
+        for record in records.into_iter().filter(|it| it.status == RecordStatus::Active) {
+            self.noted.borrow_mut().entry(record.owner.clone()).or_default();
+            lists.entry(record.owner.clone()).or_default().push(record);
+        }
+        Ok(lists)
+    }
+
+    /// Leaves the records that are open already, and those whose cards say that they hold the Patient; all if none says so.
+    async fn keep_registrations(&self, records: &mut Vec<Record>) -> Outcome<()> {
+        if records.iter().all(|it| self.shelf.sheet(it).is_some()) {
+            return Ok(());
+        }
+        let cards = ledger(|| self.shelf.me.cards(records, self.shelf.purpose)).await?;
+        let is_registration = |record: &Record| {
+            cards.get(&record.id).is_some_and(|card| card.kind() == Some(PATIENT_CARD))
+        };
+        if records.iter().any(is_registration) {
+            records.retain(|it| is_registration(it) || !cards.contains_key(&it.id));
+        }
+        Ok(())
+    }
+
+    async fn open(&self, record: &Record) -> Outcome<Arc<Sheet>> {
+        let Shelf { me, purpose, open, .. } = self.shelf;
+        let unread = || Arc::new(Sheet { record: record.clone(), document: None });
+        if let Some(sheet) =
+            self.shelf.sheet(record).or_else(|| (record.size > RECORD_BYTES_MAX).then(unread))
+        {
+            return Ok(sheet);
+        }
+        match ledger(|| me.open_record(&record.id, *purpose)).await {
+            Ok(opened) => {
+                self.note(record);
+                let sheet = Arc::new(Sheet {
+                    document: Document::read(&opened.content).ok(),
+                    record: opened.record,
+                });
+                open.borrow_mut().0.insert(sheet.record.data_key.clone(), Arc::clone(&sheet));
+                Ok(sheet)
+            }
+            // Its writer has not handed the key on yet, or the consent has just ended.
+            Err(failure) if failure.code() == "CR-VLT-031" => Ok(unread()),
+            Err(failure) => Err(failure),
+        }
+    }
+
+    /// Whether it is new.
+    fn note(&self, record: &Record) -> bool {
+        self.noted.borrow_mut().entry(record.owner.clone()).or_default().insert(record.id.clone())
+    }
+}

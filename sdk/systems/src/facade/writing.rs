@@ -1,0 +1,360 @@
+//! Create, transaction, update and delete. A request writes one record, so it happens whole or not at all.
+//!
+//! A new version of a record ends the one before, so a record that is changed becomes a bundle of its own history.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use carecord_client::clock::{moment, now_unix_s};
+use carecord_health::ids::Id;
+use carecord_health::vocabulary::Purpose;
+use carecord_sdk::card::Card;
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use serde_json::{Value, json};
+
+use super::Facade;
+use super::answer::{Answer, Reply, absent, etag, fhir, refuse, resource, with};
+use super::door::{Asked, Parameters};
+use super::shelf::Reading;
+use crate::chart::{Item, Sheet, id_of, patient_of};
+use crate::resource::{about, card, structure, target, text, word};
+use crate::{ledger, random};
+
+const ENTRIES_MAX: usize = 5_000;
+/// For so long a patient who is admitted here lets the practitioner read.
+const ADMITTED_S: i64 = 30 * 86_400;
+const SOURCE: &str = "FHIR";
+
+#[derive(Deserialize)]
+struct Transaction<'a> {
+    #[serde(rename = "type")]
+    kind: String,
+    #[serde(borrow)]
+    entry: Vec<New<'a>>,
+}
+
+/// A resource that is to be created.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct New<'a> {
+    full_url: Option<String>,
+    #[serde(borrow)]
+    resource: &'a RawValue,
+    #[serde(default)]
+    request: Value,
+}
+
+impl Facade {
+    pub(super) async fn create(&self, reading: &Reading<'_>, kind: &str, asked: &Asked) -> Answer {
+        let (_alone, value) = (self.writing.lock().await, of_kind(kind, &asked.body)?);
+        if let Some(query) = asked.header("if-none-exist") {
+            reading.access.needs(kind, 's')?;
+            let mut given = Parameters::of(query.rsplit('?').next().unwrap_or(query));
+            given.0.extend(
+                about(&value)
+                    .first()
+                    .filter(|it| it.starts_with("Patient/"))
+                    .map(|it| ("patient".to_owned(), (*it).to_owned())),
+            );
+            match Self::found(reading, kind, &given).await?.as_slice() {
+                [] => {}
+                [only] => return Ok(self.written(200, only)),
+                _ => return Err(refuse(412, "several resources fit If-None-Exist")),
+            }
+        }
+        let resource =
+            serde_json::from_str(&asked.body).map_err(|_| refuse(400, "this is no JSON"))?;
+        Ok(self.written(
+            201,
+            &self
+                .store_new(reading, &[New { full_url: None, resource, request: Value::Null }])
+                .await?[0],
+        ))
+    }
+
+    pub(super) async fn transaction(&self, reading: &Reading<'_>, asked: &Asked) -> Answer {
+        let is_create = |it: &New<'_>| {
+            it.request["method"] == "POST" && it.request.get("ifNoneExist").is_none()
+        };
+        let bundle = serde_json::from_str::<Transaction<'_>>(&asked.body).ok();
+        let bundle = bundle.filter(|it| {
+            it.kind == "transaction"
+                && (1..=ENTRIES_MAX).contains(&it.entry.len())
+                && it.entry.iter().all(is_create)
+        });
+        let bundle = bundle.ok_or_else(|| {
+            refuse(
+                400,
+                format!("this server takes a transaction of 1 to {ENTRIES_MAX} plain POSTs"),
+            )
+        })?;
+        let _alone = self.writing.lock().await;
+        let entry = |it: &Item| {
+            let response = json!({"status": "201 Created", "location": format!("{}/_history/1", it.name()), "etag": etag(it)});
+            text::entry(
+                &json!({"fullUrl": format!("{}/{}", self.base, it.name()), "response": response}),
+                &it.text,
+            )
+        };
+        let entries =
+            Vec::from_iter(self.store_new(reading, &bundle.entry).await?.iter().map(entry));
+        Ok(fhir(200, text::bundle(json!({"type": "transaction-response"}), &entries)))
+    }
+
+    pub(super) async fn update(
+        &self,
+        reading: &Reading<'_>,
+        (kind, id): (&str, &str),
+        asked: &Asked,
+    ) -> Answer {
+        reading.access.needs(kind, 'u')?;
+        let (_alone, value) = (self.writing.lock().await, of_kind(kind, &asked.body)?);
+        let (before, sheet, _) = self.own(reading, (kind, id)).await?;
+        if value["id"] != id
+            || patients([&value])
+                .iter()
+                .any(|it| Id::new(*it).as_ref() != Some(&sheet.record.owner))
+        {
+            return Err(refuse(400, "an update keeps its resource's id, and its patient"));
+        }
+        if asked
+            .header("if-match")
+            .is_some_and(|it| it.trim_start_matches("W/").trim_matches('"') != before.version())
+        {
+            return Err(refuse(412, "the resource has another version by now"));
+        }
+        let after = stamped(
+            &asked.body,
+            id,
+            before.version().parse::<u64>().unwrap_or(0).saturating_add(1),
+            |_| None,
+        );
+        self.rewrite(&sheet, version(&after.name(), Some(&after.text)), Some(&after)).await?;
+        Ok(self.written(200, &after))
+    }
+
+    pub(super) async fn delete(&self, reading: &Reading<'_>, (kind, id): (&str, &str)) -> Answer {
+        reading.access.needs(kind, 'd')?;
+        let _alone = self.writing.lock().await;
+        let (gone, sheet, others) = self.own(reading, (kind, id)).await?;
+        match sheet.document.iter().flat_map(|it| it.resources()).count() {
+            _ if kind == "Patient" && others > 0 => {
+                return Err(refuse(409, "other resources are about this patient"));
+            }
+            1 => ledger(|| self.shelf.me.retract(&sheet.record.id)).await?,
+            _ => self.rewrite(&sheet, version(&gone.name(), None), None).await?,
+        }
+        Ok(fhir(204, String::new()))
+    }
+
+    /// A resource that the user has written through a facade, its record, and how much else the chart has.
+    async fn own(
+        &self,
+        reading: &Reading<'_>,
+        (kind, id): (&str, &str),
+    ) -> Answer<(Item, std::sync::Arc<Sheet>, usize)> {
+        if reading.access.patient().is_some_and(|own| Some(own) != patient_of(id).as_ref()) {
+            return Err(absent());
+        }
+        let whole = self.shelf.reading(super::scopes::Access::User);
+        let mut chart = whole.chart(patient_of(id), &[]).await?;
+        let item = chart.items.remove(&format!("{kind}/{id}"));
+        whole.tell(&item).await?;
+        let item = item.ok_or_else(absent)?;
+        let sheet = item
+            .sheet
+            .clone()
+            .filter(|it| item.is_native && it.record.author == *self.shelf.me.id());
+        let sheet = sheet.ok_or_else(|| {
+            refuse(
+                403,
+                "somebody else has written this resource, or another system: it is changed there",
+            )
+        })?;
+        Ok((item, sheet, chart.items.len() + chart.unread))
+    }
+
+    async fn store_new(&self, reading: &Reading<'_>, entries: &[New<'_>]) -> Answer<Vec<Item>> {
+        let values =
+            entries.iter().map(|it| sound(it.resource.get())).collect::<Answer<Vec<_>>>()?;
+        values.iter().try_for_each(|it| reading.access.needs(word(it, "resourceType"), 'c'))?;
+        let (patient, me) = (self.whose(reading, entries, &values).await?, &self.shelf.me);
+        let id = |value: &Value| {
+            Ok(if value["resourceType"] == "Patient" {
+                patient.to_string()
+            } else {
+                id_of(&patient, me.id(), &random()?)
+            })
+        };
+        let ids = values.iter().map(id).collect::<Answer<Vec<_>>>()?;
+        let names = entries.iter().zip(values.iter().zip(&ids));
+        let names = BTreeMap::from_iter(names.filter_map(|(new, (value, id))| {
+            Some((new.full_url.as_deref()?, format!("{}/{id}", word(value, "resourceType"))))
+        }));
+        let items = Vec::from_iter(
+            entries
+                .iter()
+                .zip(&ids)
+                .map(|(new, id)| stamped(new.resource.get(), id, 1, |it| names.get(it).cloned())),
+        );
+        let content = match items.as_slice() {
+            [only] => only.text.clone(),
+            all => text::bundle(
+                json!({"type": "collection"}),
+                &Vec::from_iter(all.iter().map(|it| text::entry(&json!({}), &it.text))),
+            ),
+        };
+        let (record, card) =
+            (Id::new(random()?).expect("it has the form of an id"), card_of(&values));
+        let stored =
+            ledger(|| me.put_record((&record, &patient), None, content.as_bytes(), &card)).await;
+        if stored.as_ref().is_err_and(|it| !it.is(carecord_health::error::ABSENT)) {
+            // If it is there, nobody can open it. The failure is what counts.
+            let _ = me.retract(&record).await;
+        }
+        Ok(stored.map(|_| items)?)
+    }
+
+    /// The one patient of new resources; a Patient among them is admitted.
+    async fn whose(
+        &self,
+        reading: &Reading<'_>,
+        entries: &[New<'_>],
+        values: &[Value],
+    ) -> Answer<Id> {
+        let new = Vec::from_iter(
+            entries
+                .iter()
+                .zip(values)
+                .filter(|(_, it)| it["resourceType"] == "Patient")
+                .map(|(new, _)| new.full_url.as_deref()),
+        );
+        let named =
+            Vec::from_iter(patients(values).into_iter().filter(|it| !new.contains(&Some(it))));
+        let own =
+            reading.access.patient().or_else(|| self.shelf.is_patient.then(|| self.shelf.me.id()));
+        let patient = match (new.len(), named.as_slice()) {
+            (1, []) if own.is_none() => return self.admit().await,
+            (0, [one]) => {
+                Id::new(*one).filter(|it| reading.access.patient().is_none_or(|own| own == it))
+            }
+            (0 | 1, []) => own.cloned(),
+            _ => None,
+        };
+        patient.ok_or_else(|| refuse(422, "what is written is about one patient whom the token reaches, as Patient/ID in subject or patient"))
+    }
+
+    async fn admit(&self) -> Answer<Id> {
+        let (admit, session, user) = self.admitting.as_ref().ok_or_else(|| {
+            refuse(405, "patients register themselves, unless the server runs with --admit")
+        })?;
+        let me = &self.shelf.me;
+        let patient = admit(session, user, me.contract().network().name()).await?;
+        ledger(|| patient.grant(me.id(), Purpose::Treatment, now_unix_s() + ADMITTED_S, None))
+            .await?;
+        Ok(patient.id().clone())
+    }
+
+    /// The record's next version: this entry, then all that it had.
+    async fn rewrite(
+        &self,
+        Sheet { record, document }: &Sheet,
+        newest: String,
+        changed: Option<&Item>,
+    ) -> Answer<()> {
+        let document = document.as_ref().ok_or_else(absent)?;
+        let name = |it: &carecord_sdk::fhir::read::Resource<'_>| format!("{}/{}", it.kind, it.id);
+        let current = BTreeSet::from_iter(document.resources().map(|it| name(&it)));
+        let deleted = BTreeSet::from_iter(
+            document.versions().map(|it| name(&it)).filter(|it| !current.contains(it)),
+        );
+        let before = deleted
+            .iter()
+            .map(|it| version(it, None))
+            .chain(document.versions().map(|it| version(&name(&it), Some(it.text))));
+        let content = text::bundle(
+            json!({"type": "history"}),
+            &Vec::from_iter([newest].into_iter().chain(before)),
+        );
+        let now = |it: carecord_sdk::fhir::read::Resource<'_>| match changed
+            .filter(|changed| changed.name() == name(&it))
+        {
+            Some(changed) => changed.value.clone(),
+            None => it.parse().unwrap_or_default(),
+        };
+        let card = card_of(&Vec::from_iter(document.resources().map(now)));
+        Ok(ledger(|| {
+            self.shelf.me.put_record(
+                (&record.id, &record.owner),
+                Some(record),
+                content.as_bytes(),
+                &card,
+            )
+        })
+        .await
+        .map(drop)?)
+    }
+
+    fn written(&self, status: u16, item: &Item) -> Reply {
+        with(
+            resource(status, item),
+            "location",
+            &format!("{}/{}/_history/{}", self.base, item.name(), item.version()),
+        )
+    }
+}
+
+/// A resource with FHIR's structure.
+pub(super) fn sound(text: &str) -> Answer<Value> {
+    let value: Value = serde_json::from_str(text)
+        .map_err(|_| refuse(400, "this is no JSON, or is nested too deep"))?;
+    structure::check(&value).map_err(|fault| refuse(422, fault))?;
+    let document = carecord_sdk::fhir::read::Document::read(text.as_bytes())
+        .map_err(|error| refuse(422, error))?;
+    let is_plain =
+        value["resourceType"] != "Bundle" && document.resources().all(|it| it.whole().is_ok());
+    is_plain.then_some(value).ok_or_else(|| {
+        refuse(422, "a resource has no field twice, and a Bundle goes to the base as a transaction")
+    })
+}
+
+fn of_kind(kind: &str, text: &str) -> Answer<Value> {
+    Some(sound(text)?)
+        .filter(|it| it["resourceType"] == kind)
+        .ok_or_else(|| refuse(400, "the resource is of another type than its address"))
+}
+
+/// Whom resources are about: a Patient's id, or a reference as it stands.
+fn patients<'a>(values: impl IntoIterator<Item = &'a Value>) -> BTreeSet<&'a str> {
+    values
+        .into_iter()
+        .flat_map(about)
+        .map(|it| target(it).and_then(|name| name.strip_prefix("Patient/")).unwrap_or(it))
+        .collect()
+}
+
+fn stamped(text: &str, id: &str, version: u64, lead: impl Fn(&str) -> Option<String>) -> Item {
+    let mut meta = serde_json::from_str::<Value>(text)
+        .ok()
+        .map(|mut it| it["meta"].take())
+        .unwrap_or_default();
+    (meta["versionId"], meta["lastUpdated"]) =
+        (version.to_string().into(), moment(now_unix_s()).into());
+    let text =
+        text::with_references(&text::with_fields(text, &[("id", id.into()), ("meta", meta)]), lead);
+    Item { text: text.clone(), ..Item::made(serde_json::from_str(&text).unwrap_or_default()) }
+}
+
+/// An entry of a history; without a text, a deletion.
+fn version(name: &str, text: Option<&str>) -> String {
+    let fields =
+        |method| json!({"request": {"method": method, "url": name}, "response": {"status": "200"}});
+    text.map_or_else(|| fields("DELETE").to_string(), |text| text::entry(&fields("PUT"), text))
+}
+
+fn card_of(resources: &[Value]) -> Card {
+    let head = ["Patient", "Encounter"]
+        .iter()
+        .find_map(|kind| resources.iter().find(|it| it["resourceType"] == *kind));
+    card(head.unwrap_or(&resources[0]), true, SOURCE)
+}

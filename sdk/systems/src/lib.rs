@@ -1,0 +1,46 @@
+//! A hospital's own systems, and the commands that join them to the ledger.
+//!
+//! ```text
+//! EHR or files ─▶ ehr ─┬▶ sync ─▶ records ─▶ chart ─┬▶ facade ─▶ FHIR apps
+//!                      └▶ question ─▶ ledger        └▶ care: summary, warnings
+//! ```
+//!
+//! Place in the flow: on top of the client. All of it runs where somebody's keys are, since it reads what is sealed for everybody else.
+
+mod care;
+mod chart;
+mod ehr;
+mod facade;
+mod question;
+mod resource;
+mod sync;
+
+use carecord_client::error::Outcome;
+use carecord_client::session::{from_sdk, retry};
+
+pub use facade::{Admit, Fhir};
+pub use question::Question;
+pub use sync::Sync;
+
+/// A call of the ledger, again while its failure is a passing one.
+async fn ledger<T, F: Future<Output = Result<T, carecord_sdk::Error>>>(
+    call: impl Fn() -> F,
+) -> Outcome<T> {
+    retry(|| Box::pin(call())).await.map_err(|error| from_sdk(&error))
+}
+
+/// SHA-256 of several texts, none of which runs into the next, in hexadecimal.
+fn digest(parts: &[&str]) -> String {
+    use sha2::{Digest, Sha256};
+    hex::encode(
+        parts
+            .iter()
+            .fold(Sha256::new(), |all, part| all.chain_update(Sha256::digest(part)))
+            .finalize(),
+    )
+}
+
+/// 128 random bits, in hexadecimal.
+fn random() -> Outcome<String> {
+    carecord_sdk::health::random_id().map(|id| id.to_string()).map_err(|error| from_sdk(&error))
+}

@@ -1,0 +1,94 @@
+//! `carecord question`: counts over people at many hospitals, within a privacy budget.
+
+mod answering;
+mod asking;
+mod pools;
+
+use carecord_client::codes::Code;
+use carecord_client::commands::target::Caller;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::output::Output;
+use clap::{Args, Subcommand};
+
+/// The group of commands.
+#[derive(Debug, Args)]
+#[command(subcommand_required = true, arg_required_else_help = true)]
+pub struct Question {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    /// As a researcher or a care team, open a pool: which hospitals count, and for what budget.
+    Pool(pools::Open),
+    /// All pools, with what is left of their budgets.
+    Pools(Caller),
+    /// As a hospital's registrar, agree to a pool and say who answers.
+    Agree(pools::Agree),
+    /// As a patient, let yourself be counted.
+    Join(pools::At),
+    /// Take that back.
+    Leave(pools::At),
+    /// Ask a pool; the budget is spent at once.
+    Ask(asking::Ask),
+    /// As a hospital, answer all that waits out of your system's data.
+    Answer(Box<answering::Answer>),
+    /// The sums, once all hospitals have answered.
+    Result(asking::Read),
+}
+
+impl Question {
+    /// Runs it.
+    pub async fn run(self, output: Output) -> Outcome<()> {
+        match &self.command {
+            Command::Pool(step) => step.caller.placed(pools::open(step, output).await),
+            Command::Pools(caller) => caller.placed(pools::list(caller, output).await),
+            Command::Agree(step) => step.at.caller.placed(pools::agree(step, output).await),
+            Command::Join(at) => at.caller.placed(pools::join(at, output).await),
+            Command::Leave(at) => at.caller.placed(pools::leave(at, output).await),
+            Command::Ask(step) => step.at.caller.placed(asking::ask(step, output).await),
+            Command::Answer(step) => step.caller.placed(answering::answer(step, output).await),
+            Command::Result(step) => step.caller.placed(asking::read(step, output).await),
+        }
+    }
+}
+
+/// Epsilon as people write it, in thousandths.
+fn thousandths(text: &str) -> Result<u32, String> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let digits = format!("{whole}{fraction:0<3}");
+    let is_plain =
+        fraction.len() <= 3 && !text.is_empty() && digits.bytes().all(|it| it.is_ascii_digit());
+    digits
+        .parse()
+        .ok()
+        .filter(|_| is_plain)
+        .ok_or_else(|| "it is a number with at most three decimals, such as 0.25".to_owned())
+}
+
+fn epsilon(thousandths: u32) -> String {
+    format!("{}.{:03}", thousandths / 1000, thousandths % 1000)
+        .trim_end_matches('0')
+        .trim_end_matches('.')
+        .to_owned()
+}
+
+/// The one thing that is meant: by the beginning of its id, or because there is no other.
+fn meant<T>(
+    what: &str,
+    mut all: Vec<T>,
+    id: impl Fn(&T) -> String,
+    given: Option<&str>,
+) -> Outcome<T> {
+    all.retain(|it| given.is_none_or(|given| id(it).starts_with(given)));
+    match all.len() {
+        0 => Err(Failure::new(Code::Unknown, format!("there is no such {what}"))),
+        1 => Ok(all.remove(0)),
+        _ => {
+            Err(Failure::new(Code::Argument, format!("several can be meant by this {what}")).hint(
+                format!("name one of {}", Vec::from_iter(all.iter().take(10).map(id)).join(", ")),
+            ))
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! A hospital's side: it counts in its own system those who have joined, and hands in its part under masks.
+
+use std::collections::BTreeMap;
+
+use carecord_client::codes::Code;
+use carecord_client::commands::target::Caller;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::output::Output;
+use carecord_client::session::from_sdk;
+use carecord_health::ids::Id;
+use carecord_health::questions::Question;
+use carecord_sdk::health::Person;
+use carecord_sdk::questions::{Facts, Query};
+use clap::Args;
+use serde_json::json;
+
+use super::pools::settled;
+use crate::ehr::{Ehr, Finding, Known, Links, People, Source};
+use crate::ledger;
+
+#[derive(Debug, Args)]
+pub(super) struct Answer {
+    #[command(flatten)]
+    pub(super) caller: Caller,
+    #[command(flatten)]
+    ehr: Ehr,
+}
+
+pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
+    let session = step.caller.open()?;
+    let (me, links) = (step.caller.person(&session).await?, step.ehr.links(&session)?);
+    let (source, mut answered) = (step.ehr.open().await?, Vec::new());
+    for (pool, questions) in waiting(&me, output).await? {
+        let members = ledger(|| me.pool_members(&pool)).await?;
+        let people = facts(&source, &members, &links).await?;
+        if people.is_empty() && !members.is_empty() {
+            let cause = format!(
+                "the source has none of the {} people who have joined pool {pool}",
+                members.len()
+            );
+            return Err(Failure::new(Code::PatientsWait, cause)
+                .hint("an answer is given once: name the right source, or --patients"));
+        }
+        output.note(&format!(
+            "pool {pool}: the source has {} of the {} people who have joined",
+            people.len(),
+            members.len()
+        ));
+        for (question, query) in questions {
+            let tally = query.tally(&people);
+            ledger(|| me.answer_question(&question, &tally)).await?;
+            answered.push(json!({"question": question.id, "wording": query.wording()}));
+        }
+    }
+    output.result(&json!({"schema": "carecord.answers/v1", "answered": answered}), || {
+        format!("{} questions are answered", answered.len())
+    });
+    settled(&session, &me).await;
+    Ok(())
+}
+
+/// By pool. One that cannot be read keeps no other from its answer.
+async fn waiting(me: &Person, output: Output) -> Outcome<BTreeMap<Id, Vec<(Question, Query)>>> {
+    let mut waiting = BTreeMap::<_, Vec<_>>::new();
+    for id in ledger(|| me.my_questions()).await? {
+        let asked = ledger(|| me.question(&id)).await?;
+        let own = asked.question.parties.iter().skip(1).find(|it| it.subject == *me.id());
+        if own.is_none_or(|own| asked.parts.iter().any(|it| it.org == own.org)) {
+            continue;
+        }
+        match me.query_of(&asked.question) {
+            Ok(query) => waiting
+                .entry(asked.question.pool.clone())
+                .or_default()
+                .push((asked.question, query)),
+            Err(error) => {
+                output.note(&format!("question {id} is left: {}", from_sdk(&error).cause()))
+            }
+        }
+    }
+    Ok(waiting)
+}
+
+/// Of those whom the source has.
+async fn facts(source: &Source, members: &[Id], links: &Links) -> Outcome<Vec<Facts>> {
+    let of = |people: &People<'_, '_>, member| match people.find(
+        member,
+        &mut Known::default(),
+        &mut Vec::new(),
+    ) {
+        Finding::Chart(chart) => Some(Facts::of(&chart)),
+        _ => None,
+    };
+    let mut all = Vec::new();
+    if let Source::Patients(server) = source {
+        for member in members {
+            let files = server.patient(member, &Known::default(), links).await?;
+            all.extend(of(&files.sorted().people(links), member));
+        }
+    } else if let Some(files) = source.files().await? {
+        let sorted = files.whole()?.sorted();
+        let people = sorted.people(links);
+        all.extend(members.iter().filter_map(|member| of(&people, member)));
+    }
+    Ok(all)
+}

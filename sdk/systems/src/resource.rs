@@ -1,0 +1,116 @@
+//! One FHIR resource: what it refers to, and what a list calls it.
+
+pub(crate) mod structure;
+pub(crate) mod text;
+
+use carecord_sdk::card::Card;
+use carecord_sdk::fhir::{date, find};
+use serde_json::Value;
+
+/// Fields that name the patient whom a resource is about.
+const ABOUT: [&str; 5] = ["subject", "patient", "beneficiary", "for", "individual"];
+
+/// A list's items, or the one value that stands in its place.
+pub(crate) fn items(field: &Value) -> &[Value] {
+    match field {
+        Value::Null => &[],
+        Value::Array(items) => items,
+        one => std::slice::from_ref(one),
+    }
+}
+
+/// All that lies at a path such as `name.given`.
+pub(crate) fn at<'a>(resource: &'a Value, path: &str) -> Vec<&'a Value> {
+    path.split('.').fold(vec![resource], |found, name| {
+        found.into_iter().flat_map(|it| items(&it[name])).collect()
+    })
+}
+
+/// The texts there.
+pub(crate) fn texts<'a>(resource: &'a Value, path: &str) -> Vec<&'a str> {
+    at(resource, path).into_iter().filter_map(Value::as_str).collect()
+}
+
+/// Empty if it has none.
+pub(crate) fn word<'a>(resource: &'a Value, field: &str) -> &'a str {
+    resource[field].as_str().unwrap_or_default()
+}
+
+/// `Type/id`.
+pub(crate) fn name(resource: &Value) -> String {
+    format!("{}/{}", word(resource, "resourceType"), word(resource, "id"))
+}
+
+/// The references to whom it is about.
+pub(crate) fn about(resource: &Value) -> Vec<&str> {
+    ABOUT
+        .iter()
+        .flat_map(|field| items(&resource[*field]))
+        .filter_map(|it| it["reference"].as_str())
+        .collect()
+}
+
+/// All its references.
+pub(crate) fn references(value: &Value) -> Vec<&str> {
+    match value {
+        Value::Array(items) => items.iter().flat_map(references).collect(),
+        Value::Object(fields) => value["reference"]
+            .as_str()
+            .into_iter()
+            .chain(fields.values().flat_map(references))
+            .collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// `Type/id` of a reference, without a server before it or a version behind it.
+pub(crate) fn target(reference: &str) -> Option<&str> {
+    let plain = reference.split("/_history/").next()?;
+    let (before, id) = plain.rsplit_once('/')?;
+    let kind = before.rsplit('/').next()?;
+    (structure::is_kind(kind) && structure::is_id(id)).then(|| &plain[before.len() - kind.len()..])
+}
+
+/// When it was, seconds since 1970.
+pub(crate) fn moment(resource: &Value) -> Option<i64> {
+    Some(date::moments(find::moment(resource)?).ok()?.0)
+}
+
+/// The card of a record that is about this resource, and maybe more of its type.
+pub(crate) fn card(resource: &Value, is_alone: bool, source: &str) -> Card {
+    let kind = word(resource, "resourceType");
+    let sort = match kind {
+        "Patient" => PATIENT_CARD,
+        "Encounter" => "visit",
+        "Observation" | "DiagnosticReport" => "result",
+        "MedicationRequest" => "prescription",
+        "Immunization" => "vaccination",
+        "ImagingStudy" => "image",
+        _ => "note",
+    };
+    let title =
+        find::label(resource).filter(|_| is_alone).map(find::line).filter(|it| !it.is_empty());
+    let day = find::moment(resource)
+        .filter(|_| is_alone)
+        .and_then(|it| date::day(it).ok())
+        .map(date::date);
+    let card = Card::new(
+        title.unwrap_or_else(|| in_words(kind)),
+        Some(sort.to_owned()),
+        day,
+        Some(find::line(source)),
+    );
+    card.expect("each text is one short line, and a resource has a type")
+}
+
+/// The kind of the card of a record that holds a Patient.
+pub(crate) const PATIENT_CARD: &str = "patient";
+
+/// `Allergy intolerance`.
+fn in_words(kind: &str) -> String {
+    let spaced = |(at, letter): (usize, char)| match at > 0 && letter.is_uppercase() {
+        true => format!(" {}", letter.to_lowercase()),
+        false => letter.to_string(),
+    };
+    kind.char_indices().map(spaced).collect()
+}

@@ -1,0 +1,111 @@
+//! `carecord sync`: keeps the records of patients who allow it equal to what a hospital's system has of them (decision 36).
+//!
+//! ```text
+//! who allows it ─▶ who is due ─▶ their chart ─▶ parts ─▶ those that differ are sealed ─▶ journal
+//! ```
+
+mod journal;
+mod parts;
+mod report;
+mod round;
+mod writing;
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use carecord_client::codes::Code;
+use carecord_client::commands::target::Caller;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::output::Output;
+use carecord_client::wallet::Wallet;
+use clap::Args;
+
+use crate::ehr::{Ehr, Source};
+use crate::resource::structure::is_id;
+use journal::Journal;
+use round::Rounds;
+use writing::Writer;
+
+const EVERY_S: u64 = 3;
+const EXPORT_EVERY_S: u64 = 3600;
+
+/// The command.
+#[derive(Debug, Args)]
+pub struct Sync {
+    #[command(flatten)]
+    caller: Caller,
+    /// What this system is called; patients see it beside each record. One name for each system, for good.
+    #[arg(long, default_value = "EHR")]
+    name: String,
+    /// End after one round.
+    #[arg(long)]
+    once: bool,
+    /// Between two rounds: 3, and 3600 for a bulk export.
+    #[arg(long, value_name = "SECONDS", conflicts_with = "once", value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    every: Option<u64>,
+    /// Read everybody again, as is done once a day anyway.
+    #[arg(long)]
+    all: bool,
+    /// The system has another address now.
+    #[arg(long)]
+    moved: bool,
+    /// Where it remembers how far it is; sync/NAME in the network's folder if not given.
+    #[arg(long, value_name = "DIR")]
+    journal: Option<PathBuf>,
+    #[command(flatten)]
+    ehr: Ehr,
+}
+
+impl Sync {
+    /// Runs it.
+    pub async fn run(self, output: Output) -> Outcome<()> {
+        self.caller.placed(self.follow(output).await)
+    }
+
+    async fn follow(&self, output: Output) -> Outcome<()> {
+        if !is_id(&self.name) {
+            return Err(Failure::new(
+                Code::Argument,
+                "--name has up to 64 letters, digits, dots and dashes",
+            ));
+        }
+        let session = self.caller.open()?;
+        let (me, source) = (self.caller.person(&session).await?, self.ehr.open().await?);
+        let writer =
+            Writer::new(me, &self.name, &Wallet::sync_secret(self.caller.user(&session)?)?);
+        let folder = self
+            .journal
+            .clone()
+            .unwrap_or_else(|| session.dir().root().join("sync").join(&self.name));
+        let journal = Journal::open(&folder, (&self.ehr.address(), &writer.mark()), self.moved)?;
+        let every = self.every.unwrap_or(if matches!(source, Source::Export(..)) {
+            EXPORT_EVERY_S
+        } else {
+            EVERY_S
+        });
+        let (mut rounds, mut last) =
+            (Rounds::new(source, writer, journal, self.all), String::new());
+        for number in 0_u64.. {
+            let round = async { rounds.next(self.ehr.links(&session)?).await }.await;
+            match round {
+                Ok(report) if self.once => return report.show(&session, output).verdict(),
+                Ok(report) => {
+                    last.clear();
+                    if number == 0 || report.has_news() {
+                        report.show(&session, output);
+                    }
+                }
+                Err(failure) if self.once || (number == 0 && !failure.is_of_network()) => {
+                    return Err(failure);
+                }
+                // What goes on failing is said once.
+                Err(failure) if std::mem::replace(&mut last, failure.to_string()) != last => {
+                    output.failure(&failure)
+                }
+                Err(_) => {}
+            }
+            tokio::time::sleep(Duration::from_secs(every)).await;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,139 @@
+//! What a synchronisation remembers: how far it has read, and a page for each patient. Each file is whole or absent.
+//!
+//! A journal that is lost costs a new version of each record and nothing else, since the records' ids come of the writer's wallet.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::state::replace_secret;
+use carecord_health::ids::Id;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use crate::ehr::Known;
+
+const SCHEMA: &str = "carecord.sync/v1";
+const HEAD: &str = "sync.json";
+
+pub(super) struct Journal {
+    folder: PathBuf,
+    head: Head,
+    pub(super) pages: BTreeMap<Id, Page>,
+    _alone: File,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Head {
+    schema: String,
+    source: String,
+    /// See [`super::writing::Writer::mark`].
+    writer: String,
+    /// Changes before this second of the server's clock are dealt with.
+    since: Option<i64>,
+}
+
+/// One patient.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Page {
+    /// When they were read, by the source's clock; none if they are to be read again.
+    pub(super) read: Option<i64>,
+    /// By what they were looked for.
+    pub(super) marks: Vec<String>,
+    pub(super) known: Known,
+    /// By the parts' names.
+    pub(super) parts: BTreeMap<String, Written>,
+    /// Records that are to be retracted.
+    pub(super) ended: Vec<Id>,
+}
+
+/// A part of a chart, and its record.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Written {
+    /// How often it was deleted: a record that is retracted stays so, and what comes back gets another.
+    pub(super) generation: u32,
+    /// None while it is deleted; empty while it is being written.
+    pub(super) digest: Option<String>,
+}
+
+impl Journal {
+    pub(super) fn open(
+        folder: &Path,
+        (source, writer): (&str, &str),
+        is_moved: bool,
+    ) -> Outcome<Self> {
+        let failed = |error| Failure::file(folder, &error);
+        let taken = |cause: &str| Failure::new(Code::SyncTaken, cause).at(folder.display());
+        std::fs::create_dir_all(folder).map_err(failed)?;
+        let alone = File::create(folder.join("lock")).map_err(failed)?;
+        alone.try_lock().map_err(|_| taken("another synchronisation of this name runs"))?;
+        let new = Head {
+            schema: SCHEMA.to_owned(),
+            source: source.to_owned(),
+            writer: writer.to_owned(),
+            since: None,
+        };
+        let head = match read::<Head>(&folder.join(HEAD))? {
+            Some(it) if it.schema != SCHEMA => {
+                return Err(taken("this journal is of another version"));
+            }
+            Some(it) if it.writer != writer => {
+                return Err(taken("this journal is of another user, name or channel")
+                    .hint("another one would write each record a second time"));
+            }
+            Some(it) if it.source == source => it,
+            Some(_) if !is_moved => {
+                return Err(taken("this name is that of another source")
+                    .hint("give each system its own --name; --moved if it is the same"));
+            }
+            _ => new,
+        };
+        let mut pages = BTreeMap::new();
+        for entry in std::fs::read_dir(folder).map_err(failed)? {
+            let path = entry.map_err(failed)?.path();
+            if let Some(id) =
+                path.file_name().and_then(|it| Id::new(it.to_str()?.strip_suffix(".json")?))
+            {
+                pages.extend(read(&path)?.map(|page: Page| {
+                    (id, Page { read: page.read.filter(|_| head.since.is_some()), ..page })
+                }));
+            }
+        }
+        write(&folder.join(HEAD), &head)?;
+        Ok(Self { folder: folder.to_owned(), head, pages, _alone: alone })
+    }
+
+    pub(super) fn since(&self) -> Option<i64> {
+        self.head.since
+    }
+
+    pub(super) fn go_on_from(&mut self, since: i64) -> Outcome<()> {
+        self.head.since = Some(since);
+        write(&self.folder.join(HEAD), &self.head)
+    }
+
+    /// Writes a page; it counts in [`Self::pages`] when the caller has put it there.
+    pub(super) fn keep(&self, patient: &Id, page: &Page) -> Outcome<()> {
+        write(&self.folder.join(format!("{patient}.json")), page)
+    }
+}
+
+fn read<T: DeserializeOwned>(file: &Path) -> Outcome<Option<T>> {
+    let damaged = |_| {
+        Failure::new(Code::File, "this file of the journal is damaged")
+            .at(file.display())
+            .hint("remove it: its records are written again")
+    };
+    match std::fs::read(file) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
+        bytes => serde_json::from_slice(&bytes.map_err(|error| Failure::file(file, &error))?)
+            .map(Some)
+            .map_err(damaged),
+    }
+}
+
+fn write(file: &Path, content: &impl Serialize) -> Outcome<()> {
+    replace_secret(file, &serde_json::to_vec(content).expect("texts and numbers have a JSON form"))
+}

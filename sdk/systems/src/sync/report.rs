@@ -1,0 +1,101 @@
+//! What came of a round.
+
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::output::Output;
+use carecord_client::session::Session;
+use carecord_health::ids::Id;
+use serde::Serialize;
+use serde_json::json;
+
+use crate::ehr::LeftOut;
+
+/// Lines that people are shown of each list.
+const LINES_MAX: usize = 50;
+
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Report {
+    /// Who allow the hospital to write.
+    pub(super) patients: usize,
+    /// Those of them who were read.
+    pub(super) read: usize,
+    /// Records that were written, and the resources in them.
+    pub(super) records: usize,
+    pub(super) resources: usize,
+    pub(super) retracted: usize,
+    pub(super) left_out: Vec<Listed>,
+    /// Patients who are tried again.
+    pub(super) failed: Vec<Listed>,
+}
+
+#[derive(Serialize)]
+pub(super) struct Listed {
+    patient: Option<Id>,
+    #[serde(flatten)]
+    item: LeftOut,
+}
+
+impl Report {
+    pub(super) fn of_failure(patient: &Id, failure: &Failure) -> Self {
+        let item = LeftOut::new(failure.code(), failure.placed_cause());
+        Self { failed: vec![Listed { patient: Some(patient.clone()), item }], ..Self::default() }
+    }
+
+    pub(super) fn leave(
+        &mut self,
+        patient: Option<&Id>,
+        left_out: impl IntoIterator<Item = LeftOut>,
+    ) {
+        self.left_out
+            .extend(left_out.into_iter().map(|item| Listed { patient: patient.cloned(), item }));
+    }
+
+    pub(super) fn has_news(&self) -> bool {
+        self.records + self.retracted + self.left_out.len() + self.failed.len() > 0
+    }
+
+    pub(super) fn show(&self, session: &Session, output: Output) -> &Self {
+        let Self { patients, read, records, resources, retracted, left_out, failed } = self;
+        output.result(&json!({"schema": "carecord.sync-round/v1", "round": self}), || {
+            let names = session.names();
+            let lines = |word: &str, all: &[Listed]| {
+                let line = |Listed { patient, item }: &Listed| {
+                    let whose = patient.as_ref().map(|id| format!("{}: ", names.of(id))).unwrap_or_default();
+                    format!("\n{word}: {whose}{}: {}", item.what, item.reason)
+                };
+                let more = (all.len() > LINES_MAX).then(|| format!("\n{word}: {} more; -o json lists all", all.len() - LINES_MAX));
+                String::from_iter(all.iter().take(LINES_MAX).map(line).chain(more))
+            };
+            let sums = format!("{read} of {patients} patients read; {records} records written with {resources} resources, {retracted} retracted");
+            sums + &lines("left out", left_out) + &lines("waits", failed)
+        });
+        if *patients == 0 {
+            output.note("no patient lets this hospital write yet: `carecord consent allow-writing HOSPITAL --as PATIENT`");
+        }
+        self
+    }
+
+    pub(super) fn verdict(&self) -> Outcome<()> {
+        let Some(Listed { item, .. }) = self.failed.first() else { return Ok(()) };
+        let cause = format!(
+            "not all patients are up to date; the first for {}: {}",
+            item.what, item.reason
+        );
+        Err(Failure::new(Code::PatientsWait, cause).hint("the same command goes on with them"))
+    }
+}
+
+impl std::iter::Sum for Report {
+    fn sum<I: Iterator<Item = Self>>(reports: I) -> Self {
+        reports.fold(Self::default(), |mut all, one| {
+            all.read += one.read;
+            all.records += one.records;
+            all.resources += one.resources;
+            all.retracted += one.retracted;
+            all.left_out.extend(one.left_out);
+            all.failed.extend(one.failed);
+            all
+        })
+    }
+}

@@ -1,0 +1,194 @@
+// `carecord sync`, against a server that misbehaves. Each test has a patient and a system's name of its own.
+
+import assert from "node:assert/strict";
+import { createVerify, generateKeyPairSync } from "node:crypto";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { text } from "node:stream/consumers";
+import { after, before, test } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import { textOf } from "../../javascript/src/index.js";
+import { fromFolder } from "../../javascript/src/node/index.js";
+import { network } from "../../javascript/test/network.js";
+import { about, bundle, ehr, patient, result } from "./ehr.js";
+
+const VISIT = about("Encounter", "e", "1", { status: "finished", class: { code: "AMB" } });
+const ALL = ["Encounter/e", "Observation/a", "Observation/b", "Observation/c", "Patient/1"];
+let net;
+let count = 0;
+
+before(async () => {
+  net = await network("doctor-a");
+});
+after(() => net.down());
+
+async function scene(t) {
+  const name = `patient-${++count}`;
+  await net.run("identity", "register", name, "--organisation", "HospitalA", "--role", "patient");
+  const { grant } = await net.run("consent", "allow-writing", "HospitalA", "--as", name);
+  const person = await fromFolder(net.dir, name);
+  const withdraw = () => net.run("consent", "revoke", grant.id, "--as", name);
+  t.after(() => withdraw().catch(() => {}));
+  const results = [result("a", "1", { encounter: { reference: "Encounter/e" } }), result("b", "1"), result("c", "1")];
+  const server = await ehr(t, [patient("1", person), VISIT, ...results]);
+  const line = (source = server.url) => ["sync", source, "--name", name, "--as", "doctor-a"];
+  const sync = async (...more) => (await net.run(...line(), "--once", "--all", ...more)).round;
+  const contents = async () => {
+    const records = (await person.records.mine()).filter((it) => it.status === "active");
+    return Promise.all(records.map(async (it) => textOf((await person.records.open(it.id, "PATRQT")).content)));
+  };
+  const chart = async () => (await contents()).flatMap((it) => JSON.parse(it).entry.map(({ resource }) => resource));
+  const names = async () => (await chart()).map((it) => `${it.resourceType}/${it.id}`).sort();
+  return { name, person, server, line, sync, contents, chart, names, withdraw };
+}
+
+const fails = (call, cause) => assert.rejects(call, ({ stderr }) => cause.test(stderr) || assert.fail(stderr));
+
+test("what is new is written once, and corrections, deletions and returns follow", async (t) => {
+  const { server, sync, names, chart } = await scene(t);
+  assert.deepEqual([(await sync()).records, (await sync("--via", "everything")).records, await names()], [3, 0, ALL]);
+  const whole = structuredClone(server.resources);
+  server.resources[2].status = "corrected";
+  server.resources.length = 3;
+  const { records, retracted } = await sync();
+  assert.deepEqual([records, retracted, (await chart()).find((it) => it.id === "a").status], [1, 1, "corrected"]);
+  assert.equal((await names()).length, 3);
+  server.resources = whole;
+  await sync();
+  assert.deepEqual(await names(), ALL);
+});
+
+test("a lost journal doubles nothing", async (t) => {
+  const { name, sync, names } = await scene(t);
+  await sync();
+  rmSync(`${net.dir}/sync/${name}`, { recursive: true });
+  await sync();
+  assert.deepEqual(await names(), ALL);
+});
+
+test("nothing is written for who has withdrawn the right, nor into a record that is hidden", async (t) => {
+  const { person, server, sync, withdraw } = await scene(t);
+  await sync();
+  await person.records.hide((await person.records.mine()).find((it) => it.card.kind === "visit"));
+  server.resources[2].status = "corrected";
+  const { records, leftOut } = await sync();
+  assert.deepEqual([records, leftOut.map((it) => it.what)], [0, ["Encounter/e"]]);
+  await withdraw();
+  server.resources.push(result("d", "1"));
+  assert.deepEqual([(await sync()).read, (await sync()).records], [0, 0]);
+});
+
+test("invalid resources are listed with their reasons, and the rest goes on", async (t) => {
+  const { server, sync, names } = await scene(t);
+  server.resources.splice(
+    3,
+    0,
+    result("x", "1", { status: undefined }),
+    result("y", "1", { effectiveDateTime: "yesterday" }),
+  );
+  assert.deepEqual(
+    (await sync()).leftOut.map((it) => `${it.what} ${it.reason}`),
+    ["Observation/x /status is missing", "Observation/y /effectiveDateTime is no dateTime"],
+  );
+  assert.deepEqual(await names(), ALL);
+});
+
+test("a server that is slow, pages for ever or sends HTML is named, and nothing is retracted", async (t) => {
+  const { server, sync, names } = await scene(t);
+  await sync();
+  const mischiefs = [
+    [() => setTimeout(1500), /no answer in 1 s/],
+    [(url) => [200, bundle([result("a", "1")], url.href)], /pages do not end/],
+    [() => [200, "<html>Please log in</html>"], /HTML/],
+    [() => [200, '{"resourceType": "Bundle", "entry": ['], /cut short/],
+    [() => [500], /answers 500/],
+    [() => [200, bundle([], "https://elsewhere.invalid/")], /another host/],
+  ];
+  for (const [mischief, cause] of mischiefs) {
+    server.mischief = (url) => (url.searchParams.has("patient") ? mischief(url) : undefined);
+    await fails(sync("--timeout", "1"), cause);
+  }
+  assert.deepEqual(await names(), ALL);
+});
+
+test("a repeated page, a resource that slips between pages, and 5,000 others in one page change nothing", async (t) => {
+  const { server, sync, names } = await scene(t);
+  await sync();
+  const [[own, , a, b], others] = [server.resources, Array.from({ length: 5000 }, (_, at) => patient(`other-${at}`))];
+  server.mischief = ({ pathname, href, searchParams }) => {
+    if (pathname.endsWith("/Patient")) return [200, bundle([...others, own])];
+    if (pathname.endsWith("/Observation"))
+      return [200, bundle([a, b, result("z", "other-1")], !searchParams.has("again") && `${href}&again=1`)];
+  };
+  assert.deepEqual([(await sync()).records, await names()], [0, ALL]);
+});
+
+test("429 is waited out, and an expired token is replaced by SMART's login", async (t) => {
+  const { server, sync, names } = await scene(t);
+  const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+  const [times, tokens] = [[], []];
+  server.mischief = async ({ pathname }, request) => {
+    if (pathname.endsWith("smart-configuration")) return [200, { token_endpoint: `${server.url}/token` }];
+    if (pathname.endsWith("/token")) {
+      const [head, claims, signature] = new URLSearchParams(await text(request)).get("client_assertion").split(".");
+      const holds = createVerify("RSA-SHA384").update(`${head}.${claims}`).verify(publicKey, signature, "base64url");
+      return holds ? [200, { access_token: `token-${tokens.push(1)}` }] : [400, { error: "invalid_client" }];
+    }
+    if (request.headers.authorization !== `Bearer token-${times.length > 4 ? 2 : 1}`) return [401];
+    if (times.push(performance.now()) === 2) return [429, "", { "retry-after": "1" }];
+  };
+  await fails(sync(), /CR-EHR-003/);
+  await sync(
+    "--client-id",
+    "hospital",
+    "--key",
+    net.file("key.pem", privateKey.export({ type: "pkcs8", format: "pem" })),
+  );
+  assert.deepEqual([await names(), tokens.length, times[2] - times[1] > 990], [ALL, 2, true]);
+});
+
+test("a merge brings both charts together, and a merge into somebody else takes the chart back", async (t) => {
+  const { server, sync, names } = await scene(t);
+  await sync();
+  server.resources[0].link = [{ type: "replaced-by", other: { reference: "Patient/2" } }];
+  server.resources.push(patient("2"), result("d", "2"));
+  await sync();
+  assert.deepEqual(await names(), [...ALL, "Observation/d", "Patient/2"].sort());
+  Object.assign(server.resources.at(-2), patient("2", { id: "f".repeat(32) }));
+  assert.match((await sync()).leftOut[0].reason, /merged/);
+  assert.deepEqual(await names(), []);
+});
+
+test("a bulk export is waited for and read", async (t) => {
+  const { server, sync, names } = await scene(t);
+  let polls = 0;
+  server.mischief = ({ pathname }) => {
+    if (pathname.endsWith("export")) return [202, "", { "content-location": `${server.url}/status` }];
+    if (pathname.endsWith("status")) return polls++ ? [200, { output: [{ url: `${server.url}/file` }] }] : [202];
+    if (pathname.endsWith("file")) return [200, server.resources.map((it) => JSON.stringify(it)).join("\n")];
+  };
+  await sync("--via", "bulk");
+  assert.deepEqual(await names(), ALL);
+});
+
+test("a folder is followed by the hospital's list, with each number as it was written", async (t) => {
+  const { name, line, contents } = await scene(t);
+  const [folder, written] = [
+    `${net.root}/${name}`,
+    JSON.stringify(result("a", "7", { valueQuantity: { value: 0 } })).replace(":0", ": 1.10"),
+  ];
+  mkdirSync(folder);
+  writeFileSync(`${folder}/patients.json`, JSON.stringify(patient("7")));
+  const running = net.start(
+    ...line(folder),
+    "--every",
+    "1",
+    "--patients",
+    net.file("list.csv", `\ufeffWho;There\r\n${name};Patient/7\r\n`),
+  );
+  t.after(running.kill);
+  await running.next();
+  await fails(net.run(...line(folder), "--once"), /CR-EHR-004/);
+  writeFileSync(`${folder}/results.ndjson`, written);
+  await running.next();
+  assert.ok((await contents()).some((it) => it.includes(written)));
+});
