@@ -30,7 +30,7 @@ ls /usr/lib/*/libclang-[0-9]*.so* /usr/lib/llvm-*/lib/libclang*.so* 2>/dev/null 
 case ${1:-} in
   lint) tools=(shellcheck) ;;
   image) tools=(umoci) ;;
-  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci chromium default-jre-headless) ;;
+  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci curl chromium default-jre-headless) ;;
   *) tools=() ;;
 esac
 for package in "${tools[@]}"; do

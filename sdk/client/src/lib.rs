@@ -20,3 +20,7 @@ pub mod output;
 pub mod session;
 pub mod state;
 pub mod wallet;
+
+#[cfg(doctest)]
+#[doc = include_str!("../README.md")]
+struct Readme;

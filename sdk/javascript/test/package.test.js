@@ -22,7 +22,7 @@ test("the package runs the README's examples in a folder of its own", async (t) 
     cwd,
     env: { ...process.env, CARECORD_DIR: net.dir, CARECORD_PORTAL: net.url },
   });
-  assert.match(`${said}`, /Blood count.*as expected.*revoke.*HospitalA.*fhir/s);
+  assert.match(`${said}`, /Blood count.*as expected.*revoke.*HospitalA.*fhir.*44300/s);
   for (const file of ["index", "health/model"])
     assert.ok(existsSync(`${cwd}/node_modules/carecord/types/${file}.d.ts`));
 });

@@ -117,7 +117,7 @@ json_object! {
         pub practitioner: Id,
         /// When, seconds since 1970.
         pub at: i64,
-        /// When it ended.
+        /// When it ended, seconds since 1970.
         pub ended: Option<i64>,
         /// Its alert that nobody has acknowledged yet.
         pub waiting: Option<Id>,
