@@ -56,7 +56,7 @@ class Model {
     });
     const types = Array.from(this.#names, ([body, name]) => `export type ${name} = ${body};\n`).sort();
     const options =
-      "export type Options = { transient?: Record<string, Uint8Array<ArrayBuffer> | string>; endorsers?: string[] };\n";
+      "export type Options = { transient?: { [name: string]: Uint8Array<ArrayBuffer> | string }; endorsers?: string[] };\n";
     const page = "export type Page<T> = { items: T[]; next: string };\n";
     return `${HEAD}\nexport interface Contracts {\n${contracts.join("")}}\n\n${options}${page}${types.join("")}`;
   }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { test } from "node:test";
 import { network } from "./network.js";
@@ -23,6 +23,8 @@ test("the package runs the README's examples in a folder of its own", async (t) 
     env: { ...process.env, CARECORD_DIR: net.dir, CARECORD_PORTAL: net.url },
   });
   assert.match(`${said}`, /Blood count.*as expected.*revoke.*HospitalA.*fhir.*44300/s);
-  for (const file of ["index", "health/model"])
-    assert.ok(existsSync(`${cwd}/node_modules/carecord/types/${file}.d.ts`));
+  const rooms = ["", "/node", "/claims", "/links", "/passports"].map((it) => `import "carecord${it}";\n`);
+  writeFileSync(`${cwd}/day.mts`, rooms.join("") + readFileSync(`${sources}/examples/day.ts`));
+  const strictly = `--strict --noEmit --module nodenext --target es2022 --types node --typeRoots ${sources}/node_modules/@types`;
+  execFileSync(`${sources}/node_modules/.bin/tsc`, [...strictly.split(" "), "day.mts"], { cwd, stdio: "inherit" });
 });

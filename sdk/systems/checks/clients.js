@@ -61,11 +61,7 @@ async function smoke({ url, token }) {
     ["scenario", "run", "conformance_smoke", "--peer", "carecord", "--no-serve"],
     options,
   );
-  return stdout
-    .trim()
-    .split("\n")
-    .filter((it) => /passed/i.test(it))
-    .at(-1);
+  return /\d+\/\d+ scenarios passed/.exec(stdout)[0];
 }
 
 await check(async () => {
@@ -86,12 +82,14 @@ await check(async () => {
   const worked = [];
   for (const [at, [name, client]] of Object.entries(CLIENTS).entries()) {
     const [family, count, made] = await client(facade, people[at].id, result(undefined, people[at].id));
-    const { finds } = await net.run("record", "search", made, "--as", people[at].name);
-    const isRight =
-      family === charts[at][0].name[0].family &&
-      count === charts[at].filter((it) => it.resourceType === "Observation").length &&
-      finds.length === 1;
-    if (expect(isRight, `${name} has read, found or written wrongly`) === true) worked.push(name);
+    const { finds } = await net.run("record", "search", "http://example.org|glucose", "--as", people[at].name);
+    const results = charts[at].filter((it) => it.resourceType === "Observation");
+    const [found, wanted] = [
+      [family, count, finds.length, made.slice(0, 32)],
+      [charts[at][0].name[0].family, results.length, 1, people[at].id],
+    ];
+    if (`${found}` === `${wanted}`) worked.push(name);
+    else expect(false, `${name} has ${found} for ${wanted}`);
   }
   return `${worked.join(", ")} read, search and write; conformance_smoke: ${await smoke(facade)}; ${sound} of ${people.length} summaries are sound`;
 });

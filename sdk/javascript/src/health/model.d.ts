@@ -591,7 +591,7 @@ export interface Contracts {
   };
 }
 
-export type Options = { transient?: Record<string, Uint8Array<ArrayBuffer> | string>; endorsers?: string[] };
+export type Options = { transient?: { [name: string]: Uint8Array<ArrayBuffer> | string }; endorsers?: string[] };
 export type Page<T> = { items: T[]; next: string };
 export type Acceptance = {
   grant: string;

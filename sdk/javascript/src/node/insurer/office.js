@@ -32,13 +32,14 @@ export class Office {
   }
 
   /** @template T @param {() => Promise<T>} call */
-  patiently = (call) =>
-    patiently(this.#patienceMs, () =>
+  patiently(call) {
+    return patiently(this.#patienceMs, () =>
       call().catch((error) => {
         if (error instanceof CarecordError && PASSING.test(error.code)) error.retryable = true;
         throw error;
       }),
     );
+  }
 
   /** The clerk on the channel, and in each circle in which they are entered. */
   async everywhere() {
