@@ -47,6 +47,10 @@ export async function mishaps(stage) {
   await patient.sees("order.json");
   await patient.misses(SCRIPT);
   await patient.shot("searched");
+  await patient.click("Sharing");
+  await patient.submit("Let a hospital add records", {}, "Let them add");
+  await patient.sees("may add records until");
+  await patient.click("Records");
 
   await context.setOffline(true);
   const adding = add(patient, "Written in a tunnel");

@@ -77,6 +77,11 @@ impl Options {
 
 /// Connects, and makes sure that the ledger knows this clerk with these keys.
 pub async fn connect(options: Options) -> Result<Insurer, Error> {
+    if options.plans.is_empty() {
+        return Err(Failure::new(Code::Argument, "no plan is named")
+            .hint("`carecord claim plan` makes the file of one")
+            .into());
+    }
     let mut insurer =
         Insurer { me: acting(&options)?, desks: Vec::new(), patience: options.patience };
     insurer.patiently(async || check_key(&insurer.me).await).await?;

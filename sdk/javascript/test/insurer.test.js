@@ -53,7 +53,9 @@ test("two workers whose keys lie in a device decide and pay each claim once", as
   assert.equal((await workers[0].claims.propose(waiting[0])).round, 1);
   assert.deepEqual(await workers[0].claims.waiting(), waiting);
   const day = async ({ claims, payments }, at) => {
-    for (const claim of waiting) await claims.decide(claim).then(() => claims.clear(claim));
+    await Promise.all(
+      (at ? waiting.toReversed() : waiting).map((it) => claims.decide(it).then(() => claims.clear(it))),
+    );
     return payments.remit(waiting, { idempotencyKey: `worker ${at}` });
   };
   const paid = await Promise.all(workers.map(day));
@@ -65,6 +67,17 @@ test("two workers whose keys lie in a device decide and pay each claim once", as
   assert.equal((await net.run("money", "balance", "--as", "doctor-a")).balance.amount, "44300");
   const [record] = await workers[0].records.list();
   assert.match(`${Buffer.from(await workers[0].records.open(record))}`, /snomed/);
+});
+
+test("a key that is used again pays what has become due since", async (t) => {
+  const { claims, payments } = await connect(await sample(t));
+  const [waiting, counts] = [await claims.waiting(), []];
+  for (const claim of waiting.slice(0, 2)) {
+    await claims.decide(claim).then(() => claims.clear(claim));
+    counts.push((await payments.remit(waiting, { idempotencyKey: "one" })).length);
+  }
+  assert.deepEqual([counts, await claims.unpaid()], [[1, 2], []]);
+  await assert.rejects(payments.remit([waiting[0].id], { idempotencyKey: "one" }), { code: "CR-CLI-001" });
 });
 
 test("claims are listed by state and time", async (t) => {
@@ -92,6 +105,7 @@ test("events go on from their checkpoint, at another peer when the own one is go
   const [before, after] = [[], []];
   const events = await insurer.events(["ClaimChanged"], { checkpoint });
   for await (const event of events) if (before.push(event) === 2) break;
+  for await (const event of events) if (!assert.deepEqual(event, before[1])) break;
   process.kill(Number.parseInt(readFileSync(`${net.dir}/nodes/insurer/pid`, "utf8"), 10), "SIGKILL");
   for await (const event of await insurer.events(["ClaimChanged"], { checkpoint })) if (after.push(event) === 2) break;
   assert.deepEqual([after[0], after[1].payload.insurer], [before[1], "InsurerMSP"]);

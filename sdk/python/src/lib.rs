@@ -8,8 +8,9 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use carecord_client::codes::Code;
 use carecord_client::insurer::{self, Error, Options};
-use pyo3::exceptions::{PyException, PyValueError};
+use pyo3::exceptions::PyException;
 use pyo3::prelude::*;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::Mutex;
@@ -76,7 +77,12 @@ impl Events {
 }
 
 fn read<T: serde::de::DeserializeOwned>(text: &str) -> PyResult<T> {
-    serde_json::from_str(text).map_err(|error| PyValueError::new_err(error.to_string()))
+    let refused = |error| {
+        carecord_client::error::Failure::new(Code::Argument, error)
+            .hint("give claims and records as the package has answered them")
+    };
+    serde_json::from_str(text)
+        .map_err(|error| Failure::new_err(calls::json(Error::from(refused(error)))))
 }
 
 /// Other threads of Python run meanwhile.

@@ -17,7 +17,7 @@ const contents = async (person) => {
   return each(records, async (it) => textOf((await person.records.open(it.id, "PATRQT")).content));
 };
 const namesIn = (texts) =>
-  texts.flatMap((it) => JSON.parse(it).entry.map(({ resource }) => `${resource.resourceType}/${resource.id}`));
+  texts.flatMap((it) => (JSON.parse(it).entry ?? []).map(({ resource }) => `${resource.resourceType}/${resource.id}`));
 
 async function seconds(work) {
   const begun = performance.now();

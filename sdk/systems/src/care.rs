@@ -1,6 +1,7 @@
 //! What a clinician is told out of a whole chart: a summary, and warnings. Nothing here reads a clock or the ledger.
 
 pub(crate) mod summary;
+mod things;
 pub(crate) mod warnings;
 
 use std::collections::BTreeSet;
@@ -9,7 +10,15 @@ use carecord_sdk::fhir::find;
 use serde_json::{Value, json};
 
 use crate::chart::{Chart, Item};
-use crate::resource::{items, texts, word};
+use crate::resource::{at, items, texts, word};
+
+/// Of an allergy or an illness, by HL7; a system's own code beside them says nothing here.
+const CLINICAL: [&str; 6] =
+    ["active", "recurrence", "relapse", "remission", "inactive", "resolved"];
+/// Systems whose codes say that there is no code.
+const NO_CODES: [&str; 2] = ["NullFlavor", "data-absent-reason"];
+/// The state of an order that says what must not be done.
+const FORBIDDEN: &str = "must not be given";
 
 /// What a resource is about: its own concept, or that of the Medication that it names.
 fn subject<'a>(chart: &'a Chart, resource: &'a Value) -> &'a Value {
@@ -24,15 +33,24 @@ fn subject<'a>(chart: &'a Chart, resource: &'a Value) -> &'a Value {
 
 /// A concept's codes, as `system|code`.
 fn codes(concept: &Value) -> BTreeSet<String> {
-    let coded = items(&concept["coding"]).iter().filter(|it| it["code"].is_string());
+    let says_nothing = |it: &Value| {
+        it["code"] == "UNK" || NO_CODES.iter().any(|end| word(it, "system").ends_with(end))
+    };
+    let coded =
+        items(&concept["coding"]).iter().filter(|it| it["code"].is_string() && !says_nothing(it));
     coded.map(|it| format!("{}|{}", word(it, "system"), word(it, "code"))).collect()
 }
 
-fn label<'a>(chart: &'a Chart, resource: &'a Value) -> &'a str {
-    let named = || resource["medicationReference"]["display"].as_str();
-    find::label(subject(chart, resource))
-        .or_else(named)
-        .unwrap_or_else(|| word(resource, "resourceType"))
+/// With the substances of an allergy's reactions, which a general code does not name.
+fn label(chart: &Chart, resource: &Value) -> String {
+    let own = find::label(subject(chart, resource))
+        .or_else(|| find::label(resource))
+        .unwrap_or_else(|| word(resource, "resourceType"));
+    let named = |it: &'_ Value| find::label(&json!({"code": it})).map(str::to_owned);
+    let substances = BTreeSet::from_iter(
+        at(resource, "reaction.substance").into_iter().filter_map(named).filter(|it| it != own),
+    );
+    Vec::from_iter([own.to_owned()].into_iter().chain(substances)).join(", ")
 }
 
 /// The day on which it was; empty if it does not say.
@@ -45,13 +63,14 @@ fn state(resource: &Value) -> &str {
     let denied = texts(resource, "verificationStatus.coding.code")
         .into_iter()
         .find(|it| matches!(*it, "refuted" | "entered-in-error"));
-    let said = || {
-        texts(resource, "clinicalStatus.coding.code")
-            .first()
-            .copied()
-            .or_else(|| resource["status"].as_str())
-    };
-    denied.or_else(said).unwrap_or("active")
+    let clinical =
+        texts(resource, "clinicalStatus.coding.code").into_iter().find(|it| CLINICAL.contains(it));
+    let has_ended =
+        resource.as_object().is_some_and(|it| it.keys().any(|name| name.starts_with("abatement")));
+    match denied.or(clinical).or_else(|| resource["status"].as_str()) {
+        Some("active") if resource["doNotPerform"] == true => FORBIDDEN,
+        said => said.unwrap_or(if has_ended { "resolved" } else { "active" }),
+    }
 }
 
 /// A DetectedIssue about resources of a chart; `code` is of HL7's ActCode.

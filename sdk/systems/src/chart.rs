@@ -21,6 +21,8 @@ const ID_CHARS: usize = 32;
 pub(crate) struct Sheet {
     pub(crate) record: Record,
     pub(crate) document: Option<Document>,
+    /// When this version came onto the ledger, seconds since 1970.
+    pub(crate) stored: i64,
 }
 
 /// A resource as it is served.
@@ -130,13 +132,15 @@ impl Item {
         )
     }
 
-    /// When it was changed last, seconds since 1970; if it does not say, when its record was added.
+    /// When it was changed last, seconds since 1970; if it does not say, when it came here.
     pub(crate) fn changed(&self) -> i64 {
         let said = self.value["meta"]["lastUpdated"].as_str().and_then(|it| moments(it).ok());
-        said.map_or_else(
-            || self.sheet.as_ref().map_or(0, |it| it.record.created),
-            |(begin, _)| begin,
-        )
+        said.map_or_else(|| self.stored(), |(begin, _)| begin)
+    }
+
+    /// When it came here, which may be much later.
+    pub(crate) fn stored(&self) -> i64 {
+        self.sheet.as_ref().map_or(0, |it| it.stored)
     }
 
     /// The organisation whose people wrote it.

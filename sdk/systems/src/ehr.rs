@@ -12,7 +12,8 @@ mod server;
 mod who;
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
 
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
@@ -67,6 +68,8 @@ pub(crate) struct Known {
     pub(crate) patients: BTreeSet<String>,
     /// Their resources, as `Type/id`.
     pub(crate) names: BTreeSet<String>,
+    /// Whether a list was given.
+    pub(crate) by_list: bool,
 }
 
 /// What a source has of somebody.
@@ -130,12 +133,16 @@ impl Ehr {
 }
 
 impl Source {
-    /// All at once, unless it is asked patient by patient.
-    pub(crate) async fn files(&self) -> Outcome<Option<Files>> {
+    /// All at once, unless it is asked patient by patient; `known` resources are gone from a server only if it says so.
+    pub(crate) async fn files(&self, known: BTreeSet<String>) -> Outcome<Option<Files>> {
         match self {
             Self::Patients(_) => Ok(None),
-            Self::Export(server, group) => bulk::export(server, group.as_deref()).await.map(Some),
-            Self::Folder(folder) => Files::of_folder(folder).map(Some),
+            Self::Export(server, group) => {
+                bulk::export(server, group.as_deref(), known).await.map(Some)
+            }
+            Self::Folder(folder) => {
+                at_rest(folder).await.and_then(|()| Files::of_folder(folder)).map(Some)
+            }
         }
     }
 }
@@ -144,6 +151,34 @@ impl LeftOut {
     pub(crate) fn new(what: impl ToString, reason: impl ToString) -> Self {
         Self { what: what.to_string(), reason: reason.to_string() }
     }
+}
+
+/// Waits until no file is being written: NDJSON that ends early looks whole.
+async fn at_rest(folder: &Path) -> Outcome<()> {
+    const QUIET: Duration = Duration::from_secs(2);
+    const TRIES: usize = 15;
+    for _ in 0..TRIES {
+        let ages =
+            listing(folder).into_iter().filter_map(|(_, _, changed)| changed?.elapsed().ok());
+        let Some(wait) = ages.min().and_then(|age| QUIET.checked_sub(age)) else { return Ok(()) };
+        tokio::time::sleep(wait).await;
+    }
+    let busy =
+        Failure::new(Code::EhrUnreachable, "the files go on being written").at(folder.display());
+    Err(busy.hint("write each elsewhere, and move it here when it is whole"))
+}
+
+/// Each file of a folder, or the one file that it is, with its size and time.
+pub(crate) fn listing(folder: &Path) -> Vec<(PathBuf, u64, Option<SystemTime>)> {
+    let paths = std::fs::read_dir(folder)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|it| it.path())
+        .chain([folder.to_owned()]);
+    let files = paths
+        .filter_map(|path| Some((path.metadata().ok().filter(std::fs::Metadata::is_file)?, path)));
+    files.map(|(about, path)| (path, about.len(), about.modified().ok())).collect()
 }
 
 /// A server's answer that cannot be used.

@@ -80,7 +80,9 @@ test("searches find what fits, and one that is not understood is refused", async
     "Observation?subject:Patient.family=mül&_count=1&_include=Observation:subject": 2,
     "Condition?clinical-status:not=active": 1,
     "Condition?_content=asthma": 2,
-    "Patient?birthdate=1960": 1,
+    "Patient?birthdate=1960&family=muller": 1,
+    "Observation?status=http://hl7.org/fhir/observation-status|final&value-quantity=1e2": 2,
+    [`Patient/${alice.id}/Observation?patient=${"0".repeat(32)}`]: 0,
     [`Patient/${alice.id}/$everything?_type=Condition`]: 4,
   };
   for (const [search, count] of Object.entries(counts)) assert.equal((await found(search)).length, count, search);
@@ -179,6 +181,54 @@ test("nothing is answered without the token, or under another host's name", asyn
     (await new Promise((done) => plainGet(`${served.url}/Patient`, { headers }, done))).resume().statusCode,
     421,
   );
+});
+
+test("a summary loses nothing that has a general code, and calls nothing active that is not", async () => {
+  const allergy = (id, more) => ({
+    resourceType: "AllergyIntolerance",
+    id,
+    patient: { reference: "Patient/1" },
+    ...more,
+  });
+  const to = (name) => ({ code: concept("drug allergy"), reaction: [{ substance: { text: name } }] });
+  const order = (id, more) =>
+    about("MedicationRequest", id, "1", {
+      status: "active",
+      intent: "order",
+      category: [concept("outpatient")],
+      medicationReference: { display: id },
+      ...more,
+    });
+  const grown = (id) => result(id, "1", { code: concept("culture"), effectiveDateTime: "2026-01-01", valueString: id });
+  const local = { clinicalStatus: { coding: [{ code: "A" }, { code: "active" }] } };
+  const chart = [
+    ...[
+      allergy("1", to("Morphine")),
+      allergy("2", to("Codeine")),
+      allergy("3", { code: { ...concept("UNK"), text: "Sulfa drugs" }, ...local }),
+    ],
+    ...[
+      order("Insulin"),
+      order("Codeine"),
+      order("Warfarin", { doNotPerform: true }),
+      order("Sulfamethoxazole"),
+      grown("MRSA"),
+      grown("Coli"),
+    ],
+    ...[
+      result("no", "1", { code: concept("smoker"), valueBoolean: false }),
+      about("Condition", "1", "1", { code: concept("mumps"), abatementDateTime: "2001" }),
+    ],
+  ];
+  const begun = new Date(Date.now() - 1000).toISOString();
+  const { id } = await alice.records.add(chartOf(patient("1"), ...chart));
+  const told = JSON.stringify((await found(`Patient/${alice.id}/$summary`))[0]);
+  const lines =
+    "Morphine: active|Codeine: active|Sulfa drugs: active|Insulin: active|Warfarin: must not|: MRSA|: Coli|smoker: false|mumps: resolved";
+  for (const line of [...lines.split("|"), "Codeine is ordered", "Sulfamethoxazole is ordered"])
+    assert.ok(told.includes(line), line);
+  assert.equal((await found(`MedicationRequest?_lastUpdated=ge${begun}`)).length, 4);
+  await alice.contracts.records.retract(id);
 });
 
 test("each read is in the trail, and none is answered from memory once the consent has ended", async () => {

@@ -36,7 +36,8 @@ async function scene(t) {
     const records = (await person.records.mine()).filter((it) => it.status === "active");
     return Promise.all(records.map(async (it) => textOf((await person.records.open(it.id, "PATRQT")).content)));
   };
-  const chart = async () => (await contents()).flatMap((it) => JSON.parse(it).entry.map(({ resource }) => resource));
+  const chart = async () =>
+    (await contents()).flatMap((it) => (JSON.parse(it).entry ?? []).map(({ resource }) => resource));
   const names = async () => (await chart()).map((it) => `${it.resourceType}/${it.id}`).sort();
   return { name, person, server, line, sync, contents, chart, names, withdraw };
 }
@@ -49,8 +50,8 @@ test("what is new is written once, and corrections, deletions and returns follow
   const whole = structuredClone(server.resources);
   server.resources[2].status = "corrected";
   server.resources.length = 3;
-  const { records, retracted } = await sync();
-  assert.deepEqual([records, retracted, (await chart()).find((it) => it.id === "a").status], [1, 1, "corrected"]);
+  const { records, emptied } = await sync();
+  assert.deepEqual([records, emptied, (await chart()).find((it) => it.id === "a").status], [1, 1, "corrected"]);
   assert.equal((await names()).length, 3);
   server.resources = whole;
   await sync();
@@ -77,6 +78,56 @@ test("nothing is written for who has withdrawn the right, nor into a record that
   assert.deepEqual([(await sync()).read, (await sync()).records], [0, 0]);
 });
 
+test("what a patient has hidden or erased does not come back, in its record or in another", async (t) => {
+  const { person, server, sync, contents } = await scene(t);
+  await sync();
+  const [records, whole] = [await person.records.mine(), structuredClone(server.resources)];
+  const visit = records.find((it) => it.card.kind === "visit");
+  await person.records.hide(visit);
+  await person.records.erase(records.find((it) => it.card.kind === "patient").id);
+  for (const resources of [[], whole, [whole[0], result("a", "1"), ...whole.slice(3)]]) {
+    server.resources = resources;
+    await sync();
+  }
+  const shown = (await contents()).filter((it) => !it.includes('"Encounter"'));
+  assert.deepEqual(
+    shown.flatMap((it) => JSON.parse(it).entry.map(({ resource }) => resource.id)),
+    ["b", "c"],
+  );
+});
+
+test("what is not said to be theirs stays out, whatever the server answers to a search", async (t) => {
+  const { server, sync, names } = await scene(t);
+  const unsaid = (id, visit) => result(id, "1", { subject: undefined, encounter: { reference: `Encounter/${visit}` } });
+  server.resources[0].link = [{ type: "replaced-by", other: { reference: "https://other.invalid/fhir/Patient/2" } }];
+  const others = [
+    unsaid("x", "other"),
+    result("y", "1", { subject: { identifier: { value: "2" } } }),
+    result("z", "2"),
+  ];
+  server.resources.push(patient("2"), unsaid("own", "e"), ...others);
+  server.mischief = ({ pathname }) => (pathname.endsWith("/Observation") ? [200, bundle(server.resources)] : undefined);
+  assert.deepEqual(
+    (await sync()).leftOut.map((it) => it.what),
+    ["Observation/x", "Observation/y"],
+  );
+  assert.deepEqual(await names(), [...ALL, "Observation/own"].sort());
+});
+
+test("nothing goes for a mistyped date, a list that is half written or forgotten, or a proxy's 404", async (t) => {
+  const { name, server, sync, names } = await scene(t);
+  server.resources[0].identifier = undefined;
+  const by = (lines) => sync("--patients", net.file(`${name}.csv`, lines));
+  await by(`${name},Patient/1`);
+  server.resources[3].effectiveDateTime = "26.12.2026";
+  assert.match((await by(`${name},Patient/1`)).leftOut[0].reason, /written all the same/);
+  await by("");
+  await sync();
+  server.mischief = ({ pathname }) => (pathname.endsWith("Patient/1") ? [404, "<html>"] : undefined);
+  await fails(by(`${name},Patient/1`), /answers 404/);
+  assert.deepEqual(await names(), ALL);
+});
+
 test("invalid resources are listed with their reasons, and the rest goes on", async (t) => {
   const { server, sync, names } = await scene(t);
   server.resources.splice(
@@ -92,7 +143,7 @@ test("invalid resources are listed with their reasons, and the rest goes on", as
   assert.deepEqual(await names(), ALL);
 });
 
-test("a server that is slow, pages for ever or sends HTML is named, and nothing is retracted", async (t) => {
+test("a server that is slow, pages for ever or sends HTML is named, and nothing is removed", async (t) => {
   const { server, sync, names } = await scene(t);
   await sync();
   const mischiefs = [
@@ -158,15 +209,22 @@ test("a merge brings both charts together, and a merge into somebody else takes 
   assert.deepEqual(await names(), []);
 });
 
-test("a bulk export is waited for and read", async (t) => {
+test("a bulk export is waited for and read, and what it leaves out is asked for", async (t) => {
   const { server, sync, names } = await scene(t);
   let polls = 0;
   server.mischief = ({ pathname }) => {
     if (pathname.endsWith("export")) return [202, "", { "content-location": `${server.url}/status` }];
     if (pathname.endsWith("status")) return polls++ ? [200, { output: [{ url: `${server.url}/file` }] }] : [202];
-    if (pathname.endsWith("file")) return [200, server.resources.map((it) => JSON.stringify(it)).join("\n")];
+    if (pathname.endsWith("file"))
+      return [
+        200,
+        server.resources
+          .slice(0, polls > 2 ? 4 : 5)
+          .map((it) => JSON.stringify(it))
+          .join("\n"),
+      ];
   };
-  await sync("--via", "bulk");
+  for (const _ of ["whole", "without the last"]) await sync("--via", "bulk");
   assert.deepEqual(await names(), ALL);
 });
 

@@ -188,7 +188,12 @@ async fn allow_writing(me: &Acting, step: Hospital) -> Outcome<()> {
         None => me.change(async |person| person.grant_write(&org).await).await?,
     };
     me.output.result(&json!({"schema": "carecord.grant/v1", "grant": grant}), || {
-        format!("grant {} lets {} add records, and read none", grant.id, step.hospital)
+        format!(
+            "grant {} lets {} add records until {}, and read none",
+            grant.id,
+            step.hospital,
+            moment(grant.until)
+        )
     });
     Ok(())
 }
@@ -300,6 +305,7 @@ fn show(session: &Session, grants: &[Entry], output: Output) {
                 Some(_) => "revoked",
                 None if grant.until <= now => "ended",
                 None if grant.effect == Effect::Deny => "denies",
+                None if grant.verbs == [Verb::Submit] => "holds, to write only",
                 None => "holds",
             };
             [

@@ -15,7 +15,8 @@ use crate::error::Outcome;
 pub struct Payments<'a>(pub(super) &'a Insurer);
 
 impl Payments<'_> {
-    /// Pays what is due of these claims, each practitioner's together. With the same key and claims it answers the same payments again.
+    /// Pays what is due of these claims, each practitioner's together. With the same key and claims it answers the same payments again,
+    /// and pays only what has become due since.
     pub async fn remit(
         &self,
         claims: &[Claim],
@@ -27,12 +28,15 @@ impl Payments<'_> {
         }
         for theirs in payees.into_values() {
             for some in Vec::from_iter(theirs.into_values()).chunks(CLAIMS_MAX) {
-                let (desk, id) = (self.0.desk(some[0])?, id_of(idempotency_key, some));
-                payments.extend(
-                    self.0
+                let (desk, first) = (self.0.desk(some[0])?, id_of(idempotency_key, some));
+                for id in std::iter::successors(Some(first), |id| Some(id_of(id.as_str(), some))) {
+                    let paid = self
+                        .0
                         .patiently(async || pay(&mut *desk.lock().await, &id, some).await)
-                        .await?,
-                );
+                        .await?;
+                    let Some(payment) = paid else { break };
+                    payments.push(payment);
+                }
             }
         }
         Ok(payments)

@@ -56,8 +56,17 @@ export class Desk {
     ).outcome;
   }
 
+  /** Again if another worker has decided for the member meanwhile. @param {Claim} claim @returns {Promise<import("./decisions.js").Outcome>} */
+  async decide(claim) {
+    const sums = async () => `${(await this.contract.decisions(claim.enrolment)).map((it) => it.sums.paid)}`;
+    const before = await sums();
+    return this.#decide(claim).catch(async (error) =>
+      (await sums()) === before ? Promise.reject(error) : this.decide(claim),
+    );
+  }
+
   /** @param {Claim} claim */
-  async decide({ id }) {
+  async #decide({ id }) {
     const claim = await this.contract.get(id);
     if (claim.status === "adjudicated") return this.propose(claim);
     const { opened, paid, earlier, decision } = await this.#decisions.next(claim);

@@ -149,7 +149,7 @@ struct Told {
 }
 
 /// What a resource tells; none if it says that nothing happened. Without `shift` no dates are told.
-pub(crate) fn fact(charted: &Charted<'_>, shift: Option<i64>) -> Result<Option<Fact>, Error> {
+pub(super) fn fact(charted: &Charted<'_>, shift: Option<i64>) -> Result<Option<Fact>, Error> {
     let mut told: Told = charted.resource.parse()?;
     let kind = charted.resource.kind;
     if !told.is_a_fact() {

@@ -80,12 +80,18 @@ impl Words {
 
 /// The concept that a resource is about.
 pub fn concept(resource: &Value) -> Option<&Value> {
-    CONCEPTS.iter().filter_map(|place| resource.pointer(place)).find(|it| it.is_object())
+    // A drug or an allergy is not its category.
+    let is_named = resource.get("medicationReference").is_some()
+        || resource["resourceType"] == "AllergyIntolerance";
+    let places = if is_named { &["/code", "/reaction/0/substance"][..] } else { &CONCEPTS };
+    places.iter().filter_map(|place| resource.pointer(place)).find(|it| it.is_object())
 }
 
 /// What people call that concept.
 pub fn label(resource: &Value) -> Option<&str> {
-    let concept = concept(resource)?;
+    let Some(concept) = concept(resource) else {
+        return resource["medicationReference"]["display"].as_str();
+    };
     ["/text", "/coding/0/display", "/coding/0/code"]
         .iter()
         .find_map(|place| concept.pointer(place)?.as_str())

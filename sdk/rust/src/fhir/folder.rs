@@ -94,6 +94,9 @@ pub fn is_named_fhir(path: &Path) -> bool {
 }
 
 fn document(path: &Path) -> io::Result<Result<Document, String>> {
+    if path.is_symlink() && !path.exists() {
+        return Ok(Err("a link that leads nowhere".to_owned()));
+    }
     let about = std::fs::metadata(path)?;
     if about.is_dir() {
         return Ok(Err("a folder: give it by itself".to_owned()));

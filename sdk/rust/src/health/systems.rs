@@ -1,7 +1,7 @@
 //! For programs that keep another system's data in a patient's records, and that answer out of records which they have opened before.
 
 use carecord_health::ids::Id;
-use carecord_health::model::Record;
+use carecord_health::model::{Record, Version};
 use carecord_health::page::Page;
 use carecord_health::records::ListAccess;
 use carecord_health::vocabulary::Purpose;
@@ -60,6 +60,17 @@ impl Person {
             after = page.next;
         }
         Ok(all)
+    }
+
+    /// When a record's present version was stored, seconds since 1970.
+    pub async fn stored_at(&self, record: &Record, purpose: Purpose) -> Result<i64, Error> {
+        if record.version == 1 {
+            return Ok(record.created);
+        }
+        let versions: Vec<Version> = self
+            .evaluate("records:History", [record.id.to_string(), purpose.as_str().to_owned()])
+            .await?;
+        Ok(versions.last().map_or(record.created, |it| it.at))
     }
 
     /// Puts one more access to a record on the ledger, and fetches nothing; [`Error::Denied`] if it is not permitted now.

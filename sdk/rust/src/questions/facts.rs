@@ -2,9 +2,35 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::deidentify::fact::{Code, Fact, KINDS, fact};
+use serde_json::Value;
+
 use crate::fhir::charts::Charted;
 use crate::fhir::date::moments;
+use crate::fhir::find;
+
+const KINDS: [&str; 10] = [
+    "AllergyIntolerance",
+    "Condition",
+    "DiagnosticReport",
+    "Immunization",
+    "MedicationAdministration",
+    "MedicationDispense",
+    "MedicationRequest",
+    "MedicationStatement",
+    "Observation",
+    "Procedure",
+];
+/// States of what has not happened, or is not so.
+const UNTRUE: [&str; 8] = [
+    "entered-in-error",
+    "refuted",
+    "cancelled",
+    "not-done",
+    "not-taken",
+    "declined",
+    "draft",
+    "registered",
+];
 
 /// A number to its ninth decimal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,8 +41,8 @@ pub struct Decimal(i128);
 pub struct Measured {
     /// When, seconds since 1970.
     pub at: Option<i64>,
-    /// How much.
-    pub value: Decimal,
+    /// How much; none if it is no plain number, as `>14` is not.
+    pub value: Option<Decimal>,
     /// Of what, by UCUM.
     pub unit: String,
 }
@@ -55,32 +81,51 @@ impl Decimal {
 impl Facts {
     /// Out of a chart; what was entered in error, refuted or not done is none.
     pub fn of<'a>(chart: impl IntoIterator<Item = &'a Charted<'a>>) -> Self {
+        let all = Vec::from_iter(
+            chart
+                .into_iter()
+                .map(|it| (it.resource, it.resource.parse::<Value>().unwrap_or_default())),
+        );
+        let medications = all.iter().filter(|(it, _)| it.kind == "Medication");
+        let medications = BTreeMap::from_iter(medications.flat_map(|(it, value)| {
+            [it.id, it.full_url.unwrap_or(it.id)].map(|name| (name, value))
+        }));
         let mut facts = Self::default();
-        for charted in chart {
-            if charted.resource.kind == "Patient" {
-                facts.of_patient(&charted.resource.parse().unwrap_or_default());
-            } else if KINDS.contains(&charted.resource.kind) {
-                fact(charted, Some(0)).into_iter().flatten().for_each(|fact| facts.add(&fact));
+        for (resource, value) in &all {
+            if resource.kind == "Patient" {
+                facts.of_patient(value);
+            } else if KINDS.contains(&resource.kind) && is_true(value) {
+                facts.add(value, drug(value, &medications).unwrap_or(value));
             }
         }
         facts
     }
 
     /// The first that says it counts.
-    fn of_patient(&mut self, patient: &serde_json::Value) {
+    fn of_patient(&mut self, patient: &Value) {
         self.sex = self.sex.take().or_else(|| patient["gender"].as_str().map(str::to_owned));
         self.born = self.born.or_else(|| patient["birthDate"].as_str()?.get(..4)?.parse().ok());
     }
 
-    fn add(&mut self, fact: &Fact) {
-        let at = fact.from.as_deref().and_then(|from| moments(from).ok()).map(|(begin, _)| begin);
-        self.codes.extend(spellings(&fact.codes));
-        // Beside a number, a code says that the value is beyond it.
-        for value in fact.values.iter().filter(|value| value.coded.is_empty()) {
-            let number = value.number.as_ref().and_then(|number| Decimal::read(number.get()));
-            let Some((number, unit)) = number.zip(value.unit.clone()) else { continue };
-            let measured = Measured { at, value: number, unit };
-            for code in spellings(if value.of.is_empty() { &fact.codes } else { &value.of }) {
+    fn add(&mut self, resource: &Value, subject: &Value) {
+        self.codes.extend(find::concept(subject).into_iter().flat_map(spellings));
+        let at = find::moment(resource).and_then(|it| moments(it).ok()).map(|(begin, _)| begin);
+        for part in [resource].into_iter().chain(list(&resource["component"])) {
+            let Some((_, told)) = part
+                .as_object()
+                .and_then(|it| it.iter().find(|(name, _)| name.starts_with("value")))
+            else {
+                continue;
+            };
+            let value = Decimal::read(&told["value"].to_string())
+                .filter(|_| told.get("comparator").is_none());
+            let unit = told["code"]
+                .as_str()
+                .or_else(|| told["unit"].as_str())
+                .unwrap_or_default()
+                .to_owned();
+            let measured = Measured { at, value, unit };
+            for code in spellings(&part["code"]) {
                 let latest = self.latest.entry(code).or_insert_with(|| measured.clone());
                 *latest = measured.clone().max(latest.clone());
             }
@@ -88,6 +133,33 @@ impl Facts {
     }
 }
 
-fn spellings(codes: &[Code]) -> impl Iterator<Item = String> {
-    codes.iter().flat_map(|it| [it.code.clone(), format!("{}|{}", it.system, it.code)])
+fn is_true(resource: &Value) -> bool {
+    let mut states = list(&resource["verificationStatus"]["coding"])
+        .iter()
+        .map(|it| &it["code"])
+        .chain([&resource["status"]]);
+    resource["doNotPerform"] != true && !states.any(|it| UNTRUE.iter().any(|state| it == state))
+}
+
+/// The Medication that a resource names, in it or beside it.
+fn drug<'a>(resource: &'a Value, medications: &BTreeMap<&str, &'a Value>) -> Option<&'a Value> {
+    let named = resource["medicationReference"]["reference"].as_str()?;
+    match named.strip_prefix('#') {
+        Some(id) => list(&resource["contained"]).iter().find(|it| it["id"] == id),
+        None => medications
+            .get(named)
+            .or_else(|| medications.get(named.strip_prefix("Medication/")?))
+            .copied(),
+    }
+}
+
+fn spellings(concept: &Value) -> impl Iterator<Item = String> {
+    let codes = list(&concept["coding"])
+        .iter()
+        .filter_map(|it| Some((it["system"].as_str().unwrap_or_default(), it["code"].as_str()?)));
+    codes.flat_map(|(system, code)| [code.to_owned(), format!("{system}|{code}")])
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
 }

@@ -158,9 +158,11 @@ impl Criterion {
             Self::Number { of, unit, is, than } => {
                 let value = match of.as_str() {
                     "born" => person.born.map(Decimal::whole),
-                    code => {
-                        person.latest.get(code).filter(|it| it.unit == *unit).map(|it| it.value)
-                    }
+                    code => person
+                        .latest
+                        .get(code)
+                        .filter(|it| it.unit == *unit)
+                        .and_then(|it| it.value),
                 };
                 value.is_some_and(|value| is.contains(&value.cmp(than)))
             }

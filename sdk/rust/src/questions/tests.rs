@@ -125,3 +125,28 @@ fn the_newest_value_counts_in_its_own_unit_and_an_error_is_no_fact() {
     assert_eq!(cells(&["l|w=80 kg", "sex=female", "has=w"], &["born=1950, 1960"]), [0, 0, 1]);
     assert_eq!(cells(&["w>1 [lb_av]"], &[]), [0]);
 }
+
+#[test]
+fn the_newest_value_is_that_of_the_latest_moment_even_if_it_is_no_plain_number() {
+    let told = |code: &str, when: &str, value: &str| {
+        format!(
+            r#"{{"resourceType":"Observation","code":{{"coding":[{{"code":"{code}"}}]}},{when},"valueQuantity":{{"code":"%",{value}}}}}"#
+        )
+    };
+    let (morning, evening) =
+        (r#""effectiveDateTime":"2026-01-01T08:00:00Z""#, r#""issued":"2026-01-01T18:00:00Z""#);
+    let text = [
+        r#"{"resourceType":"Patient","id":"p"}{"resourceType":"Medication","id":"m","code":{"coding":[{"code":"drug"}]}}"#,
+        r#"{"resourceType":"MedicationStatement","medicationReference":{"reference":"Medication/m"},"dateAsserted":"soon"}"#,
+        &told("a", morning, r#""value":9"#),
+        &told("a", evening, r#""value":5"#),
+        &told("b", morning, r#""value":5"#),
+        &told("b", evening, r#""value":14,"comparator":">""#),
+    ];
+    let files =
+        [File { name: String::new(), document: Document::read(text.concat().as_bytes()).unwrap() }];
+    let facts = Facts::of(&Charts::sort(&files).charts[0].resources);
+    let counts = ["a<6.5 %", "b<6.5 %", "has=drug"]
+        .map(|it| query(&[it], &[]).unwrap().tally([&facts]).cells[0]);
+    assert_eq!(counts, [1, 0, 1]);
+}

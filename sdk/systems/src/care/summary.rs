@@ -3,16 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use carecord_sdk::fhir::{date::date_time, find};
+use carecord_sdk::fhir::date::date_time;
 use serde_json::{Value, json};
 
-use super::{codes, day, escaped, issue, label, state, subject, warnings};
+use super::things::{Time, conflict, holds, things, verdict};
+use super::{day, escaped, issue, label, state, warnings};
 use crate::chart::{Chart, Item, id_of};
-use crate::resource::{at, moment, references, structure, text, texts, word};
+use crate::resource::{references, structure, text, texts, word};
 
 const PROFILES: &str = "http://hl7.org/fhir/uv/ips/StructureDefinition";
-const HOLDS: [&str; 7] =
-    ["active", "recurrence", "relapse", "remission", "on-hold", "intended", "unknown"];
 const NOT_DONE: [&str; 4] = ["entered-in-error", "cancelled", "not-done", "registered"];
 const ALERTS: Section = Section {
     title: "Alerts",
@@ -90,22 +89,16 @@ struct Section {
     time: Time,
 }
 
-/// Which entries of one code are one thing.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Time {
-    /// All; each system's newest word counts.
-    Standing,
-    /// Those of one day.
-    Each,
-    /// Those of one moment, and only the last is told.
-    Latest,
-}
-
 /// The document, and the resources in it.
 pub(crate) fn summary(chart: &Chart, base: &str, (id, now): (&str, i64)) -> (String, Vec<Item>) {
     let (mut alerts, mut sections) = (BTreeMap::new(), Vec::new());
     for section in &SECTIONS {
-        let things = section.things(chart);
+        let all = section.kinds.iter().flat_map(|kind| chart.of_kind(kind));
+        let things = things(
+            chart,
+            all.filter(|it| section.time == Time::Standing || (section.shows)(&it.value)),
+            section.time,
+        );
         alerts.extend(
             things.iter().filter_map(|said| conflict(chart, said)).map(|it| (it.name(), it)),
         );
@@ -143,53 +136,11 @@ pub(crate) fn summary(chart: &Chart, base: &str, (id, now): (&str, i64)) -> (Str
 }
 
 impl Section {
-    /// For each thing, one entry for each different word on it.
-    fn things<'a>(&self, chart: &'a Chart) -> Vec<Vec<&'a Item>> {
-        let mut all = Vec::from_iter(self.kinds.iter().flat_map(|kind| chart.of_kind(kind)));
-        all.retain(|it| {
-            state(&it.value) != "entered-in-error"
-                && (self.time == Time::Standing || (self.shows)(&it.value))
-        });
-        // One system's open prescription or illness is not ended by another of the same code that is over.
-        all.sort_by_cached_key(|it| {
-            (self.time == Time::Standing && holds(&it.value), moment(&it.value), it.changed())
-        });
-        let mut things = BTreeMap::<_, Vec<&Item>>::new();
-        for item in all {
-            let code =
-                find::concept(subject(chart, &item.value)).and_then(|it| codes(it).pop_first());
-            let code = code.unwrap_or_else(|| {
-                find::label(&item.value).map_or_else(|| item.name(), str::to_lowercase)
-            });
-            things
-                .entry((code, if self.time == Time::Each { day(&item.value) } else { "" }))
-                .or_default()
-                .push(item);
-        }
-        things.into_values().map(|said| self.different(said)).collect()
-    }
-
-    fn different<'a>(&self, mut said: Vec<&'a Item>) -> Vec<&'a Item> {
-        let last = said.last().and_then(|it| moment(&it.value));
-        let (mut sources, mut words) = (BTreeSet::new(), BTreeSet::new());
-        said.reverse();
-        said.retain(|it| {
-            (self.time != Time::Latest || moment(&it.value) == last)
-                && sources.insert(&it.source)
-                && words.insert(verdict(&it.value))
-        });
-        said
-    }
-
     fn written(&self, chart: &Chart, entries: &[&Item]) -> Value {
         let line = |it: &&Item| {
-            let plain = format!(
-                "{}: {} ({} {})",
-                label(chart, &it.value),
-                verdict(&it.value),
-                day(&it.value),
-                it.org()
-            );
+            let whence = format!("{} {}", day(&it.value), it.org());
+            let plain =
+                format!("{}: {} ({})", label(chart, &it.value), verdict(&it.value), whence.trim());
             format!("<li>{}</li>", escaped(it.value["detail"].as_str().unwrap_or(&plain)))
         };
         let mut section = json!({"title": self.title, "code": loinc(self.code)});
@@ -203,45 +154,6 @@ impl Section {
         }
         section
     }
-}
-
-/// What an entry says of its thing: a value, or whether it holds.
-fn verdict(resource: &Value) -> String {
-    let value = |it: &Value| {
-        let (quantity, coded) = (&it["valueQuantity"], &it["valueCodeableConcept"]);
-        let unit = quantity["code"].as_str().unwrap_or_else(|| word(quantity, "unit"));
-        let measured = quantity["value"]
-            .as_f64()
-            .map(|number| format!("{}{number} {unit}", word(quantity, "comparator")));
-        let named = || {
-            ["/coding/0/display", "/text", "/coding/0/code"]
-                .iter()
-                .find_map(|place| coded.pointer(place)?.as_str())
-        };
-        measured.or_else(|| named().or_else(|| it["valueString"].as_str()).map(str::to_owned))
-    };
-    let values =
-        Vec::from_iter([resource].into_iter().chain(at(resource, "component")).filter_map(value));
-    match values.is_empty() {
-        true if holds(resource) => "active".to_owned(),
-        true => state(resource).to_owned(),
-        false => values.join(" / "),
-    }
-}
-
-fn conflict(chart: &Chart, said: &[&Item]) -> Option<Item> {
-    let words =
-        Vec::from_iter(said.iter().map(|it| format!("{} at {}", verdict(&it.value), it.org())));
-    let matters =
-        said.len() > 1 && said.iter().any(|it| holds(&it.value) || it.kind() == "Observation");
-    matters.then(|| {
-        issue(
-            chart,
-            ("VALIDAT", "moderate"),
-            format!("{}: {}", label(chart, &said[0].value), words.join(", but ")),
-            said,
-        )
-    })
 }
 
 /// Two systems that differ in these may mean two people.
@@ -279,10 +191,6 @@ fn with_all_named(chart: &Chart, mut all: Vec<Item>) -> Vec<Item> {
         done += 1;
     }
     all
-}
-
-fn holds(resource: &Value) -> bool {
-    HOLDS.contains(&state(resource))
 }
 
 fn is_done(resource: &Value) -> bool {

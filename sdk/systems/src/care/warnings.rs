@@ -18,7 +18,7 @@ const NAME_LETTERS_MIN: usize = 4;
 /// Words in the names of drugs and allergies that name no substance.
 const FILLERS: &str = "acetate acid adverse allergic allergy calcium capsule chloride citrate containing cream disorder dose drug extended \
     finding hydrochloride injectable injection intolerance known magnesium medication medicinal oral phosphate potassium product reaction \
-    release sodium solution substance sulfate suspension tablet topical with";
+    release sodium solution substance sulfate sulphate suspension tablet topical with";
 /// Drugs that an allergy to one of them speaks against, by a part of their names.
 const FAMILIES: [&[&str]; 5] = [
     &["cillin"],
@@ -34,7 +34,7 @@ const FAMILIES: [&[&str]; 5] = [
         "cefo",
         "cefp",
     ],
-    &["sulfonamide", "sulphonamide", "sulfamethoxazole", "sulfadiazine", "sulfasalazine"],
+    &["sulfonamide", "sulphonamide", "sulfa", "sulpha"],
     &[
         "nsaid",
         "aspirin",
@@ -57,6 +57,14 @@ pub(crate) fn against(chart: &Chart, order: &Item, now: i64) -> Vec<Item> {
         | "MedicationAdministration" => allergies(chart, order),
         "ServiceRequest" => repetitions(chart, order, now, |_| true),
         _ => Vec::new(),
+    }
+}
+
+/// Whether an order says what is ordered, in a way that can be compared.
+pub(crate) fn is_comparable(chart: &Chart, order: &Item) -> bool {
+    match order.kind() {
+        "ServiceRequest" => !codes(&order.value["code"]).is_empty(),
+        kind => label(chart, &order.value) != kind,
     }
 }
 
@@ -111,13 +119,11 @@ fn repetitions(
 }
 
 fn allergies(chart: &Chart, order: &Item) -> Vec<Item> {
-    let drug = subject(chart, &order.value);
+    let (drug, called) = (subject(chart, &order.value), label(chart, &order.value).to_lowercase());
     let concepts = Vec::from_iter(
         find::concept(drug).into_iter().chain(at(drug, "ingredient.itemCodeableConcept")),
     );
-    let names = BTreeSet::from_iter(
-        concepts.iter().flat_map(|it| names(it)).chain(words(label(chart, &order.value))),
-    );
+    let names = BTreeSet::from_iter(concepts.iter().flat_map(|it| names(it)).chain(words(&called)));
     let fits = |substance: &Value| {
         let others = self::names(substance);
         let has = |names: &BTreeSet<String>, family: &[&str]| {
@@ -125,9 +131,11 @@ fn allergies(chart: &Chart, order: &Item) -> Vec<Item> {
         };
         concepts.iter().any(|it| !codes(it).is_disjoint(&codes(substance)))
             || !names.is_disjoint(&others)
+            || phrases(substance)
+                .any(|it| it.len() >= NAME_LETTERS_MIN && called.contains(&it.to_lowercase()))
             || FAMILIES.iter().any(|family| has(&names, family) && has(&others, family))
     };
-    let holding = chart.of_kind("AllergyIntolerance").filter(|it| state(&it.value) == "active");
+    let holding = chart.of_kind("AllergyIntolerance").filter(|it| super::things::holds(&it.value));
     let against = holding.filter(|it| {
         at(&it.value, "code").into_iter().chain(at(&it.value, "reaction.substance")).any(fits)
     });
@@ -144,16 +152,18 @@ fn allergies(chart: &Chart, order: &Item) -> Vec<Item> {
 }
 
 fn names(concept: &Value) -> BTreeSet<String> {
-    texts(concept, "text")
-        .into_iter()
-        .chain(texts(concept, "coding.display"))
-        .flat_map(words)
-        .collect()
+    phrases(concept).flat_map(words).collect()
+}
+
+fn phrases(concept: &Value) -> impl Iterator<Item = &str> {
+    texts(concept, "text").into_iter().chain(texts(concept, "coding.display"))
 }
 
 fn words(text: &str) -> impl Iterator<Item = String> {
     let all = text.split(|it: char| !it.is_alphabetic()).map(str::to_lowercase);
-    all.filter(|word| {
-        word.len() >= NAME_LETTERS_MIN && FILLERS.split(' ').all(|filler| filler != word)
-    })
+    let named = all.filter(|word| {
+        word.len() >= NAME_LETTERS_MIN
+            && FILLERS.split(' ').all(|filler| filler != word.trim_end_matches('s'))
+    });
+    named.map(|word| word.trim_end_matches('s').to_owned())
 }

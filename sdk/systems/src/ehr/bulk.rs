@@ -1,5 +1,6 @@
 //! Bulk Data: an export is asked for, waited for, fetched and deleted.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use carecord_client::codes::Code;
@@ -8,16 +9,22 @@ use hyper::{Request, StatusCode, header};
 use serde_json::Value;
 
 use super::files::Heap;
+use super::links::is_patient;
 use super::server::{Server, body, encoded};
 use super::{Files, LeftOut, http, unusable};
-use crate::resource::texts;
+use crate::resource::{name, target, texts};
 
 /// An export is held in memory.
 const EXPORT_BYTES_MAX: usize = 1 << 30;
+const MISSING_MAX: usize = 100_000;
 const PATIENCE: Duration = Duration::from_secs(6 * 3600);
 const PAUSES: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(120));
 
-pub(super) async fn export(server: &Server, group: Option<&str>) -> Outcome<Files> {
+pub(super) async fn export(
+    server: &Server,
+    group: Option<&str>,
+    known: BTreeSet<String>,
+) -> Outcome<Files> {
     let path = group.map_or_else(
         || "Patient/$export".to_owned(),
         |id| format!("Group/{}/$export", encoded(id)),
@@ -28,7 +35,7 @@ pub(super) async fn export(server: &Server, group: Option<&str>) -> Outcome<File
     let status = status.ok_or_else(|| {
         unusable(format!("the server answers {} and begins no export", begun.status()))
     })?;
-    let files = async { fetch(server, &manifest(server, status).await?).await }.await;
+    let files = async { fetch(server, &manifest(server, status).await?, known).await }.await;
     // A server that is not told removes the files when they expire.
     let _ = server.http.ask(|| Request::delete("/"), status).await;
     files
@@ -58,7 +65,8 @@ async fn manifest(server: &Server, status: &str) -> Outcome<Value> {
     ))
 }
 
-async fn fetch(server: &Server, manifest: &Value) -> Outcome<Files> {
+async fn fetch(server: &Server, manifest: &Value, mut wanted: BTreeSet<String>) -> Outcome<Files> {
+    let mut there = BTreeSet::new();
     let (mut files, mut bytes) =
         (Files { is_whole: texts(manifest, "error.url").is_empty(), ..Files::default() }, 0);
     files.left_out.extend((!files.is_whole).then(|| {
@@ -85,11 +93,26 @@ async fn fetch(server: &Server, manifest: &Value) -> Outcome<Files> {
         {
             let value: Value = serde_json::from_str(text).unwrap_or_default();
             files.is_whole &= value.is_object();
+            there.insert(name(&value));
+            wanted.extend(server.named(&value).filter(|it| !is_patient(it)).map(str::to_owned));
             heap.add(text.trim(), &value, &format!("file {number}, line {line}"));
         }
-        let (file, left_out) = heap.into_file()?;
-        files.files.push(file);
-        files.left_out.extend(left_out);
+        heap.onto(&mut files)?;
     }
-    Ok(files)
+    rest(server, &wanted - &there).await?.onto(&mut files).map(|()| files)
+}
+
+/// What an export refers to, or has had before, and leaves out: many leave out medications and practitioners.
+async fn rest(server: &Server, missing: BTreeSet<String>) -> Outcome<Heap<'_>> {
+    if missing.len() > MISSING_MAX {
+        return Err(unusable(format!(
+            "the export lacks more than {MISSING_MAX} resources that it refers to, or had"
+        ))
+        .hint("leave --via out"));
+    }
+    let mut heap = Heap::new(&server.http.base);
+    for name in missing.iter().filter(|it| target(it) == Some(it)) {
+        server.read(name).await?.iter().for_each(|it| heap.add(&it.text, &it.value, name));
+    }
+    Ok(heap)
 }

@@ -10,7 +10,7 @@ use carecord_sdk::fhir::folder::{self, File, Folder};
 use carecord_sdk::fhir::read::{Document, Resource};
 use serde_json::{Value, json};
 
-use super::who::Register;
+use super::who::{Register, drop_foreign_links};
 use super::{Finding, Known, LeftOut, Links, unusable};
 use crate::resource::{name, structure, target, text};
 
@@ -93,7 +93,15 @@ impl Files {
             } else {
                 id.to_owned()
             };
-            sorted.patients.insert(id.clone(), chart.patient.parse().unwrap_or_default());
+            let (mut patient, address) = (
+                chart.patient.parse().unwrap_or_default(),
+                chart.patient.full_url.unwrap_or_default(),
+            );
+            drop_foreign_links(
+                &mut patient,
+                address.rsplit_once("/Patient/").map(|(base, _)| base),
+            );
+            sorted.patients.insert(id.clone(), patient);
             sorted.charts.insert(id, chart);
         }
         sorted
@@ -107,7 +115,7 @@ impl<'a> Sorted<'a> {
 }
 
 impl<'a> People<'_, 'a> {
-    /// Somebody's chart, each resource once and sound; `known` becomes what is there now.
+    /// Somebody's chart, each resource once; `known` becomes what is there now.
     pub(crate) fn find(
         &self,
         person: &Id,
@@ -118,24 +126,24 @@ impl<'a> People<'_, 'a> {
         let family = match self.register.family(person) {
             Some(Ok(family)) => family,
             Some(Err(finding)) => return finding,
-            None if known.patients.iter().any(|id| charts.contains_key(id)) => {
+            None if known.patients.iter().any(|id| self.register.has_let_go(id, known.by_list)) => {
                 return Finding::Gone("their patient in the system is no longer said to be them");
             }
-            None if files.says_who_is_gone && !known.patients.is_empty() => {
+            None if files.says_who_is_gone
+                && !known.patients.is_empty()
+                && known.patients.iter().all(|id| !charts.contains_key(id)) =>
+            {
                 return Finding::Gone("their patient is deleted in the system");
             }
             None => return Finding::Unclear("no patient of the system is said to be them"),
         };
         let (mut names, mut chart) = (BTreeSet::new(), Vec::<Charted<'a>>::new());
         for charted in family.iter().flat_map(|id| &charts[*id].resources) {
-            match fault(&charted.resource) {
-                Some(fault) => left_out.push(LeftOut::new(name_of(&charted.resource), fault)),
-                None if names.insert(name_of(&charted.resource)) => chart.push(*charted),
-                None if chart.iter().any(|it| it.resource.text == charted.resource.text) => {}
-                None => left_out.push(LeftOut::new(
-                    name_of(&charted.resource),
-                    "another resource has this id, and is taken",
-                )),
+            let name = name_of(&charted.resource);
+            if names.insert(name.clone()) {
+                chart.push(*charted);
+            } else if chart.iter().all(|it| it.resource.text != charted.resource.text) {
+                left_out.push(LeftOut::new(name, "another resource has this id, and is taken"));
             }
         }
         if !files.is_whole && !known.names.is_subset(&names) {
@@ -143,7 +151,11 @@ impl<'a> People<'_, 'a> {
                 "some of their resources are missing, and a file cannot be read",
             );
         }
-        *known = Known { patients: family.into_iter().map(str::to_owned).collect(), names };
+        *known = Known {
+            patients: family.into_iter().map(str::to_owned).collect(),
+            names,
+            by_list: self.register.links.is_list,
+        };
         Finding::Chart(chart)
     }
 }
@@ -157,14 +169,6 @@ pub(crate) fn name_of(resource: &Resource<'_>) -> String {
             resource.kind,
             &crate::digest(&[resource.full_url.unwrap_or(resource.text)])[..16]
         ),
-    }
-}
-
-/// A Patient who is written wrong still says whose chart it is.
-fn fault(resource: &Resource<'_>) -> Option<String> {
-    match resource.whole() {
-        Ok(value) => structure::check(&value).err().map(|fault| fault.to_string()),
-        Err(_) => Some("has a field twice, or a number that none is".to_owned()),
     }
 }
 
@@ -190,10 +194,17 @@ impl<'a> Heap<'a> {
         }
     }
 
-    pub(super) fn into_file(self) -> Outcome<(File, Vec<LeftOut>)> {
+    pub(super) fn leave(&mut self, resource: &Value, why: &str) {
+        let name = name(resource);
+        self.left_out.push(LeftOut::new(target(&name).unwrap_or("a resource"), why));
+    }
+
+    pub(super) fn onto(self, files: &mut Files) -> Outcome<()> {
         let document =
             Document::read(text::bundle(json!({"type": "collection"}), &self.entries).as_bytes())
                 .map_err(unusable)?;
-        Ok((File { name: "the server's answer".to_owned(), document }, self.left_out))
+        files.files.push(File { name: "the server's answer".to_owned(), document });
+        files.left_out.extend(self.left_out);
+        Ok(())
     }
 }

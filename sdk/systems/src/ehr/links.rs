@@ -20,6 +20,7 @@ const SYSTEM: &str = "urn:carecord:id";
 pub(crate) struct Links {
     marks: BTreeMap<Id, Vec<String>>,
     people: BTreeMap<String, Id>,
+    pub(super) is_list: bool,
 }
 
 impl Links {
@@ -41,7 +42,7 @@ impl Links {
         text: &str,
         id_of: impl Fn(&str) -> Option<Id>,
     ) -> Result<Self, (usize, &'static str)> {
-        let mut links = Self::default();
+        let mut links = Self { is_list: true, ..Self::default() };
         let lines = text.replace("\r\n", "\n").replace('\r', "\n");
         let fields = |line: &str| {
             Vec::from_iter(
@@ -72,6 +73,10 @@ impl Links {
             links.marks.entry(person).or_default().push(mark);
         }
         Ok(links)
+    }
+
+    pub(crate) fn listed(&self) -> impl Iterator<Item = &Id> {
+        self.marks.keys()
     }
 
     /// What somebody is looked for by.

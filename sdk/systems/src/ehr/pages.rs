@@ -85,7 +85,12 @@ impl Pages<'_> {
             unusable("the server answers a search with no Bundle, or with one that is cut short")
         })?;
         let is_new = |raw: &&RawValue| self.seen.insert(crate::digest(&[raw.get()]));
-        let entries = page.entry.unwrap_or_default().into_iter().filter(is_new).map(entry);
+        let entries = page
+            .entry
+            .unwrap_or_default()
+            .into_iter()
+            .filter(is_new)
+            .map(|it| entry(it, &self.server.http.base));
         let (remarks, entries): (Vec<_>, Vec<_>) =
             entries.partition(|it| it.name.starts_with("OperationOutcome/"));
         if remarks.iter().filter_map(|it| it.resource.as_ref()).any(is_error) {
@@ -109,11 +114,12 @@ fn is_error(outcome: &Sent) -> bool {
 }
 
 /// An entry that cannot be read is a resource of nothing, which is refused with its reason later.
-fn entry(raw: &RawValue) -> Entry {
+fn entry(raw: &RawValue, base: &str) -> Entry {
     let Written { resource, request, response } =
         serde_json::from_str(raw.get()).unwrap_or_default();
     let text = resource.map_or("null", RawValue::get);
-    let value: Value = serde_json::from_str(text).unwrap_or_default();
+    let mut value: Value = serde_json::from_str(text).unwrap_or_default();
+    super::who::drop_foreign_links(&mut value, Some(base));
     let changed = value["meta"]["lastUpdated"]
         .as_str()
         .or_else(|| response["lastModified"].as_str())

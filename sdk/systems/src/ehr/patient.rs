@@ -9,13 +9,12 @@ use serde_json::Value;
 use super::files::Heap;
 use super::links::is_patient;
 use super::server::{Sent, Server, encoded};
-use super::who::{MERGES_MAX, linked};
+use super::who::{MERGES_MAX, is_own, linked};
 use super::{Files, Known, Links, unusable};
 use crate::resource::{about, name, references, target, word};
 
-/// What charts refer to and no search for a patient finds.
-const COMMON: [&str; 5] =
-    ["Medication/", "Practitioner/", "PractitionerRole/", "Organization/", "Location/"];
+/// References are followed so far to what no search for the patient has listed, as a practitioner or a medication.
+const STEPS: usize = 2;
 const CHART_BYTES_MAX: usize = 128 << 20;
 
 /// Resources by `Type/id`; of two versions the later page's counts.
@@ -42,30 +41,26 @@ impl Server {
         }
         if !family.is_empty() {
             self.complete(known.names.iter().cloned().collect(), &mut fetched).await?;
-            let named = fetched
-                .all
-                .values()
-                .flat_map(|it| references(&it.value))
-                .filter(|it| self.is_own(it))
-                .filter_map(target);
-            let common = named
-                .filter(|it| COMMON.iter().any(|kind| it.starts_with(kind)))
-                .map(str::to_owned)
-                .collect();
-            self.complete(common, &mut fetched).await?;
+            for _ in 0..STEPS {
+                let named = self
+                    .theirs(&fetched, &family)
+                    .into_iter()
+                    .flat_map(|it| self.named(&fetched.all[it].value));
+                let wanted = named.filter(|it| !is_patient(it)).map(str::to_owned).collect();
+                self.complete(wanted, &mut fetched).await?;
+            }
         }
         let mut heap = Heap::new(&self.http.base);
-        for Sent { text, value } in
-            fetched.all.values().filter(|it| !is_of_others(&it.value, &patients, &family))
-        {
-            heap.add(text, value, "a resource");
+        let theirs = self.theirs(&fetched, &family);
+        for (name, Sent { text, value }) in &fetched.all {
+            match is_patient(name) || theirs.contains(name.as_str()) {
+                true => heap.add(text, value, "a resource"),
+                false if self.named(value).any(is_patient) => {}
+                false => heap.leave(value, "does not say whose it is"),
+            }
         }
-        heap.into_file().map(|(file, left_out)| Files {
-            files: vec![file],
-            left_out,
-            is_whole: true,
-            says_who_is_gone: true,
-        })
+        let mut files = Files { is_whole: true, says_who_is_gone: true, ..Files::default() };
+        heap.onto(&mut files).map(|()| files)
     }
 
     /// The Patients who are said to be this person or were, and those with whom they are merged.
@@ -149,19 +144,50 @@ impl Server {
         Ok(())
     }
 
-    fn is_own(&self, reference: &str) -> bool {
-        !reference.contains("://") || reference.starts_with(&self.http.base)
+    /// What is about them, or names them and no other patient, or is of a visit of theirs; and what that refers to and is nobody's.
+    fn theirs<'a>(&self, fetched: &'a Fetched, family: &[&str]) -> BTreeSet<&'a str> {
+        let is_them =
+            |name: &str| name.strip_prefix("Patient/").is_some_and(|id| family.contains(&id));
+        let verdict = |it: &Value| {
+            let subjects =
+                Vec::from_iter(about(it).into_iter().map(|it| self.own(it).is_some_and(is_them)));
+            let named = Vec::from_iter(self.named(it).filter(|it| is_patient(it)).map(is_them));
+            let is_theirs =
+                subjects.contains(&true) || (!named.is_empty() && !named.contains(&false));
+            (is_theirs || !named.is_empty() || it.get("subject").is_some()).then_some(is_theirs)
+        };
+        let (mut theirs, mut unsaid) = (BTreeSet::new(), BTreeMap::new());
+        for (name, it) in &fetched.all {
+            match verdict(&it.value) {
+                Some(is_theirs) => theirs.extend(is_theirs.then_some(name.as_str())),
+                None => unsaid
+                    .extend([(name.as_str(), self.own(word(&it.value["encounter"], "reference")))]),
+            }
+        }
+        let of_visits = Vec::from_iter(
+            unsaid
+                .iter()
+                .filter(|(_, visit)| visit.is_some_and(|it| theirs.contains(it)))
+                .map(|(name, _)| *name),
+        );
+        theirs.extend(of_visits);
+        let mut open = Vec::from_iter(theirs.iter().copied());
+        while let Some(name) = open.pop() {
+            let more =
+                self.named(&fetched.all[name].value).filter(|it| unsaid.get(it) == Some(&None));
+            open.extend(more.filter(|it| theirs.insert(it)));
+        }
+        theirs
     }
-}
 
-/// A Patient who has nothing to do with them, or what names other patients and is about nobody, as a ward's list is.
-fn is_of_others(resource: &Value, patients: &BTreeMap<String, Value>, family: &[&str]) -> bool {
-    if word(resource, "resourceType") == "Patient" {
-        return !patients.contains_key(word(resource, "id"));
+    /// What a resource refers to at this server, as `Type/id`.
+    pub(super) fn named<'a>(&self, resource: &'a Value) -> impl Iterator<Item = &'a str> {
+        references(resource).into_iter().filter_map(|it| self.own(it))
     }
-    let mut named =
-        references(resource).into_iter().filter_map(|it| target(it)?.strip_prefix("Patient/"));
-    about(resource).is_empty() && named.any(|id| !family.contains(&id))
+
+    fn own<'a>(&self, reference: &'a str) -> Option<&'a str> {
+        target(reference).filter(|_| is_own(reference, Some(&self.http.base)))
+    }
 }
 
 impl Fetched {

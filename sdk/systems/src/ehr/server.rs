@@ -8,6 +8,7 @@ use hyper::Response;
 use serde_json::Value;
 
 use super::http::{self, Http};
+use super::who::drop_foreign_links;
 use super::{Via, unusable};
 use crate::resource::{at, name, texts, word};
 
@@ -87,10 +88,14 @@ impl Server {
     /// `Type/id`; none if it is gone.
     pub(super) async fn read(&self, wanted: &str) -> Outcome<Option<Sent>> {
         let answer = self.http.ask(http::get, wanted).await?;
-        if matches!(answer.status().as_u16(), 404 | 410) {
+        // A page of HTML is a proxy's, which knows nothing of resources.
+        if matches!(answer.status().as_u16(), 404 | 410)
+            && !answer.body().trim_ascii_start().starts_with(b"<")
+        {
             return Ok(None);
         }
-        let sent = resource(&answer)?;
+        let mut sent = resource(&answer)?;
+        drop_foreign_links(&mut sent.value, Some(&self.http.base));
         if name(&sent.value) == wanted {
             Ok(Some(sent))
         } else {

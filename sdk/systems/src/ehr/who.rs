@@ -14,7 +14,7 @@ pub(super) const MERGES_MAX: usize = 10;
 /// Patients by their ids, and what is known of who they are.
 pub(super) struct Register<'a> {
     patients: &'a BTreeMap<String, Value>,
-    links: &'a Links,
+    pub(super) links: &'a Links,
     /// Who stands for somebody after all merges, and for whom else.
     families: BTreeMap<&'a str, BTreeSet<&'a str>>,
     survivors: BTreeMap<Id, BTreeSet<&'a str>>,
@@ -39,6 +39,11 @@ impl<'a> Register<'a> {
             }
         }
         register
+    }
+
+    /// Whether a Patient, who is no longer said to be somebody, says so clearly: a list may be half written, or forgotten.
+    pub(super) fn has_let_go(&self, id: &str, was_by_list: bool) -> bool {
+        self.patients.get(id).is_some_and(|it| !was_by_list || !self.links.people(it).is_empty())
     }
 
     /// The ids of somebody's Patients, the survivor first; none if the system has nobody who is said to be them.
@@ -73,4 +78,16 @@ pub(super) fn linked<'a>(patient: &'a Value, kind: &'a str) -> impl Iterator<Ite
         let other = word(&it["other"], "reference");
         other.strip_prefix("urn:uuid:").or_else(|| target(other)?.strip_prefix("Patient/"))
     })
+}
+
+/// Another server's `Patient/2` is not this one's.
+pub(super) fn drop_foreign_links(patient: &mut Value, base: Option<&str>) {
+    if let Some(Value::Array(links)) = patient.get_mut("link") {
+        links.retain(|it| is_own(word(&it["other"], "reference"), base));
+    }
+}
+
+pub(super) fn is_own(reference: &str, base: Option<&str>) -> bool {
+    !reference.contains("://")
+        || base.and_then(|base| reference.strip_prefix(base)).is_some_and(|it| it.starts_with('/'))
 }

@@ -14,6 +14,7 @@ use super::shelf::Reading;
 use super::writing::sound;
 use crate::care::{summary::summary, warnings};
 use crate::chart::Item;
+use crate::resource::{about, target};
 
 impl Facade {
     pub(super) async fn everything(
@@ -58,7 +59,20 @@ impl Facade {
         }
         order["id"] = order.get("id").cloned().unwrap_or_else(|| json!("draft"));
         let chart = reading.chart(Id::new(id), &[]).await?;
-        let mut found = warnings::against(&chart, &Item::made(order), now_unix_s());
+        if about(&order).iter().any(|it| target(it) != Some(&format!("Patient/{id}"))) {
+            return reading
+                .tell([])
+                .await
+                .and(Err(refuse(400, "the order is for another patient")));
+        }
+        let order = Item::made(order);
+        if !warnings::is_comparable(&chart, &order) {
+            return reading.tell([]).await.and(Err(refuse(
+                422,
+                "the order has no code of a test, or neither code nor name of a drug",
+            )));
+        }
+        let mut found = warnings::against(&chart, &order, now_unix_s());
         reading.tell(behind(&chart, &found)).await?;
         let (total, unread) = (
             found.len(),
@@ -99,6 +113,6 @@ pub(super) fn wanted<'a>(
         .map_err(|_| refuse(400, "_since is no date"))?;
     Ok(move |item: &Item| {
         (kinds.is_empty() || kinds.contains(&item.kind()))
-            && since.is_none_or(|(since, _)| item.changed() >= since)
+            && since.is_none_or(|(since, _)| item.changed().max(item.stored()) >= since)
     })
 }

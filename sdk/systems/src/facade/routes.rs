@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::Facade;
 use super::answer::{Answer, absent, etag, fhir, refuse, resource};
-use super::door::Asked;
+use super::door::{Asked, Parameters};
 use super::scopes::Access;
 use super::shelf::Reading;
 use crate::care::warnings;
@@ -48,7 +48,14 @@ impl Facade {
                 self.search(reading, kind, given).await
             }
             (&Method::GET, ["Patient", id, kind]) if is_kind(kind) => {
-                self.search(reading, kind, &given.with("patient", id)).await
+                self.search(
+                    reading,
+                    kind,
+                    &Parameters(
+                        [&given.0[..], &[("patient".to_owned(), (*id).to_owned())]].concat(),
+                    ),
+                )
+                .await
             }
             (&Method::GET, [kind, id]) => read(reading, (kind, id), None).await,
             (&Method::GET, [kind, id, "_history", version]) => {

@@ -176,7 +176,8 @@ impl Reading<'_> {
 
     async fn open(&self, record: &Record) -> Outcome<Arc<Sheet>> {
         let Shelf { me, purpose, open, .. } = self.shelf;
-        let unread = || Arc::new(Sheet { record: record.clone(), document: None });
+        let unread =
+            || Arc::new(Sheet { record: record.clone(), document: None, stored: record.created });
         if let Some(sheet) =
             self.shelf.sheet(record).or_else(|| (record.size > RECORD_BYTES_MAX).then(unread))
         {
@@ -185,9 +186,11 @@ impl Reading<'_> {
         match ledger(|| me.open_record(&record.id, *purpose)).await {
             Ok(opened) => {
                 self.note(record);
+                let stored = ledger(|| me.stored_at(&opened.record, *purpose)).await?;
                 let sheet = Arc::new(Sheet {
                     document: Document::read(&opened.content).ok(),
                     record: opened.record,
+                    stored,
                 });
                 open.borrow_mut().0.insert(sheet.record.data_key.clone(), Arc::clone(&sheet));
                 Ok(sheet)

@@ -233,12 +233,20 @@ impl Facade {
             Vec::from_iter(patients(values).into_iter().filter(|it| !new.contains(&Some(it))));
         let own =
             reading.access.patient().or_else(|| self.shelf.is_patient.then(|| self.shelf.me.id()));
+        let is_vague = |it: &Value| {
+            ["subject", "patient"]
+                .iter()
+                .filter_map(|name| it.get(name))
+                .any(|it| !it["reference"].is_string())
+        };
         let patient = match (new.len(), named.as_slice()) {
+            _ if values.iter().any(is_vague) => None,
             (1, []) if own.is_none() => return self.admit().await,
             (0, [one]) => {
                 Id::new(*one).filter(|it| reading.access.patient().is_none_or(|own| own == it))
             }
-            (0 | 1, []) => own.cloned(),
+            (0, []) => own.cloned(),
+            (1, []) if reading.access.patient().is_none() => own.cloned(),
             _ => None,
         };
         patient.ok_or_else(|| refuse(422, "what is written is about one patient whom the token reaches, as Patient/ID in subject or patient"))
@@ -258,7 +266,7 @@ impl Facade {
     /// The record's next version: this entry, then all that it had.
     async fn rewrite(
         &self,
-        Sheet { record, document }: &Sheet,
+        Sheet { record, document, .. }: &Sheet,
         newest: String,
         changed: Option<&Item>,
     ) -> Answer<()> {

@@ -1,6 +1,6 @@
 //! A hospital's side: it counts in its own system those who have joined, and hands in its part under masks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_client::codes::Code;
 use carecord_client::commands::target::Caller;
@@ -22,6 +22,9 @@ use crate::ledger;
 pub(super) struct Answer {
     #[command(flatten)]
     pub(super) caller: Caller,
+    /// Answer although the source has fewer than half of those who have joined.
+    #[arg(long)]
+    few: bool,
     #[command(flatten)]
     ehr: Ehr,
 }
@@ -33,13 +36,14 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
     for (pool, questions) in waiting(&me, output).await? {
         let members = ledger(|| me.pool_members(&pool)).await?;
         let people = facts(&source, &members, &links).await?;
-        if people.is_empty() && !members.is_empty() {
+        if 2 * people.len() < members.len() && !step.few {
             let cause = format!(
-                "the source has none of the {} people who have joined pool {pool}",
+                "the source has only {} of the {} people who have joined pool {pool}",
+                people.len(),
                 members.len()
             );
             return Err(Failure::new(Code::PatientsWait, cause)
-                .hint("an answer is given once: name the right source, or --patients"));
+                .hint("an answer is given once: name the right source and --patients, or say --few if that is all"));
         }
         output.note(&format!(
             "pool {pool}: the source has {} of the {} people who have joined",
@@ -53,7 +57,7 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
         }
     }
     output.result(&json!({"schema": "carecord.answers/v1", "answered": answered}), || {
-        format!("{} questions are answered", answered.len())
+        format!("questions answered: {}", answered.len())
     });
     settled(&session, &me).await;
     Ok(())
@@ -97,7 +101,7 @@ async fn facts(source: &Source, members: &[Id], links: &Links) -> Outcome<Vec<Fa
             let files = server.patient(member, &Known::default(), links).await?;
             all.extend(of(&files.sorted().people(links), member));
         }
-    } else if let Some(files) = source.files().await? {
+    } else if let Some(files) = source.files(BTreeSet::new()).await? {
         let sorted = files.whole()?.sorted();
         let people = sorted.people(links);
         all.extend(members.iter().filter_map(|member| of(&people, member)));

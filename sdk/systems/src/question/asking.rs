@@ -31,8 +31,8 @@ pub(super) struct Ask {
     /// What to spend of the budget; the more, the less noise.
     #[arg(long, required_unless_present = "exact", value_parser = thousandths)]
     epsilon: Option<u32>,
-    /// The pool's one question without noise.
-    #[arg(long, conflicts_with = "epsilon")]
+    /// The pool's one question without noise. It needs a --where that leaves people out: one that fits everybody gets no answer.
+    #[arg(long, conflicts_with = "epsilon", requires = "all")]
     exact: bool,
 }
 
@@ -59,7 +59,7 @@ pub(super) async fn ask(step: &Ask, output: Output) -> Outcome<()> {
     });
     let query = query.map_err(|why| {
         Failure::new(Code::Argument, why)
-            .hint("`carecord question ask --help` shows the forms; nothing was spent")
+            .hint("`carecord question ask --help` shows the forms, and a test's value needs its unit; nothing was spent")
     })?;
     let (session, me, pool) = step.at.open().await?;
     let question = ledger(|| me.ask_pool(&pool, &query, step.epsilon)).await?;
@@ -91,7 +91,13 @@ pub(super) async fn read(step: &Read, output: Output) -> Outcome<()> {
         "error": error(question), "groups": groups,
     });
     output.result(&value, || {
-        if query.wording().measure.is_some() { measured(&groups) } else { counted(&groups) }
+        let Wording { all, by, measure } = query.wording();
+        let said = [("where", &all[..]), ("by", by), ("measure", measure.as_slice())];
+        let said = String::from_iter(
+            said.iter()
+                .flat_map(|(word, texts)| texts.iter().map(move |it| format!("{word} {it}\n"))),
+        );
+        said + &if measure.is_some() { measured(&groups) } else { counted(&groups) }
     });
     output.note(&format!(
         "{}; - is a group that is too small to be told, or too near to everybody",

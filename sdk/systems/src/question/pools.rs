@@ -29,7 +29,7 @@ pub(super) struct Open {
     /// The sum of epsilon over all its questions, at most 10; less hides a person better.
     #[arg(long, default_value = "2", value_name = "EPSILON", value_parser = thousandths)]
     budget: u32,
-    /// Smaller groups are not told.
+    /// Smaller groups are not told; 11 at least.
     #[arg(long, default_value_t = SMALLEST_MIN)]
     smallest: u32,
     /// One question may be answered without noise. A patient joins one such pool in their life.

@@ -45,17 +45,15 @@ pub(super) struct Page {
     pub(super) known: Known,
     /// By the parts' names.
     pub(super) parts: BTreeMap<String, Written>,
-    /// Records that are to be retracted.
-    pub(super) ended: Vec<Id>,
 }
 
 /// A part of a chart, and its record.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Written {
-    /// How often it was deleted: a record that is retracted stays so, and what comes back gets another.
-    pub(super) generation: u32,
-    /// None while it is deleted; empty while it is being written.
+    /// None while it is being written.
     pub(super) digest: Option<String>,
+    /// What the record holds.
+    pub(super) resources: Vec<String>,
 }
 
 impl Journal {

@@ -18,12 +18,15 @@ const LINES_MAX: usize = 50;
 pub(super) struct Report {
     /// Who allow the hospital to write.
     pub(super) patients: usize,
-    /// Those of them who were read.
+    /// Who stand in the list, and do not.
+    pub(super) not_allowing: Vec<Id>,
+    /// Those who were read.
     pub(super) read: usize,
     /// Records that were written, and the resources in them.
     pub(super) records: usize,
     pub(super) resources: usize,
-    pub(super) retracted: usize,
+    /// Records of which nothing is left in the system.
+    pub(super) emptied: usize,
     pub(super) left_out: Vec<Listed>,
     /// Patients who are tried again.
     pub(super) failed: Vec<Listed>,
@@ -37,9 +40,19 @@ pub(super) struct Listed {
 }
 
 impl Report {
-    pub(super) fn of_failure(patient: &Id, failure: &Failure) -> Self {
-        let item = LeftOut::new(failure.code(), failure.placed_cause());
-        Self { failed: vec![Listed { patient: Some(patient.clone()), item }], ..Self::default() }
+    pub(super) fn of_failure(patient: &Id, failure: Failure) -> Self {
+        let mut report = Self::default();
+        report.fail(Some(patient), [failure]);
+        report
+    }
+
+    pub(super) fn fail(
+        &mut self,
+        patient: Option<&Id>,
+        failures: impl IntoIterator<Item = Failure>,
+    ) {
+        let items = failures.into_iter().map(|it| LeftOut::new(it.code(), it.placed_cause()));
+        self.failed.extend(items.map(|item| Listed { patient: patient.cloned(), item }));
     }
 
     pub(super) fn leave(
@@ -52,11 +65,12 @@ impl Report {
     }
 
     pub(super) fn has_news(&self) -> bool {
-        self.records + self.retracted + self.left_out.len() + self.failed.len() > 0
+        self.records + self.emptied + self.left_out.len() + self.failed.len() > 0
     }
 
     pub(super) fn show(&self, session: &Session, output: Output) -> &Self {
-        let Self { patients, read, records, resources, retracted, left_out, failed } = self;
+        let Self { patients, read, records, resources, emptied, left_out, failed, not_allowing } =
+            self;
         output.result(&json!({"schema": "carecord.sync-round/v1", "round": self}), || {
             let names = session.names();
             let lines = |word: &str, all: &[Listed]| {
@@ -67,9 +81,15 @@ impl Report {
                 let more = (all.len() > LINES_MAX).then(|| format!("\n{word}: {} more; -o json lists all", all.len() - LINES_MAX));
                 String::from_iter(all.iter().take(LINES_MAX).map(line).chain(more))
             };
-            let sums = format!("{read} of {patients} patients read; {records} records written with {resources} resources, {retracted} retracted");
+            let sums = format!("{read} of {patients} patients read; {records} records written with {resources} resources, {emptied} emptied");
             sums + &lines("left out", left_out) + &lines("waits", failed)
         });
+        if !not_allowing.is_empty() {
+            output.note(&format!(
+                "{} of the list do not let this hospital write; -o json names them",
+                not_allowing.len()
+            ));
+        }
         if *patients == 0 {
             output.note("no patient lets this hospital write yet: `carecord consent allow-writing HOSPITAL --as PATIENT`");
         }
@@ -92,7 +112,7 @@ impl std::iter::Sum for Report {
             all.read += one.read;
             all.records += one.records;
             all.resources += one.resources;
-            all.retracted += one.retracted;
+            all.emptied += one.emptied;
             all.left_out.extend(one.left_out);
             all.failed.extend(one.failed);
             all

@@ -10,7 +10,7 @@ use carecord_health::ids::Id;
 use futures::{StreamExt, stream};
 
 use super::journal::{Journal, Page};
-use super::parts::parts;
+use super::parts::{parts, sift};
 use super::report::Report;
 use super::writing::Writer;
 use crate::ehr::{Change, Finding, LeftOut, Links, People, Server, Source};
@@ -56,7 +56,12 @@ impl Rounds {
                 && !self.resting.contains_key(*person)
         };
         let due = Vec::from_iter(allowing.iter().filter(is_due));
-        let files = if due.is_empty() { None } else { self.source.files().await? };
+        let known = due.iter().filter_map(|it| self.journal.pages.get(*it));
+        let files = if due.is_empty() {
+            None
+        } else {
+            self.source.files(known.flat_map(|it| it.known.names.iter().cloned()).collect()).await?
+        };
         let sorted = files.as_ref().map(|files| files.sorted());
         let people = sorted.as_ref().map(|sorted| sorted.people(&links));
         let (mut report, pages) = self.each(&due, people.as_ref(), (&links, now)).await;
@@ -68,7 +73,10 @@ impl Rounds {
                 .map(|(id, _)| (id.clone(), Instant::now())),
         );
         self.journal.pages.extend(pages);
-        Ok(Report { patients: allowing.len(), ..report })
+        report.fail(None, files.iter().filter_map(|it| it.whole().err()));
+        let allowing = BTreeSet::from_iter(&allowing);
+        let not_allowing = links.listed().filter(|it| !allowing.contains(it)).cloned().collect();
+        Ok(Report { patients: allowing.len(), not_allowing, ..report })
     }
 
     /// Marks the pages of whom a change concerns, before the journal goes past it; answers the source's clock.
@@ -162,7 +170,7 @@ impl Rounds {
             });
             (
                 kept.map_or_else(
-                    |failure| Report::of_failure(person, &failure),
+                    |failure| Report::of_failure(person, failure),
                     |it| Report { read: 1, ..it },
                 ),
                 ((*person).clone(), page),
@@ -194,7 +202,10 @@ impl Rounds {
     async fn take(&self, people: &People<'_, '_>, person: &Id, page: &mut Page) -> Outcome<Report> {
         let mut left_out = Vec::new();
         let parts = match people.find(person, &mut page.known, &mut left_out) {
-            Finding::Chart(chart) => Some(parts(&chart, &self.writer.system)),
+            Finding::Chart(mut chart) => {
+                sift(&mut chart, page, &mut left_out);
+                Some(parts(&chart, &self.writer.withheld(person, page).await?, &self.writer.system))
+            }
             Finding::Gone(why) => {
                 page.known.names.clear();
                 left_out.push(LeftOut::new("everything", why));
@@ -206,7 +217,7 @@ impl Rounds {
             }
         };
         let mut report = match parts {
-            Some(parts) => self.writer.write((&self.journal, person), page, &parts).await?,
+            Some(parts) => self.writer.write((&self.journal, person), page, parts).await?,
             None => Report::default(),
         };
         report.leave(Some(person), left_out);
@@ -214,17 +225,7 @@ impl Rounds {
     }
 }
 
-/// What changes when a folder's files do, or the one file that it is.
+/// What changes when a folder's files do.
 fn listing(folder: &Path) -> BTreeSet<String> {
-    let paths = std::fs::read_dir(folder)
-        .into_iter()
-        .flatten()
-        .flatten()
-        .map(|it| it.path())
-        .chain([folder.to_owned()]);
-    paths
-        .map(|path| {
-            format!("{:?}", (path.metadata().ok().map(|it| (it.len(), it.modified().ok())), path))
-        })
-        .collect()
+    crate::ehr::listing(folder).iter().map(|it| format!("{it:?}")).collect()
 }

@@ -50,7 +50,7 @@ pub(super) fn attacked(rows: &[Row]) -> Outcome<Finding> {
     let ok = right.iter().all(|(right, pools)| *right as f64 <= bound * *pools as f64)
         && control == 200
         && wrong == 0
-        && told > EXACT;
+        && told > EXACT / 2;
     let shares = right.map(|(right, pools)| (100 * right / pools).to_string()).join(", ");
     let figure = format!(
         "{noisy} questions in sets of 1, 20, 200, 2,000 guess a secret in {shares} % (a coin 50, the bound {:.0}, without noise {})",

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord_sdk::questions::Wording;
-use rand::seq::IndexedRandom;
 use rand::Rng;
+use rand::seq::IndexedRandom;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -61,7 +61,7 @@ impl Day {
         people(&mut trial, &[("HospitalA", "patient", PATIENTS)]).await?;
         let [plan, motion] =
             ["plan.json", "motion"].map(|it| folder.join(it).display().to_string());
-        for step in ["money begin", "money issue 100000000000 --to insurer-clerk"] {
+        for step in ["money begin", "money issue 500000000 --to insurer-clerk"] {
             run(&trial, step, &["--as", "registrar-a", "--out", &motion]).await?;
             run(&trial, "money agree --as registrar-b", &[&motion]).await?;
         }

@@ -40,6 +40,7 @@ export async function page(me) {
         h("a", { class: "button", href: "#/insurance" }, t("Insurance")),
         h("a", { class: "button", href: "#/family" }, t("Family")),
       ),
+      folded(t("Let a hospital add records"), await writing(me)),
       auditors.length > 0 && folded(t("Let an auditor see who looked"), mandating(me, auditors)),
     ],
   };
@@ -152,6 +153,24 @@ function granting(me, documents) {
   };
   whole.addEventListener("change", show);
   return whole;
+}
+
+/** @param {Session} me */
+async function writing(me) {
+  const hospitals = (await me.contracts.identity.orgs()).filter((it) => it.kind === "hospital");
+  const fields = [
+    choice(
+      t("Hospital"),
+      "hospital",
+      hospitals.map(({ msp }) => [msp, me.organisation(msp)]),
+      me.person.org,
+    ),
+    faint(t("Its clinicians and its own system can then add to your records. This lets them read nothing.")),
+  ];
+  return form(fields, t("Let them add"), async (typed) => {
+    await me.contracts.records.grantWrite(randomId(), typed.text("hospital"));
+    go(t("Done."));
+  });
 }
 
 /** @param {Session} me @param {[string, string][]} auditors */

@@ -103,7 +103,7 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
         table(["RECORD", "PATIENT", "WHEN", "KIND", "WHAT"], found.iter().map(row))
     });
     output.note(&format!(
-        "{} of {} records were searched; pictures, PDFs and what does not open are not",
+        "{} of the {} records that you may read were searched; pictures, PDFs and what does not open are not",
         records.len() - unread.len(),
         records.len()
     ));

@@ -56,9 +56,8 @@ export class Claims {
    * Works on the claim as the ledger has it now, and again if another worker has changed it meanwhile.
    * @template T @param {Claim} claim @param {(desk: Desk, now: Claim) => Promise<T>} work
    */
-  async #atDesk(claim, work) {
-    const desk = this.#office.desk(claim);
-    return this.#office.patiently(async () => {
+  #atDesk(claim, work) {
+    return this.#office.atDesk(claim, async (desk) => {
       const before = await desk.contract.get(claim.id);
       return work(desk, before).catch(async (error) => {
         const after = error instanceof CarecordError ? await desk.contract.get(claim.id) : before;

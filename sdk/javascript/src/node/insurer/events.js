@@ -1,6 +1,7 @@
 // Events of the channel and of the clerk's circles, each channel's in their order.
 
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { invalid } from "../../error.js";
 import { jsonIn } from "../../formats/json.js";
 import { Message } from "../../wire/protobuf.js";
@@ -16,13 +17,15 @@ export class Events {
   #checkpoint;
   /** By channel; a checkpoint's content. */
   #places;
+  /** Behind the event that is being dealt with. @type {Record<string, Place>} */
+  #last = {};
 
   /** @param {Office} office @param {string[]} names @param {string} [checkpoint] */
   static async of(office, names, checkpoint) {
     const [places, gateways] = [read(checkpoint), (await office.everywhere()).map((it) => it.gateway)];
     for (const it of gateways)
       places[it.transport.channel] ??= { block: checkpoint ? 0 : await office.patiently(() => height(it)), events: 0 };
-    return new Events(gateways, names, places, checkpoint);
+    return new Events(gateways, [names].flat(), places, checkpoint);
   }
 
   /** @param {Gateway[]} gateways @param {string[]} names @param {Record<string, Place>} places @param {string} [checkpoint] */
@@ -39,10 +42,12 @@ export class Events {
     const feeds = this.#gateways.map((it) => feed(it, this.#places[it.transport.channel], ending.signal));
     try {
       for await (const { event, place } of merged(feeds)) {
-        this.#places[event.channel] = place;
-        if (this.#names.length && !this.#names.includes(event.name)) continue;
-        yield event;
-        this.save();
+        this.#last = { [event.channel]: place };
+        if (this.#names.length && !this.#names.includes(event.name)) Object.assign(this.#places, this.#last);
+        else {
+          yield event;
+          this.save();
+        }
       }
     } finally {
       ending.abort();
@@ -51,6 +56,7 @@ export class Events {
 
   /** Notes that the last event is dealt with, as before a program leaves its loop. */
   save() {
+    Object.assign(this.#places, this.#last);
     if (!this.#checkpoint) return;
     writeFileSync(`${this.#checkpoint}.new`, JSON.stringify(this.#places), { flush: true });
     renameSync(`${this.#checkpoint}.new`, this.#checkpoint);
@@ -89,8 +95,10 @@ const height = async (gateway) =>
 
 /** @param {string} [checkpoint] @returns {Record<string, Place>} */
 function read(checkpoint) {
+  if (checkpoint && !existsSync(dirname(checkpoint))) throw invalid(`the folder of ${checkpoint} is not there`);
   const places = checkpoint && existsSync(checkpoint) ? jsonIn(readFileSync(checkpoint, "utf8")) : {};
   const isPlace = (/** @type {Place} */ it) => [it?.block, it?.events].every((n) => Number.isSafeInteger(n) && n >= 0);
-  if (places && typeof places === "object" && Object.values(places).every(isPlace)) return Object(places);
+  if (places && typeof places === "object" && !Array.isArray(places) && Object.values(places).every(isPlace))
+    return Object(places);
   throw invalid(`${checkpoint} is no checkpoint`, "without it, events begin with the chain");
 }

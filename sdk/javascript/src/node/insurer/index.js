@@ -2,11 +2,11 @@
 //
 // Every call may be repeated, by this program or another: the ledger decides and pays each claim once.
 
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { savedText } from "../../bytes.js";
 import { Desk } from "../../claims/desk.js";
 import { readPlans } from "../../claims/plan.js";
-import { CarecordError } from "../../error.js";
+import { CarecordError, invalid } from "../../error.js";
 import { fromFolder } from "../folder.js";
 import { Folder, unknown } from "../network.js";
 import { Claims } from "./claims.js";
@@ -32,6 +32,8 @@ export { CarecordError };
 
 /** Connects, and makes sure that the ledger knows this clerk with these keys. @param {Options} options */
 export async function connect({ network, user, plans, keys, channel, patienceMs = 30_000 }) {
+  if (typeof network !== "string" || !Array.isArray(plans) || !plans.length)
+    throw invalid("connect takes `network`, a folder, and `plans`, a list of files");
   const me = await fromFolder(network, user, { channel, keys, patienceMs: Math.min(patienceMs, 10_000) });
   const desks = plans.flatMap(papersIn).map((paper) => new Desk(me, paper));
   const office = new Office(me, new Folder(network), desks, patienceMs);
@@ -55,6 +57,7 @@ export async function connect({ network, user, plans, keys, channel, patienceMs 
 
 /** @param {string} file */
 function papersIn(file) {
-  if (!existsSync(file)) throw unknown(`there is no plan in ${file}`, "`carecord claim plan` makes one");
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile())
+    throw unknown(`there is no plan in ${file}`, "`carecord claim plan` makes one");
   return readPlans(savedText(new Uint8Array(readFileSync(file))) ?? "");
 }

@@ -1,6 +1,6 @@
 // What all calls of an insurer share: the clerk, a desk for each plan, and patience.
 
-import { CarecordError, hasCode } from "../../error.js";
+import { CarecordError, hasCode, invalid } from "../../error.js";
 import { patiently } from "../../wire/patience.js";
 import { unknown } from "../network.js";
 
@@ -15,6 +15,8 @@ const PASSING = /^CR-GW-00[1-6]$/;
 export class Office {
   #folder;
   #patienceMs;
+  /** @type {Map<Desk, Promise<unknown>>} */
+  #busy = new Map();
 
   /** @param {Person} me @param {Folder} folder @param {Desk[]} desks @param {number} patienceMs */
   constructor(me, folder, desks, patienceMs) {
@@ -24,9 +26,22 @@ export class Office {
     this.#patienceMs = patienceMs;
   }
 
+  /** One call at a time: each decision builds on the member's last. @template T @param {Claim} claim @param {(desk: Desk) => Promise<T>} work */
+  async atDesk(claim, work) {
+    const desk = this.desk(claim);
+    const done = (this.#busy.get(desk) ?? Promise.resolve()).then(() => this.patiently(() => work(desk)));
+    this.#busy.set(
+      desk,
+      done.catch(() => {}),
+    );
+    return done;
+  }
+
   /** @param {Claim} claim */
-  desk({ plan }) {
-    const desk = this.desks.get(plan);
+  desk(claim) {
+    if (typeof claim?.id !== "string")
+      throw invalid("this is no claim", "give it as `claims.waiting` or `claims.get` answers it");
+    const desk = this.desks.get(claim.plan);
     if (!desk) throw unknown("the claim is on another plan", "name that plan's file when you connect");
     return desk;
   }

@@ -22,28 +22,35 @@ export class Payments {
   }
 
   /**
-   * Pays what is due of these claims, each practitioner's together. With the same key and claims it answers the same payments again.
+   * Pays what is due of these claims, each practitioner's together. With the same key and claims it answers the same payments again,
+   * and pays only what has become due since.
    * @param {Claim[]} claims @param {{ idempotencyKey: string }} options
    */
   async remit(claims, options) {
     if (typeof options?.idempotencyKey !== "string") throw invalid("a payment needs an idempotencyKey, a text");
-    const [key, payments] = [await sha256([options.idempotencyKey]), /** @type {Remittance[]} */ ([])];
-    for (const theirs of grouped(claims, (it) => it.plan + it.practitioner).values())
-      for (const ids of pieces([...new Set(theirs.map((it) => it.id))].sort(), CLAIMS_AT_ONCE)) {
-        const id = idOf(await sha256(["carecord-remittance-v1", key, ...ids]));
-        payments.push(...(await this.#office.patiently(() => pay(this.#office.desk(theirs[0]), id, ids))));
-      }
+    if (!Array.isArray(claims)) throw invalid("a payment takes a list of claims");
+    /** @type {Remittance[]} */
+    const payments = [];
+    for (const theirs of grouped(claims, (it) => this.#office.desk(it) && it.plan + it.practitioner).values())
+      for (const ids of pieces([...new Set(theirs.map((it) => it.id))].sort(), CLAIMS_AT_ONCE))
+        for (let key = options.idempotencyKey; ; ) {
+          const id = idOf(await sha256(["carecord-remittance-v1", await sha256([key]), ...ids]));
+          const payment = await this.#office.atDesk(theirs[0], (desk) => pay(desk, id, ids));
+          if (!payment) break;
+          payments.push(payment);
+          key = id;
+        }
     return payments;
   }
 }
 
-/** @param {Desk} desk @param {string} id @param {string[]} ids @param {number} [tried] how many were due last time @returns {Promise<Remittance[]>} */
+/** @param {Desk} desk @param {string} id @param {string[]} ids @param {number} [tried] how many were due last time @returns {Promise<Remittance | null>} */
 async function pay(desk, id, ids, tried) {
   const due = (await Promise.all(ids.map((it) => desk.contract.get(it)))).filter(isDue);
   const found = await desk.contract.remittance(id).catch((it) => (hasCode(it, ABSENT) ? null : Promise.reject(it)));
-  if (found || !due.length) return found ? [found] : [];
+  if (found || !due.length) return found;
   try {
-    return [await desk.pay(id, due)];
+    return await desk.pay(id, due);
   } catch (error) {
     // Another worker was faster, if fewer claims are due next time.
     if ((hasCode(error, STATE) || hasCode(error, TAKEN)) && tried !== due.length) return pay(desk, id, ids, due.length);

@@ -154,10 +154,12 @@ impl<'a> Criterion<'a> {
     }
 }
 
-/// A resource that does not say when it was changed has its record's time.
+/// A resource was last updated when it says so, and also when it came here: who asks for what is new must not miss an old result.
 fn with_values<T>(parameter: &Parameter, item: &Item, look: impl FnOnce(&[&Value]) -> T) -> T {
     match parameter.name {
-        "_lastUpdated" => look(&[&date_time(item.changed()).into()]),
+        "_lastUpdated" => {
+            look(&[&date_time(item.changed()).into(), &date_time(item.stored()).into()])
+        }
         _ => look(&parameter.values(&item.value)),
     }
 }

@@ -2,8 +2,8 @@
 
 use carecord_sdk::fhir::date::moments;
 use carecord_sdk::fhir::find::Words;
-use carecord_sdk::questions::Decimal;
 use serde_json::Value;
+use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
 use crate::resource::structure::is_kind;
 use crate::resource::{items, target, word};
@@ -28,7 +28,7 @@ const READ: [&str; 13] = [
 ];
 
 pub(super) enum Sought {
-    /// No system is any.
+    /// No system is any. A plain code has the system of its element, which is not looked at.
     Token {
         system: Option<String>,
         code: String,
@@ -42,7 +42,9 @@ pub(super) enum Sought {
     Time(&'static str, (i64, i64)),
     Number {
         prefix: &'static str,
-        value: Decimal,
+        /// With how far off a value may be and still be equal: half of its last digit.
+        value: (f64, f64),
+        system: String,
         unit: String,
     },
     Words(Words),
@@ -69,8 +71,8 @@ impl Sought {
                     code: code.unwrap_or(text).to_owned(),
                 }
             }
-            ("string", "") => Self::Beginning(text.to_lowercase()),
-            ("string", "contains") | ("token", "text") => Self::Part(text.to_lowercase()),
+            ("string", "") => Self::Beginning(plain(text)),
+            ("string", "contains") | ("token", "text") => Self::Part(plain(text)),
             ("string", "exact") | ("uri", "") => Self::Exact(text.to_owned()),
             ("reference", "") => Self::Reference(target(text).unwrap_or(text).to_owned()),
             ("reference", kind) if is_kind(kind) => Self::Reference(
@@ -85,11 +87,15 @@ impl Sought {
             ),
             ("quantity" | "number", "") => {
                 let (number, unit) = rest.split_once('|').unwrap_or((rest, ""));
-                Self::Number {
-                    prefix,
-                    value: Decimal::read(number)?,
-                    unit: unit.rsplit('|').next()?.to_owned(),
-                }
+                let (system, unit) = unit.split_once('|').unwrap_or(("", unit));
+                let (digits, exponent) = number.split_once(['e', 'E']).unwrap_or((number, "0"));
+                let last = i32::from(exponent.parse::<i16>().ok()?)
+                    - digits.split_once('.').map_or(0, |(_, it)| it.len().min(99) as i32);
+                let value = (
+                    number.parse().ok().filter(|it: &f64| it.is_finite())?,
+                    10_f64.powi(last) / 2.0,
+                );
+                Self::Number { prefix, value, system: system.to_owned(), unit: unit.to_owned() }
             }
             ("special", "") => Self::Words(Words::new(text)?),
             _ => return None,
@@ -107,12 +113,11 @@ impl Sought {
     pub(super) fn fits(&self, value: &Value) -> bool {
         match self {
             Self::Token { system, code } => tokens(value).any(|(own, it)| {
-                system.as_ref().is_none_or(|it| it == own) && (code.is_empty() || *code == it)
+                (value.is_string() || system.as_ref().is_none_or(|it| it == own))
+                    && (code.is_empty() || *code == it)
             }),
-            Self::Beginning(text) => {
-                strings(value).iter().any(|it| it.to_lowercase().starts_with(text))
-            }
-            Self::Part(text) => strings(value).iter().any(|it| it.to_lowercase().contains(text)),
+            Self::Beginning(text) => strings(value).iter().any(|it| plain(it).starts_with(text)),
+            Self::Part(text) => strings(value).iter().any(|it| plain(it).contains(text)),
             Self::Exact(text) => strings(value).contains(&text.as_str()),
             Self::Reference(name) => {
                 let own = value.as_str().unwrap_or_else(|| word(value, "reference"));
@@ -123,14 +128,15 @@ impl Sought {
             Self::Time(prefix, sought) => {
                 span(value).is_some_and(|own| compare(prefix, own, *sought))
             }
-            Self::Number { prefix, value: sought, unit } => {
-                let number = Decimal::read(&value.get("value").unwrap_or(value).to_string());
+            Self::Number { prefix, value: sought, system, unit } => {
                 let is_in_unit = unit.is_empty()
                     || ["code", "unit", "currency"].iter().any(|it| word(value, it) == unit);
-                is_in_unit
-                    && number.is_some_and(|it| {
-                        compare(prefix, (it.cmp(sought) as i64, it.cmp(sought) as i64 + 1), (0, 1))
-                    })
+                let number = value
+                    .get("value")
+                    .unwrap_or(value)
+                    .as_f64()
+                    .filter(|_| system.is_empty() || word(value, "system") == system);
+                is_in_unit && number.is_some_and(|it| is_near(prefix, it, *sought))
             }
             Self::Words(words) => words.are_in(value),
         }
@@ -145,6 +151,21 @@ pub(super) fn sort_key(kind: &str, values: &[&Value]) -> Option<(i64, String)> {
         _ => Some((0, strings(value).first()?.to_lowercase())),
     };
     values.iter().filter_map(key).min()
+}
+
+fn is_near(prefix: &str, own: f64, (sought, margin): (f64, f64)) -> bool {
+    match prefix {
+        "gt" | "sa" => own > sought,
+        "lt" | "eb" => own < sought,
+        "ge" => own >= sought,
+        "le" => own <= sought,
+        _ => (sought - margin..sought + margin).contains(&own) == (prefix == "eq"),
+    }
+}
+
+/// Without case and accents.
+fn plain(text: &str) -> String {
+    text.nfd().filter(|it| !is_combining_mark(*it)).flat_map(char::to_lowercase).collect()
 }
 
 /// Two spans, each with its first and the one behind its last.
