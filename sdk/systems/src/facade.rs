@@ -7,6 +7,7 @@
 
 mod answer;
 mod capability;
+mod changing;
 mod door;
 mod export;
 mod operations;
@@ -165,7 +166,7 @@ impl Facade {
             }
             Err(_) => tokio::time::sleep(IDLE / 100).await,
         };
-        TcpListenerStream::new(listener).for_each_concurrent(CONNECTIONS_MAX, |it| serve(it)).await;
+        TcpListenerStream::new(listener).for_each_concurrent(CONNECTIONS_MAX, serve).await;
     }
 }
 

@@ -14,13 +14,13 @@ pub struct Error {
     /// The cause.
     pub message: String,
     /// Where in the input, as a JSON pointer.
-    pub pointer: Option<String>,
+    pub pointer: Option<Box<str>>,
     /// What to do.
     pub hint: String,
     /// Whether the same call may succeed later.
     pub retryable: bool,
     /// The transaction that it tells of.
-    pub tx_id: Option<String>,
+    pub tx_id: Option<Box<str>>,
 }
 
 impl From<Failure> for Error {
@@ -32,10 +32,10 @@ impl From<Failure> for Error {
         Self {
             code: failure.code().to_owned(),
             message: failure.placed_cause(),
-            pointer: failure.pointer().map(str::to_owned),
+            pointer: failure.pointer().map(Box::from),
             hint: failure.what_to_do(),
             retryable: is_passing || failure.is_of_network(),
-            tx_id: failure.tx_id().map(str::to_owned),
+            tx_id: failure.tx_id().map(Box::from),
         }
     }
 }

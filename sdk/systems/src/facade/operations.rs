@@ -60,17 +60,16 @@ impl Facade {
         order["id"] = order.get("id").cloned().unwrap_or_else(|| json!("draft"));
         let chart = reading.chart(Id::new(id), &[]).await?;
         if about(&order).iter().any(|it| target(it) != Some(&format!("Patient/{id}"))) {
-            return reading
-                .tell([])
-                .await
-                .and(Err(refuse(400, "the order is for another patient")));
+            return reading.refused(refuse(400, "the order is for another patient")).await;
         }
         let order = Item::made(order);
         if !warnings::is_comparable(&chart, &order) {
-            return reading.tell([]).await.and(Err(refuse(
-                422,
-                "the order has no code of a test, or neither code nor name of a drug",
-            )));
+            return reading
+                .refused(refuse(
+                    422,
+                    "the order has no code of a test, or neither code nor name of a drug",
+                ))
+                .await;
         }
         let mut found = warnings::against(&chart, &order, now_unix_s());
         reading.tell(behind(&chart, &found)).await?;

@@ -14,7 +14,7 @@ use carecord_sdk::fhir::read::Document;
 use carecord_sdk::health::Person;
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::answer::{Answer, absent, refuse};
+use super::answer::{Answer, Refusal, absent, refuse};
 use super::scopes::Access;
 use crate::chart::{Chart, Item, Sheet};
 use crate::ledger;
@@ -72,7 +72,7 @@ impl Reading<'_> {
         let Some(patient) = patient else { return Err(absent()) };
         match self.charts(Some(vec![patient]), kinds).await?.pop() {
             Some(chart) => Ok(chart),
-            None => self.tell([]).await.and(Err(absent())),
+            None => self.refused(absent()).await,
         }
     }
 
@@ -117,11 +117,7 @@ impl Reading<'_> {
         let unnoted = Vec::from_iter(records.filter(|it| self.note(it)));
         let access =
             async |record: &Record| ledger(|| me.note_access(&record.id, *purpose)).await.map(drop);
-        stream::iter(unnoted)
-            .map(|it| access(it))
-            .buffer_unordered(AT_ONCE)
-            .try_collect::<()>()
-            .await?;
+        stream::iter(unnoted).map(access).buffer_unordered(AT_ONCE).try_collect::<()>().await?;
         let untold =
             Vec::from_iter(self.noted.take().into_iter().filter(|(_, records)| records.is_empty()));
         let look = async |patient: Id| ledger(|| me.note_look(&patient, *purpose)).await.map(drop);
@@ -130,6 +126,12 @@ impl Reading<'_> {
             .buffer_unordered(AT_ONCE)
             .try_collect()
             .await?)
+    }
+
+    /// A refusal is a look, too.
+    pub(super) async fn refused<T>(&self, refusal: Refusal) -> Answer<T> {
+        self.tell([]).await?;
+        Err(refusal)
     }
 
     async fn lists(&self, whom: Option<Vec<Id>>) -> Outcome<BTreeMap<Id, Vec<Record>>> {

@@ -53,7 +53,7 @@ pub(crate) fn is_kind(word: &str) -> bool {
     word.len() <= ID_BYTES_MAX
         && word.starts_with(|it: char| it.is_ascii_uppercase())
         && word.bytes().all(|it| it.is_ascii_alphabetic())
-        && word.bytes().nth(1).is_some_and(|it| it.is_ascii_lowercase())
+        && word.as_bytes().get(1).is_some_and(u8::is_ascii_lowercase)
 }
 
 pub(crate) fn is_id(word: &str) -> bool {

@@ -31,6 +31,7 @@ struct Day {
     trial: Trial,
     folder: PathBuf,
     plan: String,
+    patients: usize,
     /// What the explanations of benefit say, by the claims' ids on the ledger.
     explained: BTreeMap<String, Vec<Paid>>,
     printed: String,
@@ -51,14 +52,16 @@ pub(super) async fn days(context: &Context) -> Outcome<Finding> {
         figures.push(format!("{language} in {lines} lines: {}", finding.figure));
         ok &= finding.ok && lines <= LINES_MAX;
     }
-    Ok(Finding::new(figures.join("; "), ok)
-        .remark(format!("each was killed {KILLS} times, and each side's peer once")))
+    let finding = Finding::new(figures.join("; "), ok)
+        .remark(format!("each was killed {KILLS} times, and each side's peer once"));
+    Ok(context.scale_remark(finding, "fewer patients"))
 }
 
 impl Day {
     async fn begin(context: &Context, name: &str, folder: &Path) -> Outcome<Self> {
+        let patients = context.scaled(PATIENTS, 6);
         let mut trial = Trial::up(context, name, DEMO).await?;
-        people(&mut trial, &[("HospitalA", "patient", PATIENTS)]).await?;
+        people(&mut trial, &[("HospitalA", "patient", patients)]).await?;
         let [plan, motion] =
             ["plan.json", "motion"].map(|it| folder.join(it).display().to_string());
         for step in ["money begin", "money issue 500000000 --to insurer-clerk"] {
@@ -66,8 +69,8 @@ impl Day {
             run(&trial, "money agree --as registrar-b", &[&motion]).await?;
         }
         run(&trial, "claim plan --hospital HospitalA --share 20 --filing-days 36600 --as insurer-clerk --out", &[&plan]).await?;
-        for patient in (0..PATIENTS).map(patient) {
-            run(&trial, "claim enroll --back 36500 --as insurer-clerk --plan", &[&plan, &patient])
+        for patient in (0..patients).map(patient) {
+            run(&trial, "claim enroll --back 45000 --as insurer-clerk --plan", &[&plan, &patient])
                 .await?;
             run(&trial, "consent grant --to insurer-clerk --purpose HPAYMT --as", &[&patient])
                 .await?;
@@ -77,23 +80,25 @@ impl Day {
             trial,
             folder: folder.to_owned(),
             plan,
+            patients,
             explained: BTreeMap::new(),
             printed: String::new(),
         })
     }
 
     async fn work(&mut self) -> Outcome<Finding> {
-        self.hand_in(0..PATIENTS / 2).await?;
+        let [half, most, all] = [3, 5, 6].map(|sixths| self.patients * sixths / 6);
+        self.hand_in(0..half).await?;
+        // Until a payment each run goes through all that is unpaid, and then a little further.
+        let step = self.explained.len() / (KILLS + 2);
         for kill in 0..KILLS {
             let mut program = self.start()?;
-            until(&mut program, async |it| it.out().lines().count() > 15 * (kill + 1)).await?;
+            until(&mut program, async |it| it.out().lines().count() > step * (kill + 1)).await?;
             tokio::time::sleep(POLL * kill as u32 / 7).await;
             self.printed += &program.kill().await?.out;
         }
         let mut program = self.start()?;
-        for (peer, patients) in
-            [("insurer", PATIENTS / 2..PATIENTS - 5), ("hospital-a", PATIENTS - 5..PATIENTS)]
-        {
+        for (peer, patients) in [("insurer", half..most), ("hospital-a", most..all)] {
             self.hand_in(patients).await?;
             self.trial.kill(&[peer]).await?;
             tokio::time::sleep(Duration::from_secs(2)).await;
@@ -117,7 +122,7 @@ impl Day {
     }
 
     async fn hand_in(&mut self, patients: std::ops::Range<usize>) -> Outcome<()> {
-        let (files, books) = (bundles(PATIENTS)?, books(PATIENTS)?);
+        let (files, books) = (bundles(self.patients)?, books(self.patients)?);
         for at in patients {
             let more =
                 [&files[at].display().to_string(), "--plan", &self.plan, "--patient", &patient(at)];
@@ -133,7 +138,7 @@ impl Day {
 
     /// By the decisions to which the ledger has the commitments, and by the doctor's account.
     async fn judge(&self, insurer: &Insurer) -> Outcome<Finding> {
-        let (books, mut decisions) = (books(PATIENTS)?, BTreeMap::new());
+        let (books, mut decisions) = (books(self.patients)?, BTreeMap::new());
         for claim in insurer.claims().list(&ClaimFilter::default()).await.map_err(short)? {
             decisions.insert(
                 claim.id.to_string(),
