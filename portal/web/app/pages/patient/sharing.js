@@ -20,7 +20,12 @@ const MANDATE_DAYS = 30;
 
 /** @param {Session} me */
 export async function page(me) {
-  const [grants, chart] = await Promise.all([all(me.contracts.consent.listMine), chartOf(me, me.id), me.learnNames()]);
+  const [grants, chart, writers] = await Promise.all([
+    all(me.contracts.consent.listMine),
+    chartOf(me, me.id),
+    writing(me),
+    me.learnNames(),
+  ]);
   const lasting = grants.filter((it) => !it.revoked && me.now() < it.until);
   const auditors = me.staff("auditor");
   return {
@@ -40,7 +45,7 @@ export async function page(me) {
         h("a", { class: "button", href: "#/insurance" }, t("Insurance")),
         h("a", { class: "button", href: "#/family" }, t("Family")),
       ),
-      folded(t("Let a hospital add records"), await writing(me)),
+      folded(t("Let a hospital add records"), writers),
       auditors.length > 0 && folded(t("Let an auditor see who looked"), mandating(me, auditors)),
     ],
   };
