@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fuzzes the named targets, or all, for MINUTES each (docs/fuzzing.md). Every run adds a line to network/fuzz/runs.tsv,
+# Fuzzes the named targets, or all, for MINUTES each (docs/internals/fuzzing.md). Every run adds a line to network/fuzz/runs.tsv,
 # and one without a finding renews its target's corpus.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -10,7 +10,7 @@
 //!
 //! Place in the flow: `carecord debug scan`, the demonstration and acceptance call [`network`]. A scan that finds
 //! nothing proves nothing by itself; [`canary::prove`] shows that it would have found it. What is covered, left out
-//! and not seen is in `docs/privacy.md`.
+//! and not seen is in `docs/security/privacy.md`.
 
 pub mod canary;
 mod fhir;

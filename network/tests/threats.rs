@@ -1,4 +1,4 @@
-//! `docs/threats.md` has every row of bad input, and the tests that it names exist.
+//! `docs/internals/bad-input.md` has every row of bad input, and the tests that it names exist.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -28,7 +28,7 @@ fn root() -> &'static Path {
 }
 
 fn table() -> String {
-    fs::read_to_string(root().join("docs/threats.md")).expect("part of the sources")
+    fs::read_to_string(root().join("docs/internals/bad-input.md")).expect("part of the sources")
 }
 
 #[test]
@@ -39,7 +39,7 @@ fn every_row_is_there() {
     for (kind, numbers) in ROWS {
         for number in *numbers {
             let row = format!("{kind}{number}");
-            assert!(found.contains(row.as_str()), "docs/threats.md has no row {row}");
+            assert!(found.contains(row.as_str()), "docs/internals/bad-input.md has no row {row}");
         }
     }
 }

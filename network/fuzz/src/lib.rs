@@ -1,4 +1,4 @@
-//! What must hold of every parser that we wrote, whatever it is given (docs/fuzzing.md).
+//! What must hold of every parser that we wrote, whatever it is given (docs/internals/fuzzing.md).
 //!
 //! Place in the flow: beside it. libFuzzer calls the [`targets`] from `network/compat/fuzz`; `tests/corpora.rs` calls them
 //! with what libFuzzer kept. A panic is a finding, so assertions and `expect` are this crate's way to speak.

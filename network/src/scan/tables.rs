@@ -1,7 +1,7 @@
 //! RocksDB databases, dumped row by row, since a table file compresses what it holds.
 //!
 //! Keys and values of all column families are read, write-ahead log included. Rows that were replaced or deleted and
-//! are still in a table file are not rows any more: of them the raw bytes are scanned, `docs/privacy.md` says what
+//! are still in a table file are not rows any more: of them the raw bytes are scanned, `docs/security/privacy.md` says what
 //! that means.
 
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-// The days of docs/journeys.md, by clicks. Commands only make the cast and a circle, and stop a node.
+// The days of the guides in docs/guides, by clicks. Commands only make the cast and a circle, and stop a node.
 
 import { family, money } from "./agreements.js";
 import { claims } from "./claims.js";

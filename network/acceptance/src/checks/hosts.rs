@@ -58,7 +58,7 @@ pub(super) const CHECKS: &[Check] = &[
 /// The founders on their channel, with the chaincode that writers call.
 async fn founded(context: &Context) -> Outcome<Lab> {
     let mut lab = Lab::up(context).await?;
-    lab.follow(DOCUMENT, "Founding").await?;
-    lab.follow(DOCUMENT, "Chaincode").await?;
+    lab.follow(DOCUMENT, "Bootstrap the network").await?;
+    lab.follow(DOCUMENT, "Deploy chaincode").await?;
     Ok(lab)
 }

@@ -1,4 +1,4 @@
-//! Group `health`: each role's journey by the commands of a document, run as they are written.
+//! Group `health`: each role's journey by the commands of its guide, run as they are written.
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
@@ -7,7 +7,8 @@ use crate::document::Document;
 use crate::trial::{DEMO, Trial};
 use crate::{Check, Context, Finding};
 
-const DOCUMENT: &str = "docs/journeys.md";
+/// Pages of `docs/guides`; each starts from a new demo network.
+const GUIDES: [&str; 6] = ["patient", "clinician", "visits", "insurer", "researcher", "auditor"];
 /// How a block begins that must be refused.
 const REFUSED: &str = "# refused: ";
 /// How a command of ours begins in the document.
@@ -21,32 +22,37 @@ pub(super) const CHECKS: &[Check] = &[Check {
 }];
 
 async fn journeys(context: &Context) -> Outcome<Finding> {
-    let document = Document::read(DOCUMENT)?;
-    let trial = Trial::up(context, "journeys", DEMO).await?;
-    let folder = context.work.join("desk");
-    std::fs::create_dir_all(&folder).map_err(|error| Failure::file(&folder, &error))?;
-    let mut refused = 0;
-    for block in document.blocks() {
-        let done = document.run(block, &context.binary, &folder, trial.dir()).await;
-        let Some(code) = refusal(block) else {
-            done?;
-            continue;
-        };
-        match done {
-            Err(failure) if failure.cause().contains(&format!("error {code}: ")) => refused += 1,
-            Err(failure) => return Err(failure),
-            Ok(_) => {
-                let cause = format!("{DOCUMENT}: this was not refused with {code}:\n{block}");
-                return Err(Failure::new(Code::Short, cause));
-            }
+    let (mut commands, mut blocks, mut refused, mut agreed) = (0, 0, 0, true);
+    for guide in GUIDES {
+        let path = format!("docs/guides/{guide}.md");
+        let document = Document::read(&path)?;
+        let trial = Trial::up(context, &format!("journeys-{guide}"), DEMO).await?;
+        let folder = context.work.join(guide);
+        std::fs::create_dir_all(&folder).map_err(|error| Failure::file(&folder, &error))?;
+        for block in document.blocks() {
+            let done = document.run(block, &context.binary, &folder, trial.dir()).await;
+            refused += usize::from(was_refused(&path, block, done.map(drop))?);
+            commands += block.matches(COMMAND).count();
         }
+        blocks += document.blocks().len();
+        agreed &= trial.agreed().await.is_ok();
     }
-    let agreed = trial.agreed().await.is_ok();
-    let commands: usize = document.blocks().iter().map(|it| it.matches(COMMAND).count()).sum();
-    let blocks = document.blocks().len();
     let figure =
         format!("{commands} commands in {blocks} blocks ran as written, {refused} refused");
     Ok(Finding::new(figure, agreed))
+}
+
+/// Whether a block was refused as it announces; any other ending than the announced one is a failure.
+fn was_refused(path: &str, block: &str, done: Outcome<()>) -> Outcome<bool> {
+    let Some(code) = refusal(block) else { return done.map(|()| false) };
+    match done {
+        Err(failure) if failure.cause().contains(&format!("error {code}: ")) => Ok(true),
+        Err(failure) => Err(failure),
+        Ok(()) => {
+            let cause = format!("{path}: this was not refused with {code}:\n{block}");
+            Err(Failure::new(Code::Short, cause))
+        }
+    }
 }
 
 /// The code with which a block has to be refused, if it says so.

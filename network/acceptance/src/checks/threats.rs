@@ -1,4 +1,4 @@
-//! Group `network`: every row of bad input in `docs/threats.md` is answered as the row says.
+//! Group `network`: every row of bad input in `docs/internals/bad-input.md` is answered as the row says.
 //!
 //! The table names the tests; this check runs exactly those.
 
@@ -10,7 +10,7 @@ use carecord::error::{Failure, Outcome};
 use crate::suite::{self, LIB, Suite, sources};
 use crate::{Check, Context, Finding};
 
-const TABLE: &str = "docs/threats.md";
+const TABLE: &str = "docs/internals/bad-input.md";
 const ROWS_MIN: usize = 50;
 /// Folders and their crates, the longest first.
 const PACKAGES: [(&str, &str); 18] = [
@@ -115,7 +115,7 @@ mod tests {
 
     #[test]
     fn every_test_of_the_table_has_its_crate() {
-        assert_eq!(tests(include_str!("../../../../docs/threats.md")).err(), None);
+        assert_eq!(tests(include_str!("../../../../docs/internals/bad-input.md")).err(), None);
     }
 
     #[test]

@@ -66,7 +66,7 @@ impl Status {
             return Ok(());
         }
         let hint = if lack.is_some() {
-            "`carecord network up` starts this host's nodes; if most orderers are lost for good, docs/operate/lost-hosts.md has the way back"
+            "`carecord network up` starts this host's nodes; if most orderers are lost for good, docs/operate/recovery.md has the way back"
         } else if status.nodes.iter().all(|node| node.problem.is_none()) {
             "this host is well; `carecord network check` looks at the way to the others"
         } else if status.nodes.iter().all(|node| node.pid.is_some()) {

@@ -1,7 +1,7 @@
 //! What is wrong with a person's own credentials, as far as the network's folder tells.
 //!
 //! A peer answers every refusal of an identity with one text, so that nobody learns from it which check failed
-//! (row E5 of `docs/threats.md`). Whoever holds the folder may know: this compares the person's certificate with the
+//! (row E5 of `docs/internals/bad-input.md`). Whoever holds the folder may know: this compares the person's certificate with the
 //! organisation that it is shown for.
 
 use carecord_msp::{Msp, MspVersion, Signer, SigningIdentity, keystore};

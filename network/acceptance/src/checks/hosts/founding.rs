@@ -14,7 +14,13 @@ use crate::lab::{HOSTS, Lab, Writers};
 use crate::{Context, Finding};
 
 const FOUNDING_MAX: Duration = Duration::from_secs(60);
-const AFTER: [&str; 5] = ["People", "Work across hosts", "Chaincode", "A later member", "Looking"];
+const AFTER: [&str; 5] = [
+    "Register people",
+    "Work across hosts",
+    "Deploy chaincode",
+    "Add a member later",
+    "Check the network",
+];
 /// What stands before the secret number in a key of P-256, and that number's length.
 const BEFORE_SECRET: &[u8] = &[0x02, 0x01, 0x01, 0x04, 0x20];
 const SECRET_BYTES: usize = 32;
@@ -22,7 +28,7 @@ const SECRET_BYTES: usize = 32;
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let (mut lab, members) = (Lab::up(context).await?, &HOSTS[..5]);
     let begun = Instant::now();
-    let mut commands = lab.follow(DOCUMENT, "Founding").await?;
+    let mut commands = lab.follow(DOCUMENT, "Bootstrap the network").await?;
     let took = begun.elapsed();
     for heading in AFTER {
         commands += lab.follow(DOCUMENT, heading).await?;

@@ -11,7 +11,7 @@ use crate::lab::{Lab, Writers};
 use crate::load::Acknowledged;
 use crate::{Context, Finding};
 
-const DOCUMENT: &str = "docs/operate/lost-hosts.md";
+const DOCUMENT: &str = "docs/operate/recovery.md";
 const LEFT: [&str; 3] = ["hospital-a", "insurer", "research"];
 /// An orderer is lost with its disk, and its host's peer lives on.
 const LOSE_ORDERER: &str =
@@ -24,14 +24,14 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let mut story = Story { lab: founded(context).await?, promises: Vec::new(), told: Vec::new() };
     story.lab.run("hospital-a", STORE).await?;
     story.write(&FOUNDERS).await?;
-    story.lab.follow(DOCUMENT, "A backup").await?;
+    story.lab.follow(DOCUMENT, "Back up a host").await?;
     story.write(&FOUNDERS).await?;
 
     story.lab.lose("insurer").await?;
-    story.mend("A new machine", &FOUNDERS).await?;
+    story.mend("Restore a host on a new machine", &FOUNDERS).await?;
     // With two orderers left the channel orders only if the restored one votes again.
     story.lab.lose("hospital-b").await?;
-    story.mend("A host that is lost for good", &LEFT).await?;
+    story.mend("Replace a host that is permanently lost", &LEFT).await?;
     story.lab.run("research", "carecord network status").await?;
 
     for host in &LEFT[1..] {
@@ -44,7 +44,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
             "{ carecord network status 2>&1 || true; } | grep '1 of 3 orderers answers'",
         )
         .await?;
-    let verdict = story.mend("Most orderers are lost for good", &LEFT).await?;
+    let verdict = story.mend("Recover from the loss of most orderers", &LEFT).await?;
     Ok(Finding::new(format!("{}; {verdict}", story.told.join("; ")), verdict.ok()))
 }
 

@@ -17,7 +17,7 @@ use crate::document::Document;
 use crate::lab::{self, Lab, NETWORK_DIR, Writers};
 use crate::{Context, Finding};
 
-const UPGRADING: (&str, &str) = ("docs/operate/packages.md", "Upgrading");
+const UPGRADING: (&str, &str) = ("docs/operate/upgrades.md", "Upgrade one host");
 /// How long both versions work together after each host's turn.
 const MIXED: Duration = Duration::from_secs(5);
 /// What today's commands must do at a hospital at every stage.
@@ -70,7 +70,8 @@ async fn inside(context: &Context, released: &Path) -> Outcome<Finding> {
 }
 
 async fn founded_by(context: &Context, released: &Path) -> Outcome<Lab> {
-    let (mut lab, founding) = (Lab::up(context).await?, Document::section(DOCUMENT, "Founding")?);
+    let (mut lab, founding) =
+        (Lab::up(context).await?, Document::section(DOCUMENT, "Bootstrap the network")?);
     let [cards, draft, join] = founding.blocks() else {
         return Err(Failure::new(Code::Short, "founding has other steps now").at(DOCUMENT));
     };
@@ -86,7 +87,7 @@ async fn founded_by(context: &Context, released: &Path) -> Outcome<Lab> {
         start_released(&lab, host, released).await?;
     }
     lab.block(join).await?;
-    lab.follow(DOCUMENT, "Chaincode").await?;
+    lab.follow(DOCUMENT, "Deploy chaincode").await?;
     Ok(lab)
 }
 

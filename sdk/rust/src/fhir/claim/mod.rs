@@ -5,7 +5,7 @@
 //! ```
 //!
 //! Each claim is read by itself, so a bad one stops no other; its [`Refusal`] names claim, field and line.
-//! `docs/operate/claims.md` has the rules.
+//! `docs/guides/claim-files.md` has the rules.
 
 mod billing;
 mod codes;
