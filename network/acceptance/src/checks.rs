@@ -8,6 +8,7 @@ use carecord::error::Outcome;
 use super::program::Program;
 use super::{Check, Context};
 
+mod access_cases;
 mod add_organisation;
 mod audit;
 mod bench;
@@ -126,6 +127,7 @@ pub(super) fn all() -> Vec<Check> {
         privacy::CHECKS,
         portal::CHECKS,
         systems::CHECKS,
+        access_cases::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];
