@@ -22,4 +22,4 @@ mod started;
 mod vault;
 mod watch;
 
-pub use run::{Kind, run};
+pub use run::{Kind, run, run_with};

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use carecord_chaincode::Chaincode;
 use carecord_comm::{ClientAuth, TlsIdentity};
 use carecord_monitoring::PeerMetrics;
 use carecord_msp::{Msp, Signer};
@@ -15,11 +16,11 @@ use super::operations::Observed;
 use super::reload::Renewable;
 use super::{vault, watch};
 use crate::codes::Code;
+use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
 use crate::snapshots::LEDGERS;
 use crate::state::host;
-use crate::{chaincodes, configuring};
 
 /// How long calls under way may go on while the peer stops.
 const GRACE: Duration = Duration::from_secs(2);
@@ -27,9 +28,13 @@ const GRACE: Duration = Duration::from_secs(2);
 const VAULT: &str = "vault";
 
 /// Runs the peer until it is told to end or cannot go on.
-pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()> {
+pub(super) async fn run(
+    config: &NodeConfig,
+    observed: &Observed,
+    built_in: Vec<Arc<dyn Chaincode>>,
+) -> Outcome<()> {
     let identity = config.identity()?;
-    let peer = Peer::open(peer_config(config, &identity, observed)?)
+    let peer = Peer::open(peer_config(config, &identity, observed, built_in)?)
         .map_err(|error| failed(config, &error))?;
     for genesis in config.genesis_blocks()? {
         let channel = block::channel_id(&genesis)
@@ -73,6 +78,7 @@ fn peer_config(
     config: &NodeConfig,
     identity: &TlsIdentity,
     observed: &Observed,
+    built_in: Vec<Arc<dyn Chaincode>>,
 ) -> Outcome<PeerConfig> {
     let (signer, msp) = config.judged_signer()?;
     let client_auth = match config.tls.require_client_certificate {
@@ -92,7 +98,7 @@ fn peer_config(
         client_auth,
         client_roots: config.tls.root_texts()?,
     });
-    peer.chaincodes = chaincodes::built_in();
+    peer.chaincodes = built_in;
     peer.is_small = |channel| carecord_health::circle::parent(channel).is_some();
     peer.chaincode_values = config.chaincode_values.clone();
     peer.metrics = PeerMetrics::new(observed.registry.clone());

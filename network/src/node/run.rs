@@ -1,8 +1,10 @@
 //! The life of a node's process: configuration, logs, start, wait, graceful end.
 
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
+use carecord_chaincode::Chaincode;
 use carecord_monitoring::logging;
 use futures::FutureExt;
 use tokio::signal::unix::{SignalKind, signal};
@@ -10,6 +12,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use super::config::NodeConfig;
 use super::operations::Observed;
 use super::{ca, lost, orderer, peer};
+use crate::chaincodes;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -32,6 +35,15 @@ const IDLE_THREAD: Duration = Duration::from_secs(1);
 
 /// Runs the node until it is told to end or cannot go on.
 pub fn run(kind: Kind, path: &Path) -> Outcome<()> {
+    run_with(kind, path, chaincodes::built_in)
+}
+
+/// The same, for a program that builds other chaincodes into its peer.
+pub fn run_with(
+    kind: Kind,
+    path: &Path,
+    built_in: impl FnOnce() -> Vec<Arc<dyn Chaincode>>,
+) -> Outcome<()> {
     let config = NodeConfig::load(path)?;
     let observed = Observed::new(&config)?;
     let config = if kind == Kind::Orderer { lost::forget(config)? } else { config };
@@ -40,7 +52,7 @@ pub fn run(kind: Kind, path: &Path) -> Outcome<()> {
         .map_err(|error| Failure::new(Code::NodeConfig, error).at(path.display()))?;
     let ended = runtime.block_on(match kind {
         Kind::Orderer => orderer::run(&config, &observed).boxed_local(),
-        Kind::Peer => peer::run(&config, &observed).boxed_local(),
+        Kind::Peer => peer::run(&config, &observed, built_in()).boxed_local(),
         Kind::Ca => ca::run(&config, &observed).boxed_local(),
     });
     drop(runtime);
