@@ -24,7 +24,7 @@ impl DiskCollector {
             folder,
             free: gauge(
                 "carecord_disk_free_bytes",
-                "What the node can still write to its data's disk.",
+                "Free space on the disk that holds the node's data.",
             ),
             size: gauge("carecord_disk_size_bytes", "Size of the disk that holds the node's data."),
         }

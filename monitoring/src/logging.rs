@@ -82,6 +82,11 @@ pub fn init(spec: &str, format: Format, registry: &Registry) -> Result<LogSpec, 
     Ok(LogSpec::over(spec, Some(handle)))
 }
 
+/// Registers the metrics that [`init`] registers, without setting up logging.
+pub fn register_metrics(registry: &Registry) {
+    Lines::new(registry);
+}
+
 /// How the lines of this process look, if it logs.
 pub fn format() -> Option<Format> {
     LOG.get().map(|(format, _)| *format)

@@ -12,14 +12,14 @@ mod private_data;
 mod vault;
 
 use std::{
-    collections::BTreeSet,
+    collections::BTreeMap,
     path::Path,
     sync::{Arc, Mutex},
 };
 
 use prometheus::{
     Encoder, GaugeVec, HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge,
-    IntGaugeVec, Opts, TextEncoder, core::Collector,
+    IntGaugeVec, Opts, TextEncoder, core::Collector, proto::MetricType,
 };
 
 pub use certificates::CertificateMetrics;
@@ -45,7 +45,21 @@ const BYTE_BUCKETS: [f64; 7] = [1e3, 1e4, 1e5, 5e5, 1e6, 2e6, 1e7];
 #[derive(Clone, Debug, Default)]
 pub struct Registry {
     registry: prometheus::Registry,
-    names: Arc<Mutex<BTreeSet<String>>>,
+    described: Arc<Mutex<BTreeMap<String, Description>>>,
+}
+
+/// A registered metric, for the reference page.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Description {
+    /// Its full name.
+    pub name: String,
+    /// `counter`, `gauge` or `histogram`.
+    pub kind: &'static str,
+    /// The names of its labels.
+    pub labels: Vec<String>,
+    /// Its help text.
+    pub help: String,
 }
 
 /// Everything a peer counts.
@@ -160,13 +174,18 @@ impl Registry {
 
     /// The names of all metrics, also of those that have no series yet.
     pub fn names(&self) -> Vec<String> {
-        self.names.lock().expect("no holder of this lock panics").iter().cloned().collect()
+        self.descriptions().into_iter().map(|metric| metric.name).collect()
+    }
+
+    /// All metrics by name, including those that have no series yet.
+    pub fn descriptions(&self) -> Vec<Description> {
+        self.described.lock().expect("no holder of this lock panics").values().cloned().collect()
     }
 
     /// Adds a collector of one's own.
     pub fn register(&self, collector: impl Collector + 'static) {
-        let names = collector.desc().into_iter().map(|desc| desc.fq_name.clone());
-        self.names.lock().expect("no holder of this lock panics").extend(names);
+        let described = describe(&collector).into_iter().map(|it| (it.name.clone(), it));
+        self.described.lock().expect("no holder of this lock panics").extend(described);
         if let Err(error) = self.registry.register(Box::new(collector)) {
             tracing::error!(%error, "metric is not exported");
         }
@@ -177,6 +196,21 @@ impl Registry {
         self.register(metric.clone());
         metric
     }
+}
+
+fn describe(collector: &impl Collector) -> Vec<Description> {
+    let families = collector.collect();
+    let describe = |desc: &prometheus::core::Desc| {
+        let family = families.iter().find(|family| family.name() == desc.fq_name);
+        let kind = match family.map(|family| family.get_field_type()) {
+            Some(MetricType::COUNTER) => "counter",
+            Some(MetricType::HISTOGRAM) => "histogram",
+            _ => "gauge",
+        };
+        let (name, help) = (desc.fq_name.clone(), desc.help.clone());
+        Description { name, kind, labels: desc.variable_labels.clone(), help }
+    };
+    collector.desc().into_iter().map(describe).collect()
 }
 
 // === impl PeerMetrics ===

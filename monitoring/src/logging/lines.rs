@@ -56,7 +56,7 @@ impl Lines {
             ),
             left_out: registry.counter(
                 "carecord_log_lines_left_out_total",
-                "Lines that were not written because their place in the sources had too many.",
+                "Log lines dropped by the rate limit of their source location.",
             ),
             places: Arc::default(),
         }

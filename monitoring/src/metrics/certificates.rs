@@ -27,27 +27,27 @@ impl CertificateMetrics {
         let metrics = Self {
             not_after: registry.int_gauge_vec(
                 "carecord_certificate_not_after_timestamp_seconds",
-                "Last second of a certificate's life.",
+                "Expiry time of a certificate, in Unix seconds.",
                 &["role", "subject", "msp"],
             ),
             crl_next_update: registry.int_gauge_vec(
                 "carecord_crl_next_update_timestamp_seconds",
-                "When an organisation's revocation list should be followed by the next one.",
+                "Next-update time of an organisation's CRL, in Unix seconds.",
                 &["msp"],
             ),
             reloads: registry.counter_vec(
                 "carecord_certificate_reloads_total",
-                "How often a node's certificates were read again, and whether they were taken over.",
+                "Certificate reloads, by whether the new certificates were accepted.",
                 &["kind", "outcome"],
             ),
             refused: registry.int_gauge_vec(
                 "carecord_certificate_refused",
-                "Whether the node's files hold a certificate that is not in force.",
+                "Whether the node's files hold a certificate that the node has not loaded.",
                 &["kind"],
             ),
             reachable: registry.int_gauge(
                 "carecord_reachable",
-                "Whether the node's last try to connect to itself, as a new client does, succeeded.",
+                "Whether the node's last test connection to itself, as a new client, succeeded.",
             ),
         };
         for kind in ["tls", "identity"] {

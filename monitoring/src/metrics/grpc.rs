@@ -59,7 +59,7 @@ impl GrpcMetrics {
         let ended: &[&str] = &["service", "method", "code"];
         let counter = |name, help, labels| registry.counter_vec(name, help, labels);
         let help =
-            "Calls that were served, that failed by the network's fault, or that met a limit.";
+            "Calls that were served, failed on the server's side, or were refused at a limit.";
         let calls = counter("carecord_calls_total", help, &["outcome"]);
         Self {
             served: calls.with_label_values(&["served"]),

@@ -34,25 +34,25 @@ impl VaultMetrics {
             ),
             unnamed_bytes: registry.int_gauge(
                 "carecord_vault_unnamed_bytes",
-                "Bytes of contents that no committed record names yet.",
+                "Bytes of uploads that no committed record refers to yet.",
             ),
             unnamed_contents: registry.int_gauge(
                 "carecord_vault_unnamed_contents",
-                "Contents that no committed record names yet.",
+                "Uploads that no committed record refers to yet.",
             ),
             removed: registry.counter_vec(
                 "carecord_vault_removed_total",
-                "Contents that were removed because no record named them, theirs was erased, or others keep them.",
+                "Objects removed because they were orphaned (unnamed), erased, or moved to storage providers.",
                 &["reason"],
             ),
             copies: registry.counter_vec(
                 "carecord_vault_copies_total",
-                "Copies at other organisations that were proven or sent.",
+                "Replicas at other organisations that were verified (proven) or sent.",
                 &["result"],
             ),
             short: registry.int_gauge(
                 "carecord_vault_short_contents",
-                "Contents with fewer copies than they should have.",
+                "Under-replicated objects.",
             ),
         }
     }

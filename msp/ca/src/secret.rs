@@ -15,9 +15,9 @@ const SALT_BYTES: usize = 16;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Cost {
-    /// Memory of one hash, in KiB.
+    /// Memory used by one hash, in KiB.
     pub memory_kib: u32,
-    /// Passes over it.
+    /// Number of passes over that memory.
     pub passes: u32,
 }
 

@@ -42,6 +42,7 @@ mod ledger_tools;
 mod lifecycle;
 mod log_after_restart;
 mod main_job;
+mod manual;
 mod operator_mistakes;
 mod orderer_faults;
 mod osnadmin;
@@ -110,6 +111,7 @@ pub(super) fn all() -> Vec<Check> {
         guardians::CHECKS,
         broken_off::CHECKS,
         audit::CHECKS,
+        manual::CHECKS,
         journeys::CHECKS,
         stories::CHECKS,
         fabric_snapshot::CHECKS,

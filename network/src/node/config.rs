@@ -16,73 +16,76 @@ const COMMENT: &str = "# Configuration of one node; `carecord node run` reads th
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NodeConfig {
-    /// Name, for logs.
+    /// Name of the node, used in logs.
     pub name: String,
-    /// What it runs as, where the command does not say.
+    /// `peer`, `orderer` or `ca`. Used if `carecord node run` is given no role.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub role: Option<Kind>,
-    /// Where relative paths begin, seen from this file's folder: a host's folder, which can so be moved.
+    /// Base of the relative paths in this file, itself relative to this file's directory. It lets a host's directory be
+    /// moved.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub root: Option<PathBuf>,
-    /// MSP id of its organisation.
+    /// MSP id of the node's organisation.
     pub msp_id: String,
-    /// Its local MSP: certificate, key, CAs.
+    /// The node's local MSP directory, with its certificate, key and CA certificates.
     pub msp_dir: PathBuf,
-    /// Where it keeps its data.
+    /// Directory for the node's data.
     pub data_dir: PathBuf,
-    /// Where clients reach it, `host:port`.
+    /// Address at which clients reach the node, as `host:port`.
     pub address: String,
-    /// Where it listens for them, if not at `address`.
+    /// Address on which the node listens for clients. Default: `address`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub listen: Option<String>,
-    /// Where the other orderers reach it, if not at `address`; orderers only.
+    /// Orderers only: address at which the other orderers reach the node. Default: `address`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_address: Option<String>,
-    /// Where it listens for those, if not at `cluster_address`.
+    /// Orderers only: address on which the node listens for the other orderers. Default: `cluster_address`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster_listen: Option<String>,
-    /// Connections at once from one address, which all people behind one NAT share; peers only.
+    /// Peers only: maximum concurrent connections from one IP address. All clients behind one NAT share them. Default:
+    /// a quarter of the node's connections.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub connections_per_address: Option<usize>,
-    /// Where metrics and health are served.
+    /// Address of the operations service, which serves metrics and health checks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operations_address: Option<String>,
-    /// Where channel participation is administered, over mutual TLS; orderers only, and off without it.
+    /// Orderers only: address of the channel participation API, which uses mutual TLS. Without it the API is off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub admin_address: Option<String>,
-    /// TLS CAs whose client certificates may administer; those of the node's own organisation.
+    /// TLS CA certificates whose clients may use the channel participation API. Use those of the node's own
+    /// organisation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub admin_client_roots: Vec<PathBuf>,
-    /// Whether every client certificate that the administration and operations listeners trust is an administrator's, as in
-    /// Fabric; without, it needs the unit `admin`.
+    /// Treat every trusted client certificate as an administrator's at the participation and operations services, as
+    /// Fabric does. Otherwise the certificate needs the OU `admin`. Default: `false`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub any_certificate_administers: bool,
-    /// First blocks of the channels that it joins if it has not yet.
+    /// Genesis blocks of the channels that the node joins at startup, if it has not joined them yet.
     #[serde(default)]
     pub channels: Vec<PathBuf>,
-    /// Worker threads of the network part; one is the cheapest, since heavy work has threads of its own.
+    /// Number of network worker threads. Heavy work has its own threads, so one is the most efficient. Default: `1`.
     #[serde(default = "one")]
     pub threads: usize,
-    /// Orderers only: how far the clock is put back when TLS certificates are looked at, in seconds; as Fabric's
-    /// `TLSHandshakeTimeShift`, for orderers whose certificates have all expired.
+    /// Orderers only: seconds by which the clock is set back when TLS certificates are verified, like Fabric's
+    /// `TLSHandshakeTimeShift`. Use it to recover a cluster whose certificates have all expired. Default: `0`.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub handshake_time_shift_s: u64,
-    /// TLS of the listeners.
+    /// TLS settings of the node's listeners.
     pub tls: TlsConfig,
-    /// TLS of the operations service, with the node's own certificate; without, it is plain HTTP.
+    /// Serve the operations service over TLS, with the node's own certificate. Without it, the service uses plain HTTP.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operations_tls: Option<OperationsTlsConfig>,
-    /// The CAs that it answers for, the first where none is named; CA nodes only.
+    /// CA nodes only: the CAs that the node serves. The first one answers requests that name no CA.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cas: Vec<CaConfig>,
-    /// What is logged.
+    /// Logging.
     #[serde(default)]
     pub log: LogConfig,
-    /// What `{{.name}}` in the packages of chaincode services stands for, as in the configuration of Fabric's builder; peers
-    /// only.
+    /// Peers only: values for the `{{.name}}` placeholders in packages of external chaincode, as in the configuration
+    /// of Fabric's builder.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub chaincode_values: BTreeMap<String, serde_json::Value>,
-    /// Limits of the vault; peers only.
+    /// Peers only: storage and quotas of the vault.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault: Option<VaultConfig>,
 }
@@ -91,40 +94,41 @@ pub struct NodeConfig {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct VaultConfig {
-    /// The address by which clients name this vault, if it is not the node's `address`.
+    /// Address by which clients name this vault. Default: the node's `address`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
-    /// Where ciphertexts lie if not in the peer's own folder: an object store, such as `s3://bucket/folder`.
+    /// Object store for the encrypted records, such as `s3://bucket/folder`. Default: the peer's data directory.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contents: Option<String>,
-    /// MiB that one person may have stored without a committed record that names them.
+    /// Quota per person, in MiB, for uploads that no committed record refers to yet. Default: `4096`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unnamed_mib_per_person: Option<u32>,
-    /// Contents that one person may have stored so.
+    /// Quota per person for the number of uncommitted uploads. Default: `4096`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unnamed_contents_per_person: Option<u32>,
-    /// MiB that the people of one organisation may have stored so, together.
+    /// Quota per organisation, in MiB, for uncommitted uploads. Default: `8192`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unnamed_mib_per_organisation: Option<u32>,
-    /// After how many hours a content that no record names is removed; 0 is never.
+    /// Hours after which an uncommitted upload is removed. With 0 it is never removed. Default: `24`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unnamed_hours: Option<u32>,
-    /// After how many seconds the copies of all contents are looked after again.
+    /// Seconds between two rounds that verify and repair the replicas at other organisations. Default: `600`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repair_seconds: Option<u32>,
-    /// MiB of the disk that the vault leaves free.
+    /// Disk space, in MiB, that the vault leaves free so that the peer can keep committing blocks. Default: `1024`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub free_mib: Option<u32>,
-    /// Wraps of one version of a record.
+    /// Maximum wrapped keys for one version of a record. Default: `10000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wraps_per_version: Option<u32>,
-    /// Wraps of all versions of a record.
+    /// Maximum wrapped keys for all versions of a record. Default: `50000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wraps_per_record: Option<u32>,
-    /// Shares for emergencies that this organisation releases to one reader on a day.
+    /// Maximum key shares released for break-glass access to one reader per day (UTC). Default: `200`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub emergency_shares_per_reader: Option<u32>,
-    /// Shares that it releases to the people of one organisation on a day.
+    /// Maximum key shares released for break-glass access to the users of one organisation per day (UTC). Default:
+    /// `2000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub emergency_shares_per_organisation: Option<u32>,
 }
@@ -133,14 +137,14 @@ pub struct VaultConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TlsConfig {
-    /// Own certificate.
+    /// The node's TLS certificate.
     pub certificate: PathBuf,
-    /// Own key.
+    /// The node's TLS private key.
     pub key: PathBuf,
-    /// TLS CAs whose certificates are accepted, from clients and from nodes that are dialled.
+    /// TLS CA certificates that are trusted, both for clients and for the nodes that this node connects to.
     pub roots: Vec<PathBuf>,
-    /// Whether a client must send a certificate that these CAs issued. If not, any may be sent, as in Fabric: it only tells
-    /// connections apart.
+    /// Require mutual TLS with a certificate from one of these CAs. Otherwise any client certificate is accepted, as in
+    /// Fabric, and only distinguishes connections. Default: `false`.
     #[serde(default)]
     pub require_client_certificate: bool,
 }
@@ -149,7 +153,7 @@ pub struct TlsConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OperationsTlsConfig {
-    /// TLS CAs whose client certificates open `/metrics` and `/logspec`.
+    /// TLS CA certificates whose clients may use `/metrics` and `/logspec`.
     pub client_roots: Vec<PathBuf>,
 }
 
@@ -157,10 +161,10 @@ pub struct OperationsTlsConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LogConfig {
-    /// Fabric's form of a log specification, for example `info` or `gateway=debug:info`.
+    /// Log levels in Fabric's syntax, such as `info` or `gateway=debug:info`.
     #[serde(default = "info")]
     pub spec: String,
-    /// `text` or `json`.
+    /// Log format: `text` or `json`.
     #[serde(default = "text")]
     pub format: String,
 }
@@ -182,7 +186,7 @@ impl NodeConfig {
             std::io::ErrorKind::NotFound => {
                 Failure::new(Code::NodeConfig, "the configuration file does not exist")
                     .at(path.display())
-                    .hint("`carecord network init` writes one for each node; they name absolute paths, so a network whose folder was moved must be moved back")
+                    .hint("`carecord network init` writes one for each node. They contain absolute paths, so a network directory that was moved must be moved back")
             }
             _ => Failure::file(path, &error),
         })?;

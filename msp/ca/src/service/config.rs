@@ -17,31 +17,31 @@ pub const PASSPHRASE_VARIABLE: &str = "CARECORD_CA_PASSPHRASE";
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CaConfig {
-    /// What requests call it by (`caname`).
+    /// Name by which requests address the CA (`caname`).
     pub name: String,
-    /// Where it keeps its records.
+    /// Directory for the CA's database.
     pub data_dir: PathBuf,
-    /// Its certificate and key for identities.
+    /// Certificate and key that sign identity certificates.
     pub signing: KeyFiles,
-    /// Another for the profile `tls`; that of identities serves if there is none.
+    /// Certificate and key that sign certificates of the profile `tls`. Default: those of `signing`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<KeyFiles>,
-    /// File with the passphrase of encrypted keys; without one, the variable `CARECORD_CA_PASSPHRASE`.
+    /// File with the passphrase of encrypted keys. Default: the variable `CARECORD_CA_PASSPHRASE`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passphrase_file: Option<PathBuf>,
-    /// Values of `carecord.role` that its registrars may give.
+    /// Values of the attribute `carecord.role` that the CA's registrars may assign.
     #[serde(default)]
     pub roles: Vec<String>,
-    /// Affiliations that there are from the start.
+    /// Affiliations that exist from the start.
     #[serde(default)]
     pub affiliations: Vec<String>,
-    /// First registrar, made when the records are new.
+    /// The bootstrap registrar, which is created with a new database.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub registrar: Option<RegistrarConfig>,
-    /// How long things hold, and what is allowed.
+    /// Validity periods and permitted operations.
     #[serde(default)]
     pub limits: Limits,
-    /// What a secret's hash costs.
+    /// Cost of hashing an enrolment secret with Argon2id. Default: OWASP's minimum of 19 MiB and two passes.
     #[serde(default)]
     pub secret_cost: Cost,
 }
@@ -50,11 +50,11 @@ pub struct CaConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KeyFiles {
-    /// Its certificate.
+    /// The CA's certificate.
     pub certificate: PathBuf,
-    /// Its private key, encrypted or not.
+    /// The CA's private key, which may be encrypted.
     pub key: PathBuf,
-    /// The certificates above it, up to the root; none for a root.
+    /// The certificates of the parent CAs, up to the root. A root CA has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub chain: Option<PathBuf>,
 }
@@ -63,9 +63,9 @@ pub struct KeyFiles {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RegistrarConfig {
-    /// Enrolment id.
+    /// Enrolment id of the registrar.
     pub id: String,
-    /// File with the secret.
+    /// File with the registrar's enrolment secret.
     pub secret_file: PathBuf,
 }
 
@@ -73,25 +73,25 @@ pub struct RegistrarConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Limits {
-    /// Most enrolments with one secret; -1 for any number, 0 for none at all.
+    /// Maximum enrolments with one secret. With -1 there is no limit, and with 0 enrolment is off.
     pub max_enrollments: i64,
-    /// Wrong secrets until an identity is locked; 0 for no limit.
+    /// Wrong secrets after which an identity is locked. With 0 there is no limit.
     pub password_attempts: u32,
-    /// Days that a certificate holds.
+    /// Validity of an issued certificate, in days.
     pub certificate_days: u32,
-    /// Days that a CA's certificate holds that is enrolled here.
+    /// Validity of an issued intermediate CA certificate, in days.
     pub ca_days: u32,
-    /// Hours until a revocation list wants a successor.
+    /// Hours until a CRL's next update is due.
     pub crl_hours: u32,
     /// Whether identities may be removed.
     pub allow_remove_identities: bool,
     /// Whether affiliations may be removed.
     pub allow_remove_affiliations: bool,
-    /// Whether an expired certificate may still re-enrol.
+    /// Whether an expired certificate may still be used to re-enrol.
     pub reenroll_ignores_expiry: bool,
-    /// Whether a token may buy one change only.
+    /// Whether an authorisation token is accepted for only one change.
     pub refuse_replay: bool,
-    /// Whether tokens of clients before 1.4 are taken, which do not cover method and address.
+    /// Whether tokens of Fabric CA clients before 1.4 are accepted. They do not cover the request's method and URL.
     pub old_tokens: bool,
 }
 

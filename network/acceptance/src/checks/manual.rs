@@ -1,0 +1,66 @@
+//! Group `manual`: the pages link, cite and describe what exists, and their shell recipes work as written.
+
+mod recipes;
+mod shell;
+
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
+use carecord_manual::{Report, Repository, links, reference, usage};
+
+use crate::suite::sources;
+use crate::{Check, Finding};
+
+pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: "manual-links",
+        group: "manual",
+        goal: "every link and anchor resolves, and every cited file, command and option exists",
+        work: |_| Box::pin(async { check_links() }),
+    },
+    Check {
+        name: "manual-reference",
+        group: "manual",
+        goal: "the generated pages are current, and every command is in the reference",
+        work: |_| Box::pin(async { check_reference() }),
+    },
+    Check {
+        name: "manual-recipes",
+        group: "manual",
+        goal: "every shell recipe runs as written, unless its page names another check that runs it or says why it cannot be run",
+        work: |context| Box::pin(recipes::run(context)),
+    },
+];
+
+fn check_links() -> Outcome<Finding> {
+    let repository = repository()?;
+    Ok(finding(&[
+        ("links", links::check_links(&repository)),
+        ("cited files", links::check_citations(&repository)),
+        ("command lines", usage::check(&repository)),
+    ]))
+}
+
+fn check_reference() -> Outcome<Finding> {
+    let repository = repository()?;
+    Ok(finding(&[
+        ("generated pages", reference::check_current(&repository).map_err(short)?),
+        ("commands and command groups", reference::check_commands(&repository)),
+    ]))
+}
+
+fn repository() -> Outcome<Repository> {
+    Repository::open(&sources()).map_err(short)
+}
+
+fn short(cause: impl std::fmt::Display) -> Failure {
+    Failure::new(Code::Short, cause)
+}
+
+fn finding(reports: &[(&str, Report)]) -> Finding {
+    let counts =
+        Vec::from_iter(reports.iter().map(|(items, it)| format!("{} {items}", it.checked)));
+    let problems = Vec::from_iter(reports.iter().flat_map(|(_, it)| it.problems.clone()));
+    let ok = problems.is_empty() && reports.iter().all(|(_, report)| report.checked > 0);
+    let figure = format!("{}: {} wrong", counts.join(", "), problems.len());
+    problems.into_iter().fold(Finding::new(figure, ok), Finding::remark)
+}

@@ -1,0 +1,106 @@
+//! Runs the shell recipes of all pages, each page on a network of its own unless it continues another page.
+
+use carecord::error::Outcome;
+use carecord::state::replace_file;
+use carecord_manual::recipes::{self, Mode, Recipes, Start};
+
+use super::shell::Shell;
+use super::{repository, short};
+use crate::{Context, Finding};
+
+/// Parts of paths, separated by commas. Only the pages that match one are run.
+const PAGE: &str = "PAGE";
+
+#[derive(Default)]
+struct Tally {
+    pages: usize,
+    blocks: usize,
+    problems: Vec<String>,
+}
+
+pub(super) async fn run(context: &Context) -> Outcome<Finding> {
+    let repository = repository()?;
+    let all = repository.pages().iter().map(|page| Recipes::of(page).map_err(short));
+    let all = all.collect::<Outcome<Vec<_>>>()?;
+    let mut tally = Tally { problems: recipes::check(&repository).problems, ..Tally::default() };
+    tally.problems.extend(unknown_checks(&all));
+    let chains = chains(&all);
+    let is_reached = |page: &Recipes| chains.iter().flatten().any(|it| it.page == page.page);
+    let lost = all.iter().filter(|page| page.has_work() && !is_reached(page));
+    tally.problems.extend(lost.map(|it| format!("{}: it continues no page that is run", it.page)));
+
+    let only = std::env::var(PAGE).unwrap_or_default();
+    let is_chosen =
+        |it: &&Recipes| it.has_work() && only.split(',').any(|part| it.page.contains(part));
+    for chain in chains.iter().filter(|chain| chain.iter().any(is_chosen)) {
+        run_chain(context, chain, &mut tally).await?;
+    }
+
+    let modes = || all.iter().flat_map(|page| &page.steps).map(|step| &step.mode);
+    let elsewhere = modes().filter(|mode| matches!(mode, Mode::Checks(_))).count();
+    let not_run = modes().filter(|mode| matches!(mode, Mode::NotRun(_))).count();
+    let Tally { pages, blocks, problems } = tally;
+    let figure = format!(
+        "{blocks} blocks on {pages} pages ran as written, {} problems. Other checks run {elsewhere} blocks, and {not_run} are marked as not run",
+        problems.len()
+    );
+    let mut finding = Finding::new(figure, problems.is_empty() && blocks > 0);
+    finding.shortened_to = (!only.is_empty()).then(|| format!("{PAGE}={only}"));
+    Ok(problems.into_iter().fold(finding, Finding::remark))
+}
+
+/// Each page that starts afresh, followed by the pages that continue it.
+fn chains(all: &[Recipes]) -> Vec<Vec<&Recipes>> {
+    let firsts = all.iter().filter(|page| !matches!(page.start, Start::After(_)));
+    firsts.map(|first| with_continuations(first, all)).collect()
+}
+
+fn with_continuations<'a>(page: &'a Recipes, all: &'a [Recipes]) -> Vec<&'a Recipes> {
+    let continues = |it: &&Recipes| matches!(&it.start, Start::After(path) if *path == page.page);
+    let later = all.iter().filter(continues).flat_map(|next| with_continuations(next, all));
+    std::iter::once(page).chain(later).collect()
+}
+
+/// The blocks that name an acceptance check which does not exist.
+fn unknown_checks(all: &[Recipes]) -> Vec<String> {
+    let (known, mut problems) = (crate::checks::all(), Vec::new());
+    for page in all {
+        for step in &page.steps {
+            let Mode::Checks(names) = &step.mode else { continue };
+            let unknown = names.iter().filter(|name| known.iter().all(|it| it.name != *name));
+            let problem = |name| format!("{}:{}: there is no check {name}", page.page, step.line);
+            problems.extend(unknown.map(problem));
+        }
+    }
+    problems
+}
+
+/// Runs pages in one shell. After a block has failed, the rest of the chain is skipped.
+async fn run_chain(context: &Context, chain: &[&Recipes], tally: &mut Tally) -> Outcome<()> {
+    let Some(first) = chain.first() else { return Ok(()) };
+    let name = first.page.trim_end_matches(".md").replace('/', "-");
+    context.output.note(&format!("recipes of {}", first.page));
+    let mut shell = Shell::new(context, &name, first.start == Start::Demo)?;
+    let result = run_pages(&mut shell, chain, tally).await;
+    tally.problems.extend(result.err().map(|failure| failure.placed_cause()));
+    let transcript = shell.close().await?;
+    replace_file(&context.reports.join("manual").join(format!("{name}.txt")), transcript.as_bytes())
+}
+
+async fn run_pages(shell: &mut Shell, chain: &[&Recipes], tally: &mut Tally) -> Outcome<()> {
+    shell.start_network().await?;
+    for page in chain.iter().filter(|page| page.has_work()) {
+        for step in &page.steps {
+            let result = match &step.mode {
+                Mode::Checks(_) | Mode::NotRun(_) => continue,
+                Mode::Run | Mode::Setup => shell.succeed(&step.script).await,
+                Mode::Refused(code) => shell.fail_with(&step.script, code).await,
+                Mode::Background(text) => shell.serve(&step.script, text).await,
+            };
+            result.map_err(|failure| failure.at(format!("{}:{}", page.page, step.line)))?;
+            tally.blocks += usize::from(step.mode != Mode::Setup);
+        }
+        tally.pages += 1;
+    }
+    Ok(())
+}

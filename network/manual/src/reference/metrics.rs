@@ -1,0 +1,44 @@
+//! The metrics reference, from the registries that nodes fill.
+
+use std::path::Path;
+
+use carecord_monitoring::metrics::Description;
+use carecord_monitoring::{CertificateMetrics, OrdererMetrics, PeerMetrics, Registry, logging};
+
+use super::{code_list, table};
+
+const INTRODUCTION: &str = "# Metrics
+
+Every node serves Prometheus metrics at `/metrics` on its operations address. [Monitoring](../operate/monitoring.md)
+describes how to scrape them, and the alerts and the dashboard.
+
+Metrics that Hyperledger Fabric also has keep Fabric's names and labels, so Fabric's dashboards work. Carecord's own
+metrics start with `carecord_`. No label identifies a patient. A metric with labels appears once it has its first value.
+";
+
+pub(super) fn page() -> String {
+    let peer = PeerMetrics::new(Registry::default()).registry;
+    let orderer = Registry::default();
+    OrdererMetrics::new(orderer.clone());
+    let mut page = format!("{INTRODUCTION}\n");
+    for (title, registry) in [("All nodes", &common()), ("Peers", &peer), ("Orderers", &orderer)] {
+        let rows = registry.descriptions().into_iter().map(row);
+        page +=
+            &format!("## {title}\n\n{}", table(["Metric", "Type", "Labels", "Description"], rows));
+    }
+    page
+}
+
+/// The metrics that every node's operations service registers.
+fn common() -> Registry {
+    let registry = Registry::new();
+    registry.tell_build("", "", "");
+    registry.tell_disk(Path::new("."));
+    CertificateMetrics::new(&registry);
+    logging::register_metrics(&registry);
+    registry
+}
+
+fn row(metric: Description) -> [String; 4] {
+    [format!("`{}`", metric.name), metric.kind.to_owned(), code_list(metric.labels), metric.help]
+}
