@@ -76,7 +76,7 @@ fn whole(
         (parent.join(format!(".{name}.{}.partial", std::process::id())), parent.join(&name));
     if folder.exists() {
         return Err(
-            Failure::new(Code::BackupPlace, "this folder is there already").at(folder.display())
+            Failure::new(Code::BackupPlace, "this directory already exists").at(folder.display())
         );
     }
     let made = write(&draft, now).and_then(|manifest| {

@@ -43,7 +43,9 @@ pub fn found<'a>(
                 Code::NoCircle,
                 format!("{insurer} and {hospital} have no circle yet"),
             )
-            .hint(format!("{insurer} begins it: `carecord circle create {hospital} --out FILE`"))),
+            .hint(format!(
+                "{insurer} creates it with `carecord circle create {hospital} --out FILE`"
+            ))),
             _ => {
                 refuse_unfit(sides, sides.map(|name| people::kind_of(file, name)))?;
                 let step = output.step("circle");
@@ -130,7 +132,7 @@ fn refuse_strangers(session: &Session, parent: &str, sides: [&str; 2]) -> Outcom
     match sides.iter().find(|side| members.iter().all(|member| member != *side)) {
         Some(stranger) => Err(Failure::new(
             Code::NoCircle,
-            format!("{stranger} is no member of channel {parent}, or has left it"),
+            format!("{stranger} is not a member of channel {parent}, or has left it"),
         )
         .hint(format!("its members are {}", members.join(", ")))),
         None => Ok(()),
@@ -143,9 +145,9 @@ fn refuse_unfit([insurer, hospital]: [&str; 2], kinds: [OrgKind; 2]) -> Outcome<
         _ => Err(Failure::new(
             Code::NoCircle,
             format!(
-                "a circle is of an insurer and a hospital, which {insurer} and {hospital} are not"
+                "a circle needs an insurer and a hospital, which {insurer} and {hospital} are not"
             ),
         )
-        .hint("the insurer makes it, and names the hospital; plans and consents between others take --no-circle")),
+        .hint("the insurer creates the circle and names the hospital. For plans and grants between other organisations, use --no-circle")),
     }
 }

@@ -47,13 +47,13 @@ use crate::{configuring, people};
 #[derive(Debug, Parser)]
 #[command(name = "carecord", version, max_term_width = 100)]
 struct Arguments {
-    /// Form of the results.
+    /// Output format.
     #[arg(short, long, global = true, value_enum, default_value_t, env = "CARECORD_OUTPUT")]
     output: Format,
-    /// No progress on standard error.
+    /// Do not print progress to standard error.
     #[arg(short, long, global = true, env = "CARECORD_QUIET")]
     quiet: bool,
-    /// Send the stages of transactions to this OpenTelemetry collector, HOST:PORT; so do the nodes that are started.
+    /// Export transaction traces to this OpenTelemetry collector (HOST:PORT). Nodes started by the command do so too.
     #[arg(long, global = true, env = "CARECORD_OTLP", value_name = "ADDRESS")]
     otlp: Option<String>,
     #[command(subcommand)]
@@ -62,99 +62,99 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Bring up a network and run the main job on it: records, consent, refusal, audit.
+    /// Start a network and run the end-to-end demo: records, consent, denied access, audit.
     Demo(demo::Demo),
-    /// Make, found, join, start, stop and look at a network.
+    /// Create, bootstrap, join, start, stop and inspect a network.
     #[command(subcommand)]
     Network(network::Network),
-    /// Run one node of a network; restart its nodes.
+    /// Run a peer or an orderer, or restart nodes one at a time.
     #[command(subcommand)]
     Node(node::Node),
-    /// Channels: what is agreed on them, and how that is changed.
+    /// Create, join, inspect and reconfigure channels.
     #[command(subcommand)]
     Channel(channel::Channel),
-    /// Organisations of a channel: new, invite, approve, list, suspend.
+    /// Create organisations and manage their membership of a channel.
     #[command(subcommand)]
     Org(org::Org),
-    /// Orderers of a channel: list, status, add, remove, replace, recover.
+    /// Manage the ordering service: consenters, leadership and disaster recovery.
     #[command(subcommand)]
     Orderer(orderer::Orderer),
-    /// Fabric's messages as JSON and back.
+    /// Convert Fabric messages to and from JSON, and compute configuration updates.
     #[command(subcommand)]
     Configtx(configtx::Configtx),
-    /// Membership services: make one, run one, look at one, its revocation list.
+    /// Manage certificate authorities (CAs) and certificate revocation lists (CRLs).
     #[command(subcommand)]
     Ca(ca::Ca),
-    /// People of the network: certificates and registration.
+    /// Register, enrol, invite and revoke users.
     #[command(subcommand)]
     Identity(identity::Identity),
-    /// The pages for people, one portal for each organisation: add, restart, run, open, verify.
+    /// Manage an organisation's web portal.
     #[command(subcommand)]
     Portal(portal::Portal),
-    /// Encrypted records: add, open, list, search, hide, erase.
+    /// Store, open, search, hide and erase encrypted health records.
     Record(record::Record),
-    /// Keep ciphertexts for others, by contract and for pay: offer, provide.
+    /// Store other organisations' encrypted records as a paid storage provider.
     Storage(storage::Storage),
-    /// Who may see what: grant, revoke, request, approve, refer, explain.
+    /// Grant, request, revoke and inspect access to a patient's records.
     Consent(consent::Consent),
-    /// Reading without consent when a life depends on it: name, declare, open, review.
+    /// Use and review break-glass access to records in an emergency.
     Emergency(emergency::Emergency),
-    /// Who acts for a patient: propose, approve, accept, grant.
+    /// Manage guardians, who act on behalf of a patient.
     Guardian(guardian::Guardian),
-    /// New keys in the place of old and lost ones: rotate, rewrap, trust, recover.
+    /// Rotate encryption keys, and recover a patient's lost signing key.
     Key(key::Key),
-    /// Who looked at what: list, prove, let an auditor read.
+    /// Read, export and prove the audit log, and authorise auditors.
     Audit(audit::Audit),
-    /// Visits: request, match, confirm, hold, pay.
+    /// Schedule, hold and pay for appointments.
     Visit(visit::Visit),
-    /// Money: balance, send, statement, issue.
+    /// Check balances, and transfer or issue the ledger's token (CARE).
     Money(money::Money),
-    /// Insurance: plans, members, claims, decisions, payments.
+    /// Manage insurance plans, and submit, adjudicate and pay claims.
     Claim(claim::Claim),
-    /// An insurer's and a hospital's channel of their own: create, join, enter, list.
+    /// Manage circles: bilateral claims channels of one insurer and one hospital.
     #[command(subcommand)]
     Circle(circle::Circle),
-    /// Devices that measure a patient: link, rules, alerts.
+    /// Manage remote patient monitoring: devices, rules and alerts.
     Monitor(monitor::Monitor),
-    /// Research: publish, approve, take part, collect.
+    /// Publish, approve and take part in research studies.
     Study(study::Study),
-    /// Counts over people at many hospitals, within a privacy budget: pool, join, ask, answer.
+    /// Run federated count queries across hospitals, with differential privacy.
     Question(carecord_systems::Question),
-    /// Keep patients' records equal to what a hospital's FHIR server, or a folder, has of them.
+    /// Synchronise patients' records from a hospital's EHR (FHIR server or directory).
     Sync(Box<carecord_systems::Sync>),
-    /// The records that you may open, as a FHIR server on this machine.
+    /// Serve the records that you may read as a local FHIR R4 API.
     Fhir(carecord_systems::Fhir),
-    /// Chaincode: package, install, approve, commit, deploy, call.
+    /// Package, install, approve, commit and call chaincode.
     #[command(subcommand)]
     Chaincode(chaincode::Chaincode),
-    /// Private data: signed receipts of what is gone.
+    /// Get and verify signed receipts that private data was purged.
     #[command(subcommand)]
     Private(private::Private),
-    /// Transactions: submit, evaluate, show, explain.
+    /// Submit, evaluate and inspect transactions.
     #[command(subcommand)]
     Tx(tx::Tx),
-    /// Blocks: list, show.
+    /// List and inspect blocks.
     #[command(subcommand)]
     Block(block::Block),
-    /// Chains: export; verify, roll back and rebuild those of a stopped node.
+    /// Export a chain, or verify, roll back or rebuild a stopped node's ledger.
     #[command(subcommand)]
     Ledger(ledger::Ledger),
-    /// The state of a channel as files: create, list, verify, join from.
+    /// Create and verify ledger snapshots, and join a channel from one.
     #[command(subcommand)]
     Snapshot(snapshot::Snapshot),
-    /// A node's data, configuration and certificates, copied while it runs: create, list, verify, restore.
+    /// Create, verify and restore backups of a node or a host.
     #[command(subcommand)]
     Backup(backup::Backup),
-    /// Measure a running network.
+    /// Measure the throughput and latency of a running network.
     #[command(subcommand)]
     Bench(bench::Bench),
-    /// A bundle for support; look for what must not be on a disk.
+    /// Create a support bundle, or scan nodes' disks for leaked health data.
     #[command(subcommand)]
     Debug(debug::Debug),
-    /// Certificates: how long they last, what they say, new ones.
+    /// Inspect, renew and revoke certificates, and check their expiry.
     #[command(subcommand)]
     Cert(cert::Cert),
-    /// What an error code or an alert means and what to do.
+    /// Explain an error code or a monitoring alert, and what to do about it.
     Explain(explain::Explain),
 }
 

@@ -33,8 +33,9 @@ pub fn decode(name: &str, bytes: &[u8]) -> Outcome<Value> {
 
 /// The same for a group that stands elsewhere than at the root, such as an organisation's.
 pub fn decode_at(name: &str, bytes: &[u8], place: Place) -> Outcome<Value> {
-    let message = DynamicMessage::decode(descriptor(name)?, bytes)
-        .map_err(|error| Failure::new(Code::ConfigFile, format!("this is no {name}: {error}")))?;
+    let message = DynamicMessage::decode(descriptor(name)?, bytes).map_err(|error| {
+        Failure::new(Code::ConfigFile, format!("this is not a {name}: {error}"))
+    })?;
     write::json(&message, place).map_err(|reason| Failure::new(Code::ConfigFile, reason).at(name))
 }
 

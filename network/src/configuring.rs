@@ -81,7 +81,7 @@ pub async fn change(
 ) -> Outcome<Changed> {
     let channel = session.file().channel(Some(change.channel))?;
     let first = change.signers.first().ok_or_else(|| {
-        Failure::new(Code::ConfigSignatures, "nobody signs the update")
+        Failure::new(Code::ConfigSignatures, "no administrator is named to sign the update")
             .hint("name an administrator with --as")
     })?;
     let current = current(session, channel, first).await?;

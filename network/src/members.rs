@@ -68,9 +68,9 @@ pub async fn lack_of_orderers(session: &Session, channel: &ChannelEntry) -> Opti
 pub async fn refuse_missing_orderers(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
     match &missing_orderers(session, channel).await[..] {
         [] => Ok(()),
-        missing => Err(Failure::new(Code::Unhealthy, format!("an orderer is missing already: {}", missing.join("; ")))
+        missing => Err(Failure::new(Code::Unhealthy, format!("an orderer is already down: {}", missing.join("; ")))
             .at(format!("channel {}", channel.name))
-            .hint("without one more the channel might stand still; wait until it is back, or give --force")),
+            .hint("with one more down, the channel might lose its quorum. Wait until it is back, or add --force")),
     }
 }
 

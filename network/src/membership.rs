@@ -51,12 +51,12 @@ pub fn registrar(node: &NodeEntry) -> Outcome<Credential> {
 pub fn said(error: ClientError) -> Failure {
     match &error {
         ClientError::Unreachable { .. } => Failure::new(Code::CaUnreachable, error)
-            .hint("does it run? `carecord network status` shows it"),
+            .hint("`carecord network status` shows whether the CA is running"),
         ClientError::Answer(_) => Failure::new(Code::CaUnreachable, error).exit(Exit::Failed),
         ClientError::Refused { code: AUTHENTICATION, .. } => Failure::new(Code::CaRefused, error)
-            .hint("wrong id or secret, a secret that was used up, or a certificate that was revoked or has expired; the CA's log has the reason"),
+            .hint("the id or secret is wrong, the secret is used up, or the certificate is revoked or expired. The CA's log has the reason"),
         ClientError::Refused { code: 71, .. } => Failure::new(Code::CaRefused, error)
-            .hint("the registrar may not give this type, affiliation, attribute or role, or there is none of this name; the CA's log has the reason"),
+            .hint("the registrar may not assign this type, affiliation, attribute or role, or it does not exist. The CA's log has the reason"),
         ClientError::Refused { .. } => Failure::new(Code::CaRefused, error),
         ClientError::Credential(_) => Failure::new(Code::Certificate, error),
     }

@@ -116,15 +116,15 @@ pub fn transfer_leader(session: &Session, node: &NodeEntry, channel: &str, to: u
 
 fn call(session: &Session, node: &NodeEntry, request: &Request<'_>) -> Outcome<Answer> {
     if node.role != "orderer" {
-        let cause = "the node is no orderer";
+        let cause = "the node is not an orderer";
         return Err(Failure::new(Code::ConfigMember, cause)
             .at(&node.name)
-            .hint("`carecord orderer list` names the consenters"));
+            .hint("`carecord orderer list` shows the consenters"));
     }
     let address = node.here()?.admin_address.as_ref().ok_or_else(|| {
         Failure::new(Code::Participation, "the node has no administration service")
             .at(&node.name)
-            .hint("networks made by an older version have none: write `admin_address` into its node.toml and network.json")
+            .hint("networks created by an older version have none. Add `admin_address` to its node.toml and to network.json")
     })?;
     let admin = session.file().admin(&node.organisation)?;
     let certificate = read_credential(&admin.tls_certificate_file)?;
@@ -172,7 +172,7 @@ fn fitting(node: &NodeEntry, admin: &UserEntry, certificate: &[u8]) -> String {
     let asked = read_credential(&node.tls_ca_file).ok().and_then(|ca| issuer(&ca));
     let asked = asked.unwrap_or_else(|| "its organisation's TLS CA".to_owned());
     let file = admin.tls_certificate_file.display();
-    format!("the orderer takes clients of {asked}; {file} was issued by {shown}")
+    format!("the orderer accepts clients of {asked}, but {file} was issued by {shown}")
 }
 
 fn unreadable(node: &NodeEntry, error: &serde_json::Error) -> Failure {

@@ -50,7 +50,7 @@ pub fn enrol_all(
     let entry = file.organisation(organisation)?.clone();
     if file.is_host() {
         file.admin(organisation).map_err(|it| {
-            it.hint(format!("the people of {organisation} are made on its own host"))
+            it.hint(format!("users of {organisation} must be created on its own host"))
         })?;
         let kind = Card::read(&Card::own_file(dir))?.kind;
         people
@@ -158,10 +158,10 @@ pub async fn register_key(session: &Session, channel: &str, user: &UserEntry) ->
     let person = session.person(user, channel)?;
     let known = retry(|| person.subject(person.id())).await.map_err(|e| from_sdk(&e))?;
     if known.key_hash != key_hash(user)? {
-        let cause = "the ledger knows this person with another certificate's key";
+        let cause = "the ledger has registered this user with a different certificate key";
         return Err(Failure::new(Code::Certificate, cause)
             .at(&user.name)
-            .hint("a lost key is replaced by `carecord key recover`"));
+            .hint("replace a lost key with `carecord key recover`"));
     }
     match known.encryption_key {
         Some(key) if key.registration.kid == person.kid() => Ok(()),
@@ -198,7 +198,7 @@ pub fn check_role(role: &str) -> Outcome<()> {
     if is_role(role) {
         return Ok(());
     }
-    let hint = format!("it is one of {}", carecord_ca::attributes::ROLES.join(", "));
+    let hint = format!("use one of {}", carecord_ca::attributes::ROLES.join(", "));
     Err(Failure::new(Code::Argument, format!("{role:?} is not a role")).hint(hint))
 }
 
@@ -214,12 +214,12 @@ pub fn check_fit(role: &str, kind: OrgKind) -> Outcome<()> {
         return Ok(());
     }
     let cause = format!(
-        "the role {role} is given by organisations of the kind {}, not {}",
+        "the role {role} is issued by organisations of the kind {}, not {}",
         needed.as_str(),
         kind.as_str()
     );
     Err(Failure::new(Code::Argument, cause)
-        .hint("`carecord org new --kind` says what an organisation is"))
+        .hint("an organisation's kind is set with `carecord org new --kind`"))
 }
 
 /// Fails unless a user or a contact may be called `name`.
@@ -229,8 +229,8 @@ pub fn check_name(name: &str) -> Outcome<()> {
         || name.starts_with('.')
         || !name.chars().all(plain)
     {
-        return Err(Failure::new(Code::Argument, format!("{name:?} cannot be a user's name"))
-            .hint(format!("up to {NAME_BYTES_MAX} letters, digits and . _ - are possible")));
+        return Err(Failure::new(Code::Argument, format!("{name:?} is not a valid user name"))
+            .hint(format!("use up to {NAME_BYTES_MAX} letters, digits and . _ -")));
     }
     Ok(())
 }

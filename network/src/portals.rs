@@ -58,8 +58,11 @@ impl Home {
         file.registrar(organisation)?;
         let home = Self { dir: dir.clone(), organisation: organisation.to_owned() };
         if home.config_file().exists() && listen.is_some() {
-            return Err(Failure::new(Code::Argument, "the organisation has a portal already")
-                .hint(format!("`listen` in {} moves it", home.config_file().display())));
+            return Err(Failure::new(Code::Argument, "the organisation already has a portal")
+                .hint(format!(
+                    "change its address with `listen` in {}",
+                    home.config_file().display()
+                )));
         }
         if !home.config_file().exists() {
             let listen = listen.map_or_else(|| bringup::free_address(file, "portal"), Ok)?;
@@ -98,7 +101,7 @@ impl Home {
                 let said = std::fs::read_to_string(&log).unwrap_or_default();
                 let failure = Failure::read(said.get(said_before..).unwrap_or_default());
                 return Err(failure.unwrap_or_else(|| {
-                    Failure::new(Code::NodeStopped, "the portal does not listen").at(log.display())
+                    Failure::new(Code::NodeStopped, "the portal is not listening").at(log.display())
                 }));
             }
             std::thread::sleep(POLL);

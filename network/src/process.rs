@@ -151,7 +151,7 @@ impl Process {
         if self.wait_end(patience) {
             return Ok(());
         }
-        Err(Failure::new(Code::NodeStuck, format!("process {} does not end", self.pid)).at(name))
+        Err(Failure::new(Code::NodeStuck, format!("process {} does not exit", self.pid)).at(name))
     }
 }
 

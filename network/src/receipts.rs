@@ -82,7 +82,9 @@ pub fn verify(
     }
     if receipt.channel_id != bundle.channel_id() {
         let (own, given) = (&receipt.channel_id, bundle.channel_id());
-        return Err(wrong(format!("it is about channel {own}, the configuration of {given}")));
+        return Err(wrong(format!(
+            "it is about channel {own}, but the configuration is that of {given}"
+        )));
     }
     bundle
         .witness(&receipt.identity, &signed.receipt, &signed.signature)

@@ -106,9 +106,9 @@ fn until(pem: &str) -> i64 {
 pub fn organisation(session: &Session, name: &str) -> Outcome<(OrganisationFolder, Organisation)> {
     let folder = folder_of(session, name)?;
     let authority = load_cas(&folder).map_err(|error| match error {
-        carecord_ca::Error::File { .. } => Failure::new(Code::Renew, error)
-            .at(name)
-            .hint("the keys of the organisation's CAs are not here: enrol again at its CA"),
+        carecord_ca::Error::File { .. } => Failure::new(Code::Renew, error).at(name).hint(
+            "the keys of the organisation's CAs are not in this directory. Enrol again at its CA",
+        ),
         other => ca_failure(other),
     })?;
     Ok((folder, authority))

@@ -125,12 +125,12 @@ impl<'a> Snapshots<'a> {
                 return Ok(shown);
             }
             if !waiting {
-                return Err(Failure::new(Code::Snapshot, "the peer did not make the snapshot")
+                return Err(Failure::new(Code::Snapshot, "the peer did not create the snapshot")
                     .at(&self.node.name)
                     .hint(format!("its log says why: {}", self.node.log_file.display())));
             }
             if tokio::time::Instant::now() >= deadline {
-                let cause = "the snapshot is not made yet; the peer goes on with it";
+                let cause = "the snapshot is not finished yet. The peer continues to create it";
                 return Err(Failure::new(Code::Deadline, cause).at(&self.node.name));
             }
             tokio::time::sleep(POLL).await;
@@ -200,7 +200,7 @@ pub async fn join(session: &Session, node: &NodeEntry, folder: &Path) -> Outcome
             return Ok(shown);
         }
         if tokio::time::Instant::now() >= deadline {
-            let cause = "the peer has not read the snapshot yet; it goes on with it";
+            let cause = "the peer has not finished importing the snapshot, and continues to do so";
             return Err(Failure::new(Code::Deadline, cause).at(&node.name));
         }
         tokio::time::sleep(POLL).await;
@@ -264,8 +264,11 @@ fn refused(node: &NodeEntry, status: &tonic::Status) -> Failure {
 }
 
 fn already(node: &NodeEntry, channel: &str) -> Failure {
-    Failure::new(Code::SnapshotExists, format!("the peer has a ledger of channel {channel}"))
-        .at(&node.name)
+    Failure::new(
+        Code::SnapshotExists,
+        format!("the peer already has a ledger of channel {channel}"),
+    )
+    .at(&node.name)
 }
 
 fn damaged(error: &SnapshotError) -> Failure {

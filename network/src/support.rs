@@ -41,7 +41,7 @@ pub fn bundle(file: &NetworkFile, mut terms: Terms, out: &Path) -> Outcome<Vec<S
     if !found.is_empty() {
         let cause = format!("no bundle is written: {}", found.join("; "));
         return Err(Failure::foreign(scan::LEAK, crate::error::Exit::Failed, cause)
-            .hint("take those lines out of the node's log or configuration, and try again"));
+            .hint("remove those lines from the node's log or configuration, and try again"));
     }
     replace_secret(out, &archive(&parts).map_err(|error| Failure::file(out, &error))?)?;
     Ok(parts.into_iter().map(|(name, _)| name).collect())

@@ -46,7 +46,7 @@ impl Topology {
                 let text = std::fs::read_to_string(path).map_err(|error| {
                     Failure::new(Code::TopologyUnreadable, error.to_string().to_lowercase())
                         .at(path.display())
-                        .hint("name an existing file, or give `--demo` instead for the demonstration network")
+                        .hint("name an existing file, or give `--demo` for the demo network")
                 })?;
                 (path.display().to_string(), text)
             }

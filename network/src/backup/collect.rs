@@ -183,7 +183,7 @@ impl Collector {
         let target = self.root.join(to);
         let copied = record_log::copy(from, &target, None).map_err(|error| {
             Failure::new(Code::BackupCopy, &error).at(from.display()).hint(
-                "`carecord ledger verify` on the stopped node tells whether the log is damaged",
+                "run `carecord ledger verify` on the stopped node to check whether the block log is damaged",
             )
         })?;
         for entry in fs::read_dir(&target).map_err(|error| Failure::file(&target, &error))? {

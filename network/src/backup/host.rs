@@ -40,8 +40,9 @@ const PASSPHRASE_MIN: usize = 12;
 pub fn create_host(dir: &NetworkDir, parent: &Path, passphrase: &str) -> Outcome<Listed> {
     if passphrase.chars().count() < PASSPHRASE_MIN {
         let cause = format!("the passphrase has fewer than {PASSPHRASE_MIN} characters");
-        return Err(Failure::new(Code::CaPassphrase, cause)
-            .hint("it guards all keys of this folder; nothing was copied"));
+        return Err(Failure::new(Code::CaPassphrase, cause).hint(
+            "nothing was copied. Use a longer passphrase: it protects all keys of this host",
+        ));
     }
     let file = dir.read()?;
     let msp_id = file.organisations.first().map(|own| own.msp_id.clone()).unwrap_or_default();
@@ -71,9 +72,9 @@ pub fn create_host(dir: &NetworkDir, parent: &Path, passphrase: &str) -> Outcome
 pub(super) fn open(path: &Path, passphrase: &str) -> Outcome<Zeroizing<Vec<u8>>> {
     let bytes = fs::read(path).map_err(|error| Failure::file(path, &error))?;
     sealed::open(&bytes, passphrase).ok_or_else(|| {
-        Failure::new(Code::CaPassphrase, "the passphrase does not open this backup")
+        Failure::new(Code::CaPassphrase, "the passphrase does not decrypt this backup")
             .at(path.display())
-            .hint("give the one that it was made with; nothing was restored")
+            .hint("nothing was restored. Use the passphrase with which the backup was created")
     })
 }
 

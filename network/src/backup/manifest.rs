@@ -93,21 +93,25 @@ impl Manifest {
         let path = folder.join(MANIFEST);
         let text = std::fs::read(&path).map_err(|error| match error.kind() {
             std::io::ErrorKind::NotFound => {
-                damaged(folder, "there is no manifest.json, so this is no whole backup")
+                damaged(folder, "manifest.json is missing, so this is not a complete backup")
             }
             _ => Failure::file(&path, &error),
         })?;
         let manifest: Self =
             serde_json::from_slice(&text).map_err(|error| damaged(&path, error))?;
         if manifest.schema != SCHEMA {
-            let reason = format!("its form is {}, this version reads {SCHEMA}", manifest.schema);
+            let reason =
+                format!("its format is {}, but this version reads {SCHEMA}", manifest.schema);
             return Err(damaged(&path, reason));
         }
         let names = manifest.files.keys().chain([&manifest.config]);
         for name in names {
             let inside = |part| matches!(part, Component::Normal(_));
             if name.is_empty() || !Path::new(name).components().all(inside) {
-                return Err(damaged(&path, format!("{name:?} leads out of the folder")));
+                return Err(damaged(
+                    &path,
+                    format!("{name:?} points outside the backup directory"),
+                ));
             }
         }
         Ok(manifest)
@@ -132,13 +136,13 @@ pub fn verify(folder: &Path) -> Outcome<Manifest> {
             Err(error) => return Err(Failure::file(&path, &error)),
         };
         if (bytes, &sha256) != (expected.bytes, &expected.sha256) {
-            return Err(damaged(&path, "its content is not what the manifest says"));
+            return Err(damaged(&path, "the file's content does not match the manifest"));
         }
     }
     let mut others = Vec::new();
     walk(folder, folder, &mut others).map_err(|error| Failure::file(folder, &error))?;
     match others.iter().find(|name| *name != MANIFEST && !manifest.files.contains_key(*name)) {
-        Some(name) => Err(damaged(&folder.join(name), "the manifest does not know this file")),
+        Some(name) => Err(damaged(&folder.join(name), "this file is not listed in the manifest")),
         None => Ok(manifest),
     }
 }

@@ -36,7 +36,8 @@ pub struct Restored {
 /// Makes the folder `to`, which must be missing or empty, from the backup in `from`.
 pub fn restore(from: &Path, to: &Path) -> Outcome<Restored> {
     if Manifest::read(from)?.role == HOST {
-        let hint = "its keys are sealed: name the file with its passphrase by --passphrase-file";
+        let hint =
+            "its keys are encrypted. Give the file with its passphrase with --passphrase-file";
         return Err(Failure::new(Code::Argument, "this is the backup of a whole host")
             .at(from.display())
             .hint(hint));
@@ -49,10 +50,10 @@ pub fn restore(from: &Path, to: &Path) -> Outcome<Restored> {
         Err(error) => return Err(Failure::file(&to, &error)),
     };
     if !empty {
-        return Err(place("the folder is not empty"));
+        return Err(place("the directory is not empty"));
     }
     let manifest = verify(from)?;
-    let parent = to.parent().ok_or_else(|| place("it has no parent folder"))?;
+    let parent = to.parent().ok_or_else(|| place("it has no parent directory"))?;
     let name = to.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let draft = parent.join(format!(".{name}.restoring"));
     if draft.exists() {
@@ -85,9 +86,8 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
     let archive = host::open(&from.join(&manifest.config), passphrase)?;
     let _alone =
         bringup::host::begin(&dir).map_err(|it| match it.code() == Code::OldFolder.text() {
-            true => {
-                Failure::new(Code::BackupPlace, "the folder is not empty").at(dir.root().display())
-            }
+            true => Failure::new(Code::BackupPlace, "the directory is not empty")
+                .at(dir.root().display()),
             false => it,
         })?;
     files(from, dir.root(), &manifest)?;

@@ -135,7 +135,7 @@ pub fn add_orderer(dir: &NetworkDir, name: &str) -> Outcome<()> {
     let peer = file
         .nodes_of("peer")
         .next()
-        .ok_or_else(|| Failure::new(Code::OtherForm, "this folder has no nodes"))?;
+        .ok_or_else(|| Failure::new(Code::OtherForm, "this directory has no nodes"))?;
     let (place, own) = (Place::of(peer)?, file.organisation(&peer.organisation)?);
     let organisation = Organisation {
         name: own.name.clone(),

@@ -86,11 +86,11 @@ pub(crate) fn refuse_old_folder(dir: &NetworkDir) -> Outcome<()> {
         return Ok(());
     }
     let failure = if dir.has_network() {
-        Failure::new(Code::OldFolder, "the folder holds a network already")
-            .hint("start it with `carecord network up` without --topology, or choose another folder with --dir")
+        Failure::new(Code::OldFolder, "the directory already holds a network")
+            .hint("start it with `carecord network up` without --topology, or choose another directory with --dir")
     } else {
-        Failure::new(Code::OldFolder, "the folder is not empty and holds no network")
-            .hint("choose another folder with --dir")
+        Failure::new(Code::OldFolder, "the directory is not empty and holds no network")
+            .hint("choose another directory with --dir")
     };
     Err(failure.at(root.display()))
 }

@@ -116,7 +116,7 @@ fn refuse_known(file: &NetworkFile, newcomer: &Topology) -> Outcome<()> {
     let taken = |what: &str, name: &str| {
         Err(Failure::new(
             Code::ConfigMember,
-            format!("the network has the {what} {name:?} already"),
+            format!("the network already has the {what} {name:?}"),
         )
         .hint("choose another name"))
     };
@@ -146,7 +146,7 @@ fn refuse_known_nodes(file: &NetworkFile, newcomer: &Topology) -> Outcome<()> {
     {
         Some(node) => Err(Failure::new(
             Code::ConfigMember,
-            format!("the network has a node {:?} already", node.name),
+            format!("the network already has a node {:?}", node.name),
         )
         .hint("choose another name")),
         None => Ok(()),

@@ -74,12 +74,13 @@ pub(crate) fn check_free<R: std::fmt::Display>(
     let Err(error) = bind(address) else { return Ok(()) };
     let (cause, hint) = match error.kind() {
         ErrorKind::AddrInUse => (
-            format!("the address of {node} is taken by another program"),
+            format!("the address of {node} is in use by another program"),
             format!("stop the program that uses it (ss -ltnp shows which), {}", remedy()),
         ),
         _ => (
             format!("{node} cannot listen here: {}", error.to_string().to_lowercase()),
-            "is the host an address of this machine, and the port one that you may use?".to_owned(),
+            "check that the host is an address of this machine, and that you may use the port"
+                .to_owned(),
         ),
     };
     Err(Failure::new(Code::PortTaken, cause).at(address).hint(hint))
@@ -158,7 +159,7 @@ impl Chooser {
             format!("no free port between {FIRST_PORT} and {LAST_PORT} for {name}"),
         )
         .at(host)
-        .hint("is the host an address of this machine?"))
+        .hint("check that the host is an address of this machine"))
     }
 }
 

@@ -37,13 +37,13 @@ pub async fn restart(
             configuring::settled(session, node, &channel.name, newest, deadline).await.map_err(
                 |failure| {
                     let cause = format!(
-                        "it runs again, and has not caught up on channel {}: {}",
+                        "the node is running again, but has not caught up on channel {}: {}",
                         channel.name,
                         failure.cause()
                     );
                     Failure::new(Code::NodeSlow, cause)
                         .at(&node.name)
-                        .hint("the nodes after it were left alone")
+                        .hint("the remaining nodes were not restarted")
                 },
             )?;
         }
@@ -72,7 +72,7 @@ async fn back(node: &NodeEntry, deadline: Instant) -> Outcome<()> {
     while Process::of_file(&node.pid_file).is_none() || health::healthy(node).is_err() {
         if Instant::now() >= deadline {
             let hint = format!("`journalctl -u carecord@{}` says why", node.name);
-            return Err(Failure::new(Code::NodeSlow, "systemd has not brought it back")
+            return Err(Failure::new(Code::NodeSlow, "systemd has not restarted the node")
                 .at(&node.name)
                 .hint(hint));
         }

@@ -93,7 +93,7 @@ pub(super) fn check(node: &NodeEntry) -> Outcome<()> {
         format!("the certificate is for {}, not for {name}", hosts.join(", ")),
     )
     .at(config.tls.certificate.display())
-    .hint("put the node's own pair back"))
+    .hint("restore the node's own certificate and key"))
 }
 
 fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {

@@ -98,8 +98,7 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
         }
         if file.is_host() && has_lost_its_vote(session, node, &channel.name) {
             status.problem = Some(format!(
-                "follows channel {} without a vote; if that lasts, its data are not those that it voted with: \
-                 `carecord orderer remove {name} --out FILE`, then `orderer add {name} --out FILE`",
+                "follows channel {} without a vote. If this persists, its data is not the data that it voted with: run `carecord orderer remove {name} --out FILE`, then `orderer add {name} --out FILE`",
                 channel.name,
                 name = node.name
             ));

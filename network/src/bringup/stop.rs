@@ -22,7 +22,7 @@ pub fn stop_nodes(nodes: &[&NodeEntry]) -> Outcome<usize> {
     if let Some(node) = nodes.iter().find(is_supervised) {
         return Err(Failure::new(
             Code::NodeRuns,
-            "systemd runs this node, and would start it again",
+            "systemd manages this node, and would restart it",
         )
         .at(&node.name)
         .hint(format!(

@@ -179,10 +179,10 @@ impl Proposed {
             Some(found) if deploy::is_same(&found, own) => Ok(true),
             Some(_) => Err(Failure::new(
                 Code::ChaincodeNotReady,
-                "another definition has come into force meanwhile",
+                "another definition was committed in the meantime",
             )
             .at(&own.name)
-            .hint("`carecord chaincode list` shows it; deploy again if it is still to be changed")),
+            .hint("`carecord chaincode list` shows it. Deploy again if it still needs to change")),
         }
     }
 }

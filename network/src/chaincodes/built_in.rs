@@ -21,7 +21,7 @@ pub fn refuse_unknown(name: &str) -> Outcome<()> {
     let names: Vec<&str> = known.iter().map(|chaincode| chaincode.name()).collect();
     let cause = format!("no chaincode {name:?} is built into the peers, and no package is given");
     let hint = format!(
-        "built in are {}; --package gives the package of another; nobody has approved anything",
+        "nothing was approved. The built-in chaincodes are {}. Any other needs --package",
         names.join(", ")
     );
     Err(Failure::new(Code::ChaincodePackage, cause).hint(hint))

@@ -189,7 +189,7 @@ pub(super) async fn settle(
             }
             if Instant::now() >= deadline {
                 found?;
-                let cause = "it is committed, and this peer has not taken it over in time";
+                let cause = "the definition is committed, but this peer has not applied it in time";
                 return Err(Failure::new(Code::ChaincodeRefused, cause).at(&peer.name));
             }
             tokio::time::sleep(PAUSE).await;
@@ -235,5 +235,5 @@ pub(super) fn note(
 fn failed(channel: &ChannelEntry, name: &str, what: &str, failure: &Failure) -> Failure {
     Failure::new(Code::Deploy, format!("{what} failed: {failure}"))
         .at(format!("chaincode {name} on channel {}", channel.name))
-        .hint("repair the cause and run the command again; what is done already stays done")
+        .hint("fix the cause and run the command again. Completed steps are not repeated")
 }

@@ -39,7 +39,7 @@ impl Package {
     pub fn new(label: &str, content: &Content) -> Outcome<Self> {
         let begins = label.starts_with(|c: char| c.is_ascii_alphanumeric());
         if !begins || !label.chars().all(|c| c.is_ascii_alphanumeric() || "_.+-".contains(c)) {
-            let cause = format!("{label:?} is not a label");
+            let cause = format!("{label:?} is not a valid label");
             return Err(Failure::new(Code::ChaincodePackage, cause).hint(
                 "letters, digits and _ . + - are allowed, the first must be a letter or digit",
             ));

@@ -33,10 +33,10 @@ pub async fn refuse_strangers(
         None => Ok(()),
         Some(stranger) => {
             let cause = format!(
-                "the policy names {stranger}, which is no member of channel {}",
+                "the policy names {stranger}, which is not a member of channel {}",
                 channel.name
             );
-            let hint = format!("members are {}; nobody has approved anything", members.join(", "));
+            let hint = format!("members are {}. Nothing was approved", members.join(", "));
             Err(Failure::new(Code::TopologyPolicy, cause).at(expression).hint(hint))
         }
     }

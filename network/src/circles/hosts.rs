@@ -41,7 +41,7 @@ pub async fn draft(session: &Session, parent: &str, hospital: &str) -> Outcome<C
             Code::NoCircle,
             format!("neither {} nor {hospital} has an orderer", sides[0]),
         )
-        .hint("one of the two adds one: `carecord orderer add orderer --out FILE`"));
+        .hint("one of the two must add an orderer: `carecord orderer add orderer --out FILE`"));
     }
     founding::of_members(
         &name(session, parent, sides)?,
@@ -84,18 +84,23 @@ fn check(session: &Session, charter: &Charter) -> Outcome<()> {
             .hint("ask the insurer for the file of `carecord circle create`; nothing was joined")
     };
     let parent = circle::parent(charter.channel())
-        .ok_or_else(|| refused("this is a network's file, not a circle's"))?;
+        .ok_or_else(|| refused("this is a network file, not a circle's file"))?;
     let (known, members) = (members_of(session, parent)?, charter.members());
     let own = &session.file().reader("")?.organisation;
-    let [one, other] = &members[..] else { return Err(refused("a circle has two members")) };
+    let [one, other] = &members[..] else {
+        return Err(refused("a circle must have exactly two members"));
+    };
     if ![one, other].iter().any(|it| it.name == *own) {
-        return Err(refused(&format!("this circle is of {} and {}", one.name, other.name)));
+        return Err(refused(&format!("this circle belongs to {} and {}", one.name, other.name)));
     }
     if let Some(stranger) = members.iter().find(|it| !known.contains(it)) {
-        return Err(refused(&format!("{} is not in it as channel {parent} has it", stranger.name)));
+        return Err(refused(&format!(
+            "{} in this file differs from its definition on channel {parent}",
+            stranger.name
+        )));
     }
     match session.file().circle(parent, [&one.name, &other.name]) {
-        Some(_) => Err(refused("these two have a circle already")),
+        Some(_) => Err(refused("these two organisations already have a circle")),
         None => Ok(()),
     }
 }

@@ -16,43 +16,43 @@ use crate::session::Session;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Backup {
-    /// Copy a node or a whole host, running or stopped, into a new folder.
+    /// Back up a node or a whole host into a new directory. The nodes may be running.
     Create {
         #[command(flatten)]
         folder: Folder,
-        /// The node, on this machine.
+        /// Node to back up. It must be on this machine.
         #[arg(long, env = "CARECORD_NODE", required_unless_present = "passphrase_file")]
         node: Option<String>,
-        /// Copy the whole host instead, with its keys sealed under the passphrase in this file.
+        /// Back up the whole host instead of one node, and encrypt its keys with the passphrase in this file.
         #[arg(long, value_name = "FILE")]
         passphrase_file: Option<PathBuf>,
-        /// Folder in which the backup's own folder is made.
+        /// Directory in which the backup's own directory is created.
         #[arg(long, value_name = "FOLDER")]
         to: PathBuf,
-        /// Private keys too; keep such a backup as you keep the keys.
+        /// Include the node's private keys, unencrypted. Protect such a backup as you protect the keys.
         #[arg(long)]
         with_keys: bool,
     },
-    /// Backups in a folder.
+    /// List the backups in a directory.
     List {
-        /// Folder that was given to `create`.
+        /// Directory that was given to `backup create --to`.
         #[arg(long = "in", value_name = "FOLDER")]
         parent: PathBuf,
     },
-    /// Compare every file of a backup with its manifest.
+    /// Verify every file of a backup against its manifest.
     Verify {
-        /// Folder of the backup.
+        /// Directory of the backup.
         folder: PathBuf,
     },
-    /// Make a folder that the node can start on; nothing that is there is written over.
+    /// Restore a backup into a new directory. Existing files are never overwritten.
     Restore {
-        /// Folder of the backup.
+        /// Directory of the backup.
         #[arg(long, value_name = "FOLDER")]
         from: PathBuf,
-        /// New or empty folder of the node or the host.
+        /// New or empty directory for the restored node or host.
         #[arg(long, value_name = "FOLDER")]
         to: PathBuf,
-        /// File with the passphrase of a whole host's backup.
+        /// File with the passphrase, for a backup of a whole host.
         #[arg(long, value_name = "FILE")]
         passphrase_file: Option<PathBuf>,
     },

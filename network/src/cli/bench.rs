@@ -19,37 +19,37 @@ const PATIENTS_MAX: u64 = 100_000;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Bench {
-    /// Committed transactions per second, with unique keys.
+    /// Measure committed transactions per second, writing unique keys.
     Submit {
         #[command(flatten)]
         load: Load,
         #[command(flatten)]
         clients: Clients,
-        /// Bytes of a value.
+        /// Size of each value, in bytes.
         #[arg(long, default_value_t = 100, value_name = "BYTES")]
         value_bytes: usize,
-        /// Write private values into this collection instead of public ones.
+        /// Write the values to this private data collection instead of the public state.
         #[arg(long, value_name = "COLLECTION")]
         private: Option<String>,
     },
-    /// Evaluations per second, of random keys with values of 100 bytes.
+    /// Measure queries per second, reading random keys with 100-byte values.
     Evaluate {
         #[command(flatten)]
         load: Load,
         #[command(flatten)]
         clients: Clients,
-        /// Keys that are read from; loaded first if they are not there.
+        /// Number of keys to read from. Missing keys are written first.
         #[arg(long, default_value_t = 100_000, value_name = "N")]
         keys: u64,
     },
-    /// Records opened, consents granted, telemetry anchored, in equal parts, by people who are made for it.
+    /// Measure a health workload: record opens, consent grants and telemetry batches in equal parts.
     ///
-    /// Each tenth call must be refused and does not count. Reads the ledger afterwards: one entry in the trail for
-    /// each transaction.
+    /// The benchmark registers its own users. Every tenth call must be denied and is not counted. Afterwards it checks
+    /// that the audit log has one entry for each transaction.
     Health {
         #[command(flatten)]
         load: Load,
-        /// Patients, each with a doctor, a record and a device.
+        /// Number of patients, each with a doctor, a record and a device.
         #[arg(long, default_value_t = 1_000, value_name = "N")]
         patients: u64,
     },
@@ -59,17 +59,17 @@ pub(super) enum Bench {
 pub(super) struct Load {
     #[command(flatten)]
     chain: Chain,
-    /// Calls under way at any time.
+    /// Number of concurrent calls.
     #[arg(long, default_value_t = 64, value_name = "N")]
     in_flight: usize,
-    /// How long new calls are begun.
+    /// For how many seconds new calls are started.
     #[arg(long, default_value_t = 10, value_name = "S")]
     seconds: u64,
 }
 
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct Clients {
-    /// Clients of all key kinds in turn instead of P-256 only.
+    /// Use clients with every supported key type in turn, not only P-256.
     #[arg(long)]
     mixed_keys: bool,
 }
@@ -132,7 +132,7 @@ fn range(what: &str, value: u64, max: u64) -> Outcome<()> {
     if (1..=max).contains(&value) {
         return Ok(());
     }
-    Err(Failure::new(Code::Argument, format!("--{what} is {value}; it takes 1 to {max}")))
+    Err(Failure::new(Code::Argument, format!("--{what} is {value}, but must be 1 to {max}")))
 }
 
 fn people(report: &Report) -> String {
@@ -171,7 +171,7 @@ fn town(report: &HealthReport) -> String {
         [
             "on the ledger".to_owned(),
             format!(
-                "{} transactions, {} entries in the trail, {} told to clients",
+                "{} transactions, {} entries in the audit log, {} reported to clients",
                 report.transactions, report.audit_entries, report.told
             ),
         ],

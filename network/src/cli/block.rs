@@ -12,19 +12,19 @@ const HASH_SHOWN: usize = 16;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Block {
-    /// The newest blocks of a chain.
+    /// List the newest blocks of a channel.
     List {
         #[command(flatten)]
         chain: Chain,
-        /// How many.
+        /// Number of blocks to list.
         #[arg(long, short = 'n', default_value_t = 10)]
         count: u64,
     },
-    /// One block with its transactions.
+    /// Show one block and its transactions.
     Show {
         #[command(flatten)]
         chain: Chain,
-        /// Its number.
+        /// Block number.
         number: u64,
     },
 }

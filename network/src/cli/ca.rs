@@ -19,22 +19,22 @@ pub(super) use init::passphrase;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Ca {
-    /// Make a CA of its own, outside any network: keys (encrypted), certificates, configuration.
+    /// Create a standalone CA outside any network: encrypted keys, certificates and configuration.
     Init(Box<init::Init>),
-    /// Run a CA in this process until it is told to end.
+    /// Run a CA in the foreground.
     Serve {
-        /// Its configuration.
+        /// The CA's configuration file (ca.toml).
         #[arg(long, short = 'f', env = "CARECORD_CONFIG", value_name = "FILE")]
         config: PathBuf,
     },
-    /// Give an organisation of a network a CA; `carecord network up` starts it.
+    /// Add a CA to an organisation of the network. `carecord network up` starts it.
     Add(Add),
-    /// The CAs of a network, and what they say of themselves.
+    /// Show the status of the network's CAs.
     Status {
         #[command(flatten)]
         folder: Folder,
     },
-    /// The revocation list of an organisation's CA.
+    /// Fetch the certificate revocation list (CRL) of an organisation's CA.
     Crl(Crl),
 }
 
@@ -42,10 +42,10 @@ pub(super) enum Ca {
 pub(super) struct Add {
     #[command(flatten)]
     folder: Folder,
-    /// The organisation.
+    /// Name of the organisation.
     #[arg(long)]
     organisation: String,
-    /// Values of carecord.role that it may give; all if none is named.
+    /// Role (attribute carecord.role) that the CA may issue. Repeatable. Default: all roles.
     #[arg(long = "role", value_name = "ROLE")]
     roles: Vec<String>,
 }
@@ -54,13 +54,13 @@ pub(super) struct Add {
 pub(super) struct Crl {
     #[command(flatten)]
     folder: Folder,
-    /// The organisation.
+    /// Name of the organisation.
     #[arg(long)]
     organisation: String,
-    /// The list of the CA that signs TLS certificates.
+    /// Fetch the CRL of the TLS CA instead.
     #[arg(long)]
     tls: bool,
-    /// File to write it to; standard output if not named.
+    /// File to write the CRL to. Default: standard output.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
 }

@@ -12,13 +12,13 @@ use crate::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Cert {
-    /// Every certificate below a folder, the one that ends first on top; fails if one ends too soon.
+    /// List all certificates in a directory by expiry date, and fail if one expires too soon.
     Check(check::Check),
-    /// What a certificate file says.
+    /// Show the contents of a certificate file.
     Show(show::Show),
-    /// New certificates for nodes and people, while the network runs.
+    /// Renew certificates of nodes and users while the network runs.
     Renew(renew::Renew),
-    /// Take certificates back: their holders lose every right and every open stream with one configuration block.
+    /// Revoke certificates on the channels. Their holders lose all rights, and their open streams are closed.
     Revoke(revoke::Revoke),
 }
 

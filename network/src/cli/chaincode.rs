@@ -14,24 +14,25 @@ use crate::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Chaincode {
-    /// Make a package.
+    /// Create a chaincode package.
     Package(package::Make),
-    /// Put a package on the peers of the organisations whose administrators are in this folder.
+    /// Install a package on the peers of the organisations whose administrators are in the network directory.
     Install(package::Install),
-    /// What is in force on a channel, or with --installed which packages the peers have.
+    /// List the chaincode definitions committed on a channel, or the installed packages.
     #[command(visible_alias = "queryinstalled")]
     List(list::List),
-    /// Let organisations agree to a definition.
+    /// Approve a chaincode definition for one or more organisations.
     Approve(define::Approve),
-    /// Who has agreed to a definition.
+    /// Show which organisations have approved a chaincode definition.
     Readiness(define::Readiness),
-    /// Put a definition in force that enough have agreed to.
+    /// Commit a chaincode definition that enough organisations have approved.
     Commit(define::Commit),
-    /// All of it in one: install, approve for every organisation of this folder, commit if enough have; an upgrade if it is there already.
+    /// Deploy or upgrade chaincode in one step: install, approve for the local organisations, and commit if enough have
+    /// approved.
     Deploy(deploy::Deploy),
-    /// Endorse, order and await a transaction.
+    /// Submit a transaction to a chaincode and wait until it is committed.
     Invoke(call::Invoke),
-    /// Run a function on one peer; nothing is ordered.
+    /// Evaluate a chaincode function on one peer, without changing the ledger.
     Query(call::Query),
 }
 

@@ -16,18 +16,18 @@ pub(super) use sign::{Approve, Submit};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Channel {
-    /// Channels, who is on them, and how far each node is.
+    /// List channels with their members and each node's block height.
     List(show::List),
-    /// What is agreed on a channel: organisations, orderers, policies, limits.
+    /// Show a channel's organisations, orderers, policies and limits.
     Show(show::Show),
-    /// The configuration itself: read, compare, change.
+    /// Read, compare and update a channel's configuration.
     #[command(subcommand)]
     Config(config::Config),
-    /// Make a channel among organisations and orderers of this network.
+    /// Create a channel for organisations and orderers of this network.
     Create(create::Create),
-    /// Let a node join a channel.
+    /// Join a peer or an orderer to a channel.
     Join(join::Join),
-    /// Take an orderer off a channel.
+    /// Remove a channel and its data from an orderer.
     Leave(join::Leave),
 }
 

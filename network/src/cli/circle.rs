@@ -20,43 +20,44 @@ use crate::{circles, people};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Circle {
-    /// As an insurer, make your circle with a hospital; in one folder the first plan does so by itself.
+    /// Create a circle with a hospital (insurer). In a single-directory network, the first plan creates it
+    /// automatically.
     Create {
         #[command(flatten)]
         chain: Chain,
-        /// The hospital.
+        /// Name of the hospital's organisation.
         hospital: String,
-        /// The insurer, in a folder that has several.
+        /// The insurer's organisation, if the network directory has several insurers.
         #[arg(long, value_name = "ORGANISATION")]
         insurer: Option<String>,
-        /// Among hosts: where the file goes that the hospital joins.
+        /// In a multi-host network: file to write, for the hospital's `circle join`.
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
-        /// Seconds to wait for the hospital; the same command goes on later.
+        /// Seconds to wait for the hospital. Run the command again to resume.
         #[arg(long, default_value_t = 900, value_name = "SECONDS")]
         timeout: u64,
     },
-    /// Join the circle of an insurer's file, as its hospital or as one of that hospital's people.
+    /// Join a circle from the insurer's file, as the hospital or as one of its users.
     Join {
         #[command(flatten)]
         chain: Chain,
-        /// The file.
+        /// File written by `circle create --out`.
         file: PathBuf,
-        /// Seconds to wait for the insurer; the same command goes on later.
+        /// Seconds to wait for the insurer. Run the command again to resume.
         #[arg(long, default_value_t = 900, value_name = "SECONDS")]
         timeout: u64,
     },
-    /// Enter one of your people in a circle; commands do so by themselves where the registrar's keys lie.
+    /// Register one of your organisation's users in a circle. This is automatic on the host with the registrar's keys.
     Enter {
         #[command(flatten)]
         chain: Chain,
-        /// A user, a contact, or an id.
+        /// Person to register: a user name, a contact name or an id.
         person: String,
-        /// The circle's other member.
+        /// The circle's other organisation.
         #[arg(long, value_name = "ORGANISATION")]
         with: String,
     },
-    /// The circles of this folder, with their channels.
+    /// List the circles in the network directory, with their channel names.
     List {
         #[command(flatten)]
         chain: Chain,
@@ -103,7 +104,8 @@ async fn begin(
     output: Output,
 ) -> Outcome<Option<String>> {
     let out = out.ok_or_else(|| {
-        Failure::new(Code::Argument, "the hospital needs a file to join").hint("name it with --out")
+        Failure::new(Code::Argument, "the hospital needs a file to join the circle")
+            .hint("name the file with --out")
     })?;
     let charter = circles::draft(session, parent, hospital).await?;
     charter.write(out)?;
@@ -125,7 +127,7 @@ async fn enter(session: &Session, parent: &str, person: &str, with: &str) -> Out
     let home = file.name_of(subject.msp.as_str())?;
     let circle = file.circle(parent, [home, with]).ok_or_else(|| {
         Failure::new(Code::NoCircle, format!("{home} has no circle with {with} here"))
-            .hint("`carecord circle list` shows those there are")
+            .hint("`carecord circle list` shows the existing circles")
     })?;
     session.enter(&circle.name, &subject, asking).await.map(|()| circle.name.clone())
 }
@@ -135,8 +137,11 @@ fn only_insurer(session: &Session) -> Outcome<&str> {
     let names = file.organisations.iter().map(|it| it.name.as_str());
     match Vec::from_iter(names.filter(|name| people::kind_of(file, name) == OrgKind::Insurer))[..] {
         [only] => Ok(only),
-        _ => Err(Failure::new(Code::Argument, "this folder has no insurer, or several")
-            .hint("name one with --insurer")),
+        _ => Err(Failure::new(
+            Code::Argument,
+            "this network directory has no insurer, or more than one",
+        )
+        .hint("name one with --insurer")),
     }
 }
 

@@ -18,22 +18,22 @@ const STANDARD: &str = "-";
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Configtx {
-    /// A message as JSON.
+    /// Decode a protobuf message to JSON.
     Decode(Convert),
-    /// JSON as a message.
+    /// Encode JSON as a protobuf message.
     Encode(Convert),
-    /// The update that leads from one configuration to another.
+    /// Compute the update between two channel configurations.
     ComputeUpdate {
-        /// Channel.
+        /// Name of the channel.
         #[arg(short = 'C', long)]
         channel: String,
-        /// The configuration in force: a common.Config, as message or JSON.
+        /// File with the current configuration (common.Config), as protobuf or JSON.
         #[arg(long, value_name = "FILE")]
         original: PathBuf,
-        /// The configuration wanted.
+        /// File with the desired configuration.
         #[arg(long, value_name = "FILE")]
         updated: PathBuf,
-        /// Where the common.ConfigUpdate goes.
+        /// File to write the common.ConfigUpdate to, or `-` for standard output.
         #[arg(long, value_name = "FILE", default_value = STANDARD)]
         out: PathBuf,
     },
@@ -41,13 +41,13 @@ pub(super) enum Configtx {
 
 #[derive(Debug, Args)]
 pub(super) struct Convert {
-    /// Type of the message, for example common.Block, common.Config, common.ConfigUpdate, common.Envelope.
+    /// Message type, such as common.Block, common.Config, common.ConfigUpdate or common.Envelope.
     #[arg(long = "type", value_name = "TYPE")]
     name: String,
-    /// File to read; standard input if not named.
+    /// File to read, or `-` for standard input.
     #[arg(default_value = STANDARD)]
     input: PathBuf,
-    /// File to write.
+    /// File to write, or `-` for standard output.
     #[arg(long, value_name = "FILE", default_value = STANDARD)]
     out: PathBuf,
 }

@@ -14,13 +14,13 @@ use crate::support;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Debug {
-    /// Logs, configuration, versions and metrics in one archive, without keys, names or health data.
+    /// Archive logs, configuration, versions and metrics for support, without keys, names or health data.
     Bundle(Bundle),
-    /// Search all nodes' folders for names, addresses, ids and keys in every form they may lie there.
+    /// Scan all nodes' directories for names, addresses, ids and keys, in plain and encoded forms.
     Scan(Scan),
-    /// Plant something in a copy of every store and prove that the scan finds it.
+    /// Test the scan: plant a marker in a copy of every store, and check that the scan finds it.
     Canary {
-        /// Folder of a stopped network.
+        /// Directory of a stopped network.
         #[arg(long, value_name = "DIR", env = "CARECORD_DIR")]
         dir: PathBuf,
     },
@@ -28,12 +28,12 @@ pub(super) enum Debug {
 
 #[derive(Debug, Args)]
 pub(super) struct Scan {
-    /// Folder of the network.
+    /// Network directory.
     #[arg(long, value_name = "DIR", env = "CARECORD_DIR")]
     dir: PathBuf,
     #[command(flatten)]
     sought: Sought,
-    /// Name what was found; without it the report can be shown to anybody.
+    /// Print the values that were found. Without this option the report is safe to share.
     #[arg(long)]
     show: bool,
 }
@@ -42,7 +42,7 @@ pub(super) struct Scan {
 pub(super) struct Bundle {
     #[command(flatten)]
     folder: Folder,
-    /// The archive to write.
+    /// File to write the archive to.
     #[arg(long, value_name = "FILE", default_value = "carecord-bundle.tar.gz")]
     out: PathBuf,
     #[command(flatten)]
@@ -52,13 +52,13 @@ pub(super) struct Bundle {
 /// What a scan looks for.
 #[derive(Debug, Args)]
 struct Sought {
-    /// File with a term per line, as `class: text`.
+    /// File of terms to search for, one per line, as `class: text`.
     #[arg(long, value_name = "FILE")]
     terms: Vec<PathBuf>,
-    /// Folder of FHIR R4 bundles whose people are looked for.
+    /// Directory of FHIR R4 bundles whose patients' details are searched for.
     #[arg(long, value_name = "DIR")]
     fhir: Vec<PathBuf>,
-    /// File with a data key per line, in hexadecimal.
+    /// File of data keys to search for, one per line, in hexadecimal.
     #[arg(long, value_name = "FILE")]
     keys: Vec<PathBuf>,
 }
@@ -127,11 +127,15 @@ impl Scan {
         };
         if !report.clean {
             let reason = format!("{} places hold what must not be there", report.hits_total);
-            return failed(scan::LEAK, reason, "the report names them; --show names the terms too");
+            return failed(
+                scan::LEAK,
+                reason,
+                "the report lists the files. Add --show to print the values too",
+            );
         }
         if !report.complete {
             let hint = "stop the network with `carecord network down` and scan again";
-            return failed(scan::BLIND, "not everything could be looked at".to_owned(), hint);
+            return failed(scan::BLIND, "the scan could not read everything".to_owned(), hint);
         }
         Ok(())
     }

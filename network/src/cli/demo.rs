@@ -22,25 +22,25 @@ const LINES_MAX: usize = 20;
 
 #[derive(Debug, Args)]
 pub(super) struct Demo {
-    /// Folder of the network; a network that runs there is used and left running.
+    /// Network directory. If a network is running there, it is used and left running.
     #[arg(long, env = "CARECORD_DIR", value_name = "DIR")]
     dir: Option<PathBuf>,
-    /// Folder with FHIR R4 files, or one such file; patients are made up if not given.
+    /// FHIR R4 file, or a directory of them. Default: generated patients.
     #[arg(long, value_name = "DIR")]
     fhir: Option<PathBuf>,
-    /// How many patients are made up.
+    /// Number of patients to generate.
     #[arg(long, default_value_t = 3, value_name = "N")]
     patients: usize,
-    /// What they are made from; the same seed gives the same patients.
+    /// Seed for the generated patients. The same seed gives the same patients.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Topology of a new network; the demonstration network if not given.
+    /// Topology file for a new network. Default: the demo network.
     #[arg(long, env = "CARECORD_TOPOLOGY", value_name = "FILE")]
     topology: Option<PathBuf>,
-    /// Leave the network running, and its folder in place.
+    /// Leave the network running, and keep its directory.
     #[arg(long)]
     keep: bool,
-    /// Seconds to wait for the nodes and for the chaincodes.
+    /// Seconds to wait for the nodes and the chaincodes.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -77,7 +77,7 @@ impl Demo {
             return demo::load_all(dir);
         }
         if !(1..=PATIENTS_MAX).contains(&self.patients) {
-            let cause = format!("--patients is {}; it takes 1 to {PATIENTS_MAX}", self.patients);
+            let cause = format!("--patients is {}, but must be 1 to {PATIENTS_MAX}", self.patients);
             return Err(Failure::new(Code::Argument, cause));
         }
         Ok((demo::generate(self.patients, self.seed), Vec::new()))

@@ -9,10 +9,10 @@ use crate::output::{Output, table};
 
 const RUNBOOK: &str = include_str!("../../../docs/operate/runbook.md");
 
-/// What an error code or an alert means and what to do; without a code, all codes.
+/// Explain an error code or a monitoring alert, and what to do about it.
 #[derive(Debug, Args)]
 pub(super) struct Explain {
-    /// For example CR-NET-010, or CarecordNodeDown.
+    /// Error code or alert name, such as CR-NET-010 or CarecordNodeDown. Default: list all error codes.
     code: Option<String>,
 }
 
@@ -36,8 +36,11 @@ impl Explain {
             }
             Some(code) => {
                 let page = codes::page(&code).or_else(|| alert(&code)).ok_or_else(|| {
-                    Failure::new(Code::UnknownCode, format!("there is no code {code:?}"))
-                        .hint("`carecord explain` lists all codes")
+                    Failure::new(
+                        Code::UnknownCode,
+                        format!("there is no error code or alert {code:?}"),
+                    )
+                    .hint("`carecord explain` lists all codes")
                 })?;
                 let value = json!({
                     "schema": "carecord.code/v1",

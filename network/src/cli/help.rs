@@ -51,7 +51,7 @@ fn template(command: &Command) -> String {
             push(&mut text, format_args!("  {:<10}{about}", subcommand.get_name()));
         }
     }
-    text + "\nOptions:\n{options}\n\n`carecord COMMAND --help` says more; `carecord demo` is a good beginning."
+    text + "\nOptions:\n{options}\n\nRun `carecord COMMAND --help` for details, or `carecord demo` to get started."
 }
 
 fn push(text: &mut String, line: std::fmt::Arguments<'_>) {
@@ -88,7 +88,7 @@ mod tests {
         for line in ["Start:", "Operate:", "Develop:", "Health:", "Options:", "Usage: carecord"] {
             assert!(help.contains(line), "{line} is missing:\n{help}");
         }
-        assert!(help.contains("  demo      Bring up a network"), "{help}");
+        assert!(help.contains("  demo      Start a network"), "{help}");
         assert!(help.contains("--output"), "{help}");
     }
 }

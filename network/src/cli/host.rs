@@ -50,8 +50,9 @@ pub(super) fn around(host: Option<Host>, command: impl FnOnce() -> Outcome<()>) 
         match session
             .and_then(|session| in_runtime(async { Ok(lack_of_orderers(&session).await) }).ok()?)
         {
-            Some(lack) => failure
-                .hint(format!("{lack}. It may still be ordered, so look before you repeat it")),
+            Some(lack) => failure.hint(format!(
+                "{lack}. The transaction may still be ordered, so check before you repeat it"
+            )),
             None => failure,
         }
     })
@@ -73,7 +74,7 @@ pub(super) fn required(file: &NetworkFile, instead: &str) -> Outcome<()> {
         true => Ok(()),
         false => Err(Failure::new(
             Code::OtherForm,
-            "this folder holds a whole network, not one host of several",
+            "this directory holds a whole network, not one host of a multi-host network",
         )
         .hint(instead)),
     }
@@ -84,7 +85,7 @@ pub(super) fn refused(file: &NetworkFile, instead: &str) -> Outcome<()> {
     match file.is_host() {
         true => Err(Failure::new(
             Code::OtherForm,
-            "this folder has one organisation, and no key of the others",
+            "this directory holds one organisation, and no keys of the others",
         )
         .hint(instead)),
         false => Ok(()),
@@ -96,7 +97,7 @@ pub(super) fn signer<'a>(file: &'a NetworkFile, named: Option<&str>) -> Outcome<
     match (named, file.organisations.first()) {
         (Some(name), _) => file.user(name),
         (None, Some(own)) if file.is_host() => file.admin(&own.name),
-        _ => Err(Failure::new(Code::Argument, "nobody is named to sign")
+        _ => Err(Failure::new(Code::Argument, "no signer is named")
             .hint("name an administrator with --as")),
     }
 }

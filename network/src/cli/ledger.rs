@@ -15,34 +15,34 @@ use offline::Stopped;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Ledger {
-    /// Write a chain to a file: `common.Block` messages, each preceded by its length as a varint.
+    /// Export a chain to a file of `common.Block` messages, each prefixed with its length as a varint.
     Export {
         #[command(flatten)]
         chain: Chain,
-        /// File to write.
+        /// File to write the blocks to.
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
-        /// Write over a file that is there.
+        /// Overwrite an existing file.
         #[arg(long)]
         force: bool,
     },
-    /// Check a stopped node's chain: every byte, every hash, every commit hash, and a peer's state.
+    /// Verify a stopped node's ledger: block contents, hashes, commit hashes and a peer's state.
     Verify {
         #[command(flatten)]
         stopped: Stopped,
-        /// Check the orderers' signatures too.
+        /// Also verify the orderers' signatures.
         #[arg(long)]
         signatures: bool,
     },
-    /// Take the newest blocks of a stopped peer away; it fetches them again when it starts.
+    /// Roll a stopped peer back to an earlier block. It fetches the later blocks again when it starts.
     Rollback {
         #[command(flatten)]
         stopped: Stopped,
-        /// The block that is then the last one.
+        /// Number of the last block to keep.
         #[arg(long, value_name = "BLOCK")]
         to: u64,
     },
-    /// Make a stopped peer's state, history and indexes again from its blocks.
+    /// Rebuild a stopped peer's state, history and indexes from its blocks.
     Rebuild {
         #[command(flatten)]
         stopped: Stopped,
@@ -64,9 +64,9 @@ impl Ledger {
 
 async fn export(chain: &Chain, out: &Path, force: bool, output: Output) -> Outcome<()> {
     if !force && out.is_file() {
-        return Err(Failure::new(Code::Argument, "this file is there already")
+        return Err(Failure::new(Code::Argument, "this file already exists")
             .at(out.display())
-            .hint("choose another name with --out, or write over it with --force"));
+            .hint("choose another name with --out, or overwrite it with --force"));
     }
     let session = chain.open()?;
     let node = chain.node(&session)?;

@@ -18,25 +18,25 @@ pub(super) use charter::export;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Network {
-    /// Make certificates, first blocks and configurations, and start nothing.
+    /// Generate certificates, genesis blocks and node configurations, without starting anything.
     Init(init::Init),
-    /// Start a network, making it first if asked to, and deploy its chaincodes.
+    /// Start a network and deploy its chaincodes. With --demo or --topology, create it first.
     Up(up::Up),
-    /// Start a small network with a plan and claims that wait, for the tests of an insurer's program.
+    /// Start a small network with a plan and pending claims, for testing an insurer's integration.
     Sample(sample::Sample),
-    /// Stop a network or some of its nodes; their data stays.
+    /// Stop a network or some of its nodes. Their data is kept.
     Down(down::Down),
-    /// Which nodes run, how far their chains are, and whether they agree.
+    /// Show which nodes are running, their block heights, and whether their chains agree.
     Status(status::Status),
-    /// Put the cards of several organisations together as a network's file.
+    /// Combine the founding members' descriptors (.card files) into a network file.
     Draft(charter::Draft),
-    /// Compare the words of a network's file, and start this host's nodes on its channel.
+    /// Verify a network file's fingerprint, and start this host's nodes on its channel.
     Join(join::Join),
-    /// The members and the words of a channel, or of a network's file.
+    /// Show the members and the twelve-word fingerprint of a channel or a network file.
     Show(charter::Show),
-    /// Write the network's file of a channel, for a member that comes later.
+    /// Export a channel's network file, for a member that joins later.
     Export(charter::Export),
-    /// Names, firewalls, certificates, clocks and first blocks of all members, seen from here.
+    /// Check all members' DNS names, ports, certificates, clocks and genesis blocks from this host.
     Check(check::Check),
 }
 

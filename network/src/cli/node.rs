@@ -20,17 +20,17 @@ const ALLOCATOR: (&str, &str) =
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Node {
-    /// Run a node in this process until it is told to end.
+    /// Run a peer or an orderer in the foreground.
     Run(Run),
-    /// Start nodes anew, one after the other, each when the one before has caught up.
+    /// Do a rolling restart: restart each node after the previous one has caught up.
     Restart(restart::Restart),
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Run {
-    /// What it runs as; the role in its configuration if not given.
+    /// Kind of node. Default: the role in its configuration.
     kind: Option<Kind>,
-    /// Its configuration.
+    /// The node's configuration file (node.toml).
     #[arg(long, short = 'f', env = "CARECORD_CONFIG", value_name = "FILE")]
     config: PathBuf,
 }
@@ -56,7 +56,7 @@ impl Run {
             None => NodeConfig::load(&self.config)?.role.ok_or_else(|| {
                 Failure::new(Code::NodeConfig, "the configuration names no role")
                     .at(self.config.display())
-                    .hint("say it in the command: `carecord node run orderer|peer|ca`")
+                    .hint("give the role in the command: `carecord node run orderer|peer|ca`")
             })?,
         };
         node::run(kind, &self.config)

@@ -11,19 +11,20 @@ use crate::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Orderer {
-    /// Consenters of a channel, as its configuration names them.
+    /// List the consenters in a channel's configuration.
     List(status::List),
-    /// How each orderer fares: relation, height, who leads.
+    /// Show each orderer's relation to the channel, its block height and the Raft leader.
     Status(status::Status),
-    /// Make one more orderer, start it, let it catch up, and make it a consenter.
+    /// Create and start an orderer, wait until it has caught up, and add it to the consenters.
     Add(change::Add),
-    /// Take an orderer from the consenters.
+    /// Remove an orderer from a channel's consenters.
     Remove(change::Remove),
-    /// Put a new orderer in the place of one: removed and added, with other certificates and an empty folder.
+    /// Replace an orderer with a new one that has new certificates and an empty data directory.
     Replace(change::Replace),
-    /// When most orderers are lost for good: make the update by which the channel goes on with one, from this host's snapshot.
+    /// Recover from a permanent loss of quorum: create the update that continues the channel with one orderer, from
+    /// this host's snapshot.
     Recover(propose::Recover),
-    /// Move leadership.
+    /// Transfer Raft leadership to another orderer.
     TransferLeader(status::Transfer),
 }
 

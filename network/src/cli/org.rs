@@ -13,23 +13,23 @@ use crate::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Org {
-    /// Make a new organisation with CAs, nodes and people: on a host of its own, or in a network's folder.
+    /// Create an organisation with its CAs, nodes and users, on its own host or in an existing network directory.
     New(new::New),
-    /// Make the update that lets an organisation in; the members then sign it.
+    /// Create the update that adds an organisation to a channel, for the members to sign.
     Invite(invite::Invite),
-    /// Sign an update as an administrator of a member.
+    /// Review and sign a configuration update (administrator of a member).
     Approve(Approve),
-    /// Submit an update with the signatures that were collected.
+    /// Submit a configuration update with the collected signatures.
     Submit(Submit),
-    /// Agree, for your organisation, to the chaincodes that a channel runs already.
+    /// Approve, for your organisation, the chaincode definitions that a channel has already committed.
     Adopt(adopt::Adopt),
-    /// Organisations of a channel.
+    /// List the organisations of a channel.
     List(list::List),
-    /// One organisation of a channel.
+    /// Show one organisation of a channel.
     Show(list::Show),
-    /// Make the update that takes an organisation's rights away; the members then sign it.
+    /// Create the update that removes an organisation from a channel, for the members to sign.
     Suspend(invite::Dismiss),
-    /// The same for your own organisation.
+    /// Create the update that removes your own organisation from a channel.
     Leave(invite::Leave),
 }
 

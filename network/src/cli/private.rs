@@ -26,17 +26,17 @@ const HASH_SHOWN: usize = 16;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Private {
-    /// Ask every peer of the channel what it has of a private key; each signs its answer.
+    /// Ask every peer of the channel for a signed statement of whether it still holds a private key's value.
     Receipt(Ask),
-    /// Check receipts without any network.
+    /// Verify purge receipts offline.
     Verify {
-        /// Receipts that `receipt --save` has written.
+        /// Receipt files written by `private receipt --save`.
         #[arg(required = true)]
         receipts: Vec<PathBuf>,
-        /// A configuration block of the channel, such as its first one.
+        /// A configuration block of the channel, such as its genesis block.
         #[arg(long, value_name = "FILE")]
         config: PathBuf,
-        /// The block that has the purge; without it only the peers' word is checked.
+        /// The block that contains the purge. Without it, only the peers' signed statements are verified.
         #[arg(long, value_name = "FILE")]
         block: Option<PathBuf>,
     },
@@ -46,22 +46,22 @@ pub(super) enum Private {
 pub(super) struct Ask {
     #[command(flatten)]
     chain: Chain,
-    /// Chaincode.
+    /// Name of the chaincode.
     #[arg(long)]
     chaincode: String,
-    /// Collection.
+    /// Name of the private data collection.
     #[arg(long)]
     collection: String,
-    /// The key; only its hash leaves this program.
+    /// Key of the private value. Only its hash is sent.
     #[arg(long, required_unless_present = "key_hash", conflicts_with = "key_hash")]
     key: Option<String>,
-    /// SHA-256 of the key, hexadecimal.
+    /// SHA-256 hash of the key, in hexadecimal.
     #[arg(long, value_name = "HEX")]
     key_hash: Option<String>,
-    /// Seconds to wait until every member says that nothing is left.
+    /// Seconds to wait until every member reports that the value is gone.
     #[arg(long, default_value_t = 0, value_name = "SECONDS")]
     wait: u64,
-    /// Folder to write the signed receipts to, one file for each peer, and the block that has the purge.
+    /// Directory to write each peer's signed receipt to, with the block that contains the purge.
     #[arg(long, value_name = "FOLDER")]
     save: Option<PathBuf>,
 }
@@ -98,7 +98,8 @@ impl Ask {
             }
             show(output, answers.iter().map(|(name, _, receipt)| (name.as_str(), receipt)));
             if held && self.wait > 0 {
-                let cause = format!("some peer has not removed it within {} s", self.wait);
+                let cause =
+                    format!("at least one peer has not purged the value within {} s", self.wait);
                 return Err(Failure::new(Code::StillHeld, cause));
             }
             return Ok(());

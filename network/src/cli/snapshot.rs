@@ -16,46 +16,46 @@ const HASH_SHOWN: usize = 16;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Snapshot {
-    /// Write the state of a channel to files, while the peer goes on committing.
+    /// Create a snapshot of a channel's state. The peer keeps committing.
     Create {
         #[command(flatten)]
         chain: Chain,
-        /// The last block that it covers; of the state as it is now if not named.
+        /// Last block that the snapshot covers. Default: the current block.
         #[arg(long)]
         block: Option<u64>,
-        /// Ask for it and do not wait.
+        /// Request the snapshot and return without waiting.
         #[arg(long)]
         no_wait: bool,
-        /// How long to wait, in seconds.
+        /// Seconds to wait for the snapshot.
         #[arg(long, default_value_t = 600)]
         timeout: u64,
     },
-    /// Take a request back whose block has not come.
+    /// Cancel a snapshot request for a block that is not committed yet.
     Cancel {
         #[command(flatten)]
         chain: Chain,
-        /// The block that was asked for.
+        /// Block number of the request.
         #[arg(long)]
         block: u64,
     },
-    /// Finished snapshots of a peer, and blocks of which one is wanted.
+    /// List a peer's completed snapshots and pending requests.
     List {
         #[command(flatten)]
         chain: Chain,
     },
-    /// Compare the files of a snapshot with their hashes, and see whether a peer can begin with it.
+    /// Verify a snapshot's file hashes, and that a peer can join from it.
     Verify {
-        /// Folder of the snapshot.
+        /// Directory of the snapshot.
         folder: PathBuf,
     },
-    /// Let a peer begin a channel with a snapshot instead of the blocks before it.
+    /// Join a peer to a channel from a snapshot, without fetching the earlier blocks.
     Join {
         #[command(flatten)]
         folder: Folder,
-        /// The peer, running or stopped, that is not on the channel.
+        /// Peer to join. It may be running or stopped, and must not be on the channel yet.
         #[arg(long, env = "CARECORD_NODE")]
         node: String,
-        /// Folder of the snapshot.
+        /// Directory of the snapshot.
         #[arg(long, value_name = "FOLDER")]
         from: PathBuf,
     },

@@ -83,10 +83,10 @@ fn first_block(session: &Session, entry: &ChannelEntry, known: Option<&Current>)
     let old = Block::decode(bytes.as_slice()).ok().filter(|old| says(old) == says(&new));
     old.ok_or_else(|| {
         let cause =
-            "an earlier try has made the channel's first block with other members or orderers";
+            "an earlier attempt created the channel's genesis block with other members or orderers";
         Failure::new(Code::ConfigMember, cause)
             .at(entry.genesis_file.display())
-            .hint("name the same with --member and --orderer, or take another name for the channel")
+            .hint("give the same --member and --orderer options, or choose another channel name")
     })
 }
 

@@ -26,7 +26,7 @@ pub fn consenter(node: &NodeEntry) -> Outcome<Consenter> {
         .rsplit_once(':')
         .filter(|_| node.role == "orderer")
         .and_then(|(host, port)| Some((host, port.parse().ok()?)))
-        .ok_or_else(|| Failure::new(Code::Argument, "the node is no orderer").at(&node.name))?;
+        .ok_or_else(|| Failure::new(Code::Argument, "the node is not an orderer").at(&node.name))?;
     let config = crate::node::config::NodeConfig::load(&node.config_file)?;
     let certificate: bytes::Bytes = read_credential(&config.tls.certificate)?.into();
     Ok(Consenter {
@@ -42,7 +42,7 @@ pub fn add(root: &mut ConfigGroup, file: &NetworkFile, node: &NodeEntry) -> Outc
     let new = consenter(node)?;
     edit(root, |consenters| {
         if consenters.iter().any(|other| (&other.host, other.port) == (&new.host, new.port)) {
-            return Err(Failure::new(Code::ConfigMember, "the orderer is a consenter already")
+            return Err(Failure::new(Code::ConfigMember, "the orderer is already a consenter")
                 .at(&node.name));
         }
         consenters.push(new);
@@ -76,11 +76,12 @@ pub fn remove(root: &mut ConfigGroup, file: &NetworkFile, node: &NodeEntry) -> O
             .retain(|other| format!("{}:{}", other.host, other.port) != node.consenter_address());
         match consenters.len() {
             after if after < before => Ok(()),
-            _ => {
-                Err(Failure::new(Code::ConfigMember, "the orderer is no consenter of the channel")
-                    .at(&node.name)
-                    .hint("`carecord orderer list` names the consenters"))
-            }
+            _ => Err(Failure::new(
+                Code::ConfigMember,
+                "the orderer is not a consenter of the channel",
+            )
+            .at(&node.name)
+            .hint("`carecord orderer list` shows the consenters")),
         }
     })?;
     let organisation = file.organisation(&node.organisation)?;
@@ -99,7 +100,7 @@ fn let_order(root: &mut ConfigGroup, name: &str, msp_id: &str) -> Outcome<()> {
     let msp = root.groups.get(APPLICATION).and_then(|it| it.groups.get(name)?.values.get("MSP"));
     let msp = msp.and_then(|msp| MspConfig::decode(msp.value.clone()).ok());
     let msp = msp.ok_or_else(|| {
-        Failure::new(Code::ConfigMember, format!("{name} is no member of the channel"))
+        Failure::new(Code::ConfigMember, format!("{name} is not a member of the channel"))
     })?;
     let spec = OrganizationSpec::orderer(name, msp_id, msp, Vec::new());
     let group = spec.map_err(|error| Failure::new(Code::ConfigFile, error))?.group();
@@ -156,7 +157,7 @@ fn addresses(
 ) -> Outcome<()> {
     let own = root.groups.get_mut(ORDERER).and_then(|orderer| orderer.groups.get_mut(organisation));
     let own = own.ok_or_else(|| {
-        Failure::new(Code::ConfigMember, format!("{organisation} orders nothing on this channel"))
+        Failure::new(Code::ConfigMember, format!("{organisation} is not an ordering organisation of this channel"))
             .hint("an organisation that is new to the ordering service is added by `carecord channel config propose`")
     })?;
     let value = own

@@ -46,7 +46,7 @@ pub fn refuse_dangers(
     }
     Err(Failure::new(Code::ConfigDangerous, dangers.join("; "))
         .at(format!("channel {}", current.channel))
-        .hint("nothing was submitted; --force submits it nevertheless"))
+        .hint("nothing was submitted. Add --force to submit it anyway"))
 }
 
 /// What would happen by going from `before` to `after`, as far as somebody would regret it.

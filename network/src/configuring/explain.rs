@@ -48,8 +48,9 @@ pub(super) fn refused(error: &UpdateError) -> Failure {
     match error {
         UpdateError::Authorize(
             AuthorizeError::ReadVersion { .. } | AuthorizeError::Delta(DeltaError::Version { .. }),
-        ) => Failure::new(Code::ConfigConflict, error)
-            .hint("the configuration has changed since this update was made; make it again"),
+        ) => Failure::new(Code::ConfigConflict, error).hint(
+            "the configuration has changed since this update was created. Create the update again",
+        ),
         UpdateError::Authorize(AuthorizeError::Delta(DeltaError::Empty)) => {
             Failure::new(Code::ConfigSame, error)
         }

@@ -61,7 +61,7 @@ impl Proposal {
         let wrong = |reason: String| Failure::new(Code::ConfigFile, reason).at(path.display());
         if let Ok(file) = serde_json::from_slice::<UpdateFile>(&bytes) {
             if file.schema != UPDATE {
-                return Err(wrong(format!("the form is {}, expected {UPDATE}", file.schema)));
+                return Err(wrong(format!("the format is {}, expected {UPDATE}", file.schema)));
             }
             let update = STANDARD.decode(&file.update).map_err(|error| wrong(error.to_string()))?;
             let (channel, title) = (file.channel, file.title);
@@ -86,12 +86,13 @@ impl Proposal {
             Envelope::decode(bytes.clone()).ok().and_then(|envelope| Opened::open(&envelope).ok());
         if let Some(opened) = envelope {
             let inner = ConfigUpdateEnvelope::decode(opened.payload.data)
-                .map_err(|error| format!("no configuration update: {error}"))?;
+                .map_err(|error| format!("this is not a configuration update: {error}"))?;
             let channel = opened.channel_header.channel_id;
             return Self::of(channel, String::new(), inner.config_update, inner.signatures);
         }
-        let update = ConfigUpdate::decode(bytes.clone())
-            .map_err(|_| "neither an update of ours nor one of Fabric's tools".to_owned())?;
+        let update = ConfigUpdate::decode(bytes.clone()).map_err(|_| {
+            "this is not a configuration update from Carecord or from Fabric's tools".to_owned()
+        })?;
         Self::of(update.channel_id, String::new(), bytes, Vec::new())
     }
 
@@ -102,7 +103,7 @@ impl Proposal {
         signatures: Vec<ConfigSignature>,
     ) -> Result<Self, String> {
         let inside = ConfigUpdate::decode(update.clone())
-            .map_err(|error| format!("no configuration update: {error}"))?
+            .map_err(|error| format!("this is not a configuration update: {error}"))?
             .channel_id;
         if inside != channel {
             return Err(format!("the update is for channel {inside:?}, the file says {channel:?}"));
@@ -134,8 +135,8 @@ impl Proposal {
         let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
         let wrong = |reason: &str| Failure::new(Code::ConfigFile, reason).at(path.display());
         let other = || {
-            wrong("the signature is over another update")
-                .hint("sign the very file that is submitted")
+            wrong("the signature belongs to a different update")
+                .hint("sign exactly the file that is submitted")
         };
         if let Ok(file) = serde_json::from_slice::<SignatureFile>(&bytes) {
             if file.update_sha256 != hex::encode(sha256(&[&self.update])) {
@@ -149,7 +150,8 @@ impl Proposal {
             self.signatures.push(signature);
             return Ok(());
         }
-        let signed = Self::of_fabric(bytes.into()).map_err(|_| wrong("this is no signature"))?;
+        let signed =
+            Self::of_fabric(bytes.into()).map_err(|_| wrong("this is not a signature file"))?;
         if signed.update != self.update {
             return Err(other());
         }
@@ -187,7 +189,7 @@ mod tests {
         let other = ConfigUpdate { channel_id: "other".into(), ..Default::default() };
         proposal.update = other.encode_to_vec().into();
         let refused = proposal.add_signatures(&signature).unwrap_err().to_string();
-        assert!(refused.contains("over another update"), "{refused}");
+        assert!(refused.contains("belongs to a different update"), "{refused}");
         proposal.write(&update).unwrap();
         let refused = Proposal::read(&update).unwrap_err().to_string();
         assert!(refused.contains("is for channel \"other\""), "{refused}");

@@ -89,7 +89,7 @@ pub async fn find(
             }
         }
         if Instant::now() >= deadline {
-            let cause = "no orderer shows the update in a block";
+            let cause = "no orderer has delivered a block with the update";
             return Err(
                 Failure::new(Code::ConfigSlow, cause).at(format!("channel {}", channel.name))
             );

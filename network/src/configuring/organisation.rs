@@ -79,7 +79,7 @@ pub fn admit(root: &mut ConfigGroup, name: &str, definition: ConfigGroup) -> Out
     if let Some((other, _)) = taken {
         return Err(Failure::new(
             Code::ConfigMember,
-            format!("{other} with MSP id {msp_id} is a member of the channel already"),
+            format!("{other} with MSP id {msp_id} is already a member of the channel"),
         )
         .hint("`carecord org list` shows the members"));
     }
@@ -94,7 +94,7 @@ pub fn dismiss(root: &mut ConfigGroup, name: &str) -> Outcome<()> {
         return Ok(());
     }
     let known: Vec<&str> = section.groups.keys().map(String::as_str).collect();
-    Err(Failure::new(Code::ConfigMember, format!("{name:?} is no member of the channel"))
+    Err(Failure::new(Code::ConfigMember, format!("{name:?} is not a member of the channel"))
         .hint(format!("members are {}", known.join(", "))))
 }
 

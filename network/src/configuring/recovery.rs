@@ -50,7 +50,7 @@ pub async fn propose(
     let file = session.file();
     if !channel.orderers.contains(&orderer.name) {
         let hint = format!("its orderers are {}", channel.orderers.join(", "));
-        return Err(refused("this is no orderer of the channel").at(&orderer.name).hint(hint));
+        return Err(refused("this is not an orderer of the channel").at(&orderer.name).hint(hint));
     }
     refuse_unless_lost(session, channel, u64::MAX).await?;
     let point = Point::of_own_peer(session, channel).await?;
@@ -94,7 +94,7 @@ pub async fn carry_out(
         .here()?;
     let source = refuse_unless_lost(session, channel, point.block).await?;
     let source =
-        source.ok_or_else(|| refused(format!("no peer that answers has block {}", point.block)))?;
+        source.ok_or_else(|| refused(format!("no reachable peer has block {}", point.block)))?;
     let config = NodeConfig::load(&orderer.config_file)?;
     let (signer, _) = config.judged_signer()?;
     bringup::stop_nodes(&[orderer])?;
@@ -126,8 +126,11 @@ async fn copied(
     })
     .await?;
     if end != Some((point.header_hash.clone(), current.number)) {
-        return Err(refused(format!("block {} is not the one that was signed for", point.block))
-            .at(&source.name));
+        return Err(refused(format!(
+            "block {} differs from the block that the members signed for",
+            point.block
+        ))
+        .at(&source.name));
     }
     Ok(recovery)
 }
@@ -140,14 +143,17 @@ async fn refuse_unless_lost<'a>(
 ) -> Outcome<Option<&'a NodeEntry>> {
     let heights = members::heights(session, channel).await;
     if let Some((node, _)) = heights.iter().find(|(node, _)| node.role == "orderer") {
-        let hint = "while most orderers are there, `carecord orderer remove` takes a lost one out";
+        let hint =
+            "while the channel has a quorum, remove a lost orderer with `carecord orderer remove`";
         return Err(refused(format!("channel {} has a leader", channel.name))
             .at(&node.name)
             .hint(hint));
     }
     if let Some((node, height)) = heights.iter().find(|(_, height)| height - 1 > last) {
-        let hint =
-            format!("let {} run `carecord orderer recover`: it has the newest", node.organisation);
+        let hint = format!(
+            "have {} run `carecord orderer recover`, because it has the newest block",
+            node.organisation
+        );
         return Err(refused(format!("it has block {}, which would be lost", height - 1))
             .at(&node.name)
             .hint(hint));

@@ -123,12 +123,12 @@ fn msp(value: &Bytes, organisation: &str) -> Outcome<(MspConfig, FabricMspConfig
 
 fn strange(list: &[u8], organisation: &str) -> Failure {
     let cause = match read(list) {
-        None => "this is no revocation list",
+        None => "this is not a certificate revocation list",
         Some(_) => "the revocation list is signed by none of the organisation's CAs",
     };
     Failure::new(Code::Argument, cause)
         .at(organisation)
-        .hint("`carecord ca crl --organisation ORGANISATION` gives the list of its CA")
+        .hint("`carecord ca crl --organisation ORGANISATION` fetches the CRL of its CA")
 }
 
 // === impl List ===

@@ -106,9 +106,9 @@ pub async fn broadcast(
 fn refused(node: &NodeEntry, status: Status, info: &str) -> Failure {
     let cause = format!("{}: {info}", status.as_str_name());
     if STALE.iter().any(|text| info.contains(text)) {
-        return Failure::new(Code::ConfigConflict, cause)
-            .at(&node.name)
-            .hint("the configuration has changed since this update was made; make it again");
+        return Failure::new(Code::ConfigConflict, cause).at(&node.name).hint(
+            "the configuration has changed since this update was created. Create the update again",
+        );
     }
     let code = match status {
         Status::Forbidden => Code::Refused,

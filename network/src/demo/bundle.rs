@@ -40,10 +40,10 @@ pub fn load_all(dir: &Path) -> Outcome<(Vec<Patient>, Vec<LeftOut>)> {
         let why = left_out.first().map(|first| format!("; {first}")).unwrap_or_default();
         return Err(Failure::new(
             Code::Argument,
-            format!("there is no patient in the folder{why}"),
+            format!("there is no patient in the directory{why}"),
         )
         .at(dir.display())
-        .hint("it takes FHIR R4 as JSON: bundles, single resources, and NDJSON"));
+        .hint("give FHIR R4 as JSON: bundles, single resources or NDJSON"));
     }
     Ok((charts.charts.iter().map(patient).collect(), left_out))
 }

@@ -100,5 +100,5 @@ fn is_numbered(name: &str) -> bool {
 
 fn missing(who: &str) -> Failure {
     Failure::new(Code::Demonstration, format!("the network has no user who is {who}"))
-        .hint("the built-in topology has everybody: leave --topology out")
+        .hint("omit --topology: the built-in topology has all the users that the demo needs")
 }

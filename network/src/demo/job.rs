@@ -194,7 +194,7 @@ impl Job<'_> {
                 };
                 match retry(|| reader.open_record(id, doctor.purpose)).await {
                     Ok(opened) if opened.content == chart.contents[place.record] => Ok(()),
-                    Ok(_) => Err(format!("record {id} came back with other bytes")),
+                    Ok(_) => Err(format!("record {id} was returned with different content")),
                     Err(error) => Err(error.to_string()),
                 }
             }

@@ -23,7 +23,7 @@ pub fn admit(
     }
     if !again {
         refuse_who_left(newcomer, history)
-            .map_err(|it| it.hint("if the members want it back with these keys, give --again"))?;
+            .map_err(|it| it.hint("to readmit it with the same keys, add --again"))?;
     }
     organisation::admit(root, &newcomer.name, newcomer.transacting()?.group())?;
     let Some((spec, consenter)) = newcomer.ordering()? else { return Ok(()) };

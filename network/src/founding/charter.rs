@@ -77,11 +77,11 @@ impl Charter {
         let charter = Self::new(history, written.chaincodes);
         if !charter.is_of_cards_alone() {
             let cause = format!(
-                "its first block is not what version {} makes of the members' cards",
+                "its genesis block differs from the one that version {} derives from the members' descriptors",
                 env!("CARGO_PKG_VERSION")
             );
             let hint = format!(
-                "it was changed, or is of another version ({:?}): draft it again",
+                "the file was changed, or comes from another version ({:?}). Draft it again",
                 written.version
             );
             return Err(Failure::new(Code::Unreadable, cause).at(path.display()).hint(hint));

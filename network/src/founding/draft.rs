@@ -23,7 +23,7 @@ pub fn draft(paths: &[PathBuf], channel: &str, mut chaincodes: Vec<String>) -> O
     carecord_channel::config::names::check_channel_id(channel).map_err(|error| {
         Failure::new(Code::Argument, error)
             .at("--channel")
-            .hint("a small letter, then small letters, digits, dots and dashes")
+            .hint("a channel name starts with a lower-case letter, followed by lower-case letters, digits, dots and dashes")
     })?;
     chaincodes.iter().try_for_each(|name| chaincodes::refuse_unknown(name))?;
     chaincodes.sort();
@@ -44,7 +44,9 @@ pub fn draft(paths: &[PathBuf], channel: &str, mut chaincodes: Vec<String>) -> O
             Code::TopologyMissing,
             "none of these organisations has an orderer",
         )
-        .hint("three of them should make their cards with `carecord org new … --orderer`"));
+        .hint(
+            "three of them should create their descriptors with `carecord org new … --orderer`",
+        ));
     }
     of_members(channel, &members, chaincodes, made)
 }
@@ -70,7 +72,9 @@ pub fn remarks(members: &[Member]) -> Vec<String> {
         members.len()
     )];
     if may_fail == 0 {
-        remarks.push(format!("warning: of {orderers} orderers none may fail; three let one fail"));
+        remarks.push(format!(
+            "warning: with {orderers} orderers none may fail. Three orderers tolerate one failure"
+        ));
     } else if orderers % 2 == 0 {
         remarks.push(format!(
             "warning: {orderers} orderers let no more fail than {} do",
@@ -105,16 +109,16 @@ pub(super) fn refuse_clash(
             Code::CardsClash,
             format!("{one} and {other} both have the {what} {mark}"),
         )
-        .hint("leave one out, or let it make another card in a new folder"));
+        .hint("omit one of them, or have it create another descriptor in a new directory"));
     }
     if is_loopback(a.host()) != is_loopback(b.host()) {
         let cause = format!(
-            "{one} is at {} and {other} at {}: one cannot call the other",
+            "{one} is at {} and {other} at {}, so one cannot reach the other",
             a.host(),
             b.host()
         );
         return Err(Failure::new(Code::UselessAddress, cause)
-            .hint("--one-machine is for all members or for none"));
+            .hint("either all members use --one-machine, or none"));
     }
     Ok(())
 }

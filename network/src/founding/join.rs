@@ -94,19 +94,19 @@ impl Joining<'_> {
             return Ok(true);
         }
         let cause = format!(
-            "this host is on another channel {:?}; its words are: {}",
+            "this host is on another channel {:?}, whose fingerprint is: {}",
             channel.name,
             words::of_block(&own)?
         );
         let other = Failure::new(Code::OtherChannel, cause);
         if !self.instead {
-            return Err(other.hint("if that was a wrong draft, on which nothing was ordered, --instead puts this one in its place"));
+            return Err(other.hint("if that was a wrong draft and nothing was ordered on it, replace it with --instead"));
         }
         self.check_card(self.charter.history())?;
         bringup::start(session.file(), NODE_PATIENCE, self.output)?;
         for peer in session.file().nodes_of("peer") {
             if chain::height(&session, peer, &channel.name).await.is_ok_and(|height| height > 1) {
-                return Err(other.hint("blocks were ordered on it, which nothing here removes; draft the new one under another name"));
+                return Err(other.hint("blocks were ordered on it, and they are never removed. Draft the new channel under another name"));
             }
         }
         leave(&session, channel).map(|()| false)
@@ -147,10 +147,10 @@ impl Joining<'_> {
         {
             Some(None) => return Ok(()),
             Some(Some(difference)) => difference,
-            None => format!("{} is no member of channel {}", card.name, self.charter.channel()),
+            None => format!("{} is not a member of channel {}", card.name, self.charter.channel()),
         };
         Err(Failure::new(Code::NotAsOnCard, cause).hint(format!(
-            "send {} to whoever drafts the network, or to a member who invites you; this host has joined nothing",
+            "this host has joined nothing. Send {} to the member who drafts the network, or to a member who invites you",
             Card::own_file(self.dir).display()
         )))
     }

@@ -77,7 +77,7 @@ pub fn check_host(host: &str, on_one_machine: bool) -> Outcome<()> {
                 || host.rsplit('.').take(1).all(is_number) =>
         {
             useless(
-                format!("{host:?} is no host name"),
+                format!("{host:?} is not a host name"),
                 "write it like ledger.hospital.example, without https:// and without a port; --first-port chooses ports",
             )
         }

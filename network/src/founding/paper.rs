@@ -18,7 +18,7 @@ const BYTES_MAX: u64 = 256 << 20;
 /// Forms that are taken for each other, and what they are called.
 const KINDS: [(&str, &str); 5] = [
     ("carecord.card", "an organisation's card"),
-    ("carecord.charter", "a network's file"),
+    ("carecord.charter", "a network file"),
     ("carecord.invitation", "a person's invitation"),
     ("carecord.config-update", "an update that waits for signatures"),
     ("carecord.definition", "a chaincode's definition"),
@@ -28,7 +28,7 @@ const KINDS: [(&str, &str); 5] = [
 pub(crate) fn read<T: DeserializeOwned>(path: &Path, schema: &str) -> Outcome<T> {
     let text = text(path)?;
     let value: Value = serde_json::from_str(&text).map_err(|error| match error.is_eof() {
-        true => unreadable(path, "the file is cut short").at(format!(
+        true => unreadable(path, "the file is truncated").at(format!(
             "{}:{}",
             path.display(),
             error.line()
@@ -43,8 +43,12 @@ pub(crate) fn read<T: DeserializeOwned>(path: &Path, schema: &str) -> Outcome<T>
         return Err(unreadable(path, format!("this is {}, not {}", kind(found), kind(schema)))
             .hint("`--help` says which file the command takes"));
     }
-    Err(unreadable(path, format!("it is of the form {found:?}; this version reads {schema}")).hint(
-        "all members need the same version of carecord for this; `carecord --version` tells yours",
+    Err(unreadable(
+        path,
+        format!("the file has the format {found:?}, but this version reads {schema}"),
+    )
+    .hint(
+        "all members need the same version of carecord for this. `carecord --version` shows yours",
     ))
 }
 
@@ -83,11 +87,13 @@ pub(crate) fn unreadable(path: &Path, cause: impl std::fmt::Display) -> Failure 
 /// Without the mark that some editors put first, in UTF-8 or as Windows' shell writes it.
 fn text(path: &Path) -> Outcome<String> {
     let secret = |what: &str| {
-        let hint = "nobody else may see it; send the card that `carecord org new` has written";
+        let hint = "never share it. Send the descriptor (.card) that `carecord org new` wrote";
         Failure::new(Code::PrivateKey, what).at(path.display()).hint(hint)
     };
     if path.is_dir() {
-        return Err(secret("this is a folder, and an organisation's holds private keys"));
+        return Err(secret(
+            "this is a directory, and an organisation's directory holds private keys",
+        ));
     }
     let mut bytes = Vec::new();
     let read =
@@ -102,7 +108,7 @@ fn text(path: &Path) -> Outcome<String> {
         None => String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned(),
     };
     if text.contains("PRIVATE KEY-----") {
-        Err(secret("this holds a private key"))
+        Err(secret("this file holds a private key"))
     } else {
         Ok(text)
     }

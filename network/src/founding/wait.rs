@@ -34,7 +34,7 @@ pub async fn wait(
         };
         if begun.elapsed() >= patience {
             return Err(Failure::new(Code::Waiting, why).at(format!("channel {channel}")).hint(
-                "this host's nodes run on, and the same command goes on from here; `carecord network check` looks at the way to each member",
+                "this host's nodes keep running. Run the same command again to resume. `carecord network check` tests the connection to each member",
             ));
         }
         if why != told {
@@ -87,7 +87,7 @@ async fn caught_up(session: &Session, channel: &ChannelEntry, admin: &UserEntry)
         let seen = members::seen(session, channel).await.into_iter();
         let problems =
             Vec::from_iter(seen.filter_map(|it| Some(format!("{}: {}", it.node, it.problem?))));
-        return Err(waiting(format!("the channel does not order yet: {}", problems.join("; "))));
+        return Err(waiting(format!("the channel is not ordering yet: {}", problems.join("; "))));
     };
     let is_idle = |node: &&NodeEntry| !heights.iter().any(|it| it.0.name == node.name);
     if let Some(own) = configuring::nodes_of(session, channel).into_iter().find(is_idle) {

@@ -29,7 +29,7 @@ pub fn typed(text: &str) -> Outcome<Vec<String>> {
     let words = text.split(|letter: char| !letter.is_alphabetic()).filter(|word| !word.is_empty());
     let words = Vec::from_iter(words.map(str::to_lowercase));
     if words.len() != WORDS {
-        let cause = format!("{} words were given, and there are {WORDS}", words.len());
+        let cause = format!("{} words were given, but {WORDS} are needed", words.len());
         return Err(Failure::new(Code::Words, cause)
             .hint("type all of them in one line, or give them with --words"));
     }
@@ -46,9 +46,9 @@ pub fn compare(own: &str, heard: &str) -> Outcome<()> {
         format!("these are not the words of this file (they differ from word {} on)", at + 1);
     Err(Failure::new(Code::Words, cause).hint(match Words::parse(&heard.join(" ")) {
         Ok(_) => {
-            "one of you has another draft: agree on one file, and compare again; nothing was done"
+            "nothing was done. One of you has a different draft: agree on one file, and compare again"
         }
-        Err(_) => "a word was misheard or mistyped: have them read again; nothing was done",
+        Err(_) => "nothing was done. A word was misheard or mistyped: have the words read out again",
     }))
 }
 
@@ -60,7 +60,7 @@ mod tests {
     fn words_are_compared_however_they_are_typed_and_a_slip_is_told_from_another_file() {
         let (own, other) = (of(b"one").unwrap(), of(b"other").unwrap());
         compare(&own, &format!(" 1. {}\r\n", own.to_uppercase().replace(' ', ",  "))).unwrap();
-        assert!(compare(&own, &other).unwrap_err().to_string().contains("another draft"));
+        assert!(compare(&own, &other).unwrap_err().to_string().contains("different draft"));
         let slip = compare(&own, &format!("{own}x")).unwrap_err().to_string();
         assert!(slip.contains("from word 12 on") && slip.contains("mistyped"), "{slip}");
         assert!(compare(&own, "").unwrap_err().to_string().contains("0 words"));

@@ -92,7 +92,7 @@ async fn other_first_block(
 fn unserved(failure: &Failure) -> String {
     match failure.cause() {
         _ if failure.code() == Code::Refused.text() => {
-            "it lets us read nothing: we are no member there, or it has another first block"
+            "it denies us read access: we are not a member there, or it has a different genesis block"
                 .to_owned()
         }
         _ if failure.code() == Code::NoBlock.text() => "it is not on the channel".to_owned(),

@@ -109,7 +109,7 @@ pub(crate) fn failure(error: carecord_ca::Error) -> Failure {
     match error {
         Error::File { path, source } => Failure::file(&path, &source),
         Error::Store(reason) => Failure::new(Code::CaStore, reason).hint(
-            "is another process using it? if it is damaged, restore the CA's data from a backup",
+            "check whether another process is using it. If it is damaged, restore the CA's data from a backup",
         ),
         Error::Config { .. } => Failure::new(Code::CaConfig, error),
         Error::Authority { ref reason, .. } if reason.contains("passphrase") => {

@@ -20,7 +20,7 @@ pub(crate) fn stopped(name: &str, error: &(dyn std::error::Error + 'static)) -> 
     if foreign {
         return Failure::new(Code::OldFolder, error)
             .at(name)
-            .hint("start the node with the version of carecord that wrote the folder");
+            .hint("start the node with the version of carecord that wrote the directory");
     }
     if causes().any(is_damage) {
         return Failure::new(Code::LedgerDamaged, error).at(name);

@@ -95,5 +95,5 @@ fn genesis_block(path: &Path) -> Outcome<Block> {
 pub(super) fn unusable(path: &Path, error: &dyn std::fmt::Display) -> Failure {
     Failure::new(Code::Certificate, error)
         .at(path.display())
-        .hint("restore it from a backup; `carecord cert renew --node NAME` makes new pairs, an orderer's TLS pair only while that runs")
+        .hint("restore it from a backup. `carecord cert renew --node NAME` issues new key pairs, but an orderer's TLS pair only while the orderer is running")
 }

@@ -23,18 +23,18 @@ impl NodeConfig {
     pub(super) fn judge_tls(&self, identity: &TlsIdentity) -> Outcome<()> {
         let refused = |cause: String| {
             Failure::new(Code::Certificate, cause).at(self.tls.certificate.display()).hint(format!(
-                "put the node's own pair back, or have a new one made: `carecord cert renew --node {}`",
+                "restore the node's own certificate and key, or issue new ones: `carecord cert renew --node {}`",
                 self.name
             ))
         };
-        let own = shown(identity).ok_or_else(|| refused("this is no certificate".to_owned()))?;
+        let own = shown(identity).ok_or_else(|| refused("this is not a certificate".to_owned()))?;
         let at = self.alive_at(own.not_before_unix_s, own.not_after_unix_s).map_err(refused)?;
         let (cas, issuer) = (self.own_tls_cas()?, &own.issuer);
         if !cas.is_empty() {
             identity.check(&cas, u64::try_from(at).unwrap_or_default()).map_err(|error| {
                 let msp = self.msp_dir.display();
                 refused(format!(
-                    "no TLS CA of {msp} vouches for it; its issuer is {issuer} ({error})"
+                    "the certificate was not issued by a TLS CA of {msp}. Its issuer is {issuer} ({error})"
                 ))
             })?;
         }
@@ -72,7 +72,7 @@ impl NodeConfig {
         // Without units for roles an MSP tells no node from a person, and a node may be named as its administrator.
         let has_roles = judged.ous().iter().any(|unit| unit.name == "admin");
         if is(MspRoleType::Client) || has_roles && is(MspRoleType::Admin) {
-            return Err(refused(&"the signing certificate is a person's, not a node's"));
+            return Err(refused(&"the signing certificate belongs to a user, not to a node"));
         }
         Ok((signer, msp))
     }
@@ -107,8 +107,12 @@ impl NodeConfig {
         let shifted = now.saturating_sub_unsigned(self.handshake_time_shift_s);
         [now, shifted].into_iter().find(|at| (first..=last).contains(at)).ok_or_else(|| {
             match now < first {
-                true => format!("the certificate is not valid yet: it begins {}", moment(first)),
-                false => format!("the certificate has expired: it ended {}", moment(last)),
+                true => {
+                    format!("the certificate is not valid yet: it is valid from {}", moment(first))
+                }
+                false => {
+                    format!("the certificate has expired: it was valid until {}", moment(last))
+                }
             }
         })
     }

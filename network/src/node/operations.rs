@@ -36,7 +36,7 @@ impl Observed {
             "text" => Format::Text,
             "json" => Format::Json,
             other => {
-                let cause = format!("log.format is {other:?}; it is one of text, json");
+                let cause = format!("log.format is {other:?}, but must be text or json");
                 return Err(Failure::new(Code::NodeConfig, cause).at(&config.name));
             }
         };

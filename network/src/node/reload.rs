@@ -143,7 +143,7 @@ fn check_regular(msp_dir: &Path) -> Outcome<()> {
     list(msp_dir, &mut files);
     let odd =
         files.iter().find(|path| std::fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()));
-    odd.map_or(Ok(()), |path| Err(refused(path, "this is no regular file".to_owned())))
+    odd.map_or(Ok(()), |path| Err(refused(path, "this is not a regular file".to_owned())))
 }
 
 /// Fails on a file that is to revoke somebody and is no PEM: an MSP passes over it, as Fabric's, and whoever put it there

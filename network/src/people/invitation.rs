@@ -149,7 +149,7 @@ async fn refuse_registered(
     match session.person(registrar, &channel.name)?.subject(id).await {
         Ok(_) => Err(Failure::new(
             Code::Argument,
-            format!("{name:?} stands for {id}, who is registered"),
+            format!("{name:?} refers to {id}, who is already registered"),
         )
         .hint("choose another name")),
         Err(error) if error.refused().is_some() => Ok(()),
@@ -165,9 +165,9 @@ pub fn accept(
 ) -> Outcome<String> {
     let sealed = paper::decoded(path, &paper::read::<File>(path, SCHEMA)?.sealed)?;
     let opened = sealed::open(&sealed, &words::typed(&heard()?)?.join(" ")).ok_or_else(|| {
-        Failure::new(Code::Words, "these words do not open this invitation")
+        Failure::new(Code::Words, "these words do not decrypt this invitation")
             .at(path.display())
-            .hint("have them read again by who invited you")
+            .hint("ask the person who invited you to read them out again")
     })?;
     let invitation: Invitation =
         serde_json::from_slice(&opened).map_err(|error| paper::unreadable(path, error))?;
@@ -175,7 +175,7 @@ pub fn accept(
     let user = invitation.user(dir);
     if crate::wallet::known_id(&user).as_ref() != Some(&invitation.subject) {
         refuse_old_folder(dir).map_err(|it| {
-            it.hint("each person's keys have a folder of their own; choose another with --dir")
+            it.hint("each user's keys need their own directory. Choose another with --dir")
         })?;
         let made = std::fs::DirBuilder::new().recursive(true).mode(0o700).create(dir.root());
         made.map_err(|error| Failure::file(dir.root(), &error))?;
@@ -310,11 +310,11 @@ fn refused(error: carecord_ca::client::ClientError) -> Failure {
     let failure = said(error);
     match failure.cause() {
         cause if cause.contains("invitation was used") => failure.hint(
-            "if that was not you, tell who invited you at once: somebody else had file and words",
+            "if you did not use it, tell the person who invited you immediately: somebody else had the file and its passphrase",
         ),
         cause if cause.contains("invitation ended") => failure.hint("ask for a new invitation"),
         cause if cause.contains("certificate") => failure.hint(
-            "the CA shows another certificate than the invitation names; nothing was told to it",
+            "the CA presented a different certificate than the invitation names. Nothing was sent to it",
         ),
         _ => failure,
     }

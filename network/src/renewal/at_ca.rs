@@ -55,7 +55,10 @@ pub(super) fn required(session: &Session, organisation: &str) -> Outcome<Option<
     if Process::of_file(&ca.pid_file).is_some() || takes_connections(ca) {
         return Ok(Some(ca.clone()));
     }
-    let cause = format!("{} does not run, and what its keys made would stand in no log", ca.name);
+    let cause = format!(
+        "{} is not running, and a certificate issued without it would be missing from its issuance log",
+        ca.name
+    );
     let dir = session.dir().root().display();
     Err(Failure::new(Code::CaUnreachable, cause)
         .at(organisation)
@@ -73,9 +76,12 @@ pub(super) fn refuse_days(ca: &NodeEntry, whose: &str, days: Option<u32>) -> Out
     if days.is_none() {
         return Ok(());
     }
-    Err(Failure::new(Code::Argument, "--days is not this command's to decide")
+    Err(Failure::new(Code::Argument, "--days cannot be used while the organisation runs a CA")
         .at(whose)
-        .hint(format!("{} runs: limits.certificate_days in its node.toml says how long", ca.name)))
+        .hint(format!(
+            "{} is running: limits.certificate_days in its node.toml sets the validity",
+            ca.name
+        )))
 }
 
 /// Does `call` on a thread of its own: load and consensus must not wait for a CA.

@@ -113,7 +113,7 @@ async fn votes(
         if !runs || Instant::now() >= deadline {
             let (name, channel) = (&node.name, &channel.name);
             let cause = format!(
-                "{name} has no vote on channel {channel} ({is}), and certificates of its orderers are exchanged only while all vote"
+                "{name} has no vote on channel {channel} ({is}), and orderer certificates are replaced only while all consenters vote"
             );
             return Err(Failure::new(Code::Renew, cause).at(name).hint(format!(
                 "`carecord orderer status -C {channel}`; start it, or take it out with `carecord orderer remove {name} -C {channel}`"
@@ -152,8 +152,8 @@ pub fn exchange(root: &mut ConfigGroup, old: &[Vec<u8>], new: &Bytes) -> Outcome
         }
     }
     if !found {
-        return Err(Failure::new(Code::Renew, "no consenter is known by the certificate in force")
-            .hint("was it exchanged by hand? name the one in the node's files by a configuration update"));
+        return Err(Failure::new(Code::Renew, "no consenter has the orderer's current certificate")
+            .hint("if it was replaced by hand, submit a configuration update that names the certificate in the node's files"));
     }
     kind.metadata = raft.encode_to_vec().into();
     value.value = kind.encode_to_vec().into();
@@ -176,9 +176,9 @@ fn decoded(value: &ConfigValue) -> Outcome<(ConsensusType, ConfigMetadata)> {
 
 fn consensus(root: &mut ConfigGroup) -> Outcome<&mut ConfigValue> {
     let orderer = root.groups.get_mut("Orderer");
-    orderer.and_then(|orderer| orderer.values.get_mut("ConsensusType")).ok_or_else(|| {
-        Failure::new(Code::Renew, "the configuration does not say how it is ordered")
-    })
+    orderer
+        .and_then(|orderer| orderer.values.get_mut("ConsensusType"))
+        .ok_or_else(|| Failure::new(Code::Renew, "the configuration has no consensus settings"))
 }
 
 /// Waits until the channel has a leader that reaches all its orderers, so that the next one may be touched. Followers talk to
@@ -197,7 +197,7 @@ async fn healthy(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
             return Ok(());
         }
         if Instant::now() >= deadline {
-            let cause = "no leader reaches all orderers after the exchange of a certificate";
+            let cause = "no leader reaches all orderers after a certificate was replaced";
             return Err(Failure::new(Code::Renew, cause)
                 .at(format!("channel {}", channel.name))
                 .hint("bring all orderers of the channel up, then run the command again"));

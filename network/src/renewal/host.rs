@@ -26,9 +26,12 @@ pub async fn propose(
     }
     let certificate = Bytes::from(read_text(&next.certificate)?);
     let current = lacking(session, node, &certificate).await?.ok_or_else(|| {
-        Failure::new(Code::ConfigSame, "no channel is left that has to name its next certificate")
-            .at(&node.name)
-            .hint(format!("`carecord cert renew --node {}` puts it in force", node.name))
+        Failure::new(
+            Code::ConfigSame,
+            "no channel still needs an update for the orderer's next certificate",
+        )
+        .at(&node.name)
+        .hint(format!("`carecord cert renew --node {}` activates it", node.name))
     })?;
     let update = configuring::edited(&current, |root| {
         let old = named_at(root, node.consenter_address())?;
@@ -47,11 +50,11 @@ pub(super) async fn finish(session: &Session, node: &NodeEntry) -> Outcome<Renew
     if let Some(current) = lacking(session, node, next.as_bytes()).await? {
         let name = &node.name;
         let cause = format!(
-            "channel {} must name its next certificate first, which most members sign for",
+            "channel {} must first be updated with the orderer's next certificate, signed by a majority of the members",
             current.channel
         );
         return Err(Failure::new(Code::Renew, cause).at(name).hint(format!(
-            "`carecord cert renew --node {name} --out FILE` writes the update; when that is in force, give this command again"
+            "`carecord cert renew --node {name} --out FILE` writes the update. When it is committed, run this command again"
         )));
     }
     let before = taken::counts(node);

@@ -29,7 +29,8 @@ pub struct Revoked {
 pub async fn revoke(session: &Session, users: &[&UserEntry]) -> Outcome<Revoked> {
     let organisation = users.first().map(|user| user.organisation.clone()).unwrap_or_default();
     if users.iter().any(|user| user.organisation != organisation) {
-        let cause = "these people are of several organisations; revoke one after the other";
+        let cause =
+            "these users belong to several organisations. Revoke them one organisation at a time";
         return Err(Failure::new(Code::Argument, cause));
     }
     let mut certificates = Vec::new();

@@ -34,7 +34,7 @@ pub(super) async fn wait(node: &NodeEntry, kind: &str, before: Option<u64>) -> O
             return Ok(());
         }
         if Instant::now() >= deadline {
-            let cause = format!("the node does not take its new {kind} certificate over");
+            let cause = format!("the node has not loaded its new {kind} certificate");
             return Err(Failure::new(Code::Renew, cause)
                 .at(&node.name)
                 .hint(format!("its log says why: {}", node.log_file.display())));

@@ -39,7 +39,7 @@ pub(super) fn add_folder(terms: &mut Terms, folder: &Path) -> Outcome<usize> {
         }
     }
     match files.len() {
-        0 => Err(Failure::new(Code::Argument, "there is no FHIR file (*.json) in this folder")
+        0 => Err(Failure::new(Code::Argument, "there is no FHIR file (*.json) in this directory")
             .at(folder.display())),
         files => Ok(files),
     }

@@ -36,7 +36,7 @@ impl Matcher {
         let longest = spellings.iter().map(Vec::len).max().unwrap_or(0);
         let refused = |reason: String| Failure::new(Code::Argument, reason);
         if spellings.is_empty() {
-            return Err(refused("there is nothing to look for".to_owned()));
+            return Err(refused("no search terms are given".to_owned()));
         }
         let automaton = AhoCorasick::builder()
             .ascii_case_insensitive(true)

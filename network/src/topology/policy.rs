@@ -16,7 +16,7 @@ pub(super) fn check(policy: &str, msp_ids: &[&str]) -> Result<(), String> {
     match quoted(policy).find(|msp_id| !msp_ids.contains(msp_id)) {
         None => Ok(()),
         Some(stranger) => Err(format!(
-            "the policy names {stranger:?}, which is no member's MSP id; members are {}",
+            "the policy names {stranger:?}, which is not a member's MSP id; members are {}",
             msp_ids.join(", ")
         )),
     }

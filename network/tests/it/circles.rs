@@ -168,7 +168,7 @@ fn a_claim_on_the_wrong_channel_at_a_hospital_without_a_circle_or_with_a_member_
         .unwrap()
         .to_owned();
     network.run("circle enter insurer-clerk --with HospitalB");
-    refused(&network, &format!("claim adjudicate {CLERK} -C {other}"), "does not lie on channel");
+    refused(&network, &format!("claim adjudicate {CLERK} -C {other}"), "is not on channel");
     let line = submit(&network, "a", "alice", "doctor-a");
     network.run("network down --node insurer");
     refused(&network, &line, "insurer");
@@ -193,7 +193,7 @@ fn two_that_make_a_circle_at_once_make_one_which_outsiders_neither_guess_nor_rea
         &format!("tx evaluate health identity:Me -C {name} --node insurer --as researcher"),
         "access denied",
     );
-    refused(&network, "circle create Research", "of an insurer and a hospital");
+    refused(&network, "circle create Research", "needs an insurer and a hospital");
 }
 
 #[test]
@@ -207,7 +207,7 @@ fn there_is_no_circle_with_an_organisation_that_has_left() {
     refused(
         &network,
         "circle create HospitalB",
-        "HospitalB is no member of channel care, or has left it",
+        "HospitalB is not a member of channel care, or has left it",
     );
 }
 

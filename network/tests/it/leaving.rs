@@ -66,7 +66,7 @@ fn an_organisation_that_leaves_stands_in_the_way_of_nothing() {
     assert_eq!(json(&remove)["block"], removed["block"]);
     let (code, said) = failure(&remove);
     assert_eq!(code, 2, "{said}");
-    assert!(said.contains("no consenter of the channel"), "{said}");
+    assert!(said.contains("not a consenter of the channel"), "{said}");
     // And an addition, too.
     edit(dir, |channel| channel["orderers"].as_array_mut().unwrap().push("orderer3".into()));
     json(&["orderer", "add", "--dir", dir, "orderer3"]);

@@ -80,7 +80,7 @@ fn who_must_agree_to_a_chaincode_is_an_expression_over_members() {
     check(
         &with("OR('StrangerMSP.peer')"),
         orderers,
-        "CR-NET-007 [lifecycle = \"OR('StrangerMSP.peer')\"] the policy names \"StrangerMSP\", which is no member's MSP id; members are HospitalAMSP, HospitalBMSP",
+        "CR-NET-007 [lifecycle = \"OR('StrangerMSP.peer')\"] the policy names \"StrangerMSP\", which is not a member's MSP id; members are HospitalAMSP, HospitalBMSP",
     );
     check(
         &with("/Channel/Application/Endorsement"),
@@ -110,8 +110,8 @@ fn what_is_named_must_be_described_and_of_the_right_kind() {
         "organisations = [\"HospitalA\", \"HospitalC\"]",
         "organisations = [\"HospitalA\", \"HospitalB\"]",
         "CR-NET-005 [organisations = [\"HospitalA\", \"HospitalC\"]] channel \"care\" names the organisation \"HospitalC\", which no [[organisations]] section describes\n\
-         CR-NET-007 [endorsement = \"AND('HospitalAMSP.peer', 'HospitalBMSP.peer')\"] the policy names \"HospitalBMSP\", which is no member's MSP id; members are HospitalAMSP\n\
-         CR-NET-007 [endorsement = \"AND('HospitalAMSP.peer', 'HospitalBMSP.peer')\"] the policy names \"HospitalBMSP\", which is no member's MSP id; members are HospitalAMSP",
+         CR-NET-007 [endorsement = \"AND('HospitalAMSP.peer', 'HospitalBMSP.peer')\"] the policy names \"HospitalBMSP\", which is not a member's MSP id; members are HospitalAMSP\n\
+         CR-NET-007 [endorsement = \"AND('HospitalAMSP.peer', 'HospitalBMSP.peer')\"] the policy names \"HospitalBMSP\", which is not a member's MSP id; members are HospitalAMSP",
     );
     check(
         "organisations = [\"HospitalA\", \"HospitalB\", \"Orderer\"]",

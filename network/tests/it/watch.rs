@@ -131,7 +131,10 @@ fn a_foreign_certificate_is_renewed_with_the_nodes_names_and_keeps_no_other_node
     std::fs::copy(&stranger.tls_certificate_file, format!("{tls}/server.crt")).unwrap();
     std::fs::copy(&stranger.tls_key_file, format!("{tls}/server.key")).unwrap();
     let said = network.attempt("network up --detach").unwrap_err();
-    assert!(said.contains("tlsca.hospital-b") && said.contains("4 of 5 nodes run on"), "{said}");
+    assert!(
+        said.contains("tlsca.hospital-b") && said.contains("4 of 5 nodes are still running"),
+        "{said}"
+    );
     std::fs::write(format!("{tls}/../msp/keystore/priv_sk"), "").unwrap();
     network.run("cert renew --node hospital-a");
     network.run("network up --detach");

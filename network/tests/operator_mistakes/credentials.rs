@@ -151,7 +151,7 @@ fn membership_service(place: &Place, table: &mut Table) {
     table.add(
         "enrols with a wrong secret",
         said,
-        &["Authentication failure", "wrong id or secret"],
+        &["Authentication failure", "id or secret is wrong"],
     );
 
     let other = place.path("other.secret");

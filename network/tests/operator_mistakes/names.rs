@@ -43,7 +43,7 @@ pub(crate) fn mistakes(place: &Place, table: &mut Table) {
         (
             "looked into the files of a node that runs",
             &["ledger", "verify", "--node", "hospital-a"],
-            &["hospital-a", "the node runs", "network down"],
+            &["hospital-a", "the node is running", "network down"],
         ),
     ];
     for (did, arguments, cause) in cases {

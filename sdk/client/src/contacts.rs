@@ -33,10 +33,13 @@ pub fn add(dir: &NetworkDir, name: &str, id: &Id) -> Outcome<()> {
 /// Fails if `name` stands for somebody already, other than `id`: lists and grants would quietly mean another person.
 pub fn refuse_taken(dir: &NetworkDir, name: &str, id: Option<&Id>) -> Outcome<()> {
     match read(dir)?.get(name).filter(|known| Some(*known) != id) {
-        Some(known) => {
-            Err(Failure::new(Code::Argument, format!("{name:?} stands for {known} in this folder"))
-                .hint("choose another name; `carecord identity know --instead` corrects a contact"))
-        }
+        Some(known) => Err(Failure::new(
+            Code::Argument,
+            format!("{name:?} already refers to {known} in this network directory"),
+        )
+        .hint(
+            "choose another name, or correct the contact with `carecord identity know --instead`",
+        )),
         None => Ok(()),
     }
 }

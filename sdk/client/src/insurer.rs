@@ -79,7 +79,7 @@ impl Options {
 pub async fn connect(options: Options) -> Result<Insurer, Error> {
     if options.plans.is_empty() {
         return Err(Failure::new(Code::Argument, "no plan is named")
-            .hint("`carecord claim plan` makes the file of one")
+            .hint("`carecord claim plan` creates a plan file")
             .into());
     }
     let mut insurer =
@@ -117,9 +117,9 @@ async fn check_key(me: &Acting) -> Outcome<()> {
     if known.encryption_key.is_some_and(|key| key.registration.kid == me.person.kid()) {
         return Ok(());
     }
-    let cause = "the ledger has another encryption key of this user, or none";
+    let cause = "the ledger has a different encryption key for this user, or none";
     Err(Failure::foreign(PERSON.id, crate::error::Exit::Denied, cause)
-        .hint("give the key that `carecord identity register` has registered"))
+        .hint("use the key that `carecord identity register` registered"))
 }
 
 impl Insurer {

@@ -239,9 +239,9 @@ impl NetworkDir {
     pub fn read(&self) -> Outcome<NetworkFile> {
         let path = self.network_file();
         let text = std::fs::read(&path).map_err(|error| match error.kind() {
-            std::io::ErrorKind::NotFound => Failure::new(Code::NoNetwork, "there is no network in this folder")
+            std::io::ErrorKind::NotFound => Failure::new(Code::NoNetwork, "there is no network in this directory")
                 .at(self.root.display())
-                .hint("name its folder with --dir or CARECORD_DIR, or make one there with `carecord network up --demo` or --topology FILE"),
+                .hint("name the network directory with --dir or CARECORD_DIR, or create a network here with `carecord network up --demo` or --topology FILE"),
             _ => Failure::file(&path, &error),
         })?;
         let damaged = |reason: String| Failure::new(Code::NetworkFile, reason).at(path.display());
@@ -249,11 +249,11 @@ impl NetworkDir {
             serde_json::from_slice(&text).map_err(|error| damaged(error.to_string()))?;
         if ![SCHEMA, host::SCHEMA].contains(&schema.schema.as_str()) {
             return Err(damaged(format!(
-                "the form is {}, this version reads {SCHEMA} and {}",
+                "the format is {}, but this version reads {SCHEMA} and {}",
                 schema.schema,
                 host::SCHEMA
             ))
-            .hint("use the version of carecord that made the network"));
+            .hint("use the version of carecord that created the network"));
         }
         let file: NetworkFile =
             serde_json::from_slice(&text).map_err(|error| damaged(error.to_string()))?;

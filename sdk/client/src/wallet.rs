@@ -138,7 +138,7 @@ impl Wallet {
             Ok(encryption.map(|it| DecisionKey::of(&it).as_bytes().to_vec()).unwrap_or_default())
         })?;
         DecisionKey::new(&bytes).ok_or_else(|| {
-            Failure::new(Code::Certificate, "this key has not 32 bytes")
+            Failure::new(Code::Certificate, "this key is not 32 bytes long")
                 .at(path.display())
                 .hint("restore it from a backup")
         })
@@ -166,7 +166,7 @@ impl Wallet {
             (Some(id), _) => Ok(id),
             (None, Ok(user)) => Ok(Self::open(user)?.id),
             (None, Err(unknown)) => contacts::read(session.dir())?.remove(name).ok_or_else(|| match session.file().is_host() {
-                true => unknown.hint("somebody of another machine is named by their id, or after `carecord identity know NAME ID`"),
+                true => unknown.hint("name a user of another machine by id, or save a contact first with `carecord identity know NAME ID`"),
                 false => unknown,
             }),
         }

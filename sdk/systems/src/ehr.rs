@@ -29,15 +29,16 @@ pub(crate) use server::Server;
 /// Which system, and how it is reached.
 #[derive(Debug, Args)]
 pub(crate) struct Ehr {
-    /// The address of a FHIR R4 server, or a folder that holds all of each of its patients.
+    /// Base URL of a FHIR R4 server, or a directory that holds each patient's complete data.
     source: String,
-    /// How a server is read: by $everything if it has that, else by search.
+    /// How to read a server. Default: $everything if the server supports it, otherwise search.
     #[arg(long, value_enum)]
     via: Option<Via>,
-    /// With --via bulk, export this Group and not all patients.
+    /// With --via bulk, export this Group instead of all patients.
     #[arg(long, value_name = "ID")]
     group: Option<String>,
-    /// Who is who, where the system has no identifiers of urn:carecord:id: lines of a patient's id here, a comma, and Patient/ID or SYSTEM|VALUE.
+    /// Patient mapping file, for an EHR without urn:carecord:id identifiers. Each line has a Carecord id, a comma, and
+    /// Patient/ID or SYSTEM|VALUE.
     #[arg(long, value_name = "FILE")]
     patients: Option<PathBuf>,
     #[command(flatten)]
@@ -46,11 +47,11 @@ pub(crate) struct Ehr {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Via {
-    /// Patient/ID/$everything.
+    /// Call Patient/ID/$everything for each patient.
     Everything,
-    /// One search for each type of resource.
+    /// Run one search for each resource type.
     Search,
-    /// Bulk Data's $export, of everybody at once.
+    /// Run a Bulk Data $export of all patients.
     Bulk,
 }
 
@@ -101,7 +102,7 @@ impl Ehr {
 
     pub(crate) async fn open(&self) -> Outcome<Source> {
         if self.group.is_some() && self.via != Some(Via::Bulk) {
-            return Err(Failure::new(Code::Argument, "--group is for --via bulk"));
+            return Err(Failure::new(Code::Argument, "--group needs --via bulk"));
         }
         if !self.is_server() {
             let folder = PathBuf::from(&self.source);
@@ -163,9 +164,9 @@ async fn at_rest(folder: &Path) -> Outcome<()> {
         let Some(wait) = ages.min().and_then(|age| QUIET.checked_sub(age)) else { return Ok(()) };
         tokio::time::sleep(wait).await;
     }
-    let busy =
-        Failure::new(Code::EhrUnreachable, "the files go on being written").at(folder.display());
-    Err(busy.hint("write each elsewhere, and move it here when it is whole"))
+    let busy = Failure::new(Code::EhrUnreachable, "the source files are still being written")
+        .at(folder.display());
+    Err(busy.hint("write each file elsewhere, and move it here when it is complete"))
 }
 
 /// Each file of a folder, or the one file that it is, with its size and time.

@@ -64,7 +64,7 @@ pub struct Fhir {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Answer FHIR R4 on this machine, with what you may read and write. Every read is an access on the ledger.
+    /// Serve a local FHIR R4 API with your own access rights. Every read is written to the audit log.
     Serve(Serve),
 }
 
@@ -74,16 +74,17 @@ struct Serve {
     caller: Caller,
     #[command(flatten)]
     purpose: Purposeful,
-    /// On 127.0.0.1; 0 takes a free one.
+    /// Port on 127.0.0.1. With 0, a free port is chosen.
     #[arg(long, default_value_t = 8480)]
     port: u16,
-    /// The file with the token that programs show; it is made if it is not there. Without it a new token is printed.
+    /// File with the bearer token that clients must send, created if missing. Default: print a new token.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// The launch address of a SMART app that may be started; may be given more than once.
+    /// Launch URL of a SMART app that may be started. Repeatable.
     #[arg(long = "app", value_name = "URL")]
     apps: Vec<String>,
-    /// Let a Patient be created: they are registered with keys that stay in this folder, and let you read for 30 days.
+    /// Allow clients to create a Patient. The patient's keys stay in the network directory, and you get read access for
+    /// 30 days.
     #[arg(long)]
     admit: bool,
 }
@@ -116,7 +117,7 @@ impl Serve {
         if self.admit {
             session.file().registrar(&user.organisation)?;
             (role == Some(Role::Practitioner)).then_some(()).ok_or_else(|| {
-                Failure::new(Code::Argument, "only a practitioner admits patients")
+                Failure::new(Code::Argument, "only a practitioner can use --admit")
             })?;
         }
         let shelf = Shelf::new(
@@ -126,7 +127,9 @@ impl Serve {
         );
         let token = self.token_file.as_deref().map_or_else(crate::random, token_in)?;
         let taken = |error| {
-            Failure::new(Code::PortTaken, error).at(self.port).hint("name another with --port")
+            Failure::new(Code::PortTaken, error)
+                .at(self.port)
+                .hint("choose another port with --port")
         };
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, self.port)).await.map_err(taken)?;
         let origin = format!("http://{}", listener.local_addr().map_err(taken)?);
@@ -179,7 +182,7 @@ fn token_in(file: &Path) -> Outcome<String> {
         true => Ok(token),
         false => Err(Failure::new(
             Code::Argument,
-            format!("a token is one word of {TOKEN_CHARS_MIN} letters at least"),
+            format!("the token must be one word of at least {TOKEN_CHARS_MIN} characters"),
         )
         .at(file.display())),
     }

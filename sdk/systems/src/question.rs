@@ -20,21 +20,21 @@ pub struct Question {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// As a researcher or a care team, open a pool: which hospitals count, and for what budget.
+    /// Create a cohort (pool) with its hospitals and its privacy budget (researcher or care team).
     Pool(pools::Open),
-    /// All pools, with what is left of their budgets.
+    /// List all cohorts with their remaining privacy budgets.
     Pools(Caller),
-    /// As a hospital's registrar, agree to a pool and say who answers.
+    /// Agree to a cohort for your hospital, and name its responder (registrar).
     Agree(pools::Agree),
-    /// As a patient, let yourself be counted.
+    /// Opt in to being counted in a cohort (patient).
     Join(pools::At),
-    /// Take that back.
+    /// Opt out of a cohort (patient).
     Leave(pools::At),
-    /// Ask a pool; the budget is spent at once.
+    /// Submit a count query to a cohort. Its epsilon is charged to the budget immediately.
     Ask(asking::Ask),
-    /// As a hospital, answer all that waits out of your system's data.
+    /// Answer all pending queries from your hospital's EHR data (responder).
     Answer(Box<answering::Answer>),
-    /// The sums, once all hospitals have answered.
+    /// Show the result of a query, once all hospitals have answered.
     Result(asking::Read),
 }
 
@@ -64,7 +64,7 @@ fn thousandths(text: &str) -> Result<u32, String> {
         .parse()
         .ok()
         .filter(|_| is_plain)
-        .ok_or_else(|| "it is a number with at most three decimals, such as 0.25".to_owned())
+        .ok_or_else(|| "expected a number with at most three decimals, such as 0.25".to_owned())
 }
 
 fn epsilon(thousandths: u32) -> String {

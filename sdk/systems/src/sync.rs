@@ -34,22 +34,22 @@ const EXPORT_EVERY_S: u64 = 3600;
 pub struct Sync {
     #[command(flatten)]
     caller: Caller,
-    /// What this system is called; patients see it beside each record. One name for each system, for good.
+    /// Name of the source system, shown to patients with each record. Use one permanent name for each system.
     #[arg(long, default_value = "EHR")]
     name: String,
-    /// End after one round.
+    /// Run one round and exit.
     #[arg(long)]
     once: bool,
-    /// Between two rounds: 3, and 3600 for a bulk export.
+    /// Seconds between two rounds. Default: 3, or 3600 for a bulk export.
     #[arg(long, value_name = "SECONDS", conflicts_with = "once", value_parser = clap::value_parser!(u64).range(1..=86_400))]
     every: Option<u64>,
-    /// Read everybody again, as is done once a day anyway.
+    /// Read all patients again now. This also happens once a day.
     #[arg(long)]
     all: bool,
-    /// The system has another address now.
+    /// Confirm that the source system has moved to a new address.
     #[arg(long)]
     moved: bool,
-    /// Where it remembers how far it is; sync/NAME in the network's folder if not given.
+    /// Directory for the progress journal. Default: sync/NAME in the network directory.
     #[arg(long, value_name = "DIR")]
     journal: Option<PathBuf>,
     #[command(flatten)]
@@ -66,7 +66,7 @@ impl Sync {
         if !is_id(&self.name) {
             return Err(Failure::new(
                 Code::Argument,
-                "--name has up to 64 letters, digits, dots and dashes",
+                "--name must have at most 64 letters, digits, dots and dashes",
             ));
         }
         let session = self.caller.open()?;

@@ -138,7 +138,7 @@ test("invalid resources are listed with their reasons, and the rest goes on", as
   );
   assert.deepEqual(
     (await sync()).leftOut.map((it) => `${it.what} ${it.reason}`),
-    ["Observation/x /status is missing", "Observation/y /effectiveDateTime is no dateTime"],
+    ["Observation/x /status is missing", "Observation/y /effectiveDateTime is not of type dateTime"],
   );
   assert.deepEqual(await names(), ALL);
 });
@@ -148,9 +148,9 @@ test("a server that is slow, pages for ever or sends HTML is named, and nothing 
   await sync();
   const mischiefs = [
     [() => setTimeout(1500), /no answer in 1 s/],
-    [(url) => [200, bundle([result("a", "1")], url.href)], /pages do not end/],
+    [(url) => [200, bundle([result("a", "1")], url.href)], /paging does not terminate/],
     [() => [200, "<html>Please log in</html>"], /HTML/],
-    [() => [200, '{"resourceType": "Bundle", "entry": ['], /cut short/],
+    [() => [200, '{"resourceType": "Bundle", "entry": ['], /truncated/],
     [() => [500], /answers 500/],
     [() => [200, bundle([], "https://elsewhere.invalid/")], /another host/],
   ];

@@ -27,6 +27,6 @@ impl Town {
         if opened.content == patient.content {
             return Ok(End::Done);
         }
-        Err(Error::Untrusted("a record came back with other bytes"))
+        Err(Error::Untrusted("a record was returned with different content"))
     }
 }

@@ -67,7 +67,9 @@ impl Town {
         match (access.decision, refused) {
             (Decision::Permit, false) => Ok(End::Done),
             (Decision::Deny, true) => Ok(End::Denied),
-            _ => Err(Error::Untrusted("consent was decided otherwise than given")),
+            _ => {
+                Err(Error::Untrusted("an access decision did not match the consent that was given"))
+            }
         }
     }
 
@@ -114,7 +116,7 @@ impl Town {
 /// A call that had to be refused was, for want of what it is about; any other was not.
 fn ended<T>(done: Result<T, Error>, refused: bool) -> Result<End, Error> {
     match done {
-        Ok(_) if refused => Err(Error::Untrusted("a call succeeded that had to be refused")),
+        Ok(_) if refused => Err(Error::Untrusted("a call succeeded that should have been denied")),
         Ok(_) => Ok(End::Done),
         Err(error) if refused && error.is_refused(ABSENT.id) => Ok(End::Refused),
         Err(error) => Err(error),

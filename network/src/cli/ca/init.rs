@@ -24,46 +24,46 @@ const REGISTRAR: &str = "admin";
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Init {
-    /// Folder to make; it must be new or empty.
+    /// Directory for the CA. It must be new or empty.
     #[arg(long, value_name = "DIR")]
     home: PathBuf,
-    /// What requests call the CA by.
+    /// Name by which requests address the CA.
     #[arg(long)]
     name: String,
-    /// The organisation's domain, for its certificates.
+    /// The organisation's domain, used in its certificates.
     #[arg(long)]
     domain: String,
-    /// Two letters.
+    /// Two-letter country code, used in the certificates.
     #[arg(long)]
     country: Option<String>,
-    /// Where it will answer.
+    /// Address on which the CA serves requests.
     #[arg(long, default_value = "127.0.0.1:7054", value_name = "HOST:PORT")]
     address: String,
-    /// Further host names and addresses that its TLS certificate answers for.
+    /// Additional host name or IP address for the CA's TLS certificate. Repeatable.
     #[arg(long = "host", value_name = "HOST")]
     hosts: Vec<String>,
-    /// Values of carecord.role that it may give.
+    /// Role (attribute carecord.role) that the CA may issue. Repeatable.
     #[arg(long = "role", value_name = "ROLE")]
     roles: Vec<String>,
-    /// File with the passphrase under which its keys are encrypted.
+    /// File with the passphrase that encrypts the CA's keys.
     #[arg(long, value_name = "FILE")]
     passphrase_file: PathBuf,
-    /// Address of the CA that signs this one's certificate; without, it signs itself.
+    /// Address of the parent CA, to create an intermediate CA. Default: a self-signed root CA.
     #[arg(long, value_name = "HOST:PORT", requires = "parent_id")]
     parent: Option<String>,
-    /// Name in the parent's TLS certificate; the host of its address if not named.
+    /// Name in the parent CA's TLS certificate. Default: the host of its address.
     #[arg(long, value_name = "NAME")]
     parent_tls_name: Option<String>,
-    /// Certificate of the CA that vouches for the parent's TLS.
+    /// CA certificate that verifies the parent CA's TLS certificate.
     #[arg(long, value_name = "FILE", requires = "parent")]
     parent_tls_ca: Option<PathBuf>,
-    /// Name of the parent among the CAs of its server.
+    /// Name of the parent CA, if its server hosts several.
     #[arg(long, value_name = "NAME")]
     parent_ca: Option<String>,
-    /// Enrolment id at the parent; it needs hf.IntermediateCA, and becomes the common name.
+    /// Enrolment id at the parent CA. It needs the attribute hf.IntermediateCA, and becomes the common name.
     #[arg(long, value_name = "ID", requires = "parent_secret_file")]
     parent_id: Option<String>,
-    /// File with the secret of that id.
+    /// File with the enrolment secret for --parent-id.
     #[arg(long, value_name = "FILE")]
     parent_secret_file: Option<PathBuf>,
 }
@@ -222,7 +222,7 @@ fn refuse_used(home: &Path) -> Outcome<()> {
     if entries.next().is_none() {
         return Ok(());
     }
-    Err(Failure::new(Code::OldFolder, "the folder is not empty")
+    Err(Failure::new(Code::OldFolder, "the directory is not empty")
         .at(home.display())
-        .hint("a new CA needs a folder of its own"))
+        .hint("a new CA needs a new or empty directory"))
 }

@@ -15,10 +15,10 @@ use crate::renewal;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Check {
-    /// Folder of a network, an organisation, a node, or an MSP.
+    /// Directory of a network, an organisation, a node or an MSP.
     #[arg(long, env = "CARECORD_DIR", default_value = "carecord-network", value_name = "DIR")]
     dir: PathBuf,
-    /// How long every certificate must still last: days or hours, for example 30d or 12h.
+    /// Fail if a certificate expires within this time, in days or hours, such as 30d or 12h.
     #[arg(long, default_value = "30d", value_parser = duration_s, value_name = "TIME")]
     within: i64,
 }
@@ -32,7 +32,7 @@ impl Check {
         // What was replaced may end: nobody shows it any more.
         found.retain(|(path, _)| !renewal::is_replaced(path));
         if found.is_empty() {
-            return Err(Failure::new(Code::Argument, "there is no certificate in this folder")
+            return Err(Failure::new(Code::Argument, "there is no certificate in this directory")
                 .at(self.dir.display())
                 .exit(Exit::NotFound));
         }
@@ -59,7 +59,7 @@ impl Check {
         });
         output.result(&result, || {
             if ending == 0 {
-                return format!("none of {} certificates ends within this time", found.len());
+                return format!("none of {} certificates expires within this time", found.len());
             }
             let due = found.iter().filter(|(_, certificate)| ends(certificate));
             let rows = due.map(|(path, certificate)| {
@@ -79,7 +79,7 @@ impl Check {
             format!("{ending} of {total} certificates have expired or will within this time");
         let dir = self.dir.display();
         let hint = format!(
-            "`carecord cert renew --dir {dir} --all` renews those of nodes, `--user NAME` those of a person"
+            "`carecord cert renew --dir {dir} --all` renews the nodes' certificates, and `--user NAME` a user's"
         );
         Err(Failure::new(Code::Expiring, cause).at(dir).hint(hint))
     }
@@ -92,7 +92,7 @@ fn duration_s(text: &str) -> Result<i64, String> {
         let number: u32 = text.strip_suffix(*unit)?.parse().ok()?;
         Some(i64::from(number) * seconds)
     });
-    parsed.ok_or_else(|| "a number and d, h, m or s".to_owned())
+    parsed.ok_or_else(|| "expected a number followed by d, h, m or s".to_owned())
 }
 
 #[cfg(test)]

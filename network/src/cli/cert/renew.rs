@@ -16,19 +16,20 @@ use crate::session::Session;
 pub(in crate::cli) struct Renew {
     #[command(flatten)]
     folder: Folder,
-    /// Every node, one after the other.
+    /// Renew the certificates of every node, one node at a time.
     #[arg(long, conflicts_with = "node")]
     all: bool,
-    /// These nodes.
+    /// Node whose certificates are renewed. Repeatable.
     #[arg(long, value_name = "NODE")]
     node: Vec<String>,
-    /// These people; their keys stay, so that their registrations hold.
+    /// User whose certificates are renewed. The keys are kept, so the registration stays valid. Repeatable.
     #[arg(long, value_name = "USER")]
     user: Vec<String>,
-    /// Days that the new certificates hold, never longer than the CA's own; 365 if not named. A running CA decides by itself.
+    /// Validity of the new certificates in days, at most that of the CA. Default: 365. A running CA sets the validity
+    /// itself.
     #[arg(long)]
     days: Option<u32>,
-    /// For the orderer of a host of several: where the update goes by which the members learn its next certificate.
+    /// For an orderer in a multi-host network: file for the configuration update that announces its next certificate.
     #[arg(long, value_name = "FILE", requires = "node", conflicts_with = "user")]
     out: Option<std::path::PathBuf>,
 }
@@ -45,13 +46,14 @@ impl Renew {
         };
         let users: Vec<_> = self.user.iter().map(|name| file.user(name)).collect::<Outcome<_>>()?;
         if nodes.is_empty() && users.is_empty() {
-            return Err(Failure::new(Code::Argument, "nobody is named")
-                .hint("--all renews every node, --node N one, --user U a person"));
+            return Err(Failure::new(Code::Argument, "no node or user is named").hint(
+                "give --all for every node, --node NAME for one node, or --user NAME for a user",
+            ));
         }
         if let Some(out) = &self.out {
-            host::required(file, "leave --out out: all who must sign are here")?;
+            host::required(file, "omit --out: all required signers are in this network directory")?;
             let ([node], true) = (&nodes[..], nodes.iter().all(|it| it.role == "orderer")) else {
-                return Err(Failure::new(Code::Argument, "--out is for one orderer alone"));
+                return Err(Failure::new(Code::Argument, "--out works with a single orderer only"));
             };
             let (current, proposal) = renewal::propose(&session, node, self.days).await?;
             return proposed(&current, &proposal, out, output);
@@ -143,7 +145,7 @@ impl Tally {
         }
         let again: Vec<&str> = self.failed.iter().map(|one| one.argument.as_str()).collect();
         Err(Failure::new(Code::Renew, cause).hint(format!(
-            "mend that, then go on with these: `carecord cert renew {}`",
+            "fix that, then renew the rest: `carecord cert renew {}`",
             again.join(" ")
         )))
     }

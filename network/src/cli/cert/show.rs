@@ -14,7 +14,7 @@ use crate::output::{Output, table};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Show {
-    /// File with one or more certificates, PEM.
+    /// PEM file with one or more certificates.
     #[arg(value_name = "FILE")]
     file: PathBuf,
 }

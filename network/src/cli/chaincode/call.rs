@@ -12,7 +12,7 @@ use crate::session::from_sdk;
 pub(in crate::cli) struct Invoke {
     #[command(flatten)]
     call: Call,
-    /// Make it the init call that the definition asks for.
+    /// Send this as the init call that the chaincode definition requires.
     #[arg(long)]
     init: bool,
 }
@@ -27,11 +27,11 @@ pub(in crate::cli) struct Query {
 struct Call {
     #[command(flatten)]
     caller: Caller,
-    /// Chaincode.
+    /// Name of the chaincode.
     chaincode: String,
-    /// Function, for example `put` or `records:Open`.
+    /// Function to call, such as `put` or `records:Open`.
     function: String,
-    /// Arguments.
+    /// Arguments of the function.
     arguments: Vec<String>,
 }
 

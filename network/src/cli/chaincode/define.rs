@@ -23,21 +23,21 @@ const SHORT_PATIENCE: Duration = Duration::from_secs(2);
 struct Defined {
     #[command(flatten)]
     chain: Chain,
-    /// Chaincode; or, to approve what another host has deployed, its file NAME.definition.
+    /// Name of the chaincode, or the file NAME.definition that `chaincode deploy` wrote on another host.
     name: String,
-    /// Its version.
+    /// Version of the chaincode.
     #[arg(long, default_value = "1.0", value_name = "VERSION")]
     version: String,
-    /// Number of the definition; the one after that in force if not given.
+    /// Sequence number of the definition. Default: the committed sequence plus one.
     #[arg(long)]
     sequence: Option<i64>,
-    /// Who must endorse: the path of a channel policy or an expression; the channel's default if not given.
+    /// Endorsement policy: a channel policy's path or a policy expression. Default: the channel's endorsement policy.
     #[arg(long, default_value = "", hide_default_value = true)]
     policy: String,
-    /// The first call must be an init call.
+    /// Require an init call before any other call.
     #[arg(long)]
     init_required: bool,
-    /// File with static collections, in the form of Fabric's tools.
+    /// Private data collections file, in Fabric's JSON format.
     #[arg(long, value_name = "FILE")]
     collections: Option<PathBuf>,
 }
@@ -46,10 +46,10 @@ struct Defined {
 pub(in crate::cli) struct Approve {
     #[command(flatten)]
     defined: Defined,
-    /// Organisation that agrees; all of this folder if not named.
+    /// Organisation that approves. Default: all organisations in the network directory.
     #[arg(long, value_name = "NAME")]
     organisation: Option<String>,
-    /// Package to run; what is built into the peers under this name if not given.
+    /// Id of the package to run. Default: the built-in chaincode of this name.
     #[arg(long, value_name = "ID")]
     package_id: Option<String>,
 }
@@ -105,8 +105,8 @@ impl Defined {
         {
             return Ok(());
         }
-        Err(Failure::new(Code::Argument, "a definition's file is approved as it is, or not at all")
-            .hint("to propose another: `carecord chaincode deploy`; nothing was approved"))
+        Err(Failure::new(Code::Argument, "a definition file cannot be approved with changes")
+            .hint("nothing was approved. To propose a different definition, run `carecord chaincode deploy`"))
     }
 
     /// Whether this definition would quietly put the default in the place of another policy.
@@ -159,7 +159,7 @@ impl Approve {
             let cause =
                 format!("{name:?} is not on channel {}, or its keys are not here", channel.name);
             return Err(Failure::new(Code::Unknown, cause)
-                .hint(format!("there is {}", channel.organisations.join(", "))));
+                .hint(format!("members: {}", channel.organisations.join(", "))));
         }
         let reader = session.file().reader(organisations[0])?;
         chaincodes::refuse_strangers(&session, channel, reader, &self.defined.policy).await?;

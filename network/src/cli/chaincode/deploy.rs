@@ -15,27 +15,28 @@ use crate::output::Output;
 pub(in crate::cli) struct Deploy {
     #[command(flatten)]
     chain: Chain,
-    /// Chaincode.
+    /// Name of the chaincode.
     name: String,
-    /// Its version; what is in force, or 1.0 the first time.
+    /// Version of the chaincode. Default: the committed version, or 1.0 for new chaincode.
     #[arg(long, value_name = "VERSION")]
     version: Option<String>,
-    /// Who must endorse: the path of a channel policy or an expression; what is in force, or the channel's default.
+    /// Endorsement policy: a channel policy's path or a policy expression. Default: the committed policy, or the
+    /// channel's.
     #[arg(long)]
     policy: Option<String>,
-    /// Whether the first call must be an init call; what is in force, or no.
+    /// Whether an init call is required before any other call. Default: as committed, or false.
     #[arg(long, num_args = 0..=1, default_missing_value = "true", value_name = "YES")]
     init_required: Option<bool>,
-    /// File with static collections, in the form of Fabric's tools; what is in force, or none.
+    /// Private data collections file, in Fabric's JSON format. Default: the committed collections, or none.
     #[arg(long, value_name = "FILE")]
     collections: Option<PathBuf>,
-    /// Package to install and run; what is built into the peers under this name if not given.
+    /// Package to install and run. Default: the built-in chaincode of this name.
     #[arg(long, value_name = "FILE")]
     package: Option<PathBuf>,
-    /// On a host of several: where the definition goes, for the others to approve; NAME.definition if not given.
+    /// In a multi-host network: file for the definition that the other members approve. Default: NAME.definition.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Seconds to wait.
+    /// Seconds to wait for the deployment.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }

@@ -14,7 +14,7 @@ use crate::session::Session;
 pub(in crate::cli) struct List {
     #[command(flatten)]
     chain: Chain,
-    /// The packages on each peer instead.
+    /// List the packages installed on each peer instead.
     #[arg(long)]
     installed: bool,
 }

@@ -14,19 +14,19 @@ use crate::state::replace_file;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Make {
-    /// Chaincode that is built into Carecord's peers, for example `health`.
+    /// Name of a chaincode that is built into Carecord's peers, such as `health`.
     #[arg(required_unless_present = "service", conflicts_with = "service")]
     name: Option<String>,
-    /// Where the peers dial a chaincode that is a program of its own ("chaincode as a service").
+    /// Address at which peers connect to external chaincode (chaincode as a service).
     #[arg(long, value_name = "HOST:PORT")]
     service: Option<String>,
-    /// PEM file with the roots of the service's TLS certificate; plain text if not given.
+    /// PEM file with the root certificates of the chaincode service's TLS. Default: no TLS.
     #[arg(long, value_name = "FILE", requires = "service")]
     tls_root: Option<PathBuf>,
-    /// Label, the first part of the package's id.
+    /// Label of the package. It is the first part of the package id.
     #[arg(long)]
     label: String,
-    /// File to write.
+    /// File to write the package to.
     #[arg(long, value_name = "FILE")]
     to: PathBuf,
 }
@@ -35,9 +35,9 @@ pub(in crate::cli) struct Make {
 pub(in crate::cli) struct Install {
     #[command(flatten)]
     folder: Folder,
-    /// The package, from `carecord chaincode package` or from Fabric's own tools.
+    /// Package file, from `carecord chaincode package` or from Fabric's tools.
     package: PathBuf,
-    /// Organisation whose peers get it; all that have peers if not named.
+    /// Organisation on whose peers the package is installed. Default: all that have peers.
     #[arg(long, value_name = "NAME")]
     organisation: Option<String>,
 }

@@ -19,15 +19,15 @@ use crate::state::UserEntry;
 
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum Config {
-    /// The configuration in force, as JSON to be edited.
+    /// Print a channel's current configuration as editable JSON.
     Get(Get),
-    /// What an edited configuration would change.
+    /// Show how an edited configuration differs from the current one.
     Diff(Diff),
-    /// Make the update that leads to an edited configuration.
+    /// Create the configuration update that leads to an edited configuration.
     Propose(Propose),
-    /// Sign an update that somebody else has made.
+    /// Review and sign a configuration update.
     Sign(Approve),
-    /// Submit an update with the signatures that were collected.
+    /// Submit a configuration update with the collected signatures.
     Submit(Submit),
 }
 
@@ -36,10 +36,10 @@ pub(in crate::cli) enum Config {
 pub(in crate::cli) struct Reader {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// Person who reads; an administrator of the first member if not named.
+    /// User who reads the configuration. Default: an administrator of the first member.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "USER")]
     user: Option<String>,
 }
@@ -48,10 +48,10 @@ pub(in crate::cli) struct Reader {
 pub(in crate::cli) struct Get {
     #[command(flatten)]
     reader: Reader,
-    /// Where it goes.
+    /// File to write the configuration to, or `-` for standard output.
     #[arg(long, value_name = "FILE", default_value = "-")]
     out: PathBuf,
-    /// The whole block that holds it, as a message, for Fabric's tools.
+    /// Write the whole configuration block as protobuf, for Fabric's tools.
     #[arg(long)]
     block: bool,
 }
@@ -60,7 +60,7 @@ pub(in crate::cli) struct Get {
 pub(in crate::cli) struct Diff {
     #[command(flatten)]
     reader: Reader,
-    /// The edited configuration: a common.Config, as JSON or message.
+    /// File with the edited configuration (common.Config), as JSON or protobuf.
     edited: PathBuf,
 }
 
@@ -68,12 +68,12 @@ pub(in crate::cli) struct Diff {
 pub(in crate::cli) struct Propose {
     #[command(flatten)]
     reader: Reader,
-    /// The edited configuration: a common.Config, as JSON or message.
+    /// File with the edited configuration (common.Config), as JSON or protobuf.
     edited: PathBuf,
-    /// Where the update goes.
+    /// File to write the configuration update to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// What it is for, in a few words for those who are to sign.
+    /// Short description of the update, shown to those who sign it.
     #[arg(long, default_value = "")]
     title: String,
 }

@@ -19,13 +19,13 @@ pub(in crate::cli) struct Create {
     folder: Folder,
     /// Name of the channel.
     name: String,
-    /// Member; may be given again; all peer organisations if none is given.
+    /// Member organisation. Repeatable. Default: all peer organisations.
     #[arg(long = "member", value_name = "ORGANISATION")]
     members: Vec<String>,
-    /// Orderer; may be given again; all if none is given.
+    /// Orderer of the channel. Repeatable. Default: all orderers.
     #[arg(long = "orderer", value_name = "NODE")]
     orderers: Vec<String>,
-    /// Seconds until every node must serve it.
+    /// Seconds to wait until every node serves the channel.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -37,7 +37,7 @@ impl Create {
         let session = Session::open(&self.folder.dir)?;
         crate::cli::host::refused(
             session.file(),
-            "its members draft it from their cards, and each joins it: `carecord network draft`",
+            "its members create it from their descriptors with `carecord network draft`, and each of them joins it",
         )?;
         let entry = self.entry(&session)?;
         configuring::create_channel(&session, &entry, Duration::from_secs(self.timeout)).await?;
@@ -60,10 +60,10 @@ impl Create {
         carecord_channel::config::names::check_channel_id(&self.name).map_err(|error| {
             Failure::new(Code::Argument, error)
                 .at(&self.name)
-                .hint("a small letter, then small letters, digits, dots and dashes")
+                .hint("a channel name starts with a lower-case letter, followed by lower-case letters, digits, dots and dashes")
         })?;
         if file.channels.iter().any(|channel| channel.name == self.name) {
-            return Err(Failure::new(Code::ConfigMember, "the network has the channel already")
+            return Err(Failure::new(Code::ConfigMember, "the network already has this channel")
                 .at(&self.name)
                 .hint("`carecord channel list` names the channels"));
         }

@@ -22,13 +22,13 @@ const CONSENTER: &str = "consenter";
 pub(in crate::cli) struct Join {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// Peer or orderer that joins.
+    /// Peer or orderer to join to the channel.
     #[arg(long)]
     node: String,
-    /// Seconds that it may take to catch up with the chain.
+    /// Seconds to wait for the node to catch up.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -51,7 +51,7 @@ impl Join {
             configuring::current(&session, channel, admin).await.map_err(
                 |failure| match !channel.organisations.contains(&node.organisation) {
                     true => failure.hint(format!(
-                        "{} has not joined the channel yet: it must be a member (`carecord org invite`), else the orderers show it nothing",
+                        "{} has not joined the channel yet. It must be a member (`carecord org invite`) before the orderers send it blocks",
                         node.organisation
                     )),
                     false => failure,
@@ -109,13 +109,13 @@ impl Join {
 pub(in crate::cli) struct Leave {
     #[command(flatten)]
     folder: Folder,
-    /// Channel.
+    /// Name of the channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: String,
-    /// Orderer that leaves; its data of the channel are removed.
+    /// Orderer that leaves. Its data for the channel is deleted.
     #[arg(long)]
     node: String,
-    /// Remove the data of a consenter, too, and its vote with them.
+    /// Delete the data even if the orderer is a consenter, which loses its Raft state.
     #[arg(long)]
     force: bool,
 }
@@ -127,16 +127,16 @@ impl Leave {
         let session = Session::open(&self.folder.dir)?;
         let node = session.file().own_node(&self.node)?;
         if node.role != "orderer" {
-            let cause = "a peer leaves no channel while it runs";
+            let cause = "a running peer cannot leave a channel";
             return Err(Failure::new(Code::Argument, cause).at(&node.name).hint(
-                "suspend its organisation, or stop the peer and remove its folder ledgers/CHANNEL",
+                "suspend its organisation, or stop the peer and remove its directory ledgers/CHANNEL",
             ));
         }
         if !self.force && self.is_consenter(&session, node).await? {
-            let cause = "the orderer is a consenter: without its data it has no vote, and a channel that has lost most votes is lost";
+            let cause = "the orderer is a consenter: without its data it cannot vote, and a channel that loses its quorum stops";
             let (name, channel) = (&node.name, &self.channel);
             return Err(Failure::new(Code::ConfigDangerous, cause).at(name).hint(format!(
-                "`carecord orderer remove {name} -C {channel}` takes it from the consenters first; --force removes its data all the same"
+                "remove it from the consenters first with `carecord orderer remove {name} -C {channel}`, or add --force to delete its data anyway"
             )));
         }
         participation::remove(&session, node, &self.channel)?;

@@ -18,40 +18,40 @@ use crate::output::Output;
 use crate::session::Session;
 use crate::state::UserEntry;
 
-/// Sign an update that somebody else has made.
+/// Review and sign a configuration update.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Approve {
     #[command(flatten)]
     folder: Folder,
-    /// Administrator who signs; a host's own if not named.
+    /// Administrator who signs. Default: this host's administrator.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "ADMIN")]
     user: Option<String>,
-    /// The update.
+    /// File with the configuration update.
     update: PathBuf,
-    /// Where the signature goes.
+    /// File to write the signature to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
-/// Submit an update with the signatures that were collected.
+/// Submit a configuration update with the collected signatures.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Submit {
     #[command(flatten)]
     folder: Folder,
-    /// Administrator who submits, and signs too; a host's own if not named.
+    /// Administrator who signs and submits. Default: this host's administrator.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "ADMIN")]
     user: Option<String>,
-    /// The update.
+    /// File with the configuration update.
     update: PathBuf,
-    /// Signatures of others.
+    /// Files with the other administrators' signatures.
     signatures: Vec<PathBuf>,
-    /// Write the network's file for the newcomer whom it lets in.
+    /// File to write the network file to, for the organisation that the update admits.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Submit although somebody would be locked out.
+    /// Submit even if the update would lock a member out.
     #[arg(long)]
     force: bool,
-    /// Seconds until every node of the channel that runs must have it.
+    /// Seconds to wait until every running node of the channel has applied the update.
     #[arg(long, default_value_t = 30, value_name = "SECONDS")]
     timeout: u64,
 }

@@ -24,10 +24,10 @@ const LEDGERS: &str = "ledgers";
 pub(in crate::cli) struct Stopped {
     #[command(flatten)]
     folder: Folder,
-    /// The node, which must not run.
+    /// Name of the node. It must be stopped.
     #[arg(long, env = "CARECORD_NODE")]
     node: String,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
 }
@@ -57,7 +57,7 @@ impl Stopped {
             _ => config.data_dir.join(&channel),
         };
         if !path.exists() {
-            let cause = format!("the node has no data of channel {channel}");
+            let cause = format!("the node has no data for channel {channel}");
             return Err(Failure::new(Code::Unknown, cause).at(path.display()));
         }
         let options = Options { msp_id: Some(config.msp_id), ..Options::default() };
@@ -71,7 +71,7 @@ impl Stopped {
             "peer" => Ok(files),
             _ => Err(Failure::new(Code::Argument, "only a peer's ledger can be rolled back or rebuilt")
                 .at(&files.node)
-                .hint("an orderer's log holds its votes; docs/operate/recovery.md says how one comes back")),
+                .hint("an orderer's log holds its Raft votes. docs/operate/recovery.md describes how to recover an orderer")),
         }
     }
 
@@ -161,7 +161,7 @@ fn is_locked(error: &(dyn std::error::Error + 'static)) -> bool {
 }
 
 fn running(node: &str) -> Failure {
-    Failure::new(Code::NodeRuns, "the node runs; its files are its own meanwhile")
+    Failure::new(Code::NodeRuns, "the node is running, and this command needs it stopped")
         .at(node)
         .hint(format!("stop it first: `carecord network down --node {node}`"))
 }
@@ -173,7 +173,7 @@ fn failed(files: &Files, error: &Error) -> Failure {
         Error::NoSuchEnd { .. } => Failure::new(Code::NoSuchEnd, error).at(&files.node),
         Error::StateDiffers(_) => Failure::new(Code::StateDiffers, error)
             .at(place.display())
-            .hint(format!("`carecord ledger rebuild --node {}` makes it again", files.node)),
+            .hint(format!("`carecord ledger rebuild --node {}` rebuilds the state", files.node)),
         error => stopped(&files.node, error),
     }
 }

@@ -18,16 +18,16 @@ use crate::{configuring, members};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Draft {
-    /// The founders' cards, in any order.
+    /// The founding members' descriptors, written by `org new`, in any order.
     #[arg(value_name = "CARD", required = true)]
     cards: Vec<PathBuf>,
-    /// Name of their channel.
+    /// Name of the channel to create.
     #[arg(short = 'C', long, default_value = "care")]
     channel: String,
-    /// Built-in chaincode that they begin with; may be given again.
+    /// Built-in chaincode to deploy at the start. Repeatable.
     #[arg(long = "chaincode", value_name = "NAME", default_value = "health")]
     chaincodes: Vec<String>,
-    /// Where the network's file goes.
+    /// File to write the network file to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -36,9 +36,9 @@ pub(in crate::cli) struct Draft {
 pub(in crate::cli) struct Show {
     #[command(flatten)]
     folder: Folder,
-    /// A network's file; this host's channel if not given.
+    /// Network file to show. Default: this host's channel.
     file: Option<PathBuf>,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
 }
@@ -47,10 +47,10 @@ pub(in crate::cli) struct Show {
 pub(in crate::cli) struct Export {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// Where the network's file goes.
+    /// File to write the network file to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }

@@ -21,9 +21,9 @@ use crate::state::host::newest_kept;
 pub(in crate::cli) struct Check {
     #[command(flatten)]
     folder: Folder,
-    /// A network's file that is still to be joined: only names and firewalls are looked at.
+    /// Network file that this host has not joined yet. Only DNS names and ports are then checked.
     file: Option<PathBuf>,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
 }
@@ -62,7 +62,7 @@ impl Check {
             0 => Ok(()),
             wrong => Err(Failure::new(
                 Code::Unhealthy,
-                format!("{wrong} of {} addresses are not as they should be", rows.len()),
+                format!("{wrong} of {} addresses failed the check", rows.len()),
             )
             .hint("docs/operate/hosts.md says which ports must be open to whom")),
         }
@@ -74,10 +74,10 @@ impl Check {
             return Ok((Charter::read(path)?.members(), None));
         }
         let session = Session::open(&self.folder.dir)?;
-        host::required(session.file(), "`carecord network status` shows all of it")?;
+        host::required(session.file(), "`carecord network status` shows the details")?;
         let channel = session.file().channel(self.channel.as_deref());
         let channel = channel.map_err(|it| {
-            it.hint("before joining, name the network's file: `carecord network check FILE`")
+            it.hint("before joining, name the network file: `carecord network check FILE`")
         })?;
         Ok((
             Member::all_of(&newest_kept(&channel.genesis_file)?.1),

@@ -13,7 +13,7 @@ use crate::state::NetworkDir;
 pub(in crate::cli) struct Down {
     #[command(flatten)]
     folder: Folder,
-    /// Stop this node alone; may be given several times.
+    /// Stop only this node. Repeatable.
     #[arg(long = "node", value_name = "NAME")]
     nodes: Vec<String>,
 }

@@ -16,7 +16,7 @@ use crate::topology::Topology;
 pub(in crate::cli) struct Init {
     #[command(flatten)]
     folder: Folder,
-    /// Topology file; the demonstration network if not given.
+    /// Topology file. Default: the demo network.
     #[arg(long, env = "CARECORD_TOPOLOGY", value_name = "FILE")]
     topology: Option<PathBuf>,
 }

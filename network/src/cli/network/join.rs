@@ -14,21 +14,21 @@ use crate::founding::{self, Charter, Joining, words};
 use crate::output::Output;
 use crate::state::NetworkDir;
 
-const FIRST: &str = "a host begins with `carecord org new NAME --host HOST --out NAME.card`, in a folder of its own";
+const FIRST: &str = "create a host first with `carecord org new NAME --host HOST --out NAME.card`, in its own directory";
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Join {
     #[command(flatten)]
     folder: Folder,
-    /// The network's file.
+    /// Network file, from `network draft`, `network export` or `org submit --out`.
     file: PathBuf,
-    /// The twelve words that somebody else has read to you; asked for if not given.
+    /// The twelve-word network fingerprint, as another member read it to you. Default: prompt for it.
     #[arg(long)]
     words: Option<String>,
-    /// Put it in the place of a wrong draft of the same name, on which nothing was ordered.
+    /// Replace a wrong draft of the same channel name, if nothing was ordered on it.
     #[arg(long)]
     instead: bool,
-    /// Seconds to wait for the others; the nodes run on after that.
+    /// Seconds to wait for the other members. The nodes keep running after a timeout.
     #[arg(long, default_value_t = 900, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -37,7 +37,7 @@ impl Join {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
         if !dir.has_network() {
-            return Err(Failure::new(Code::NoNetwork, "there is no host in this folder")
+            return Err(Failure::new(Code::NoNetwork, "there is no host in this directory")
                 .at(dir.root().display())
                 .hint(FIRST));
         }
@@ -46,7 +46,7 @@ impl Join {
         if file.nodes.is_empty() {
             return Err(Failure::new(
                 Code::OtherForm,
-                "this folder has a person's keys, and no nodes",
+                "this directory has a user's keys, but no nodes",
             )
             .hint(FIRST));
         }

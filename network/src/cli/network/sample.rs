@@ -39,7 +39,7 @@ const STEPS: [&[&str]; 4] = [
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Sample {
-    /// A new folder; one among the temporary files if not given.
+    /// New network directory. Default: a temporary directory.
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
 }
@@ -51,7 +51,7 @@ impl Sample {
             std::env::temp_dir().join(format!("carecord-{}", &random.as_str()[..12]))
         }))?;
         if dir.has_network() {
-            return Err(Failure::new(Code::OldFolder, "the folder holds a network already")
+            return Err(Failure::new(Code::OldFolder, "the directory already holds a network")
                 .at(dir.root().display()));
         }
         if let Err(failure) = furnish(&dir).await {

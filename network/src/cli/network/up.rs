@@ -26,22 +26,22 @@ const DEMO_PORTAL: &str = "HospitalA";
 pub(in crate::cli) struct Up {
     #[command(flatten)]
     folder: Folder,
-    /// Make a new network from this topology, if the folder is new.
+    /// Create the network from this topology file, if the directory is new.
     #[arg(long, env = "CARECORD_TOPOLOGY", value_name = "FILE")]
     topology: Option<PathBuf>,
-    /// Make the demonstration network, if the folder is new.
+    /// Create the demo network, if the directory is new.
     #[arg(long, conflicts_with = "topology")]
     demo: bool,
-    /// Let each organisation run a CA, also in a network that was made without.
+    /// Run a CA for each organisation. Also works for a network that was created without CAs.
     #[arg(long, env = "CARECORD_CA")]
     ca: bool,
-    /// Give free ports to nodes whose own are taken by other programs, and tell their channels.
+    /// Move nodes whose ports are in use to free ports, and update their channels.
     #[arg(long)]
     move_ports: bool,
-    /// Return when the network is up instead of waiting for Ctrl-C.
+    /// Run in the background: return once the network is up, instead of waiting for Ctrl-C.
     #[arg(long)]
     detach: bool,
-    /// Seconds to wait for the nodes and for the chaincodes.
+    /// Seconds to wait for the nodes and the chaincodes.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -90,7 +90,7 @@ impl Up {
         if self.move_ports {
             host::refused(
                 file,
-                "`listen` in a node.toml moves a port; the others go on calling `address`",
+                "`listen` in node.toml changes the local port. Other members keep connecting to `address`",
             )?;
         }
         let begun = Instant::now();
@@ -153,15 +153,17 @@ impl Up {
         }
         let (topology, text) = Topology::load(self.topology.as_deref())?;
         if dir.has_network() {
-            host::refused(&dir.read()?, "leave --topology and --demo out to start it")?;
+            host::refused(&dir.read()?, "omit --topology and --demo to start it")?;
             let made_from = crate::state::read_text(&dir.topology())?;
             if text != made_from {
                 return Err(Failure::new(
                     Code::OldFolder,
-                    "the folder holds a network made from another topology",
+                    "the directory holds a network created from another topology",
                 )
                 .at(dir.root().display())
-                .hint("leave --topology or --demo out to start it, or choose another folder with --dir"));
+                .hint(
+                    "omit --topology or --demo to start it, or choose another directory with --dir",
+                ));
             }
             return dir.read();
         }
@@ -193,8 +195,7 @@ fn all_served(unserved: &[bringup::Unserved]) -> Outcome<()> {
         .collect();
     let (code, kind) = (first.failure.code(), first.failure.kind());
     Err(Failure::foreign(code, kind, told.join("; ")).at("not served").hint(format!(
-        "all nodes run, and the other channels are served; `carecord orderer status -C {}` shows who orders it. One that has \
-         lost most of its consenters for good is closed by `carecord channel leave --force` for each orderer that is left",
+        "all nodes are running, and the other channels are served. `carecord orderer status -C {}` shows this channel's consenters. If it has lost its quorum permanently, close it with `carecord channel leave --force` for each remaining orderer",
         first.channel
     )))
 }
@@ -203,7 +204,7 @@ fn tell_running(file: &NetworkFile, output: Output) {
     let (all, waiting) = (file.nodes.len(), bringup::waiting(file).len());
     if waiting < all {
         output.note(&format!(
-            "{} of {all} nodes run on; `carecord network up` goes on from here, `carecord network down` stops them",
+            "{} of {all} nodes are still running. `carecord network up` resumes from here, and `carecord network down` stops them",
             all - waiting
         ));
     }
@@ -217,7 +218,7 @@ fn refuse_second_start(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
     {
         return Ok(());
     }
-    Err(Failure::new(Code::AlreadyUp, "all nodes of this network run already")
+    Err(Failure::new(Code::AlreadyUp, "all nodes of this network are already running")
         .at(dir.root().display())
         .hint("`carecord network status` shows it, `carecord network down` stops it"))
 }
@@ -227,7 +228,7 @@ fn with_portals(dir: &NetworkDir, output: Output) -> Vec<String> {
     let started = |home: &Home| match home.start().and_then(|()| home.config()) {
         Ok(config) => Some(config.url()),
         Err(failure) => {
-            output.note(&format!("the portal of {} does not run: {failure}", home.organisation));
+            output.note(&format!("the portal of {} is not running: {failure}", home.organisation));
             None
         }
     };

@@ -15,16 +15,16 @@ use crate::{bringup, version};
 pub(in crate::cli) struct Restart {
     #[command(flatten)]
     folder: Folder,
-    /// These nodes.
+    /// Nodes to restart.
     #[arg(value_name = "NODE", required_unless_present = "all", conflicts_with = "all")]
     nodes: Vec<String>,
-    /// Every node of this folder.
+    /// Restart every node of the network directory.
     #[arg(long)]
     all: bool,
-    /// End an orderer although another one is missing.
+    /// Restart an orderer even if another orderer is down.
     #[arg(long)]
     force: bool,
-    /// Seconds that each may take to catch up.
+    /// Seconds to wait for each node to catch up.
     #[arg(long, default_value_t = 120, value_name = "SECONDS")]
     timeout: u64,
 }

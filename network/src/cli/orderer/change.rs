@@ -34,19 +34,20 @@ const BEHIND_MAX: u64 = 1;
 pub(in crate::cli) struct Target {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named. In one folder its circles are changed with it.
+    /// Name of the channel. Default: the network's first channel. In a single-directory network, its circles are
+    /// updated too.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// Administrators who sign; those of all organisations that order if none is named.
+    /// Administrator who signs. Repeatable. Default: those of all ordering organisations.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "ADMIN")]
     users: Vec<String>,
-    /// Seconds that each step may take.
+    /// Seconds to wait for each step.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
-    /// Make the change although somebody would be locked out.
+    /// Make the change even if it would lock a member out.
     #[arg(long)]
     force: bool,
-    /// On a host of several: where the update goes, for the members to sign.
+    /// In a multi-host network: file to write the configuration update to, for the members to sign.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
 }
@@ -57,7 +58,7 @@ pub(in crate::cli) struct Add {
     target: Target,
     /// Name of the new orderer.
     name: String,
-    /// Organisation that runs it; the first that orders if not named.
+    /// Organisation that runs the new orderer. Default: the first ordering organisation.
     #[arg(long)]
     organisation: Option<String>,
 }
@@ -66,7 +67,7 @@ pub(in crate::cli) struct Add {
 pub(in crate::cli) struct Remove {
     #[command(flatten)]
     target: Target,
-    /// Name of the orderer.
+    /// Name of the orderer to remove.
     name: String,
 }
 
@@ -74,9 +75,9 @@ pub(in crate::cli) struct Remove {
 pub(in crate::cli) struct Replace {
     #[command(flatten)]
     target: Target,
-    /// Orderer that goes; it may be dead.
+    /// Orderer to replace. It does not have to be running.
     old: String,
-    /// Name of the new one.
+    /// Name of the new orderer.
     #[arg(long = "with", value_name = "NAME")]
     new: String,
 }
@@ -122,8 +123,7 @@ impl Replace {
         let added = self.target.add_with_circles(&self.new, Some(&organisation), output).await;
         let done = added.map_err(|failure| {
             let (old, new) = (&self.old, &self.new);
-            failure
-                .hint(format!("{old} is removed; `carecord orderer add {new}` goes on from here"))
+            failure.hint(format!("{old} is removed. Continue with `carecord orderer add {new}`"))
         })?;
         said(output, "in place", &self.new, done);
         Ok(())
@@ -183,7 +183,7 @@ impl Target {
         let Some(out) = &self.out else {
             return host::refused(
                 session.file(),
-                "--out FILE writes an update, which most members sign with `carecord org approve`",
+                "--out FILE writes an update, which a majority of the members sign with `carecord org approve`",
             )
             .map(|()| None);
         };
@@ -243,8 +243,9 @@ impl Target {
     async fn current(&self, session: &Session) -> Outcome<Current> {
         let channel = session.file().channel(self.channel.as_deref())?;
         let signers = self.signers(session)?;
-        let first =
-            signers.first().ok_or_else(|| Failure::new(Code::ConfigSignatures, "nobody signs"))?;
+        let first = signers.first().ok_or_else(|| {
+            Failure::new(Code::ConfigSignatures, "no administrator is named to sign")
+        })?;
         configuring::current(session, channel, first).await
     }
 
@@ -327,7 +328,7 @@ impl Target {
             return Err(
                 Failure::new(Code::ConfigMember, "the orderer is on the channel already")
                     .at(name)
-                    .hint("`carecord orderer list` names the consenters; another name makes another orderer")
+                    .hint("`carecord orderer list` shows the consenters. Use another name for a new orderer")
             );
         }
         if file.nodes.iter().any(|node| node.name == name && node.role == "orderer") {
@@ -370,7 +371,7 @@ impl Target {
                     standing.height, standing.relation, standing.status
                 );
                 return Err(Failure::new(Code::ConfigSlow, cause).at(&node.name).hint(
-                    "nothing has changed on the channel; the same command goes on where this one ended",
+                    "nothing has changed on the channel. Run the same command again to resume",
                 ));
             }
             tokio::time::sleep(POLL).await;

@@ -32,12 +32,12 @@ pub(super) struct Update<'a> {
 pub(in crate::cli) struct Recover {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// The orderer that is left, or whose host was restored.
+    /// The surviving orderer, or the one whose host was restored.
     name: String,
-    /// Where the update goes.
+    /// File to write the configuration update to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -67,7 +67,7 @@ impl Update<'_> {
     /// The orderer is started at once, without anything of an earlier life, and begins to order when the update is in force.
     pub(super) async fn add(&self, name: &str, output: Output) -> Outcome<()> {
         people::check_name(name)
-            .map_err(|it| it.hint("each host adds its own orderer, by a plain name"))?;
+            .map_err(|it| it.hint("each host adds its own orderer, using a name without @"))?;
         let (session, _) = self.open().await?;
         bringup::host::add_orderer(session.dir(), name)?;
         let (session, current) = self.open().await?;
@@ -134,8 +134,11 @@ impl Update<'_> {
         let deadline = Instant::now() + self.patience;
         while participation::is_on(session, node, &current.channel)? {
             if Instant::now() >= deadline {
-                return Err(Failure::new(Code::Participation, "its old data are not removed yet")
-                    .at(&node.name));
+                return Err(Failure::new(
+                    Code::Participation,
+                    "its old data has not been removed yet",
+                )
+                .at(&node.name));
             }
             tokio::time::sleep(POLL).await;
         }

@@ -28,7 +28,7 @@ pub(in crate::cli) struct List {
 pub(in crate::cli) struct Status {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
 }
@@ -37,10 +37,10 @@ pub(in crate::cli) struct Status {
 pub(in crate::cli) struct Transfer {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// Orderer that is to lead.
+    /// Orderer that becomes the leader.
     #[arg(long = "to", value_name = "NAME")]
     to: String,
 }
@@ -119,14 +119,14 @@ impl Transfer {
         let asked = if to.is_here() { to } else { file.nodes_of("orderer").next().unwrap_or(to) };
         let told = participation::consenters(&session, asked, &channel.name)?;
         let wanted = told.consenters.iter().find(|one| address(one) == own).ok_or_else(|| {
-            Failure::new(Code::ConfigMember, "the orderer is no consenter of the channel")
+            Failure::new(Code::ConfigMember, "the orderer is not a consenter of the channel")
                 .at(&to.name)
-                .hint("`carecord orderer list` names the consenters")
+                .hint("`carecord orderer list` shows the consenters")
         })?;
         let leader = leading(&told).ok_or_else(|| {
             Failure::new(Code::Participation, "the channel has no leader at the moment")
                 .at(&channel.name)
-                .hint("`carecord orderer status` shows which orderers run; most of the consenters must")
+                .hint("`carecord orderer status` shows which orderers are running. A majority of the consenters must be up")
         })?;
         if leader.raft_id != wanted.raft_id {
             let leads = file.node(&name_of(&session, &address(leader)))?;
@@ -137,7 +137,9 @@ impl Transfer {
             != Some(wanted.raft_id)
         {
             if Instant::now() >= deadline {
-                return Err(Failure::new(Code::Deadline, "leadership has not moved").at(&to.name));
+                return Err(
+                    Failure::new(Code::Deadline, "leadership was not transferred").at(&to.name)
+                );
             }
             tokio::time::sleep(POLL).await;
         }

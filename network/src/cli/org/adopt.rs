@@ -16,13 +16,13 @@ use crate::session::Session;
 pub(in crate::cli) struct Adopt {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// Administrator of the organisation that agrees; a host's own if not named.
+    /// Administrator of the approving organisation. Default: this host's administrator.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "ADMIN")]
     user: Option<String>,
-    /// Seconds that it may take.
+    /// Seconds to wait for the approvals to be committed.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }

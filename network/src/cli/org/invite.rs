@@ -17,15 +17,15 @@ use crate::output::Output;
 pub(in crate::cli) struct Invite {
     #[command(flatten)]
     reader: Reader,
-    /// The newcomer's card or definition, which `org new` has written (or `configtxgen -printOrg`).
+    /// The new organisation's descriptor or definition, from `org new` or `configtxgen -printOrg`.
     definition: PathBuf,
-    /// Name of the organisation in the channel; the definition's file name if not given.
+    /// Name of the organisation in the channel. Default: the name of the definition file.
     #[arg(long)]
     name: Option<String>,
-    /// Let the card of an organisation in that has left before.
+    /// Readmit an organisation that has left the channel.
     #[arg(long)]
     again: bool,
-    /// Where the update goes.
+    /// File to write the configuration update to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -36,7 +36,7 @@ pub(in crate::cli) struct Dismiss {
     reader: Reader,
     /// Name of the organisation in the channel.
     name: String,
-    /// Where the update goes.
+    /// File to write the configuration update to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -45,7 +45,7 @@ pub(in crate::cli) struct Dismiss {
 pub(in crate::cli) struct Leave {
     #[command(flatten)]
     reader: Reader,
-    /// Where the update goes.
+    /// File to write the configuration update to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -78,14 +78,14 @@ impl Invite {
         let (newcomer, session) = (Card::read(&self.definition)?.member, self.reader.open()?);
         host::required(
             session.file(),
-            "a newcomer to it is made in the same folder: `carecord org new`",
+            "create a new member in the same directory with `carecord org new`",
         )?;
         if self.name.as_ref().is_some_and(|name| *name != newcomer.name) {
             return Err(Failure::new(
                 Code::Argument,
-                format!("the card says that it is called {}", newcomer.name),
+                format!("the descriptor names the organisation {}", newcomer.name),
             )
-            .hint("leave --name out"));
+            .hint("omit --name"));
         }
         let current = self.reader.current(&session).await?;
         let channel = session.file().channel(Some(&current.channel))?;
@@ -119,7 +119,7 @@ impl Leave {
         let user = self.reader.user(&session)?;
         let name = user.organisation.clone();
         if !user.admin {
-            let cause = format!("{} is no administrator of {name}", user.name);
+            let cause = format!("{} is not an administrator of {name}", user.name);
             return Err(Failure::new(Code::ConfigSignatures, cause).hint("name one with --as"));
         }
         dismiss(&self.reader, &name, "leaves", &self.out, output).await

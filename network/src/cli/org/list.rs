@@ -79,7 +79,7 @@ impl Show {
         };
         let found = of("Application").or_else(|| of("Orderer")).ok_or_else(|| {
             let cause = format!("channel {} has no organisation {:?}", current.channel, self.name);
-            Failure::new(Code::Unknown, cause).hint("`carecord org list` shows them")
+            Failure::new(Code::Unknown, cause).hint("`carecord org list` shows the members")
         })?;
         output.result(&found, || configtx::text(&found));
         Ok(())

@@ -25,30 +25,30 @@ pub(in crate::cli) struct New {
     folder: Folder,
     /// Name of the organisation.
     name: String,
-    /// What its certificates are known by; the name and "MSP" if not given.
+    /// MSP id. Default: the name followed by "MSP".
     #[arg(long)]
     msp_id: Option<String>,
-    /// What its nodes and people are named by; on a host of its own its name in small letters if not given.
+    /// Domain in the names of its nodes and users. Default on its own host: the name in lower case.
     #[arg(long)]
     domain: Option<String>,
-    /// Two letters for its certificates.
+    /// Two-letter country code, used in the certificates.
     #[arg(long)]
     country: Option<String>,
-    /// Name of a peer; in a network's folder it may be given again.
+    /// Name of a peer. Repeatable in an existing network directory.
     #[arg(long = "peer", value_name = "NAME")]
     peers: Vec<String>,
-    /// The name by which others call its machine; in a network's folder 127.0.0.1 if not given.
+    /// Host name by which other members reach this machine. Default in an existing network directory: 127.0.0.1.
     #[arg(long)]
     host: Option<String>,
     #[command(flatten)]
     own: host::OwnHost,
-    /// A person and the role; may be given again.
+    /// User to create, with their role. Repeatable.
     #[arg(long = "user", value_name = "NAME:ROLE")]
     users: Vec<String>,
-    /// Where its card or its definition goes: what the members need to let it in.
+    /// File to write the organisation's descriptor or definition to. The members need it to admit the organisation.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Seconds to wait for its peers.
+    /// Seconds to wait for the organisation's peers to start.
     #[arg(long, default_value_t = 30, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -64,7 +64,7 @@ impl New {
         }
         let file = dir.read().map_err(|failure| match dir.has_network() {
             true => failure,
-            false => failure.hint("on a machine of its own, give --host, the name by which others call it; else name the network's folder with --dir"),
+            false => failure.hint("on its own machine, give --host with the name by which others reach it. Otherwise name the network directory with --dir"),
         })?;
         let newcomer = self.newcomer(&file)?;
         let file = bringup::add_organisation(&dir, &newcomer)?;
@@ -111,7 +111,7 @@ impl New {
         if self.peers.is_empty() || self.domain.is_none() {
             return Err(Failure::new(
                 Code::Argument,
-                "an organisation in a network's folder needs --domain and --peer",
+                "an organisation in an existing network directory needs --domain and --peer",
             ));
         }
         let (organisation, users) = self.described()?;
@@ -154,7 +154,7 @@ impl New {
 
     fn user(&self, text: &str) -> Outcome<User> {
         let (name, role) = text.split_once(':').ok_or_else(|| {
-            Failure::new(Code::Argument, format!("{text:?} does not say a name and a role"))
+            Failure::new(Code::Argument, format!("{text:?} is not of the form NAME:ROLE"))
                 .hint("write it like --user pharmacist:practitioner")
         })?;
         people::check_role(role)?;

@@ -40,7 +40,7 @@ fn a_card_that_is_cut_short_edited_or_of_another_version_is_refused() {
     let hosts = Hosts::with_cards(&["A"]);
     let card = hosts.read("A.card");
     for (text, why) in [
-        (card[..card.len() / 2].to_owned(), "cut short"),
+        (card[..card.len() / 2].to_owned(), "truncated"),
         (card.replace("127.0.0.1", "127.0.0.2"), "not signed by its own administrator"),
         (
             card.replacen("\"signed\": \"eyJt", "\"signed\": \"eyJu", 1),
@@ -77,7 +77,7 @@ fn keys_in_the_place_of_a_card_are_refused_and_not_shown() {
     let hosts = Hosts::with_cards(&["A"]);
     for path in ["A/organizations", "A/nodes/ca/tls/server.key"] {
         let line = format!("network draft {path} --out n");
-        hosts.refuses("", &line, &["CR-JOI-005", "nobody else may see it"]);
+        hosts.refuses("", &line, &["CR-JOI-005", "never share it"]);
         assert!(!hosts.says("", &line).contains("BEGIN"));
     }
 }

@@ -12,7 +12,7 @@ fn words_that_differ_join_nothing() {
     hosts.refuses(
         "A",
         &hosts.join("theirs").replace("theirs", "mine"),
-        &["CR-JOI-001", "another draft"],
+        &["CR-JOI-001", "different draft"],
     );
     hosts.refuses("A", "network join mine", &["CR-JOI-001", "0 words"]);
     assert!(!hosts.path("A/channels/care.block").exists());
@@ -62,7 +62,7 @@ fn another_first_block_at_one_host_is_named_and_gives_way() {
             hosts.read(&format!("{host}/logs/orderer.log")).contains("another first block")
         });
     }
-    hosts.refuses("C", &hosts.join("right"), &["CR-JOI-006", "its words are"]);
+    hosts.refuses("C", &hosts.join("right"), &["CR-JOI-006", "whose fingerprint is"]);
     hosts.run("C", &format!("{} --instead --timeout 120", hosts.join("right")));
     hosts.run("A", "network check");
     hosts.refuses(

@@ -30,7 +30,7 @@ fn a_latecomer_joins_with_a_file_older_than_the_configuration_and_its_card_is_re
 fn without_most_orderers_a_call_says_who_is_missing_and_no_orderer_is_restarted() {
     let hosts = Hosts::founded(&ALL);
     hosts.run("C", "network down --node orderer");
-    hosts.refuses("A", "node restart --all", &["an orderer is missing already", "orderer@C"]);
+    hosts.refuses("A", "node restart --all", &["an orderer is already down", "orderer@C"]);
     hosts.refuses("A", "orderer recover orderer --out u.update", &["CR-JOI-011", "has a leader"]);
     hosts.run("B", "network down --node orderer");
     let missing = ["1 of 3 orderers answers, 2 are needed", "orderer@B", "orderer@C"];
@@ -79,7 +79,7 @@ fn a_chaincode_is_in_force_when_most_members_have_approved_each_for_itself() {
         hosts.run("A", "chaincode deploy bench --out d")["missing"],
         serde_json::json!(["B", "C"])
     );
-    hosts.refuses("C", "chaincode approve d --version 7", &["as it is, or not at all"]);
+    hosts.refuses("C", "chaincode approve d --version 7", &["cannot be approved with changes"]);
     assert_eq!(hosts.run("C", "chaincode approve d")["in_force"], true);
     assert_eq!(hosts.run("B", "chaincode approve d")["in_force"], true);
 }
@@ -147,9 +147,9 @@ fn a_circle_among_hosts_is_joined_by_its_two_members_and_learns_of_no_patient_un
         .to_owned();
     let plan = "claim plan --hospital A --out plan --as clerk";
     hosts.refuses("I", plan, &["CR-CIR-002", "circle create A"]);
-    hosts.refuses("A", "circle create I --out c", &["of an insurer and a hospital"]);
+    hosts.refuses("A", "circle create I --out c", &["needs an insurer and a hospital"]);
     hosts.refuses("I", "circle create A --out c --timeout 0", &["CR-JOI-009"]);
-    hosts.refuses("B", "circle join c", &["this circle is of A and I"]);
+    hosts.refuses("B", "circle join c", &["this circle belongs to A and I"]);
     std::thread::scope(|scope| {
         scope.spawn(|| hosts.run("I", "circle create A --out again --timeout 120"));
         hosts.run("A", "circle join c --timeout 120");

@@ -18,12 +18,12 @@ fn an_invitation_serves_once_and_tells_a_third_party_nothing() {
     hosts.refuses(
         "third",
         &other.replace("mallory.invite", "evelyn.invite"),
-        &["CR-JOI-001", "do not open"],
+        &["CR-JOI-001", "do not decrypt"],
     );
     assert!(!hosts.path("third").exists());
 
     hosts.refuses("laptop", &accept, &["CR-JOI-009", "register --enrolled"]);
-    hosts.refuses("third", &accept, &["invitation was used", "tell who invited you"]);
+    hosts.refuses("third", &accept, &["invitation was used", "tell the person who invited you"]);
     hosts.run("A", "identity register --enrolled");
     assert_eq!(hosts.run("laptop", &accept)["role"], "patient");
     hosts.write("result.txt", "as expected");
@@ -57,7 +57,7 @@ fn an_invitation_that_has_ended_or_meets_another_ca_enrols_nobody() {
         &format!("org new A --host 127.0.0.1 --one-machine --first-port {port} --out o.card"),
     );
     hosts.run("other", "network up --detach");
-    hosts.refuses("misled", &misled, &["the CA shows another certificate"]);
+    hosts.refuses("misled", &misled, &["the CA presented a different certificate"]);
 }
 
 #[test]
@@ -68,6 +68,6 @@ fn a_second_invitation_withdraws_the_first_and_a_name_keeps_its_meaning() {
     assert_eq!(hosts.run("A", "identity register --enrolled")["people"], serde_json::json!([]));
     hosts.refuses("second", &second, &["CR-JOI-009"]);
     assert_eq!(hosts.run("A", "identity register --enrolled")["people"][0]["user"], "zed");
-    hosts.refuses("A", &format!("identity know zed {}", "a".repeat(32)), &["stands for"]);
-    hosts.refuses("A", "identity register zed --role patient", &["stands for"]);
+    hosts.refuses("A", &format!("identity know zed {}", "a".repeat(32)), &["refers to"]);
+    hosts.refuses("A", "identity register zed --role patient", &["refers to"]);
 }

@@ -20,8 +20,8 @@ use crate::output::Output;
 /// Who may see a claim beside its two sides.
 #[derive(Debug, Args)]
 struct Witnesses {
-    /// For a plan without a circle: an organisation whose peer may see the claim's amounts, days and tags, where the channel wants more
-    /// endorsers than two; may be given again.
+    /// Extra endorser for a plan without a circle, if the policy needs more than insurer and hospital. Its peer sees
+    /// the claim's amounts, dates and blinded codes. Repeatable.
     #[arg(
         long = "witness",
         env = "CARECORD_WITNESS",
@@ -48,29 +48,29 @@ pub struct Claim {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// As an insurer, make a plan; its file goes to the hospitals of the network.
+    /// Create an insurance plan, and write the plan file for its hospitals (insurer).
     Plan(By<insurer::Terms>),
-    /// As an insurer, make a patient a member.
+    /// Enrol a patient as a member of a plan (insurer).
     Enroll(By<insurer::Enroll>),
-    /// As a practitioner, ask whether a service will be paid.
+    /// Request prior authorisation for a service (practitioner).
     Ask(By<authorising::Ask>),
-    /// As an insurer, answer that.
+    /// Approve or deny a prior-authorisation request (insurer).
     Authorise(By<authorising::Answer>),
-    /// As a practitioner, hand in the claims of a FHIR bundle.
+    /// Submit the claims in a FHIR file (practitioner).
     Submit(By<provider::Submit>),
-    /// Your claims, as patient, practitioner or insurer.
+    /// List your claims (patient, practitioner or insurer).
     List(By<Nothing>),
-    /// As an insurer, decide what was handed in.
+    /// Adjudicate the submitted claims of a plan (insurer).
     Adjudicate(By<insurer::BooksAt>),
-    /// Ask for another decision.
+    /// Appeal against the decision on a claim.
     Appeal(By<provider::Appeal>),
-    /// As an insurer, let a claim be paid that has flags, as one has that the patient did not sign for.
+    /// Release a flagged claim for payment, such as one that the patient did not sign (insurer).
     Clear(By<insurer::Flagged>),
-    /// As an insurer, pay what is decided, each practitioner at once.
+    /// Pay the adjudicated claims of a plan, in one remittance per practitioner (insurer).
     Remit(By<insurer::BooksAt>),
-    /// As an insurer, say what a member has paid at other hospitals this year.
+    /// Write a member's deductible and out-of-pocket accumulators for transfer between hospitals (insurer).
     Carry(By<carrying::Carry>),
-    /// As that member, sign it: then it counts towards your deductible here.
+    /// Sign transferred accumulators, so that they count towards your deductible at this hospital (patient).
     Sign(By<carrying::Sign>),
 }
 

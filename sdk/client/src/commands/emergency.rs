@@ -27,30 +27,35 @@ pub struct Emergency {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// As an administrator, name a practitioner for emergencies; a second organisation does the same to approve.
+    /// Designate a practitioner for break-glass access (administrator). A second organisation approves by running the
+    /// same command.
     Name(By<Named>),
-    /// As a practitioner who is named, let yourself read a patient's records for four hours; three times a day at most.
+    /// Declare an emergency and get access to a patient's records for four hours (designated practitioner). Allowed
+    /// three times a day.
     Declare(By<Declared>),
-    /// Then open a record: two organisations release the parts of its key.
+    /// Open a record under a declared emergency. Two organisations release their key shares.
     Open(By<Opened>),
-    /// As an auditor of the patient's organisation, or of the one that approved the practitioner if both are one, say whether there was an emergency.
+    /// Record whether a break-glass access was justified (auditor).
+    ///
+    /// The auditor belongs to the patient's organisation. If that is also the practitioner's, the auditor belongs to
+    /// the organisation that approved the designation.
     Review(By<Reviewed>),
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Named {
-    /// The practitioner: a user, or an id.
+    /// The practitioner: a user name or an id.
     practitioner: String,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Declared {
-    /// The patient: a user, or an id.
+    /// The patient: a user name or an id.
     #[arg(long)]
     of: String,
-    /// What happened; the ledger gets a salted hash of it.
+    /// Reason for the access. The ledger stores only a salted hash of it.
     reason: String,
-    /// Only the summary that the patient prepared for emergencies.
+    /// Limit access to the emergency summary that the patient prepared.
     #[arg(long)]
     summary: bool,
 }
@@ -59,17 +64,17 @@ pub(super) struct Declared {
 pub(super) struct Opened {
     #[command(flatten)]
     record: Thing,
-    /// File to write.
+    /// File to write the record to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Reviewed {
-    /// The emergency, as `emergency declare` told it.
+    /// Id of the emergency, as `emergency declare` printed it.
     #[arg(value_parser = spelt::<Id>)]
     emergency: Id,
-    /// What you found.
+    /// Result of the review.
     #[arg(value_parser = spelt::<Verdict>)]
     verdict: Verdict,
 }
@@ -95,7 +100,9 @@ async fn name(me: &Acting, step: Named) -> Outcome<()> {
         Err(refused) if refused.is(refusal::FOREIGN) => {
             let approved = me.administer(async |admin| approve_emergency(admin, &who).await).await;
             approved.map_err(|refused| match refused.is(refusal::ABSENT) {
-                true => refused.hint("the practitioner's own organisation has to name them first"),
+                true => {
+                    refused.hint("the practitioner's own organisation must designate them first")
+                }
                 false => refused,
             })?
         }
@@ -103,7 +110,7 @@ async fn name(me: &Acting, step: Named) -> Outcome<()> {
     };
     me.show("emergency", &role);
     if role.approved_by.is_none() {
-        me.note("a second organisation's administrator has to say the same");
+        me.note("an administrator of a second organisation must run the same command");
     }
     Ok(())
 }
@@ -113,7 +120,7 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
     if step.reason.trim().is_empty() {
         return Err(Failure::new(
             Code::Argument,
-            "the reason is empty; an auditor will ask for it",
+            "the reason is empty, but an auditor needs it for the review",
         ));
     }
     let now = now_unix_s();
@@ -123,10 +130,12 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
         grant.patient == of && emergency && grant.until > now
     });
     if let Some(grant) = holds {
-        let cause = format!("you may read this patient's records until {}", moment(grant.until));
-        return Err(
-            Failure::new(Code::Argument, cause).hint("go on with `carecord emergency open`")
+        let cause = format!(
+            "you already have emergency access to this patient's records until {}",
+            moment(grant.until)
         );
+        return Err(Failure::new(Code::Argument, cause)
+            .hint("open a record with `carecord emergency open`"));
     }
     let (reason, full) = (&step.reason, !step.summary);
     let broken = me.change(async |person| person.break_glass(&of, reason, full).await).await?;

@@ -17,6 +17,6 @@ pub(super) fn document(path: &Path) -> Outcome<Document> {
     Document::read(&bytes).map_err(|error| {
         Failure::new(Code::Argument, error)
             .at(path.display())
-            .hint("give FHIR R4 as JSON: a bundle, one resource, or one on each line")
+            .hint("give FHIR R4 as JSON: a bundle, a single resource or NDJSON")
     })
 }

@@ -26,39 +26,39 @@ pub struct Money {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// What you have.
+    /// Show your balance.
     Balance(By<In>),
-    /// Give CARE to somebody.
+    /// Transfer CARE to another user.
     Send(By<Send>),
-    /// Bring CARE into your circle with another organisation; outsiders see how much, not into which.
+    /// Move CARE into your circle with another organisation. Other members see the amount, but not the circle.
     Move(By<Move>),
-    /// Destroy CARE of yours, as before it is issued to you on another channel.
+    /// Burn your CARE, for example before it is issued to you again on another channel.
     Burn(By<Burn>),
-    /// What came and went.
+    /// List your account's credits and debits.
     Statement(By<In>),
-    /// Your payment channels.
+    /// List your payment channels.
     Channels(By<Nothing>),
-    /// As an administrator, propose how much money there may ever be; a second organisation agrees.
+    /// Propose the token's supply cap (administrator). A second organisation approves with `money agree`.
     Begin(By<Begin>),
-    /// As an administrator, propose new money for somebody; a second organisation agrees.
+    /// Propose to issue tokens to a user (administrator). A second organisation approves with `money agree`.
     Issue(By<Issue>),
-    /// As an administrator of a second organisation, agree to what another proposed.
+    /// Approve a supply cap or an issue that another organisation proposed (administrator).
     Agree(By<Agree>),
 }
 
 #[derive(Debug, Args)]
 pub(super) struct In {
-    /// CARE, or CREDIT, which cannot be given away.
+    /// Currency: CARE, or CREDIT, which is not transferable.
     #[arg(long, default_value = "CARE", value_parser = spelt::<Currency>)]
     currency: Currency,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Send {
-    /// How much, in minor units.
+    /// Amount, in minor units.
     #[arg(value_parser = spelt::<Amount>)]
     amount: Amount,
-    /// To whom: a user, or an id.
+    /// The recipient: a user name or an id.
     #[arg(long)]
     to: String,
 }
@@ -67,24 +67,24 @@ pub(super) struct Send {
 pub(super) struct Move {
     #[command(flatten)]
     money: Burn,
-    /// The circle's other member.
+    /// The circle's other organisation.
     #[arg(long, value_name = "ORGANISATION")]
     with: String,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Burn {
-    /// How much, in minor units.
+    /// Amount, in minor units.
     #[arg(value_parser = spelt::<Amount>)]
     amount: Amount,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Begin {
-    /// The most that is ever issued, of each currency.
+    /// Maximum total supply of each currency, in minor units.
     #[arg(long, default_value = "1000000000", value_parser = spelt::<Amount>)]
     cap: Amount,
-    /// File to write for the second organisation.
+    /// File to write the proposal to, for the second organisation.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -95,14 +95,14 @@ pub(super) struct Issue {
     money: Send,
     #[command(flatten)]
     of: In,
-    /// File to write for the second organisation.
+    /// File to write the proposal to, for the second organisation.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Agree {
-    /// What the other administrator's command has written.
+    /// Proposal file written by `money begin` or `money issue`.
     file: PathBuf,
 }
 
@@ -162,7 +162,7 @@ async fn balance(me: &Acting, In { currency }: In) -> Outcome<()> {
 /// Says of money that is lacking where else it may lie.
 fn lacking(me: &Acting, failure: Failure) -> Failure {
     match failure.is(FUNDS) && me.session.file().circles(&me.channel, &me.user.organisation).next().is_some() {
-        true => failure.hint("what `carecord money balance` shows in circles is spent there, with -C and a channel of `carecord circle list`"),
+        true => failure.hint("a balance in a circle can be spent only there: add -C with its channel from `carecord circle list`"),
         false => failure,
     }
 }

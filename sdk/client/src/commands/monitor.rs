@@ -26,34 +26,34 @@ pub struct Monitor {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// As a patient, let a device of your hospital measure you.
+    /// Link a device of your hospital, so that it may record your measurements (patient).
     Link(By<Link>),
-    /// As the device, begin.
+    /// Accept a link to a patient (device).
     Accept(By<Of>),
-    /// End it.
+    /// Remove the link between a patient and a device.
     Unlink(By<Of>),
-    /// What was measured, batch by batch; the samples lie sealed in the vault.
+    /// List a device link's measurement batches. The samples are stored encrypted in the vault.
     Batches(By<Of>),
-    /// As a practitioner, set a rule: a sealed file that the patient's side evaluates.
+    /// Set an alert rule, as an encrypted file that the patient's software evaluates (practitioner).
     Rule(By<Watch>),
-    /// What was alarming.
+    /// List the alerts raised by a patient's devices.
     Alerts(By<Of>),
-    /// As a practitioner, take an alert on.
+    /// Acknowledge an alert (practitioner).
     Acknowledge(By<Alert>),
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Link {
-    /// The device: a user, or an id.
+    /// The device: a user name or an id.
     device: String,
-    /// For how many days.
+    /// Number of days until the link expires.
     #[arg(long, default_value_t = 30)]
     days: u32,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Of {
-    /// The link, as `monitor link` told it.
+    /// Id of the link, as `monitor link` printed it.
     #[arg(value_parser = spelt::<Id>)]
     link: Id,
 }
@@ -62,20 +62,20 @@ pub(super) struct Of {
 pub(super) struct Watch {
     #[command(flatten)]
     of: Of,
-    /// The patient: a user, or an id.
+    /// The patient: a user name or an id.
     #[arg(long)]
     patient: String,
-    /// What to watch for, in the words of the patient's software.
+    /// File with the rule, in the format of the patient's software.
     #[arg(long)]
     file: PathBuf,
-    /// How bad it is if it happens.
+    /// Severity of the alerts that the rule raises.
     #[arg(long, value_parser = spelt::<Severity>)]
     severity: Severity,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Alert {
-    /// The alert, as `monitor alerts` shows it.
+    /// Id of the alert, as `monitor alerts` shows it.
     #[arg(value_parser = spelt::<Id>)]
     alert: Id,
 }

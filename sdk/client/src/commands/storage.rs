@@ -25,31 +25,31 @@ pub struct Storage {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Offer the own organisation's vault to others, or change the terms.
+    /// Offer your organisation's vault as storage for others, or change the terms of the offer.
     Offer {
         #[command(flatten)]
         caller: Caller,
-        /// Where the vault stands, such as `eu-west`.
+        /// Region of the vault, such as `eu-west`.
         #[arg(long)]
         region: String,
-        /// Whose law holds there: a country of two letters.
+        /// Jurisdiction of the vault, as a two-letter country code.
         #[arg(long)]
         country: String,
-        /// How much is offered.
+        /// Capacity offered, in GiB.
         #[arg(long, value_name = "GIB")]
         gib: u32,
-        /// Price of a MiB a day, in minor units of CARE.
+        /// Price per MiB and day, in minor units of CARE.
         #[arg(long)]
         price: u64,
     },
-    /// Do a provider's work until told to end: take on what is placed, answer challenges, be paid.
+    /// Run the storage provider until it is stopped: accept placements, answer challenges and collect payment.
     Provide {
         #[command(flatten)]
         caller: Caller,
-        /// The pause between two rounds.
+        /// Seconds between two rounds.
         #[arg(long, default_value_t = 60, value_name = "SECONDS")]
         every: u64,
-        /// One round only.
+        /// Run one round and exit.
         #[arg(long)]
         once: bool,
     },
@@ -75,7 +75,7 @@ impl Storage {
 
 fn terms(region: &str, country: &str, gib: u32, price: u64) -> Outcome<NewProvider> {
     let bad =
-        |what: &str, text: &str| Failure::new(Code::Argument, format!("{text:?} is no {what}"));
+        |what: &str, text: &str| Failure::new(Code::Argument, format!("{text:?} is not a {what}"));
     Ok(NewProvider {
         region: Region::new(region).ok_or_else(|| bad("region such as eu-west", region))?,
         jurisdiction: Country::new(country).ok_or_else(|| bad("country such as de", country))?,

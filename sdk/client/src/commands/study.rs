@@ -33,55 +33,55 @@ pub struct Study {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// As a researcher, publish a study; the rewards of all its places leave your account.
+    /// Publish a study (researcher). The rewards for all participants are reserved from your account.
     Publish(By<Publish>),
-    /// Approve a study, for the ethics board of its organisation.
+    /// Approve a study (ethics board).
     Approve(By<Thing>),
-    /// Do not approve it.
+    /// Reject a study (ethics board).
     Reject(By<Thing>),
-    /// All studies.
+    /// List all studies.
     List(By<Nothing>),
-    /// Offer a place to a patient of your hospital.
+    /// Invite a patient of your hospital to a study.
     Offer(By<Offer>),
-    /// As a patient, the studies that you were offered.
+    /// List the studies to which you were invited (patient).
     Offers(By<Nothing>),
-    /// As a patient, join: your data may be used as the study says, and you are paid.
+    /// Join a study: consent to the stated use of your data, and receive the reward (patient).
     Accept(By<Thing>),
-    /// As a patient, do not join.
+    /// Decline an invitation to a study (patient).
     Decline(By<Thing>),
-    /// As a patient, leave a study.
+    /// Withdraw from a study (patient).
     Withdraw(By<Thing>),
-    /// Give a patient's data to a study in which they take part; FHIR is de-identified here.
+    /// Contribute a participant's data to a study. FHIR data is de-identified on this machine first.
     Contribute(By<Contribute>),
-    /// As the researcher, get back the rewards that nobody earned, once the study is over or rejected.
+    /// Reclaim the unearned rewards of a study that has ended or was rejected (researcher).
     Settle(By<Thing>),
-    /// As the researcher, see what those who take part now have given.
+    /// List the contributions of a study's current participants (researcher).
     Collect(By<Thing>),
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Publish {
-    /// The protocol; only its hash is published.
+    /// File with the study protocol. Only its hash is published.
     protocol: PathBuf,
-    /// Organisation whose ethics board decides.
+    /// Organisation whose ethics board reviews the study.
     #[arg(long, value_name = "ORGANISATION")]
     ethics: String,
-    /// What each who takes part is paid, minor units.
+    /// Reward for each participant, in minor units.
     #[arg(long, value_parser = spelt::<Amount>)]
     reward: Amount,
-    /// CARE, or CREDIT, which cannot be given away.
+    /// Currency: CARE, or CREDIT, which is not transferable.
     #[arg(long, default_value = "CARE", value_parser = spelt::<Currency>)]
     currency: Currency,
-    /// How many can take part.
+    /// Maximum number of participants.
     #[arg(long, default_value_t = 10)]
     places: u32,
-    /// For how many days.
+    /// Duration of the study, in days.
     #[arg(long, default_value_t = 90)]
     days: u32,
-    /// What data is used for, by the Data Use Ontology; health research if left out.
+    /// Permitted data use, as a Data Use Ontology (DUO) term. The default is health research.
     #[arg(long, default_value = "DUO:0000006", value_parser = spelt::<Permission>)]
     purpose: Permission,
-    /// What the study keeps to, likewise, such as DUO:0000045 for no profit; may be given more than once.
+    /// DUO condition that the study meets, such as DUO:0000045 (not for profit). Repeatable.
     #[arg(long = "keeps", value_parser = spelt::<Condition>)]
     keeps: Vec<Condition>,
 }
@@ -90,10 +90,10 @@ pub(super) struct Publish {
 pub(super) struct Offer {
     #[command(flatten)]
     study: Thing,
-    /// The patient: a user, or an id.
+    /// The patient: a user name or an id.
     #[arg(long)]
     to: String,
-    /// Which of the study's places, from 0; the first free one if left out.
+    /// Participant slot, counted from 0. Default: the first free slot.
     #[arg(long)]
     place: Option<u32>,
 }
@@ -102,13 +102,13 @@ pub(super) struct Offer {
 pub(super) struct Contribute {
     #[command(flatten)]
     study: Thing,
-    /// The patient: a user, or an id; yourself if left out.
+    /// The patient: a user name or an id. Default: yourself.
     #[arg(long)]
     patient: Option<String>,
-    /// The patient's FHIR record, from which all that names them is left out; another file only with --reviewed.
+    /// The patient's FHIR record, from which identifying data is removed. Any other kind of file needs --reviewed.
     #[arg(long)]
     file: PathBuf,
-    /// You have looked through a file that is not FHIR: nothing in it tells who the patient is.
+    /// Confirm that you have reviewed a file that is not FHIR, and that nothing in it identifies the patient.
     #[arg(long)]
     reviewed: bool,
 }

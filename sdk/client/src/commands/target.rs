@@ -20,7 +20,7 @@ const WHO_AM_I: &str = "identity:Me";
 /// Which network.
 #[derive(Debug, Clone, Args)]
 pub struct Folder {
-    /// Folder of the network.
+    /// Network directory.
     #[arg(long, env = "CARECORD_DIR", default_value = "carecord-network", value_name = "DIR")]
     pub dir: PathBuf,
 }
@@ -31,10 +31,10 @@ pub struct Chain {
     /// Of which network.
     #[command(flatten)]
     pub folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     pub channel: Option<String>,
-    /// Node that is asked; the first peer that takes a connection if not named.
+    /// Node to connect to. Default: the first peer that accepts a connection.
     #[arg(long, env = "CARECORD_NODE")]
     pub node: Option<String>,
 }
@@ -45,7 +45,7 @@ pub struct Caller {
     /// Where.
     #[command(flatten)]
     pub chain: Chain,
-    /// Person who acts; see `carecord identity list`.
+    /// User to act as. `carecord identity list` shows the users.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "USER")]
     pub user: String,
 }
@@ -203,7 +203,8 @@ impl Caller {
 /// For which purpose.
 #[derive(Debug, Clone, Args)]
 pub struct Purposeful {
-    /// Purpose of use: TREAT, ETREAT, HPAYMT, HOPERAT, HRESCH or PATRQT; by default what fits who reads.
+    /// Purpose of use: TREAT, ETREAT, HPAYMT, HOPERAT, HRESCH or PATRQT. Default: the usual purpose of the reader's
+    /// role.
     #[arg(long, env = "CARECORD_PURPOSE")]
     purpose: Option<String>,
 }
@@ -218,13 +219,16 @@ impl Purposeful {
             return Ok(purpose);
         }
         let words: Vec<&str> = usable.iter().map(|purpose| purpose.as_str()).collect();
-        let cause =
-            format!("the role {} reads no records for {}", reader.as_str(), purpose.as_str());
+        let cause = format!(
+            "the role {} cannot read records for the purpose {}",
+            reader.as_str(),
+            purpose.as_str()
+        );
         Err(Failure::new(Code::Argument, cause).hint(match (reader, words.is_empty()) {
             (Role::Auditor | Role::Regulator, _) => {
-                "let them read the trail: `carecord audit allow`".to_owned()
+                "an auditor can be allowed to read the audit log: `carecord audit allow`".to_owned()
             }
-            (_, true) => "nobody of this role reads records".to_owned(),
+            (_, true) => "users with this role cannot read records".to_owned(),
             _ => format!("it reads for {}", words.join(", ")),
         }))
     }
@@ -237,8 +241,8 @@ impl Purposeful {
         };
         Purpose::parse_word(word).ok_or_else(|| {
             let words: Vec<&str> = Purpose::ALL.iter().map(|purpose| purpose.as_str()).collect();
-            Failure::new(Code::Argument, format!("{word:?} is not a purpose"))
-                .hint(format!("it is one of {}", words.join(", ")))
+            Failure::new(Code::Argument, format!("{word:?} is not a purpose of use"))
+                .hint(format!("use one of {}", words.join(", ")))
         })
     }
 }

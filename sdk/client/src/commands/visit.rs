@@ -26,47 +26,48 @@ pub struct Visit {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// As an administrator, vouch for a practitioner's specialties.
+    /// Certify a practitioner's specialties (administrator).
     Qualify(By<arranging::Qualify>),
-    /// As a practitioner, say what you charge, speak and take on.
+    /// Set your rate, languages, insurers and daily capacity (practitioner).
     Profile(By<arranging::Terms>),
-    /// As a practitioner, offer time.
+    /// Offer an appointment slot (practitioner).
     Offer(By<arranging::Offer>),
-    /// As a patient, ask for a visit.
+    /// Request an appointment (patient).
     Request(By<arranging::Ask>),
-    /// As a patient, see what you asked for.
+    /// List your appointment requests (patient).
     Requests(By<Nothing>),
-    /// As a patient, take a request back, and its visit with it if that has not begun.
+    /// Cancel an appointment request, and its visit if that has not started (patient).
     Cancel(By<Thing>),
-    /// As an administrator, bring those who wait and open slots together.
+    /// Match waiting requests to open slots (administrator).
     Match(By<arranging::Pool>),
-    /// As a practitioner, see who waits.
+    /// List the waiting requests of a specialty (practitioner).
     Waiting(By<arranging::Pool>),
-    /// As a practitioner, pick who waits for one of your slots.
+    /// Pick a waiting request for one of your slots (practitioner).
     Pick(By<arranging::Pick>),
-    /// Your visits.
+    /// List your visits.
     List(By<Nothing>),
-    /// As the practitioner, say that you are willing.
+    /// Accept a matched visit (practitioner).
     Accept(By<Thing>),
-    /// Say no to a visit that is not confirmed.
+    /// Decline a visit that is not confirmed yet.
     Decline(By<Thing>),
-    /// As the practitioner, give back a visit that you had accepted; it costs you free choice.
+    /// Release a visit that you had accepted (practitioner). This counts against your right to pick requests freely.
     Release(By<Thing>),
-    /// As the patient, bind yourself; the visit is paid out of the deposit.
+    /// Confirm a visit and pay the deposit from which it is settled (patient).
     Confirm(By<paying::Confirm>),
-    /// As the patient, say that you are there.
+    /// Check in for a visit (patient).
     CheckIn(By<Thing>),
-    /// As the practitioner, begin.
+    /// Start a visit (practitioner).
     Start(By<Thing>),
-    /// Say that the other side did not come.
+    /// Report that the other party did not attend a visit.
     NoShow(By<Thing>),
-    /// End the visit.
+    /// End a visit.
     Stop(By<Thing>),
-    /// As the practitioner, say what it costs: the begun minutes, and extras.
+    /// Invoice a visit: each started minute, plus extras (practitioner).
     Invoice(By<paying::Extras>),
-    /// As the patient, pay the invoice, if it asks for no more than time and extras; the rest of the deposit comes back.
+    /// Pay a visit's invoice, if it charges no more than the time and the stated extras (patient). The rest of the
+    /// deposit is returned.
     Pay(By<paying::Extras>),
-    /// End the payment of a visit that did not take place, or as its practitioner of any: the deposit goes back.
+    /// Refund the deposit of a visit that did not take place. The practitioner can refund any visit.
     Refund(By<Thing>),
 }
 

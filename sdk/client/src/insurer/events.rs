@@ -190,8 +190,8 @@ async fn height(me: &Acting) -> Outcome<u64> {
 fn read(checkpoint: Option<&Path>) -> Outcome<BTreeMap<String, Place>> {
     let Some(file) = checkpoint.filter(|file| file.exists()) else { return Ok(BTreeMap::new()) };
     serde_json::from_str(&read_text(file)?).map_err(|_| {
-        Failure::new(Code::Argument, "this file is no checkpoint")
+        Failure::new(Code::Argument, "this file is not a checkpoint")
             .at(file.display())
-            .hint("without it, events begin with the chain")
+            .hint("remove it to read events from the start of the chain")
     })
 }

@@ -54,7 +54,7 @@ fn carecord(args: &[&std::ffi::OsStr]) -> Outcome<Vec<u8>> {
         PathBuf::from(std::env::var_os("CARECORD_BIN").unwrap_or_else(|| "carecord".into()));
     let ended = Command::new(&program).args(args).args(["--output", "json", "--quiet"]).output();
     let ended = ended.map_err(|error| {
-        Failure::file(&program, &error).hint("put carecord on the path, or name it in CARECORD_BIN")
+        Failure::file(&program, &error).hint("put carecord on the PATH, or set CARECORD_BIN")
     })?;
     let said = String::from_utf8_lossy(&ended.stderr);
     match ended.status.success() {

@@ -66,18 +66,21 @@ pub fn read_text(path: &Path) -> Outcome<String> {
 pub fn read_credential(path: &Path) -> Outcome<Vec<u8>> {
     // A pipe in its place would be waited for without end.
     if std::fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
-        return Err(Failure::new(Code::Certificate, "this certificate or key is no regular file")
-            .at(path.display())
-            .hint("restore it from a backup"));
+        return Err(Failure::new(
+            Code::Certificate,
+            "this certificate or key is not a regular file",
+        )
+        .at(path.display())
+        .hint("restore it from a backup"));
     }
     std::fs::read(path).map_err(|error| match error.kind() {
         std::io::ErrorKind::NotFound => {
             Failure::new(Code::Certificate, "this certificate or key is missing")
                 .at(path.display())
-                .hint("restore it from a backup, or make a new network in another folder")
+                .hint("restore it from a backup, or create a new network in another directory")
         }
         _ => Failure::new(Code::Certificate, format!("this certificate or key cannot be read: {error}").to_lowercase())
             .at(path.display())
-            .hint("let the user who runs carecord read it (ls -l shows whose it is), or restore it from a backup"),
+            .hint("give the user who runs carecord read permission (ls -l shows the owner), or restore the file from a backup"),
     })
 }

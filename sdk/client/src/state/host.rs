@@ -45,7 +45,7 @@ pub fn all_kept(genesis_file: &Path) -> Vec<PathBuf> {
 pub fn newest_kept(genesis_file: &Path) -> Outcome<(Block, Bundle)> {
     let path = all_kept(genesis_file).pop();
     let (path, hint) = match &path {
-        Some(path) => (path.as_path(), "remove this file: it is fetched and verified again"),
+        Some(path) => (path.as_path(), "remove this file: it will be fetched and verified again"),
         None => (genesis_file, "restore it from a backup"),
     };
     let damaged =

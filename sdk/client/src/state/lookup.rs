@@ -48,7 +48,7 @@ impl NetworkFile {
                     namesakes.iter().map(|user| self.full_name(user)).collect();
                 let cause = format!("several users have the name {name:?}");
                 return Err(Failure::new(Code::Argument, cause)
-                    .hint(format!("it is one of {}", names.join(", "))));
+                    .hint(format!("use one of {}", names.join(", "))));
             }
         }
         self.users.iter().find(with_organisation).ok_or_else(|| {
@@ -109,8 +109,8 @@ impl NetworkFile {
         let names = || self.channels.iter().map(|channel| channel.name.as_str());
         match name {
             None => self.channels.first().ok_or_else(|| {
-                Failure::new(Code::Unknown, "this folder is on no channel yet")
-                    .hint("a host joins one with `carecord network join FILE`")
+                Failure::new(Code::Unknown, "this network directory has not joined a channel yet")
+                    .hint("join one with `carecord network join FILE`")
             }),
             Some(name) => self
                 .channels
@@ -152,7 +152,8 @@ impl NodeEntry {
         if self.is_here() {
             return Ok(self);
         }
-        let hint = format!("the operators of {} do this on their own", self.organisation);
+        let hint =
+            format!("the operators of {} must run this on their own host", self.organisation);
         Err(Failure::new(Code::Argument, "the node runs on another host").at(&self.name).hint(hint))
     }
 }
@@ -163,7 +164,7 @@ fn unknown<'a>(what: &str, name: &str, known: impl Iterator<Item = &'a str>) -> 
     if known.is_empty() {
         return failure;
     }
-    let all = format!("there is {}", known.join(", "));
+    let all = format!("known names: {}", known.join(", "));
     match nearest(name, &known) {
         Some(near) => failure.hint(format!("did you mean {near}? {all}")),
         None => failure.hint(all),

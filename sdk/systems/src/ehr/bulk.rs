@@ -33,7 +33,10 @@ pub(super) async fn export(
     let status = http::text_of(&begun, "content-location")
         .filter(|_| begun.status() == StatusCode::ACCEPTED);
     let status = status.ok_or_else(|| {
-        unusable(format!("the server answers {} and begins no export", begun.status()))
+        unusable(format!(
+            "the server responded with {} and did not start an export",
+            begun.status()
+        ))
     })?;
     let files = async { fetch(server, &manifest(server, status).await?, known).await }.await;
     // A server that is not told removes the files when they expire.
@@ -52,7 +55,7 @@ async fn manifest(server: &Server, status: &str) -> Outcome<Value> {
             let manifest = serde_json::from_str::<Value>(body(&answer)?)
                 .ok()
                 .filter(|it| it["output"].is_array());
-            return manifest.ok_or_else(|| unusable("the export ends without a list of files"));
+            return manifest.ok_or_else(|| unusable("the export finished without a list of files"));
         }
         tokio::time::sleep(
             http::retry_after(&answer).unwrap_or_default().clamp(PAUSES.0, PAUSES.1),
@@ -85,7 +88,7 @@ async fn fetch(server: &Server, manifest: &Value, mut wanted: BTreeSet<String>) 
                 "the export has more than {} MiB",
                 EXPORT_BYTES_MAX >> 20
             ))
-            .hint("export one --group, or leave --via out"));
+            .hint("export one --group, or omit --via"));
         }
         let mut heap = Heap::new(&server.http.base);
         for (line, text) in
@@ -108,7 +111,7 @@ async fn rest(server: &Server, missing: BTreeSet<String>) -> Outcome<Heap<'_>> {
         return Err(unusable(format!(
             "the export lacks more than {MISSING_MAX} resources that it refers to, or had"
         ))
-        .hint("leave --via out"));
+        .hint("omit --via"));
     }
     let mut heap = Heap::new(&server.http.base);
     for name in missing.iter().filter(|it| target(it) == Some(it)) {

@@ -64,7 +64,7 @@ impl Files {
         if self.is_whole {
             Ok(self)
         } else {
-            Err(unusable(format!("not all can be read: {unread}")))
+            Err(unusable(format!("some files cannot be read: {unread}")))
         }
     }
 
@@ -127,7 +127,7 @@ impl<'a> People<'_, 'a> {
             Some(Ok(family)) => family,
             Some(Err(finding)) => return finding,
             None if known.patients.iter().any(|id| self.register.has_let_go(id, known.by_list)) => {
-                return Finding::Gone("their patient in the system is no longer said to be them");
+                return Finding::Gone("their Patient in the EHR is no longer mapped to them");
             }
             None if files.says_who_is_gone
                 && !known.patients.is_empty()

@@ -31,13 +31,13 @@ const SYSTEM_ROOTS: &str = "/etc/ssl/certs/ca-certificates.crt";
 pub(super) struct Access {
     #[command(flatten)]
     credentials: Credentials,
-    /// The CA of its certificate, if not one of the system's.
+    /// CA certificate that verifies the server's TLS certificate. Default: the system's trust store.
     #[arg(long, value_name = "FILE")]
     ca: Option<PathBuf>,
-    /// Take http:// of another machine, and so send health data unencrypted.
+    /// Allow plain http:// to another machine. Health data then travels unencrypted.
     #[arg(long)]
     allow_http: bool,
-    /// For each answer.
+    /// Seconds to wait for each response.
     #[arg(long, default_value_t = 60, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=3600))]
     timeout: u64,
 }
@@ -79,7 +79,7 @@ impl Http {
         let (address, base) = (self.safe(&self.absolute(address))?, self.safe(&self.base)?);
         if origin(&address) != origin(&base) {
             return Err(unusable("the server links to another host")
-                .hint("give its address as it writes it in its own links"));
+                .hint("give the server's base URL as it appears in its own links"));
         }
         let mut refused = None;
         loop {
@@ -95,10 +95,10 @@ impl Http {
                 StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN => {
                     let failure = Failure::new(
                         Code::EhrLogin,
-                        format!("the server answers {}", answer.status()),
+                        format!("the server responded with {}", answer.status()),
                     );
                     return Err(failure.hint(
-                        "give --client-id and --key, or --token-file, with the right to read",
+                        "give --client-id and --key, or --token-file, with read permission",
                     ));
                 }
                 _ => return Ok(answer),
@@ -120,18 +120,20 @@ impl Http {
         for tries in 1.. {
             let request = request().uri(&address).body(Full::new(body.clone()));
             let request = request.map_err(|_| {
-                Failure::new(Code::EhrLogin, "the token has letters that no token has")
+                Failure::new(Code::EhrLogin, "the token contains invalid characters")
             })?;
             let answer = tokio::time::timeout(self.patience, self.once(request)).await;
             let slow = |_| {
-                unreachable(format!("no answer in {} s", self.patience.as_secs()))
-                    .hint("--timeout gives it longer")
+                unreachable(format!("no response within {} s", self.patience.as_secs()))
+                    .hint("allow more time with --timeout")
             };
             let (cause, wait) = match answer.map_err(slow)?? {
                 Ok(answer) if !matches!(answer.status().as_u16(), 429 | 502..=504) => {
                     return Ok(answer);
                 }
-                Ok(busy) => (format!("the server answers {}", busy.status()), retry_after(&busy)),
+                Ok(busy) => {
+                    (format!("the server responded with {}", busy.status()), retry_after(&busy))
+                }
                 Err(broken) => (broken, None),
             };
             match wait.unwrap_or(FIRST_PAUSE * (1 << tries)) {
@@ -154,7 +156,7 @@ impl Http {
         match Limited::new(body, ANSWER_BYTES_MAX).collect().await {
             Ok(body) => Ok(Ok(Response::from_parts(head, body.to_bytes()))),
             Err(error) if error.is::<LengthLimitError>() => {
-                Err(unusable(format!("an answer has more than {} MiB", ANSWER_BYTES_MAX >> 20)))
+                Err(unusable(format!("a response is larger than {} MiB", ANSWER_BYTES_MAX >> 20)))
             }
             Err(error) => Ok(Err(first_cause(&*error))),
         }
@@ -177,16 +179,15 @@ impl Http {
             .parse::<Uri>()
             .ok()
             .filter(|it| it.authority().is_some_and(|it| !it.as_str().contains('@')));
-        let uri =
-            uri.ok_or_else(|| unusable("an address cannot be read, or has a password in it"))?;
+        let uri = uri.ok_or_else(|| unusable("the URL is invalid, or contains a password"))?;
         let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
         let is_here =
             host == "localhost" || host.parse().is_ok_and(|it: std::net::IpAddr| it.is_loopback());
         match uri.scheme_str() {
             Some("https") => Ok(uri),
             Some("http") if is_here || self.allows_http => Ok(uri),
-            _ => Err(unusable("an address is not encrypted")
-                .hint("take https://, or --allow-http in a network that you trust")),
+            _ => Err(unusable("the URL does not use TLS")
+                .hint("use https://, or --allow-http on a network that you trust")),
         }
     }
 }
@@ -236,7 +237,7 @@ fn tls(access: &Access) -> Outcome<rustls::ClientConfig> {
     let mut roots = rustls::RootCertStore::empty();
     roots.add_parsable_certificates(CertificateDer::pem_slice_iter(&pem).flatten());
     if let Some(file) = access.ca.as_ref().filter(|_| roots.is_empty()) {
-        return Err(Failure::new(Code::Certificate, "no certificate in PEM is in this file")
+        return Err(Failure::new(Code::Certificate, "this file contains no PEM certificate")
             .at(file.display()));
     }
     let builder = rustls::ClientConfig::builder_with_provider(Arc::new(

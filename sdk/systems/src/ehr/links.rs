@@ -28,13 +28,15 @@ impl Links {
         let bytes = std::fs::read(file).map_err(|error| Failure::file(file, &error))?;
         let text = carecord_sdk::fhir::read::text(&bytes);
         let text = text.ok_or_else(|| {
-            Failure::new(Code::Argument, "this is no text: save it as CSV in UTF-8")
+            Failure::new(Code::Argument, "this file is not text: save it as CSV in UTF-8")
                 .at(file.display())
         })?;
         Self::parse(&text, |name| Wallet::id_of(session, name).ok()).map_err(|(line, why)| {
             let failure =
                 Failure::new(Code::Argument, why).at(format!("{}:{line}", file.display()));
-            failure.hint("a line has a patient's id here, a comma, and Patient/ID or SYSTEM|VALUE")
+            failure.hint(
+                "each line has a Carecord patient id, a comma, and Patient/ID or SYSTEM|VALUE",
+            )
         })
     }
 
@@ -60,15 +62,15 @@ impl Links {
             let (person, mark) = match (id_of(&row[0]), mark) {
                 (Some(person), Some(mark)) => (person, mark.clone()),
                 (None, None) if place == 0 => continue,
-                (None, _) => return Err((line, "this is nobody's id or name")),
-                (_, None) => return Err((line, "this names no patient of the system")),
+                (None, _) => return Err((line, "this is not a known id or user name")),
+                (_, None) => return Err((line, "this does not identify a patient in the EHR")),
             };
             if links
                 .people
                 .insert(mark.clone(), person.clone())
                 .is_some_and(|other| other != person)
             {
-                return Err((line, "an earlier line gives this patient to somebody else"));
+                return Err((line, "an earlier line maps this patient to somebody else"));
             }
             links.marks.entry(person).or_default().push(mark);
         }

@@ -24,19 +24,19 @@ const ASSERTION_SECONDS: i64 = 240;
 
 #[derive(Clone, Debug, Args)]
 pub(super) struct Credentials {
-    /// Under which id the server knows this program, for SMART's backend login.
+    /// Client id for SMART Backend Services authorisation.
     #[arg(long, requires = "key")]
     client_id: Option<String>,
-    /// Its private key, PEM: RSA or P-384.
+    /// The client's private key (PEM, RSA or P-384).
     #[arg(long, requires = "client_id", value_name = "FILE")]
     key: Option<PathBuf>,
-    /// That key's id at the server.
+    /// Key id (kid) under which the server knows the client's key.
     #[arg(long, requires = "key")]
     kid: Option<String>,
-    /// What is asked for.
+    /// OAuth scope to request.
     #[arg(long, default_value = "system/*.read")]
     scope: String,
-    /// A bearer token; it is read anew when the server refuses it.
+    /// File with a bearer token. It is read again when the server rejects the token.
     #[arg(long, conflicts_with = "client_id", value_name = "FILE")]
     token_file: Option<PathBuf>,
 }
@@ -106,8 +106,8 @@ impl Login {
         let answer = read(http.send(post, endpoint, form.into()).await?.body());
         let said = || {
             refused(&format!(
-                "the server gives no token: {}",
-                line(answer["error"].as_str().unwrap_or("it does not say why"))
+                "the server did not issue a token: {}",
+                line(answer["error"].as_str().unwrap_or("no reason given"))
             ))
         };
         answer["access_token"].as_str().map(str::to_owned).ok_or_else(said)
@@ -122,7 +122,7 @@ impl Login {
             .map(|part| BASE64URL_NOPAD.encode(part.to_string().as_bytes()))
             .join(".");
         let signature =
-            key.sign(signed.as_bytes()).ok_or_else(|| refused("the key does not sign"))?;
+            key.sign(signed.as_bytes()).ok_or_else(|| refused("the key cannot sign"))?;
         Ok(format!("{signed}.{}", BASE64URL_NOPAD.encode(&signature)))
     }
 }
@@ -142,7 +142,7 @@ impl Key {
         key.map_err(|_| {
             Failure::new(
                 Code::Certificate,
-                "no private key of RSA or P-384 is in this file, or it has a passphrase",
+                "this file has no RSA or P-384 private key, or the key has a passphrase",
             )
             .at(file.display())
         })

@@ -73,7 +73,7 @@ impl Pages<'_> {
         let Some(address) = self.next.take() else { return Ok(None) };
         if self.count == PAGES_MAX || self.idle == IDLE_PAGES_MAX || self.seen.len() > ENTRIES_MAX {
             return Err(unusable(format!(
-                "the server's pages do not end; {} were read",
+                "the server's paging does not terminate: {} pages were read",
                 self.count
             )));
         }
@@ -82,7 +82,7 @@ impl Pages<'_> {
             .ok()
             .filter(|it| it.resource_type == "Bundle");
         let page = page.ok_or_else(|| {
-            unusable("the server answers a search with no Bundle, or with one that is cut short")
+            unusable("the server's search response is not a Bundle, or is truncated")
         })?;
         let is_new = |raw: &&RawValue| self.seen.insert(crate::digest(&[raw.get()]));
         let entries = page
@@ -94,7 +94,7 @@ impl Pages<'_> {
         let (remarks, entries): (Vec<_>, Vec<_>) =
             entries.partition(|it| it.name.starts_with("OperationOutcome/"));
         if remarks.iter().filter_map(|it| it.resource.as_ref()).any(is_error) {
-            return Err(unusable("the server says that its answer has an error"));
+            return Err(unusable("the server's response reports an error"));
         }
         self.next = items(&page.link)
             .iter()

@@ -68,8 +68,8 @@ impl Server {
         if word(&told, "resourceType") != "CapabilityStatement"
             || !word(&told, "fhirVersion").starts_with("4.")
         {
-            return Err(unusable("this is no server of FHIR R4")
-                .hint("give the address below which `metadata` answers"));
+            return Err(unusable("this is not a FHIR R4 server")
+                .hint("give the base URL, under which `metadata` is served"));
         }
         let kinds = BTreeSet::from_iter(texts(&told, "rest.resource.type"));
         let patient = at(&told, "rest.resource").into_iter().filter(|it| it["type"] == "Patient");
@@ -99,7 +99,7 @@ impl Server {
         if name(&sent.value) == wanted {
             Ok(Some(sent))
         } else {
-            Err(unusable("the server answers a read with another resource"))
+            Err(unusable("the server returned a different resource than the one requested"))
         }
     }
 }
@@ -107,14 +107,14 @@ impl Server {
 /// The body of a success.
 pub(super) fn body(answer: &Response<Bytes>) -> Outcome<&str> {
     if !answer.status().is_success() {
-        return Err(unusable(format!("the server answers {}", answer.status())));
+        return Err(unusable(format!("the server responded with {}", answer.status())));
     }
     let text = std::str::from_utf8(answer.body())
-        .map_err(|_| unusable("the server's answer is not UTF-8"))?;
+        .map_err(|_| unusable("the server's response is not UTF-8"))?;
     match text.trim_start_matches('\u{feff}').trim() {
         page if page.starts_with('<') => {
-            Err(unusable("the server answers with HTML or XML, and not with FHIR as JSON")
-                .hint("a proxy may want a login"))
+            Err(unusable("the server responded with HTML or XML instead of FHIR JSON")
+                .hint("a proxy may be asking for a login"))
         }
         text => Ok(text),
     }
@@ -123,7 +123,7 @@ pub(super) fn body(answer: &Response<Bytes>) -> Outcome<&str> {
 fn resource(answer: &Response<Bytes>) -> Outcome<Sent> {
     let text = body(answer)?;
     let value = serde_json::from_str(text)
-        .map_err(|_| unusable("the server's answer is no JSON, or is cut short"))?;
+        .map_err(|_| unusable("the server's response is not JSON, or is truncated"))?;
     Ok(Sent { text: text.to_owned(), value })
 }
 

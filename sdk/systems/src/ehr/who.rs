@@ -56,12 +56,12 @@ impl<'a> Register<'a> {
         );
         Some(if survivors.len() > 1 {
             Err(Finding::Unclear(
-                "several patients of the system are said to be them, and are not merged",
+                "several patients in the EHR are mapped to them, and are not merged",
             ))
         } else if own.len() > 1 || (own.is_empty() && said.len() > 1) {
-            Err(Finding::Unclear("their patient in the system is said to be somebody else, too"))
+            Err(Finding::Unclear("their Patient in the EHR is also mapped to somebody else"))
         } else if own.first().is_some_and(|other| other != person) {
-            Err(Finding::Gone("they were merged into a patient who has another id here"))
+            Err(Finding::Gone("they were merged into a patient who has a different Carecord id"))
         } else {
             Ok([*survivor]
                 .into_iter()

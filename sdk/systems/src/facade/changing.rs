@@ -32,13 +32,13 @@ impl Facade {
                 .iter()
                 .any(|it| Id::new(*it).as_ref() != Some(&sheet.record.owner))
         {
-            return Err(refuse(400, "an update keeps its resource's id, and its patient"));
+            return Err(refuse(400, "an update must not change the resource's id or patient"));
         }
         if asked
             .header("if-match")
             .is_some_and(|it| it.trim_start_matches("W/").trim_matches('"') != before.version())
         {
-            return Err(refuse(412, "the resource has another version by now"));
+            return Err(refuse(412, "the resource has a newer version"));
         }
         let after = stamped(
             &asked.body,
@@ -85,7 +85,7 @@ impl Facade {
         let sheet = sheet.ok_or_else(|| {
             refuse(
                 403,
-                "somebody else has written this resource, or another system: it is changed there",
+                "this resource was written by another user or system, and can be changed only there",
             )
         })?;
         Ok((item, sheet, chart.items.len() + chart.unread))

@@ -87,7 +87,7 @@ impl Facade {
                 Ok(plain_json(200, &capability::smart(&self.origin)))
             }
             (_, ["fhir", ..], None) => {
-                Err(refuse(401, "the request has no token, or one that has ended"))
+                Err(refuse(401, "the request has no token, or its token has expired"))
             }
             (method, ["fhir", rest @ ..], Some(access)) => {
                 self.route(&method, rest, &Asked::read(head, body, BODY_BYTES_MAX).await?, access)
@@ -102,14 +102,15 @@ impl Facade {
 
 impl Asked {
     async fn read(head: Parts, body: Incoming, bytes_max: usize) -> Answer<Self> {
-        let too_large = || refuse(413, format!("a request has at most {} KiB", bytes_max >> 10));
+        let too_large =
+            || refuse(413, format!("a request can have at most {} KiB", bytes_max >> 10));
         if body.size_hint().lower() > bytes_max as u64 {
             return Err(too_large());
         }
         let body =
             tokio::time::timeout(BODY_PATIENCE, Limited::new(body, bytes_max).collect()).await;
         let body = body
-            .map_err(|_| refuse(408, "the request does not end"))?
+            .map_err(|_| refuse(408, "the request body is incomplete"))?
             .map_err(|_| too_large())?
             .to_bytes();
         let body =
@@ -128,7 +129,9 @@ impl Asked {
         }
         match asked.parameters.0.len() <= PARAMETERS_MAX {
             true => Ok(asked),
-            false => Err(refuse(400, format!("a request has at most {PARAMETERS_MAX} parameters"))),
+            false => {
+                Err(refuse(400, format!("a request can have at most {PARAMETERS_MAX} parameters")))
+            }
         }
     }
 

@@ -22,7 +22,7 @@ impl Facade {
         {
             return Err(refuse(
                 400,
-                "an export is NDJSON, and its parameters stand in its address",
+                "an export is always NDJSON, and takes its parameters in the URL",
             ));
         }
         Ok(with(

@@ -55,7 +55,7 @@ impl Facade {
         reading.access.needs("*", 'r')?;
         let mut order = sound(&asked.body)?;
         if !matches!(order["resourceType"].as_str(), Some("MedicationRequest" | "ServiceRequest")) {
-            return Err(refuse(400, "an order is a MedicationRequest or a ServiceRequest"));
+            return Err(refuse(400, "an order must be a MedicationRequest or a ServiceRequest"));
         }
         order["id"] = order.get("id").cloned().unwrap_or_else(|| json!("draft"));
         let chart = reading.chart(Id::new(id), &[]).await?;
@@ -65,10 +65,7 @@ impl Facade {
         let order = Item::made(order);
         if !warnings::is_comparable(&chart, &order) {
             return reading
-                .refused(refuse(
-                    422,
-                    "the order has no code of a test, or neither code nor name of a drug",
-                ))
+                .refused(refuse(422, "the order has no test code, and no drug code or name"))
                 .await;
         }
         let mut found = warnings::against(&chart, &order, now_unix_s());
@@ -109,7 +106,7 @@ pub(super) fn wanted<'a>(
         .get("_since")
         .map(|it| moments(&it.replace(' ', "+")))
         .transpose()
-        .map_err(|_| refuse(400, "_since is no date"))?;
+        .map_err(|_| refuse(400, "_since is not a date"))?;
     Ok(move |item: &Item| {
         (kinds.is_empty() || kinds.contains(&item.kind()))
             && since.is_none_or(|(since, _)| item.changed().max(item.stored()) >= since)

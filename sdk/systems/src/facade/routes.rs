@@ -24,7 +24,7 @@ impl Facade {
         let (reading, given) = (&self.shelf.reading(access), &asked.parameters);
         let wanted = given.get("_format").or_else(|| asked.header("accept")).unwrap_or("json");
         if !wanted.contains("json") && !wanted.contains("*/") && !wanted.contains("/*") {
-            return Err(refuse(406, "this server speaks JSON"));
+            return Err(refuse(406, "this server supports only JSON"));
         }
         match (method, path) {
             (&Method::POST, []) => self.transaction(reading, asked).await,
@@ -34,7 +34,7 @@ impl Facade {
             (&Method::GET, ["$export", "status"]) => self.manifest(reading, given).await,
             (&Method::DELETE, ["$export", "status"]) => Ok(fhir(202, String::new())),
             (&Method::GET, ["$export", "file"]) => self.exported(reading, given).await,
-            (_, [kind, ..]) if !is_kind(kind) => Err(refuse(404, "this is no type of resource")),
+            (_, [kind, ..]) if !is_kind(kind) => Err(refuse(404, "this is not a resource type")),
             (&Method::GET | &Method::POST, ["Patient", id, "$everything"]) => {
                 self.everything(reading, id, given).await
             }
@@ -67,7 +67,7 @@ impl Facade {
             (&Method::DELETE, [kind, id]) => self.delete(reading, (kind, id)).await,
             _ => Err(refuse(
                 405,
-                format!("this server does not do this: see {}/metadata", self.base),
+                format!("this server does not support this request: see {}/metadata", self.base),
             )),
         }
     }

@@ -102,7 +102,7 @@ impl Paging {
                 .get(name)
                 .map(str::parse::<usize>)
                 .transpose()
-                .map_err(|_| refuse(400, format!("{name} is no whole number")))
+                .map_err(|_| refuse(400, format!("{name} is not a whole number")))
         };
         let count = if given.get("_summary") == Some("count") {
             0
@@ -141,7 +141,10 @@ fn includes(given: &Parameters) -> Answer<Vec<Include<'_>>> {
         })
     });
     all.collect::<Option<_>>().ok_or_else(|| {
-        refuse(400, "an include names a type and one of its references, as in Observation:subject")
+        refuse(
+            400,
+            "an include must name a type and one of its references, as in Observation:subject",
+        )
     })
 }
 

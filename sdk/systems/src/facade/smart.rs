@@ -51,7 +51,7 @@ impl Smart {
         if let Some(app) = apps.iter().find(|app| origin(app).is_none()) {
             return Err(Failure::new(
                 Code::Argument,
-                "an app's address begins with https://, or with http:// on this machine",
+                "an app's URL must begin with https://, or with http:// on this machine",
             )
             .at(app));
         }
@@ -148,7 +148,10 @@ impl Facade {
             Some(Some(Ticket::Launch { patient, app })) if origin(&app) == origin(back) => {
                 self.code(patient, request)
             }
-            Some(_) => Err(refuse(400, "this launch is used, too old, or another app's")),
+            Some(_) => Err(refuse(
+                400,
+                "this launch was already used, has expired, or belongs to another app",
+            )),
         }
     }
 
@@ -156,8 +159,9 @@ impl Facade {
     fn check<'a>(&self, request: &'a Parameters) -> Answer<&'a str> {
         let back =
             request.get("redirect_uri").filter(|it| self.smart.is_app(it) && !it.contains('#'));
-        let back =
-            back.ok_or_else(|| refuse(400, "redirect_uri is of no app that was named with --app"))?;
+        let back = back.ok_or_else(|| {
+            refuse(400, "redirect_uri does not belong to an app that was named with --app")
+        })?;
         let audience = request
             .get("aud")
             .map(|it| it.trim_end_matches('/').replace("//localhost:", "//127.0.0.1:"));
@@ -170,7 +174,10 @@ impl Facade {
             true => Ok(back),
             false => Err(refuse(
                 400,
-                format!("an app asks with response_type=code, aud={} and PKCE's S256", self.base),
+                format!(
+                    "an app must ask with response_type=code, aud={} and PKCE with S256",
+                    self.base
+                ),
             )),
         }
     }

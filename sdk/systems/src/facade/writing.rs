@@ -57,11 +57,11 @@ impl Facade {
             match Self::found(reading, kind, &given).await?.as_slice() {
                 [] => {}
                 [only] => return Ok(self.written(200, only)),
-                _ => return Err(refuse(412, "several resources fit If-None-Exist")),
+                _ => return Err(refuse(412, "several resources match If-None-Exist")),
             }
         }
-        let resource =
-            serde_json::from_str(&asked.body).map_err(|_| refuse(400, "this is no JSON"))?;
+        let resource = serde_json::from_str(&asked.body)
+            .map_err(|_| refuse(400, "the request body is not JSON"))?;
         Ok(self.written(
             201,
             &self
@@ -83,7 +83,7 @@ impl Facade {
         let bundle = bundle.ok_or_else(|| {
             refuse(
                 400,
-                format!("this server takes a transaction of 1 to {ENTRIES_MAX} plain POSTs"),
+                format!("this server accepts a transaction of 1 to {ENTRIES_MAX} plain POSTs"),
             )
         })?;
         let _alone = self.writing.lock().await;
@@ -174,7 +174,7 @@ impl Facade {
             (1, []) if reading.access.patient().is_none() => own.cloned(),
             _ => None,
         };
-        patient.ok_or_else(|| refuse(422, "what is written is about one patient whom the token reaches, as Patient/ID in subject or patient"))
+        patient.ok_or_else(|| refuse(422, "a write must be about one patient whom the token covers, given as Patient/ID in subject or patient"))
     }
 
     async fn admit(&self) -> Answer<Id> {
@@ -200,21 +200,21 @@ impl Facade {
 /// A resource with FHIR's structure.
 pub(super) fn sound(text: &str) -> Answer<Value> {
     let value: Value = serde_json::from_str(text)
-        .map_err(|_| refuse(400, "this is no JSON, or is nested too deep"))?;
+        .map_err(|_| refuse(400, "the request body is not JSON, or is nested too deeply"))?;
     structure::check(&value).map_err(|fault| refuse(422, fault))?;
     let document = carecord_sdk::fhir::read::Document::read(text.as_bytes())
         .map_err(|error| refuse(422, error))?;
     let is_plain =
         value["resourceType"] != "Bundle" && document.resources().all(|it| it.whole().is_ok());
     is_plain.then_some(value).ok_or_else(|| {
-        refuse(422, "a resource has no field twice, and a Bundle goes to the base as a transaction")
+        refuse(422, "a resource must not repeat a field, and a Bundle must be posted to the base URL as a transaction")
     })
 }
 
 pub(super) fn of_kind(kind: &str, text: &str) -> Answer<Value> {
     Some(sound(text)?)
         .filter(|it| it["resourceType"] == kind)
-        .ok_or_else(|| refuse(400, "the resource is of another type than its address"))
+        .ok_or_else(|| refuse(400, "the resource's type does not match the URL"))
 }
 
 /// Whom resources are about: a Patient's id, or a reference as it stands.

@@ -22,7 +22,7 @@ use crate::ledger;
 pub(super) struct Answer {
     #[command(flatten)]
     pub(super) caller: Caller,
-    /// Answer although the source has fewer than half of those who have joined.
+    /// Answer even if the source has data for fewer than half of the patients who opted in.
     #[arg(long)]
     few: bool,
     #[command(flatten)]
@@ -43,7 +43,7 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
                 members.len()
             );
             return Err(Failure::new(Code::PatientsWait, cause)
-                .hint("an answer is given once: name the right source and --patients, or say --few if that is all"));
+                .hint("a query can be answered only once. Give the right source and --patients, or add --few if the source is complete"));
         }
         output.note(&format!(
             "pool {pool}: the source has {} of the {} people who have joined",
@@ -78,7 +78,7 @@ async fn waiting(me: &Person, output: Output) -> Outcome<BTreeMap<Id, Vec<(Quest
                 .or_default()
                 .push((asked.question, query)),
             Err(error) => {
-                output.note(&format!("question {id} is left: {}", from_sdk(&error).cause()))
+                output.note(&format!("question {id} is skipped: {}", from_sdk(&error).cause()))
             }
         }
     }

@@ -19,19 +19,21 @@ use crate::ledger;
 pub(super) struct Ask {
     #[command(flatten)]
     pub(super) at: At,
-    /// Who is counted: sex=female, born>=1950, has=CODE, lacks=CODE, or a test's newest value with its UCUM unit, as in '4548-4>=6.5 %'.
+    /// Criterion for who is counted: sex=female, born>=1950, has=CODE, lacks=CODE, or a test's newest value with its
+    /// UCUM unit, as in '4548-4>=6.5 %'. Repeatable.
     #[arg(long = "where", value_name = "CRITERION")]
     all: Vec<String>,
-    /// Groups: sex, born=1940,1960,1980, or '39156-5=25,30 kg/m2'; several give a table.
+    /// Grouping: sex, born=1940,1960,1980, or '39156-5=25,30 kg/m2'. Repeat it for a cross table.
     #[arg(long, value_name = "GROUPING")]
     by: Vec<String>,
-    /// A quality measure: how many of each group meet this criterion.
+    /// Quality measure: count how many in each group meet this criterion.
     #[arg(long, value_name = "CRITERION")]
     measure: Option<String>,
-    /// What to spend of the budget; the more, the less noise.
+    /// Epsilon to spend from the privacy budget. A larger value adds less noise.
     #[arg(long, required_unless_present = "exact", value_parser = thousandths)]
     epsilon: Option<u32>,
-    /// The pool's one question without noise. It needs a --where that leaves people out: one that fits everybody gets no answer.
+    /// Use the cohort's one query without noise. It needs a --where that excludes some patients: a query that matches
+    /// everyone gets no result.
     #[arg(long, conflicts_with = "epsilon", requires = "all")]
     exact: bool,
 }
@@ -40,7 +42,7 @@ pub(super) struct Ask {
 pub(super) struct Read {
     #[command(flatten)]
     pub(super) caller: Caller,
-    /// The question's id, or the beginning of it; not needed where you have asked only one.
+    /// Id of the query, or a unique prefix of it. Optional if you have submitted only one.
     question: Option<String>,
 }
 
@@ -59,7 +61,7 @@ pub(super) async fn ask(step: &Ask, output: Output) -> Outcome<()> {
     });
     let query = query.map_err(|why| {
         Failure::new(Code::Argument, why)
-            .hint("`carecord question ask --help` shows the forms, and a test's value needs its unit; nothing was spent")
+            .hint("nothing was spent. `carecord question ask --help` shows the syntax. A test's value needs its unit")
     })?;
     let (session, me, pool) = step.at.open().await?;
     let question = ledger(|| me.ask_pool(&pool, &query, step.epsilon)).await?;
@@ -111,8 +113,10 @@ fn whole(Answered { question, parts }: &Answered) -> Outcome<&Question> {
         question.parties.iter().skip(1).filter(|party| parts.iter().all(|it| it.org != party.org));
     match Vec::from_iter(missing.map(|it| it.org.as_str())).join(", ") {
         nobody if nobody.is_empty() => Ok(question),
-        missing => Err(Failure::new(Code::Unanswered, format!("the question waits for {missing}"))
-            .hint("each runs `carecord question answer`")),
+        missing => {
+            Err(Failure::new(Code::Unanswered, format!("the question is waiting for {missing}"))
+                .hint("each of them must run `carecord question answer`"))
+        }
     }
 }
 

@@ -23,16 +23,16 @@ use crate::ledger;
 pub(super) struct Open {
     #[command(flatten)]
     pub(super) caller: Caller,
-    /// Who counts; two at least, beside your own organisation.
+    /// Participating hospital. Repeatable. At least two are needed in addition to your own organisation.
     #[arg(long = "hospital", required = true, value_name = "ORGANISATION")]
     hospitals: Vec<String>,
-    /// The sum of epsilon over all its questions, at most 10; less hides a person better.
+    /// Privacy budget: the total epsilon of all queries, at most 10. A smaller budget protects patients better.
     #[arg(long, default_value = "2", value_name = "EPSILON", value_parser = thousandths)]
     budget: u32,
-    /// Smaller groups are not told; 11 at least.
+    /// Minimum group size, at least 11. Smaller counts are suppressed.
     #[arg(long, default_value_t = SMALLEST_MIN)]
     smallest: u32,
-    /// One question may be answered without noise. A patient joins one such pool in their life.
+    /// Allow one query without noise. A patient can join only one such cohort, ever.
     #[arg(long)]
     exact: bool,
 }
@@ -42,7 +42,7 @@ pub(super) struct Open {
 pub(super) struct At {
     #[command(flatten)]
     pub(super) caller: Caller,
-    /// The pool's id, or the beginning of it; not needed where there is only one.
+    /// Id of the cohort, or a unique prefix of it. Optional if there is only one.
     pool: Option<String>,
 }
 
@@ -50,7 +50,7 @@ pub(super) struct At {
 pub(super) struct Agree {
     #[command(flatten)]
     pub(super) at: At,
-    /// The practitioner who runs `question answer`: a user, or an id.
+    /// The responder, a practitioner who runs `question answer`: a user name or an id.
     #[arg(long)]
     answerer: String,
 }

@@ -64,9 +64,9 @@ pub(crate) fn is_id(word: &str) -> bool {
 /// The first fault of a resource.
 pub(crate) fn check(resource: &Value) -> Result<(), Fault> {
     let kind = resource["resourceType"].as_str().filter(|it| is_kind(it));
-    let kind = kind.ok_or_else(|| fault("is no type of resource").within("resourceType"))?;
+    let kind = kind.ok_or_else(|| fault("is not a resource type").within("resourceType"))?;
     if resource.get("id").is_some_and(|id| !id.as_str().is_some_and(is_id)) {
-        return Err(fault("is no id").within("id"));
+        return Err(fault("is not an id").within("id"));
     }
     if TYPES.contains_key(kind) { value(kind, resource) } else { Ok(()) }
 }
@@ -84,7 +84,7 @@ fn value(kind: &str, value: &Value) -> Result<(), Fault> {
         (_, Value::String(_)) => kind.starts_with(char::is_lowercase),
         _ => false,
     };
-    if fits { Ok(()) } else { Err(fault(&format!("is no {kind}"))) }
+    if fits { Ok(()) } else { Err(fault(&format!("is not of type {kind}"))) }
 }
 
 /// FHIR has years before 1900, which the ledger's calendar has not.
@@ -100,7 +100,7 @@ fn object(elements: &[Element], fields: &Map<String, Value>) -> Result<(), Fault
         let found = elements
             .iter()
             .find_map(|it| Some((it, it.spellings.iter().find(|(spelt, _)| spelt == plain)?.1)));
-        let (element, kind) = found.ok_or_else(|| fault("is no element here").within(name))?;
+        let (element, kind) = found.ok_or_else(|| fault("is not an element here").within(name))?;
         if plain == name {
             element.check(kind, field).map_err(|fault| fault.within(name))?;
         }
@@ -137,7 +137,7 @@ impl Element {
                     |(at, item)| value(kind, item).map_err(|fault| fault.within(&at.to_string())),
                 )
             }
-            (true, None) => Err(fault("is no list")),
+            (true, None) => Err(fault("is not a list")),
             (false, _) => value(kind, field),
         }
     }

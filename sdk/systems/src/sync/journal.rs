@@ -66,7 +66,7 @@ impl Journal {
         let taken = |cause: &str| Failure::new(Code::SyncTaken, cause).at(folder.display());
         std::fs::create_dir_all(folder).map_err(failed)?;
         let alone = File::create(folder.join("lock")).map_err(failed)?;
-        alone.try_lock().map_err(|_| taken("another synchronisation of this name runs"))?;
+        alone.try_lock().map_err(|_| taken("another synchronisation with this name is running"))?;
         let new = Head {
             schema: SCHEMA.to_owned(),
             source: source.to_owned(),
@@ -75,16 +75,16 @@ impl Journal {
         };
         let head = match read::<Head>(&folder.join(HEAD))? {
             Some(it) if it.schema != SCHEMA => {
-                return Err(taken("this journal is of another version"));
+                return Err(taken("this journal was written by another version"));
             }
             Some(it) if it.writer != writer => {
-                return Err(taken("this journal is of another user, name or channel")
-                    .hint("another one would write each record a second time"));
+                return Err(taken("this journal belongs to another user, name or channel")
+                    .hint("continuing would write each record a second time. Use the original --as, --name and --channel"));
             }
             Some(it) if it.source == source => it,
             Some(_) if !is_moved => {
-                return Err(taken("this name is that of another source")
-                    .hint("give each system its own --name; --moved if it is the same"));
+                return Err(taken("this name belongs to another source")
+                    .hint("give each system its own --name, or add --moved if the same system has a new address"));
             }
             _ => new,
         };
@@ -120,9 +120,9 @@ impl Journal {
 
 fn read<T: DeserializeOwned>(file: &Path) -> Outcome<Option<T>> {
     let damaged = |_| {
-        Failure::new(Code::File, "this file of the journal is damaged")
+        Failure::new(Code::File, "this journal file is damaged")
             .at(file.display())
-            .hint("remove it: its records are written again")
+            .hint("remove it, and its records will be written again")
     };
     match std::fs::read(file) {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),

@@ -82,7 +82,7 @@ pub(super) fn sift(chart: &mut Vec<Charted<'_>>, page: &Page, left_out: &mut Vec
     chart.retain(|Charted { resource, .. }| {
         let fault = match resource.whole() {
             Ok(value) => structure::check(&value).err().map(|fault| fault.to_string()),
-            Err(_) => Some("has a field twice, or a number that none is".to_owned()),
+            Err(_) => Some("has a duplicate field or an invalid number".to_owned()),
         };
         let Some(fault) = fault else { return true };
         let is_kept = written.contains(&name_of(resource));

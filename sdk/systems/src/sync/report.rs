@@ -102,7 +102,8 @@ impl Report {
             "not all patients are up to date; the first for {}: {}",
             item.what, item.reason
         );
-        Err(Failure::new(Code::PatientsWait, cause).hint("the same command goes on with them"))
+        Err(Failure::new(Code::PatientsWait, cause)
+            .hint("run the same command again to retry them"))
     }
 }
 

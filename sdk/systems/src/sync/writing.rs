@@ -117,9 +117,9 @@ impl Writer {
             Err(failure) if failure.is(TAKEN) => {
                 Ok(Some("its patient has hidden, retracted or erased the record"))
             }
-            Err(failure) if failure.is(HELD) => Ok(Some("an order keeps its record as it is")),
+            Err(failure) if failure.is(HELD) => Ok(Some("its record is under a legal hold")),
             Err(failure) if failure.is(LIMIT) => {
-                Ok(Some("its record has all the versions that one can have"))
+                Ok(Some("its record has reached the maximum number of versions"))
             }
             written => written,
         }

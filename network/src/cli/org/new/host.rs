@@ -25,19 +25,19 @@ const DOMAIN_MAX: usize = 180;
 #[derive(Debug, Default, PartialEq, Args)]
 #[command(next_help_heading = "On a host of its own")]
 pub(super) struct OwnHost {
-    /// It runs an orderer too.
+    /// Also run an orderer.
     #[arg(long)]
     orderer: bool,
-    /// What it is; a hospital if not given.
+    /// Kind of organisation. Default: hospital.
     #[arg(long, value_parser = ["hospital", "insurer", "research"])]
     kind: Option<String>,
-    /// The address on which its nodes listen; all of IPv4 if not given.
+    /// IP address on which the nodes listen. Default: all IPv4 addresses.
     #[arg(long, value_name = "IP")]
     listen: Option<IpAddr>,
-    /// The first of its eight ports; 7050 if not given.
+    /// First of the eight consecutive ports that the host uses. Default: 7050.
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..=i64::from(u16::MAX - PORTS)))]
     first_port: Option<u16>,
-    /// All members are on this machine, for trying it out: --host may be 127.0.0.1.
+    /// All members run on this machine, for a trial. This allows --host 127.0.0.1.
     #[arg(long)]
     one_machine: bool,
 }
@@ -65,7 +65,7 @@ impl New {
         }
         let path = Card::own_file(dir);
         let other = || {
-            Failure::new(Code::OldFolder, "the folder holds another host or a person already")
+            Failure::new(Code::OldFolder, "the directory already holds another host or a user")
                 .at(dir.root().display())
         };
         let Card { member, kind: made, .. } =
@@ -77,7 +77,7 @@ impl New {
             });
         if !is_same {
             let (name, host) = (&member.name, member.host());
-            return Err(other().hint(format!("it is {name} at {host}; if that was a mistake and has joined nothing, remove the folder")));
+            return Err(other().hint(format!("it holds {name} at {host}. If that was a mistake and it has not joined a network, remove the directory")));
         }
         replace_file(&self.out, read_text(&path)?.as_bytes())?;
         let words = member.words()?;
@@ -112,7 +112,7 @@ impl New {
             _ => {
                 return Err(Failure::new(
                     Code::Argument,
-                    "a host has one peer, called neither orderer nor ca",
+                    "a host has exactly one peer, which must not be named orderer or ca",
                 ));
             }
         };
@@ -135,7 +135,7 @@ fn refuse_unfit_domain(domain: &str) -> Outcome<()> {
         domain.rsplit('.').take(1).all(|last| last.bytes().all(|it| it.is_ascii_digit()));
     match domain.split('.').all(is_label) && !is_number && domain.len() <= DOMAIN_MAX {
         true => Ok(()),
-        false => Err(Failure::new(Code::Argument, format!("{domain:?} cannot be a domain"))
+        false => Err(Failure::new(Code::Argument, format!("{domain:?} is not a valid domain"))
             .hint("name one with --domain, like hospital.example")),
     }
 }

@@ -26,25 +26,25 @@ use crate::error::{Failure, Outcome};
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Ask {
-    /// The service, as `system|code`; or a FHIR file (.json, .ndjson) with claims whose use is preauthorization.
+    /// The service as `system|code`, or a FHIR file (.json, .ndjson) with claims whose use is preauthorization.
     code: String,
     #[command(flatten)]
     member: Member,
-    /// File to write, for the insurer.
+    /// File to write the request to, for the insurer.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Answer {
-    /// The hospital's request, a file of `claim ask`.
+    /// The hospital's request file, written by `claim ask`.
     request: PathBuf,
     #[command(flatten)]
     books: BooksAt,
-    /// For how many days from now.
+    /// Number of days from now for which the authorisation is valid.
     #[arg(long, default_value_t = 90)]
     days: u32,
-    /// Refuse it.
+    /// Deny the request.
     #[arg(long)]
     deny: bool,
 }
@@ -96,10 +96,10 @@ pub(super) async fn authorise(me: &Acting, step: Answer) -> Outcome<()> {
         asked.service.tag == tag(&insurance.tag_key, code) && asked.is_open()
     };
     if !papers.iter().all(is_true) {
-        let cause = "this request names another service than it asks for";
+        let cause = "the service named in this request file differs from the one on the ledger";
         return Err(Failure::new(Code::Argument, cause)
             .at(step.request.display())
-            .hint("let the hospital ask again: `carecord claim ask`"));
+            .hint("have the hospital send a new request with `carecord claim ask`"));
     }
     for AskedPaper { asked, .. } in &mut papers {
         let there = plan.part_for(&asked.authorisation.provider)?.desk_of(me).await?;

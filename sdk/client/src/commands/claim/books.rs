@@ -243,12 +243,9 @@ impl Pages {
         }
         let is_whole = serde_json::from_str::<IgnoredAny>(&text).is_ok();
         if is_whole && serde_json::from_str::<Titled>(&text).is_err() {
-            return Err(Failure::new(
-                Code::Argument,
-                "this file holds something else than an insurer's decisions",
-            )
-            .at(file.display())
-            .hint("name the books, or a file that is not there yet"));
+            return Err(Failure::new(Code::Argument, "this file is not an adjudication cache")
+                .at(file.display())
+                .hint("give --books an existing adjudication cache, or a new file name"));
         }
         Ok(Err(text))
     }

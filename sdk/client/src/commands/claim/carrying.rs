@@ -26,22 +26,23 @@ const COLUMNS: [(&str, &str); 4] = [
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Carry {
-    /// The member as each of their hospitals has registered them: users, or ids. What was paid twice stays with the first.
+    /// The member's identity at each hospital: user names or ids. A deductible that was charged twice stays with the
+    /// first.
     #[arg(required = true, num_args = 2.., value_name = "PATIENT")]
     patients: Vec<String>,
     #[command(flatten)]
     books: BooksAt,
-    /// The benefit year; this one if not given.
+    /// Benefit year. Default: the current year.
     #[arg(long)]
     year: Option<i64>,
-    /// File to write, for the member.
+    /// File to write the accumulators to, for the member to sign.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Sign {
-    /// What `claim carry` has written.
+    /// File written by `claim carry`.
     file: PathBuf,
 }
 
@@ -55,9 +56,9 @@ pub(super) async fn carry(me: &Acting, step: Carry) -> Outcome<()> {
             (part.membership(&patient)?.enrolment.id, Desk::open(me, part, &step.books).await?);
         if !desk.me.is_in_circle() || own.iter().any(|(there, _)| there.channel == desk.me.channel)
         {
-            return Err(Failure::new(Code::Argument, "sums are carried from one circle to another")
+            return Err(Failure::new(Code::Argument, "accumulators can be transferred only between different circles")
                 .at(name)
-                .hint("name the member once for each hospital; without circles all hospitals share the sums"));
+                .hint("name the member once for each hospital. Without circles, all hospitals already share the accumulators"));
         }
         let (deductible, out_of_pocket) = desk
             .paid(&enrolment, year)
@@ -121,8 +122,11 @@ pub(super) async fn sign(me: &Acting, Sign { file }: Sign) -> Outcome<()> {
         }
     }
     if signed.is_empty() {
-        return Err(Failure::new(Code::Unknown, "none of these sums is of an enrolment of yours")
-            .at(file.display()));
+        return Err(Failure::new(
+            Code::Unknown,
+            "none of the accumulators in this file belongs to one of your enrolments",
+        )
+        .at(file.display()));
     }
     me.list("sums", &signed, COLUMNS);
     Ok(())

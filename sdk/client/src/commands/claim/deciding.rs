@@ -284,7 +284,7 @@ fn answered(authorised: Vec<Asked>) -> Outcome<Vec<Asked>> {
         true => Ok(authorised),
         false => Err(Failure::new(
             Code::Unknown,
-            "the claim refers to an authorisation that is not answered yet",
+            "the claim refers to a prior authorisation that is not answered yet",
         )
         .hint("answer the hospital's request first: `carecord claim authorise`")),
     }
@@ -293,7 +293,7 @@ fn answered(authorised: Vec<Asked>) -> Outcome<Vec<Asked>> {
 /// A decision that neither the books nor ledger and vaults give.
 fn lost(why: Option<Failure>) -> Failure {
     let why = why.map(|why| format!(": {} {}", why.code(), why.cause())).unwrap_or_default();
-    Failure::new(Code::Unknown, format!("an earlier decision for this member cannot be found again{why}")).hint(
-        "give the books that have it with --books; else it takes the clerk who decided, and the earlier claims' records: not erased, consented to, and sealed to the clerk's key (`carecord key rewrap`)",
+    Failure::new(Code::Unknown, format!("an earlier decision for this member cannot be rebuilt{why}")).hint(
+        "give the adjudication cache that contains it with --books. Otherwise the clerk who decided must run the command, and the earlier claims' records must still exist, be covered by consent and be wrapped for that clerk's key (`carecord key rewrap`)",
     )
 }

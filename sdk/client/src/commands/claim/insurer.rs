@@ -25,57 +25,59 @@ const DAY_S: i64 = 86_400;
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Terms {
-    /// Hospital in the network; may be given more than once.
+    /// In-network hospital. Repeatable.
     #[arg(long = "hospital", required = true, value_name = "ORGANISATION")]
     hospitals: Vec<String>,
-    /// The member's share, percent.
+    /// The member's coinsurance, in percent.
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u32).range(0..=100))]
     share: u32,
-    /// What a member pays in a year before the plan does, minor units.
+    /// Annual deductible, in minor units.
     #[arg(long, default_value_t = 0)]
     deductible: u64,
-    /// In which currency: CARE, which `claim remit` pays on the ledger, or USD or EUR, whose payments a program records with receipts.
+    /// Currency of payments: CARE, which `claim remit` pays on the ledger, or USD or EUR, which are paid elsewhere and
+    /// recorded with receipts.
     #[arg(long, default_value = "CARE", value_parser = spelt::<Currency>)]
     currency: Currency,
-    /// Currency of the claims that it pays, one minor unit for one, by ISO 4217; USD unless the plan's own is another.
+    /// ISO 4217 currency in which claims are billed. One minor unit is paid for each minor unit billed. Default: USD,
+    /// or the plan's own currency if that is EUR.
     #[arg(long = "for", value_name = "CURRENCY")]
     billed: Option<String>,
-    /// Service that is paid only if it was authorised before, as `system|code=amount`, with what is allowed for it in minor units;
-    /// may be given more than once.
+    /// Service that needs prior authorisation, as `system|code=amount`, with its allowed amount in minor units.
+    /// Repeatable.
     #[arg(long = "authorise", value_name = "CODE=AMOUNT", value_parser = priced)]
     authorised: Vec<(String, u64)>,
-    /// How many days after the last day of service a claim may be handed in.
+    /// Filing deadline, in days after the last day of service.
     #[arg(long, default_value_t = 365)]
     filing_days: u32,
-    /// Keep it on this channel, in the sight of all its members, and not in a circle with each hospital.
+    /// Keep the plan on this channel, visible to all its members, instead of in a circle with each hospital.
     #[arg(long)]
     no_circle: bool,
-    /// File to write, for the hospitals of the network.
+    /// File to write the plan to, for the in-network hospitals.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Enroll {
-    /// The patient: a user, or an id.
+    /// The patient: a user name or an id.
     patient: String,
-    /// The plan's file, which takes the member in.
+    /// Plan file. The member is added to it.
     #[arg(long, value_name = "FILE")]
     plan: PathBuf,
-    /// How many days back the cover begins.
+    /// Backdate the start of coverage by this many days.
     #[arg(long, default_value_t = 0, value_name = "DAYS")]
     back: u32,
-    /// For how many days from now.
+    /// Number of days from now until coverage ends.
     #[arg(long, default_value_t = 365)]
     days: u32,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct BooksAt {
-    /// The plan's file.
+    /// Plan file, written by `claim plan`.
     #[arg(long, value_name = "FILE")]
     pub(super) plan: PathBuf,
-    /// The insurer's own file of decisions; what is missing in it is found again.
+    /// The insurer's adjudication cache. Missing decisions are rebuilt from the ledger.
     #[arg(long, value_name = "FILE")]
     pub(super) books: PathBuf,
     #[command(flatten)]
@@ -90,7 +92,7 @@ fn priced(text: &str) -> Result<(String, u64), String> {
     match amount.trim().parse() {
         Ok(amount @ 0..=AMOUNT_MAX) if is_code => Ok((code, amount)),
         _ => Err(format!(
-            "it is `system|code`, `=` and an amount of at most {AMOUNT_MAX} minor units"
+            "expected `system|code=amount`, with an amount of at most {AMOUNT_MAX} minor units"
         )),
     }
 }
@@ -102,18 +104,18 @@ fn billed(own: Currency, given: Option<&str>) -> Outcome<Billed> {
     let given = given.unwrap_or_else(|| if own.is_on_ledger() { "USD" } else { name }).trim();
     match Billed::iso(given) {
         _ if own == Currency::Credit => refused(
-            format!("the currency {name} cannot be paid to others"),
-            "take CARE, USD or EUR",
+            format!("the currency {name} is not transferable, so a plan cannot pay in it"),
+            "use CARE, USD or EUR",
         ),
         Some(billed) if own.is_on_ledger() || billed.code == name => Ok(billed),
         Some(Billed { code, .. }) => refused(
             format!("a plan in the currency {name} would pay claims in {code} one for one"),
-            "leave --for out, or pay in CARE",
+            "omit --for, or pay in CARE",
         ),
         None if given == name => Ok(Billed::in_hundredths(name)),
         None => refused(
-            format!("--for {given:?} is no currency of ISO 4217"),
-            "give its three letters, as in USD, EUR or IDR",
+            format!("--for {given:?} is not an ISO 4217 currency"),
+            "use its three-letter code, such as USD, EUR or IDR",
         ),
     }
 }
@@ -190,8 +192,11 @@ pub(super) async fn enroll(me: &Acting, step: Enroll) -> Outcome<()> {
     let uncovered = paper.covered_until(&patient).map_or(i64::MIN, |last| last + 1);
     let from = uncovered.max(today - i64::from(step.back));
     if from > until {
-        return Err(Failure::new(Code::Argument, "the patient is a member for this time already")
-            .hint("a cover that is to last longer takes more --days"));
+        return Err(Failure::new(
+            Code::Argument,
+            "the patient is already a member for this period",
+        )
+        .hint("to extend the coverage, give more --days"));
     }
     let enroll = async |person: &Person| person.enroll(&plan, &patient, from, until).await;
     let member = me.change(enroll).await?;
@@ -203,9 +208,9 @@ pub(super) async fn enroll(me: &Acting, step: Enroll) -> Outcome<()> {
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Flagged {
-    /// Their ids, or the beginnings of them; not needed where only one can be meant.
+    /// Claim ids, or unique prefixes of them. Optional if there is only one candidate.
     id: Vec<String>,
-    /// All claims that have flags, whichever these are.
+    /// Release all flagged claims, whatever their flags.
     #[arg(long, conflicts_with = "id")]
     all: bool,
 }

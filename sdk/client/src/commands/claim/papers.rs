@@ -88,8 +88,8 @@ impl PlanPaper {
             return Ok(self);
         }
         self.more.iter_mut().find(|part| part.plan.network.contains(hospital)).ok_or_else(|| {
-            Failure::new(Code::NoCircle, format!("this plan is in no circle with {hospital}"))
-                .hint("the insurer makes one with `carecord claim plan --hospital`; a patient of two hospitals is registered at each")
+            Failure::new(Code::NoCircle, format!("this plan has no circle with {hospital}"))
+                .hint("the insurer includes a hospital with `carecord claim plan --hospital`. A patient of two hospitals is registered at each")
         })
     }
 
@@ -99,14 +99,14 @@ impl PlanPaper {
         if me.is_in_circle() && channel != Some(&me.channel) {
             return Err(Failure::new(
                 Code::Argument,
-                format!("this plan does not lie on channel {}", me.channel),
+                format!("this plan is not on channel {}", me.channel),
             )
-            .hint("leave --channel out: the plan's file says where it lies; nothing was sent"));
+            .hint("nothing was sent. Omit --channel: the plan file names the plan's channel"));
         }
         let Some(circle) = channel else { return Ok(me.clone()) };
         me.session.file().channel(Some(circle)).map_err(|_| {
-            Failure::new(Code::NoCircle, "this folder is not in the plan's circle")
-                .hint("`carecord circle join FILE` takes the insurer's file")
+            Failure::new(Code::NoCircle, "this network directory has not joined the plan's circle")
+                .hint("join it with `carecord circle join FILE`, using the insurer's file")
         })?;
         let there = me.on(circle)?;
         there.enter(me.own_id()).await.map(|()| there)
@@ -130,7 +130,7 @@ impl PlanPaper {
     pub(super) fn insurance(&self) -> Outcome<Insurance> {
         let key = hex::decode(&self.tag_key).ok().and_then(|key| key.try_into().ok());
         let tag_key = key.ok_or_else(|| {
-            Failure::new(Code::Argument, "the plan's key has not 32 bytes in hexadecimal")
+            Failure::new(Code::Argument, "the plan's key is not 32 bytes in hexadecimal")
         })?;
         let schedule = self.schedule.clone().into_bytes();
         Ok(Insurance { plan: self.plan.clone(), schedule, tag_key })
@@ -155,8 +155,8 @@ impl PlanPaper {
     pub(super) fn membership(&self, patient: &Id) -> Outcome<Membership> {
         let member = self.members.get(patient).cloned();
         let MemberPaper { enrolment, secret } = member.ok_or_else(|| {
-            Failure::new(Code::Unknown, "the patient is no member of the plan in this file")
-                .hint("the insurer enters members: `carecord claim enroll`")
+            Failure::new(Code::Unknown, "the patient is not a member of the plan in this file")
+                .hint("the insurer enrols members with `carecord claim enroll`, and then sends the updated plan file")
         })?;
         Ok(Membership { enrolment, secret })
     }

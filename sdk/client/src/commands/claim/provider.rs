@@ -29,11 +29,11 @@ use crate::session::from_sdk;
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Submit {
-    /// FHIR R4 with claims: a bundle, one resource, or one on each line.
+    /// FHIR R4 file with claims: a bundle, a single resource or NDJSON.
     bundle: PathBuf,
     #[command(flatten)]
     member: Member,
-    /// Request to which the insurer has said yes, a file of `claim ask`; may be given more than once.
+    /// Approved prior-authorisation request, written by `claim ask`. Repeatable.
     #[arg(long = "authorised", value_name = "FILE")]
     authorised: Vec<PathBuf>,
     #[command(flatten)]
@@ -44,7 +44,7 @@ pub(in crate::commands) struct Submit {
 pub(in crate::commands) struct Appeal {
     #[command(flatten)]
     claim: Thing,
-    /// Why: a file that the insurer gets by another way; only its hash is published.
+    /// File with the reason for the appeal. Only its hash is published, so send the file to the insurer separately.
     #[arg(long, value_name = "FILE")]
     because: PathBuf,
     #[command(flatten)]
@@ -70,19 +70,24 @@ pub(super) async fn submit(me: &Acting, step: Submit) -> Outcome<()> {
         };
         // Somewhere it is tomorrow already.
         if invoice.from > calendar::day(now_unix_s()) + 1 {
-            let failure = Failure::new(Code::Argument, "its first day of service is still to come");
-            tray.untaken(&filed, failure.hint("what is planned goes to `carecord claim ask`"));
+            let failure = Failure::new(Code::Argument, "its first day of service is in the future");
+            tray.untaken(
+                &filed,
+                failure.hint(
+                    "for a planned service, request prior authorisation with `carecord claim ask`",
+                ),
+            );
             continue;
         }
         match hand_in(me, (&insurance, &member), &invoice, &authorised).await {
             Err(failure) if failure.is(refusal::TAKEN) => {
-                let hint = "another claim has one of its codes for the same days; what was given twice stands on one claim";
+                let hint = "another claim has one of its codes for the same days. Put a service that was given twice on one claim";
                 tray.untaken(&filed, failure.hint(hint));
             }
             Err(failure) if failure.is(refusal::ABSENT) => {
                 let place = if me.is_in_circle() { "" } else { " --no-circle" };
                 let hint = format!(
-                    "the patient consents first: `carecord consent grant --to CLERK --purpose HPAYMT{place}`"
+                    "the patient must consent first: `carecord consent grant --to CLERK --purpose HPAYMT{place}`"
                 );
                 tray.untaken(&filed, failure.hint(hint));
             }

@@ -17,13 +17,13 @@ use crate::wallet::known_id;
 /// For whom, and under which plan.
 #[derive(Debug, Args)]
 pub(super) struct Member {
-    /// The patient: a user, or an id.
+    /// The patient: a user name or an id.
     #[arg(long)]
     pub(super) patient: String,
-    /// Who that is in a file with several patients' claims: a reference such as `Patient/17`, or an identifier.
+    /// Selects the patient in a file with several patients' claims: a reference such as `Patient/17`, or an identifier.
     #[arg(long, value_name = "REFERENCE")]
     only: Option<String>,
-    /// The plan's file, as the insurer has handed it over.
+    /// Plan file, as received from the insurer.
     #[arg(long, value_name = "FILE")]
     pub(super) plan: PathBuf,
 }
@@ -75,7 +75,7 @@ impl<'a> Tray<'a> {
     /// A claim that cannot be read.
     pub(super) fn unread(&mut self, claim: &Filed<'_>, Refusal { line, field, why }: &Refusal) {
         let failure = Failure::new(Code::Argument, format!("{field} {why}"))
-            .hint("mend it and give the file again: what was handed in stays, and counts once");
+            .hint("fix the file and submit it again. Claims that were already submitted are kept and count once");
         let failure = self.named(claim, *line, failure);
         self.refused.get_or_insert(failure);
     }
@@ -88,7 +88,7 @@ impl<'a> Tray<'a> {
 
     /// A claim with which there is nothing to do.
     pub(super) fn pass(&mut self, claim: &Filed<'_>, why: &str) {
-        let failure = Failure::new(Code::Argument, why).hint("nothing of this file was sent");
+        let failure = Failure::new(Code::Argument, why).hint("nothing in this file was sent");
         let failure = self.named(claim, claim.line(), failure);
         self.passed.get_or_insert(failure);
     }
@@ -102,7 +102,7 @@ impl<'a> Tray<'a> {
     pub(super) fn close(self, taken: usize) -> Outcome<()> {
         let nothing = Failure::new(Code::Argument, "there is no claim in this file")
             .at(self.path.display())
-            .hint("give FHIR R4 with Claim resources");
+            .hint("give a FHIR R4 file with Claim resources");
         let failure = self.refused.or_else(|| (taken == 0).then(|| self.passed.unwrap_or(nothing)));
         if failure.is_none() || self.left_out.len() > 1 {
             self.left_out.iter().for_each(|one| self.me.note(&format!("left out: {one}")));
@@ -135,7 +135,7 @@ impl<'a> Tray<'a> {
             return Err(refused(format!(
                 "Claim.patient: {first} and {other} are of different patients"
             ))
-            .hint("give the file once for each patient, with --patient NAME --only Patient/ID"));
+            .hint("submit the file once for each patient, with --patient NAME --only Patient/ID"));
         }
         let mut others = self.me.session.file().users.iter().filter(|user| {
             let named = |it: &str| whose.names().any(|name| name == it);
@@ -143,7 +143,7 @@ impl<'a> Tray<'a> {
         });
         others.next().map_or(Ok(()), |_| {
             Err(refused(format!("Claim.patient of {} has another patient's id", at(first)))
-                .hint("name that one with --patient"))
+                .hint("name that patient with --patient"))
         })
     }
 

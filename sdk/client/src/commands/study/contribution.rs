@@ -36,29 +36,32 @@ pub(super) fn content(
 ) -> Outcome<Vec<u8>> {
     let refused = |cause: String| Failure::new(Code::Argument, cause).at(path.display());
     let unread = |why: String| {
-        refused(format!("not a patient's FHIR record, so nothing can be left out of it: {why}"))
-            .hint("look through the file for all that tells who it is about, then add --reviewed")
+        refused(format!("not a patient's FHIR record, so it cannot be de-identified: {why}"))
+            .hint("review the file for anything that identifies the patient, then add --reviewed")
     };
     let bytes = super::read(path)?;
     let has_patient = |document: &Document| document.resources().any(|it| it.kind == "Patient");
     let document = match Document::read(&bytes) {
         Ok(document) if has_patient(&document) => document,
         Ok(document) if document.resources().any(|it| it.text.contains("\"Patient\"")) => {
-            return Err(refused("its Patient is contained in another resource".to_owned())
-                .hint("give a bundle in which the Patient is an entry of its own"));
+            return Err(refused("the file's Patient is contained in another resource".to_owned())
+                .hint("give a bundle in which the Patient is a separate entry"));
         }
         Err(error) if String::from_utf8_lossy(&bytes).contains("\"resourceType\"") => {
-            return Err(refused(format!("FHIR that cannot be read: {error}"))
-                .hint("mend the file: FHIR is never given as it is"));
+            return Err(refused(format!("the FHIR data cannot be read: {error}"))
+                .hint("fix the file. FHIR data is never contributed without de-identification"));
         }
         _ if reviewed || is_figures(&bytes) => return Ok(bytes),
-        Ok(_) => return Err(unread("there is no Patient in it".to_owned())),
+        Ok(_) => return Err(unread("the file contains no Patient".to_owned())),
         Err(error) => return Err(unread(error.to_string())),
     };
     let files = [File { name: path.display().to_string(), document }];
     let Charts { charts, left_out } = Charts::sort(&files);
     let [chart] = charts.as_slice() else {
-        return Err(refused(format!("{} patients in one file: give one patient's", charts.len())));
+        return Err(refused(format!(
+            "the file contains {} patients, but must contain one",
+            charts.len()
+        )));
     };
     left_out.iter().for_each(|one| me.note(&format!("left out: {one}")));
     let secret = Wallet::study_secret(&me.user, patient)?;

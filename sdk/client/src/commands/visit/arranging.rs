@@ -18,73 +18,73 @@ const DAY_S: i64 = 86_400;
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Qualify {
-    /// The practitioner: a user, or an id.
+    /// The practitioner: a user name or an id.
     practitioner: String,
-    /// What they are vouched for, such as `general` or `cardiology`.
+    /// Specialties to certify, such as `general` or `cardiology`.
     #[arg(required = true, value_parser = spelt::<Specialty>)]
     specialties: Vec<Specialty>,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Terms {
-    /// Price of a begun minute, minor units of CARE.
+    /// Price of each started minute, in minor units of CARE.
     #[arg(long)]
     rate: u64,
-    /// Language that you speak; may be given more than once.
+    /// Language that you speak. Repeatable.
     #[arg(long = "language", default_value = "en", value_parser = spelt::<Language>)]
     languages: Vec<Language>,
-    /// Insurer in whose network you are; may be given more than once.
+    /// Insurer for which you are in-network. Repeatable.
     #[arg(long = "insurer", value_name = "ORGANISATION")]
     insurers: Vec<String>,
-    /// Most minutes of visits on one day.
+    /// Maximum minutes of visits per day.
     #[arg(long, default_value_t = 480, value_name = "MINUTES")]
     a_day: u32,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Offer {
-    /// In how many minutes it begins.
+    /// Minutes from now until the slot starts.
     #[arg(long = "in", default_value_t = 10, value_name = "MINUTES")]
     begins_in: u32,
-    /// How long it is.
+    /// Length of the slot, in minutes.
     #[arg(long, default_value_t = 30)]
     minutes: u32,
-    /// How one meets: in-person, video or phone.
+    /// Mode of the visit: in-person, video or phone.
     #[arg(long, default_value = "in-person", value_parser = spelt::<Mode>)]
     mode: Mode,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Ask {
-    /// What you need, such as `general` or `cardiology`.
+    /// Specialty that you need, such as `general` or `cardiology`.
     #[arg(value_parser = spelt::<Specialty>)]
     specialty: Specialty,
-    /// How urgent it is: 1 most, to 4.
+    /// Urgency, from 1 (most urgent) to 4.
     #[arg(long, default_value_t = 3)]
     urgency: u32,
-    /// How long it will take.
+    /// Expected length of the visit, in minutes.
     #[arg(long, default_value_t = 20)]
     minutes: u32,
-    /// Within how many days.
+    /// Number of days within which the visit must take place.
     #[arg(long, default_value_t = 7)]
     days: u32,
-    /// What you pay at most, minor units of CARE.
+    /// Maximum that you will pay, in minor units of CARE.
     #[arg(long, required_unless_present = "insurer")]
     budget: Option<u64>,
-    /// Organisation that pays in your place.
+    /// Insurer that pays for the visit.
     #[arg(long, value_name = "ORGANISATION", conflicts_with = "budget")]
     insurer: Option<String>,
-    /// Language that you speak; may be given more than once.
+    /// Language that you speak. Repeatable.
     #[arg(long = "language", default_value = "en", value_parser = spelt::<Language>)]
     languages: Vec<Language>,
-    /// How one meets: in-person, video or phone.
+    /// Mode of the visit: in-person, video or phone.
     #[arg(long, default_value = "in-person", value_parser = spelt::<Mode>)]
     mode: Mode,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Pool {
-    /// The specialty.
+    /// Specialty, such as `general` or `cardiology`.
     #[arg(value_parser = spelt::<Specialty>)]
     specialty: Specialty,
 }
@@ -93,13 +93,13 @@ pub(in crate::commands) struct Pool {
 pub(in crate::commands) struct Pick {
     #[command(flatten)]
     pool: Pool,
-    /// The request, as `visit waiting` shows it.
+    /// Id of the request, as `visit waiting` shows it.
     #[arg(long)]
     request: Option<String>,
-    /// Your slot, as `visit offer` told it.
+    /// Id of your slot, as `visit offer` printed it.
     #[arg(long, value_parser = spelt::<Id>)]
     slot: Id,
-    /// Why, if others come before: continuity, expertise, asked-for or logistics.
+    /// Reason for picking out of order: continuity, expertise, asked-for or logistics.
     #[arg(long, value_parser = spelt::<PickReason>)]
     because: Option<PickReason>,
 }

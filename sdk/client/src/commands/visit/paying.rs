@@ -32,7 +32,7 @@ const REFUNDED: [MatchStatus; 6] = [
 pub(in crate::commands) struct Confirm {
     #[command(flatten)]
     visit: Thing,
-    /// What you put in, minor units of CARE; the price of the slot if left out.
+    /// Deposit, in minor units of CARE. Default: the price of the slot.
     #[arg(long, value_parser = spelt::<Amount>)]
     deposit: Option<Amount>,
 }
@@ -41,7 +41,7 @@ pub(in crate::commands) struct Confirm {
 pub(in crate::commands) struct Extras {
     #[command(flatten)]
     visit: Thing,
-    /// What is charged besides the time, minor units of CARE.
+    /// Charges in addition to the time, in minor units of CARE.
     #[arg(long, default_value = "0", value_parser = spelt::<Amount>)]
     extras: Amount,
 }
@@ -78,15 +78,15 @@ pub(super) async fn invoice(me: &Acting, step: Extras) -> Outcome<()> {
 pub(super) async fn pay(me: &Acting, step: Extras) -> Outcome<()> {
     let (visit, channel) = unpaid(me, step.visit.id.as_deref(), &[MatchStatus::Done]).await?;
     let invoice = channel.invoice.as_ref().ok_or_else(|| {
-        Failure::new(Code::Unknown, "there is no invoice yet")
-            .hint("the practitioner makes one: `carecord visit invoice`")
+        Failure::new(Code::Unknown, "the visit has no invoice yet")
+            .hint("the practitioner creates it with `carecord visit invoice`")
     })?;
     let agreed = price(&visit, &channel, step.extras)?;
     if invoice.total > agreed {
         let cause =
-            format!("the invoice asks for {}, time and extras cost {agreed}", invoice.total);
+            format!("the invoice asks for {}, but time and extras cost {agreed}", invoice.total);
         return Err(Failure::new(Code::Argument, cause)
-            .hint("`--extras` says what you agreed to pay besides the time"));
+            .hint("give the extra charges that you agreed to with `--extras`"));
     }
     let pay = async |person: &Person| person.pay_invoice(&channel.id, &invoice.hash).await;
     let paid = me.change(pay).await?;
@@ -106,7 +106,7 @@ pub(super) async fn refund(me: &Acting, thing: Thing) -> Outcome<()> {
     if owed && now_unix_s() < channel.expires {
         let until = moment(channel.expires);
         return Err(Failure::new(Code::Argument, "this visit took place").hint(format!(
-            "pay it; or let the practitioner end its payment by `carecord visit refund`; from {until} on you can yourself"
+            "pay it, or ask the practitioner to run `carecord visit refund`. From {until} you can run that yourself"
         )));
     }
     match channel.closing.as_ref().map(|closing| closing.dispute_until) {

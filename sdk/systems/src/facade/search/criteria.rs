@@ -55,7 +55,7 @@ impl<'a> Criteria<'a> {
             refuse(
                 400,
                 format!(
-                    "{kind} is not searched by {name}, or not with such a value; `metadata` lists the parameters"
+                    "{kind} cannot be searched by {name}, or not with this value. `metadata` lists the parameters"
                 ),
             )
         };

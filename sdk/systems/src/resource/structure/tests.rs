@@ -28,12 +28,12 @@ fn all_examples_of_hl7_and_all_of_synthea_are_sound() {
 #[test]
 fn a_fault_is_named_by_its_place_and_never_by_its_text() {
     let faults = [
-        ("status", json!(7), "/status is no code"),
-        ("category", json!({"text": "x"}), "/category is no list"),
-        ("effectiveDateTime", json!("2021-02-30"), "/effectiveDateTime is no dateTime"),
-        ("valueQuantity", json!({"value": "7"}), "/valueQuantity/value is no decimal"),
-        ("has HIV", json!(true), "/? is no element here"),
-        ("id", json!("../x"), "/id is no id"),
+        ("status", json!(7), "/status is not of type code"),
+        ("category", json!({"text": "x"}), "/category is not a list"),
+        ("effectiveDateTime", json!("2021-02-30"), "/effectiveDateTime is not of type dateTime"),
+        ("valueQuantity", json!({"value": "7"}), "/valueQuantity/value is not of type decimal"),
+        ("has HIV", json!(true), "/? is not an element here"),
+        ("id", json!("../x"), "/id is not an id"),
         (
             "contained",
             json!([{"resourceType": "Observation", "status": "final"}]),
