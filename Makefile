@@ -52,10 +52,10 @@ acceptance: setup
 	ln -f "$$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack} "$$CARECORD_CACHE/dist"
 	CARECORD_STATUS=$${CARECORD_STATUS-docs/status.md} "$$CARECORD_CACHE/dist/carecord-acceptance"
 
-## compat: the public Rust interfaces against those of the released commit
+## compat: compare the public interfaces with each release: ONLY=rust, javascript or python; PLANTED=1 shows that it can fail
 compat:
-	scripts/setup.sh
-	scripts/semver.sh
+	scripts/setup.sh compat
+	scripts/semver.sh $(ONLY)
 
 ## fuzz: every parser under libFuzzer, 10 minutes each: ONLY=name, MINUTES=1 for shorter runs
 fuzz: setup
@@ -67,7 +67,7 @@ lint: setup
 	. scripts/env.sh
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path network/compat/fuzz/Cargo.toml -- --check
-	shellcheck --external-sources --shell=bash scripts/{deb,image,insurers,javascript,python}.sh network/pack/debian/DEBIAN/p*
+	shellcheck --external-sources --shell=bash scripts/{deb,image,insurers,javascript,python,semver}.sh network/pack/debian/DEBIAN/p*
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings

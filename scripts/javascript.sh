@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The JavaScript of sdk and portal: `lint` (format, linter, types), `test` (needs CARECORD_BIN), `check ROOM NAME` (and Chromium), `pack FOLDER`.
+# The JavaScript of sdk and portal: `lint` (format, linter, types), `test` (needs CARECORD_BIN), `check ROOM NAME` (and Chromium), `pack FOLDER`,
+# `compat RELEASED_PACKAGE`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
@@ -20,5 +21,6 @@ case $1 in
     install "$2"
     node "$2/checks/$3.js"
     ;;
+  compat) node sdk/javascript/scripts/compat.js "$2" sdk/javascript ;;
   pack) cd sdk/javascript && npm pack --silent --pack-destination "$2" ;;
 esac

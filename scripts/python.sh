@@ -9,7 +9,7 @@ case $1 in
   lint)
     "$tools/ruff" format --no-cache --check sdk
     "$tools/ruff" check --no-cache sdk
-    "$tools/mypy" --strict --cache-dir "$CARECORD_CACHE/mypy" sdk/python/carecord sdk/python/examples
+    "$tools/mypy" --strict --cache-dir "$CARECORD_CACHE/mypy" sdk/python/carecord sdk/python/examples sdk/python/scripts
     ;;
   test)
     # With the features that the tests were built with, so that nothing is compiled again.

@@ -1,50 +1,128 @@
 #!/usr/bin/env bash
-# Holds the public interfaces of the SDK, the contract API and the health contracts against those of the released commit.
+# Compares the public interfaces of the Rust crates and of the JavaScript and Python packages with those of each release.
+# Usage: semver.sh [javascript] [python] [rust]   (default: all three)
+# With PLANTED=1, each release is given a name that the current code lacks, and each comparison must report that name.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
-released=543fc2c
-crates=(carecord-sdk carecord-chaincode carecord-health)
+releases=(543fc2c 145e6ad)
+# The checked crates and their directories. A release is compared on those that it contains.
+declare -A crates=(
+  [carecord-chaincode]=chaincode
+  [carecord-health]=chaincode/health
+  [carecord-sdk]=sdk/rust
+  [carecord-client]=sdk/client
+  [carecord-systems]=sdk/systems
+)
 work=$CARECORD_CACHE/semver
-quickly=(--config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false)
+quickly=(--config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false --config profile.dev.incremental=false)
+planted=${PLANTED:-}
+planted_name=plantedName
+status=0
 export PATH=$CARECORD_CACHE/tools/bin:$PATH
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
 
-# Writes rustdoc's JSON of the workspace in $1 to $2. The tool could do that, but for each crate anew and without Cargo.lock.
+# compare LABEL COMMAND...: runs one comparison and prints its result.
+compare() {
+  local label=$1 output code=0
+  output=$("${@:2}" 2>&1) || code=$?
+  if [ -z "$planted" ] && [ "$code" -eq 0 ]; then
+    echo "ok      $label"
+  elif [ -n "$planted" ] && [ "$code" -ne 0 ] && [[ $output == *"$planted_name"* ]]; then
+    echo "ok      $label: the planted break was reported"
+  else
+    printf 'FAILED  %s%s\n%s\n' "$label" "${planted:+: the planted break was not reported}" "$output"
+    status=1
+  fi
+}
+
+# describe TREE OUT: writes rustdoc's JSON of the checked crates to OUT.
+# cargo-semver-checks could do that itself, but it would build each crate separately and ignore Cargo.lock.
 describe() {
-  # Cargo would take one checkout's crates for the other's, if their files are older.
+  local crate packages=()
+  for crate in "${!crates[@]}"; do
+    [ ! -f "$1/${crates[$crate]}/Cargo.toml" ] || packages+=("--package=$crate")
+  done
+  # Cargo would take one tree's crates for another's if their files are older.
   rm -rf "$work"/target/debug/.fingerprint/carecord-*
   RUSTC_BOOTSTRAP=1 CARGO_TARGET_DIR=$work/target \
     RUSTDOCFLAGS='-Zunstable-options --output-format=json --document-private-items --document-hidden-items --cap-lints=allow' \
-    cargo doc --quiet --locked --no-deps --lib --all-features "${crates[@]/#/--package=}" \
-    --manifest-path "$1/Cargo.toml" "${quickly[@]}"
+    cargo doc --quiet --locked --no-deps --lib --all-features "${packages[@]}" --manifest-path "$1/Cargo.toml" "${quickly[@]}"
   rm -rf "$2"
   mv "$work/target/doc" "$2"
 }
 
-git cat-file -e "$released^{commit}" 2> /dev/null || {
-  echo "carecord: this clone lacks the released commit $released; run 'git fetch --unshallow'" >&2
-  exit 1
-}
-command -v cargo-semver-checks > /dev/null || {
-  echo "building cargo-semver-checks once ..." >&2
-  cargo install --quiet --debug --locked "${quickly[@]}" cargo-semver-checks@0.51.0 \
-    --root "$CARECORD_CACHE/tools" --target-dir "$work/install"
-  rm -rf "$work/install"
+# plant_in_rustdoc FILE: prints the JSON with the first public module of the crate renamed.
+plant_in_rustdoc() {
+  jq --arg name "$planted_name" '
+    . as $crate
+    | first(.index["\(.root)"].inner.module.items[] | tostring
+        | select($crate.index[.] | .visibility == "public" and .inner.module and (.attrs | tostring | contains("hidden") | not))) as $id
+    | .index[$id].name = $name' "$1"
 }
 
-baseline=$work/$released-rust-$(rustc --version | cut -d' ' -f2)
-if [ ! -d "$baseline" ]; then
-  mkdir -p "$work/sources"
-  git archive "$released" | tar -x -C "$work/sources"
-  describe "$work/sources" "$baseline"
-  rm -rf "$work/sources"
-fi
-describe . "$work/current"
+check_rust() {
+  local release baseline file name
+  command -v cargo-semver-checks >/dev/null || {
+    echo "building cargo-semver-checks once ..." >&2
+    cargo install --quiet --debug --locked "${quickly[@]}" cargo-semver-checks@0.51.0 \
+      --root "$CARECORD_CACHE/tools" --target-dir "$work/install"
+    rm -rf "$work/install"
+  }
+  describe . "$scratch/current"
+  for release in "${releases[@]}"; do
+    # The crates' names are part of the cache key, so that a crate added to the list is documented in the releases too.
+    baseline=$work/$release-$({ rustc --version && printf '%s\n' "${!crates[@]}" | sort; } | sha256sum | cut -c 1-12)
+    [ -d "$baseline" ] || describe "$scratch/$release" "$baseline"
+    for file in "$baseline"/*.json; do
+      name=$(basename "$file" .json)
+      if [ -n "$planted" ]; then
+        plant_in_rustdoc "$file" >"$scratch/planted.json"
+        file=$scratch/planted.json
+      fi
+      compare "Rust crate ${name//_/-} against $release" cargo semver-checks --release-type minor \
+        --baseline-rustdoc "$file" --current-rustdoc "$scratch/current/$name.json"
+    done
+  done
+}
 
-status=0
-for crate in "${crates[@]//-/_}"; do
-  echo "$crate against $released" >&2
-  cargo semver-checks --release-type minor \
-    --baseline-rustdoc "$baseline/$crate.json" --current-rustdoc "$work/current/$crate.json" || status=1
+check_javascript() {
+  local release package
+  for release in "${releases[@]}"; do
+    package=$scratch/$release/sdk/javascript
+    [ -d "$package" ] || continue
+    [ -z "$planted" ] || echo "export const $planted_name = 1;" >>"$package/src/index.js"
+    compare "JavaScript package against $release" scripts/javascript.sh compat "$package"
+  done
+}
+
+check_python() {
+  local release package
+  for release in "${releases[@]}"; do
+    package=$scratch/$release/sdk/python/carecord
+    [ -d "$package" ] || continue
+    [ -z "$planted" ] || echo "$planted_name = 1" >>"$package/model.py"
+    compare "Python package against $release" python3 sdk/python/scripts/compat.py "$package" sdk/python/carecord
+  done
+}
+
+for release in "${releases[@]}"; do
+  git cat-file -e "$release^{commit}" 2>/dev/null || {
+    echo "carecord: this clone lacks the released commit $release; run 'git fetch --unshallow'" >&2
+    exit 1
+  }
+  mkdir "$scratch/$release"
+  git archive "$release" | tar -x -C "$scratch/$release"
+done
+
+[ $# -gt 0 ] || set -- javascript python rust
+for part in "$@"; do
+  case $part in
+    javascript) check_javascript ;;
+    python) check_python ;;
+    rust) check_rust ;;
+    *) echo "carecord: there is no part '$part'; choose from javascript, python and rust" >&2 && exit 2 ;;
+  esac
 done
 exit "$status"

@@ -29,6 +29,7 @@ dpkg -s libssl-dev >/dev/null 2>&1 || missing+=(libssl-dev)
 ls /usr/lib/*/libclang-[0-9]*.so* /usr/lib/llvm-*/lib/libclang*.so* 2>/dev/null | grep -qv cpp || missing+=(libclang1)
 case ${1:-} in
   lint) tools=(shellcheck) ;;
+  compat) tools=(jq) ;;
   image) tools=(umoci) ;;
   acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci curl chromium default-jre-headless) ;;
   *) tools=() ;;
@@ -44,7 +45,7 @@ if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
   dpkg -s libprotobuf-dev >/dev/null 2>&1 || missing+=(libprotobuf-dev)
   command -v jq >/dev/null || missing+=(jq)
 fi
-case ${1:-} in lint | test | acceptance)
+case ${1:-} in lint | test | acceptance | compat)
   command -v npm >/dev/null || missing+=(npm)
   python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
   ;;
