@@ -16,7 +16,8 @@ use serde_json::Value;
 /// Below the ports that whole networks choose.
 const FIRST_PORT: u16 = 10_000;
 const PORTS_OF_A_HOST: u16 = 8;
-const PLACES: u16 = 800;
+/// The last place ends below port 14,100, where the stored hosts of the `released` tests listen.
+const PLACES: u16 = 512;
 
 /// The hosts' folders and the files that travel, in one folder; their processes end with it.
 struct Hosts(tempfile::TempDir);

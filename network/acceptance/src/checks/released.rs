@@ -25,7 +25,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "released",
         group: "promises",
-        goal: "the released commit's stored network opens, its commands and options are there, its journeys run",
+        goal: "for 0.1.0 (543fc2c) and 0.2.0 (145e6ad): the stored networks open with all their data, every command and option exists, and the documented journeys run",
         work: |context| Box::pin(suite::run(context, SUITES, &[])),
     },
     Check {
@@ -43,7 +43,7 @@ pub(super) const CHECKS: &[Check] = &[
 ];
 
 const SUITES: &[Suite<'static>] =
-    &[Suite { package: "carecord", target: "it", names: &["released::"], tests_min: 3 }];
+    &[Suite { package: "carecord", target: "it", names: &["released::"], tests_min: 6 }];
 
 pub(super) async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outcome<Finding> {
     let released = Context { binary: released_program(context).await?, ..context.clone() };

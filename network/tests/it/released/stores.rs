@@ -1,0 +1,171 @@
+//! Network directories that a release wrote, opened by the current program.
+
+use std::io::Read;
+use std::net::TcpListener;
+use std::path::Path;
+use std::process::Command;
+
+use carecord_proto::testdata;
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+
+use super::data;
+use crate::support::{Running, carecord, json, text};
+
+/// What stands for the network directory in the stored text files.
+const PLACEHOLDER: &str = "@DIR@";
+const CHECKOUT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+const HOSTS: [&str; 3] = ["HospitalA", "HospitalB", "Insurer"];
+
+#[test]
+fn the_network_of_543fc2c_starts_and_each_patient_opens_every_record() {
+    let Some(archive) = data("stores/543fc2c.tar.gz") else { return };
+    let network = Running::unmade();
+    unpack(&archive, network.dir());
+    network.run("network up --detach --move-ports");
+    for (patient, stored) in [("alice", 4), ("child", 1), ("parent", 0)] {
+        let ids = record_ids(&network.run(&format!("record list --as {patient}")));
+        assert_eq!(ids.len(), stored, "{patient}");
+        for id in ids {
+            assert!(serde_json::from_slice::<Value>(&open(&network, &id, patient)).is_ok(), "{id}");
+        }
+    }
+    assert_eq!(claim_count(&network), 2);
+}
+
+#[test]
+fn the_network_of_145e6ad_keeps_records_claims_money_proofs_and_its_portal() {
+    let Some(archive) = data("stores/145e6ad.tar.gz") else { return };
+    let Some(expected_file) = data("stores/145e6ad.json") else { return };
+    let expected: Value = serde_json::from_slice(&std::fs::read(&expected_file).unwrap()).unwrap();
+    let network = Running::unmade();
+    unpack(&archive, network.dir());
+    let portal = move_portal(&network, expected["portal"]["address"].as_str().unwrap());
+    network.run("network up --detach --move-ports");
+
+    let files = format!("{}/files", network.dir());
+    network.run(&format!("audit verify {files}/access.proof"));
+    let sync = format!("sync {files}/ehr --patients {files}/patients.csv --once --as doctor-a");
+    let synced = &network.run(&sync)["round"];
+    assert!(synced["read"] == 2 && synced["records"] == 0 && synced["emptied"] == 0, "{synced}");
+
+    assert_records(&network, &expected["records"]);
+    assert_eq!(claim_count(&network), expected["claims"]);
+    for (person, amount) in expected["balances"].as_object().unwrap() {
+        let answer = network.run(&format!("money balance --as {person}"));
+        assert_eq!(&answer["balance"]["amount"], amount, "{person}");
+    }
+    assert_portal(&network, &portal, &expected_file);
+}
+
+#[test]
+fn the_hosts_of_145e6ad_start_and_the_patient_opens_her_record() {
+    let Some(archive) = data("stores/145e6ad-hosts.tar.gz") else { return };
+    let hosts = StoredHosts(tempfile::tempdir().unwrap());
+    unpack(&archive, text(hosts.0.path()));
+    for host in HOSTS {
+        json(&["network", "up", "--detach", "--dir", &hosts.dir(host)]);
+    }
+    let as_alice = ["--as", "alice", "--dir", &hosts.dir("HospitalA")];
+    let ids = record_ids(&json(&[&["record", "list"], &as_alice[..]].concat()));
+    assert_eq!(ids.len(), 1);
+    let out = hosts.0.path().join("record");
+    json(&[&["record", "open", &ids[0], "--out", text(&out)], &as_alice[..]].concat());
+    assert!(!std::fs::read(out).unwrap().is_empty());
+}
+
+/// The directories of several hosts; their nodes are stopped when it is dropped.
+struct StoredHosts(tempfile::TempDir);
+
+impl StoredHosts {
+    fn dir(&self, host: &str) -> String {
+        text(&self.0.path().join(host)).to_owned()
+    }
+}
+
+impl Drop for StoredHosts {
+    fn drop(&mut self) {
+        for host in HOSTS {
+            carecord(&["network", "down", "--quiet", "--dir", &self.dir(host)]);
+        }
+    }
+}
+
+fn unpack(archive: &Path, dir: &str) {
+    let open =
+        || tar::Archive::new(flate2::read::GzDecoder::new(std::fs::File::open(archive).unwrap()));
+    open().unpack(dir).unwrap();
+    for mut entry in open().entries().unwrap().map(Result::unwrap) {
+        let mut text = String::new();
+        if entry.read_to_string(&mut text).is_ok() && text.contains(PLACEHOLDER) {
+            let path = Path::new(dir).join(entry.path().unwrap());
+            std::fs::write(path, text.replace(PLACEHOLDER, dir)).unwrap();
+        }
+    }
+}
+
+/// Gives the portal a free port and returns its URL. It keeps the public address that its credentials and links name.
+fn move_portal(network: &Running, public_address: &str) -> String {
+    let path = format!("{}/portals/HospitalA/portal.toml", network.dir());
+    let mut config: toml::Table = std::fs::read_to_string(&path).unwrap().parse().unwrap();
+    let listen = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
+    config.insert("listen".to_owned(), listen.as_str().into());
+    config.insert("address".to_owned(), public_address.into());
+    std::fs::write(path, config.to_string()).unwrap();
+    format!("http://{listen}")
+}
+
+fn record_ids(listed: &Value) -> Vec<String> {
+    let records = listed["records"].as_array().unwrap();
+    records.iter().map(|record| record["id"].as_str().unwrap().to_owned()).collect()
+}
+
+fn open(network: &Running, id: &str, patient: &str) -> Vec<u8> {
+    network.run(&format!("record open {id} --out {id} --as {patient}"));
+    std::fs::read(network.path(id)).unwrap()
+}
+
+fn claim_count(network: &Running) -> usize {
+    network.run("claim list --as insurer-clerk")["claims"].as_array().unwrap().len()
+}
+
+/// Each patient has exactly the expected records, and each content has its SHA-256.
+fn assert_records(network: &Running, expected: &Value) {
+    for (patient, digests) in expected.as_object().unwrap() {
+        let ids = record_ids(&network.run(&format!("record list --as {patient}")));
+        let digest = |id: String| {
+            let digest = hex::encode(Sha256::digest(open(network, &id, patient)));
+            (id, Value::from(digest))
+        };
+        assert_eq!(&Value::Object(ids.into_iter().map(digest).collect()), digests, "{patient}");
+    }
+}
+
+/// The portal's account, credential and link work with the current JavaScript SDK, and with the released one.
+fn assert_portal(network: &Running, portal: &str, expected_file: &Path) {
+    if Command::new("node").arg("--version").output().is_err() {
+        return testdata::skipped("the stored portal of 145e6ad (needs Node)");
+    }
+    let released = released_javascript(network);
+    for checkout in [Some(CHECKOUT), released.as_deref()].into_iter().flatten() {
+        let ran = Command::new("node")
+            .arg(format!("{CHECKOUT}/portal/test/stored.js"))
+            .args([&format!("{checkout}/sdk/javascript"), portal, text(expected_file)])
+            .output()
+            .unwrap();
+        assert!(ran.status.success(), "{checkout}: {}", String::from_utf8_lossy(&ran.stderr));
+    }
+}
+
+/// A directory with `sdk/javascript` as it was released, if this clone has that commit.
+fn released_javascript(network: &Running) -> Option<String> {
+    let mut git = Command::new("git");
+    let archived = git.args(["-C", CHECKOUT, "archive", "145e6ad", "sdk/javascript"]).output();
+    let Some(archived) = archived.ok().filter(|it| it.status.success()) else {
+        testdata::skipped("the JavaScript SDK of 145e6ad (needs that commit in this clone)");
+        return None;
+    };
+    let checkout = network.path("145e6ad");
+    tar::Archive::new(&archived.stdout[..]).unpack(&checkout).unwrap();
+    Some(text(&checkout).to_owned())
+}
