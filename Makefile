@@ -35,7 +35,7 @@ image: release
 	. scripts/env.sh
 	scripts/image.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/carecord.oci.tar"
 
-## test: all tests; those that need foreign test data say when it is missing
+## test: all tests; fetches the outside test data that package registries have, and lists the tests that lack other data
 test: setup
 	scripts/setup.sh test
 	. scripts/env.sh
@@ -67,7 +67,7 @@ lint: setup
 	. scripts/env.sh
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path network/compat/fuzz/Cargo.toml -- --check
-	shellcheck --external-sources --shell=bash scripts/{deb,image,insurers,javascript,python,semver}.sh network/pack/debian/DEBIAN/p*
+	shellcheck --external-sources --shell=bash scripts/{deb,image,insurers,javascript,python,semver,test-data}.sh network/pack/debian/DEBIAN/p*
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings

@@ -7,6 +7,12 @@ export CARECORD_LEFT_OUT
 trap 'rm -f "$CARECORD_LEFT_OUT"' EXIT
 status=0
 with_node
+if [ ! -d "${CARECORD_TESTDATA:-../shared/data}" ]; then
+  [ -z "${CARECORD_TESTDATA:-}" ] || echo "carecord: $CARECORD_TESTDATA does not exist; using the test data that can be fetched" >&2
+  export CARECORD_TESTDATA=$CARECORD_CACHE/test-data
+  # A set that cannot be fetched is reported, and its tests are counted as skipped below.
+  scripts/test-data.sh "$CARECORD_TESTDATA" || true
+fi
 # A program of tests that hangs is ended, and the others still run.
 limit='target."cfg(all())".runner = "timeout --verbose 20m"'
 cargo test --config "$limit" --workspace --locked --no-fail-fast --quiet || status=$?
@@ -19,4 +25,5 @@ scripts/python.sh test || status=$?
 cargo test --locked --quiet --manifest-path network/compat/faults/Cargo.toml --test cedar || status=$?
 echo "checks left out: $(sort -u "$CARECORD_LEFT_OUT" | wc -l)"
 sort -u "$CARECORD_LEFT_OUT"
+[ ! -s "$CARECORD_LEFT_OUT" ] || echo "docs/internals/test-data.md says how to get the missing test data"
 exit "$status"

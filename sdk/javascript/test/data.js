@@ -10,6 +10,7 @@ export const DATA = resolve(
 
 export function withData(name, file, work) {
   const isThere = existsSync(`${DATA}/${file}`);
-  if (!isThere) appendFileSync(process.env.CARECORD_LEFT_OUT ?? "/dev/stderr", `left out: ${file}\n`);
-  test(name, { skip: !isThere }, () => work(`${DATA}/${file}`));
+  const list = process.env.CARECORD_LEFT_OUT;
+  if (!isThere && list) appendFileSync(list, `left out: ${file}\n`);
+  test(name, { skip: !isThere && `the test data has no ${file}` }, () => work(`${DATA}/${file}`));
 }
