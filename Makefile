@@ -57,6 +57,12 @@ compat:
 	scripts/setup.sh compat
 	scripts/semver.sh $(ONLY)
 
+## reference: regenerate the pages under docs/reference from the source
+reference: setup
+	. scripts/env.sh
+	build_debug_programs
+	"$$CARGO_TARGET_DIR/debug/carecord-manual" write
+
 ## fuzz: every parser under libFuzzer, 10 minutes each: ONLY=name, MINUTES=1 for shorter runs
 fuzz: setup
 	scripts/fuzz.sh $(ONLY)
@@ -80,4 +86,4 @@ setup:
 help:
 	@sed -n 's/^## //p' Makefile
 
-.PHONY: demo release deb image test acceptance compat fuzz lint setup help
+.PHONY: demo release deb image test acceptance compat reference fuzz lint setup help

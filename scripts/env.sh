@@ -16,6 +16,10 @@ record_is_for() { rustc -V && cargo tree --locked -p carecord --edges normal --p
 # The commit that `carecord --version` tells; nothing outside a checkout.
 revision() { git describe --always --dirty --exclude '*' 2>/dev/null || true; }
 
+# Builds the workspace's programs into $CARGO_TARGET_DIR/debug. Naming one test gives the dependencies the features that they
+# have under `make test`, so nothing is compiled twice.
+build_debug_programs() { cargo build --workspace --locked --bins --test codes; }
+
 # Puts Node 20 on the path: Debian's own is older, and the npm registry has the one that fits.
 node_major() { node -p 'process.versions.node.split(".")[0]' 2>/dev/null || echo 0; }
 with_node() {
