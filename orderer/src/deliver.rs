@@ -6,6 +6,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use bytes::Bytes;
 use carecord_blocks::deliver::{Binding, Refusal, Request, Session, Step, View, without_data};
 use carecord_channel::SignedData;
+use carecord_channel::readers::{self, ReadPath};
 use carecord_comm::ahead::{Budget, Charged, Progress, Reader, Share, Taken};
 use carecord_comm::end_with_cause;
 use carecord_monitoring::OrdererMetrics;
@@ -210,7 +211,11 @@ fn authorise(channel: &ChannelHandle, request: &Request) -> Result<(), String> {
         data: request.payload.clone(),
         signature: request.signature.clone(),
     };
-    channel.bundle().evaluate(READERS, &[data]).map_err(|error| error.to_string())
+    let bundle = channel.bundle();
+    bundle.evaluate(READERS, &[data]).map_err(|error| error.to_string())?;
+    let identity = bundle.msps().identity(&request.creator).map_err(|error| error.to_string())?;
+    let access = readers::Reader::of(&identity).check(ReadPath::OrdererBlocks);
+    access.map(drop).map_err(|denied| denied.to_string())
 }
 
 /// Who is unknown is refused before anything is read.

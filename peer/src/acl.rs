@@ -2,7 +2,11 @@
 
 use std::sync::Arc;
 
-use carecord_channel::{Bundle, SignedData, acl::LocalPolicy};
+use carecord_channel::{
+    Bundle, SignedData,
+    acl::LocalPolicy,
+    readers::{ReadPath, Reader},
+};
 use carecord_msp::{Identity, Msp};
 use carecord_proto::{
     common::{MspPrincipal, MspRole, msp_principal::Classification, msp_role::MspRoleType},
@@ -70,7 +74,8 @@ pub(crate) fn check_local_signed(
         msp.identity(creator).map_err(|error| failed("deserializing proposal creator", error))?;
     let verifying = "verifying that proposal's creator satisfies local MSP principal";
     identity.satisfies(&principal(msp, role)).map_err(|error| failed(verifying, error))?;
-    identity.verify(data, signature).map_err(|error| failed("verifying the signature", error))
+    identity.verify(data, signature).map_err(|error| failed("verifying the signature", error))?;
+    Reader::of(&identity).check(ReadPath::Node).map(drop).map_err(|denied| denied.to_string())
 }
 
 fn principal(msp: &Msp, role: MspRoleType) -> MspPrincipal {

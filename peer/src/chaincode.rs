@@ -16,7 +16,7 @@ mod stub;
 
 use std::{cell::Cell, sync::Arc, time::Instant};
 
-use crate::peer::Peer;
+use crate::{channel::Channel, peer::Peer, readers::Standing};
 use bytes::Bytes;
 use carecord_chaincode::Response;
 use carecord_channel::SignedData;
@@ -78,6 +78,11 @@ pub(crate) struct Executed {
 // === impl Call ===
 
 impl Call<'_> {
+    /// The creator's column in the table of readers, on whichever channel.
+    fn standing(&self, channel: &Channel) -> Standing {
+        Standing::of(self.peer, channel, &self.opened.signature_header.creator)
+    }
+
     /// The creator's signature over the proposal, for the rules of whichever channel.
     pub(crate) fn signed_data(&self) -> SignedData {
         SignedData {

@@ -9,6 +9,7 @@ mod stream;
 
 use std::{pin::Pin, sync::Arc};
 
+use carecord_channel::readers::ReadPath;
 use carecord_comm::ahead::Budget;
 use carecord_comm::protos::deliver_server;
 use carecord_proto::{common::Envelope, protos::DeliverResponse};
@@ -85,6 +86,15 @@ impl Content {
             Self::Blocks => ["false", "block"],
             Self::Filtered => ["true", "filtered_block"],
             Self::WithPrivateData => ["false", "block_and_pvtdata"],
+        }
+    }
+
+    /// Its row in the table of readers.
+    fn path(self, header_only: bool) -> ReadPath {
+        match self {
+            Self::Filtered => ReadPath::FilteredBlocks,
+            Self::Blocks if header_only => ReadPath::Headers,
+            Self::Blocks | Self::WithPrivateData => ReadPath::Blocks,
         }
     }
 

@@ -13,6 +13,7 @@ use std::sync::Arc;
 use carecord_channel::{
     SignedData,
     acl::{LocalPolicy, WRITERS},
+    readers::ReadPath,
 };
 use carecord_comm::{discovery::discovery_server, peer_certificate, with_cause};
 use carecord_proto::discovery::{
@@ -21,7 +22,7 @@ use carecord_proto::discovery::{
 };
 use tonic::{Request, Status};
 
-use crate::{acl, channel::Channel, peer::Peer};
+use crate::{acl, channel::Channel, peer::Peer, readers};
 
 /// Calls of the service at once.
 pub(crate) const MAX_CALLS: usize = 64;
@@ -127,6 +128,8 @@ fn check_writer(
         .bundle()
         .evaluate(WRITERS, std::slice::from_ref(caller))
         .map_err(|error| Refused::denied(channel_id, &error.to_string()))?;
+    readers::check(peer, &channel, &caller.identity, ReadPath::Discovery)
+        .map_err(|reason| Refused::denied(channel_id, &reason))?;
     Ok(channel)
 }
 

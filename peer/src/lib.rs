@@ -12,6 +12,7 @@
 //! | blocks come back | `puller.rs` |
 //! | a block is committed | `committer.rs` |
 //! | clients that do all this themselves are told whom to ask | `discovery.rs`, `membership.rs` |
+//! | who reads is looked up in the table of readers | `readers.rs` |
 //! | waiters and followers are told | `events.rs`, `deliver.rs`, `gateway/chaincode_events.rs` |
 //!
 //! Everything runs on tasks of the caller's runtime, of either kind; what takes long (signatures of a block, commits,
@@ -39,6 +40,7 @@ mod peer;
 mod per_channel;
 mod privdata;
 mod puller;
+mod readers;
 mod remote;
 mod snapshot;
 

@@ -22,4 +22,4 @@ pub(crate) use notes::Notes;
 pub(crate) use pull::fetch_wanted;
 pub(crate) use push::Pushers;
 pub(crate) use service::PrivateDataService;
-pub(crate) use signed::{Asked, header, hear, sign};
+pub(crate) use signed::{Asked, Caller, header, hear, sign};

@@ -1,14 +1,16 @@
 //! What the portal itself knows, and whom it tells: the way to the peers, names of staff, applicants, how the nodes fare.
 
+mod directory;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use axum::Json;
 use axum::extract::State as Shared;
-use carecord_client::contacts;
+use carecord_channel::readers::ReadPath;
 use carecord_client::state::UserEntry;
-use carecord_client::wallet::{key_hash, known_id};
+use carecord_client::wallet::key_hash;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::vocabulary::Role;
@@ -23,6 +25,8 @@ use crate::refusal::{Answer, Refusal};
 use crate::signed::{Key, Signed};
 use crate::{Portal, files};
 
+pub(crate) use directory::directory;
+
 #[derive(Deserialize)]
 pub(crate) struct Decide {
     key: KeyHash,
@@ -32,7 +36,10 @@ pub(crate) struct Decide {
 #[derive(Deserialize)]
 pub(crate) struct Enter {
     id: Id,
-    circle: String,
+    /// The circle's name.
+    circle: Option<String>,
+    /// In its place, the name of the other member: patients learn a circle's name only by entering it.
+    with: Option<String>,
 }
 
 /// For anybody.
@@ -54,31 +61,11 @@ pub(crate) async fn network(Shared(portal): Shared<Arc<Portal>>) -> Answer<Json<
     })))
 }
 
-/// For members: the staff that this portal knows by name, and the circles of the caller's organisation.
-pub(crate) async fn directory(
-    Shared(portal): Shared<Arc<Portal>>,
-    Signed(key, _): Signed<IgnoredAny>,
-) -> Answer<Json<Value>> {
-    let work = move |portal: &Portal| {
-        let view = portal.folder.view();
-        let organisation = match portal.members.find(&key.hash)? {
-            Some(member) if member.state == State::Admitted => &portal.config.organisation,
-            _ => &user(&view, &key).ok_or(Refusal::Stranger)?.organisation,
-        };
-        let circles = view.session.file().circles(&portal.config.channel, organisation);
-        let circles = Vec::from_iter(
-            circles.map(|it| json!({"channel": it.name, "members": it.organisations})),
-        );
-        Ok(Json(json!({"staff": portal.staff(&view)?, "circles": circles})))
-    };
-    portal.at_work(work).await
-}
-
-/// Somebody has themselves entered in a circle of their organisation.
+/// Somebody has themselves entered in a circle of their organisation. A caller who named its other member gets its name.
 pub(crate) async fn enter(
     Shared(portal): Shared<Arc<Portal>>,
-    Signed(key, Enter { id, circle }): Signed<Enter>,
-) -> Answer<Json<()>> {
+    Signed(key, Enter { id, circle, with }): Signed<Enter>,
+) -> Answer<Json<Option<String>>> {
     let work = move |portal: &Portal| {
         let (view, runtime) = (portal.folder.view(), Handle::current());
         let subject: PublicSubject = runtime
@@ -86,15 +73,17 @@ pub(crate) async fn enter(
             .map_err(Refusal::gone)?;
         let file = view.session.file();
         let organisation = file.name_of(subject.msp.as_str())?;
-        let is_theirs =
-            file.circles(&portal.config.channel, organisation).any(|it| it.name == circle);
-        if subject.key_hash != key.hash || !subject.active || !is_theirs {
-            return Err(Refusal::Forbidden(
-                "people enter themselves, in their organisation's circles",
-            ));
-        }
+        let parent = &portal.config.channel;
+        let found = match &with {
+            Some(other) => file.circle(parent, [organisation, other]),
+            None => file.circles(parent, organisation).find(|it| Some(&it.name) == circle.as_ref()),
+        };
+        let found = found.filter(|_| subject.key_hash == key.hash && subject.active).ok_or(
+            Refusal::Forbidden("people enter themselves, in their organisation's circles"),
+        )?;
         let by = file.registrar(&portal.config.organisation)?;
-        Ok(Json(runtime.block_on(view.session.enter(&circle, &subject, by))?))
+        runtime.block_on(view.session.enter(&found.name, &subject, by))?;
+        Ok(Json(with.is_some().then(|| found.name.clone())))
     };
     portal.at_work(work).await
 }
@@ -152,33 +141,11 @@ impl Portal {
     fn trusts(&self, key: &Key) -> Answer<()> {
         let is_trusted = user(&self.folder.view(), key).is_some_and(|user| {
             user.organisation == self.config.organisation
-                && (user.admin || user.role.as_deref() == Some(Role::Admin.as_str()))
+                && user.reader().check(ReadPath::PortalDesk).is_ok()
         });
         is_trusted
             .then_some(())
             .ok_or(Refusal::Forbidden("this is for the organisation's registrars and operators"))
-    }
-
-    /// The folder's users and contacts, and who was admitted here.
-    fn staff(&self, view: &View) -> Answer<Vec<Value>> {
-        let file = view.session.file();
-        let users = file
-            .users
-            .iter()
-            .filter(|user| user.role.as_ref().is_some_and(|role| role != Role::Patient.as_str()));
-        let users = users.filter_map(|user| {
-            Some(json!({"id": known_id(user)?, "name": user.name, "role": user.role, "org": user.msp_id}))
-        });
-        let admitted = self.members.staff()?.into_iter().filter(|it| it.state == State::Admitted);
-        let admitted = admitted
-            .map(|it| json!({"id": it.id, "name": it.name, "role": it.role, "org": view.msp_id}));
-        let mut staff = Vec::from_iter(users.chain(admitted));
-        // A contact may be a patient, so only those count whom the operator has named.
-        let contacts = contacts::read(view.session.dir())?;
-        let named =
-            self.config.colleagues.iter().filter_map(|name| Some((name, contacts.get(name)?)));
-        staff.extend(named.map(|(name, id)| json!({"id": id, "name": name})));
-        Ok(staff)
     }
 }
 

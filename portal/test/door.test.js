@@ -88,11 +88,17 @@ test("staff have no certificate until a registrar of this organisation admits th
 
 test("the directory names staff and no patient", async () => {
   await net.run("identity", "register", "alice");
-  const { staff } = await portal.ask("directory", {}, await asker("alice"));
+  const { staff } = await portal.ask("directory", {}, await asker("doctor-b"));
   assert.deepEqual(
     ["doctor-a", "alice"].map((name) => staff.some((it) => it.name === name)),
     [true, false],
   );
+  const names = async (wanted) =>
+    (await portal.ask("directory", wanted, await asker("alice"))).staff.map((it) => it.name);
+  assert.deepEqual(await names({}), [], "a patient gets no list");
+  assert.deepEqual(await names({ search: "doctor" }), []);
+  assert.deepEqual(await names({ search: "Doctor-A" }), ["doctor-a"]);
+  assert.deepEqual(await names({ ids: [staff.find((it) => it.name === "doctor-a").id] }), ["doctor-a"]);
 });
 
 test("a signed question does not serve minutes later", async () => {

@@ -174,7 +174,7 @@ impl Entry {
     }
 
     /// What a person may know of it: to whom an access was denied does not learn whose the record is, or whether there is one.
-    fn seen_by(self, person: &Id) -> Self {
+    pub(crate) fn seen_by(self, person: &Id) -> Self {
         if self.decision == Decision::Permit || self.patient.as_ref() == Some(person) {
             return self;
         }

@@ -12,6 +12,7 @@
 
 pub mod access;
 pub mod appointments;
+pub mod audience;
 pub mod audit;
 pub mod calendar;
 pub mod channels;

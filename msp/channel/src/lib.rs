@@ -23,6 +23,7 @@ mod orderer;
 mod organization;
 pub mod policy;
 pub mod raft;
+pub mod readers;
 mod values;
 mod witness;
 

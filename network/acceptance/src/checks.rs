@@ -53,6 +53,7 @@ mod portal;
 mod privacy;
 mod private_data;
 mod rapidcare;
+mod read_matrix;
 mod released;
 mod renewal_at_ca;
 mod role_matrix;
@@ -106,6 +107,7 @@ pub(super) fn all() -> Vec<Check> {
         rapidcare::CHECKS,
         rules::CHECKS,
         role_matrix::CHECKS,
+        read_matrix::CHECKS,
         sixteen::CHECKS,
         health_speed::CHECKS,
         guardians::CHECKS,

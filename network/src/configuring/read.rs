@@ -12,7 +12,7 @@ use carecord_proto::block;
 use carecord_proto::common::Block;
 use prost::Message;
 
-use crate::chain::{Range, stream_as};
+use crate::chain::{Range, headers_as};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
@@ -35,6 +35,8 @@ pub struct Current {
 }
 
 /// Reads the configuration as `user` from the first orderer of `channel` that answers; a host asks peers too.
+///
+/// Orderers deliver nothing to patients and staff, who ask the peers instead.
 pub async fn current(
     session: &Session,
     channel: &ChannelEntry,
@@ -96,11 +98,8 @@ async fn after(
     user: &UserEntry,
     known: &Current,
 ) -> Outcome<Vec<Current>> {
-    let mut nodes = super::orderers_of(session, channel).await?;
-    // Orderers without a leader deliver nothing.
-    nodes.extend(session.file().nodes_of("peer").filter(|_| session.file().is_host()));
     let mut failed: Option<Failure> = None;
-    for node in nodes {
+    for node in sources(session, channel, user).await? {
         let reader = Reader { session, node, user, channel };
         match reader.after(known).await {
             Ok(newer) => return Ok(newer),
@@ -118,6 +117,24 @@ async fn after(
     Err(failed.unwrap_or_else(|| {
         Failure::new(Code::Unknown, "the channel has no orderers").at(&channel.name)
     }))
+}
+
+/// The nodes that `user` asks for the configuration, in order.
+async fn sources<'a>(
+    session: &'a Session,
+    channel: &'a ChannelEntry,
+    user: &UserEntry,
+) -> Outcome<Vec<&'a NodeEntry>> {
+    let file = session.file();
+    if user.reader().is_person() {
+        let mut peers = Vec::from_iter(file.peers_on(channel));
+        peers.sort_by_key(|node| node.organisation != user.organisation);
+        return Ok(peers);
+    }
+    let mut nodes = super::orderers_of(session, channel).await?;
+    // Orderers without a leader deliver nothing.
+    nodes.extend(file.nodes_of("peer").filter(|_| file.is_host()));
+    Ok(nodes)
 }
 
 /// Whether another orderer may answer: this one is away, or knows nothing of the channel.
@@ -240,7 +257,7 @@ impl Reader<'_> {
             found = Some(block);
             Ok(())
         };
-        stream_as(self.session, self.node, self.user, &self.channel.name, range, each).await?;
+        headers_as(self.session, self.node, self.user, &self.channel.name, range, each).await?;
         found.ok_or_else(|| {
             Failure::new(Code::Deliver, "the node sent no block").at(&self.node.name)
         })

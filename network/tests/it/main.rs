@@ -22,6 +22,8 @@ mod operations;
 mod orderers;
 mod peer_cli;
 mod ports;
+mod read_matrix;
+mod readers;
 mod released;
 mod running;
 mod support;

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use carecord_chaincode::Response;
-use carecord_channel::acl as resources;
+use carecord_channel::{acl as resources, readers::ReadPath};
 use carecord_proto::{
     block,
     common::Block,
@@ -79,6 +79,7 @@ fn config_block(call: &Call<'_>, channel_id: &str) -> Result<Vec<u8>, String> {
         ));
     };
     acl::check_signed(&channel.bundle(), "cscc/GetConfigBlock", call.signed_data())
+        .and_then(|()| call.standing(&channel).check(ReadPath::Configuration))
         .map_err(|reason| denied("GetConfigBlock", Some(channel_id), &reason))?;
     let ledger = channel.ledger();
     let read = |number| {
@@ -103,6 +104,7 @@ fn channel_config(call: &Call<'_>, channel_id: &str) -> Result<Vec<u8>, String> 
     };
     let bundle = channel.bundle();
     acl::check_signed(&bundle, "cscc/GetChannelConfig", call.signed_data())
+        .and_then(|()| call.standing(&channel).check(ReadPath::Configuration))
         .map_err(|reason| denied("GetChannelConfig", Some(channel_id), &reason))?;
     Ok(bundle.config().encode_to_vec())
 }

@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use carecord_chaincode::Response;
-use carecord_channel::acl as resources;
+use carecord_channel::{acl as resources, readers::ReadPath};
 use carecord_ledger::Simulator;
 
 use super::{Call, text};
@@ -116,7 +116,8 @@ fn check_access(call: &Call<'_>, channel: Option<&Channel>, function: &str) -> R
         );
     }
     match (channel, resources::default_path(&resource)) {
-        (Some(channel), _) => acl::check_identity(&channel.bundle(), &resource, call.identity),
+        (Some(channel), _) => acl::check_identity(&channel.bundle(), &resource, call.identity)
+            .and_then(|()| call.standing(channel).check(ReadPath::Configuration).map(drop)),
         (None, None) => Err(format!("Unmapped policy for {resource}")),
         // A channel's policy cannot be asked without a channel.
         (None, Some(path)) => Err(format!(

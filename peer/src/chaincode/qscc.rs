@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use carecord_chaincode::Response;
+use carecord_channel::readers::ReadPath;
 use prost::Message;
 
 use super::{Call, text};
@@ -26,6 +27,7 @@ fn answer(call: &Call<'_>, args: &[Bytes]) -> Result<Vec<u8>, String> {
         call.peer.channel(&channel_id).ok_or_else(|| format!("Invalid chain ID, {channel_id}"))?;
     let signed = call.signed_data();
     acl::check_signed(&channel.bundle(), &format!("qscc/{function}"), signed)
+        .and_then(|()| check_reader(call, &channel, &function, args))
         .map_err(|reason| format!("access denied for [{function}][{channel_id}]: [{reason}]"))?;
     match function.as_str() {
         "GetChainInfo" => Ok(channel.ledger().info().encode_to_vec()),
@@ -34,6 +36,22 @@ fn answer(call: &Call<'_>, args: &[Bytes]) -> Result<Vec<u8>, String> {
         "GetTransactionByID" => transaction_by_id(&channel, &text(args, 2)),
         "GetBlockByTxID" => block_by_tx_id(&channel, &text(args, 2)),
         _ => Err(format!("Requested function {function} not found.")),
+    }
+}
+
+fn check_reader(
+    call: &Call<'_>,
+    channel: &Channel,
+    function: &str,
+    args: &[Bytes],
+) -> Result<(), String> {
+    let standing = call.standing(channel);
+    match function {
+        "GetChainInfo" => standing.check(ReadPath::Headers).map(drop),
+        "GetTransactionByID" => {
+            standing.check_transaction(channel, &text(args, 2), ReadPath::Transaction)
+        }
+        _ => standing.check(ReadPath::Blocks).map(drop),
     }
 }
 

@@ -1,6 +1,7 @@
 //! A block without its contents: which transactions it holds, what became of them, which events they set.
 
 use bytes::Bytes;
+use carecord_channel::readers::Access;
 use carecord_proto::{
     block,
     common::{Block, HeaderType},
@@ -13,13 +14,13 @@ use carecord_proto::{
     wellformed::open_envelope,
 };
 
-/// The filtered form of a committed block; events lose their payload.
-pub(super) fn filtered(channel_id: &str, committed: &Block) -> FilteredBlock {
+/// The filtered form of a committed block; events lose their payload. With limited access, health events are left out.
+pub(super) fn filtered(channel_id: &str, committed: &Block, access: Access) -> FilteredBlock {
     let flags = block::flags(committed);
     let filtered_transactions = block::envelopes(committed)
         .iter()
         .enumerate()
-        .filter_map(|(index, raw)| transaction(raw, flags.get(index).copied()))
+        .filter_map(|(index, raw)| transaction(raw, flags.get(index).copied(), access))
         .collect();
     FilteredBlock {
         channel_id: channel_id.to_owned(),
@@ -29,12 +30,12 @@ pub(super) fn filtered(channel_id: &str, committed: &Block) -> FilteredBlock {
 }
 
 /// An envelope that cannot be read has no id to tell and is left out.
-fn transaction(raw: &Bytes, flag: Option<u8>) -> Option<FilteredTransaction> {
+fn transaction(raw: &Bytes, flag: Option<u8>, access: Access) -> Option<FilteredTransaction> {
     let envelope = open_envelope(raw).ok()?;
     let opened = envelope::Opened::open(&envelope).ok()?;
     let code = flag.map_or(TxValidationCode::NotValidated as i32, i32::from);
     let is_endorsed = opened.kind() == Some(HeaderType::EndorserTransaction);
-    let data = is_endorsed.then(|| Data::TransactionActions(actions(&opened)));
+    let data = is_endorsed.then(|| Data::TransactionActions(actions(&opened, access)));
     Some(FilteredTransaction {
         txid: opened.channel_header.tx_id,
         r#type: opened.channel_header.r#type,
@@ -43,10 +44,11 @@ fn transaction(raw: &Bytes, flag: Option<u8>) -> Option<FilteredTransaction> {
     })
 }
 
-fn actions(opened: &envelope::Opened) -> FilteredTransactionActions {
+fn actions(opened: &envelope::Opened, access: Access) -> FilteredTransactionActions {
     let event = transaction::Endorsed::open_judged(&opened.payload.data)
         .ok()
         .and_then(|endorsed| transaction::event(&endorsed.action().ok()?).ok()?)
+        .filter(|event| access == Access::Full || event.chaincode_id != carecord_health::NAME)
         .map(|event| ChaincodeEvent { payload: Bytes::new(), ..event });
     let actions = event.map(|event| FilteredChaincodeAction { chaincode_event: Some(event) });
     FilteredTransactionActions { chaincode_actions: actions.into_iter().collect() }

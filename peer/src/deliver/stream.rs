@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use carecord_blocks::deliver::Request as Seek;
 use carecord_blocks::deliver::{Binding, Refusal, Session, Step, View, without_data};
-use carecord_channel::SignedData;
+use carecord_channel::{SignedData, readers::Access};
 use carecord_comm::{
     ahead::{self, Budget, Charged, Progress, Share, Taken, ahead},
     end_with_cause, peer_certificate, peer_connection,
@@ -19,7 +19,7 @@ use tokio::sync::mpsc;
 use tonic::{Request, Streaming};
 
 use super::{Content, DeliverService, Responses, filtered::filtered, private::private_data};
-use crate::{acl, channel::Channel, clock, peer::Peer};
+use crate::{acl, channel::Channel, clock, peer::Peer, readers};
 
 /// Where the messages of one stream go.
 struct Reader {
@@ -128,7 +128,9 @@ impl Reader {
                     return Ok(Refusal::before_snapshot(number, channel.ledger().first()));
                 }
                 Step::Send { number, header_only } => {
-                    let sent = (number, header_only);
+                    // A suspension changes no configuration, so the session does not notice it.
+                    let access = self.access(channel, session.request()).map_err(forbidden)?;
+                    let sent = (number, header_only, access);
                     self.send_block(channel, &share, sent, identity.as_ref()).await?;
                 }
             }
@@ -140,17 +142,17 @@ impl Reader {
         &self,
         channel: &Channel,
         share: &Share,
-        (number, header_only): (u64, bool),
+        sent: (u64, bool, Access),
         identity: Option<&Arc<Identity>>,
     ) -> Result<(), End> {
         let place = self.messages.reserve().await.map_err(|_| End::Gone)?;
-        let (message, bytes) = self.message(channel, number, header_only, identity)?;
+        let (message, bytes) = self.message(channel, sent, identity)?;
         let (message, taken) = if let Some(taken) = share.try_take(bytes) {
             (message, taken)
         } else {
             drop(message);
             let taken = share.take(bytes).await;
-            (self.message(channel, number, header_only, identity)?.0, taken)
+            (self.message(channel, sent, identity)?.0, taken)
         };
         let [filtered_label, data_type] = self.content.labels();
         let labels = [channel.id(), filtered_label, data_type];
@@ -163,8 +165,7 @@ impl Reader {
     fn message(
         &self,
         channel: &Channel,
-        number: u64,
-        header_only: bool,
+        (number, header_only, access): (u64, bool, Access),
         identity: Option<&Arc<Identity>>,
     ) -> Result<(Type, usize), End> {
         let block = channel.block(number).map_err(|error| unreadable(channel, number, &error))?;
@@ -175,7 +176,7 @@ impl Reader {
         Ok(match self.content {
             Content::Blocks => (Type::Block(whole(&block)), bytes),
             Content::Filtered => {
-                let filtered = filtered(channel.id(), &block);
+                let filtered = filtered(channel.id(), &block, access);
                 let bytes = filtered.encoded_len();
                 (Type::FilteredBlock(filtered), bytes)
             }
@@ -201,7 +202,13 @@ impl Reader {
             data: seek.payload.clone(),
             signature: seek.signature.clone(),
         };
-        acl::check_signed(&channel.bundle(), self.content.resource(), signed)
+        acl::check_signed(&channel.bundle(), self.content.resource(), signed)?;
+        self.access(channel, seek).map(drop)
+    }
+
+    /// What the table of readers gives the signer of `seek` now.
+    fn access(&self, channel: &Channel, seek: &Seek) -> Result<Access, String> {
+        readers::check(&self.peer, channel, &seek.creator, self.content.path(seek.is_header_only()))
     }
 
     /// A request is bound to its connection only where every client must show a certificate.
@@ -212,6 +219,10 @@ impl Reader {
             Binding::Off
         }
     }
+}
+
+fn forbidden(reason: String) -> End {
+    End::Refused(Refusal { status: DeliverStatus::Forbidden, reason })
 }
 
 /// The operator learns what is damaged, the reader that it may ask another node.

@@ -1,12 +1,19 @@
 //! ChaincodeEvents: the events of one chaincode, block by block, from wherever the client left off.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
-use carecord_channel::{SignedData, acl::GATEWAY_CHAINCODE_EVENTS};
+use bytes::Bytes;
+use carecord_channel::{
+    SignedData,
+    acl::GATEWAY_CHAINCODE_EVENTS,
+    readers::{Access, ReadPath, Reader},
+};
 use carecord_proto::{
     block, envelope,
     gateway::{ChaincodeEventsRequest, ChaincodeEventsResponse, SignedChaincodeEventsRequest},
     orderer::seek_position::Type,
+    protos::ChaincodeEvent,
+    transaction,
     wellformed::open_envelope,
 };
 use prost::Message;
@@ -15,16 +22,23 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
 use super::Events;
-use crate::{channel::Channel, entitlement::Entitlement, events::CommittedBlock, peer::Peer};
+use crate::{
+    channel::Channel, entitlement::Entitlement, events::CommittedBlock, peer::Peer,
+    readers::Standing,
+};
 
 /// Messages that wait for a slow reader; then the stream waits too.
 const MESSAGES_AHEAD: usize = 2;
 
 /// Where a client is in the stream of blocks.
 struct Follower {
+    peer: Arc<Peer>,
     channel: Arc<Channel>,
     chaincode: String,
     entitled: Entitlement,
+    /// Who reads, and their column in the table of readers when the stream began.
+    creator: Bytes,
+    reader: Reader,
     next: u64,
     /// Nothing is sent before this transaction has gone by.
     after: Option<String>,
@@ -52,7 +66,7 @@ pub(super) fn chaincode_events(
     let signed = SignedData { identity, data: signed.request, signature: signed.signature };
     let entitled = Entitlement::of(&channel, GATEWAY_CHAINCODE_EVENTS, signed)?;
     entitled.check_expiry()?;
-    let follower = Follower::new(channel, request, entitled)?;
+    let follower = Follower::new(peer, channel, request, entitled)?;
     let (messages, receiver) = mpsc::channel(MESSAGES_AHEAD);
     tokio::spawn(async move {
         tokio::select! {
@@ -70,10 +84,14 @@ pub(super) fn chaincode_events(
 
 impl Follower {
     fn new(
+        peer: &Arc<Peer>,
         channel: Arc<Channel>,
         request: ChaincodeEventsRequest,
         entitled: Entitlement,
     ) -> Result<Self, Status> {
+        let (peer, creator) = (Arc::clone(peer), request.identity);
+        let standing = Standing::of(&peer, &channel, &creator);
+        standing.check(path(&request.chaincode_id)).map_err(Status::permission_denied)?;
         let after = Some(request.after_transaction_id).filter(|after| !after.is_empty());
         let known = match &after {
             Some(after) => channel.status(after).map_err(aborted)?,
@@ -87,7 +105,8 @@ impl Follower {
             (None, Some(Type::Newest(_))) => return Err(bad_start("Newest")),
             (None, Some(Type::Oldest(_))) => return Err(bad_start("Oldest")),
         };
-        Ok(Self { channel, chaincode: request.chaincode_id, entitled, next, after })
+        let (chaincode, reader) = (request.chaincode_id, standing.reader());
+        Ok(Self { peer, channel, chaincode, entitled, creator, reader, next, after })
     }
 
     async fn follow(
@@ -102,6 +121,7 @@ impl Follower {
             let committed = self.channel.committed(self.next).map_err(aborted)?;
             let committed = committed.ok_or_else(|| Status::aborted("block is not there"))?;
             let events = self.matching(&committed);
+            let events = self.permitted(&committed, events)?;
             if !events.is_empty() {
                 let response = ChaincodeEventsResponse { events, block_number: self.next };
                 if messages.send(Ok(response)).await.is_err() {
@@ -112,14 +132,35 @@ impl Follower {
         }
     }
 
+    /// Those of a block's events that the reader may have now.
+    ///
+    /// A stream ends when its reader's status changes, so that a client notices that it gets fewer events than before.
+    fn permitted(
+        &self,
+        committed: &CommittedBlock,
+        mut events: Vec<ChaincodeEvent>,
+    ) -> Result<Vec<ChaincodeEvent>, Status> {
+        if events.is_empty() {
+            return Ok(events);
+        }
+        let standing = Standing::of(&self.peer, &self.channel, &self.creator);
+        let access = standing.check(path(&self.chaincode)).map_err(Status::permission_denied)?;
+        if access == Access::Full {
+            return Ok(events);
+        }
+        if standing.reader() != self.reader {
+            return Err(Status::permission_denied("the reader was suspended or reinstated"));
+        }
+        let own = party_to(&standing, committed);
+        events.retain(|event| own.contains(&event.tx_id));
+        Ok(events)
+    }
+
     /// The chaincode's events of a block, behind the transaction that the client has seen already.
     ///
     /// If that transaction set no event, or is invalid, it counts as passed at its place in its block; Fabric would wait
     /// for its event for ever.
-    fn matching(
-        &mut self,
-        committed: &CommittedBlock,
-    ) -> Vec<carecord_proto::protos::ChaincodeEvent> {
+    fn matching(&mut self, committed: &CommittedBlock) -> Vec<ChaincodeEvent> {
         let events = committed.events.iter();
         let Some(after) = &self.after else {
             return events.filter(|event| event.chaincode_id == self.chaincode).cloned().collect();
@@ -135,9 +176,24 @@ impl Follower {
     }
 }
 
+fn path(chaincode: &str) -> ReadPath {
+    if chaincode == carecord_health::NAME { ReadPath::HealthEvents } else { ReadPath::OtherEvents }
+}
+
+/// The ids of a block's valid transactions that set an event and that the reader is party to.
+fn party_to(standing: &Standing, committed: &CommittedBlock) -> BTreeSet<String> {
+    let own = |raw: &Bytes| {
+        let opened = transaction::Opened::open_payload(&open_envelope(raw).ok()?.payload).ok()?;
+        let event = opened.event().ok()??;
+        standing.is_party(&opened, &event.event_name).then_some(event.tx_id)
+    };
+    let all = block::envelopes(&committed.block).iter().zip(block::flags(&committed.block));
+    all.filter(|(_, flag)| **flag == 0).filter_map(|(raw, _)| own(raw)).collect()
+}
+
 /// The ids of a block's transactions, in order; empty where none can be read.
 fn tx_ids(committed: &carecord_proto::common::Block) -> Vec<String> {
-    let id = |raw: &bytes::Bytes| {
+    let id = |raw: &Bytes| {
         let envelope = open_envelope(raw).ok()?;
         Some(envelope::Opened::open(&envelope).ok()?.channel_header.tx_id)
     };

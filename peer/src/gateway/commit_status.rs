@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use carecord_channel::{SignedData, acl::GATEWAY_COMMIT_STATUS};
+use carecord_channel::{SignedData, acl::GATEWAY_COMMIT_STATUS, readers::ReadPath};
 use carecord_comm::with_cause;
 use carecord_proto::gateway::{
     CommitStatusRequest, CommitStatusResponse, SignedCommitStatusRequest,
@@ -10,7 +10,7 @@ use carecord_proto::gateway::{
 use prost::Message;
 use tonic::{Response, Status};
 
-use crate::{channel::StatusError, entitlement::Entitlement, peer::Peer};
+use crate::{channel::StatusError, entitlement::Entitlement, peer::Peer, readers::Standing};
 
 /// Waits until the transaction is committed, or the caller may not know any more.
 ///
@@ -31,7 +31,7 @@ pub(super) async fn commit_status(
             "Failed to get policy manager for channel [{channel_id}]"
         ))
     })?;
-    let identity = request.identity;
+    let identity = request.identity.clone();
     let signed = SignedData { identity, data: signed.request, signature: signed.signature };
     let mut entitled = Entitlement::of(&channel, GATEWAY_COMMIT_STATUS, signed)?;
     let mut configurations = channel.configurations();
@@ -50,7 +50,12 @@ pub(super) async fn commit_status(
     })?;
     let status = status.ok_or_else(|| Status::aborted("the channel has stopped"))?;
     let answer = CommitStatusResponse { result: status.code as i32, block_number: status.block };
-    let cause = channel.cause(&request.transaction_id, status);
+    // A cause names state keys, and those hold people's ids.
+    let cause = channel.cause(&request.transaction_id, status).filter(|_| {
+        Standing::of(peer, &channel, &request.identity)
+            .check_transaction(&channel, &request.transaction_id, ReadPath::CommitStatus)
+            .is_ok()
+    });
     Ok(with_cause(answer, cause.as_deref()))
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use carecord_channel::acl::EVENT_BLOCK;
+use carecord_channel::{acl::EVENT_BLOCK, readers::ReadPath};
 use carecord_comm::membership::{membership_client::MembershipClient, membership_server};
 use carecord_proto::{
     carecord::{
@@ -19,6 +19,7 @@ use crate::{
     channel::Channel,
     peer::Peer,
     privdata::{Asked, header, hear, sign},
+    readers,
     remote::RemotePeer,
 };
 
@@ -52,6 +53,13 @@ impl membership_server::Membership for MembershipService {
         let (_, caller): (IntroduceRequest, _) = hear(&self.peer, request.get_ref(), None)?;
         acl::check_identity(&caller.channel.bundle(), EVENT_BLOCK, &caller.identity)
             .map_err(Status::permission_denied)?;
+        readers::check(
+            &self.peer,
+            &caller.channel,
+            caller.identity.serialized(),
+            ReadPath::Headers,
+        )
+        .map_err(Status::permission_denied)?;
         let peer = Arc::clone(&self.peer);
         let made = tokio::task::spawn_blocking(move || introduce(&peer, &caller.channel)).await;
         let made = made.map_err(|error| Status::internal(error.to_string()))?;

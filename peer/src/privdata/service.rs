@@ -6,7 +6,7 @@ use std::{
     time::Instant,
 };
 
-use carecord_channel::acl::EVENT_BLOCK;
+use carecord_channel::{acl::EVENT_BLOCK, readers::ReadPath};
 use carecord_comm::{peer_certificate, privdata::private_data_server};
 use carecord_ledger::{Collection, Noted, Spot};
 use carecord_proto::{
@@ -25,7 +25,7 @@ use super::{
     receipt::receipt,
     signed::{Caller, hear},
 };
-use crate::{acl, channel::Channel, peer::Peer};
+use crate::{acl, channel::Channel, peer::Peer, readers};
 
 /// The gRPC service.
 #[derive(Clone, Debug)]
@@ -102,6 +102,13 @@ impl private_data_server::PrivateData for PrivateDataService {
         let (asked, caller): (RemovalRequest, _) = hear(&self.peer, request.get_ref(), None)?;
         acl::check_identity(&caller.channel.bundle(), EVENT_BLOCK, &caller.identity)
             .map_err(Status::permission_denied)?;
+        readers::check(
+            &self.peer,
+            &caller.channel,
+            caller.identity.serialized(),
+            ReadPath::PurgeReceipts,
+        )
+        .map_err(Status::permission_denied)?;
         let peer = Arc::clone(&self.peer);
         let made =
             tokio::task::spawn_blocking(move || receipt(&peer, &caller.channel, asked)).await;

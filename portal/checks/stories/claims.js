@@ -13,7 +13,7 @@ export async function claims({ stage, run, alice, doctor, clerk }) {
   await clerk.submit("Make a plan", { code: stage.secret(SURGERY), allowed: "5000" }, "Make the plan");
   await alice.click("Sharing");
   await alice.click("Insurance");
-  await alice.fill({ who: { label: "insurer-clerk (Insurer)" } });
+  await alice.fill({ search: "insurer-clerk", who: { label: "insurer-clerk (Insurer)" } });
   await alice.click("Allow");
   const plan = await clerk.submit("Enrol a patient", { id }, "Enrol", "saved");
 

@@ -13,7 +13,7 @@ export async function issued({ stage, alice, doctor, registrar }) {
   await registrar.submit("Name an issuer", { who: { label: "doctor-a" } }, "Name them an issuer");
   await registrar.shot("issuers");
   await alice.click("Sharing");
-  await alice.fill({ who: { label: "doctor-a (HospitalA)" } });
+  await alice.fill({ search: "doctor-a", who: { label: "doctor-a (HospitalA)" } });
   await alice.click("Let them read");
   await doctor.go(`#/patient/${await numberOf(alice)}`);
   const file = {

@@ -82,7 +82,7 @@ export async function firstDay(stage) {
   await patient.shot("records");
 
   await patient.click("Sharing");
-  await patient.fill({ who: { label: "doctor-b (HospitalB)" }, days: { label: "A month" } });
+  await patient.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" }, days: { label: "A month" } });
   await patient.sees("2 of your records and all new ones. Records that stay hidden: 1.");
   await patient.click("Let them read");
   await patient.sees("doctor-b may read until");

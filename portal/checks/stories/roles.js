@@ -113,7 +113,7 @@ async function care({ stage, alice, doctor }) {
   await alice.click("Messages");
   await alice.sees("Nobody would read this");
   await alice.click("Sharing");
-  await alice.fill({ who: { label: "doctor-a (HospitalA)" }, refers: true });
+  await alice.fill({ search: "doctor-a", who: { label: "doctor-a (HospitalA)" }, refers: true });
   await alice.click("Let them read");
   await doctor.go(`#/patient/${id}`);
   await doctor.unfold("Refer to a colleague");
@@ -170,6 +170,7 @@ async function study({ stage, alice, doctor, researcher }) {
 async function audit({ stage, alice }) {
   await alice.click("Sharing");
   await alice.unfold("Let an auditor see who looked");
+  await alice.page.locator("details[open]").getByLabel("Search by name").fill("auditor");
   await alice.page.getByLabel("Auditor").selectOption({ index: 1 });
   await alice.click("Allow");
   const auditor = await stage.visitor("auditor");

@@ -1,6 +1,7 @@
 // The person who is signed in: their keys at work, and the names that they know.
 
 import { forget, isIdle, keep, recall, touch } from "./device.js";
+import { watchingMentions } from "./mentions.js";
 import { PATIENCE_MS, portal } from "./portal.js";
 import { base64, CarecordError, connect, encryptionKey, signingKey, spkiOf, unbase64 } from "./sdk.js";
 import { apart, t } from "./texts.js";
@@ -8,18 +9,22 @@ import { apart, t } from "./texts.js";
 /** @import { Kept } from "./device.js" */
 /** @import { Listed, Person, Portal } from "./sdk.js" */
 /** @typedef {{ id: string, name: string, role?: string, org?: string }} Colleague */
-/** @typedef {{ staff: Colleague[], circles: { channel: string, members: string[] }[] }} Directory */
+/** @typedef {{ staff: Colleague[], circles: { channel: string, members: string[] }[], partners: string[], incomplete?: boolean }} Directory */
 
 const LOOK_MS = 15_000;
 /** How long the names of staff are used before they are asked for again. */
 const DIRECTORY_MS = 60_000;
+/** Most ids in one question to the portal. */
+const IDS_MAX = 300;
 
 /** @type {Session | undefined} */
 let current;
 
 export class Session {
   /** @type {Directory} */
-  directory = { staff: [], circles: [] };
+  directory = { staff: [], circles: [], partners: [] };
+  /** The lookups of a patient's session, by id. @type {Map<string, Promise<unknown>>} */
+  #lookups = new Map();
   /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled">>} */
   #cards = new Map();
   #asked = Number.NEGATIVE_INFINITY;
@@ -53,8 +58,30 @@ export class Session {
   }
 
   async learnNames() {
-    this.directory = await this.ask("directory");
+    /** @type {Directory} */
+    const directory = await this.ask("directory");
+    // A patient's answer lists no staff, so those whom they have looked up stay.
+    this.directory = this.role === "patient" ? { ...directory, staff: this.directory.staff } : directory;
     this.#asked = performance.now();
+  }
+
+  /** Adds the staff that the portal finds to those known. @param {{ ids?: string[], search?: string }} wanted @returns {Promise<Colleague[]>} */
+  async findStaff(wanted) {
+    /** @type {Directory} */
+    const { staff } = await this.ask("directory", { ...wanted, namesOnly: true });
+    this.directory.staff = [...this.directory.staff.filter((it) => !staff.some(({ id }) => id === it.id)), ...staff];
+    return staff;
+  }
+
+  /** Looks each id up once. After a failure the page shows numbers, and the next one asks again. @param {string[]} ids */
+  lookUp(ids) {
+    const unknown = ids.filter((id) => id !== this.id && !this.#lookups.has(id));
+    while (unknown.length) {
+      const some = unknown.splice(0, IDS_MAX);
+      const lookup = this.findStaff({ ids: some }).catch(() => some.map((id) => this.#lookups.delete(id)));
+      for (const id of some) this.#lookups.set(id, lookup);
+    }
+    return Promise.all(ids.map((id) => this.#lookups.get(id)));
   }
 
   knowsNames = () => performance.now() - this.#asked < DIRECTORY_MS;
@@ -109,8 +136,13 @@ export async function resume() {
     current = kept && (await opened(kept));
     if (current?.kept.joined) await renew(current);
   }
-  if (current && !current.knowsNames()) await current.learnNames();
+  if (current && !current.knowsNames()) await current.learnNames().catch(unlessRefused);
   return current;
+}
+
+/** A suspended person gets no names, and nobody does while the ledger is away. Both must still be able to sign out. @param {unknown} error */
+function unlessRefused(error) {
+  if (!(error instanceof CarecordError && ["CR-POR-006", "CR-POR-007"].includes(error.code))) throw error;
 }
 
 /** @param {Omit<Kept, "patients">} who */
@@ -152,15 +184,17 @@ async function opened(kept) {
     portal(),
     Promise.all(kept.encryption.map((it) => encryptionKey(unbase64(it)))),
   ]);
-  return new Session(
+  /** @type {Session} */
+  const session = new Session(
     kept,
     await connect(
-      at.transport,
+      kept.role === "patient" ? watchingMentions(at.transport, (ids) => session.lookUp(ids)) : at.transport,
       { id: kept.id, identity, keys, decisions: kept.decisions ? unbase64(kept.decisions) : undefined },
       { patienceMs: PATIENCE_MS },
     ),
     at,
   );
+  return session;
 }
 
 /** @param {Session} session */

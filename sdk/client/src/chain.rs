@@ -9,6 +9,6 @@ mod show;
 mod tip;
 
 pub use export::{Export, export, read_export};
-pub use fetch::{Range, block, private, stream, stream_as};
-pub use show::{BlockSummary, TransactionSummary, summary};
+pub use fetch::{Range, block, headers_as, private, stream, stream_as};
+pub use show::{BlockSummary, TransactionSummary, summary, transaction_summary};
 pub use tip::{Tip, height, settle, tip};

@@ -7,6 +7,7 @@
 //! Keys never leave the caller: contents are sealed ([`seal`]) and data keys wrapped ([`wrap`]) here, before
 //! anything is sent. The SDK speaks to a peer over the wire only.
 
+mod attestation;
 pub mod card;
 pub mod channel;
 mod commit;

@@ -1,23 +1,27 @@
 //! The proof of one entry of the audit trail: a file that holds without any network, years later.
 //!
-//! It has the block that wrote the entry and what peers of two organisations signed about it: its place in the channel,
-//! its header, which of its transactions are valid, and the state that it led to. Orderers do not sign the second, so their
-//! signatures alone would prove an entry that was never valid. [`crate::health::Person::prove`] collects one.
+//! Peers of two organisations sign that a valid transaction wrote the entry, and in which block. Orderers do not sign
+//! which transactions are valid, so their signatures could not prove that. [`crate::health::Person::prove`] collects a
+//! proof. Proofs of the first form hold the whole block; they are still verified, and no longer issued (decision 0043).
+
+mod statements;
 
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use carecord_channel::{Bundle, WitnessError};
 use carecord_health::audit::Entry;
-use carecord_proto::carecord::attestation::{Proof, SignedStatement, Statement};
+use carecord_proto::carecord::attestation::{EntryProof, Proof, SignedStatement, Statement};
 use carecord_proto::common::BlockHeader;
 use carecord_proto::protos::TxValidationCode;
 use carecord_proto::rwset::{TxRwSet, write_is_delete};
 use carecord_proto::{block, hash::sha256, transaction, wellformed};
 use prost::Message;
 
-/// The version of proofs, and of the statements in them.
+/// The version of proofs that hold a whole block, and of the statements in them.
 pub const VERSION: u32 = 1;
+/// The version of proofs that hold only statements about their entry, and of those statements.
+pub const ENTRY_VERSION: u32 = 2;
 /// Organisations whose peers must have signed.
 pub const ORGANISATIONS_MIN: usize = 2;
 
@@ -31,7 +35,7 @@ pub enum Error {
     #[error("the file has bytes that belong to no proof")]
     NotCanonical,
     /// A later form than this program knows.
-    #[error("the proof has version {0}, not {VERSION}")]
+    #[error("the proof has version {0}, not {VERSION} or {ENTRY_VERSION}")]
     Version(u32),
     /// The envelopes are not those of the header.
     #[error("the block's data does not match its header")]
@@ -82,6 +86,17 @@ pub struct Proven {
 
 /// Checks a proof against a configuration of its channel: that of the time, or any later one with the same organisations.
 pub fn verify(bytes: &[u8], bundle: &Bundle) -> Result<Proven, Error> {
+    match EntryProof::decode(bytes) {
+        Ok(proof) if proof.version == ENTRY_VERSION && proof.encode_to_vec() != bytes => {
+            Err(Error::NotCanonical)
+        }
+        Ok(proof) if proof.version == ENTRY_VERSION => statements::verify(&proof, bundle),
+        _ => verify_block(bytes, bundle),
+    }
+}
+
+/// Checks a proof of the first form.
+fn verify_block(bytes: &[u8], bundle: &Bundle) -> Result<Proven, Error> {
     let proof = Proof::decode(bytes).map_err(|error| Error::Unreadable(error.to_string()))?;
     if proof.encode_to_vec() != bytes {
         return Err(Error::NotCanonical);

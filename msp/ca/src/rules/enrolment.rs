@@ -35,13 +35,16 @@ pub fn units(identity: &Identity) -> Vec<String> {
 
 /// The attributes for the certificate: those asked for, or those marked for certificates if nothing is asked for.
 ///
+/// The role is always among them: a certificate without it would read the ledger by Fabric's wider rules.
+///
 /// The error names what was asked for and is missing.
 pub fn attributes(
     identity: &Identity,
     asked: Option<&[AttributeRequest]>,
 ) -> Result<BTreeMap<String, String>, String> {
     let Some(asked) = asked else { return Ok(defaults(identity)) };
-    let mut chosen = BTreeMap::new();
+    let mut chosen = defaults(identity);
+    chosen.retain(|name, _| name == ROLE);
     let mut missing = Vec::new();
     for request in asked {
         match identity.attribute(&request.name) {
@@ -71,7 +74,7 @@ pub fn check_size(attributes: Option<&BTreeMap<String, String>>) -> Result<(), S
 
 fn defaults(identity: &Identity) -> BTreeMap<String, String> {
     let patient = is_patient(&identity.attributes);
-    let wanted = |name: &str, ecert: bool| if patient { name == ROLE } else { ecert };
+    let wanted = |name: &str, ecert: bool| name == ROLE || (ecert && !patient);
     identity
         .attributes
         .iter()
@@ -110,8 +113,8 @@ mod tests {
             attributes(&person, asked).map(|found| found.into_keys().collect::<Vec<_>>())
         };
         assert_eq!(names(None).unwrap(), [ROLE, "hf.EnrollmentID"]);
-        assert_eq!(names(Some(&[ask("phone", false), ask("fax", true)])).unwrap(), ["phone"]);
-        assert_eq!(names(Some(&[])).unwrap(), Vec::<String>::new());
+        assert_eq!(names(Some(&[ask("phone", false), ask("fax", true)])).unwrap(), [ROLE, "phone"]);
+        assert_eq!(names(Some(&[])).unwrap(), [ROLE]);
         assert!(names(Some(&[ask("fax", false)])).unwrap_err().ends_with("[fax]"));
     }
 

@@ -22,7 +22,8 @@ const ADMITS: &str = "org submit pharmacy.update";
 const WORKS: &str = "tx submit --as pharmacist";
 /// What the block contains that takes its rights away.
 const DISMISSES: &str = "org submit suspend.update";
-const PERSON: &str = "pharmacist";
+/// A registrar, because the calls include reading blocks.
+const PERSON: &str = "registrar-pharmacy";
 const MEMBER_ADMIN: &str = "Admin@HospitalA";
 
 pub(super) const CHECKS: &[Check] = &[Check {

@@ -12,7 +12,7 @@ use carecord::session::from_sdk;
 use carecord::state::replace_file;
 use carecord_channel::Bundle;
 use carecord_health::audit::Entry;
-use carecord_proto::carecord::attestation::Proof;
+use carecord_proto::carecord::attestation::{EntryProof, SignedStatement, TransactionStatement};
 use carecord_sdk::fhir::audit::{audit_event, provenance};
 use carecord_sdk::proof;
 use prost::Message;
@@ -72,7 +72,10 @@ async fn proofs(context: &Context) -> Outcome<Finding> {
     let refused = (0..last.len()).filter(|at| is_refused(&flipped(last, *at), &bundle)).count();
     let planted = planted(last, &files[0]);
     let caught = planted.iter().filter(|file| is_refused(file, &bundle)).count();
-    let ok = refused == last.len() && caught == planted.len() && files.len() >= attempts.count();
+    let ok = refused == last.len()
+        && caught == planted.len()
+        && caught > 0
+        && files.len() >= attempts.count();
     let finding = Finding::new(
         format!(
             "{} entries proven offline; {refused} of {} changed bytes and {caught} of {} forgeries refused",
@@ -96,23 +99,32 @@ fn flipped(file: &[u8], at: usize) -> Vec<u8> {
     file
 }
 
-/// What somebody might make of proofs: one signer alone or twice, signatures of another block, another transaction's flags.
+/// What somebody might make of proofs: one signer alone or twice, statements about two entries, a changed statement.
 fn planted(file: &[u8], other: &[u8]) -> Vec<Vec<u8>> {
-    let (Ok(proof), Ok(other)) = (Proof::decode(file), Proof::decode(other)) else {
+    let (Ok(proof), Ok(other)) = (EntryProof::decode(file), EntryProof::decode(other)) else {
         return Vec::new();
     };
     let alone = proof.statements[..1].to_vec();
-    let twice = [alone.clone(), alone.clone()].concat();
+    let theirs = TransactionStatement::decode(other.statements[0].statement.clone());
+    let theirs = theirs.unwrap_or_default();
+    let changed = |change: &dyn Fn(&mut TransactionStatement)| {
+        Vec::from_iter(proof.statements.iter().map(|signed| {
+            let mut statement =
+                TransactionStatement::decode(signed.statement.clone()).unwrap_or_default();
+            change(&mut statement);
+            SignedStatement { statement: statement.encode_to_vec().into(), ..signed.clone() }
+        }))
+    };
     let forgeries = [
-        Proof { statements: alone, ..proof.clone() },
-        Proof { statements: twice, ..proof.clone() },
-        Proof { statements: other.statements.clone(), ..proof.clone() },
-        Proof { transaction_id: other.transaction_id.clone(), ..proof.clone() },
-        Proof { object: other.object, ..proof.clone() },
-        Proof { flags: vec![0; proof.flags.len() + 1].into(), ..proof.clone() },
-        Proof { statements: Vec::new(), ..proof },
+        [alone.clone(), alone.clone()].concat(),
+        [&alone[..], &other.statements[1..]].concat(),
+        changed(&|it| it.transaction_id.clone_from(&theirs.transaction_id)),
+        changed(&|it| it.entry.clone_from(&theirs.entry)),
+        changed(&|it| it.number += 1),
+        alone,
+        Vec::new(),
     ];
-    forgeries.iter().map(Message::encode_to_vec).collect()
+    forgeries.map(|statements| EntryProof { statements, ..proof }.encode_to_vec()).into()
 }
 
 async fn events(context: &Context) -> Outcome<Finding> {

@@ -98,7 +98,9 @@ pub(super) fn in_force(trial: &Trial) -> Outcome<BTreeMap<PathBuf, String>> {
 pub(super) type Served = Vec<(String, bool)>;
 
 async fn revoked(context: &Context) -> Outcome<Finding> {
-    let trial = Trial::up(context, "revoked-everywhere", BENCH).await?;
+    // Without a role the client may read blocks, so that the revocation has something to end there.
+    let topology = BENCH.replace("role = \"practitioner\"\n", "");
+    let trial = Trial::up(context, "revoked-everywhere", &topology).await?;
     let file = trial.session().file();
     let user = file.user(REVOKED)?.clone();
     let before = everywhere(&trial, &user, transaction(&trial, &user).await?).await?;

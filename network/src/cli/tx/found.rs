@@ -5,6 +5,7 @@ use std::convert::Infallible;
 use bytes::Bytes;
 use carecord_proto::block::envelopes;
 use carecord_proto::common::Block;
+use carecord_proto::protos::ProcessedTransaction;
 use carecord_sdk::Network;
 use clap::Args;
 use prost::Message;
@@ -17,6 +18,7 @@ use crate::session::{Session, from_sdk};
 
 /// The system chaincode that answers about the ledger.
 const LEDGER_QUERIES: &str = "qscc";
+const ONLY_OWN: &str = "patients and staff can read only transactions that they signed; check the id, or ask a registrar";
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Wanted {
@@ -44,6 +46,11 @@ impl Wanted {
     pub(super) async fn find(&self, session: &Session) -> Outcome<Found> {
         let (channel, tx_id) = (self.chain.channel(session)?, &self.tx_id);
         let network = self.network(session)?;
+        if let Some(name) = &self.user
+            && session.file().user(name)?.reader().is_person()
+        {
+            return own(network, tx_id).await;
+        }
         let absent = || {
             Failure::new(
                 Code::NoBlock,
@@ -58,10 +65,7 @@ impl Wanted {
             let failure = from_sdk(&error);
             if failure.kind() == Exit::Failed { absent() } else { failure }
         })?;
-        let block = Block::decode(bytes).map_err(|error| {
-            Failure::new(Code::LedgerDamaged, format!("the answer cannot be read: {error}"))
-                .tx(tx_id)
-        })?;
+        let block = Block::decode(bytes).map_err(|error| unreadable(&error, tx_id))?;
         let shown = chain::summary(&block);
         let mut all = shown.transactions.into_iter().zip(envelopes(&block)).enumerate();
         let (position, (summary, raw)) =
@@ -78,4 +82,20 @@ impl Wanted {
         };
         Ok(gateway.network(self.chain.channel(session)?))
     }
+}
+
+/// A transaction of a patient or a staff member, who may read their own transactions and no block.
+async fn own(network: Network, tx_id: &str) -> Outcome<Found> {
+    let (queries, args) = (network.contract(LEDGER_QUERIES), [network.name(), tx_id]);
+    let bytes = queries.evaluate("GetTransactionByID", args.map(str::to_owned)).await;
+    let bytes = bytes.map_err(|error| from_sdk(&error).tx(tx_id).hint(ONLY_OWN))?;
+    let found = ProcessedTransaction::decode(bytes).map_err(|error| unreadable(&error, tx_id))?;
+    let raw = Bytes::from(found.transaction_envelope.unwrap_or_default().encode_to_vec());
+    let summary = chain::transaction_summary(&raw, found.validation_code.try_into().ok());
+    let (block, position) = network.locate(tx_id).await.map_err(|error| from_sdk(&error))?;
+    Ok(Found { network, block, position: position as usize, summary, raw })
+}
+
+fn unreadable(error: &prost::DecodeError, tx_id: &str) -> Failure {
+    Failure::new(Code::LedgerDamaged, format!("the answer cannot be read: {error}")).tx(tx_id)
 }

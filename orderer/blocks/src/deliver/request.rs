@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use carecord_proto::common::{Envelope, Status};
 use carecord_proto::orderer::SeekInfo;
+use carecord_proto::orderer::seek_info::SeekContentType;
 use carecord_proto::{Malformed, decode, envelope};
 use prost_types::Timestamp;
 
@@ -73,6 +74,12 @@ pub struct Request {
 // === impl Request ===
 
 impl Request {
+    /// Whether it asks for blocks without their transactions.
+    pub fn is_header_only(&self) -> bool {
+        let headers = SeekContentType::HeaderWithSig as i32;
+        self.seek.as_ref().is_ok_and(|seek| seek.content_type == headers)
+    }
+
     /// Opens an envelope; every refusal here is a BAD_REQUEST.
     pub fn open(
         envelope: &Envelope,

@@ -2,7 +2,7 @@
 
 use carecord_proto::block;
 use carecord_proto::common::{Block, Status};
-use carecord_proto::orderer::seek_info::{SeekBehavior, SeekContentType, SeekErrorResponse};
+use carecord_proto::orderer::seek_info::{SeekBehavior, SeekErrorResponse};
 use carecord_proto::orderer::{SeekInfo, SeekPosition, seek_position::Type};
 
 use super::request::{Refusal, Request};
@@ -75,6 +75,7 @@ impl Session {
         authorise(&request).map_err(forbidden)?;
         let (next, stop) = positions(&seek, view.height)?;
         Ok(Self {
+            header_only: request.is_header_only(),
             request,
             expires_at_unix_s,
             config_sequence: view.config_sequence,
@@ -82,7 +83,6 @@ impl Session {
             stop,
             fail_if_not_ready: seek.behavior == SeekBehavior::FailIfNotReady as i32,
             best_effort,
-            header_only: seek.content_type == SeekContentType::HeaderWithSig as i32,
             finished: false,
         })
     }

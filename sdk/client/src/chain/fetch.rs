@@ -8,6 +8,7 @@ use carecord_comm::{MAX_MESSAGE_BYTES, cause_of_end};
 use carecord_msp::Signer;
 use carecord_proto::common::{Block, Envelope, Status};
 use carecord_proto::envelope::{SeekHeader, seek_payload};
+use carecord_proto::orderer::seek_info::SeekContentType;
 use carecord_proto::orderer::{
     SeekInfo, SeekNewest, SeekPosition, SeekSpecified, deliver_response, seek_info, seek_position,
 };
@@ -77,9 +78,32 @@ pub async fn stream_as(
     user: &UserEntry,
     channel: &str,
     range: Range,
+    each: impl FnMut(Block) -> Outcome<()>,
+) -> Outcome<()> {
+    read(session, node, user, channel, (range, SeekContentType::Block), each).await
+}
+
+/// The same without the transactions, which peers also give to patients and staff. Configuration blocks are whole.
+pub async fn headers_as(
+    session: &Session,
+    node: &NodeEntry,
+    user: &UserEntry,
+    channel: &str,
+    range: Range,
+    each: impl FnMut(Block) -> Outcome<()>,
+) -> Outcome<()> {
+    read(session, node, user, channel, (range, SeekContentType::HeaderWithSig), each).await
+}
+
+async fn read(
+    session: &Session,
+    node: &NodeEntry,
+    user: &UserEntry,
+    channel: &str,
+    (range, content): (Range, SeekContentType),
     mut each: impl FnMut(Block) -> Outcome<()>,
 ) -> Outcome<()> {
-    let mut answers = open(session, node, user, channel, range).await?;
+    let mut answers = open(session, node, user, channel, range, content).await?;
     while let Some(answer) = answers.next().await {
         match answer.map_err(|status| unreachable(node, &status))? {
             Answer::Block(block) => each(*block)?,
@@ -131,7 +155,8 @@ pub async fn private(
     channel: &str,
     range: Range,
 ) -> Outcome<Vec<u8>> {
-    let requests = futures::stream::iter([seek(session.signer(user)?.as_ref(), channel, range)?]);
+    let seek = seek(session.signer(user)?.as_ref(), channel, range, SeekContentType::Block)?;
+    let requests = futures::stream::iter([seek]);
     let mut client = DeliverClient::new(session.connect(node, user)?)
         .max_decoding_message_size(MAX_MESSAGE_BYTES);
     let told = async {
@@ -151,9 +176,10 @@ async fn open(
     user: &UserEntry,
     channel: &str,
     range: Range,
+    content: SeekContentType,
 ) -> Outcome<BoxStream<'static, Result<Answer, tonic::Status>>> {
     let signer = session.signer(user)?;
-    let seek = seek(signer.as_ref(), channel, range)?;
+    let seek = seek(signer.as_ref(), channel, range, content)?;
     let connection = session.connect(node, user)?;
     let requests = futures::stream::iter([seek]);
     let answers = async {
@@ -180,7 +206,12 @@ async fn open(
     }
 }
 
-fn seek(signer: &dyn Signer, channel: &str, range: Range) -> Outcome<Envelope> {
+fn seek(
+    signer: &dyn Signer,
+    channel: &str,
+    range: Range,
+    content: SeekContentType,
+) -> Outcome<Envelope> {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let header = SeekHeader {
         channel_id: channel.to_owned(),
@@ -204,6 +235,7 @@ fn seek(signer: &dyn Signer, channel: &str, range: Range) -> Outcome<Envelope> {
         start: Some(start),
         stop: Some(stop),
         behavior: behaviour as i32,
+        content_type: content as i32,
         ..SeekInfo::default()
     };
     let payload = seek_payload(header, &info);

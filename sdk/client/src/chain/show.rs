@@ -68,7 +68,8 @@ pub fn summary(block: &Block) -> BlockSummary {
     }
 }
 
-fn transaction_summary(bytes: &bytes::Bytes, flag: Option<u8>) -> TransactionSummary {
+/// The same for one envelope and its validation code.
+pub fn transaction_summary(bytes: &bytes::Bytes, flag: Option<u8>) -> TransactionSummary {
     let mut summary = TransactionSummary {
         tx_id: String::new(),
         kind: "unreadable".to_owned(),

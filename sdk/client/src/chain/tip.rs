@@ -8,7 +8,7 @@ use carecord_proto::common::BlockchainInfo;
 use prost::Message;
 use serde::Serialize;
 
-use super::fetch::{Range, stream};
+use super::fetch::{Range, headers_as};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
@@ -53,7 +53,8 @@ async fn height_if_there(
 /// The newest block of `channel` at `node`.
 pub async fn tip(session: &Session, node: &NodeEntry, channel: &str) -> Outcome<Tip> {
     let mut newest = None;
-    let read = stream(session, node, channel, Range::Newest, |block| {
+    let reader = session.file().reader(&node.organisation)?;
+    let read = headers_as(session, node, reader, channel, Range::Newest, |block| {
         newest = Some(block);
         Ok(())
     })

@@ -50,11 +50,27 @@ pub struct Events {
     streams: SelectAll<BoxStream<'static, Outcome<(Event, Place)>>>,
 }
 
-/// So many events of this block are behind the reader.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// The last event that the reader has had.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Place {
     block: u64,
+    /// How many of the block's events that makes. Only older versions go by this number.
     events: usize,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    tx: Option<String>,
+}
+
+impl Place {
+    /// How many of these events the reader has had.
+    ///
+    /// Which events a peer sends depends on its version and on the reader's status, so a count could skip one. Without
+    /// the transaction, the whole block comes again.
+    fn seen(&self, BlockEvents { block, events }: &BlockEvents) -> usize {
+        if *block < self.block {
+            return events.len();
+        }
+        events.iter().position(|it| self.tx.as_ref() == Some(&it.tx_id)).map_or(0, |at| at + 1)
+    }
 }
 
 /// One channel at its peers, the clerk's own first.
@@ -71,12 +87,13 @@ impl Insurer {
         let (mut places, mut streams) = (read(checkpoint)?, SelectAll::new());
         for there in self.patiently(async || self.me.everywhere().await).await? {
             let place = match checkpoint {
-                Some(_) => places.get(&there.channel).copied().unwrap_or_default(),
+                Some(_) => places.get(&there.channel).cloned().unwrap_or_default(),
                 None => {
-                    Place { block: self.patiently(async || height(&there).await).await?, events: 0 }
+                    let block = self.patiently(async || height(&there).await).await?;
+                    Place { block, ..Place::default() }
                 }
             };
-            places.insert(there.channel.clone(), place);
+            places.insert(there.channel.clone(), place.clone());
             let feed = Feed { peers: peers(&there)?, place, open: None, ready: VecDeque::new() };
             streams.push(
                 stream::unfold(feed, |mut feed| async { Some((feed.next().await, feed)) }).boxed(),
@@ -159,18 +176,16 @@ impl Feed {
         if refusals.len() == self.peers.len() { refusals.pop().map_or(Ok(()), Err) } else { Ok(()) }
     }
 
-    fn take(&mut self, BlockEvents { block, events }: BlockEvents) {
-        for (at, event) in events.into_iter().enumerate() {
-            let (place, channel) =
-                (Place { block, events: at + 1 }, self.peers[0].name().to_owned());
-            if place > self.place {
-                let payload = serde_json::from_slice(&event.payload).unwrap_or_default();
-                self.ready.push_back((
-                    Event { name: event.event_name, payload, channel, block, tx_id: event.tx_id },
-                    place,
-                ));
-                self.place = place;
-            }
+    fn take(&mut self, found: BlockEvents) {
+        let (seen, block) = (self.place.seen(&found), found.block);
+        for (at, event) in found.events.into_iter().enumerate().skip(seen) {
+            self.place = Place { block, events: at + 1, tx: Some(event.tx_id.clone()) };
+            let channel = self.peers[0].name().to_owned();
+            let payload = serde_json::from_slice(&event.payload).unwrap_or_default();
+            self.ready.push_back((
+                Event { name: event.event_name, payload, channel, block, tx_id: event.tx_id },
+                self.place.clone(),
+            ));
         }
     }
 }
@@ -194,4 +209,21 @@ fn read(checkpoint: Option<&Path>) -> Outcome<BTreeMap<String, Place>> {
             .at(file.display())
             .hint("remove it to read events from the start of the chain")
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use carecord_proto::protos::ChaincodeEvent;
+
+    use super::*;
+
+    #[test]
+    fn a_checkpoint_skips_no_event_when_a_peer_sends_fewer_than_before() {
+        let event = |id: &str| ChaincodeEvent { tx_id: id.to_owned(), ..ChaincodeEvent::default() };
+        let found = BlockEvents { block: 7, events: vec![event("b"), event("d")] };
+        let seen = |place: &str| serde_json::from_str::<Place>(place).unwrap().seen(&found);
+        assert_eq!(seen(r#"{"block":7,"events":2,"tx":"b"}"#), 1);
+        assert_eq!(seen(r#"{"block":7,"events":2}"#), 0);
+        assert_eq!(seen(r#"{"block":8,"events":0}"#), 2);
+    }
 }

@@ -1,5 +1,6 @@
 //! Nodes, people, organisations and channels by their names.
 
+use carecord_channel::readers::Reader;
 use carecord_health::vocabulary::Role;
 
 use super::{ChannelEntry, NetworkFile, NodeEntry, OrganisationEntry, UserEntry};
@@ -90,7 +91,7 @@ impl NetworkFile {
     /// Who asks a node of `organisation` for what every member may read: its administrator, or whoever has keys here.
     pub fn reader(&self, organisation: &str) -> Outcome<&UserEntry> {
         self.admin(organisation).or_else(|failure| {
-            let own = self.users.iter().find(|user| user.admin).or_else(|| self.users.first());
+            let own = self.users.iter().min_by_key(|user| (!user.admin, user.reader().is_person()));
             own.filter(|_| self.is_host()).ok_or(failure)
         })
     }
@@ -143,6 +144,13 @@ impl NetworkFile {
         self.peers().find(|node| node.organisation == organisation).ok_or_else(|| {
             unknown("peer of", organisation, self.peers().map(|node| node.organisation.as_str()))
         })
+    }
+}
+
+impl UserEntry {
+    /// Their column in the table of readers, as far as their certificate tells.
+    pub fn reader(&self) -> Reader {
+        if self.admin { Reader::Operator } else { Reader::of_role(self.role.as_deref()) }
     }
 }
 

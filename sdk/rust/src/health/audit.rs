@@ -1,19 +1,14 @@
 //! The trail: who did what to whose records, and proofs of it.
 
-use carecord_comm::attestation::attestation_client::AttestationClient;
 use carecord_health::audit::{Entry, Mandate, NewMandate};
 use carecord_health::ids::Id;
-use carecord_proto::block;
-use carecord_proto::carecord::attestation::{AttestRequest, Proof, SignedStatement};
-use carecord_proto::carecord::privdata::{Header, SignedRequest};
-use carecord_proto::common::Block;
+use carecord_proto::carecord::attestation::EntryProof;
 use prost::Message;
 use tonic::Status;
 
 use super::{Person, json};
-use crate::proof::{ORGANISATIONS_MIN, VERSION};
-use crate::vault::PeerAt;
-use crate::{Error, Network};
+use crate::proof::{ENTRY_VERSION, ORGANISATIONS_MIN};
+use crate::{Error, attestation};
 
 impl Person {
     /// Every access to the caller's records, permitted or denied, in the order of the ledger's keys.
@@ -46,56 +41,28 @@ impl Person {
         self.list("audit:ListForAuditor", &[mandate.to_string()]).await
     }
 
-    /// Collects the proof of an entry: its block, and the word of peers of all organisations that answer, of two at least.
+    /// Collects the proof of an entry: signed statements about it from the peers of all organisations that answer, of two
+    /// at least. It holds no transaction.
     ///
     /// What comes of it is checked by [`crate::proof::verify`], by anyone, without a network.
     pub async fn prove(&self, entry: &Entry) -> Result<Vec<u8>, Error> {
         let network = self.network();
-        let args = [network.name().to_owned(), entry.tx.clone()];
-        let found = network.contract("qscc").evaluate("GetBlockByTxID", args).await?;
-        let found = Block::decode(found).map_err(|_| Error::Answer("a block"))?;
-        let number = block::number(&found);
-        let mut proof = Proof {
-            version: VERSION,
-            transaction_id: entry.tx.clone(),
-            object: entry.object.to_string(),
-            flags: block::flags(&found).to_vec().into(),
-            commit_hash: block::commit_hash(&found).unwrap_or_default(),
-            header: found.header,
-            data: found.data,
-            statements: Vec::new(),
-        };
+        let request = attestation::request(network, &entry.tx, json(entry).into())?;
+        let mut proof = EntryProof { version: ENTRY_VERSION, statements: Vec::new() };
         let mut missing = None;
         for (org, peer) in self.organisations()?.iter().zip(self.peers.values()) {
-            match self.presence_of(org)?.unless_silent(attest(network, peer, number)).await {
+            let asked = attestation::attest(peer.channel.clone(), request.clone());
+            match self.presence_of(org)?.unless_silent(asked).await {
                 Some(Ok(statement)) => proof.statements.push(statement),
-                Some(Err(error)) => missing = Some(error),
-                None => {
-                    missing =
-                        Some(Error::gateway("attest", Status::unavailable("a peer is silent")))
-                }
+                Some(Err(status)) => missing = Some(status),
+                None => missing = Some(Status::unavailable("a peer is silent")),
             }
         }
         match missing {
-            Some(error) if proof.statements.len() < ORGANISATIONS_MIN => Err(error),
+            Some(status) if proof.statements.len() < ORGANISATIONS_MIN => {
+                Err(Error::gateway(attestation::STEP, status))
+            }
             _ => Ok(proof.encode_to_vec()),
         }
     }
-}
-
-/// What a peer signs about a block.
-async fn attest(network: &Network, peer: &PeerAt, number: u64) -> Result<SignedStatement, Error> {
-    let signer = network.gateway().signer();
-    let header = Header {
-        call: "Attest".to_owned(),
-        channel_id: network.name().to_owned(),
-        identity: signer.serialized(),
-        timestamp: crate::proposal::now().seconds,
-        ..Header::default()
-    };
-    let request = AttestRequest { header: Some(header), number }.encode_to_vec();
-    let signature = signer.sign(&request)?.into();
-    let signed = SignedRequest { request: request.into(), signature };
-    let answer = AttestationClient::new(peer.channel.clone()).attest(signed).await;
-    Ok(answer.map_err(|status| Error::gateway("attest", status))?.into_inner())
 }

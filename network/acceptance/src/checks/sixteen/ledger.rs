@@ -57,7 +57,7 @@ pub(super) async fn private_data(scene: &mut Scene) -> Outcome<String> {
     let written = retry(put).await.map_err(|error| from_sdk(&error))?;
     scene.settle().await?;
     let (mut own, mut others) = (0, 0);
-    for (user, found) in [("doctor-b", &mut own), ("researcher", &mut others)] {
+    for (user, found) in [("registrar-b", &mut own), ("registrar-research", &mut others)] {
         for organisation in ["HospitalA", "HospitalB", "Research"] {
             let node = session.file().peer_of(organisation)?;
             let range = chain::Range::Between(written.block, written.block);

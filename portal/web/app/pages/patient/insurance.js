@@ -1,12 +1,13 @@
 // A patient lets an insurer read what is claimed, which is not the chart.
 
-import { circlesOf, enter, ifEntered } from "../../circles.js";
+import { circlesOf, enterWith, ifEntered } from "../../circles.js";
 import { serviceName, stateOf } from "../../claim.js";
 import { filled, h } from "../../dom.js";
-import { button, form, person } from "../../forms.js";
+import { button, form } from "../../forms.js";
 import { card, faint, row, rows } from "../../parts.js";
 import { all, jsonIn, list, object, text, textOf } from "../../sdk.js";
 import { go } from "../../shell.js";
+import { staffPicker } from "../../staff.js";
 import { day, moment, money, t } from "../../texts.js";
 import { trailRow } from "../../trail.js";
 
@@ -35,6 +36,8 @@ export async function page(me) {
   return {
     title: t("Insurance"),
     content: [
+      me.directory.incomplete &&
+        h("p", { class: "notice bad" }, t("Not every insurer could be asked. This page may be incomplete.")),
       card(
         t("What you have allowed"),
         rows(grants, (it) => it, t("No insurer may read.")),
@@ -52,7 +55,7 @@ export async function page(me) {
           t("Who looked"),
           rows(looks, (it) => trailRow(me, it), ""),
         ),
-      card(t("Let an insurer read what is claimed"), allowing(me, circles)),
+      card(t("Let an insurer read what is claimed"), allowing(me)),
     ],
   };
 }
@@ -86,23 +89,24 @@ function grantRow(me, there, grant) {
   );
 }
 
-/** @param {Session} me @param {ReturnType<typeof circlesOf>} circles */
-function allowing(me, circles) {
-  const clerks = circles.flatMap(({ channel, other }) =>
-    me
-      .staff("insurer", other)
-      .map(
-        ([id, name]) => /** @type {[string, string]} */ ([`${channel} ${id}`, `${name} (${me.organisation(other)})`]),
-      ),
-  );
-  if (!clerks.length) return faint(t("Your hospital works with no insurer here yet."));
+/** @param {Session} me */
+function allowing(me) {
+  const { names } = me.portal.network;
+  const insurers = Object.keys(names).filter((org) => me.directory.partners.includes(names[org]));
+  const clerks = () =>
+    insurers.flatMap((org) =>
+      me
+        .staff("insurer", org)
+        .map(([id, name]) => /** @type {[string, string]} */ ([`${org} ${id}`, `${name} (${me.organisation(org)})`])),
+    );
+  if (!insurers.length) return faint(t("Your hospital works with no insurer here yet."));
   const fields = [
-    person(t("Who"), "who", clerks),
+    ...staffPicker(me, t("Who"), clerks),
     faint(t("For a year they read the bills of your hospital, and none of your records.")),
   ];
   return form(fields, t("Allow"), async (typed) => {
-    const [channel, subject] = typed.text("who").split(" ");
-    await (await enter(me, channel)).consent.give({
+    const [org, subject] = typed.text("who").split(" ");
+    await (await enterWith(me, org)).consent.give({
       grantee: { subject },
       verbs: ["read"],
       purposes: ["HPAYMT"],

@@ -2,11 +2,12 @@
 
 import { chartOf, isDocument } from "../../chart.js";
 import { filled, h } from "../../dom.js";
-import { box, button, choice, form, person, typedIn } from "../../forms.js";
+import { box, button, choice, form, typedIn } from "../../forms.js";
 import { given, termsOf } from "../../grant.js";
 import { actions, card, faint, folded, row, rows } from "../../parts.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
+import { staffPicker } from "../../staff.js";
 import { day, t } from "../../texts.js";
 import { ROLES, said } from "../../words.js";
 
@@ -24,10 +25,8 @@ export async function page(me) {
     all(me.contracts.consent.listMine),
     chartOf(me, me.id),
     writing(me),
-    me.learnNames(),
   ]);
   const lasting = grants.filter((it) => !it.revoked && me.now() < it.until);
-  const auditors = me.staff("auditor");
   return {
     title: t("Sharing"),
     content: [
@@ -46,7 +45,7 @@ export async function page(me) {
         h("a", { class: "button", href: "#/family" }, t("Family")),
       ),
       folded(t("Let a hospital add records"), writers),
-      auditors.length > 0 && folded(t("Let an auditor see who looked"), mandating(me, auditors)),
+      folded(t("Let an auditor see who looked"), mandating(me)),
     ],
   };
 }
@@ -104,13 +103,11 @@ function granteeName(me, grantee) {
 
 /** @param {Session} me @param {Listed[]} documents */
 function granting(me, documents) {
-  const clinicians = me.staff("practitioner");
-  if (!clinicians.length) return faint(t("This portal knows no clinician yet. One can ask you, with your number."));
   const hidden = documents.filter((it) => it.hidden || it.status !== "active").length;
   const preview = h("p", { class: "notice", role: "status" });
   const untilOf = (/** @type {Typed} */ typed) => me.now() + DAY_SECONDS * Number(typed.text("days"));
   const fields = [
-    person(t("Who"), "who", clinicians),
+    ...staffPicker(me, t("Who"), () => me.staff("practitioner")),
     choice(
       t("For how long"),
       "days",
@@ -178,11 +175,11 @@ async function writing(me) {
   });
 }
 
-/** @param {Session} me @param {[string, string][]} auditors */
-const mandating = (me, auditors) =>
+/** @param {Session} me */
+const mandating = (me) =>
   form(
     [
-      person(t("Auditor"), "who", auditors),
+      ...staffPicker(me, t("Auditor"), () => me.staff("auditor")),
       faint(t("For a month they see who did what in the last year. They open no record.")),
     ],
     t("Allow"),

@@ -7,7 +7,7 @@ import { encode, Message } from "../../wire/protobuf.js";
 
 /** @import { Gateway } from "../../gateway.js" */
 /** @typedef {{ name: string, payload: Record<string, string | number>, channel: string, block: number, txId: string }} Event what a valid transaction has announced */
-/** @typedef {{ block: number, events: number }} Place so many events of this block are behind the reader */
+/** @typedef {{ block: number, events: number, tx?: string }} Place the last event that the reader has had; only older versions go by the count */
 
 /** A peer that has said nothing for so long is left for the next: it may have fallen silent. */
 const SILENCE_MS = 30_000;
@@ -50,9 +50,12 @@ async function* ofPeer({ transport, creator, signed }, org, from, signal) {
       const answer = new Message(bytes);
       const block = answer.number(2);
       silence.refresh();
-      for (const [at, it] of answer.messages(1).entries()) {
+      const events = answer.messages(1);
+      // Which events a peer sends depends on its version and on the reader's status, so a count could skip one.
+      const last = events.findIndex((it) => it.text(2) === from.tx);
+      for (const [at, it] of events.entries()) {
         const event = { name: it.text(3), payload: parsed(it.bytes(4)), channel, block, txId: it.text(2) };
-        if (block > from.block || at >= from.events) yield { event, place: { block, events: at + 1 } };
+        if (at > last) yield { event, place: { block, events: at + 1, tx: event.txId } };
       }
     }
   } finally {

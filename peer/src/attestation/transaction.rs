@@ -1,0 +1,67 @@
+//! This peer's signed statement about one transaction, and about one audit entry that it wrote (decision 0043).
+
+use bytes::Bytes;
+use carecord_channel::readers::ReadPath;
+use carecord_health::{audience, audit::Entry};
+use carecord_proto::{
+    block,
+    carecord::attestation::{SignedStatement, TransactionRequest, TransactionStatement},
+    rwset::TxRwSet,
+    transaction::Opened,
+    wellformed::open_envelope,
+};
+use prost::Message;
+use tonic::Status;
+
+use super::{failed, sign};
+use crate::{clock, peer::Peer, privdata::Caller, readers::Standing};
+
+/// The version of these statements. It differs from that of statements about blocks, so neither passes for the other.
+const VERSION: u32 = 2;
+
+pub(super) fn attest(
+    peer: &Peer,
+    Caller { channel, identity }: &Caller,
+    TransactionRequest { transaction_id, entry, .. }: TransactionRequest,
+) -> Result<SignedStatement, Status> {
+    let standing = Standing::of(peer, channel, identity.serialized());
+    let allowed = if entry.is_empty() {
+        standing.check_transaction(channel, &transaction_id, ReadPath::Transaction)
+    } else {
+        standing.check(ReadPath::AuditProof).map(drop)
+    };
+    allowed.map_err(Status::permission_denied)?;
+    let absent = || Status::not_found("this peer has no such transaction or audit entry to attest");
+    let place = channel.ledger().tx_status(&transaction_id).map_err(failed)?.ok_or_else(absent)?;
+    let committed = channel.block(place.block).map_err(failed)?.ok_or_else(absent)?;
+    let position = usize::try_from(place.tx).map_err(failed)?;
+    let raw = block::envelopes(&committed).get(position).ok_or_else(absent)?;
+    let entry = if entry.is_empty() { entry } else { written(raw, &entry).ok_or_else(absent)? };
+    let statement = TransactionStatement {
+        version: VERSION,
+        channel_id: channel.id().to_owned(),
+        number: place.block,
+        header_hash: block::header_hash(committed.header.as_ref().ok_or_else(absent)?)
+            .to_vec()
+            .into(),
+        transaction_id,
+        position: place.tx,
+        identity: peer.credentials().signer().serialized(),
+        timestamp: clock::unix_s(),
+        validation_code: place.code.into(),
+        entry,
+    };
+    sign(peer, statement.encode_to_vec())
+}
+
+/// The entry that a caller presents, if the transaction in `raw` wrote it.
+fn written(raw: &Bytes, shown: &[u8]) -> Option<Bytes> {
+    let shown: Entry = serde_json::from_slice(shown).ok()?;
+    let opened = Opened::open_payload(&open_envelope(raw).ok()?.payload).ok()?;
+    // The key is made of the entry's transaction id, which must be a real one first.
+    let key = (shown.tx == opened.envelope.channel_header.tx_id).then(|| shown.key())?;
+    let set = TxRwSet::from_bytes(&opened.action.results).ok()?;
+    let health = set.namespaces.into_iter().filter(|it| it.namespace == carecord_health::NAME);
+    let write = health.flat_map(|namespace| namespace.kv.writes).find(|write| write.key == key)?;
+    audience::attestable(&shown, &write.value).map(Bytes::from)
+}

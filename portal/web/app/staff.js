@@ -1,0 +1,38 @@
+// A patient gets no list of staff. The portal gives the names behind ids, and finds a person by name.
+
+import { filled, h } from "./dom.js";
+import { field, person } from "./forms.js";
+import { t } from "./texts.js";
+import { told } from "./trouble.js";
+
+/** @import { Session } from "./session.js" */
+
+/** How long typing must pause before the portal is asked. */
+const TYPING_MS = 250;
+
+/**
+ * A search field and the choice that it fills; the choice is named "who".
+ * @param {Session} me @param {string} label @param {() => [string, string][]} people those to choose from, among the names known now
+ */
+export function staffPicker(me, label, people) {
+  const [chooser, status] = [person(label, "who", people()), h("p", { role: "status" })];
+  const select = /** @type {HTMLSelectElement} */ (chooser.querySelector("select"));
+  let [typed, timer] = ["", 0];
+  const find = async (/** @type {string} */ search) => {
+    const found = await me.findStaff({ search });
+    const listed = new Set(Array.from(select.options, (it) => it.value));
+    select.append(...people().flatMap(([value, text]) => (listed.has(value) ? [] : [h("option", { value }, text)])));
+    const matches = people().filter(([value]) => found.some(({ id }) => value.includes(id)));
+    if (search !== typed) return;
+    status.textContent = matches.length
+      ? t("Found: {names}", { names: matches.map(([, text]) => text).join(", ") })
+      : t("Nobody was found. Type the full name.");
+  };
+  const input = (/** @type {Event} */ event) => {
+    typed = /** @type {HTMLInputElement} */ (event.target).value.trim();
+    clearTimeout(timer);
+    status.textContent = "";
+    if (typed) timer = window.setTimeout(() => find(typed).catch((error) => filled(status, told(error))), TYPING_MS);
+  };
+  return [field(t("Search by name"), "search", { type: "search", required: false, input }), status, chooser];
+}
