@@ -70,6 +70,22 @@ impl<'a> Context<'a> {
         answer.map(drop)
     }
 
+    /// Runs `read` on this chaincode's state on another channel; see [`Stub::read_channel`].
+    pub fn on_channel<T>(
+        &mut self,
+        channel: &str,
+        read: impl FnOnce(&mut Context<'_>) -> Result<T, ContractError>,
+    ) -> Result<T, ContractError> {
+        let (mut read, mut answer, contracts) = (Some(read), None, self.contracts);
+        let mut once = |stub: &mut dyn Stub| {
+            let mut context = Context { contracts, ..Context::new(stub) };
+            answer = read.take().map(|read| read(&mut context));
+        };
+        let served = self.stub.read_channel(channel, &mut once);
+        served.map_err(|error| codes::STALE.because(error.to_string()))?;
+        answer.unwrap_or_else(|| Err(codes::PEER.because("the peer did not read the channel")))
+    }
+
     /// Who acts in whose name; none if the signer acts for themselves.
     pub fn proxy(&self) -> Option<&Proxy> {
         self.proxy.as_ref()

@@ -141,6 +141,12 @@ pub mod codes {
         Class::PermissionDenied,
         "use an identity of X.509 type issued by a CA of the channel",
     );
+    /// The peer has no current copy of another channel on which the answer depends.
+    pub const STALE: &ErrorCode = &ErrorCode::new(
+        "CR-CC-008",
+        Class::Internal,
+        "repeat the call when the endorsing peer reaches that channel's orderers again",
+    );
     /// The chaincode itself failed.
     pub const FAILED: &ErrorCode =
         &ErrorCode::new("CR-CC-009", Class::Internal, "report it with the transaction id");
@@ -159,5 +165,5 @@ pub mod codes {
 
     /// All of them, for the documentation pages.
     pub const ALL: &[&ErrorCode] =
-        &[FUNCTION, ARITY, TYPE, PEER, TRANSIENT, CREATOR, FAILED, VALUE, ROLE];
+        &[FUNCTION, ARITY, TYPE, PEER, TRANSIENT, CREATOR, STALE, FAILED, VALUE, ROLE];
 }

@@ -15,8 +15,15 @@ pub const METADATA_FUNCTION: &str = "org.hyperledger.fabric:GetMetadata";
 const SCHEMA: &str =
     "https://hyperledger.github.io/fabric-chaincode-node/main/api/contract-schema.json";
 /// What any call can end with, whatever the function does.
-const ANY_CALL: [&ErrorCode; 6] =
-    [codes::ARITY, codes::TYPE, codes::PEER, codes::TRANSIENT, codes::CREATOR, codes::FAILED];
+const ANY_CALL: [&ErrorCode; 7] = [
+    codes::ARITY,
+    codes::TYPE,
+    codes::PEER,
+    codes::TRANSIENT,
+    codes::CREATOR,
+    codes::STALE,
+    codes::FAILED,
+];
 
 /// What functions name and do not explain.
 #[derive(Default)]

@@ -96,6 +96,26 @@ pub trait Stub {
     /// Sets the transaction's one event; a later call replaces an earlier one.
     fn set_event(&mut self, name: &str, payload: Bytes) -> Result<(), StubError>;
 
+    /// Lets `read` see this chaincode's state on another channel. Nothing that it reads or writes becomes part of the transaction.
+    ///
+    /// Fabric's shims have no such method. It fails if the peer cannot confirm that its copy of that channel is current.
+    fn read_channel(
+        &mut self,
+        _channel: &str,
+        _read: &mut dyn FnMut(&mut dyn Stub),
+    ) -> Result<(), StubError> {
+        Err(StubError::Unavailable("the state of another channel"))
+    }
+    /// Whether an organisation is a member of the channel now. Fabric's shims have no such method.
+    fn is_member(&self, _msp_id: &str) -> bool {
+        true
+    }
+    /// Whether the channel accepts the creator's certificate. It matters within [`Stub::read_channel`]: the peer has already checked
+    /// this for the transaction's own channel.
+    fn accepts_creator(&self) -> bool {
+        true
+    }
+
     /// A value of a private data collection.
     fn get_private_data(&mut self, _: &str, _: &str) -> Result<Option<Bytes>, StubError> {
         Err(StubError::Unavailable("private data"))

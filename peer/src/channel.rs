@@ -17,6 +17,7 @@ use tokio::sync::watch;
 use crate::{
     chaincode::Definitions,
     events::{CommittedBlock, Crowded, Events, TxStatus},
+    freshness::Freshness,
     privdata::{Keeper, Notes},
     snapshot::Snapshots,
 };
@@ -28,6 +29,7 @@ pub struct Channel {
     definitions: Definitions,
     halted: Mutex<Option<String>>,
     is_shut_out: AtomicBool,
+    freshness: Freshness,
     snapshots: Snapshots,
     notes: Notes,
     keeper: Keeper,
@@ -47,6 +49,7 @@ impl Channel {
             definitions: Definitions::default(),
             halted: Mutex::default(),
             is_shut_out: AtomicBool::default(),
+            freshness: Freshness::default(),
             snapshots,
             notes,
             keeper: Keeper::default(),
@@ -87,6 +90,24 @@ impl Channel {
     /// Whether every orderer of the channel refuses this peer: it gets no block any more, also not the one that says why.
     pub fn is_shut_out(&self) -> bool {
         self.is_shut_out.load(Ordering::Relaxed)
+    }
+
+    /// Whether circles may take people's status from this copy of the channel.
+    ///
+    /// A peer that is shut out gets no more blocks. It goes on with its last copy for the people of the circle's other member, whose own
+    /// peer endorses too. [`Channel::has_member`] refuses its own people.
+    pub fn serves_circles(&self) -> bool {
+        self.freshness.is_current() || self.is_shut_out()
+    }
+
+    /// Whether an organisation is a member of the channel, as far as a peer of `own_msp_id` can know.
+    pub fn has_member(&self, msp_id: &str, own_msp_id: &str) -> bool {
+        let is_listed = self.bundle().application().is_some_and(|it| it.group_of(msp_id).is_some());
+        is_listed && !(msp_id == own_msp_id && self.is_shut_out())
+    }
+
+    pub(crate) fn freshness(&self) -> &Freshness {
+        &self.freshness
     }
 
     /// Notes what the orderers say of this peer; gives what was noted before.

@@ -101,6 +101,7 @@ async fn answer(
         checks::check(peer, channel.as_ref(), &opened, &signed).inspect_err(|refusal| {
             tracing::info!(channel = channel_id, reason = %refusal, "proposal refused");
         })?;
+    crate::freshness::wait_for_parent(peer, &channel_id).await;
     let proposal = simulate::Proposal { channel, opened, signed, identity, purpose };
     let (response, outgoing) = simulated(peer, proposal).await;
     let Some(outgoing) = outgoing else { return Ok(response) };

@@ -42,6 +42,7 @@ use crate::{
     deliver::DeliverService,
     discovery::DiscoveryService,
     endorser::{EndorserService, Paces},
+    freshness,
     gateway::GatewayService,
     membership::{Membership, MembershipService},
     orderers::Orderers,
@@ -425,6 +426,7 @@ impl Peer {
         self.channels.write().insert(id, Arc::clone(&channel));
         self.take_over_roots();
         self.spawn(puller::pull(Arc::clone(self), Arc::clone(&channel)));
+        self.spawn(freshness::confirm_parent(Arc::clone(self), channel.id().to_owned()));
         self.spawn(privdata::keep(Arc::clone(self), Arc::clone(&channel)));
         Ok(channel)
     }

@@ -279,6 +279,15 @@ fn seek(
         error_response: SeekErrorResponse::BestEffort as i32,
         ..SeekInfo::default()
     };
+    signed(peer, channel, &seek)
+}
+
+/// A request for blocks, signed by this peer.
+pub(crate) fn signed(
+    peer: &Peer,
+    channel: &Channel,
+    seek: &SeekInfo,
+) -> Result<carecord_proto::common::Envelope, String> {
     let signer = peer.credentials().signer();
     let header = SeekHeader {
         channel_id: channel.id().to_owned(),
@@ -287,7 +296,7 @@ fn seek(
         timestamp: clock::timestamp(),
         tls_cert_hash: peer.credentials().certificate_hash(),
     };
-    let payload = envelope::seek_payload(header, &seek);
+    let payload = envelope::seek_payload(header, seek);
     let signature = signer.sign(&payload).map_err(|error| error.to_string())?.into();
     Ok(carecord_proto::common::Envelope { payload, signature })
 }

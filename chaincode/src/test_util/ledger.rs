@@ -1,6 +1,9 @@
 //! The committed state, and the way from a call to a commit.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use bytes::Bytes;
 
@@ -83,13 +86,18 @@ pub struct MemoryLedger {
     pub transient: BTreeMap<String, Bytes>,
     /// The time of the calls to come, seconds since 1970.
     pub now: i64,
+    /// Another channel of the same peer, which chaincode may read.
+    pub other: Option<Box<MemoryLedger>>,
+    /// The organisations that were removed from the channel.
+    pub removed: BTreeSet<String>,
+    name: Option<String>,
     published: Option<&'static Published>,
     calls: u64,
     commits: u64,
 }
 
-/// The name of the channel.
-pub(super) const CHANNEL: &str = "care";
+/// The name of a channel that was given none.
+const CHANNEL: &str = "care";
 
 impl MemoryLedger {
     /// An empty channel on which this chaincode is defined.
@@ -102,6 +110,16 @@ impl MemoryLedger {
     /// The same, which stops the test at any call that does what these metadata do not say.
     pub fn held_to(self, published: &'static Published) -> Self {
         Self { published: Some(published), ..self }
+    }
+
+    /// The same under another channel name.
+    pub fn named(self, channel: &str) -> Self {
+        Self { name: Some(channel.to_owned()), ..self }
+    }
+
+    /// The name of the channel.
+    pub fn channel_id(&self) -> &str {
+        self.name.as_deref().unwrap_or(CHANNEL)
     }
 
     /// Defines one more chaincode.
@@ -171,6 +189,11 @@ impl MemoryLedger {
     /// The whole committed state.
     pub fn state(&self) -> &BTreeMap<StateKey, Value> {
         &self.state
+    }
+
+    /// Removes a key outside any transaction, to get the state that an earlier version left; answers whether it was there.
+    pub fn forget(&mut self, namespace: &str, key: &str) -> bool {
+        self.state.remove(&(namespace.to_owned(), key.to_owned())).is_some()
     }
 
     fn validate(&self, simulation: &Simulation, response: &Response) -> Verdict {

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use bytes::Bytes;
 
-use super::ledger::{CHANNEL, MemoryLedger, RangeRead, Simulation};
+use super::ledger::{MemoryLedger, RangeRead, Simulation};
 use crate::{KeyModification, KeyValue, Response, Stub, StubError, Timestamp, key};
 
 /// One call over a [`MemoryLedger`]; calls from chaincode to chaincode share the simulation.
@@ -50,7 +50,7 @@ impl Stub for MemoryStub<'_> {
     }
 
     fn channel_id(&self) -> &str {
-        CHANNEL
+        self.ledger.channel_id()
     }
 
     fn creator(&self) -> &Bytes {
@@ -125,7 +125,7 @@ impl Stub for MemoryStub<'_> {
     }
 
     fn invoke_chaincode(&mut self, chaincode: &str, args: Vec<Bytes>, channel: &str) -> Response {
-        if !channel.is_empty() && channel != CHANNEL {
+        if !channel.is_empty() && channel != self.channel_id() {
             return Response::error(format!("channel {channel} not found"));
         }
         let Some(code) = self.ledger.chaincodes.get(chaincode).map(Arc::clone) else {
@@ -135,6 +135,22 @@ impl Stub for MemoryStub<'_> {
             MemoryStub::new(self.ledger, self.simulation, chaincode, &self.creator, args);
         // The event of a callee is not the transaction's.
         code.invoke(&mut callee)
+    }
+
+    fn read_channel(
+        &mut self,
+        channel: &str,
+        read: &mut dyn FnMut(&mut dyn Stub),
+    ) -> Result<(), StubError> {
+        let other = self.ledger.other.as_deref().filter(|other| other.channel_id() == channel);
+        let other = other.ok_or_else(|| StubError::Peer(format!("channel {channel} not found")))?;
+        let mut unused = Simulation { timestamp: self.timestamp(), ..Simulation::default() };
+        read(&mut MemoryStub::new(other, &mut unused, &self.namespace, &self.creator, Vec::new()));
+        Ok(())
+    }
+
+    fn is_member(&self, msp_id: &str) -> bool {
+        !self.ledger.removed.contains(msp_id)
     }
 
     fn set_event(&mut self, name: &str, payload: Bytes) -> Result<(), StubError> {

@@ -1,5 +1,6 @@
 //! What chaincode in the peer's process sees of a transaction: the stub over the ledger's simulator.
 
+mod other_channel;
 mod private;
 mod ranges;
 
@@ -235,6 +236,22 @@ impl Stub for TxStub<'_, '_> {
             let tx_id = self.call.opened.tx_id();
             Response::error(format!("INVOKE_CHAINCODE failed: transaction ID: {tx_id}: {reason}"))
         })
+    }
+
+    fn read_channel(
+        &mut self,
+        channel: &str,
+        read: &mut dyn FnMut(&mut dyn Stub),
+    ) -> Result<(), StubError> {
+        self.on_channel(channel, read).map_err(StubError::Peer)
+    }
+
+    fn is_member(&self, msp_id: &str) -> bool {
+        self.channel.has_member(msp_id, self.call.peer.signer().msp_id())
+    }
+
+    fn accepts_creator(&self) -> bool {
+        self.is_creator_accepted()
     }
 
     fn get_private_data(
