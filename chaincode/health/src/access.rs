@@ -13,6 +13,7 @@
 //!
 //! The functions are pure: bytes and a time go in, a verdict comes out.
 
+mod circle;
 mod custody;
 mod facts;
 mod held;
@@ -33,6 +34,7 @@ use crate::{
 };
 
 pub use crate::events::{ACCESS_SECONDS_MAX, EVIDENCE_FORM};
+pub use circle::{MainChannel, value_in_circle};
 pub use custody::{emergency_granted, forbids_emergencies, is_custodian};
 pub use held::held_keys;
 pub use list::Browsing;

@@ -173,6 +173,11 @@ impl Entry {
         self.act == Act::Open && self.patient.as_ref() == Some(&self.object)
     }
 
+    /// Whether it tells that a hospital withdrew a misfiled record, which the patient cannot open any more.
+    pub fn is_withdrawal(&self) -> bool {
+        self.act == Act::Retract && self.purpose == Some(Purpose::Operations)
+    }
+
     /// What a person may know of it: to whom an access was denied does not learn whose the record is, or whether there is one.
     pub(crate) fn seen_by(self, person: &Id) -> Self {
         if self.decision == Decision::Permit || self.patient.as_ref() == Some(person) {
@@ -283,7 +288,29 @@ pub(crate) fn record(
     object: &Id,
     patient: Option<&Subject>,
 ) -> Result<(), ContractError> {
-    let entry = Entry {
+    let entry = permitted(context, actor, act, object, patient);
+    write(context, &entry, patient.map(|p| &p.msp))
+}
+
+/// Writes the entry of a withdrawal. It is a retraction with a purpose, because released clients refuse an act that they do not know.
+pub(crate) fn record_withdrawal(
+    context: &mut Context<'_>,
+    actor: &Subject,
+    record: &Id,
+    patient: &Subject,
+) -> Result<(), ContractError> {
+    let retraction = permitted(context, actor, Act::Retract, record, Some(patient));
+    write(context, &Entry { purpose: Some(Purpose::Operations), ..retraction }, Some(&patient.msp))
+}
+
+fn permitted(
+    context: &Context<'_>,
+    actor: &Subject,
+    act: Act,
+    object: &Id,
+    patient: Option<&Subject>,
+) -> Entry {
+    Entry {
         act,
         object: object.clone(),
         actor: actor.id.clone(),
@@ -295,8 +322,7 @@ pub(crate) fn record(
         grants: vec![],
         at: context.now(),
         tx: context.tx_id().to_owned(),
-    };
-    write(context, &entry, patient.map(|p| &p.msp))
+    }
 }
 
 /// Whether an [`Entry`] lies under this state key: for those who count what a block tells.
@@ -339,7 +365,7 @@ fn signed(context: &mut Context<'_>, entry: &Entry) -> Result<Entry, ContractErr
     if context.proxy().is_none() {
         return Ok(entry.clone());
     }
-    let signer = person::signer(context)?;
+    let signer = person::visitor(context)?;
     let on_behalf_of = Some(entry.actor.clone());
     Ok(Entry { actor: signer.id, org: signer.msp, on_behalf_of, ..entry.clone() })
 }
@@ -370,7 +396,7 @@ fn list_for_auditor(
     after: String,
     limit: u32,
 ) -> Result<Page<Entry>, ContractError> {
-    let auditor = person::caller(context)?;
+    let auditor = person::visitor(context)?;
     let mandate = mandate::held(context, &auditor, &mandate)?;
     // Bookmarks begin with a time, and only times can be compared: none leads to before the mandate's first act.
     let since = keys::second(mandate.since);

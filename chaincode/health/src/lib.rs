@@ -38,6 +38,7 @@ pub mod policy;
 pub mod questions;
 pub mod records;
 pub mod research;
+mod status;
 pub mod storage;
 mod store;
 pub mod telemetry;

@@ -5,9 +5,14 @@ use carecord_chaincode::{Context, ContractError};
 use crate::{
     error, identity,
     ids::{Id, KeyHash, MspId},
+    keys::custodian_id,
     model::{Org, Subject},
+    status,
     vocabulary::{OrgKind, Role},
 };
+
+const REFUSED_BY_PARENT: &str =
+    "the main channel has removed the caller's organisation or revoked the certificate";
 
 /// The caller's organisation as its certificate names it.
 pub(crate) fn msp(context: &Context<'_>) -> Result<MspId, ContractError> {
@@ -26,19 +31,45 @@ pub(crate) fn caller(context: &mut Context<'_>) -> Result<Subject, ContractError
     let Some(proxy) = context.proxy() else { return signer(context) };
     let ward = Id::new(proxy.principal.clone());
     let ward = ward.map(|id| patient(context, &id)).transpose()?.flatten();
-    ward.ok_or_else(|| error::PERSON.because("the ward is suspended"))
+    ward.ok_or_else(|| {
+        error::PERSON.because("the ward is suspended, or is not entered in this circle")
+    })
 }
 
 /// The registered, active person who signed; role and organisation of record and certificate must agree.
 pub(crate) fn signer(context: &mut Context<'_>) -> Result<Subject, ContractError> {
-    let refuse = |reason: &str| Err(error::PERSON.because(reason));
-    let key = key_hash(context)?;
-    let id: Option<Id> = context.get(&identity::keys::key_ref(&key))?;
-    let Some(id) = id else { return refuse("the certificate's key is not registered") };
-    let Some(subject) = find(context, &id)? else {
-        return refuse("the certificate's key is not registered");
+    check_parent(context)?;
+    let subject = match signer_id(context)? {
+        Some(id) => find(context, &id)?,
+        None => None,
     };
-    if subject.key_hash != key {
+    admitted(context, subject)
+}
+
+/// Like [`signer`], but in a circle also somebody who is not entered there: an auditor or a guardian owns nothing in it.
+pub(crate) fn visitor(context: &mut Context<'_>) -> Result<Subject, ContractError> {
+    if let Some(id) = signer_id(context)?
+        && stored(context, &id)?.is_none()
+        && let Some(visitor) = status::of_parent(context, signer)?
+    {
+        return check_parent(context).map(|()| visitor);
+    }
+    signer(context)
+}
+
+/// Whose key signed. A circle asks the main channel first, which also knows the key after a recovery.
+fn signer_id(context: &mut Context<'_>) -> Result<Option<Id>, ContractError> {
+    let key = identity::keys::key_ref(&key_hash(context)?);
+    match status::parent_value(context, &key)? {
+        Some(id) => Ok(Some(id)),
+        None => context.get(&key),
+    }
+}
+
+fn admitted(context: &Context<'_>, subject: Option<Subject>) -> Result<Subject, ContractError> {
+    let refuse = |reason: &str| Err(error::PERSON.because(reason));
+    let Some(subject) = subject else { return refuse("the certificate's key is not registered") };
+    if subject.key_hash != key_hash(context)? {
         return refuse("the certificate's key was replaced by another");
     }
     let caller = context.caller()?;
@@ -51,8 +82,37 @@ pub(crate) fn signer(context: &mut Context<'_>) -> Result<Subject, ContractError
     Ok(subject)
 }
 
-/// A person by id, active or not.
+/// Refuses a caller in a circle whom the main channel refuses.
+fn check_parent(context: &mut Context<'_>) -> Result<(), ContractError> {
+    if is_refused_by_parent(context)? {
+        Err(error::PERSON.because(REFUSED_BY_PARENT))
+    } else {
+        Ok(())
+    }
+}
+
+fn is_refused_by_parent(context: &mut Context<'_>) -> Result<bool, ContractError> {
+    let msp = context.caller()?.msp_id.clone();
+    let accepted = status::of_parent(context, |parent| {
+        Ok(parent.stub().is_member(&msp) && parent.stub().accepts_creator())
+    })?;
+    Ok(accepted == Some(false))
+}
+
+/// A person by id, active or not; in a circle with their status on the main channel.
 pub(crate) fn find(context: &mut Context<'_>, id: &Id) -> Result<Option<Subject>, ContractError> {
+    let Some(entered) = stored(context, id)? else { return Ok(None) };
+    let on_parent = status::of_parent(context, |parent| {
+        Ok((stored(parent, id)?, parent.stub().is_member(entered.msp.as_str())))
+    })?;
+    Ok(Some(match on_parent {
+        Some((on_parent, is_member)) => status::current(entered, on_parent, is_member),
+        None => entered,
+    }))
+}
+
+/// A person as this channel alone has them.
+pub(crate) fn stored(context: &mut Context<'_>, id: &Id) -> Result<Option<Subject>, ContractError> {
     context.get(&identity::keys::subject(id))
 }
 
@@ -66,6 +126,9 @@ pub(crate) fn patient(
 
 /// The registered organisation of a calling administrator.
 pub(crate) fn admin_org(context: &mut Context<'_>) -> Result<Org, ContractError> {
+    if is_refused_by_parent(context)? {
+        return Err(error::ORG.because(REFUSED_BY_PARENT));
+    }
     let msp = msp(context)?;
     let org: Option<Org> = context.get(&identity::keys::org(&msp))?;
     org.ok_or_else(|| error::ORG.because("the caller's organisation is not registered"))
@@ -79,4 +142,22 @@ pub(crate) fn admin_org_of(context: &mut Context<'_>, kind: OrgKind) -> Result<O
     }
     let reason = format!("only an organisation of kind {} may do this", kind.as_str());
     Err(error::ORG.because(reason))
+}
+
+/// Who acts, for the audit log: the person who calls, or an administrator under the id that stands for their organisation.
+pub(crate) fn actor(context: &mut Context<'_>) -> Result<Subject, ContractError> {
+    if context.caller()?.role() != Some(Role::Admin.as_str()) {
+        return caller(context);
+    }
+    let Org { msp, registered, .. } = admin_org(context)?;
+    Ok(Subject {
+        id: custodian_id(&msp),
+        role: Role::Admin,
+        msp,
+        key_hash: key_hash(context)?,
+        active: true,
+        encryption_key: None,
+        profile: None,
+        registered,
+    })
 }

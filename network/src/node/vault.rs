@@ -9,9 +9,11 @@ use std::time::Duration;
 use carecord_channel::Bundle;
 use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_comm::vault::vault_server::VaultServer;
+use carecord_health::access::{MainChannel, value_in_circle};
+use carecord_health::circle;
 use carecord_health::events::RECORD_ERASED;
 use carecord_msp::Signer;
-use carecord_peer::Peer;
+use carecord_peer::{Channel, Peer};
 use carecord_proto::envelope;
 use carecord_proto::protos::{ChaincodeEvent, TxValidationCode};
 use carecord_proto::transaction;
@@ -136,6 +138,12 @@ fn limits(settings: &VaultConfig) -> Limits {
     }
 }
 
+/// The committed value of a key of the health chaincode.
+fn stored(channel: &Channel, key: &str) -> Option<Vec<u8>> {
+    let mut state = channel.ledger().simulator(READER).ok()?;
+    Some(state.get(carecord_health::NAME, key).ok()??.to_vec())
+}
+
 // === impl OwnLedger ===
 
 impl Ledger for OwnLedger {
@@ -166,9 +174,15 @@ impl Ledger for OwnLedger {
     }
 
     fn health_value(&self, channel: &str, key: &str) -> Option<Vec<u8>> {
-        let channel = self.0.channel(channel)?;
-        let mut state = channel.ledger().simulator(READER).ok()?;
-        Some(state.get(carecord_health::NAME, key).ok()??.to_vec())
+        let own = self.0.channel(channel)?;
+        let Some(main) = circle::parent(channel) else { return stored(&own, key) };
+        let in_circle = |key: &str| stored(&own, key);
+        let Some(main) = self.0.channel(main).filter(|main| main.serves_circles()) else {
+            return value_in_circle(&in_circle, None, key);
+        };
+        let state = &|key: &str| stored(&main, key);
+        let is_member = &|msp_id: &str| main.has_member(msp_id, self.0.signer().msp_id());
+        value_in_circle(&in_circle, Some(&MainChannel { state, is_member }), key)
     }
 
     fn health_range(

@@ -40,6 +40,7 @@ pub(super) fn give(play: &mut Play<'_>) -> Result<(), String> {
     for function in ["consent:RecipientsOf", "consent:Custodians"] {
         play.by("patient").call(function, |c| args![c.id("record")])?;
     }
+    play.by("patient").denies().call("consent:MayMessage", |c| args![c.id("patient")])?;
     refer(play)?;
     ask(play)?;
     group(play)
@@ -81,6 +82,16 @@ fn group(play: &mut Play<'_>) -> Result<(), String> {
 }
 
 pub(super) fn take_back(play: &mut Play<'_>) -> Result<(), String> {
+    play.by("patient").call("consent:Keep", |c| args![c.id("grant")])?;
     play.by("patient").call("consent:Revoke", |c| args![c.id("grant")])?;
+    play.by("patient")
+        .own()
+        // The main channel cannot know a circle's grants, so it takes any id that is not one of its own grants.
+        .free(&["unwanted"])
+        .call("consent:RevokeInCircles", |c| args![c.id("unwanted")])?;
+    play.by("patient")
+        .own()
+        .free(&["researcher"])
+        .call("consent:EndAccess", |c| args![c.id("researcher")])?;
     Ok(())
 }

@@ -25,6 +25,9 @@ pub(super) fn write(play: &mut Play<'_>) -> Result<(), String> {
                      "dataKey": c.new_id("data key"), "commitment": c.commitment()})]
     })?;
     play.by("practitioner").call("records:Retract", |c| args![c.id("mistake")])?;
+    play.by("practitioner")
+        .colleagues(&["hospital-admin"])
+        .call("records:Withdraw", |c| args![c.id("mistake")])?;
     for function in ["records:Hide", "records:Unhide"] {
         play.by("patient").call(function, |c| args![c.id("record")])?;
     }

@@ -59,8 +59,9 @@ impl Browsing {
         record.tags.extend(claimed.binary_search(id).is_ok().then(|| record_tag(&reader.msp)));
         let (verb, purpose, now) = (Verb::Read, *purpose, *now);
         let question = Question { reader, owner: patient, record: &record, verb, purpose, now };
-        let is_shown =
-            found.owner == *patient && decide(&question, grants).decision == Decision::Permit;
+        let is_shown = found.owner == *patient
+            && state.value(&records::keys::withdrawn(id)).is_none()
+            && decide(&question, grants).decision == Decision::Permit;
         is_shown.then_some(found.data_key)
     }
 }

@@ -16,7 +16,7 @@ use crate::{
     ids::{Id, MspId},
     model::{Org, Subject},
     page::{self, Page},
-    person, policy, store,
+    person, policy, status, store,
     vocabulary::{Decision, Purpose, Role},
 };
 
@@ -173,14 +173,17 @@ pub(super) fn list(
     Ok(Page { items, next: listed.next })
 }
 
-/// The mandate under which this auditor reads now.
+/// The mandate under which this auditor reads now. One of the main channel counts in its circles, too.
 pub(super) fn held(
     context: &mut Context<'_>,
     auditor: &Subject,
     id: &Id,
 ) -> Result<Mandate, ContractError> {
     let now = context.now();
-    let mandate = find(context, id)?;
+    let mandate = match status::parent_value(context, &keys::mandate(id))? {
+        Some(on_parent) => Some(on_parent),
+        None => find(context, id)?,
+    };
     mandate.filter(|it| it.auditor == auditor.id && it.holds(now)).ok_or_else(absent)
 }
 

@@ -83,6 +83,10 @@ pub(super) fn remit(
         let reason = "a remittance is for the claims of one practitioner";
         return Err(codes::VALUE.because(reason).at("/remittance/claims"));
     }
+    if !person::find(context, &practitioner)?.is_some_and(|payee| payee.active) {
+        let reason = "the practitioner is suspended, and is not paid until they are resumed";
+        return Err(error::STATE.because(reason).at("/remittance/claims"));
+    }
     let currency = currency_of(context, &claims)?;
     let total = Amount(u128::from(unpaid(context, &claims)?));
     let due = receipt::Due {

@@ -6,7 +6,7 @@ use crate::{
     audit::{self, Act},
     consent::{
         grant::{Grant, NewGrant, NewScope, Scope},
-        lookup, passed,
+        lookup, passed, resuming,
         within::is_within,
     },
     error,
@@ -50,6 +50,11 @@ pub(super) fn amend(
         return Err(error::STATE.because("the grant has ended: give a new one"));
     }
     limits::check_change(context, &old)?;
+    if resuming::is_ending(context, &old)? {
+        return Err(
+            error::STATE.because("this denial ends a person's access: revoke it, or give a permit")
+        );
+    }
     let mut new =
         changed(&old, amendment).accept(patient.id.clone(), context.now(), "/amendment")?;
     new.created = old.created;
@@ -59,6 +64,9 @@ pub(super) fn amend(
         return Err(error::WIDER.because(reason).at("/amendment"));
     }
     limits::check_grant(context, &new)?;
+    if !(is_within(&new, &old) && new.delegate <= old.delegate) {
+        limits::note_guardian(context, &patient, &new)?;
+    }
     context.put(&key, &new)?;
     passed::trim(context, &patient, &new)?;
     let epoch = lookup::bump_epoch(context, &patient.id)?;

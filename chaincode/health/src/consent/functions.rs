@@ -8,7 +8,7 @@ use crate::{
         decision::{Facts, Reason},
         ended,
         grant::{self, Grant, GrantRef, NewGrant},
-        keys, lookup, passed,
+        keys, lookup, passed, resuming, writing,
     },
     error,
     events::{CONSENT_GRANTED, CONSENT_REVOKED, ConsentChange},
@@ -53,6 +53,7 @@ pub(crate) fn give(
 ) -> Result<Grant, ContractError> {
     let grant = new.accept(patient.id.clone(), context.now(), "/grant")?;
     grant::check_grantee(context, &grant.grantee, &patient.id, "/grant")?;
+    resuming::resume(context, patient, patient, &grant)?;
     write(context, patient, &grant, "/grant")?;
     let epoch = match grant.effect {
         Effect::Permit => lookup::epoch(context, &patient.id)?,
@@ -71,6 +72,7 @@ pub(crate) fn write(
     argument: &str,
 ) -> Result<(), ContractError> {
     limits::check_grant(context, grant)?;
+    limits::note_guardian(context, patient, grant)?;
     let tag = grant.grantee.tag();
     reserve(context, grant, argument)?;
     ended::make_room(context, patient, &tag)?;
@@ -136,6 +138,13 @@ pub(super) fn check(
     let facts = Facts::from(&record);
     let (verdict, _) = lookup::ask(context, &reader, &record.owner, &facts, Verb::Read, purpose)?;
     Ok(Answer { decision: verdict.decision })
+}
+
+/// `MayMessage(patientId)`: practising at the patient's home is not enough to write to her.
+pub(super) fn may_message(context: &mut Context<'_>, patient: Id) -> Result<Answer, ContractError> {
+    let author = person::caller(context)?;
+    let is_permitted = writing::permitting(context, &author, &patient)?.is_some();
+    Ok(Answer { decision: if is_permitted { Decision::Permit } else { Decision::Deny } })
 }
 
 /// `Explain(recordId, subjectId, verb, purpose)`.

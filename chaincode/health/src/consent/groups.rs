@@ -73,19 +73,18 @@ pub(super) fn unlink(
     }
     context.delete(&of_group)?;
     context.delete(&of_person)?;
-    end_referrals(context, &patient, &group, &subject)?;
+    end_referrals(context, &patient, &Grantee::Group { group: group.clone() }, &subject)?;
     finish(context, &patient, &group, Act::Unlink, CONSENT_UNLINKED)
 }
 
-/// Ends what somebody passed on of the group's grants: they are not in it any more.
-fn end_referrals(
+/// Ends what somebody passed on of the grants to a group or an organisation, once these no longer count for them.
+pub(super) fn end_referrals(
     context: &mut Context<'_>,
     patient: &Subject,
-    group: &Id,
+    grantee: &Grantee,
     sender: &Id,
 ) -> Result<(), ContractError> {
-    let tag = Grantee::Group { group: group.clone() }.tag();
-    for grant in lookup::grants_to(context, &patient.id, &tag)? {
+    for grant in lookup::grants_to(context, &patient.id, &grantee.tag())? {
         for child in passed::children(context, &grant.id)? {
             let referral: Option<Referral> = context.get(&keys::referral(&child))?;
             if referral.is_some_and(|referral| referral.from == *sender)

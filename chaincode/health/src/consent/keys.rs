@@ -17,6 +17,10 @@
 //! | `emergency` id | [`crate::consent::Emergency`] |
 //! | `emopen` practitioner, id | when, until it is reviewed |
 //! | `emuse` practitioner, time, id | a mark |
+//! | `givenunder` grant | the guardianship under which a permit was given or widened, or the patient's id once they keep it |
+//! | `accessend` patient, subject | when, and by which denial, the patient last ended a person's access |
+//! | `accessendseen` patient, subject | in a circle: the main channel's `accessend` that was carried out here |
+//! | `revokedincircles` patient, id | on the main channel: when a circle's grant, or a guardianship, was ended |
 //! | `epoch` patient | number of withdrawals; every decision reads it |
 
 use crate::{
@@ -90,4 +94,20 @@ pub(crate) fn emergency_use(by: &Id, at: i64, id: &Id) -> String {
 
 pub(crate) fn epoch(patient: &Id) -> String {
     build("epoch", &[patient.as_str()])
+}
+
+pub(crate) fn given_under(grant: &Id) -> String {
+    build("givenunder", &[grant.as_str()])
+}
+
+pub(crate) fn access_end(patient: &Id, subject: &Id) -> String {
+    build("accessend", &[patient.as_str(), subject.as_str()])
+}
+
+pub(crate) fn access_end_seen(patient: &Id, subject: &Id) -> String {
+    build("accessendseen", &[patient.as_str(), subject.as_str()])
+}
+
+pub(crate) fn revoked_in_circles(patient: &Id, id: &Id) -> String {
+    build("revokedincircles", &[patient.as_str(), id.as_str()])
 }

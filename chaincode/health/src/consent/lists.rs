@@ -1,6 +1,6 @@
 //! Who has what from whom.
 
-use std::collections::BTreeMap;
+use std::{borrow::Cow, collections::BTreeMap};
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
@@ -10,7 +10,7 @@ use crate::{
         decision::{Facts, Question, Reader, decide, purposes_of},
         emergency::{self, EmergencyMode},
         grant::{Grant, GrantRef, Grantee},
-        groups, keys, lookup,
+        groups, inherited, keys, lookup,
         writing::{may_write, writable_patient},
     },
     error,
@@ -119,6 +119,11 @@ fn readers(
     let mut recipients = Vec::new();
     for subject in people.into_values().filter(|subject| subject.active) {
         let reader = lookup::reader(context, &subject, &patient)?;
+        let denials = lookup::denials_of_parent(context, &patient, &reader)?;
+        let mut grants = Cow::from(&grants);
+        if !denials.is_empty() {
+            grants.to_mut().extend(denials);
+        }
         if reads(&reader, (&patient, &grants), (draft, billed), now) {
             let key = subject.encryption_key.filter(|key| key.revoked.is_none());
             recipients.extend(key.map(|key| Recipient { subject: subject.id, key }));
@@ -175,7 +180,10 @@ fn candidates(
 }
 
 /// A patient's grants that have not ended.
-fn all_grants(context: &mut Context<'_>, patient: &Id) -> Result<Vec<Grant>, ContractError> {
+pub(crate) fn all_grants(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<Vec<Grant>, ContractError> {
     let (now, mut after, mut grants) = (context.now(), String::new(), Vec::new());
     for _ in 0..GRANT_PAGES_MAX {
         let listed = grants_in(context, "grant", patient, &after, GRANTS_AT_ONCE)?;
@@ -224,7 +232,8 @@ fn grants_in(
     let mut items = Vec::with_capacity(listed.items.len());
     for attributes in &listed.items {
         let [grantee, id] = attributes.as_slice() else { continue };
-        items.extend(context.get::<Grant>(&store::build(table, &[patient.as_str(), grantee, id]))?);
+        let stored = context.get(&store::build(table, &[patient.as_str(), grantee, id]))?;
+        items.extend(stored.map(|grant| inherited::current(context, grant)).transpose()?);
     }
     Ok(Page { items, next: listed.next })
 }
@@ -242,8 +251,8 @@ pub(super) fn for_me(
     let mut items = Vec::new();
     for id in listed.items.iter().filter_map(|a| Id::new(a.last()?.as_str())) {
         let Some(found) = context.get::<GrantRef>(&keys::grant_ref(&id))? else { continue };
-        let grant: Option<Grant> =
-            context.get(&keys::grant(&found.patient, &found.grantee, &id))?;
+        let stored = context.get(&keys::grant(&found.patient, &found.grantee, &id))?;
+        let grant = stored.map(|grant| inherited::current(context, grant)).transpose()?;
         let now = context.now();
         items.extend(grant.filter(|g| {
             g.effect == Effect::Permit && g.revoked.is_none() && g.from <= now && now < g.until

@@ -11,13 +11,13 @@ use crate::{
     consent::{
         decision::{Facts, Question, Reader, Reason, Verdict, decide},
         grant::{Grant, Grantee},
-        keys,
+        inherited, keys,
     },
     error,
     ids::Id,
     model::{Record, RecordStatus, Subject},
-    page,
-    vocabulary::{Purpose, Verb},
+    page, records, status,
+    vocabulary::{Decision, Effect, Purpose, Verb},
 };
 
 /// Most grants that a patient can have for one grantee at a time; those that have ended make way.
@@ -72,15 +72,19 @@ pub(crate) fn grantees_of(reader: &Reader) -> Vec<Grantee> {
     grantees
 }
 
-/// The patient's consent epoch: how often something was withdrawn.
+/// The patient's consent epoch: how often something was withdrawn. A circle counts the main channel's withdrawals, too.
 pub(crate) fn epoch(context: &mut Context<'_>, patient: &Id) -> Result<u64, ContractError> {
-    Ok(context.get(&keys::epoch(patient))?.unwrap_or(0))
+    let key = keys::epoch(patient);
+    let on_parent: u64 = status::parent_value(context, &key)?.unwrap_or(0);
+    Ok(on_parent.saturating_add(context.get(&key)?.unwrap_or(0)))
 }
 
 /// Counts a withdrawal; answers the new epoch.
 pub(crate) fn bump_epoch(context: &mut Context<'_>, patient: &Id) -> Result<u64, ContractError> {
+    let key = keys::epoch(patient);
+    let here: u64 = context.get(&key)?.unwrap_or(0);
     let next = epoch(context, patient)?.saturating_add(1);
-    context.put(&keys::epoch(patient), &next)?;
+    context.put(&key, &here.saturating_add(1))?;
     Ok(next)
 }
 
@@ -94,11 +98,41 @@ pub(crate) fn grants_for(
     for grantee in grantees_of(reader) {
         grants.extend(grants_to(context, patient, &grantee.tag())?);
     }
+    grants.extend(denials_of_parent(context, patient, reader)?);
     Ok(grants)
+}
+
+/// In a circle: what the patient denies a reader on the main channel, as denials to that person.
+pub(crate) fn denials_of_parent(
+    context: &mut Context<'_>,
+    patient: &Id,
+    reader: &Reader,
+) -> Result<Vec<Grant>, ContractError> {
+    let on_parent = status::of_parent(context, |parent| {
+        let groups = groups_of(parent, &reader.id, patient)?;
+        grants_for(parent, patient, &Reader { groups, ..reader.clone() })
+    })?;
+    let Some(mut denials) = on_parent else { return Ok(Vec::new()) };
+    let lifted = inherited::lifted_denial(context, patient, &reader.id)?;
+    denials.retain(|it| it.effect == Effect::Deny && Some(&it.id) != lifted.as_ref());
+    for denial in &mut denials {
+        denial.grantee = Grantee::Subject { subject: reader.id.clone() };
+    }
+    Ok(denials)
 }
 
 /// All grants of a patient to one grantee.
 pub(crate) fn grants_to(
+    context: &mut Context<'_>,
+    patient: &Id,
+    grantee: &str,
+) -> Result<Vec<Grant>, ContractError> {
+    let stored = stored_to(context, patient, grantee)?.into_iter();
+    stored.map(|grant| inherited::current(context, grant)).collect()
+}
+
+/// The same as this channel alone has them.
+pub(super) fn stored_to(
     context: &mut Context<'_>,
     patient: &Id,
     grantee: &str,
@@ -118,7 +152,7 @@ pub(crate) fn grants_to(
         .collect()
 }
 
-/// Decides whether a person may act on a record, from the committed state.
+/// Decides whether a person may act on a record, from the committed state. A record that its hospital withdrew is closed to everybody.
 pub(crate) fn ask(
     context: &mut Context<'_>,
     person: &Subject,
@@ -129,6 +163,10 @@ pub(crate) fn ask(
 ) -> Result<(Verdict, u64), ContractError> {
     let reader = reader(context, person, owner)?;
     let epoch = epoch(context, owner)?;
+    if record.withdrawn && context.bytes(&records::keys::withdrawn(&record.id))?.is_some() {
+        let (decision, reason) = (Decision::Deny, Reason::Hidden);
+        return Ok((Verdict { decision, reason, grants: vec![], from: 0, until: 0 }, epoch));
+    }
     let grants =
         if reader.id == *owner { Vec::new() } else { grants_for(context, owner, &reader)? };
     let now = context.now();

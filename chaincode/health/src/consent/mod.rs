@@ -7,15 +7,18 @@ mod amend;
 pub mod decision;
 mod emergency;
 mod ended;
+mod ending;
 pub(crate) mod functions;
 pub mod grant;
 mod groups;
+pub(crate) mod inherited;
 pub(crate) mod keys;
 pub(crate) mod lists;
 pub(crate) mod lookup;
 pub(crate) mod passed;
 mod referral;
 mod request;
+pub(crate) mod resuming;
 pub mod within;
 pub(crate) mod writing;
 
@@ -28,6 +31,7 @@ pub use emergency::{
     Emergency, EmergencyMode, EmergencyPreset, NewEmergency, Outcome, PER_DAY_MAX, REVIEW_SECONDS,
     Review, SECONDS,
 };
+pub use ending::EndedAccess;
 pub use functions::{Answer, Explanation};
 pub(crate) use functions::{end, give};
 pub(crate) use grant::{DELEGATE_MAX, LIST_MAX, PERIOD_SECONDS_MAX};
@@ -90,8 +94,18 @@ pub(crate) fn contract() -> Contract {
             )
             .roles(PATIENT)
             .errors(&[PERSON, ABSENT]),
+        )
+        .function(
+            Function::evaluate(
+                "MayMessage",
+                "answers whether a patient's grants let the caller send her messages",
+                &["patientId"],
+                functions::may_message,
+            )
+            .roles(WRITERS)
+            .errors(&[PERSON]),
         );
-    lists(emergencies(groups_of(requests(referrals(contract)))))
+    lists(emergencies(groups_of(requests(referrals(ending::declare(contract))))))
 }
 
 fn emergencies(contract: Contract) -> Contract {

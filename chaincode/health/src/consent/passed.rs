@@ -6,7 +6,7 @@ use crate::{
     audit::{self, Act},
     consent::{
         grant::{Grant, GrantRef},
-        keys, lookup,
+        inherited, keys, lookup,
         within::is_within,
     },
     error,
@@ -19,7 +19,7 @@ use crate::{
 pub const PASSED_ON_MAX: usize = 8;
 
 /// A grant by its id, with its key; none if there is none.
-pub(super) fn find(
+pub(crate) fn find(
     context: &mut Context<'_>,
     id: &Id,
 ) -> Result<Option<(String, Grant)>, ContractError> {
@@ -27,7 +27,7 @@ pub(super) fn find(
     let Some(reference) = reference else { return Ok(None) };
     let key = keys::grant(&reference.patient, &reference.grantee, id);
     if let Some(grant) = context.get(&key)? {
-        return Ok(Some((key, grant)));
+        return Ok(Some((key, inherited::current(context, grant)?)));
     }
     // What was put aside does not move with a patient, so a former home must not be able to revive it.
     let (key, now) = (keys::ended(&reference.patient, &reference.grantee, id), context.now());
@@ -53,7 +53,7 @@ pub(super) fn note(
 }
 
 /// Ends a grant and all that came from it, with an entry in the trail for each.
-pub(super) fn end(
+pub(crate) fn end(
     context: &mut Context<'_>,
     actor: &Subject,
     patient: &Subject,

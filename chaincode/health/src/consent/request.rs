@@ -7,7 +7,7 @@ use crate::{
     consent::{
         functions::{reserve, write},
         grant::{Grant, Grantee, NewGrant, NewScope},
-        keys, lookup,
+        keys, lookup, resuming,
     },
     error,
     events::{CONSENT_GRANTED, CONSENT_REJECTED, CONSENT_REQUESTED, ConsentChange},
@@ -82,6 +82,7 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Grant, Contra
     }
     grant.created = context.now();
     grant.from = grant.from.max(grant.created);
+    resuming::resume(context, &patient, &patient, &grant)?;
     write(context, &patient, &grant, "/request")?;
     audit::record(context, &patient, Act::Grant, &grant.id, Some(&patient))?;
     let epoch = lookup::epoch(context, &patient.id)?;

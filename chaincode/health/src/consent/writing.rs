@@ -57,3 +57,21 @@ pub(crate) fn may_write(
         Decision::Deny => None,
     })
 }
+
+/// The patient, if a grant of theirs lets `author` add records.
+pub(crate) fn permitting(
+    context: &mut Context<'_>,
+    author: &Subject,
+    patient: &Id,
+) -> Result<Option<Subject>, ContractError> {
+    let Some(patient) = person::patient(context, patient)? else { return Ok(None) };
+    // No record has its patient's id.
+    let draft = Facts {
+        id: patient.id.clone(),
+        tags: Vec::new(),
+        created: context.now(),
+        withdrawn: false,
+    };
+    Ok((may_write(context, author, &patient, &draft)? == Some(Ground::Permitted))
+        .then_some(patient))
+}

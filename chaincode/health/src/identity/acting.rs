@@ -32,6 +32,8 @@ const FUNCTIONS: &[(Power, &str, bool)] = &[
     (Power::Consent, "consent:Grant", true),
     (Power::Consent, "consent:Amend", true),
     (Power::Consent, "consent:Revoke", true),
+    (Power::Consent, "consent:RevokeInCircles", true),
+    (Power::Consent, "consent:EndAccess", true),
     (Power::Consent, "consent:Approve", true),
     (Power::Consent, "consent:Reject", true),
     (Power::Consent, "consent:SetEmergency", true),
@@ -87,7 +89,7 @@ pub(super) fn act_for(
     patient: Id,
     call: WardCall,
 ) -> Result<Acted, ContractError> {
-    let caller = person::caller(context)?;
+    let caller = person::visitor(context)?;
     let guardian = active(context, &patient, &caller.id)?.ok_or_else(absent)?;
     let known = FUNCTIONS.iter().find(|(_, name, _)| *name == call.function);
     let allowed = known.filter(|(power, _, _)| guardian.powers.contains(power));

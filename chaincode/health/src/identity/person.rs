@@ -127,7 +127,7 @@ pub(super) fn reinstate(context: &mut Context<'_>, id: Id) -> Result<(), Contrac
 
 fn set_active(context: &mut Context<'_>, id: Id, active: bool) -> Result<(), ContractError> {
     let org = person::admin_org(context)?;
-    let Some(mut subject) = person::find(context, &id)? else {
+    let Some(mut subject) = person::stored(context, &id)? else {
         return Err(error::ABSENT.because("no such person"));
     };
     if subject.msp != org.msp {

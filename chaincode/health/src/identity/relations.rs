@@ -216,12 +216,12 @@ fn guardians(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "EndGuardian",
-                "ends a guardianship before its time",
+                "ends a guardianship before its time, and revokes the permits that the guardian gave",
                 &["patientId", "guardianId"],
                 guardian::end,
             )
             .roles(PATIENT_OR_ADMIN)
-            .errors(&[ORG, PERSON, ABSENT])
+            .errors(&[ORG, PERSON, ABSENT, LIMIT])
             .events(&[GUARDIAN_CHANGED]),
         )
 }

@@ -2,7 +2,9 @@
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use super::{add, browse, custody, erase, holds, list, open, retention, status, transfer, write};
+use super::{
+    add, browse, custody, erase, holds, list, open, retention, status, transfer, withdraw, write,
+};
 use crate::{error::*, events::*};
 
 const PATIENT: &[&str] = &["patient"];
@@ -22,13 +24,24 @@ fn keeping(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Erase",
-                "ends a record for good, unless a law or an order keeps it",
+                "erases a record, unless a law or an order keeps it: by its patient, or once it is retracted by the hospital that filed it",
                 &["recordId"],
                 erase::erase,
             )
-            .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, RETAINED, HELD])
+            .roles(&["patient", "hospital-admin"])
+            .errors(&[ORG, PERSON, ABSENT, RETAINED, HELD])
             .events(&[RECORD_ERASED]),
+        )
+        .function(
+            Function::submit(
+                "Withdraw",
+                "closes a record that was filed under the wrong patient to everybody, that patient included",
+                &["recordId"],
+                withdraw::withdraw,
+            )
+            .roles(&["practitioner", "hospital-admin"])
+            .errors(&[ORG, PERSON, ABSENT, HELD])
+            .events(&[RECORD_RETRACTED]),
         )
         .function(
             Function::evaluate(

@@ -6,7 +6,7 @@
 
 use carecord_chaincode::{Context, ContractError};
 
-use super::{add::change, retention};
+use super::{add::change, retention, withdraw};
 use crate::{
     audit::{self, Act},
     consent::lookup,
@@ -18,12 +18,17 @@ use crate::{
     records::keys,
 };
 
-/// `Erase(recordId)`.
+/// `Erase(recordId)`: by the patient. A retracted or withdrawn record also by an administrator of the hospital that filed it.
 pub(super) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, ContractError> {
-    let patient = person::caller(context)?;
-    let record: Option<Record> = context.get(&keys::record(&id))?;
-    let record = record.filter(|record| record.owner == patient.id);
-    let record = record.ok_or_else(|| error::ABSENT.because("no such record of the caller"))?;
+    let actor = person::actor(context)?;
+    let absent = || error::ABSENT.because("no such record, or none that the caller may erase");
+    let record: Record = context.get(&keys::record(&id))?.ok_or_else(absent)?;
+    let is_own_error = record.status == RecordStatus::Retracted
+        && withdraw::is_filed_by(context, &record, &actor)?;
+    if record.owner != actor.id && !is_own_error {
+        return Err(absent());
+    }
+    let patient = person::find(context, &record.owner)?.ok_or_else(absent)?;
     refuse_while_kept(context, &record)?;
     remove(context, &record)?;
     let (status, versions) = (RecordStatus::Erased, record.version);
@@ -33,7 +38,7 @@ pub(super) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, Cont
     context.put(&key, &tombstone)?;
     policy::protect(context, &record.home, &[key])?;
     lookup::bump_epoch(context, &patient.id)?;
-    audit::record(context, &patient, Act::Erase, &id, Some(&patient))?;
+    audit::record(context, &actor, Act::Erase, &id, Some(&patient))?;
     context.event(RECORD_ERASED, &change(&record))?;
     Ok(tombstone)
 }
@@ -61,7 +66,12 @@ fn refuse_while_kept(context: &mut Context<'_>, record: &Record) -> Result<(), C
 fn remove(context: &mut Context<'_>, record: &Record) -> Result<(), ContractError> {
     let id = &record.id;
     let versions = (1..=record.version).map(|number| keys::version(id, number));
-    let single = [keys::record(id), keys::owned(&record.owner, id), keys::retention(id)];
+    let single = [
+        keys::record(id),
+        keys::owned(&record.owner, id),
+        keys::retention(id),
+        keys::withdrawn(id),
+    ];
     for key in versions.chain(single) {
         context.delete(&key)?;
     }

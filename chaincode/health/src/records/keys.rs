@@ -5,6 +5,7 @@
 //! | `record` id | [`crate::model::Record`] |
 //! | `version` record, number | [`crate::model::Version`] |
 //! | `erased` record | [`crate::model::Tombstone`], in place of the record and its versions |
+//! | `withdrawn` record | a mark: its hospital withdrew it, and nobody opens it |
 //! | `owned` owner, record | a mark |
 //! | `moving` patient | [`crate::records::Move`] |
 //! | `retention` record | [`crate::records::Retention`] |
@@ -26,6 +27,10 @@ pub(crate) fn version(record: &Id, number: u64) -> String {
 
 pub(crate) fn erased(record: &Id) -> String {
     build("erased", &[record.as_str()])
+}
+
+pub(crate) fn withdrawn(record: &Id) -> String {
+    build("withdrawn", &[record.as_str()])
 }
 
 pub(crate) fn moving(patient: &Id) -> String {

@@ -19,6 +19,7 @@ mod open;
 mod retention;
 mod status;
 mod transfer;
+mod withdraw;
 mod write;
 
 pub use add::{FORMAT_1, NewRecord, NewVersion, SIZE_MAX};

@@ -12,11 +12,11 @@ use crate::{
         grant::PERIOD_SECONDS_MAX,
         lists::granting_patient,
         lookup,
-        writing::{Ground, may_write},
+        writing::{may_write, permitting},
     },
     error,
     ids::{Id, MspId},
-    model::{Record, Subject},
+    model::Record,
     page::{self, PAGE_MAX, Page},
     person,
     records::{
@@ -103,24 +103,6 @@ pub(super) fn written(
             .extend(may_write(context, &author, &patient, &Facts::from(&record))?.map(|_| record));
     }
     Ok(written)
-}
-
-/// The patient, if a grant of theirs lets `author` add records.
-fn permitting(
-    context: &mut Context<'_>,
-    author: &Subject,
-    patient: &Id,
-) -> Result<Option<Subject>, ContractError> {
-    let Some(patient) = person::patient(context, patient)? else { return Ok(None) };
-    // No record has its patient's id.
-    let draft = Facts {
-        id: patient.id.clone(),
-        tags: Vec::new(),
-        created: context.now(),
-        withdrawn: false,
-    };
-    Ok((may_write(context, author, &patient, &draft)? == Some(Ground::Permitted))
-        .then_some(patient))
 }
 
 fn is_for_writing(grant: &Grant, now: i64) -> bool {

@@ -182,7 +182,7 @@ fn only_the_patient_erases_and_the_others_cannot_tell_that_there_is_a_record() {
     let mut house = House::new();
     let record = house.record();
     house.town.refused(&house.author.identity, &["records:Erase", &record], "CR-CC-020");
-    house.town.refused(&house.admin_a, &["records:Erase", &record], "CR-CC-020");
+    house.town.refused(&house.admin_a, &["records:Erase", &record], "CR-CC-030");
     let other = std::mem::replace(&mut house.town.other_patient, nobody());
     let answers = [record, random_id()].map(|id| {
         house.town.refused(&other.identity, &["records:Erase", &id], "CR-CC-030");

@@ -9,7 +9,7 @@ use carecord_health::{events::RecordAccess, ids::Id, keys};
 use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
 
-static PUBLISHED: std::sync::LazyLock<Published> =
+pub(crate) static PUBLISHED: std::sync::LazyLock<Published> =
     std::sync::LazyLock::new(|| Published::of(&carecord_health::chaincode().metadata()));
 
 /// The year, as long as it needs to last.
@@ -236,4 +236,41 @@ pub(crate) fn grant(town: &mut Town, patient: &Person, grantee: &Value, purpose:
 /// Opens a record; answers the evidence.
 pub(crate) fn open(town: &mut Town, reader: &Person, record: &str, purpose: &str) -> RecordAccess {
     town.ok(&reader.identity, &["records:Open", record, purpose])
+}
+
+/// Whether a reader is permitted to open a record.
+pub(crate) fn opens(town: &mut Town, reader: &Person, record: &str, purpose: &str) -> bool {
+    open(town, reader, record, purpose).decision == carecord_health::vocabulary::Decision::Permit
+}
+
+/// Makes a person the guardian of a patient of hospital A, with all powers.
+pub(crate) fn appoint(town: &mut Town, guardian: &Person, ward: &Person) {
+    let (home, other) = (town.admin_a.clone(), town.admin_b.clone());
+    let proposal = json!({"id": random_id(), "patient": ward.id, "guardian": guardian.id, "basis": "court",
+        "evidence": hex::encode(random_bytes::<32>()), "untilDay": town.ledger.now / 86_400 + 3000,
+        "powers": ["records", "consent", "appointments", "trail"]});
+    let _: Value = town.ok(&home, &["identity:AddGuardian", &proposal.to_string()]);
+    let _: Value = town.ok(&other, &["identity:ApproveGuardian", &ward.id, &guardian.id]);
+    let _: Value = town.ok(&guardian.identity, &["identity:AcceptGuardian", &ward.id]);
+}
+
+/// A guardian calls a function with one argument in a ward's name.
+pub(crate) fn act_for(
+    town: &mut Town,
+    guardian: &Person,
+    ward: &Person,
+    function: &str,
+    argument: &str,
+) {
+    let call = json!({"function": function, "args": [argument]}).to_string();
+    let acted: Value = town.ok(&guardian.identity, &["identity:ActFor", &ward.id, &call]);
+    assert_eq!(acted["done"], true);
+}
+
+/// A grant to read for a year; `more` adds or replaces fields.
+pub(crate) fn terms(town: &Town, grantee: &Value, purpose: &str, more: &Value) -> Value {
+    let mut grant = json!({"id": random_id(), "grantee": grantee, "verbs": ["read"],
+                           "purposes": [purpose], "until": town.ledger.now + YEAR});
+    grant.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    grant
 }

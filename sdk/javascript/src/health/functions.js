@@ -18,8 +18,8 @@ export const FUNCTIONS = {
     evaluate: "CheckEligibility Authorisation CheckClaim PaymentPlan PaymentPlans Remittance Get Statement Decisions Carried",
   },
   consent: {
-    submit: "Grant Revoke Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
-    evaluate: "Check Explain ListReferrals ListRequests ListLinks GetEmergency Custodians Overdue Recipients RecipientsOf ListMine ListForMe",
+    submit: "Grant Revoke EndAccess RevokeInCircles Keep Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
+    evaluate: "Check Explain MayMessage ListReferrals ListRequests ListLinks GetEmergency Custodians Overdue Recipients RecipientsOf ListMine ListForMe",
   },
   governance: {
     submit: "SetRetentionPolicy SetSeat StartCampaign AttestGoal ClaimReward EndCampaign",
@@ -42,7 +42,7 @@ export const FUNCTIONS = {
     evaluate: "Pools Joined Members Get Mine",
   },
   records: {
-    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
+    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase Withdraw SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
     evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ProveCustody",
   },
   research: {

@@ -30,8 +30,10 @@ export interface Contracts {
     listClosedTo(subjectId: string, after: string, limit: number): Promise<Page<Record>>;
     /** Lists the records that the caller could open for a purpose. For patient, practitioner, insurer, researcher. */
     listForMe(purpose: Purpose, after: string, limit: number): Promise<Page<Record>>;
-    /** Ends a record for good, unless a law or an order keeps it. For patient. */
+    /** Erases a record, unless a law or an order keeps it: by its patient, or once it is retracted by the hospital that filed it. For patient, hospital-admin. */
     erase(recordId: string): Promise<Tombstone>;
+    /** Closes a record that was filed under the wrong patient to everybody, that patient included. For practitioner, hospital-admin. */
+    withdraw(recordId: string): Promise<void>;
     /** Answers what is left of an erased record. For any member. */
     tombstone(recordId: string): Promise<Tombstone>;
     /** Says what sort of record it is and until when it is kept. For hospital-admin. */
@@ -68,6 +70,14 @@ export interface Contracts {
     check(recordId: string, purpose: Purpose): Promise<Answer>;
     /** Tells the patient what would be decided for somebody, and by which grants. For patient. */
     explain(recordId: string, subjectId: string, verb: Verb, purpose: Purpose): Promise<Explanation>;
+    /** Answers whether a patient's grants let the caller send her messages. For patient, practitioner. */
+    mayMessage(patientId: string): Promise<Answer>;
+    /** Revokes all of the caller's permits to a person, and their right to write; on the main channel also in its circles. For patient. */
+    endAccess(subjectId: string): Promise<EndedAccess>;
+    /** On the main channel, revokes a permit that the caller gave in a circle; the insurer's peer need not be up. For patient. */
+    revokeInCircles(grantId: string): Promise<void>;
+    /** Makes a guardian's permit the caller's own, so that it outlasts the guardianship. For patient. */
+    keep(grantId: string): Promise<Grant>;
     /** Changes verbs, purposes, scope or end of one of the caller's grants. For patient. */
     amend(amendment: Amendment): Promise<Grant>;
     /** Offers to pass on what the caller was granted. For practitioner. */
@@ -354,7 +364,7 @@ export interface Contracts {
     approveGuardian(patientId: string, guardianId: string): Promise<Guardian>;
     /** Takes a guardianship on. For patient. */
     acceptGuardian(patientId: string): Promise<Guardian>;
-    /** Ends a guardianship before its time. For patient, hospital-admin. */
+    /** Ends a guardianship before its time, and revokes the permits that the guardian gave. For patient, hospital-admin. */
     endGuardian(patientId: string, guardianId: string): Promise<Guardian>;
     /** Calls a function in the name of a patient whose guardian the caller is. For patient. */
     actFor(patientId: string, call: WardCall): Promise<Acted>;
@@ -920,6 +930,10 @@ export type EncryptionKey = {
   revoked?: number | null;
   signer: string;
   signerKey: string;
+};
+export type EndedAccess = {
+  denial: Grant;
+  revoked: string[];
 };
 export type Enrolment = {
   from: number;

@@ -1,9 +1,12 @@
 //! Who acts for a patient, and how far their grants may go.
 
+use std::collections::BTreeSet;
+
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     consent::{
+        self,
         decision::is_grantee,
         grant::{Grant, Grantee},
         lookup,
@@ -12,7 +15,8 @@ use crate::{
     error,
     identity::{guardian::model::Guardian, keys},
     ids::Id,
-    page, person,
+    model::Subject,
+    page, person, policy, status,
     vocabulary::{Effect, Purpose},
 };
 
@@ -25,16 +29,33 @@ pub(crate) fn active(
     patient: &Id,
     guardian: &Id,
 ) -> Result<Option<Guardian>, ContractError> {
-    let found: Option<Guardian> = context.get(&keys::guardian(patient, guardian))?;
-    Ok(found.filter(|found| found.holds(context.now())))
+    Ok(find(context, patient, guardian)?.filter(|found| found.holds(context.now())))
+}
+
+/// A guardianship in any state. In a circle the main channel's entry counts, if it has one.
+fn find(
+    context: &mut Context<'_>,
+    patient: &Id,
+    guardian: &Id,
+) -> Result<Option<Guardian>, ContractError> {
+    let key = keys::guardian(patient, guardian);
+    match status::parent_value(context, &key)? {
+        Some(on_parent) => Ok(Some(on_parent)),
+        None => context.get(&key),
+    }
 }
 
 /// Everyone who is or was a guardian of a patient, those who have not accepted included.
 pub(crate) fn all(context: &mut Context<'_>, patient: &Id) -> Result<Vec<Guardian>, ContractError> {
-    let listed = page::index(context, "guardian", &[patient.as_str()], "", GUARDIANS_MAX)?;
-    let mut guardians = Vec::with_capacity(listed.items.len());
-    for id in listed.items.into_iter().flatten().filter_map(Id::new) {
-        guardians.extend(context.get::<Guardian>(&keys::guardian(patient, &id))?);
+    let listed = |context: &mut Context<'_>| {
+        let page = page::index(context, "guardian", &[patient.as_str()], "", GUARDIANS_MAX)?;
+        Ok(BTreeSet::from_iter(page.items.into_iter().flatten().filter_map(Id::new)))
+    };
+    let mut ids = listed(context)?;
+    ids.extend(status::of_parent(context, listed)?.into_iter().flatten());
+    let mut guardians = Vec::with_capacity(ids.len());
+    for id in &ids {
+        guardians.extend(find(context, patient, id)?);
     }
     Ok(guardians)
 }
@@ -60,13 +81,40 @@ pub(crate) fn check_grant(context: &mut Context<'_>, grant: &Grant) -> Result<()
     Err(error::GUARDIAN.because(reason))
 }
 
+/// Notes the guardianship under which a permit is given or widened, if there is one: the permit ends with it.
+pub(crate) fn note_guardian(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    grant: &Grant,
+) -> Result<(), ContractError> {
+    match acting(context)?.filter(|_| grant.effect == Effect::Permit) {
+        Some(guardian) => note_giver(context, patient, &grant.id, &guardian.id),
+        None => Ok(()),
+    }
+}
+
+/// Notes on whose authority a permit rests: a guardianship's, or the patient's own.
+pub(crate) fn note_giver(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    grant: &Id,
+    giver: &Id,
+) -> Result<(), ContractError> {
+    let key = consent::keys::given_under(grant);
+    context.put(&key, giver)?;
+    policy::protect(context, &patient.msp, &[key])
+}
+
 /// Whether somebody whom a grant is about acts for its patient now.
 fn concerns_guardians(context: &mut Context<'_>, grant: &Grant) -> Result<bool, ContractError> {
     for guardian in all(context, &grant.patient)? {
         if !guardian.holds(context.now()) {
             continue;
         }
-        let Some(person) = person::find(context, &guardian.guardian)? else { continue };
+        let on_parent = status::parent_value(context, &keys::subject(&guardian.guardian))?;
+        let Some(person) = person::find(context, &guardian.guardian)?.or(on_parent) else {
+            continue;
+        };
         if is_grantee(&grant.grantee, &lookup::reader(context, &person, &grant.patient)?) {
             return Ok(true);
         }
@@ -95,7 +143,7 @@ pub(crate) fn check_change(context: &mut Context<'_>, grant: &Grant) -> Result<(
 }
 
 /// The guardianship under which the current function runs.
-fn acting(context: &mut Context<'_>) -> Result<Option<Guardian>, ContractError> {
+pub(crate) fn acting(context: &mut Context<'_>) -> Result<Option<Guardian>, ContractError> {
     let Some(proxy) = context.proxy().cloned() else { return Ok(None) };
     let (Some(patient), Some(agent)) = (Id::new(proxy.principal), Id::new(proxy.agent)) else {
         return Ok(None);

@@ -9,8 +9,9 @@
 //!
 //! A guardianship that lets the guardian read records is a grant of the patient's with the same id, so the consent
 //! decision, the list of recipients and the vault treat it as any other. Its end is a number that each decision compares with
-//! the transaction's time: on the 18th birthday nothing has to run.
+//! the transaction's time: on the 18th birthday nothing has to run. Ending it earlier revokes the permits that the guardian gave.
 
+pub(crate) mod grants;
 pub(crate) mod limits;
 mod model;
 
@@ -18,7 +19,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     audit::{self, Act},
-    consent::{functions, passed},
+    consent::{functions, passed, resuming},
     error,
     events::{GUARDIAN_CHANGED, GuardianChange},
     identity::{
@@ -151,7 +152,9 @@ pub(super) fn accept(context: &mut Context<'_>, patient: Id) -> Result<Guardian,
     let now = context.now();
     found.accepted = Some(now);
     if found.reads() {
-        functions::write(context, &ward, &found.grant(now), "/guardian")?;
+        let grant = found.grant(now);
+        resuming::resume(context, &caller, &ward, &grant)?;
+        functions::write(context, &ward, &grant, "/guardian")?;
     }
     audit::record(context, &caller, Act::AcceptGuardian, &found.id, Some(&ward))?;
     save(context, found)
@@ -182,6 +185,9 @@ pub(super) fn end(
     // Only what an acceptance has written: a proposal could name any grant of the patient's.
     if found.accepted.is_some() && found.reads() {
         passed::withdraw(context, &found.patient, &found.id)?;
+    }
+    if found.accepted.is_some() {
+        grants::end_all(context, &found)?;
     }
     if let Some(caller) = person {
         let ward = person::find(context, &patient)?;

@@ -1,0 +1,191 @@
+//! Ending access: all of a person's, or a circle's grant from the main channel; and keeping a guardian's grant (decision 40).
+
+use carecord_chaincode::{Context, Contract, ContractError, Function, codes, json_object};
+use carecord_proto::hash::sha256;
+
+use crate::{
+    audit::{self, Act},
+    circle,
+    consent::{
+        functions::write,
+        grant::{self, FOREVER, Grant, Grantee, Scope},
+        groups,
+        inherited::{self, AccessEnd},
+        keys, lookup, passed, resuming,
+    },
+    error::{ABSENT, GUARDIAN, LIMIT, PERSON, STATE, TAKEN},
+    events::{CONSENT_AMENDED, CONSENT_REVOKED, ConsentChange},
+    identity::guardian::limits,
+    ids::Id,
+    model::Subject,
+    person, policy,
+    vocabulary::{Effect, Purpose},
+};
+
+const PATIENT: &[&str] = &["patient"];
+const ID_DOMAIN: &[u8] = b"carecord-end-access-v1";
+
+json_object! {
+    /// What ending a person's access did.
+    pub struct EndedAccess {
+        /// The permits to that person that were revoked on this channel.
+        pub revoked: Vec<Id>,
+        /// The denial that keeps them out until the patient gives them a new permit.
+        pub denial: Grant,
+    }
+}
+
+/// Adds the functions.
+pub(super) fn declare(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::submit(
+                "EndAccess",
+                "revokes all of the caller's permits to a person, and their right to write; on the main channel also in its circles",
+                &["subjectId"],
+                end_access,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, STATE, TAKEN, LIMIT, GUARDIAN, codes::VALUE])
+            .events(&[CONSENT_REVOKED]),
+        )
+        .function(
+            Function::submit(
+                "RevokeInCircles",
+                "on the main channel, revokes a permit that the caller gave in a circle; the insurer's peer need not be up",
+                &["grantId"],
+                revoke_in_circles,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, STATE])
+            .events(&[CONSENT_REVOKED]),
+        )
+        .function(
+            Function::submit(
+                "Keep",
+                "makes a guardian's permit the caller's own, so that it outlasts the guardianship",
+                &["grantId"],
+                keep,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, STATE])
+            .events(&[CONSENT_AMENDED]),
+        )
+}
+
+/// `EndAccess(subjectId)`: idempotent.
+fn end_access(context: &mut Context<'_>, subject: Id) -> Result<EndedAccess, ContractError> {
+    let patient = person::caller(context)?;
+    grant::check_grantee(context, &Grantee::Subject { subject: subject.clone() }, &patient.id, "")
+        .map_err(|error| error.at("/subjectId"))?;
+    if limits::active(context, &patient.id, &subject)?.is_some() {
+        return Err(STATE.because("the person is the patient's guardian: end the guardianship"));
+    }
+    let revoked = revoke_permits(context, &patient, &subject)?;
+    let hash = sha256(&[ID_DOMAIN, context.tx_id().as_bytes()]);
+    let id = Id::new(hex::encode(&hash[..16])).expect("16 bytes are 32 hex digits");
+    let denial = deny(context, &patient, &subject, &id)?;
+    let key = keys::access_end(&patient.id, &subject);
+    context.put(&key, &AccessEnd { id, denial: denial.id.clone(), at: context.now() })?;
+    policy::protect(context, &patient.msp, &[key])?;
+    let epoch = lookup::bump_epoch(context, &patient.id)?;
+    context.event(CONSENT_REVOKED, &ConsentChange { grant: denial.id.clone(), epoch })?;
+    Ok(EndedAccess { revoked, denial })
+}
+
+/// Revokes the permits to a person, and the referrals that they made under a permit to their organisation or group.
+fn revoke_permits(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    subject: &Id,
+) -> Result<Vec<Id>, ContractError> {
+    let person = person::find(context, subject)?.ok_or_else(|| ABSENT.because("no such person"))?;
+    let (reader, now, mut revoked) =
+        (lookup::reader(context, &person, &patient.id)?, context.now(), Vec::new());
+    for grantee in lookup::grantees_of(&reader) {
+        if !matches!(grantee, Grantee::Subject { .. }) {
+            groups::end_referrals(context, patient, &grantee, subject)?;
+            continue;
+        }
+        let tag = grantee.tag();
+        for grant in lookup::grants_to(context, &patient.id, &tag)? {
+            if grant.effect == Effect::Permit && grant.revoked.is_none() && now < grant.until {
+                revoked.push(grant.id.clone());
+                let key = keys::grant(&patient.id, &tag, &grant.id);
+                passed::end(context, patient, patient, (key, grant))?;
+            }
+        }
+    }
+    Ok(revoked)
+}
+
+/// The denial that keeps a person out: that of an earlier ending if it lasts long enough, or else a new one with this id.
+fn deny(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    subject: &Id,
+    id: &Id,
+) -> Result<Grant, ContractError> {
+    let until = limits::acting(context)?.map_or(FOREVER, |guardian| guardian.until);
+    match resuming::denial(context, &patient.id, subject)? {
+        Some((_, earlier)) if earlier.until >= until => return Ok(earlier),
+        Some(shorter) => passed::end(context, patient, patient, shorter)?,
+        None => {}
+    }
+    let is_usual = |purpose: &Purpose| *purpose != Purpose::EmergencyTreatment;
+    let denial = Grant {
+        id: id.clone(),
+        patient: patient.id.clone(),
+        effect: Effect::Deny,
+        grantee: Grantee::Subject { subject: subject.clone() },
+        verbs: Vec::new(),
+        purposes: Purpose::ALL.iter().copied().filter(is_usual).collect(),
+        scope: Scope::everything(),
+        // A reader signs the time of their own transaction, and could date it before a later start.
+        from: 0,
+        until,
+        created: context.now(),
+        revoked: None,
+        delegate: None,
+        parent: None,
+    };
+    write(context, patient, &denial, "")?;
+    audit::record(context, patient, Act::Revoke, id, Some(patient))?;
+    Ok(denial)
+}
+
+/// `RevokeInCircles(grantId)`: the main channel cannot tell whether a circle has such a grant.
+fn revoke_in_circles(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
+    let patient = person::caller(context)?;
+    if circle::parent(context.channel_id()).is_some() {
+        return Err(STATE.because("this is a circle: call consent:Revoke here"));
+    }
+    if passed::find(context, &id)?.is_some_and(|(_, grant)| grant.patient == patient.id) {
+        return Err(STATE.because("the grant is on the main channel: call consent:Revoke"));
+    }
+    inherited::revoke_in_circles(context, &patient, &id)?;
+    audit::record(context, &patient, Act::Revoke, &id, Some(&patient))?;
+    let epoch = lookup::bump_epoch(context, &patient.id)?;
+    context.event(CONSENT_REVOKED, &ConsentChange { grant: id, epoch })
+}
+
+/// `Keep(grantId)`: guardians cannot call it in a ward's name.
+fn keep(context: &mut Context<'_>, id: Id) -> Result<Grant, ContractError> {
+    let patient = person::caller(context)?;
+    let found = passed::find(context, &id)?.filter(|(_, grant)| grant.patient == patient.id);
+    let (_, grant) = found.ok_or_else(|| ABSENT.because("no such grant of the caller"))?;
+    if grant.revoked.is_some() || grant.until <= context.now() {
+        return Err(STATE.because("the grant has ended: give a new one"));
+    }
+    if grant.parent.is_some() {
+        return Err(
+            STATE.because("a referral ends with its origin: keep that, or give a new grant")
+        );
+    }
+    limits::check_change(context, &grant)?;
+    limits::note_giver(context, &patient, &grant.id, &patient.id)?;
+    audit::record(context, &patient, Act::Amend, &id, Some(&patient))?;
+    let epoch = lookup::epoch(context, &patient.id)?;
+    context.event(CONSENT_AMENDED, &ConsentChange { grant: id, epoch })?;
+    Ok(grant)
+}

@@ -1,0 +1,71 @@
+//! A permit to a person by name lets them in again after the patient had ended their access (decision 40).
+
+use carecord_chaincode::{Context, ContractError};
+
+use crate::{
+    consent::{
+        grant::{Grant, Grantee},
+        inherited::{self, AccessEnd},
+        keys, lookup, passed,
+    },
+    ids::Id,
+    model::Subject,
+    policy,
+    vocabulary::Effect,
+};
+
+/// Lifts the denial of an earlier ending, if `grant` is such a permit. The grants that the ending revoked stay revoked.
+pub(crate) fn resume(
+    context: &mut Context<'_>,
+    actor: &Subject,
+    patient: &Subject,
+    grant: &Grant,
+) -> Result<(), ContractError> {
+    let (Effect::Permit, Grantee::Subject { subject }) = (grant.effect, &grant.grantee) else {
+        return Ok(());
+    };
+    carry_out_parents(context, patient, subject)?;
+    match denial(context, &patient.id, subject)? {
+        Some(found) => passed::end(context, actor, patient, found),
+        None => Ok(()),
+    }
+}
+
+/// The denial by which the patient ended a person's access on this channel, with its key, while it is in force.
+pub(super) fn denial(
+    context: &mut Context<'_>,
+    patient: &Id,
+    subject: &Id,
+) -> Result<Option<(String, Grant)>, ContractError> {
+    let end: Option<AccessEnd> = context.get(&keys::access_end(patient, subject))?;
+    let Some(end) = end else { return Ok(None) };
+    let (found, now) = (passed::find(context, &end.denial)?, context.now());
+    Ok(found.filter(|(_, denial)| denial.revoked.is_none() && now < denial.until))
+}
+
+/// Whether a grant is the denial of an ending.
+pub(super) fn is_ending(context: &mut Context<'_>, grant: &Grant) -> Result<bool, ContractError> {
+    let (Effect::Deny, Grantee::Subject { subject }) = (grant.effect, &grant.grantee) else {
+        return Ok(false);
+    };
+    Ok(denial(context, &grant.patient, subject)?.is_some_and(|(_, it)| it.id == grant.id))
+}
+
+/// In a circle: stores the revocations that an ending on the main channel implies, so that they outlast it.
+fn carry_out_parents(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    subject: &Id,
+) -> Result<(), ContractError> {
+    let Some(end) = inherited::pending_end(context, &patient.id, subject)? else { return Ok(()) };
+    let tag = Grantee::Subject { subject: subject.clone() }.tag();
+    for grant in lookup::stored_to(context, &patient.id, &tag)? {
+        if grant.effect == Effect::Permit && grant.revoked.is_none() {
+            let key = keys::grant(&patient.id, &tag, &grant.id);
+            context.put(&key, &Grant { revoked: Some(end.at), ..grant })?;
+        }
+    }
+    let key = keys::access_end_seen(&patient.id, subject);
+    context.put(&key, &end.id)?;
+    policy::protect(context, &patient.msp, &[key])
+}

@@ -1,0 +1,189 @@
+//! Ending a person's access, and what ends with a guardianship.
+
+use carecord_chaincode::serde_json::{Value, json};
+use carecord_health::consent::EndedAccess;
+
+use crate::{
+    people,
+    town::{
+        Person, Town, YEAR, act_for, add_record, appoint, grant, grant_to, new_record, opens,
+        random_id, terms,
+    },
+};
+
+fn end(town: &mut Town, patient: &Person, reader: &Person) -> EndedAccess {
+    town.ok(&patient.identity, &["consent:EndAccess", &reader.id])
+}
+
+fn give(town: &mut Town, patient: &Person, grant: &Value) -> String {
+    let _: Value = town.ok(&patient.identity, &["consent:Grant", &grant.to_string()]);
+    grant["id"].as_str().unwrap().to_owned()
+}
+
+fn refer(town: &mut Town, from: &Person, grant: &str, to: &Person) {
+    let id = random_id();
+    let referral = json!({"id": id, "grant": grant, "to": to.id, "verbs": ["read"], "purposes": ["TREAT"],
+                          "until": town.ledger.now + YEAR / 2});
+    let _: Value = town.ok(&from.identity, &["consent:Refer", &referral.to_string()]);
+    let _: Value = town.ok(&to.identity, &["consent:AcceptReferral", &id]);
+}
+
+fn may_message(town: &mut Town, author: &Person, patient: &Person) -> bool {
+    town.ok::<Value>(&author.identity, &["consent:MayMessage", &patient.id])["decision"] == "permit"
+}
+
+fn forwardable() -> Value {
+    json!({"verbs": ["read", "forward"], "delegate": 1})
+}
+
+#[test]
+fn all_grants_to_a_person_end_and_one_to_their_hospital_no_longer_counts_for_them() {
+    let mut town = Town::new();
+    people!(town: patient, doctor, other_doctor);
+    let record = add_record(&mut town, &patient, &patient.id);
+    let mut given = [(); 2].map(|()| grant_to(&mut town, &patient, &doctor.id, "TREAT"));
+    given.sort();
+    grant(&mut town, &patient, &json!({"org": "HospitalBMSP"}), "TREAT");
+    let ended = end(&mut town, &patient, &doctor);
+    assert_eq!(Vec::from_iter(ended.revoked.iter().map(ToString::to_string)), given);
+    assert!(!opens(&mut town, &doctor, &record, "TREAT"));
+    assert!(opens(&mut town, &other_doctor, &record, "TREAT"));
+    let again = end(&mut town, &patient, &doctor);
+    assert_eq!((again.revoked.len(), again.denial), (0, ended.denial));
+}
+
+#[test]
+fn a_practitioner_of_the_home_hospital_writes_no_message_without_a_grant_and_nothing_after_the_end()
+{
+    let mut town = Town::new();
+    people!(town: patient, author);
+    grant_to(&mut town, &patient, &author.id, "TREAT");
+    add_record(&mut town, &author, &patient.id);
+    assert!(!may_message(&mut town, &author, &patient));
+    let writing =
+        terms(&town, &json!({"subject": author.id}), "TREAT", &json!({"verbs": ["submit"]}));
+    give(&mut town, &patient, &writing);
+    assert!(may_message(&mut town, &author, &patient));
+    end(&mut town, &patient, &author);
+    assert!(!may_message(&mut town, &author, &patient));
+    town.refused(
+        &author.identity,
+        &["records:Add", &new_record(&patient.id).to_string()],
+        "CR-CC-030",
+    );
+}
+
+#[test]
+fn a_new_permit_lets_the_person_in_again_and_revives_no_old_one() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    let [named, other] = [(); 2].map(|()| add_record(&mut town, &patient, &patient.id));
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    end(&mut town, &patient, &doctor);
+    let one = terms(
+        &town,
+        &json!({"subject": doctor.id}),
+        "TREAT",
+        &json!({"scope": {"records": [named]}}),
+    );
+    give(&mut town, &patient, &one);
+    assert!(opens(&mut town, &doctor, &named, "TREAT"));
+    assert!(!opens(&mut town, &doctor, &other, "TREAT"));
+    end(&mut town, &patient, &doctor);
+    assert!(!opens(&mut town, &doctor, &named, "TREAT"));
+}
+
+#[test]
+fn a_new_permit_does_not_lift_a_denial_that_the_patient_wrote() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    let record = add_record(&mut town, &patient, &patient.id);
+    let denial = terms(&town, &json!({"subject": doctor.id}), "TREAT", &json!({"effect": "deny"}));
+    give(&mut town, &patient, &denial);
+    end(&mut town, &patient, &doctor);
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    assert!(!opens(&mut town, &doctor, &record, "TREAT"));
+}
+
+#[test]
+fn what_the_person_passed_on_ends_too_and_a_referral_to_them_opens_nothing() {
+    for by_name in [true, false] {
+        let mut town = Town::new();
+        people!(town: patient, author, doctor, other_doctor);
+        let record = add_record(&mut town, &patient, &patient.id);
+        let grantee =
+            if by_name { json!({"subject": author.id}) } else { json!({"org": "HospitalAMSP"}) };
+        let origin = terms(&town, &grantee, "TREAT", &forwardable());
+        let origin = give(&mut town, &patient, &origin);
+        refer(&mut town, &author, &origin, &doctor);
+        assert!(opens(&mut town, &doctor, &record, "TREAT"));
+        end(&mut town, &patient, &author);
+        assert!(!opens(&mut town, &doctor, &record, "TREAT"));
+
+        let colleagues =
+            terms(&town, &json!({"subject": other_doctor.id}), "TREAT", &forwardable());
+        let colleagues = give(&mut town, &patient, &colleagues);
+        refer(&mut town, &other_doctor, &colleagues, &author);
+        assert!(!opens(&mut town, &author, &record, "TREAT"));
+    }
+}
+
+#[test]
+fn a_guardians_permits_end_with_the_guardianship_unless_the_patient_keeps_them() {
+    let mut town = Town::new();
+    people!(town: patient, other_patient, author, doctor, other_doctor);
+    let record = add_record(&mut town, &patient, &patient.id);
+    appoint(&mut town, &other_patient, &patient);
+    grant_to(&mut town, &patient, &author.id, "TREAT");
+    let [_, kept] = [&doctor, &other_doctor].map(|reader| {
+        let grant = terms(&town, &json!({"subject": reader.id}), "TREAT", &json!({}));
+        act_for(&mut town, &other_patient, &patient, "consent:Grant", &grant.to_string());
+        grant["id"].as_str().unwrap().to_owned()
+    });
+    let keep = json!({"function": "consent:Keep", "args": [kept]}).to_string();
+    town.refused(&other_patient.identity, &["identity:ActFor", &patient.id, &keep], "CR-CC-029");
+    let _: Value = town.ok(&patient.identity, &["consent:Keep", &kept]);
+    town.refused(&patient.identity, &["consent:EndAccess", &other_patient.id], "CR-CC-050");
+
+    let registrar = town.admin_a.clone();
+    let _: Value = town.ok(&registrar, &["identity:EndGuardian", &patient.id, &other_patient.id]);
+    let reads =
+        [&author, &doctor, &other_doctor].map(|reader| opens(&mut town, reader, &record, "TREAT"));
+    assert_eq!(reads, [true, false, true]);
+}
+
+#[test]
+fn a_permit_that_a_guardian_widened_ends_with_the_guardianship_and_one_that_they_narrowed_stays() {
+    let mut town = Town::new();
+    people!(town: patient, other_patient, doctor, other_doctor);
+    let record = add_record(&mut town, &patient, &patient.id);
+    appoint(&mut town, &other_patient, &patient);
+    for (reader, lasts) in [(&doctor, 2 * YEAR), (&other_doctor, YEAR / 2)] {
+        let id = grant_to(&mut town, &patient, &reader.id, "TREAT");
+        let amendment = json!({"id": id, "until": town.ledger.now + lasts}).to_string();
+        act_for(&mut town, &other_patient, &patient, "consent:Amend", &amendment);
+    }
+    let _: Value =
+        town.ok(&other_patient.identity, &["identity:EndGuardian", &patient.id, &other_patient.id]);
+    let reads = [&doctor, &other_doctor].map(|reader| opens(&mut town, reader, &record, "TREAT"));
+    assert_eq!(reads, [false, true]);
+}
+
+#[test]
+fn a_permit_that_a_guardian_gave_under_an_earlier_version_ends_too() {
+    let mut town = Town::new();
+    people!(town: patient, other_patient, author, doctor);
+    let record = add_record(&mut town, &patient, &patient.id);
+    appoint(&mut town, &other_patient, &patient);
+    grant_to(&mut town, &patient, &author.id, "TREAT");
+    let grant = terms(&town, &json!({"subject": doctor.id}), "TREAT", &json!({}));
+    act_for(&mut town, &other_patient, &patient, "consent:Grant", &grant.to_string());
+    let key =
+        carecord_chaincode::key::composite("givenunder", &[grant["id"].as_str().unwrap()]).unwrap();
+    assert!(town.ledger.forget("health", &key), "0.2.0 did not write this key");
+    town.ledger.now += YEAR / 2;
+    let registrar = town.admin_b.clone();
+    let _: Value = town.ok(&registrar, &["identity:EndGuardian", &patient.id, &other_patient.id]);
+    let reads = [&author, &doctor].map(|reader| opens(&mut town, reader, &record, "TREAT"));
+    assert_eq!(reads, [true, false]);
+}
