@@ -7,6 +7,7 @@ mod register;
 mod revoke;
 mod show;
 
+use carecord_client::commands::status::StatusChange;
 use clap::Subcommand;
 
 use crate::error::Outcome;
@@ -32,6 +33,10 @@ pub(super) enum Identity {
     Reenroll(enroll::Reenroll),
     /// Take certificates back at a CA; the channel learns of it by the CA's revocation list.
     Revoke(revoke::Revoke),
+    /// Suspend a person on the ledger, on the channel and in all its circles (registrar).
+    Suspend(StatusChange),
+    /// Let a suspended person act again (registrar).
+    Resume(StatusChange),
 }
 
 // === impl Identity ===
@@ -48,6 +53,8 @@ impl Identity {
             Self::Enroll(command) => command.run(output),
             Self::Reenroll(command) => command.run(output),
             Self::Revoke(command) => command.run(output),
+            Self::Suspend(command) => command.suspend(output).await,
+            Self::Resume(command) => command.resume(output).await,
         }
     }
 }

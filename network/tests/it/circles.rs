@@ -4,6 +4,8 @@ use serde_json::{Value, json};
 
 use crate::support::Running;
 
+mod status;
+
 const CLERK: &str = "--plan plan.json --books books.json --as insurer-clerk";
 
 /// Alice of HospitalA is a member of a plan with these terms, and consents; `place` says where.

@@ -15,7 +15,7 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::{Session, from_sdk, retry};
 use crate::state::{ChannelEntry, NetworkFile, UserEntry};
-use crate::wallet::known_id;
+use crate::wallet::{key_hash, known_id};
 
 impl NetworkFile {
     /// The circles of `parent` in which `organisation` is.
@@ -53,20 +53,30 @@ impl NetworkFile {
 }
 
 impl Session {
+    /// The circles of `parent` in which `organisation` is. One that is still being made has nobody in it, and is left out.
+    pub(crate) fn ready_circles<'a>(
+        &'a self,
+        parent: &'a str,
+        organisation: &'a str,
+    ) -> impl Iterator<Item = &'a ChannelEntry> {
+        let is_made =
+            |name: &str| self.file().chaincodes.iter().all(|it| it.channel != name || it.deployed);
+        self.file().circles(parent, organisation).filter(move |it| is_made(&it.name))
+    }
+
     /// `user` in each circle of `parent` in which they are entered, with its name.
     pub async fn in_circles(
         &self,
         user: &UserEntry,
         parent: &str,
     ) -> Outcome<Vec<(String, Person)>> {
-        // One that is still being made has nobody in it.
-        let is_made =
-            |name: &str| self.file().chaincodes.iter().all(|it| it.channel != name || it.deployed);
-        let circles =
-            self.file().circles(parent, &user.organisation).filter(|it| is_made(&it.name));
-        let asked = circles.map(async |circle| {
+        let asked = self.ready_circles(parent, &user.organisation).map(async |circle| {
             let person = self.person(user, &circle.name)?;
             let known = known_here(&person, user, person.id()).await?;
+            if known.as_ref().is_some_and(has_lost_key) {
+                // While the circle cannot endorse, the next command tries again. Lists and revocations work without it.
+                let _ = self.once(&circle.name, person.follow_recovery().await).await;
+            }
             Ok(known.map(|_| (circle.name.clone(), person)))
         });
         let all: Outcome<Vec<_>> = try_join_all(asked).await;
@@ -87,7 +97,9 @@ impl Session {
             .users
             .iter()
             .filter(is_home)
-            .find(|user| known_id(user).as_ref() == Some(&subject.id));
+            .filter(|user| known_id(user).as_ref() == Some(&subject.id))
+            // After a recovery the directory has two users with this id.
+            .find(|user| key_hash(user).is_ok_and(|key| key == subject.key_hash));
         let registrar = self.file().registrar(home).ok();
         let asking = registrar.or(own).unwrap_or(by);
         let known = known_here(&self.person(asking, circle)?, asking, &subject.id).await?;
@@ -130,6 +142,11 @@ impl Session {
         )
         .hint(format!("on the host of {home}: `carecord circle enter {id} --with {other}`"))
     }
+}
+
+/// Whether a circle still has the encryption key that was lost before a recovery on the main channel.
+fn has_lost_key(subject: &PublicSubject) -> bool {
+    subject.encryption_key.as_ref().is_some_and(|key| key.signer != subject.key_hash)
 }
 
 /// A registration, as the peer of `user`'s own organisation has it: no other learns about whom was asked.

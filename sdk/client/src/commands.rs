@@ -13,6 +13,7 @@ pub mod money;
 pub mod monitor;
 mod reading;
 pub mod record;
+pub mod status;
 pub mod storage;
 pub mod study;
 pub mod target;

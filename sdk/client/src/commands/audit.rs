@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use carecord_channel::Bundle;
 use carecord_health::audit::{Entry, Mandate};
+use carecord_health::ids::Id;
 use carecord_sdk::fhir::audit::{audit_event, provenance};
 use carecord_sdk::health::Person;
 use clap::{Args, Subcommand};
@@ -108,15 +109,23 @@ impl Audit {
 impl Trail {
     /// Of the channel and its circles, each entry with the name of its own.
     async fn everywhere(&self, session: &Session) -> Outcome<Vec<(Entry, Rc<str>)>> {
-        let (places, mut all) = (self.caller.everywhere(session).await?, Vec::new());
+        let role = self.caller.user(session)?.role.as_deref();
+        let (places, mandate) = match role {
+            Some(AUDITOR) => {
+                self.under_mandate(session).await.map(|(places, id)| (places, Some(id)))?
+            }
+            _ => (self.caller.everywhere(session).await?, None),
+        };
+        let mut all = Vec::new();
         for (channel, person) in &places {
+            let entries = match (&mandate, role) {
+                (Some(mandate), _) => person.audit_under(mandate).await,
+                (None, Some(PATIENT)) => person.my_audit().await,
+                (None, _) => person.my_acts().await,
+            };
             let channel: Rc<str> = channel.as_str().into();
-            all.extend(
-                self.entries(session, person)
-                    .await?
-                    .into_iter()
-                    .map(|entry| (entry, Rc::clone(&channel))),
-            );
+            let entries = entries.map_err(|error| from_sdk(&error))?.into_iter();
+            all.extend(entries.map(|entry| (entry, Rc::clone(&channel))));
         }
         if places.len() > 1 {
             all.sort_by_key(|(entry, _)| entry.at);
@@ -124,23 +133,34 @@ impl Trail {
         Ok(all)
     }
 
-    async fn entries(&self, session: &Session, person: &Person) -> Outcome<Vec<Entry>> {
-        let entries = match self.caller.user(session)?.role.as_deref() {
-            Some(PATIENT) => person.my_audit().await,
-            Some(AUDITOR) => {
-                let mandates = person.my_mandates().await.map_err(|error| from_sdk(&error))?;
-                let hold = mandates.into_iter().filter(|mandate| mandate.holds(now_unix_s()));
-                let id = |mandate: &Mandate| mandate.id.to_string();
-                let mandate = meant("mandate", hold, id, self.mandate.as_deref());
-                let mandate = mandate.map_err(|failure| match failure.kind() {
-                    Exit::NotFound => failure.hint(NO_MANDATE),
-                    _ => failure,
-                })?;
-                person.audit_under(&mandate.id).await
-            }
-            _ => person.my_acts().await,
-        };
-        entries.map_err(|error| from_sdk(&error))
+    /// An auditor on the channel and in every circle of their organisation, and the mandate that counts in all of them.
+    async fn under_mandate(&self, session: &Session) -> Outcome<(Vec<(String, Person)>, Id)> {
+        let (user, channel) = (self.caller.user(session)?, self.caller.chain.channel(session)?);
+        let person = self.caller.person(session).await?;
+        let mandates = person.my_mandates().await.map_err(|error| from_sdk(&error))?;
+        let hold = mandates.into_iter().filter(|mandate| mandate.holds(now_unix_s()));
+        let id = |mandate: &Mandate| mandate.id.to_string();
+        let mandate = meant("mandate", hold, id, self.mandate.as_deref());
+        let mandate = mandate.map_err(|failure| match failure.kind() {
+            Exit::NotFound => failure.hint(NO_MANDATE),
+            _ => failure,
+        })?;
+        let mut places = vec![(channel.to_owned(), person)];
+        for circle in session.ready_circles(channel, &user.organisation) {
+            places.push((circle.name.clone(), session.person(user, &circle.name)?));
+        }
+        Ok((places, mandate.id))
+    }
+
+    /// Tells an auditor what the answer cannot include.
+    fn notice(&self, session: &Session) -> Outcome<Option<String>> {
+        let user = self.caller.user(session)?;
+        Ok((user.role.as_deref() == Some(AUDITOR)).then(|| {
+            format!(
+                "this includes the claims circles of {0}. Entries in circles without {0} are not included: an auditor of one of their members can read them",
+                user.organisation
+            )
+        }))
     }
 }
 
@@ -148,31 +168,45 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
     let session = trail.caller.open()?;
     let entries =
         Vec::from_iter(trail.everywhere(&session).await?.into_iter().map(|(entry, _)| entry));
-    output.result(&json!({"schema": "carecord.audit/v1", "entries": entries}), || {
-        let names = session.names();
-        let row = |entry: &Entry| {
-            [
-                moment(entry.at),
-                if entry.is_of_list() { "list".to_owned() } else { word(&entry.act) },
-                entry.object.to_string(),
-                names.of(&entry.actor),
-                entry.org.to_string(),
-                entry.purpose.map(|purpose| purpose.as_str().to_owned()).unwrap_or_default(),
-                entry.decision.as_str().to_owned(),
-                entry.tx.get(..ENTRY_SHOWN).unwrap_or_default().to_owned(),
-            ]
-        };
-        let heading =
-            ["WHEN", "ACT", "OBJECT", "WHO", "ORGANISATION", "PURPOSE", "DECISION", "ENTRY"];
-        table(heading, entries.iter().map(row))
-    });
+    let notice = trail.notice(&session)?;
+    output.result(
+        &json!({"schema": "carecord.audit/v1", "entries": entries, "notice": notice}),
+        || {
+            let names = session.names();
+            let row = |entry: &Entry| {
+                [
+                    moment(entry.at),
+                    act(entry),
+                    entry.object.to_string(),
+                    names.of(&entry.actor),
+                    entry.org.to_string(),
+                    entry.purpose.map(|purpose| purpose.as_str().to_owned()).unwrap_or_default(),
+                    entry.decision.as_str().to_owned(),
+                    entry.tx.get(..ENTRY_SHOWN).unwrap_or_default().to_owned(),
+                ]
+            };
+            let heading =
+                ["WHEN", "ACT", "OBJECT", "WHO", "ORGANISATION", "PURPOSE", "DECISION", "ENTRY"];
+            table(heading, entries.iter().map(row))
+        },
+    );
+    notice.iter().for_each(|notice| output.note(notice));
     Ok(())
+}
+
+fn act(entry: &Entry) -> String {
+    match entry {
+        _ if entry.is_of_list() => "list".to_owned(),
+        _ if entry.is_withdrawal() => "withdraw".to_owned(),
+        _ => word(&entry.act),
+    }
 }
 
 async fn export(trail: &Trail, output: Output) -> Outcome<()> {
     let session = trail.caller.open()?;
     let entry = Resources(&trail.everywhere(&session).await?);
     let bundle = Collection { resource_type: "Bundle", r#type: "collection", entry };
+    trail.notice(&session)?.iter().for_each(|notice| output.note(notice));
     output.document(&bundle)
 }
 

@@ -49,6 +49,14 @@ impl Acting {
             .collect())
     }
 
+    /// They on this channel, and in every circle of their organisation: a guardian or a registrar need not be entered.
+    pub(super) fn with_all_circles(&self) -> Outcome<Vec<Self>> {
+        let circles = self.session.ready_circles(&self.channel, &self.user.organisation);
+        std::iter::once(Ok(self.clone()))
+            .chain(circles.map(|circle| self.on(&circle.name)))
+            .collect()
+    }
+
     /// A list of all those, each entry with where it lies.
     pub(crate) async fn gather<T>(
         &self,

@@ -1,6 +1,7 @@
 //! `carecord consent`.
 
 mod asking;
+pub(super) mod ending;
 mod fhir;
 mod passing;
 
@@ -44,8 +45,10 @@ enum Command {
     AllowWriting(By<Hospital>),
     /// Hand on the keys that a grant's reader lacks, after `grant` or `approve` was interrupted.
     Complete(By<Thing>),
-    /// End a grant; keys that were made for it are deleted.
-    Revoke(By<Revoked>),
+    /// Revoke one grant, or with --from end all of a person's access: grants, writing and messages (patient).
+    Revoke(By<ending::Revoked>),
+    /// Keep a grant that your guardian gave, so that it outlasts the guardianship (patient).
+    Keep(By<Thing>),
     /// The caller's grants.
     List(By<Nothing>),
     /// Give the grants and denials that FHIR Consent resources come to.
@@ -82,7 +85,10 @@ impl Consent {
                 by.act(output, async |me, what| grant(me, &what, found).await).await
             }
             Command::AllowWriting(by) => by.act(output, allow_writing).await,
-            Command::Revoke(by) => by.act(output, revoke).await,
+            Command::Revoke(by) => {
+                by.act(output, async |me, what| ending::revoke(me, None, what).await).await
+            }
+            Command::Keep(by) => by.act(output, ending::keep).await,
             Command::Complete(by) => by.act(output, complete).await,
             Command::List(by) => by.act(output, list).await,
             Command::Import(by) => by.act(output, fhir::import).await,
@@ -122,12 +128,6 @@ pub(super) struct What {
     /// For a plan that has no circle: consent to payment stays on this channel, in the sight of all its members.
     #[arg(long)]
     no_circle: bool,
-}
-
-#[derive(Debug, Args)]
-pub(super) struct Revoked {
-    /// The grant's id; not needed where only one holds.
-    grant: Option<String>,
 }
 
 async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
@@ -251,43 +251,6 @@ impl What {
             delegate: self.may_refer.then_some(1),
         })
     }
-}
-
-async fn revoke(me: &Acting, Revoked { grant }: Revoked) -> Outcome<()> {
-    let grants = me.gather(async |person| person.my_grants().await).await?;
-    let (now, output) = (now_unix_s(), me.output);
-    // One that was revoked can be named again: what broke off after that is brought to its end.
-    let may = |it: &Entry| it.until > now && (it.revoked.is_none() || grant.is_some());
-    let hold = grants.iter().filter(|(_, it)| may(it));
-    let (there, found) = meant("grant", hold, |(_, it)| it.id.to_string(), grant.as_deref())?;
-    let person = &there.person;
-    if found.revoked.is_none() {
-        person.end_grant(&found.id).await.map_err(|error| from_sdk(&error))?;
-    }
-    match (found.effect, &found.grantee) {
-        (Effect::Deny, _) => {
-            output.note("`carecord key rewrap` gives keys to those who may read again")
-        }
-        (_, Grantee::Subject { subject }) => {
-            person.take_keys_back(subject).await.map_err(|error| {
-                from_sdk(&error).hint(
-                    "the grant has ended; the same command with its id deletes the reader's keys",
-                )
-            })?
-        }
-        // The vaults release nothing more to them, and delete their keys themselves.
-        _ => {}
-    }
-    let value = json!({"schema": "carecord.revocation/v1", "grant": found.id});
-    output.result(&value, || format!("grant {} has ended", found.id));
-    let others = grants
-        .iter()
-        .map(|(_, it)| it)
-        .filter(|it| it.id != found.id && it.grantee == found.grantee);
-    for Entry { id, .. } in others.filter(|it| permits(it)) {
-        output.note(&format!("grant {id} to the same reader still holds"));
-    }
-    Ok(())
 }
 
 async fn list(me: &Acting, _: Nothing) -> Outcome<()> {

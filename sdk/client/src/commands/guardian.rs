@@ -1,9 +1,9 @@
 //! `carecord guardian`: who acts for a patient who cannot, or does not want to, act alone.
 
 use carecord_health::consent::{Grantee, NewGrant};
-use carecord_health::identity::{Basis, Guardian as Entry, NewGuardian, Power};
+use carecord_health::identity::{Basis, Guardian as Entry, NewGuardian, Power, PublicSubject};
 use carecord_health::ids::{Commitment, Id};
-use carecord_health::vocabulary::{Purpose, Verb};
+use carecord_health::vocabulary::{Purpose, Role, Verb};
 use carecord_sdk::health::{Person, approve_guardian, end_guardian, propose_guardian, random_id};
 use clap::{Args, Subcommand};
 use sha2::{Digest, Sha256};
@@ -11,7 +11,8 @@ use sha2::{Digest, Sha256};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::commands::acting::{Acting, By, Nothing, meant, spelt};
-use crate::commands::consent::left_out;
+use crate::commands::consent::{ending, left_out};
+use crate::commands::target::Purposeful;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::from_sdk;
@@ -40,7 +41,9 @@ enum Command {
     Wards(By<Nothing>),
     /// As the guardian, let somebody read your ward's records.
     Grant(By<Granted>),
-    /// As an administrator of either organisation, end it.
+    /// Revoke one of a ward's grants, or with --from end all of a person's access (guardian).
+    Revoke(By<Revoked>),
+    /// End a guardianship, and revoke the permits that the guardian gave (registrar of either organisation).
     End(By<Pair>),
 }
 
@@ -87,12 +90,23 @@ pub(super) struct Granted {
     /// Who may read: a user, or an id.
     #[arg(long)]
     to: String,
+    #[command(flatten)]
+    purpose: Purposeful,
     /// For how many days.
     #[arg(long, default_value_t = 30)]
     days: u32,
     /// As the second of two guardians who act jointly: what the first was told to pass on.
     #[arg(long, value_name = "ID@UNTIL", conflicts_with = "days", value_parser = jointly)]
     joining: Option<(Id, i64)>,
+}
+
+#[derive(Debug, Args)]
+#[group(id = "ward-revoked")]
+pub(super) struct Revoked {
+    #[command(flatten)]
+    ward: Ward,
+    #[command(flatten)]
+    what: ending::Revoked,
 }
 
 // === impl Guardian ===
@@ -107,6 +121,7 @@ impl Guardian {
             Command::Admit(by) => by.act(output, admit).await,
             Command::Wards(by) => by.act(output, wards).await,
             Command::Grant(by) => by.act(output, grant).await,
+            Command::Revoke(by) => by.act(output, revoke).await,
             Command::End(by) => by.administer(output, end).await,
         }
     }
@@ -180,12 +195,15 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
         Some(first) => first,
         None => (fresh()?, now_unix_s() + i64::from(step.days) * DAY_S),
     };
+    let reader = me.at_home(&me.id_of(&step.to)?).await?;
+    let purpose = step.purpose.granted_to(reader.role)?;
+    let me = &place_of_grant(me, &ward, &reader).await?;
     let new = NewGrant {
         id: id.clone(),
         effect: None,
-        grantee: Grantee::Subject { subject: me.id_of(&step.to)? },
+        grantee: Grantee::Subject { subject: reader.id },
         verbs: vec![Verb::Read],
-        purposes: vec![Purpose::Treatment],
+        purposes: vec![purpose],
         scope: None,
         from: None,
         until,
@@ -203,10 +221,32 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
     Ok(())
 }
 
+/// Consent to payment goes into the circle of the insurer and the guardian's hospital, if they have one.
+async fn place_of_grant(me: &Acting, ward: &Id, reader: &PublicSubject) -> Outcome<Acting> {
+    let file = me.session.file();
+    let sides = [file.name_of(reader.msp.as_str())?, me.user.organisation.as_str()];
+    let Some(circle) = file.circle(me.parent(), sides).filter(|_| reader.role == Role::Insurer)
+    else {
+        return Ok(me.clone());
+    };
+    let there = me.on(&circle.name)?;
+    for id in [me.own_id(), ward, &reader.id] {
+        there.enter(id).await?;
+    }
+    Ok(there)
+}
+
+async fn revoke(me: &Acting, step: Revoked) -> Outcome<()> {
+    ending::revoke(me, Some(&me.id_of(&step.ward.patient)?), step.what).await
+}
+
 async fn end(me: &Acting, step: Pair) -> Outcome<()> {
     let (patient, guardian) = step.ids(me)?;
     let ended = me.administer(async |it| end_guardian(it, &patient, &guardian).await).await?;
     me.show("guardian", &ended);
+    me.note(
+        "the permits that this guardian gave are revoked, except those that the patient has kept",
+    );
     Ok(())
 }
 

@@ -254,6 +254,8 @@ async fn object(me: &Acting, _: Nothing) -> Outcome<()> {
 
 async fn finish(me: &Acting, _: Nothing) -> Outcome<()> {
     me.change(async |person| person.finish_recovery().await).await?;
+    // Finding the circles registers the new encryption key in them.
+    me.everywhere().await?;
     me.show("key", &key_hash(&me.user)?);
     me.note("records from before open after their authors ran `carecord key rewrap`");
     Ok(())

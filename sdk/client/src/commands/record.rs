@@ -4,6 +4,7 @@ mod cards;
 mod files;
 mod places;
 mod search;
+mod withdraw;
 
 use std::path::{Path, PathBuf};
 
@@ -109,6 +110,9 @@ enum Command {
         /// The record's id.
         record: String,
     },
+    /// Withdraw a record that was filed under the wrong patient, so that nobody can open it, not even that patient (its author
+    /// or the hospital's registrar). This cannot be undone.
+    Withdraw(By<withdraw::Misfiled>),
 }
 
 // === impl Record ===
@@ -139,6 +143,7 @@ impl Record {
             Command::Search(step) => step.caller.placed(search::search(&step, output).await),
             Command::Hide(by) => by.act(output, hide(true)).await,
             Command::Unhide(by) => by.act(output, hide(false)).await,
+            Command::Withdraw(by) => by.administer(output, withdraw::withdraw).await,
             Command::Retract { caller, record } => {
                 caller.placed(retract(&caller, &record, output).await)
             }

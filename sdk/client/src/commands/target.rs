@@ -134,7 +134,7 @@ impl Caller {
         let known = person.contract().evaluate(WHO_AM_I, Vec::<String>::new()).await;
         known.map_err(|error| {
             let failure = from_sdk(&error);
-            if !failure.is(refusal::PERSON) {
+            if !failure.is(refusal::PERSON) || !failure.cause().contains("registered") {
                 return failure;
             }
             let name = session.file().full_name(user);

@@ -13,6 +13,19 @@ const CHAINCODE_CODE: &str = "CR-CC-";
 const NOT_REGISTERED: [&str; 2] = ["CR-CC-021", "CR-CC-022"];
 const REGISTER: &str = "`carecord identity register NAME` registers a person and the organisation";
 
+/// Causes of those codes that registering does not cure, and what does.
+const NO_LONGER_ADMITTED: [(&str, &str); 3] = [
+    (
+        "is suspended",
+        "a registrar of the person's organisation can run `carecord identity resume NAME`",
+    ),
+    (
+        "was replaced",
+        "a key recovery has replaced this certificate: act as the user with the new one",
+    ),
+    ("has removed", "`carecord org list` shows the members of the main channel"),
+];
+
 /// Functions that chaincodes tell to call, and the commands that do so.
 const COMMANDS: [(&str, &str); 7] = [
     ("identity:NameEmergency and ApproveEmergency", "`carecord emergency name`"),
@@ -145,7 +158,9 @@ fn of_refused(Refused { code, class, pointer, reason, hint, .. }: Refused<'_>) -
     let at = pointer.map(|pointer| format!(" at {pointer}")).unwrap_or_default();
     let failure = Failure::foreign(code, exit_of_class(class), format!("{class}{at}: {reason}"))
         .pointing_at(pointer);
-    match if NOT_REGISTERED.contains(&code) { Some(REGISTER) } else { hint } {
+    let cure = NO_LONGER_ADMITTED.iter().find(|(cause, _)| reason.contains(cause));
+    let cure = cure.map_or(REGISTER, |(_, cure)| *cure);
+    match if NOT_REGISTERED.contains(&code) { Some(cure) } else { hint } {
         Some(hint) => failure.hint(in_commands(hint)),
         None => failure,
     }

@@ -13,6 +13,7 @@ mod consent;
 mod contents;
 mod directory;
 mod emergency;
+mod ending;
 mod governance;
 mod guardians;
 mod hiding;
@@ -52,6 +53,7 @@ pub use appointments::{freeze_batch, qualify, run_batch, verify_batch, verify_ba
 pub use carecord_health as model;
 pub use directory::{attest_provider, contact_index, dispute_attestation, locate, set_contact};
 pub use emergency::{Broken, approve_emergency, name_emergency};
+pub use ending::{resume, suspend};
 pub use governance::{set_retention_policy, set_seat};
 pub use guardians::{approve_guardian, end_guardian, propose_guardian};
 pub use identity::{register_custodian, register_org, register_person};

@@ -59,6 +59,18 @@ impl Person {
         self.contract.submit("identity:FinishRecovery", args).await.map(drop)
     }
 
+    /// In a circle, after [`Person::finish_recovery`] on the main channel: registers the new encryption key here, too. Idempotent.
+    ///
+    /// The new certificate key counts in circles without this. Their records need it to be re-wrapped for the caller.
+    pub async fn follow_recovery(&self) -> Result<(), Error> {
+        let known = self.subject(self.id()).await?;
+        let Some(lost) = known.encryption_key.filter(|key| key.signer != known.key_hash) else {
+            return Ok(());
+        };
+        let statement = self.statement(lost.registration.seq + 1, Some(lost.registration.kid))?;
+        self.submit("identity:RotateKey", [json(&statement)]).await
+    }
+
     /// What happened to somebody's encryption key since this client saw `pinned`.
     pub async fn key_change(&self, id: &Id, pinned: &Kid) -> Result<KeyChange, Error> {
         let chain: Vec<Registered> = self.agreed("identity:Keys", &[id.to_string()]).await?;

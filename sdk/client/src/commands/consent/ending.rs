@@ -1,0 +1,214 @@
+//! `consent revoke`, `guardian revoke` and `consent keep`.
+//!
+//! A circle cannot endorse while its insurer's peer is down. Access that lies there is then ended on the main channel (decision 39).
+
+use std::sync::Arc;
+
+use carecord_health::consent::{EndedAccess, Grant, Grantee};
+use carecord_health::error as refusal;
+use carecord_health::identity::PublicSubject;
+use carecord_health::ids::Id;
+use carecord_health::vocabulary::{Effect, Role};
+use carecord_sdk::health::Person;
+use clap::Args;
+use serde::de::DeserializeOwned;
+use serde_json::json;
+
+use super::permits;
+use crate::circles::known_here;
+use crate::clock::now_unix_s;
+use crate::codes::Code;
+use crate::commands::acting::{Acting, Thing, meant};
+use crate::error::{Failure, Outcome};
+
+const SECOND_GUARDIAN: &str =
+    "nothing has ended yet: a second guardian has to run the same command within a week";
+
+#[derive(Debug, Args)]
+pub(in crate::commands) struct Revoked {
+    /// Id of the one grant to revoke. It may be left out if only one grant is in force.
+    grant: Option<String>,
+    /// End all access of this person (a user name or a ledger id): every grant, the right to add records, and messages.
+    #[arg(long, value_name = "PERSON", conflicts_with = "grant")]
+    from: Option<String>,
+}
+
+/// Whose grants are ended: the caller's own, or a ward's.
+struct Patient<'a> {
+    me: &'a Acting,
+    ward: Option<&'a Id>,
+}
+
+/// A grant, with the caller on the channel that has it.
+type Placed = (Arc<Acting>, Grant);
+
+pub(in crate::commands) async fn revoke(
+    me: &Acting,
+    ward: Option<&Id>,
+    what: Revoked,
+) -> Outcome<()> {
+    let patient = Patient { me, ward };
+    match what.from {
+        Some(name) => patient.end_access(&name).await,
+        None => patient.revoke_one(what.grant.as_deref()).await,
+    }
+}
+
+pub(super) async fn keep(me: &Acting, thing: Thing) -> Outcome<()> {
+    let mut grants = me.gather(async |person| person.my_grants().await).await?;
+    grants.retain(|(_, grant)| permits(grant));
+    let (there, grant) = meant("grant", grants, |(_, it)| it.id.to_string(), thing.id.as_deref())?;
+    me.show("grant", &there.change(async |person| person.keep_grant(&grant.id).await).await?);
+    Ok(())
+}
+
+impl Patient<'_> {
+    async fn revoke_one(&self, given: Option<&str>) -> Outcome<()> {
+        let (grants, now) = (self.grants().await?, now_unix_s());
+        // One that was revoked can be named again, to finish a command that was interrupted.
+        let may = |it: &Grant| it.until > now && (it.revoked.is_none() || given.is_some());
+        let candidates = grants.iter().filter(|(_, it)| may(it));
+        let (there, grant) = meant("grant", candidates, |(_, it)| it.id.to_string(), given)?;
+        if grant.revoked.is_none() && self.end_grant(there, grant).await?.is_none() {
+            return self.waiting();
+        }
+        match (grant.effect, &grant.grantee) {
+            (Effect::Deny, _) => {
+                self.me.note("`carecord key rewrap` gives keys to those who may read again")
+            }
+            (_, Grantee::Subject { subject }) => self.delete_keys(there, subject).await?,
+            // The vaults release nothing more to them, and delete their keys themselves.
+            _ => {}
+        }
+        let others = grants.iter().map(|(_, it)| it).filter(|it| it.id != grant.id);
+        let others = others.filter(|it| it.grantee == grant.grantee && permits(it));
+        let others = Vec::from_iter(others.map(|it| &it.id));
+        let value =
+            json!({"schema": "carecord.revocation/v1", "grant": grant.id, "stillInForce": others});
+        self.me.output.result(&value, || format!("grant {} has ended", grant.id));
+        for id in others {
+            self.me.note(&format!(
+                "grant {id} to the same reader still holds; `--from PERSON` ends all their access"
+            ));
+        }
+        Ok(())
+    }
+
+    async fn end_grant(&self, there: &Acting, grant: &Grant) -> Outcome<Option<()>> {
+        match self.call(there, "consent:Revoke", &grant.id).await {
+            Err(failure) if is_circle_down(there, &failure) && grant.effect == Effect::Permit => {
+                self.call(&there.on(there.parent())?, "consent:RevokeInCircles", &grant.id).await
+            }
+            done => done,
+        }
+    }
+
+    async fn end_access(&self, name: &str) -> Outcome<()> {
+        let me = self.me;
+        let reader = known_here(&me.person, &me.user, &me.id_of(name)?).await?;
+        let reader = reader
+            .ok_or_else(|| Failure::new(Code::Unknown, format!("{name} is not registered")))?;
+        let theirs = Grantee::Subject { subject: reader.id.clone() };
+        let grants = self.grants().await?;
+        let is_done = match self.end_in_circles(&reader, &grants).await {
+            Some(is_done) => is_done,
+            None => self.call::<EndedAccess>(me, "consent:EndAccess", &reader.id).await?.is_some(),
+        };
+        if !is_done {
+            return self.waiting();
+        }
+        let held = || grants.iter().filter(|(_, it)| it.grantee == theirs);
+        let mut places = Vec::from_iter(held().map(|(there, _)| there));
+        places.dedup_by_key(|there| there.channel.clone());
+        for there in places {
+            self.delete_keys(there, &reader.id).await?;
+        }
+        let revoked = Vec::from_iter(held().filter(|(_, it)| permits(it)).map(|(_, it)| &it.id));
+        let value =
+            json!({"schema": "carecord.access-end/v1", "subject": reader.id, "revoked": revoked});
+        me.output.result(&value, || {
+            format!(
+                "{name} can no longer read, add records or send messages; grants revoked: {}",
+                revoked.len()
+            )
+        });
+        me.note("a new grant to this person lets them in again; break-glass access in an emergency stays possible");
+        Ok(())
+    }
+
+    /// Ends an insurer's clerk's access inside the circle, if they have it nowhere else: on the main channel every member would see
+    /// who the patient's insurer is. `None` if the main channel has to do it after all.
+    async fn end_in_circles(&self, reader: &PublicSubject, grants: &[Placed]) -> Option<bool> {
+        let may_cover = |(_, grant): &&Placed| {
+            permits(grant)
+                && match &grant.grantee {
+                    Grantee::Subject { subject } => *subject == reader.id,
+                    Grantee::Org { org } | Grantee::Role { org, .. } => *org == reader.msp,
+                    Grantee::Group { .. } => true,
+                }
+        };
+        let mut places = grants.iter().filter(may_cover).map(|(there, _)| there);
+        let circle = places.next().filter(|there| there.is_in_circle())?;
+        if reader.role != Role::Insurer || places.any(|there| there.channel != circle.channel) {
+            return None;
+        }
+        let ended = self.call::<EndedAccess>(circle, "consent:EndAccess", &reader.id).await;
+        ended.ok().map(|ended| ended.is_some())
+    }
+
+    /// Deletes a reader's key shares. Only the patient can; for a guardian the vaults do it by themselves.
+    async fn delete_keys(&self, there: &Acting, reader: &Id) -> Outcome<()> {
+        if self.ward.is_some() {
+            return Ok(());
+        }
+        match there.ask(async |person| person.take_keys_back(reader).await).await {
+            Err(failure) if is_circle_down(there, &failure) => {
+                self.me.note("a vault of the circle is down. It releases no more keys; repeat the command later to delete them");
+                Ok(())
+            }
+            done => done.map_err(|it| {
+                it.hint("the access has ended; repeat the command to delete the reader's keys")
+            }),
+        }
+    }
+
+    /// The patient's grants on the channel and in its circles.
+    async fn grants(&self) -> Outcome<Vec<Placed>> {
+        let Some(ward) = self.ward else {
+            return self.me.gather(async |person| person.my_grants().await).await;
+        };
+        let mut grants = Vec::new();
+        for there in self.me.with_all_circles()?.into_iter().map(Arc::new) {
+            match there.ask(async |person| person.ward_grants(ward).await).await {
+                // The ward is not entered in this circle.
+                Err(failure) if there.channel != self.me.channel && failure.is(refusal::PERSON) => {
+                }
+                listed => grants.extend(listed?.into_iter().map(|it| (Arc::clone(&there), it))),
+            }
+        }
+        Ok(grants)
+    }
+
+    /// Calls a patient's function; `None` while a second guardian has to make the same call.
+    async fn call<T: DeserializeOwned>(
+        &self,
+        there: &Acting,
+        function: &str,
+        id: &Id,
+    ) -> Outcome<Option<T>> {
+        let call =
+            async |person: &Person| person.act_as(self.ward, function, vec![id.to_string()]).await;
+        there.change(call).await
+    }
+
+    fn waiting(&self) -> Outcome<()> {
+        let value = json!({"schema": "carecord.agreement/v1", "done": false});
+        self.me.output.result(&value, || SECOND_GUARDIAN.to_owned());
+        Ok(())
+    }
+}
+
+/// Whether a call in a circle failed for want of its other member, and not because the contract refused it.
+fn is_circle_down(there: &Acting, failure: &Failure) -> bool {
+    there.is_in_circle() && (!failure.is_refusal() || failure.is(carecord_chaincode::codes::STALE))
+}

@@ -1,0 +1,54 @@
+//! `carecord record withdraw`.
+
+use carecord_health::error::HELD;
+use carecord_health::ids::Id;
+use clap::Args;
+use serde_json::json;
+
+use super::parse_id;
+use crate::commands::acting::Acting;
+use crate::error::Outcome;
+
+#[derive(Debug, Args)]
+pub(super) struct Misfiled {
+    /// Id of the record.
+    record: String,
+    /// Also erase its ciphertext and keys from the vaults, unless a retention period applies (registrar).
+    #[arg(long)]
+    erase: bool,
+}
+
+pub(super) async fn withdraw(me: &Acting, step: Misfiled) -> Outcome<()> {
+    let id = parse_id(&step.record)?;
+    let there = withdraw_where_it_is(me, &id).await?;
+    if step.erase {
+        let erased =
+            there.administer(async |it| it.submit("records:Erase", [id.to_string()]).await);
+        erased.await.map_err(|it| it.at(format!("record {id}, which is withdrawn")))?;
+    }
+    let value = json!({"schema": "carecord.withdrawal/v1", "record": id, "erased": step.erase});
+    me.output.result(&value, || match step.erase {
+        true => format!("record {id} is withdrawn and erased"),
+        false => format!("record {id} is withdrawn: nobody can open it any more"),
+    });
+    me.note("the patient's audit log shows whether somebody opened it before");
+    Ok(())
+}
+
+/// The record is on the channel, or it is a claim's record in a circle.
+async fn withdraw_where_it_is(me: &Acting, id: &Id) -> Outcome<Acting> {
+    for circle in me.with_all_circles()?.into_iter().skip(1) {
+        let dry_run = circle.ask(async |person| {
+            let proposal =
+                person.contract().proposal("records:Withdraw").arguments([id.to_string()]);
+            // Only the caller's own peer is asked, so that the insurer does not learn of records that are not in its circle.
+            proposal.organisations([&me.user.msp_id]).build()?.evaluate().await
+        });
+        let answer = dry_run.await;
+        if answer.is_ok() || answer.is_err_and(|failure| failure.is(HELD)) {
+            circle.change(async |person| person.withdraw(id).await).await?;
+            return Ok(circle);
+        }
+    }
+    me.change(async |person| person.withdraw(id).await).await.map(|()| me.clone())
+}

@@ -1,0 +1,86 @@
+//! Ending access: a patient ends a person's, an organisation suspends one of its people, a hospital withdraws a misfiled record.
+
+use carecord_health::consent::{Answer, EndedAccess, Grant};
+use carecord_health::error::STATE;
+use carecord_health::identity::{Acted, WardCall};
+use carecord_health::ids::Id;
+use carecord_health::vocabulary::Decision;
+use serde::de::DeserializeOwned;
+
+use super::{Person, json, pages, parse};
+use crate::{Contract, Error};
+
+/// Suspends a person of the administrator's organisation, on the main channel and so in all its circles. Idempotent.
+pub async fn suspend(admin: &Contract, person: &Id) -> Result<(), Error> {
+    set_status(admin, "identity:Suspend", person).await
+}
+
+/// Lets a suspended person act again. Idempotent.
+pub async fn resume(admin: &Contract, person: &Id) -> Result<(), Error> {
+    set_status(admin, "identity:Reinstate", person).await
+}
+
+async fn set_status(admin: &Contract, function: &str, person: &Id) -> Result<(), Error> {
+    match admin.submit(function, [person.to_string()]).await {
+        Err(error) if !error.is_refused(STATE.id) => Err(error),
+        _ => Ok(()),
+    }
+}
+
+impl Person {
+    /// Ends all of a person's access to the caller's records: their permits, their right to write, and their messages. Idempotent.
+    ///
+    /// On the main channel it also counts in every circle. A later permit to that person by name lets them in again.
+    pub async fn end_access(&self, reader: &Id) -> Result<EndedAccess, Error> {
+        let ended = self.submit("consent:EndAccess", [reader.to_string()]).await?;
+        self.take_keys_back(reader).await?;
+        Ok(ended)
+    }
+
+    /// On the main channel: revokes a permit that the caller gave in a circle. It works while the insurer's peer is down.
+    pub async fn revoke_in_circles(&self, grant: &Id) -> Result<(), Error> {
+        self.submit("consent:RevokeInCircles", [grant.to_string()]).await
+    }
+
+    /// Makes a guardian's permit the caller's own, so that it outlasts the guardianship.
+    pub async fn keep_grant(&self, grant: &Id) -> Result<Grant, Error> {
+        self.submit("consent:Keep", [grant.to_string()]).await
+    }
+
+    /// Calls a patient's function for the caller, or for a ward if one is given; see [`Person::act_for`].
+    pub async fn act_as<T: DeserializeOwned>(
+        &self,
+        ward: Option<&Id>,
+        function: &str,
+        args: Vec<String>,
+    ) -> Result<Option<T>, Error> {
+        match ward {
+            Some(ward) => self.act_for(ward, function, args).await,
+            None => self.submit(function, args).await.map(Some),
+        }
+    }
+
+    /// The grants of a ward of the caller's, ended ones included.
+    pub async fn ward_grants(&self, ward: &Id) -> Result<Vec<Grant>, Error> {
+        pages(&[], |args| async move {
+            let call = WardCall { function: "consent:ListMine".to_owned(), args };
+            let acted: Acted =
+                self.evaluate("identity:ActFor", [ward.to_string(), json(&call)]).await?;
+            parse(&acted.answer.unwrap_or_default().into())
+        })
+        .await
+    }
+
+    /// Whether a patient's grants let the caller send her messages.
+    pub async fn may_message(&self, patient: &Id) -> Result<bool, Error> {
+        let answer: Answer = self.evaluate("consent:MayMessage", [patient.to_string()]).await?;
+        Ok(answer.decision == Decision::Permit)
+    }
+
+    /// Closes a record that was filed under the wrong patient to everybody, that patient included. Idempotent, and final.
+    ///
+    /// The caller is the practitioner who filed it, or an administrator of their hospital.
+    pub async fn withdraw(&self, record: &Id) -> Result<(), Error> {
+        self.submit("records:Withdraw", [record.to_string()]).await
+    }
+}
