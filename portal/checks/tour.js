@@ -66,7 +66,7 @@ await check(async (stage) => {
   await picture(patient, "record");
 
   await patient.click("Sharing");
-  await patient.fill({ who: { label: "doctor-b (HospitalB)" }, days: { label: "A month" } });
+  await patient.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" }, days: { label: "A month" } });
   await patient.click("Let them read");
   await patient.sees("doctor-b may read until");
   await picture(patient, "sharing");
