@@ -57,13 +57,11 @@ pub(crate) fn visitor(context: &mut Context<'_>) -> Result<Subject, ContractErro
     signer(context)
 }
 
-/// Whose key signed. A circle asks the main channel first, which also knows the key after a recovery.
+/// Whose key signed. In a circle the main channel decides, which also knows the key after a recovery.
 fn signer_id(context: &mut Context<'_>) -> Result<Option<Id>, ContractError> {
     let key = identity::keys::key_ref(&key_hash(context)?);
-    match status::parent_value(context, &key)? {
-        Some(id) => Ok(Some(id)),
-        None => context.get(&key),
-    }
+    let here = context.get(&key)?;
+    Ok(status::parent_value(context, &key)?.or(here))
 }
 
 fn admitted(context: &Context<'_>, subject: Option<Subject>) -> Result<Subject, ContractError> {

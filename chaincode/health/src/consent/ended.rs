@@ -3,11 +3,7 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    consent::{
-        grant::Grant,
-        keys,
-        lookup::{self, GRANTS_PER_GRANTEE_MAX},
-    },
+    consent::{grant::Grant, keys, lookup::GRANTS_PER_GRANTEE_MAX},
     error,
     model::Subject,
     policy,
@@ -23,8 +19,8 @@ pub(super) fn make_room(
     context: &mut Context<'_>,
     patient: &Subject,
     grantee: &str,
+    grants: &[Grant],
 ) -> Result<(), ContractError> {
-    let grants = lookup::grants_to(context, &patient.id, grantee)?;
     let long_ago = context.now().saturating_sub(GRACE_S);
     let has_ended = |grant: &&Grant| grant.revoked.is_some() || grant.until <= long_ago;
     let ended: Vec<&Grant> = grants.iter().filter(has_ended).take(ASIDE_AT_ONCE).collect();

@@ -53,8 +53,8 @@ pub(crate) fn give(
 ) -> Result<Grant, ContractError> {
     let grant = new.accept(patient.id.clone(), context.now(), "/grant")?;
     grant::check_grantee(context, &grant.grantee, &patient.id, "/grant")?;
-    resuming::resume(context, patient, patient, &grant)?;
-    write(context, patient, &grant, "/grant")?;
+    let earlier = write(context, patient, &grant, "/grant")?;
+    resuming::resume(context, (patient, patient), &grant, &earlier)?;
     let epoch = match grant.effect {
         Effect::Permit => lookup::epoch(context, &patient.id)?,
         Effect::Deny => lookup::bump_epoch(context, &patient.id)?,
@@ -64,22 +64,24 @@ pub(crate) fn give(
     Ok(grant)
 }
 
-/// Writes a new grant of a patient with its two indexes, by patient and by grantee.
+/// Writes a new grant of a patient with its two indexes, by patient and by grantee. Answers the earlier grants to that grantee.
 pub(crate) fn write(
     context: &mut Context<'_>,
     patient: &Subject,
     grant: &Grant,
     argument: &str,
-) -> Result<(), ContractError> {
+) -> Result<Vec<Grant>, ContractError> {
     limits::check_grant(context, grant)?;
     limits::note_guardian(context, patient, grant)?;
     let tag = grant.grantee.tag();
     reserve(context, grant, argument)?;
-    ended::make_room(context, patient, &tag)?;
+    let earlier = lookup::grants_to(context, &patient.id, &tag)?;
+    ended::make_room(context, patient, &tag, &earlier)?;
     let key = keys::grant(&patient.id, &tag, &grant.id);
     context.put(&key, grant)?;
     context.put_bytes(&keys::granted(&tag, &patient.id, &grant.id), store::MARK)?;
-    policy::protect(context, &patient.msp, &[key])
+    policy::protect(context, &patient.msp, &[key])?;
+    Ok(earlier)
 }
 
 /// Takes the id of a grant that may come of a request, a referral or a guardianship, so that nobody else has it by then.

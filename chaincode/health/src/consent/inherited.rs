@@ -89,13 +89,8 @@ fn revoked(context: &mut Context<'_>, grant: &Grant) -> Result<Option<i64>, Cont
     if grant.revoked.is_some() {
         return Ok(grant.revoked);
     }
-    let guardianship: Option<Id> = context.get(&keys::given_under(&grant.id))?;
-    for id in std::iter::once(&grant.id).chain(&guardianship) {
-        if let Some(at) =
-            status::parent_value(context, &keys::revoked_in_circles(&grant.patient, id))?
-        {
-            return Ok(Some(at));
-        }
+    if let Some(at) = revoked_on_parent(context, grant)? {
+        return Ok(Some(at));
     }
     if let Grantee::Subject { subject } = &grant.grantee {
         if let Some(end) = pending_end(context, &grant.patient, subject)? {
@@ -111,6 +106,27 @@ fn revoked(context: &mut Context<'_>, grant: &Grant) -> Result<Option<i64>, Cont
     }
 }
 
+/// When the main channel revoked a permit, or ended the guardianship under which it was given.
+fn revoked_on_parent(
+    context: &mut Context<'_>,
+    grant: &Grant,
+) -> Result<Option<i64>, ContractError> {
+    let first = |parent: &mut Context<'_>| {
+        parent.composite_range(keys::REVOKED_IN_CIRCLES, &[grant.patient.as_str()], 1)
+    };
+    if status::of_parent(context, first)?.is_none_or(|first| first.is_empty()) {
+        return Ok(None);
+    }
+    let guardianship: Option<Id> = context.get(&keys::given_under(&grant.id))?;
+    for id in std::iter::once(&grant.id).chain(&guardianship) {
+        let key = keys::revoked_in_circles(&grant.patient, id);
+        if let Some(at) = status::parent_value(context, &key)? {
+            return Ok(Some(at));
+        }
+    }
+    Ok(None)
+}
+
 /// Versions up to 0.2.0 needed a guardianship repeated in each circle. Its grant ends when the main channel's guardianship does.
 fn guardianship_ended(
     context: &mut Context<'_>,
@@ -123,10 +139,10 @@ fn guardianship_ended(
         ended: Option<i64>,
     }
     let key = identity::keys::guardian(&grant.patient, guardian);
-    if context.get::<Guardianship>(&key)?.is_none_or(|repeated| repeated.id != grant.id) {
-        return Ok(None);
-    }
-    Ok(status::parent_value::<Guardianship>(context, &key)?.and_then(|it| it.ended))
+    let ended = status::parent_value::<Guardianship>(context, &key)?.and_then(|it| it.ended);
+    let is_its_grant =
+        ended.is_some() && context.get::<Guardianship>(&key)?.is_some_and(|it| it.id == grant.id);
+    Ok(ended.filter(|_| is_its_grant))
 }
 
 /// The grant that was passed on to make this one.

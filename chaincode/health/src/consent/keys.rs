@@ -29,6 +29,7 @@ use crate::{
 };
 
 pub(crate) const ENDED: &str = "ended";
+pub(crate) const REVOKED_IN_CIRCLES: &str = "revokedincircles";
 
 pub(crate) fn grant(patient: &Id, grantee: &str, id: &Id) -> String {
     build("grant", &[patient.as_str(), grantee, id.as_str()])
@@ -109,5 +110,5 @@ pub(crate) fn access_end_seen(patient: &Id, subject: &Id) -> String {
 }
 
 pub(crate) fn revoked_in_circles(patient: &Id, id: &Id) -> String {
-    build("revokedincircles", &[patient.as_str(), id.as_str()])
+    build(REVOKED_IN_CIRCLES, &[patient.as_str(), id.as_str()])
 }

@@ -127,29 +127,19 @@ pub(crate) fn grants_to(
     patient: &Id,
     grantee: &str,
 ) -> Result<Vec<Grant>, ContractError> {
-    let stored = stored_to(context, patient, grantee)?.into_iter();
-    stored.map(|grant| inherited::current(context, grant)).collect()
-}
-
-/// The same as this channel alone has them.
-pub(super) fn stored_to(
-    context: &mut Context<'_>,
-    patient: &Id,
-    grantee: &str,
-) -> Result<Vec<Grant>, ContractError> {
     let prefix = [patient.as_str(), grantee];
     let entries = context.composite_range("grant", &prefix, GRANTS_PER_GRANTEE_MAX + 1)?;
     if entries.len() > GRANTS_PER_GRANTEE_MAX {
         // Deciding on a part of the grants could miss a denial.
         return Err(error::LIMIT.because("the patient has too many grants for one grantee"));
     }
-    entries
-        .iter()
-        .map(|e| {
-            serde_json::from_slice(&e.value)
-                .map_err(|e| carecord_chaincode::codes::FAILED.because(e.to_string()))
-        })
-        .collect()
+    let mut grants = Vec::with_capacity(entries.len());
+    for entry in &entries {
+        let stored = serde_json::from_slice(&entry.value)
+            .map_err(|e| carecord_chaincode::codes::FAILED.because(e.to_string()))?;
+        grants.push(inherited::current(context, stored)?);
+    }
+    Ok(grants)
 }
 
 /// Decides whether a person may act on a record, from the committed state. A record that its hospital withdrew is closed to everybody.
@@ -163,7 +153,7 @@ pub(crate) fn ask(
 ) -> Result<(Verdict, u64), ContractError> {
     let reader = reader(context, person, owner)?;
     let epoch = epoch(context, owner)?;
-    if record.withdrawn && context.bytes(&records::keys::withdrawn(&record.id))?.is_some() {
+    if record.withdrawn && is_withdrawn(context, &record.id)? {
         let (decision, reason) = (Decision::Deny, Reason::Hidden);
         return Ok((Verdict { decision, reason, grants: vec![], from: 0, until: 0 }, epoch));
     }
@@ -179,4 +169,11 @@ pub(crate) fn ask(
     // Claims may name records that were not sealed as claims.
     let record = Claimed::of(context, owner)?.mark(record.clone());
     Ok((verdict(&record), epoch))
+}
+
+/// Whether its hospital withdrew a record. Only a retracted one can be.
+fn is_withdrawn(context: &mut Context<'_>, id: &Id) -> Result<bool, ContractError> {
+    let record: Option<Record> = context.get(&records::keys::record(id))?;
+    let is_retracted = record.is_some_and(|it| it.status == RecordStatus::Retracted);
+    Ok(is_retracted && context.bytes(&records::keys::withdrawn(id))?.is_some())
 }

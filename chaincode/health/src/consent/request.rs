@@ -82,8 +82,8 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Grant, Contra
     }
     grant.created = context.now();
     grant.from = grant.from.max(grant.created);
-    resuming::resume(context, &patient, &patient, &grant)?;
-    write(context, &patient, &grant, "/request")?;
+    let earlier = write(context, &patient, &grant, "/request")?;
+    resuming::resume(context, (&patient, &patient), &grant, &earlier)?;
     audit::record(context, &patient, Act::Grant, &grant.id, Some(&patient))?;
     let epoch = lookup::epoch(context, &patient.id)?;
     context.event(CONSENT_GRANTED, &ConsentChange { grant: id, epoch })?;

@@ -6,7 +6,7 @@ use crate::{
     consent::{
         grant::{Grant, Grantee},
         inherited::{self, AccessEnd},
-        keys, lookup, passed,
+        keys, passed,
     },
     ids::Id,
     model::Subject,
@@ -15,16 +15,22 @@ use crate::{
 };
 
 /// Lifts the denial of an earlier ending, if `grant` is such a permit. The grants that the ending revoked stay revoked.
+///
+/// `earlier` are the other grants to that person. Without a denial among them nothing more is read, so that peers of version 0.2.0
+/// endorse an ordinary grant alike during a rolling upgrade.
 pub(crate) fn resume(
     context: &mut Context<'_>,
-    actor: &Subject,
-    patient: &Subject,
+    (actor, patient): (&Subject, &Subject),
     grant: &Grant,
+    earlier: &[Grant],
 ) -> Result<(), ContractError> {
     let (Effect::Permit, Grantee::Subject { subject }) = (grant.effect, &grant.grantee) else {
         return Ok(());
     };
-    carry_out_parents(context, patient, subject)?;
+    carry_out_parents(context, patient, subject, earlier)?;
+    if !earlier.iter().any(|it| it.effect == Effect::Deny && it.revoked.is_none()) {
+        return Ok(());
+    }
     match denial(context, &patient.id, subject)? {
         Some(found) => passed::end(context, actor, patient, found),
         None => Ok(()),
@@ -56,14 +62,12 @@ fn carry_out_parents(
     context: &mut Context<'_>,
     patient: &Subject,
     subject: &Id,
+    earlier: &[Grant],
 ) -> Result<(), ContractError> {
     let Some(end) = inherited::pending_end(context, &patient.id, subject)? else { return Ok(()) };
-    let tag = Grantee::Subject { subject: subject.clone() }.tag();
-    for grant in lookup::stored_to(context, &patient.id, &tag)? {
-        if grant.effect == Effect::Permit && grant.revoked.is_none() {
-            let key = keys::grant(&patient.id, &tag, &grant.id);
-            context.put(&key, &Grant { revoked: Some(end.at), ..grant })?;
-        }
+    // While the ending is pending, every earlier permit is read as revoked.
+    for grant in earlier.iter().filter(|it| it.effect == Effect::Permit) {
+        context.put(&keys::grant(&patient.id, &grant.grantee.tag(), &grant.id), grant)?;
     }
     let key = keys::access_end_seen(&patient.id, subject);
     context.put(&key, &end.id)?;

@@ -153,8 +153,8 @@ pub(super) fn accept(context: &mut Context<'_>, patient: Id) -> Result<Guardian,
     found.accepted = Some(now);
     if found.reads() {
         let grant = found.grant(now);
-        resuming::resume(context, &caller, &ward, &grant)?;
-        functions::write(context, &ward, &grant, "/guardian")?;
+        let earlier = functions::write(context, &ward, &grant, "/guardian")?;
+        resuming::resume(context, (&caller, &ward), &grant, &earlier)?;
     }
     audit::record(context, &caller, Act::AcceptGuardian, &found.id, Some(&ward))?;
     save(context, found)
