@@ -16,6 +16,7 @@ use carecord_health::{
     model::Subject,
 };
 use carecord_proto::{block, envelope, rwset::TxRwSet, transaction, wellformed::open_envelope};
+use tonic::Status;
 
 use crate::{channel::Channel, peer::Peer};
 
@@ -42,6 +43,22 @@ pub(crate) fn check(
     Standing::of(peer, channel, creator).check(path)
 }
 
+/// Whether `channel` is a bilateral one whose main channel this peer has no current copy of. A person who is refused
+/// meanwhile should try again, or ask another peer.
+pub(crate) fn is_status_stale(peer: &Peer, channel: &Channel) -> bool {
+    let main = circle::parent(channel.id()).and_then(|name| peer.channel(name));
+    main.is_some_and(|main| !main.serves_circles())
+}
+
+/// The gRPC form of a refusal by the table.
+pub(crate) fn refusal(peer: &Peer, channel: &Channel, reason: String) -> Status {
+    if is_status_stale(peer, channel) {
+        Status::unavailable(reason)
+    } else {
+        Status::permission_denied(reason)
+    }
+}
+
 // === impl Standing ===
 
 impl Standing {
@@ -62,9 +79,11 @@ impl Standing {
 
     fn of_person(peer: &Peer, channel: &Channel, creator: &Bytes, reader: Reader) -> Option<Self> {
         let caller = Caller::from_creator(creator).ok()?;
-        let holder = match circle::parent(channel.id()) {
-            Some(parent) => holder(&*main_channel(peer, parent, creator)?, &caller)?,
-            None => holder(channel, &caller)?,
+        let holder = match (holder(channel, &caller)?, circle::parent(channel.id())) {
+            (here, None) => here,
+            (here, Some(parent)) => {
+                in_circle(&here, holder(&*main_channel(peer, parent, creator)?, &caller)?)
+            }
         };
         let (reader, person) = match holder {
             Holder::Unregistered => (reader, None),
@@ -121,11 +140,21 @@ impl Standing {
     }
 }
 
-/// The main channel of a bilateral one, if this peer still follows it and it accepts the caller's certificate.
+/// The main channel of a bilateral one, if this peer's copy of it is current and accepts the caller's certificate.
 fn main_channel(peer: &Peer, name: &str, creator: &Bytes) -> Option<Arc<Channel>> {
     let channel = peer.channel(name)?;
-    channel.bundle().msps().identity(creator).ok()?.validate().ok()?;
-    (!channel.is_shut_out() && channel.halted().is_none()).then_some(channel)
+    let identity = channel.bundle().msps().identity(creator).ok()?;
+    let is_accepted = identity.validate().is_ok()
+        && channel.has_member(identity.msp_id(), peer.signer().msp_id());
+    (is_accepted && channel.serves_circles()).then_some(channel)
+}
+
+/// The main channel decides, but a suspension that an older version made inside a bilateral channel still holds there.
+fn in_circle(here: &Holder, mut main: Holder) -> Holder {
+    if let (Holder::Person(here), Holder::Person(main)) = (here, &mut main) {
+        main.active &= here.active;
+    }
+    main
 }
 
 /// `None` if the state cannot be read.

@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use carecord::session::Session;
+
 use crate::read_matrix;
 use crate::support::Running;
 
@@ -23,6 +25,13 @@ async fn each_kind_of_reader_gets_what_it_needs_and_no_more() {
     assert_eq!(network.run("channel show --as alice"), network.run("channel show"));
 
     a_proof_holds_no_transaction(&network);
+
+    // A patient gets no filtered blocks, so the SDK asks for each commit status instead.
+    let session = Session::open(Path::new(network.dir())).unwrap();
+    let gateway = session.gateway(session.file().user("alice").unwrap(), None).unwrap();
+    let bench = gateway.network("care").follow().await.unwrap().contract("bench");
+    bench.submit("put", ["followed", "yes"]).await.unwrap();
+    assert_eq!(bench.evaluate("get", ["followed"]).await.unwrap(), "yes");
 }
 
 /// Every transaction holds its signer's certificate; a proof holds only those of the peers that attest it.

@@ -14,7 +14,12 @@ use prost::Message;
 use tonic::Status;
 
 use super::{failed, sign};
-use crate::{clock, peer::Peer, privdata::Caller, readers::Standing};
+use crate::{
+    clock,
+    peer::Peer,
+    privdata::Caller,
+    readers::{Standing, refusal},
+};
 
 /// The version of these statements. It differs from that of statements about blocks, so neither passes for the other.
 const VERSION: u32 = 2;
@@ -30,7 +35,7 @@ pub(super) fn attest(
     } else {
         standing.check(ReadPath::AuditProof).map(drop)
     };
-    allowed.map_err(Status::permission_denied)?;
+    allowed.map_err(|why| refusal(peer, channel, why))?;
     let absent = || Status::not_found("this peer has no such transaction or audit entry to attest");
     let place = channel.ledger().tx_status(&transaction_id).map_err(failed)?.ok_or_else(absent)?;
     let committed = channel.block(place.block).map_err(failed)?.ok_or_else(absent)?;

@@ -118,6 +118,7 @@ impl Reader {
             Ok(session) => session,
             Err(refusal) => return Ok(refusal),
         };
+        self.access(channel, session.request())?;
         let mut height = channel.height();
         loop {
             height.borrow_and_update();
@@ -129,7 +130,7 @@ impl Reader {
                 }
                 Step::Send { number, header_only } => {
                     // A suspension changes no configuration, so the session does not notice it.
-                    let access = self.access(channel, session.request()).map_err(forbidden)?;
+                    let access = self.access(channel, session.request())?;
                     let sent = (number, header_only, access);
                     self.send_block(channel, &share, sent, identity.as_ref()).await?;
                 }
@@ -202,13 +203,19 @@ impl Reader {
             data: seek.payload.clone(),
             signature: seek.signature.clone(),
         };
-        acl::check_signed(&channel.bundle(), self.content.resource(), signed)?;
-        self.access(channel, seek).map(drop)
+        acl::check_signed(&channel.bundle(), self.content.resource(), signed)
     }
 
     /// What the table of readers gives the signer of `seek` now.
-    fn access(&self, channel: &Channel, seek: &Seek) -> Result<Access, String> {
+    fn access(&self, channel: &Channel, seek: &Seek) -> Result<Access, End> {
         readers::check(&self.peer, channel, &seek.creator, self.content.path(seek.is_header_only()))
+            .map_err(|reason| {
+                let status = match readers::is_status_stale(&self.peer, channel) {
+                    true => DeliverStatus::ServiceUnavailable,
+                    false => DeliverStatus::Forbidden,
+                };
+                End::Refused(Refusal { status, reason })
+            })
     }
 
     /// A request is bound to its connection only where every client must show a certificate.
@@ -219,10 +226,6 @@ impl Reader {
             Binding::Off
         }
     }
-}
-
-fn forbidden(reason: String) -> End {
-    End::Refused(Refusal { status: DeliverStatus::Forbidden, reason })
 }
 
 /// The operator learns what is damaged, the reader that it may ask another node.

@@ -23,8 +23,11 @@ use tonic::Status;
 
 use super::Events;
 use crate::{
-    channel::Channel, entitlement::Entitlement, events::CommittedBlock, peer::Peer,
-    readers::Standing,
+    channel::Channel,
+    entitlement::Entitlement,
+    events::CommittedBlock,
+    peer::Peer,
+    readers::{Standing, refusal},
 };
 
 /// Messages that wait for a slow reader; then the stream waits too.
@@ -91,7 +94,7 @@ impl Follower {
     ) -> Result<Self, Status> {
         let (peer, creator) = (Arc::clone(peer), request.identity);
         let standing = Standing::of(&peer, &channel, &creator);
-        standing.check(path(&request.chaincode_id)).map_err(Status::permission_denied)?;
+        standing.check(path(&request.chaincode_id)).map_err(|why| refusal(&peer, &channel, why))?;
         let after = Some(request.after_transaction_id).filter(|after| !after.is_empty());
         let known = match &after {
             Some(after) => channel.status(after).map_err(aborted)?,
@@ -144,7 +147,9 @@ impl Follower {
             return Ok(events);
         }
         let standing = Standing::of(&self.peer, &self.channel, &self.creator);
-        let access = standing.check(path(&self.chaincode)).map_err(Status::permission_denied)?;
+        let access = standing
+            .check(path(&self.chaincode))
+            .map_err(|why| refusal(&self.peer, &self.channel, why))?;
         if access == Access::Full {
             return Ok(events);
         }

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use carecord_chaincode::Caller;
 use carecord_channel::SignedData;
 use carecord_channel::policy::dsl;
+use carecord_channel::readers::Reader;
 use carecord_health::ids::KeyHash;
 use carecord_proto::carecord::vault::{
     CardsHeader, ChartHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader, GetHeader,
@@ -40,6 +41,8 @@ pub(crate) struct Verified<H> {
     pub(crate) msp_id: String,
     /// Whether it is a peer of its organisation: another vault.
     pub(crate) is_peer: bool,
+    /// Their column in the table of readers, as far as the certificate tells.
+    pub(crate) reader: Reader,
 }
 
 impl<H: Header> Verified<H> {
@@ -85,7 +88,7 @@ pub(crate) fn verify<H: Header>(
     let key = KeyHash::new(caller.key_hash).ok_or(Error::Unauthenticated)?;
     let peer = dsl::role(&caller.msp_id, MspRoleType::Peer);
     let is_peer = identity.validate().and_then(|()| identity.satisfies(&peer)).is_ok();
-    Ok(Verified { key, msp_id: caller.msp_id, is_peer, header })
+    Ok(Verified { key, msp_id: caller.msp_id, is_peer, reader: Reader::of(&identity), header })
 }
 
 /// The name under which the ledger knows the key of an identity.

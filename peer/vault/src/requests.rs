@@ -1,6 +1,7 @@
 //! What a request for a wrap, or to delete some, must satisfy: checks first, disk second.
 
 use bytes::Bytes;
+use carecord_channel::readers::{ReadPath, Reader};
 use carecord_health::access::{self, NotGranted};
 use carecord_health::events::{RECORD_ACCESS, RecordAccess};
 use carecord_health::ids::{Id, KeyHash, Kid};
@@ -159,8 +160,9 @@ impl Inner {
     }
 
     pub(crate) fn may_store<H>(&self, channel: &str, caller: &Verified<H>) -> Result<(), Error> {
-        let allowed = access::may_store(&self.state(channel), &caller.key);
-        if allowed { Ok(()) } else { Err(Error::Denied) }
+        let is_active = access::may_store(&self.state(channel), &caller.key);
+        let reader = if is_active { caller.reader } else { Reader::Unverified };
+        reader.check(ReadPath::Vault).map(drop).map_err(|_| Error::Denied)
     }
 
     pub(crate) fn state(&self, channel: &str) -> impl Fn(&str) -> Option<Vec<u8>> {

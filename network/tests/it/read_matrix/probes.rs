@@ -28,7 +28,7 @@ use futures::TryStreamExt;
 use prost::Message;
 use serde_json::{Value, json};
 
-use super::expected::{Path, concerns};
+use super::expected::{Kind, Path, concerns};
 use super::scene::{Actor, HOSPITAL, Scene, Stage, subject_of};
 use super::{Result, answered, portal, streams};
 
@@ -235,7 +235,8 @@ impl<'a> Probe<'a> {
         let is_own = |event: &ChaincodeEvent| concerns(self.actor, self.stage, event);
         let own = Vec::from_iter(self.stage.events.iter().filter(|it| is_own(it)));
         let (mut stream, mut seen) = (Box::pin(stream), Vec::new());
-        let must_get_any = (self.actor.kind as usize) < super::expected::Kind::Staff as usize;
+        let must_get_any =
+            matches!(self.actor.kind, Kind::Administrator | Kind::Registrar | Kind::NoRole);
         while own.last().map_or(must_get_any && seen.is_empty(), |last| !seen.contains(*last)) {
             seen.extend(streams::soon(stream.try_next()).await??.ok_or("the stream ended")?.events);
         }
