@@ -114,11 +114,15 @@ impl Reader {
         let expires_at = identity.as_ref().map(|identity| identity.expires_at());
         let authorise = |seek: &Seek| self.authorise(channel, seek);
         let share = self.budget.share(&account(identity.as_deref()), &self.progress);
-        let mut session = match Session::start(seek, view(channel), expires_at, authorise) {
-            Ok(session) => session,
-            Err(refusal) => return Ok(refusal),
+        let access = self.access(channel, &seek);
+        let started = Session::start(seek, view(channel), expires_at, authorise);
+        // The policy's refusal comes first. The table's comes before any answer that tells the height.
+        let mut session = match (started, access) {
+            (Ok(session), Ok(_)) => session,
+            (Err(refusal), _) if refusal.status != DeliverStatus::NotFound => return Ok(refusal),
+            (_, Err(end)) => return Err(end),
+            (Err(refusal), Ok(_)) => return Ok(refusal),
         };
-        self.access(channel, session.request())?;
         let mut height = channel.height();
         loop {
             height.borrow_and_update();
