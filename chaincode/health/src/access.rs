@@ -19,6 +19,7 @@ mod facts;
 mod held;
 mod list;
 mod passing;
+mod pending;
 mod stale;
 
 use crate::{
@@ -39,6 +40,7 @@ pub use custody::{emergency_granted, forbids_emergencies, is_custodian};
 pub use held::held_keys;
 pub use list::Browsing;
 pub use passing::{Passing, may_pass_on};
+pub use pending::{is_committed_key, person_of};
 pub use stale::is_stale;
 
 /// How far the clock of who signed may run ahead of the vault's, in seconds.

@@ -2,6 +2,7 @@
 //!
 //! A card lies among its record's wraps, as if wrapped to a key that nobody has: whatever erases them takes it along.
 
+use bytes::Bytes;
 use carecord_health::access::{self, Browsing};
 use carecord_health::events::LIST_ACCESS;
 use carecord_health::ids::{Id, Kid};
@@ -18,7 +19,7 @@ use crate::once::Once;
 use crate::refusals::{MORE, Reason};
 use crate::requests::{Asked, id, kid};
 use crate::service::{Inner, now};
-use crate::wraps::{Mark, Storing};
+use crate::wraps::{Mark, Named, Storing};
 
 impl Inner {
     pub(crate) fn cards(&self, signed: &SignedRequest) -> Result<CardsResponse, Error> {
@@ -78,9 +79,7 @@ impl Inner {
     }
 
     fn store_card(&self, channel: &str, card: SealedCard, once: &Once) -> Result<(), Error> {
-        if !(1..=CARD_BYTES_MAX).contains(&card.sealed.len()) {
-            return Err(Error::Malformed("a sealed card is empty or too long"));
-        }
+        check_size(&card.sealed)?;
         let (record, data_key) = (&id(card.record_id)?, id(card.data_key_id)?);
         let state = self.state(channel);
         let is_keeper = access::share_kept(&state, record, &self.organisation()?).is_some();
@@ -93,12 +92,24 @@ impl Inner {
             return Err(Error::Denied);
         }
         self.check_disk(0)?;
-        // As the owner's, the row is stale when the record is erased, and only then.
-        let recipient_id = access::owner(&state, record).ok_or(Error::Denied)?.to_string();
-        let row = Wrap { recipient_id, ciphertext: card.sealed, ..Wrap::default() };
-        let (wraps, mark) = (&[(data_key, nobody()?, row)], Mark { by_owner });
+        let owner = access::owner(&state, record).ok_or(Error::Denied)?;
+        let (wraps, mark) = (&[card_row(data_key, &owner, card.sealed)?], Mark { by_owner });
         let all = [Storing { record, wraps, mark }];
         self.store.put(channel, &all, &|_, _, _| Ok(by_owner), (once, now()), &self.limits)
+    }
+}
+
+/// As the owner's, the row is stale when the record is erased, and only then.
+pub(crate) fn card_row(data_key: Id, owner: &Id, sealed: Bytes) -> Result<Named, Error> {
+    check_size(&sealed)?;
+    let row = Wrap { recipient_id: owner.to_string(), ciphertext: sealed, ..Wrap::default() };
+    Ok((data_key, nobody()?, row))
+}
+
+fn check_size(sealed: &[u8]) -> Result<(), Error> {
+    match (1..=CARD_BYTES_MAX).contains(&sealed.len()) {
+        true => Ok(()),
+        false => Err(Error::Malformed("a sealed card is empty or too long")),
     }
 }
 

@@ -38,6 +38,8 @@ impl Inner {
             Step::Store(offered) => {
                 self.store_wraps(channel, by_record(offered.wraps)?, None, &once)?
             }
+            Step::Pending(keys) => self.store_pending(channel, keys, &once)?,
+            Step::Holders(records) => answer.holders = self.holders(channel, &ids(records)?, by)?,
             Step::Delete(records) => {
                 let recipient = unless_empty(recipient_kid, kid)?;
                 let which = Which { recipient: recipient.as_ref(), data_key: None };

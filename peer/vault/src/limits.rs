@@ -29,6 +29,10 @@ pub const TRANSFERS_PER_CALLER: usize = 64;
 pub const TRANSFER_PAUSE_MAX: std::time::Duration = std::time::Duration::from_secs(20);
 /// Wraps stored by one request.
 pub const WRAPS_PER_REQUEST: usize = 1_000;
+/// Wraps of one version that are stored before it is committed.
+pub const PENDING_WRAPS_MAX: usize = 32;
+/// Key holders after which an answer about many records ends early.
+pub const HOLDERS_PER_ANSWER: usize = 20_000;
 /// Records whose wraps one request finds or deletes.
 pub const RECORDS_PER_REQUEST: usize = 10_000;
 /// Lengths of `enc` and `ciphertext` of each suite: X25519 with a 32-byte key under AES-256-GCM.

@@ -12,6 +12,8 @@
 //! | `k/` content, channel, record, version | size of a content that is kept for good | [`crate::copies`] |
 //! | `e/` channel, record, version | the receipt for what became of an erased record's content | [`crate::erasures`] |
 //! | `p/` content, caller, channel, record, version | size, time, organisation | [`crate::claims`] |
+//! | `s/` channel, record, data key | who stored its wraps before it was committed, and when | [`crate::pending`] |
+//! | `r/` caller, channel, record, data key | nothing: the index for the caller's quota | [`crate::pending`] |
 //!
 //! Every part has a fixed alphabet without `/`, so no key can reach into another's range. Rows are small; every write is
 //! synced before it is confirmed.

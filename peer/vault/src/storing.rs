@@ -38,6 +38,7 @@ impl Inner {
         let (record, referral) = (id(record_id)?, unless_empty(referral_id, id)?);
         let wraps = BTreeMap::from([(record.clone(), wraps)]);
         self.store_wraps(&channel_id, wraps, referral.as_ref(), &once)?;
+        self.settle_pending(&channel_id, &record, &once.caller)?;
         // The record is committed, so its content counts against nobody any more.
         match access::current_content(&self.state(&channel_id), &record) {
             Some(cid) => self.settle(&cid),
@@ -66,7 +67,12 @@ impl Inner {
         // Only the owner may replace a wrap that is there: nobody else can take a reader's key away.
         let may_replace = |record: &Id, data_key: &Id, recipient: &Kid| {
             let (_, Mark { by_owner }) = checked[record];
-            Ok(by_owner && !self.is_last_held((channel, record), data_key, recipient)?)
+            if by_owner {
+                return Ok(!self.is_last_held((channel, record), data_key, recipient)?);
+            }
+            // The author replaces what somebody else stored under the data key before it was committed.
+            let note = self.store.note(channel, record, data_key)?.filter(|_| referral.is_none());
+            Ok(note.is_some_and(|it| !access::may_put_wraps(&state, record, data_key, &it.caller)))
         };
         let all =
             checked.iter().map(|(record, (wraps, mark))| Storing { record, wraps, mark: *mark });
@@ -132,7 +138,7 @@ impl Offer<'_> {
 }
 
 /// What a reader could open, with its names.
-fn offered(wrap: Wrap) -> Result<Offered, Error> {
+pub(crate) fn offered(wrap: Wrap) -> Result<Offered, Error> {
     let is_one = |(suite, enc, ciphertext): &(u32, usize, usize)| {
         (wrap.suite, wrap.enc.len(), wrap.ciphertext.len()) == (*suite, *enc, *ciphertext)
     };

@@ -27,6 +27,7 @@ impl Inner {
     /// Looks at every content that no record named yet and at those of erased records, and forgets what no request can repeat.
     pub(crate) fn sweep(&self, now: i64) -> Result<Swept, Error> {
         self.store.forget(now)?;
+        self.sweep_pending(now)?;
         let mut swept = Swept::default();
         self.each_claim(|claim| {
             if is_named(self, claim) {
@@ -78,14 +79,16 @@ impl Inner {
         self.metrics.unnamed_contents.set(i64::try_from(contents).unwrap_or(i64::MAX));
     }
 
-    /// Whether the claim's record is erased, or its time over by the vault's clock and by the ledger's: a peer that lags behind
-    /// does not know which records there are, so it removes nothing that they might name.
+    /// Whether the claim's record is erased, or its time over.
     fn is_over(&self, claim: &Claim, now: i64) -> bool {
-        if self.is_erased(&claim.channel, &claim.record) {
-            return true;
-        }
-        let until = claim.at.saturating_add(self.limits.unnamed_seconds);
-        let ledger = self.ledger.time(&claim.channel).unwrap_or(i64::MIN);
+        self.is_erased(&claim.channel, &claim.record) || self.is_past(&claim.channel, claim.at, now)
+    }
+
+    /// Whether the time is over for what was stored `at`, by the vault's clock and by the ledger's: a peer that lags behind
+    /// does not know which records there are, so it removes nothing that they might name.
+    pub(crate) fn is_past(&self, channel: &str, at: i64, now: i64) -> bool {
+        let until = at.saturating_add(self.limits.unnamed_seconds);
+        let ledger = self.ledger.time(channel).unwrap_or(i64::MIN);
         self.limits.unnamed_seconds > 0
             && now >= until
             // Whoever signed the newest block's transaction may be this far ahead of it.

@@ -13,6 +13,7 @@ use rocksdb::WriteBatch;
 
 use crate::limits::{BATCH_KEYS, Limits, USED_KEPT_SECONDS};
 use crate::once::{Moment, Once, horizon};
+use crate::pending::note_key;
 use crate::store::seconds;
 use crate::{Error, Store};
 
@@ -91,7 +92,7 @@ impl Store {
     }
 
     /// Answers how many of the rows are new, for each data key.
-    fn add_rows<'a>(
+    pub(crate) fn add_rows<'a>(
         &self,
         channel: &str,
         &Storing { record, wraps, mark }: &Storing<'a>,
@@ -133,11 +134,16 @@ impl Store {
             return Ok(());
         }
         self.each(&prefix, |key, _| {
-            of_record += 1;
             let data_key = key[prefix.len()..].split('/').next().unwrap_or_default();
-            if let Some(count) = of_version.get_mut(data_key) {
-                *count += 1;
+            match of_version.get_mut(data_key) {
+                Some(count) => *count += 1,
+                // Pending wraps count against their sender, so that nobody can fill another person's record with them.
+                None if self.has(&note_key(channel, record, data_key))? => {
+                    return Ok(ControlFlow::Continue(()));
+                }
+                None => {}
             }
+            of_record += 1;
             let full = of_record > limits.wraps_per_record;
             Ok(if full { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
         })?;
@@ -281,7 +287,7 @@ impl Store {
     }
 }
 
-fn range(channel: &str, record: &Id) -> String {
+pub(crate) fn range(channel: &str, record: &Id) -> String {
     format!("w/{channel}/{record}/")
 }
 

@@ -52,6 +52,7 @@ fn refer(play: &mut Play<'_>) -> Result<(), String> {
                      "to": c.id("specialist"), "verbs": ["read"], "purposes": ["TREAT"],
                      "scope": {"records": [c.id("record")]}, "until": c.now + 100 * DAY})]
     })?;
+    play.by("practitioner").call("consent:GetReferral", |c| args![c.id("referral")])?;
     play.by("specialist").own().call("consent:ListReferrals", |_| args!["", "10"])?;
     play.by("specialist").call("consent:AcceptReferral", |c| args![c.id("referral")])?;
     play.by("practitioner").call("consent:EndReferral", |c| args![c.id("referral")])?;

@@ -63,6 +63,7 @@ fn erase(play: &mut Play<'_>) -> Result<(), String> {
     play.by("specialist").call("records:ProveCustody", |c| args![c.id("record"), 1, "TREAT"])?;
     play.by("practitioner")
         .call("records:Add", |c| args![new_record(c, "unwanted record", &[])])?;
+    play.by("practitioner").call("records:Authored", |c| args![c.id("unwanted record")])?;
     play.by("patient").call("records:Erase", |c| args![c.id("unwanted record")])?;
     play.by("patient")
         .public("a tombstone says nothing but that there was a record")

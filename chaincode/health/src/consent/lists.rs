@@ -87,6 +87,11 @@ pub(super) fn custodians(
     }
 }
 
+/// `records:Authored(recordId)`: a writer who may not read the record learns from it whether an interrupted upload was committed.
+pub(crate) fn authored(context: &mut Context<'_>, id: Id) -> Result<Record, ContractError> {
+    of_caller(context, &id).map(|(record, _)| record)
+}
+
 /// A record for which the caller stores wraps, and its patient.
 fn of_caller(context: &mut Context<'_>, id: &Id) -> Result<(Record, Subject), ContractError> {
     let caller = person::caller(context)?;

@@ -218,6 +218,16 @@ fn referrals(contract: Contract) -> Contract {
         )
         .function(
             Function::evaluate(
+                "GetReferral",
+                "returns a referral to its sender or its receiver",
+                &["referralId"],
+                referral::get,
+            )
+            .roles(CLINICIANS)
+            .errors(&[PERSON, ABSENT]),
+        )
+        .function(
+            Function::evaluate(
                 "ListReferrals",
                 "lists the referrals to the caller",
                 &["after", "limit"],

@@ -169,6 +169,16 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError
     Ok(())
 }
 
+/// `GetReferral(referralId)`: one whose grant was revoked is reported as ended.
+pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Referral, ContractError> {
+    let caller = person::caller(context)?;
+    let mut referral = of_side(context, &caller, &id)?;
+    if passed::find(context, &id)?.is_some_and(|(_, grant)| grant.revoked.is_some()) {
+        referral.status = ReferralStatus::Ended;
+    }
+    Ok(referral)
+}
+
 /// `ListReferrals(after, limit)`: those to the caller.
 pub(super) fn list(
     context: &mut Context<'_>,

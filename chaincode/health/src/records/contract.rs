@@ -145,6 +145,11 @@ fn permitting(contract: Contract) -> Contract {
                 .errors(&[PERSON, ABSENT, codes::VALUE]),
         )
         .function(
+            Function::evaluate("Authored", "returns a record to its patient, or to its author who may still write", &["recordId"], crate::consent::lists::authored)
+                .roles(WRITERS)
+                .errors(&[PERSON, ABSENT]),
+        )
+        .function(
             Function::submit(
                 "GrantWrite",
                 "lets the practitioners of an organisation add records for the caller",

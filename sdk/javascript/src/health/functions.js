@@ -19,7 +19,7 @@ export const FUNCTIONS = {
   },
   consent: {
     submit: "Grant Revoke EndAccess RevokeInCircles Keep Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
-    evaluate: "Check Explain MayMessage ListReferrals ListRequests ListLinks GetEmergency Custodians Overdue Recipients RecipientsOf ListMine ListForMe",
+    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks GetEmergency Custodians Overdue Recipients RecipientsOf ListMine ListForMe",
   },
   governance: {
     submit: "SetRetentionPolicy SetSeat StartCampaign AttestGoal ClaimReward EndCampaign",
@@ -43,7 +43,7 @@ export const FUNCTIONS = {
   },
   records: {
     submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase Withdraw SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
-    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ProveCustody",
+    evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written Authored ProveCustody",
   },
   research: {
     submit: "PublishStudy Approve Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",

@@ -48,6 +48,8 @@ export interface Contracts {
     listWritable(after: string, limit: number): Promise<Page<string>>;
     /** Answers those of some records that the caller wrote for such a patient. For practitioner. */
     written(patientId: string, recordIds: string[]): Promise<Record[]>;
+    /** Returns a record to its patient, or to its author who may still write. For patient, practitioner. */
+    authored(recordId: string): Promise<Record>;
     /** Lets the practitioners of an organisation add records for the caller. For patient. */
     grantWrite(grantId: string, org: string): Promise<Grant>;
     /** Takes back what GrantWrite gave to an organisation. For patient. */
@@ -86,6 +88,8 @@ export interface Contracts {
     acceptReferral(referralId: string): Promise<Grant>;
     /** Ends a referral by either side, with the grant that came of it. For practitioner. */
     endReferral(referralId: string): Promise<void>;
+    /** Returns a referral to its sender or its receiver. For practitioner. */
+    getReferral(referralId: string): Promise<Referral>;
     /** Lists the referrals to the caller. For practitioner. */
     listReferrals(after: string, limit: number): Promise<Page<Referral>>;
     /** Asks a patient for a grant to the caller. For patient, practitioner, insurer, researcher. */
