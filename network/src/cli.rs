@@ -35,6 +35,7 @@ use carecord_client::commands::{
     target, visit,
 };
 use carecord_monitoring::{logging, otlp};
+use carecord_sdk::Effect;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use futures::FutureExt;
 
@@ -247,9 +248,43 @@ fn misread(error: &clap::Error) -> Failure {
     let words: Vec<&str> = cause.trim_start_matches("error: ").split_whitespace().collect();
     Failure::new(Code::Argument, words.join(" "))
         .hint("the command with `--help` tells how it is used")
+        .after(Effect::None)
 }
 
+/// Runs a command; its failure tells what it has changed.
 fn run(command: Command, output: Output) -> Outcome<()> {
+    let is_tracked = is_tracked(&command);
+    dispatch(command, output).map_err(|failure| match is_tracked {
+        true => failure.after(Effect::None),
+        false => failure.untracked(),
+    })
+}
+
+/// Whether the SDK counts all changes that the command makes to the network.
+fn is_tracked(command: &Command) -> bool {
+    use Command::*;
+    matches!(
+        command,
+        Explain(_)
+            | Record(_)
+            | Storage(_)
+            | Consent(_)
+            | Emergency(_)
+            | Guardian(_)
+            | Key(_)
+            | Audit(_)
+            | Visit(_)
+            | Money(_)
+            | Claim(_)
+            | Monitor(_)
+            | Study(_)
+            | Question(_)
+            | Tx(_)
+            | Block(_)
+    )
+}
+
+fn dispatch(command: Command, output: Output) -> Outcome<()> {
     match command {
         Command::Node(command) => command.run(output),
         Command::Debug(command) => command.run(output),
@@ -309,8 +344,8 @@ fn in_runtime<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
         .enable_all()
         .build()
         .map_err(|error| Failure::new(Code::Argument, format!("no runtime: {error}")))?;
-    let ended = runtime.block_on(work.boxed_local());
+    let (ended, effect) = runtime.block_on(carecord_sdk::observed(work.boxed_local()));
     // A name that is still being resolved holds nobody up.
     runtime.shutdown_background();
-    ended
+    ended.map_err(|failure| failure.after(effect))
 }

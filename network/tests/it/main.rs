@@ -17,6 +17,7 @@ mod generated;
 mod growth;
 mod health;
 mod hosts;
+mod interruptions;
 mod leaving;
 mod operations;
 mod orderers;

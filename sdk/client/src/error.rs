@@ -9,6 +9,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use carecord_chaincode::ErrorCode;
+use carecord_sdk::Effect;
 use serde::Serialize;
 
 use crate::codes::Code;
@@ -52,6 +53,8 @@ struct Said {
     hint: Option<String>,
     tx_id: Option<String>,
     pointer: Option<String>,
+    /// Absent if it is not known which writes came before the failure.
+    effect: Option<Effect>,
 }
 
 /// The result of a command and of everything below it in this crate.
@@ -80,6 +83,7 @@ impl Failure {
             hint: None,
             tx_id: None,
             pointer: None,
+            effect: None,
         }))
     }
 
@@ -109,6 +113,35 @@ impl Failure {
     pub(crate) fn pointing_at(mut self, pointer: Option<&str>) -> Self {
         self.0.pointer = pointer.map(str::to_owned);
         self
+    }
+
+    /// Adds the effect of writes that came before the failure.
+    #[must_use]
+    pub fn after(mut self, effect: Effect) -> Self {
+        self.0.effect = self.0.effect.max(Some(effect));
+        self
+    }
+
+    /// For a command that also changes what the SDK does not count, such as files: it cannot claim that nothing has changed.
+    #[must_use]
+    pub fn untracked(mut self) -> Self {
+        self.0.effect = self.0.effect.filter(|effect| *effect != Effect::None);
+        self
+    }
+
+    /// What the failed command has changed.
+    pub fn effect(&self) -> Effect {
+        self.0.effect.unwrap_or(Effect::Unknown)
+    }
+
+    /// The line that tells people the effect, if it was tracked.
+    pub(crate) fn effect_line(&self) -> Option<String> {
+        let meaning = match self.0.effect? {
+            Effect::None => "nothing was changed",
+            Effect::Partial => "the command is partly done",
+            Effect::Unknown => "a change was sent and not confirmed; it may still take effect",
+        };
+        Some(format!("  effect: {} ({meaning})", self.effect().as_str()))
     }
 
     /// Ends the process with another exit code than the usual one.
@@ -254,6 +287,7 @@ impl Failure {
             "place": self.0.place,
             "hint": self.0.hint,
             "tx_id": self.0.tx_id,
+            "effect": self.effect(),
         })
     }
 }

@@ -107,7 +107,10 @@ impl Output {
     pub fn failure(self, failure: &Failure) {
         let text = match self.format {
             Format::Json => failure.to_json().to_string(),
-            Format::Table => failure.to_string(),
+            Format::Table => {
+                let lines = [failure.to_string()].into_iter().chain(failure.effect_line());
+                Vec::from_iter(lines).join("\n")
+            }
         };
         line(&mut std::io::stderr().lock(), &text);
     }

@@ -125,6 +125,11 @@ impl Wallet {
         Ok(Secret::new(secret(&folder(user).join(STUDIES_FILE))?).of_patient(patient))
     }
 
+    /// The directory in which `user` remembers uploads until they are complete.
+    pub(crate) fn uploads(user: &UserEntry) -> PathBuf {
+        folder(user).join("uploads")
+    }
+
     /// What the ids of the records come from that `user` writes out of other systems.
     pub fn sync_secret(user: &UserEntry) -> Outcome<[u8; 32]> {
         secret(&folder(user).join(SYNC_FILE))

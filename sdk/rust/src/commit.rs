@@ -1,11 +1,13 @@
 //! The last step: what became of a submitted transaction.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use carecord_proto::gateway::{CommitStatusRequest, SignedCommitStatusRequest};
 use carecord_proto::protos::TxValidationCode;
 use prost::Message;
 
+use crate::effect::Write;
 use crate::followed::Told;
 use crate::span::Span;
 use crate::{Error, Network};
@@ -21,6 +23,8 @@ pub struct Commit {
     tx_id: String,
     told: Option<Told>,
     span: Span,
+    /// Settled when the status is known.
+    write: Option<Arc<Write>>,
 }
 
 /// Where a transaction came to lie, and with which code.
@@ -39,13 +43,18 @@ pub struct Status {
 impl Commit {
     /// Awaits a transaction that somebody submitted, known by its id.
     pub fn new(network: Network, tx_id: &str) -> Self {
-        Self { network, tx_id: tx_id.to_owned(), told: None, span: Span::default() }
+        Self { network, tx_id: tx_id.to_owned(), told: None, span: Span::default(), write: None }
     }
 
     /// Awaits a transaction that is about to be submitted.
-    pub(crate) fn expected(network: Network, tx_id: &str, span: Span) -> Self {
+    pub(crate) fn expected(
+        network: Network,
+        tx_id: &str,
+        span: Span,
+        write: Option<Write>,
+    ) -> Self {
         let told = network.followed.as_ref().and_then(|blocks| blocks.expect(tx_id));
-        Self { told, span, ..Self::new(network, tx_id) }
+        Self { told, span, write: write.map(Arc::new), ..Self::new(network, tx_id) }
     }
 
     /// The transaction's id.
@@ -56,7 +65,11 @@ impl Commit {
     /// Waits until the gateway's peer has committed the transaction, valid or not.
     pub async fn status(&self) -> Result<Status, Error> {
         let status = self.learn().await?;
-        self.span.note_valid(status.code == TxValidationCode::Valid);
+        let is_valid = status.code == TxValidationCode::Valid;
+        self.span.note_valid(is_valid);
+        if let Some(write) = &self.write {
+            write.settle(is_valid);
+        }
         Ok(status)
     }
 

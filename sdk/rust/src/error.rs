@@ -1,15 +1,23 @@
 //! What a call to the gateway can end with, as the official SDKs name it.
 
+use std::sync::Arc;
+
 use carecord_proto::gateway::ErrorDetail;
 use carecord_proto::protos::TxValidationCode;
+use tonic::metadata::MetadataValue;
 
-use crate::Refused;
+use crate::{Effect, Refused};
 
 /// What is said here if two peers that are asked the same differ.
 pub(crate) const ANSWERS_DIFFER: &str = "peers of two organisations answer differently; try again";
 /// What Fabric's protocol has a gateway say of the same; it has no code of its own.
 const ENDORSERS_DIFFER: &str = "ProposalResponsePayloads do not match";
 const NO_SUCH_FUNCTION: &str = "CR-CC-001";
+/// The step of an error that stands for another one, which has no room for an effect.
+const OPERATION: &str = "operation";
+/// Entries of a status's metadata that this SDK sets. [`Error`] is a released enum, so it can get no field for them.
+const EFFECT: &str = "carecord-effect";
+const UNSURE: &str = "carecord-unsure";
 
 /// Why a call did not do what was asked.
 #[derive(Debug, thiserror::Error)]
@@ -17,7 +25,8 @@ pub enum Error {
     /// The gateway answered with an error; `details` name the nodes behind it.
     #[error("{step} failed: {} ({:?}){}", .status.message(), .status.code(), detail_text(.details))]
     Gateway {
-        /// The step at which it failed: evaluate, endorse, submit, commit status or chaincode events.
+        /// The step at which it failed: evaluate, endorse, submit, commit status, chaincode events or vault. It is
+        /// `operation` for an error of another kind after a write, see [`Error::underlying`].
         step: &'static str,
         /// The gRPC status.
         status: Box<tonic::Status>,
@@ -87,6 +96,49 @@ impl Error {
         Self::Gateway { step, status: Box::new(status), details }
     }
 
+    /// What the call has changed. Repeating a call that is documented as idempotent finishes it.
+    pub fn effect(&self) -> Effect {
+        match self.mark(EFFECT) {
+            Some(mark) if mark == Effect::Partial.as_str() => Effect::Partial,
+            Some(_) => Effect::Unknown,
+            None if self.is_unsure() => Effect::Unknown,
+            None => Effect::None,
+        }
+    }
+
+    /// The error itself, unless it only carries the effect for one that is not [`Error::Gateway`]; then that one.
+    pub fn underlying(&self) -> &Self {
+        let Self::Gateway { step: OPERATION, status, .. } = self else { return self };
+        let source = std::error::Error::source(status.as_ref());
+        source.and_then(|source| source.downcast_ref()).unwrap_or(self)
+    }
+
+    /// The same error after writes with this effect; `is_unsure` if a transaction among them is unanswered.
+    pub(crate) fn with_effect(self, effect: Effect, is_unsure: bool) -> Self {
+        if effect == Effect::None {
+            return self;
+        }
+        let effect = effect.max(self.effect());
+        let (step, mut status, details) = match self {
+            Self::Gateway { step, status, details } => (step, status, details),
+            other => {
+                let mut status = Box::new(tonic::Status::aborted(other.to_string()));
+                status.set_source(Arc::new(other));
+                (OPERATION, status, Vec::new())
+            }
+        };
+        status.metadata_mut().insert(EFFECT, MetadataValue::from_static(effect.as_str()));
+        if is_unsure {
+            status.metadata_mut().insert(UNSURE, MetadataValue::from_static("true"));
+        }
+        Self::Gateway { step, status, details }
+    }
+
+    fn mark(&self, name: &str) -> Option<&str> {
+        let Self::Gateway { status, .. } = self else { return None };
+        status.metadata().get(name)?.to_str().ok()
+    }
+
     /// Whether a vault has nothing for the caller: no access, or nothing there.
     pub(crate) fn is_denied(&self) -> bool {
         matches!(self, Self::Gateway { status, .. } if status.message().starts_with("CR-VLT-031"))
@@ -109,7 +161,7 @@ impl Error {
 
     /// Whether peers came to different results, as they do while one is a block behind.
     pub fn is_disagreement(&self) -> bool {
-        matches!(self, Self::Untrusted(ANSWERS_DIFFER))
+        matches!(self.underlying(), Self::Untrusted(ANSWERS_DIFFER))
             || self.messages().any(|message| message.ends_with(ENDORSERS_DIFFER))
     }
 
@@ -145,15 +197,24 @@ impl Error {
     /// Whether a transaction was sent of which nobody said what became of it: it may be ordered still.
     pub fn is_unsure(&self) -> bool {
         matches!(self, Self::Gateway { step, .. } if ["submit", "commit status"].contains(step))
+            || self.mark(UNSURE).is_some()
     }
 
     /// Whether the same call may succeed later and cannot have had an effect yet: nobody was reached or the connection broke before
     /// anything was handed to an orderer, or an MVCC conflict.
     pub fn is_retryable(&self) -> bool {
-        match self {
-            Self::Gateway { step, status, .. } => {
-                !self.is_unsure() && status.code() == tonic::Code::Unavailable
-                    || is_broken(status) && ["evaluate", "endorse"].contains(step)
+        self.effect() == Effect::None && self.is_interruption()
+    }
+
+    /// Whether the cause may pass by itself, whatever the call has changed. Only an idempotent call may be repeated on this alone.
+    pub fn is_transient(&self) -> bool {
+        !self.is_unsure() && (self.is_interruption() || self.is_disagreement())
+    }
+
+    fn is_interruption(&self) -> bool {
+        match self.underlying() {
+            Self::Gateway { status, .. } => {
+                status.code() == tonic::Code::Unavailable || is_broken(status)
             }
             Self::Commit { code, .. } => matches!(
                 code,

@@ -9,6 +9,7 @@ use carecord_proto::proposal::{Request, build_request};
 use carecord_proto::protos::SignedProposal;
 use prost::Message;
 
+use crate::effect::is_change;
 use crate::span::Span;
 use crate::{Error, Network, Transaction};
 
@@ -34,6 +35,7 @@ pub struct Proposal {
     signed: SignedProposal,
     organisations: Vec<String>,
     at_most: bool,
+    is_change: bool,
 }
 
 /// The caller's clock, as a header carries it.
@@ -94,6 +96,7 @@ impl ProposalBuilder {
     pub fn build(self) -> Result<Proposal, Error> {
         let mut nonce = vec![0; NONCE_BYTES];
         getrandom::fill(&mut nonce).map_err(|_| Error::NoRandomness)?;
+        let is_change = self.args.first().is_none_or(|it| is_change(&self.chaincode, it));
         let (proposal, tx_id) = build_request(Request {
             channel_id: self.network.name.clone(),
             chaincode: self.chaincode,
@@ -108,7 +111,7 @@ impl ProposalBuilder {
         let signature = self.network.gateway.sign(&proposal_bytes)?;
         let signed = SignedProposal { proposal_bytes, signature };
         let Self { network, organisations, at_most, .. } = self;
-        Ok(Proposal { network, tx_id, signed, organisations, at_most })
+        Ok(Proposal { network, tx_id, signed, organisations, at_most, is_change })
     }
 }
 
@@ -161,6 +164,6 @@ impl Proposal {
             .map_err(|status| Error::gateway("endorse", status))?
             .into_inner();
         let envelope = answer.prepared_transaction.ok_or(Error::Answer("no transaction"))?;
-        Transaction::new(self.network, self.tx_id, envelope, span)
+        Transaction::new(self.network, self.tx_id, envelope, span, self.is_change)
     }
 }

@@ -7,6 +7,7 @@ use carecord_proto::common::Envelope;
 use carecord_proto::gateway::SubmitRequest;
 use tonic::{Code, Status};
 
+use crate::effect::Write;
 use crate::error::is_broken;
 use crate::span::Span;
 use crate::{Commit, Error, Network};
@@ -24,6 +25,8 @@ pub struct Transaction {
     envelope: Envelope,
     result: Bytes,
     span: Span,
+    /// Whether it changes more than the audit log.
+    is_change: bool,
 }
 
 // === impl Transaction ===
@@ -34,11 +37,12 @@ impl Transaction {
         tx_id: String,
         envelope: Envelope,
         span: Span,
+        is_change: bool,
     ) -> Result<Self, Error> {
         let opened = carecord_proto::transaction::Opened::open_payload(&envelope.payload)
             .map_err(|_| Error::Answer("prepared transaction"))?;
         let result = opened.action.response.unwrap_or_default().payload;
-        Ok(Self { network, tx_id, envelope, result, span })
+        Ok(Self { network, tx_id, envelope, result, span, is_change })
     }
 
     /// The transaction's id.
@@ -66,7 +70,8 @@ impl Transaction {
             channel_id: self.network.name.clone(),
             prepared_transaction: Some(Envelope { signature, ..self.envelope }),
         };
-        let commit = Commit::expected(self.network.clone(), &self.tx_id, self.span);
+        let write = self.is_change.then(Write::to_ledger);
+        let commit = Commit::expected(self.network.clone(), &self.tx_id, self.span, write);
         let mut tries = 1;
         loop {
             let sent =

@@ -3,6 +3,7 @@
 mod cards;
 mod chart;
 mod custody;
+mod keys;
 mod large;
 mod proof;
 
@@ -18,11 +19,14 @@ use carecord_proto::carecord::vault::{
 };
 use carecord_proto::{content, vault_name};
 use prost::Message;
+use tonic::Code;
 use tonic::transport::Channel;
 
-use crate::Error;
+use crate::effect::Write;
+use crate::{Effect, Error, operation};
 
 pub use chart::RECORDS_PER_REQUEST;
+pub(crate) use keys::PENDING_WRAPS_MAX;
 pub use large::Sent;
 pub use proof::Shown;
 
@@ -35,6 +39,16 @@ const WRAPS_PER_REQUEST: usize = 1_000;
 const NONCE_BYTES: usize = 16;
 /// A vault's answer when it has no place for a transfer.
 const BUSY: &str = "CR-VLT-014";
+
+/// What a vault answers before it has changed anything.
+const REFUSALS: [Code; 6] = [
+    Code::InvalidArgument,
+    Code::PermissionDenied,
+    Code::Unauthenticated,
+    Code::ResourceExhausted,
+    Code::FailedPrecondition,
+    Code::Unimplemented,
+];
 
 /// How often a transfer is tried when the vault is busy, and the first pause between two tries.
 const BUSY_TRIES: u32 = 6;
@@ -173,10 +187,13 @@ impl Vault {
         wraps: Vec<Wrap>,
         referral: &str,
     ) -> Result<(), Error> {
-        for wraps in wraps.chunks(WRAPS_PER_REQUEST) {
-            self.put_some_wraps(record_id, wraps.to_vec(), referral).await?;
-        }
-        Ok(())
+        operation(async {
+            for wraps in wraps.chunks(WRAPS_PER_REQUEST) {
+                self.put_some_wraps(record_id, wraps.to_vec(), referral).await?;
+            }
+            Ok(())
+        })
+        .await
     }
 
     async fn put_some_wraps(
@@ -199,7 +216,7 @@ impl Vault {
             referral_id: referral.to_owned(),
         };
         let signed = self.sign(&header)?;
-        self.client.clone().put_wraps(signed).await.map_err(failed)?;
+        written(async { self.client.clone().put_wraps(signed).await.map_err(failed) }).await?;
         Ok(())
     }
 
@@ -275,8 +292,8 @@ impl Vault {
             call: "DeleteWraps".to_owned(),
         };
         let signed = self.sign(&header)?;
-        let answer = self.client.clone().delete_wraps(signed).await.map_err(failed)?;
-        Ok(answer.into_inner())
+        let delete = async { self.client.clone().delete_wraps(signed).await.map_err(failed) };
+        Ok(written(delete).await?.into_inner())
     }
 
     fn sign(&self, header: &impl Message) -> Result<SignedRequest, Error> {
@@ -302,6 +319,20 @@ async fn patiently<T, F: Future<Output = Result<Result<T, tonic::Status>, Error>
         }
     }
     call().await?.map_err(failed)
+}
+
+/// Sends a request that changes what a vault stores, and notes its effect.
+async fn written<T>(request: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
+    let write = Write::to_vault();
+    let answer = Box::pin(request).await;
+    match &answer {
+        Ok(_) => write.settle(true),
+        Err(Error::Gateway { status, .. }) if !REFUSALS.contains(&status.code()) => {
+            return answer.map_err(|error| error.with_effect(Effect::Unknown, false));
+        }
+        Err(_) => write.settle(false),
+    }
+    answer
 }
 
 fn failed(status: tonic::Status) -> Error {

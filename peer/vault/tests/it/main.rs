@@ -9,6 +9,7 @@ mod contents;
 mod copies;
 mod emergency;
 mod erasures;
+mod pending;
 mod places;
 mod shares;
 mod world;

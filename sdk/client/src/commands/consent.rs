@@ -155,11 +155,11 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
     };
     there.enter(&reader.id).await?;
     let person = &there.person;
-    let grant = person.permit(&new).await.map_err(|error| from_sdk(&error))?;
+    let grant = there.ask(async |person| person.permit_once(&new).await).await?;
     let keyless = person.hand_on_covered(&grant, Purpose::PatientRequest).await;
     let keyless = keyless.map_err(|error| {
         from_sdk(&error)
-            .hint("the grant holds; `carecord consent complete` hands the keys on that are missing")
+            .hint("the grant holds; the same command, or `carecord consent complete`, hands the keys on that are missing")
     })?;
     output.result(&json!({"schema": "carecord.grant/v1", "grant": grant}), || {
         let purposes: Vec<&str> = grant.purposes.iter().map(|purpose| purpose.as_str()).collect();

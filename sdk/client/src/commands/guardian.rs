@@ -191,6 +191,7 @@ async fn wards(me: &Acting, _: Nothing) -> Outcome<()> {
 
 async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
     let ward = me.id_of(&step.ward.patient)?;
+    let is_first = step.joining.is_none();
     let (id, until) = match step.joining {
         Some(first) => first,
         None => (fresh()?, now_unix_s() + i64::from(step.days) * DAY_S),
@@ -199,7 +200,7 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
     let purpose = step.purpose.granted_to(reader.role)?;
     let me = &place_of_grant(me, &ward, &reader).await?;
     let new = NewGrant {
-        id: id.clone(),
+        id,
         effect: None,
         grantee: Grantee::Subject { subject: reader.id },
         verbs: vec![Verb::Read],
@@ -209,6 +210,11 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
         until,
         delegate: None,
     };
+    let new = match is_first {
+        true => me.ask(async |person| person.as_given_for(&ward, &new).await).await?,
+        false => new,
+    };
+    let NewGrant { id, until, .. } = &new;
     match me.change(async |person| person.grant_for(&ward, &new).await).await? {
         Some(grant) => me.show("grant", &grant),
         None => {

@@ -1,5 +1,6 @@
 //! `carecord record`.
 
+mod adding;
 mod cards;
 mod files;
 mod places;
@@ -10,8 +11,6 @@ use std::path::{Path, PathBuf};
 
 use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Record as Entry;
-use carecord_health::vocabulary::Role;
-use carecord_sdk::card::Card;
 use carecord_sdk::health::{Erased, Person};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -22,7 +21,6 @@ use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::from_sdk;
-use crate::wallet::Wallet;
 use places::Places;
 
 /// A command of the group `record`.
@@ -35,21 +33,8 @@ pub struct Record {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Encrypt a file and store it as a record.
-    Add {
-        #[command(flatten)]
-        caller: Caller,
-        /// Patient whose record it is; may be left out by a patient, whose own record it then is.
-        #[arg(long)]
-        patient: Option<String>,
-        /// What lists call it; sealed like the content.
-        #[arg(long)]
-        title: Option<String>,
-        #[command(flatten)]
-        about: cards::About,
-        /// File to store; `-` for standard input.
-        file: PathBuf,
-    },
+    /// Encrypt a file and store it as a record. After an interruption, the same command finishes that record.
+    Add(adding::Add),
     /// Ask for access, fetch and decrypt a record; the access is on the ledger either way.
     Open {
         #[command(flatten)]
@@ -121,10 +106,7 @@ impl Record {
     /// Runs it.
     pub async fn run(self, output: Output) -> Outcome<()> {
         match self.command {
-            Command::Add { caller, patient, title, about, file } => {
-                let card = title.map(|title| about.card(title)).transpose()?;
-                caller.placed(add(&caller, patient.as_deref(), (&file, card), output).await)
-            }
+            Command::Add(step) => step.caller.placed(adding::add(&step, output).await),
             Command::Title { caller, purpose, record, title, about } => {
                 let card = about.card(title)?;
                 caller.placed(cards::title(&caller, &purpose, (&record, card), output).await)
@@ -149,32 +131,6 @@ impl Record {
             }
         }
     }
-}
-
-async fn add(
-    caller: &Caller,
-    patient: Option<&str>,
-    (file, card): (&Path, Option<Card>),
-    output: Output,
-) -> Outcome<()> {
-    let session = caller.open()?;
-    let person = caller.person(&session).await?;
-    let patient = match patient {
-        Some(name) => Wallet::id_of(&session, name)?,
-        None if caller.role(&session)? == Some(Role::Patient) => person.id().clone(),
-        None => {
-            let cause =
-                format!("{} is not a patient, so whose record this is must be said", caller.user);
-            return Err(
-                Failure::new(Code::Argument, cause).hint("name the patient: `--patient NAME`")
-            );
-        }
-    };
-    let record = files::add(&person, &patient, file, card.as_ref()).await?;
-    output.result(&json!({"schema": "carecord.record/v1", "record": record}), || {
-        format!("record {} is stored: {} bytes sealed as {}", record.id, record.size, record.cid)
-    });
-    Ok(())
 }
 
 async fn open(
@@ -295,7 +251,8 @@ async fn kept(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
 fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
     async move |me: &Acting, thing: Thing| {
         let records = me.gather(async |person| person.my_records().await).await?;
-        let other = records.into_iter().filter(|(_, record)| record.hidden != hidden);
+        // One that is in that state already can be named again: what was interrupted after that is finished.
+        let other = records.into_iter().filter(|(_, it)| it.hidden != hidden || thing.id.is_some());
         let (me, record) =
             meant("record", other, |(_, record)| record.id.to_string(), thing.id.as_deref())?;
         let hide = async |person: &Person| match hidden {
@@ -303,6 +260,10 @@ fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
             false => person.unhide(&record).await,
         };
         me.change(hide).await?;
+        if record.hidden == hidden {
+            let state = if hidden { "hidden" } else { "visible" };
+            me.note(&format!("record {} was already {state}", record.id));
+        }
         me.show("record", &Entry { hidden, ..record });
         Ok(())
     }

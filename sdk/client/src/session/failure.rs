@@ -9,6 +9,10 @@ use crate::error::{Exit, Failure};
 
 /// What the codes of chaincodes begin with.
 const CHAINCODE_CODE: &str = "CR-CC-";
+/// What the codes of vaults, keys and ciphertexts begin with.
+const VAULT_CODE: &str = "CR-VLT-";
+/// How the cause begins if a vault failed.
+const VAULT_STEP: &str = "vault: ";
 /// Codes of callers whose organisation or who themselves are not registered.
 const NOT_REGISTERED: [&str; 2] = ["CR-CC-021", "CR-CC-022"];
 const REGISTER: &str = "`carecord identity register NAME` registers a person and the organisation";
@@ -39,6 +43,10 @@ const COMMANDS: [(&str, &str); 7] = [
 
 /// Turns an SDK error into a failure with code, exit code and hint.
 pub fn from_sdk(error: &Error) -> Failure {
+    described(error.underlying()).after(error.effect())
+}
+
+fn described(error: &Error) -> Failure {
     if let Some(refused) = error.refused() {
         return of_refused(refused);
     }
@@ -87,7 +95,7 @@ pub fn from_sdk(error: &Error) -> Failure {
         Error::NoKey { record } => {
             let cause = format!("no vault has a key to record {record} for this reader");
             Failure::foreign("CR-VLT-031", Exit::Denied, cause).hint(
-                "if `carecord key rotate` was interrupted, run it again; else the record's patient or author runs `carecord key rewrap`",
+                "if `carecord key rotate` was interrupted, run it again; else the key is delivered when the record's patient or author next lists their records, or runs `carecord key rewrap`",
             )
         }
         Error::Untrusted(reason) => Failure::new(Code::Vault, reason),
@@ -105,6 +113,11 @@ impl Failure {
     /// Whether nodes did not answer, or not in time: the next call would end like this one.
     pub fn is_of_network(&self) -> bool {
         matches!(self.kind(), Exit::Unreachable | Exit::Timeout)
+    }
+
+    /// Whether a record failed to open for a reason of its own or of its vaults, so that other records may still open.
+    pub fn is_of_record(&self) -> bool {
+        self.code().starts_with(VAULT_CODE) || self.cause().starts_with(VAULT_STEP)
     }
 }
 

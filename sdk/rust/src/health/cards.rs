@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read, Seek};
 
+use bytes::Bytes;
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::records::ListAccess;
@@ -13,9 +14,10 @@ use super::chart::kept_by;
 use super::contents::Source;
 use super::quorum::at_keepers;
 use super::records::binding;
-use super::{Person, random_id};
+use super::storing::Draft;
+use super::{Person, Upload};
 use crate::card::Card;
-use crate::seal::DataKey;
+use crate::effect::persist;
 use crate::{Error, wrap};
 
 impl Person {
@@ -26,14 +28,16 @@ impl Person {
         content: impl Read + Seek + Send + 'static,
         card: &Card,
     ) -> Result<Record, Error> {
-        let content = Source::Reader(Box::new(content));
-        self.add_from(&random_id()?, patient, content, (&[], Some(card))).await
+        let draft = Draft { upload: &Upload::new()?, patient, tags: &[], card: Some(card) };
+        self.add_from(draft, &mut Source::Reader(Box::new(content))).await
     }
 
     /// Gives a record its first card, as its patient or as its author who may open it; another one only as its patient.
     pub async fn set_card(&self, record: &Id, card: &Card, purpose: Purpose) -> Result<(), Error> {
         let access = self.open_to_share(record, purpose).await?;
-        self.store_card((&access.record, &access.key), card, &access.tx_id).await
+        self.check_message(&access.record.owner, Some(card)).await?;
+        let sealed = Bytes::from(card.seal(&access.key, binding(&access.record))?);
+        persist(|| self.store_sealed_card(&access.record, sealed.clone(), &access.tx_id)).await
     }
 
     /// The cards of those records that have one. Each patient with such a record gets one entry in their trail.
@@ -53,16 +57,16 @@ impl Person {
         Ok(cards)
     }
 
-    pub(super) async fn store_card(
+    pub(super) async fn store_sealed_card(
         &self,
-        (record, key): (&Record, &DataKey),
-        card: &Card,
+        record: &Record,
+        sealed: Bytes,
         tx_id: &str,
     ) -> Result<(), Error> {
         let sealed = &SealedCard {
             record_id: record.id.to_string(),
             data_key_id: record.data_key.to_string(),
-            sealed: card.seal(key, binding(record))?.into(),
+            sealed,
             ..SealedCard::default()
         };
         let store = |keeper| async move {

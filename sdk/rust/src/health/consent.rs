@@ -4,12 +4,15 @@ use carecord_health::consent::{
     Amendment, Answer, Explanation, Grant, Grantee, Linked, NewGrant, NewRequest, NewScope,
     Recipient,
 };
+use carecord_health::error::{ABSENT, STATE, TAKEN};
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Decision, Purpose, Verb};
 
+use super::repeats::is_written;
 use super::{Person, json, random_id};
-use crate::Error;
+use crate::effect::persist;
+use crate::{Error, operation};
 
 impl Person {
     /// Permits `reader` to read for `purpose` until a time (seconds since 1970): all records, or only `records`.
@@ -17,7 +20,8 @@ impl Person {
     /// Without `records`, consent to payment opens what is claimed from the reader's organisation and nothing else, and one to
     /// research is refused.
     ///
-    /// The data keys of what is permitted are wrapped to the reader, so that the reader can open it afterwards.
+    /// The data keys of what is permitted are wrapped to the reader, so that the reader can open it afterwards. The same
+    /// consent given twice is one grant, see [`Person::give_once`].
     pub async fn grant(
         &self,
         reader: &Id,
@@ -43,25 +47,40 @@ impl Person {
             until,
             delegate: None,
         };
-        self.give(&new).await
+        self.give_once(&new).await
     }
 
     /// Writes a grant of any form; if it permits one person to read, the data keys that it covers are wrapped to them.
     ///
-    /// Records that it names are opened while the ledger takes the grant: a doctor may be waiting.
+    /// Records that it names are opened while the ledger takes the grant: a doctor may be waiting. Idempotent: the grant's id
+    /// is the idempotency key.
     pub async fn give(&self, new: &NewGrant) -> Result<Grant, Error> {
-        let (grant, ready) = futures::join!(self.permit(new), self.open_named(new));
+        operation(self.followed(new, Box::pin(self.permit(new)))).await
+    }
+
+    /// Hands on the keys that a grant covers, once `written` has put it on the ledger.
+    pub(super) async fn followed(
+        &self,
+        new: &NewGrant,
+        written: impl Future<Output = Result<Grant, Error>>,
+    ) -> Result<Grant, Error> {
+        let (grant, ready) = futures::join!(written, self.open_named(new));
         let grant = grant?;
         match ready {
-            Some((to, opened)) => self.hand_on_opened(&grant, &to, &opened).await?,
+            Some((to, opened)) => persist(|| self.hand_on_opened(&grant, &to, &opened)).await?,
             None => drop(self.hand_on_covered(&grant, Purpose::PatientRequest).await?),
         }
         Ok(grant)
     }
 
-    /// Writes a grant of any form; its reader gets the keys by [`Person::hand_on_covered`].
+    /// Writes a grant of any form, unless it is written already; its reader gets the keys by [`Person::hand_on_covered`].
     pub async fn permit(&self, new: &NewGrant) -> Result<Grant, Error> {
-        self.submit("consent:Grant", [json(new)]).await
+        match self.submit("consent:Grant", [json(new)]).await {
+            Err(error) if error.is_refused(TAKEN.id) => {
+                self.my_grants().await?.into_iter().find(|it| is_written(it, new)).ok_or(error)
+            }
+            grant => grant,
+        }
     }
 
     /// What the ledger would make of a grant, of which nothing is sent: what it would refuse is refused here.
@@ -71,15 +90,25 @@ impl Person {
 
     /// Changes a grant; data keys that it covers from now on are wrapped to its grantee.
     pub async fn amend(&self, amendment: &Amendment) -> Result<Grant, Error> {
-        let grant: Grant = self.submit("consent:Amend", [json(amendment)]).await?;
-        self.hand_on_covered(&grant, Purpose::PatientRequest).await?;
-        Ok(grant)
+        operation(async {
+            let grant: Grant = self.submit("consent:Amend", [json(amendment)]).await?;
+            self.hand_on_covered(&grant, Purpose::PatientRequest).await?;
+            Ok(grant)
+        })
+        .await
     }
 
     /// Ends a grant; the reader's wraps are deleted from the vaults, but for records that another grant still covers.
+    ///
+    /// Idempotent: for a grant that has ended already it deletes what is left.
     pub async fn revoke(&self, grant: &Id, reader: &Id) -> Result<(), Error> {
-        self.end_grant(grant).await?;
-        self.take_keys_back(reader).await
+        operation(async {
+            match self.end_grant(grant).await {
+                Err(error) if !error.is_refused(STATE.id) => Err(error),
+                _ => self.take_keys_back(reader).await,
+            }
+        })
+        .await
     }
 
     /// Ends a grant on the ledger alone; [`Person::take_keys_back`] does the rest.
@@ -89,6 +118,10 @@ impl Person {
 
     /// Deletes a reader's wraps from the vaults, but for records that a grant covers still. May be repeated.
     pub async fn take_keys_back(&self, reader: &Id) -> Result<(), Error> {
+        persist(|| self.delete_closed(reader)).await
+    }
+
+    async fn delete_closed(&self, reader: &Id) -> Result<(), Error> {
         let Some(key) = self.subject(reader).await?.encryption_key else { return Ok(()) };
         let closed = match self.agreed_list("records:ListClosedTo", &[reader.to_string()]).await {
             Err(error) if error.is_of_older_peer() => self.closed_one_by_one(reader).await?,
@@ -142,11 +175,20 @@ impl Person {
         self.submit("consent:Request", [json(request)]).await
     }
 
-    /// Grants what the caller was asked for, and wraps the data keys that it covers.
+    /// Grants what the caller was asked for, and wraps the data keys that it covers. Idempotent while the grant holds.
     pub async fn approve_request(&self, request: &Id) -> Result<Grant, Error> {
-        let grant: Grant = self.submit("consent:Approve", [request.to_string()]).await?;
-        self.hand_on_covered(&grant, Purpose::PatientRequest).await?;
-        Ok(grant)
+        operation(async {
+            let grant: Grant = match self.submit("consent:Approve", [request.to_string()]).await {
+                Err(error) if error.is_refused(ABSENT.id) => {
+                    let is_approved = |it: &Grant| it.id == *request && it.revoked.is_none();
+                    self.my_grants().await?.into_iter().find(is_approved).ok_or(error)?
+                }
+                grant => grant?,
+            };
+            self.hand_on_covered(&grant, Purpose::PatientRequest).await?;
+            Ok(grant)
+        })
+        .await
     }
 
     /// Refuses what the caller was asked for.

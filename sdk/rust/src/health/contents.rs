@@ -10,7 +10,8 @@ use carecord_health::vocabulary::Purpose;
 use futures::FutureExt;
 
 use super::records::{Access, binding};
-use super::{Person, random_id};
+use super::storing::Draft;
+use super::{Person, Upload};
 use crate::Error;
 use crate::seal::{self, Binding, DataKey};
 use crate::vault::{NamedBy, Sent, Vault};
@@ -31,12 +32,15 @@ pub(super) enum Source<'a> {
 
 impl Person {
     /// Like [`Person::add_record`], in constant memory. The content is read twice from its start, and refused if it changes.
+    ///
+    /// Each call makes another record; [`Person::store_record`] can be repeated after an interruption.
     pub async fn add_large_record(
         &self,
         patient: &Id,
         content: impl Read + Seek + Send + 'static,
     ) -> Result<Record, Error> {
-        self.add_from(&random_id()?, patient, Source::Reader(Box::new(content)), (&[], None)).await
+        let draft = Draft { upload: &Upload::new()?, patient, tags: &[], card: None };
+        self.add_from(draft, &mut Source::Reader(Box::new(content))).await
     }
 
     /// Like [`Person::open_record`], in constant memory; answers the record and the transaction that tells of the access.
@@ -97,7 +101,7 @@ impl Person {
 impl Source<'_> {
     /// Seals and stores it; answers what the ledger is to hold of it.
     pub(super) async fn store(
-        self,
+        &mut self,
         vault: &Vault,
         key: &DataKey,
         binding: Binding<'_>,
@@ -109,11 +113,37 @@ impl Source<'_> {
                 let cid = vault.put(&sealed, named_by).await?;
                 Ok((Sent { cid, size: sealed.len() as u64 }, commitment(key, content)))
             }
-            Self::Reader(mut inner) => {
-                inner.rewind().map_err(Error::File)?;
+            Self::Reader(reader) => {
+                reader.rewind().map_err(Error::File)?;
+                let inner = std::mem::replace(reader, Box::new(io::Cursor::new([0u8; 0])));
                 let content = Committing { inner, seen: committing(key), is_first: true };
                 let (sent, content) = vault.put_and_give_back(content, key, binding).await?;
+                *reader = content.inner;
                 Ok((sent, committed(content.seen)))
+            }
+        }
+    }
+
+    /// Its length in bytes.
+    pub(super) fn len(&mut self) -> Result<u64, Error> {
+        match self {
+            Self::Bytes(content) => Ok(content.len() as u64),
+            Self::Reader(reader) => reader.seek(io::SeekFrom::End(0)).map_err(Error::File),
+        }
+    }
+
+    /// What the ledger would hold of it under this key.
+    pub(super) fn commitment(&mut self, key: &DataKey) -> Result<Commitment, Error> {
+        let reader = match self {
+            Self::Bytes(content) => return Ok(commitment(key, content)),
+            Self::Reader(reader) => reader,
+        };
+        reader.rewind().map_err(Error::File)?;
+        let (mut seen, mut piece) = (committing(key), vec![0; seal::SEGMENT_BYTES]);
+        loop {
+            match reader.read(&mut piece).map_err(Error::File)? {
+                0 => return Ok(committed(seen)),
+                count => seen.update(&piece[..count]),
             }
         }
     }

@@ -24,9 +24,10 @@ use super::chart::kept_by;
 use super::identity::verified_key;
 use super::records::{Access, Opened, binding};
 use super::{Person, json, parse, random_id};
+use crate::effect::persist;
 use crate::seal::DataKey;
 use crate::vault::RECORDS_PER_REQUEST;
-use crate::{Contract, Error};
+use crate::{Contract, Error, operation};
 
 /// A broken glass.
 #[derive(Clone, Debug)]
@@ -55,8 +56,11 @@ impl Person {
         record: &Id,
         reason: &str,
     ) -> Result<(Broken, Opened), Error> {
-        let broken = self.break_glass(patient, reason, true).await?;
-        Ok((broken, self.open_in_emergency(record).await?))
+        operation(async {
+            let broken = self.break_glass(patient, reason, true).await?;
+            Ok((broken, self.open_in_emergency(record).await?))
+        })
+        .await
     }
 
     /// Gives oneself a grant of four hours in an emergency, which is reviewed: for the patient's summary, or for everything.
@@ -114,17 +118,24 @@ impl Person {
     }
 
     /// Sets what an emergency opens of the caller. If nothing, the custodians' shares of all records are deleted; if something
-    /// again, they are stored again.
+    /// again, they are stored again. Idempotent.
     pub async fn set_emergency(&self, preset: &EmergencyPreset) -> Result<(), Error> {
-        let _: EmergencyPreset = self.submit("consent:SetEmergency", [json(preset)]).await?;
-        let records = self.my_records().await?;
-        if preset.mode == EmergencyMode::Forbid {
-            return self.delete_emergency_shares(&records).await;
-        }
-        for record in records {
-            self.repair_wraps(&record.id, Purpose::PatientRequest).await?;
-        }
-        Ok(())
+        operation(async {
+            let _: EmergencyPreset = self.submit("consent:SetEmergency", [json(preset)]).await?;
+            let records = persist(|| self.own_chart()).await?;
+            if preset.mode == EmergencyMode::Forbid {
+                return persist(|| self.delete_emergency_shares(&records)).await;
+            }
+            for record in records {
+                match self.repair_wraps(&record.id, Purpose::PatientRequest).await {
+                    // A record that nobody can open must not keep the others from the custodians.
+                    Err(Error::NoKey { .. }) => {}
+                    repaired => repaired?,
+                }
+            }
+            Ok(())
+        })
+        .await
     }
 
     /// A vault that is away drops its shares when it sees the preset; nothing is released meanwhile.
@@ -135,7 +146,7 @@ impl Person {
             for ids in kept_by(keeper, records).chunks(RECORDS_PER_REQUEST) {
                 let deleted = vault.delete_many(ids.to_vec(), Some(kid));
                 match self.presence_of(keeper)?.unless_silent(deleted).await {
-                    Some(Err(error)) if !error.is_retryable() => return Err(error),
+                    Some(Err(error)) if !error.is_transient() => return Err(error),
                     _ => {}
                 }
             }

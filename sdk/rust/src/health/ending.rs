@@ -8,7 +8,13 @@ use carecord_health::vocabulary::Decision;
 use serde::de::DeserializeOwned;
 
 use super::{Person, json, pages, parse};
-use crate::{Contract, Error};
+use crate::card::Card;
+use crate::{Contract, Error, operation};
+
+/// The kind of a message's card.
+const MESSAGE: &str = "message";
+/// In the form of a contract's refusal, so that callers read it like one.
+const NO_MESSAGES: &str = "chaincode response 500, CR-CC-030 NOT_FOUND: no grant lets you send messages to this patient (hint: the patient has to allow messages)";
 
 /// Suspends a person of the administrator's organisation, on the main channel and so in all its circles. Idempotent.
 pub async fn suspend(admin: &Contract, person: &Id) -> Result<(), Error> {
@@ -32,9 +38,12 @@ impl Person {
     ///
     /// On the main channel it also counts in every circle. A later permit to that person by name lets them in again.
     pub async fn end_access(&self, reader: &Id) -> Result<EndedAccess, Error> {
-        let ended = self.submit("consent:EndAccess", [reader.to_string()]).await?;
-        self.take_keys_back(reader).await?;
-        Ok(ended)
+        operation(async {
+            let ended = self.submit("consent:EndAccess", [reader.to_string()]).await?;
+            self.take_keys_back(reader).await?;
+            Ok(ended)
+        })
+        .await
     }
 
     /// On the main channel: revokes a permit that the caller gave in a circle. It works while the insurer's peer is down.
@@ -75,6 +84,22 @@ impl Person {
     pub async fn may_message(&self, patient: &Id) -> Result<bool, Error> {
         let answer: Answer = self.evaluate("consent:MayMessage", [patient.to_string()]).await?;
         Ok(answer.decision == Decision::Permit)
+    }
+
+    /// Refuses the card of a message to a patient who has not allowed the caller to send any. The ledger cannot see cards.
+    pub(super) async fn check_message(
+        &self,
+        patient: &Id,
+        card: Option<&Card>,
+    ) -> Result<(), Error> {
+        if patient == self.id() || card.and_then(Card::kind) != Some(MESSAGE) {
+            return Ok(());
+        }
+        match self.may_message(patient).await {
+            Ok(false) => Err(Error::gateway("evaluate", tonic::Status::unknown(NO_MESSAGES))),
+            Err(error) if !error.is_of_older_peer() => Err(error),
+            _ => Ok(()),
+        }
     }
 
     /// Closes a record that was filed under the wrong patient to everybody, that patient included. Idempotent, and final.

@@ -4,13 +4,15 @@
 //! a patient does goes through [`Person::act_for`].
 
 use carecord_health::consent::{Grant, NewGrant};
+use carecord_health::error::TAKEN;
 use carecord_health::identity::{Acted, Guardian, NewGuardian, WardCall};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Purpose;
 use serde::de::DeserializeOwned;
 
+use super::repeats::is_written;
 use super::{Person, json, parse};
-use crate::{Contract, Error};
+use crate::{Contract, Error, operation};
 
 /// Proposes a guardian for a patient; an act of an administrator of the patient's home.
 pub async fn propose_guardian(admin: &Contract, new: &NewGuardian) -> Result<Guardian, Error> {
@@ -73,12 +75,23 @@ impl Person {
         parse(&acted.answer.unwrap_or_else(|| "null".to_owned()).into()).map(Some)
     }
 
-    /// Grants in a ward's name, and wraps the data keys that the grant covers.
+    /// Grants in a ward's name, and wraps the data keys that the grant covers. Idempotent: the grant's id is the idempotency
+    /// key, and [`Person::as_given_for`] finds it again from the terms.
     pub async fn grant_for(&self, ward: &Id, new: &NewGrant) -> Result<Option<Grant>, Error> {
-        let grant: Option<Grant> = self.act_for(ward, "consent:Grant", vec![json(new)]).await?;
-        if let Some(grant) = &grant {
-            self.hand_on_covered(grant, Purpose::PatientRequest).await?;
-        }
-        Ok(grant)
+        operation(async {
+            let grant: Option<Grant> =
+                match self.act_for(ward, "consent:Grant", vec![json(new)]).await {
+                    Err(error) if error.is_refused(TAKEN.id) => {
+                        let mut grants = self.ward_grants(ward).await?.into_iter();
+                        Some(grants.find(|it| is_written(it, new)).ok_or(error)?)
+                    }
+                    grant => grant?,
+                };
+            if let Some(grant) = &grant {
+                self.hand_on_covered(grant, Purpose::PatientRequest).await?;
+            }
+            Ok(grant)
+        })
+        .await
     }
 }

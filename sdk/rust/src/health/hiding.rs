@@ -4,27 +4,54 @@ use std::collections::BTreeMap;
 
 use carecord_health::consent::Grantee;
 use carecord_health::consent::decision::{Facts, in_scope};
+use carecord_health::error::STATE;
 use carecord_health::ids::{Id, Kid};
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Effect, Purpose};
 
 use super::Person;
-use crate::Error;
+use crate::effect::persist;
+use crate::{Error, operation};
 
 impl Person {
-    /// Hides a record of the caller's: the ledger denies it to everybody else, and the vaults delete their wraps.
+    /// Hides a record of the caller's: the ledger denies it to everybody else, and the vaults delete their wraps. Idempotent.
     pub async fn hide(&self, record: &Record) -> Result<(), Error> {
-        let readers = self.readers(record).await?;
-        self.contract.submit("records:Hide", [record.id.to_string()]).await?;
-        for kid in readers.values() {
-            self.delete_wraps(std::slice::from_ref(record), kid).await?;
-        }
-        Ok(())
+        operation(async {
+            let readers = self.readers(record).await?;
+            self.set_hidden(record, true).await?;
+            for kid in readers.into_values() {
+                persist(|| self.delete_wraps(std::slice::from_ref(record), &kid)).await?;
+            }
+            Ok(())
+        })
+        .await
     }
 
-    /// Shows a hidden record again to those whom the caller's grants permit it.
+    /// Shows a hidden record again to those whom the caller's grants permit it. Idempotent.
     pub async fn unhide(&self, record: &Record) -> Result<(), Error> {
-        self.contract.submit("records:Unhide", [record.id.to_string()]).await?;
+        operation(async {
+            self.set_hidden(record, false).await?;
+            persist(|| self.give_back(record)).await
+        })
+        .await
+    }
+
+    /// Changes the ledger, unless it says so already.
+    async fn set_hidden(&self, record: &Record, hidden: bool) -> Result<(), Error> {
+        let (id, function) =
+            (record.id.to_string(), if hidden { "records:Hide" } else { "records:Unhide" });
+        match self.contract.submit(function, [id.clone()]).await {
+            Err(error) if error.is_refused(STATE.id) => {
+                let args = [id, Purpose::PatientRequest.as_str().to_owned()];
+                let now: Record = self.evaluate("records:Get", args).await?;
+                if now.hidden == hidden { Ok(()) } else { Err(error) }
+            }
+            changed => changed.map(drop),
+        }
+    }
+
+    /// Wraps the key of a record that is shown again to its readers.
+    async fn give_back(&self, record: &Record) -> Result<(), Error> {
         let readers = self.readers(record).await?;
         if readers.is_empty() {
             return Ok(());

@@ -16,6 +16,7 @@ use super::Person;
 use super::chart::SealTo;
 use super::quorum::{LAST_PATIENCE, enough};
 use super::records::binding;
+use crate::effect::{aside, persist};
 use crate::seal::DataKey;
 use crate::wrap::{self, NEEDED};
 use crate::{Commit, Error};
@@ -144,7 +145,7 @@ impl Person {
             wrong.map(|(keeper, _)| *keeper).chain(answers.without.iter().copied()).collect();
         if !at.is_empty() {
             let purpose = Purpose::PatientRequest;
-            let _ = self.store_again((record, key), &at, tx_id, purpose).await;
+            let _ = aside(self.store_again((record, key), &at, tx_id, purpose)).await;
         }
     }
 
@@ -188,7 +189,8 @@ impl Person {
     pub async fn repair_wraps(&self, record: &Id, purpose: Purpose) -> Result<(), Error> {
         let access = self.access(record, purpose).await?;
         let at = access.record.keepers.iter().collect();
-        self.store_again((&access.record, &access.key), &at, &access.tx_id, purpose).await
+        let version = (&access.record, &access.key);
+        persist(|| self.store_again(version, &at, &access.tx_id, purpose)).await
     }
 
     /// Refuses to store wraps where one lying peer would have them: two organisations' peers must name the same keepers.
@@ -207,8 +209,12 @@ impl Person {
         }
     }
 
-    /// Waits until an organisation's peer has committed a transaction: its vault believes no other ledger.
+    /// Waits until an organisation's peer has committed a transaction: its vault believes no other ledger. An empty id stands for
+    /// a transaction of an earlier call, which is not waited for.
     pub(super) async fn known_at(&self, org: &MspId, tx_id: &str) -> Result<(), Error> {
+        if tx_id.is_empty() {
+            return Ok(());
+        }
         match Commit::new(self.network_at(org)?, tx_id).wait_valid().await {
             // What became of it is known: only this vault cannot be used.
             Err(Error::Gateway { status, .. }) => Err(Error::gateway("vault", *status)),

@@ -10,7 +10,7 @@ use carecord_proto::carecord::vault::SignedReceipt;
 
 use super::{Person, json, parse, random_id};
 use crate::vault::RECORDS_PER_REQUEST;
-use crate::{Contract, Error};
+use crate::{Contract, Error, operation};
 
 /// Records and grants that are moved to a new home in one transaction.
 const MOVED_AT_ONCE: u32 = 50;
@@ -30,41 +30,50 @@ pub struct Erased {
 impl Person {
     /// Ends a record for good and asks every organisation's vault for its receipt.
     ///
-    /// Refused while a law or an order keeps the record; [`Person::kept`] tells what does.
+    /// Refused while a law or an order keeps the record; [`Person::kept`] tells what does. Idempotent: of a record that is
+    /// erased already it fetches the receipts.
     pub async fn erase(&self, record: &Id) -> Result<Erased, Error> {
-        let (tombstone, tx_id) = self.erase_on_ledger(record).await?;
-        Ok(self.with_receipts(&[tombstone], Some(&tx_id)).await?.swap_remove(0))
+        operation(async {
+            let (tombstone, tx_id) = self.tombstone(record).await?;
+            Ok(self.with_receipts(&[tombstone], tx_id.as_deref()).await?.swap_remove(0))
+        })
+        .await
     }
 
     /// The same of many records, up to the first that fails; those before it are in `erased` then, too. Of those that are erased
     /// already the receipts are fetched, so a call that was broken off can be repeated.
     pub async fn erase_all(&self, records: &[Id], erased: &mut Vec<Erased>) -> Result<(), Error> {
-        for records in records.chunks(RECORDS_PER_REQUEST) {
-            let (mut tombstones, mut last) = (Vec::new(), None);
-            let erasing = async {
-                for record in records {
-                    let (tombstone, tx_id) = self.tombstone(record).await?;
-                    tombstones.push(tombstone);
-                    last = tx_id.or_else(|| last.take());
+        operation(async {
+            for records in records.chunks(RECORDS_PER_REQUEST) {
+                let (mut tombstones, mut last) = (Vec::new(), None);
+                let erasing = async {
+                    for record in records {
+                        let (tombstone, tx_id) = self.tombstone(record).await?;
+                        tombstones.push(tombstone);
+                        last = tx_id.or_else(|| last.take());
+                    }
+                    Ok::<_, Error>(())
+                };
+                let ended = erasing.await;
+                if !tombstones.is_empty() {
+                    erased.extend(self.with_receipts(&tombstones, last.as_deref()).await?);
                 }
-                Ok::<_, Error>(())
-            };
-            let ended = erasing.await;
-            if !tombstones.is_empty() {
-                erased.extend(self.with_receipts(&tombstones, last.as_deref()).await?);
+                ended?;
             }
-            ended?;
-        }
-        Ok(())
+            Ok(())
+        })
+        .await
     }
 
     /// What is left of a record, and the transaction if it is erased only now.
     async fn tombstone(&self, record: &Id) -> Result<(Tombstone, Option<String>), Error> {
         match self.erase_on_ledger(record).await {
             Err(error) if error.is_refused(ABSENT.id) => {
-                let left =
-                    self.agreed::<Tombstone>("records:Tombstone", &[record.to_string()]).await;
-                Ok((left.ok().filter(|left| left.owner == self.id).ok_or(error)?, None))
+                match self.agreed::<Tombstone>("records:Tombstone", &[record.to_string()]).await {
+                    Ok(left) if left.owner == self.id => Ok((left, None)),
+                    Err(unasked) if unasked.refused().is_none() => Err(unasked),
+                    _ => Err(error),
+                }
             }
             erased => erased.map(|(tombstone, tx_id)| (tombstone, Some(tx_id))),
         }
@@ -158,19 +167,25 @@ impl Person {
 
 /// Takes over a patient who wants to come; an administrator's act, after a certificate was issued for the patient's key.
 pub async fn accept_transfer(admin: &Contract, patient: &Id) -> Result<(), Error> {
-    admin.submit("records:AcceptTransfer", [patient.to_string()]).await?;
-    move_on(admin, patient).await
+    operation(async {
+        admin.submit("records:AcceptTransfer", [patient.to_string()]).await?;
+        move_on(admin, patient).await
+    })
+    .await
 }
 
 /// Takes the records and grants of a patient who came to their new home: to be repeated if [`accept_transfer`] was cut off.
 pub async fn move_on(admin: &Contract, patient: &Id) -> Result<(), Error> {
-    loop {
-        let args = [patient.to_string(), MOVED_AT_ONCE.to_string()];
-        let way: Move = parse(&admin.submit("records:MoveOn", args).await?)?;
-        if way.is_done() {
-            return Ok(());
+    operation(async {
+        loop {
+            let args = [patient.to_string(), MOVED_AT_ONCE.to_string()];
+            let way: Move = parse(&admin.submit("records:MoveOn", args).await?)?;
+            if way.is_done() {
+                return Ok(());
+            }
         }
-    }
+    })
+    .await
 }
 
 /// Says what sort of record it is and until when it is kept; an act of the administrator whose people wrote it.

@@ -11,6 +11,7 @@ mod chart;
 pub mod claims;
 mod consent;
 mod contents;
+mod delivery;
 mod directory;
 mod emergency;
 mod ending;
@@ -27,13 +28,16 @@ mod quorum;
 mod records;
 mod recovery;
 mod referrals;
+mod repeats;
 mod research;
 mod rotation;
 mod sharing;
 mod storage;
+mod storing;
 mod systems;
 mod telemetry;
 mod token;
+mod uploads;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -65,6 +69,7 @@ pub use recovery::{KeyChange, approve_recovery, recovery, start_recovery};
 pub use storage::{OpenedChallenge, object_root};
 pub use telemetry::{Sample, Samples};
 pub use token::{init_token, mint};
+pub use uploads::Upload;
 
 /// Entries asked for in one page of a list.
 const PAGE: usize = 100;

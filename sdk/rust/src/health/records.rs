@@ -2,23 +2,19 @@
 
 use carecord_health::consent::Recipient;
 use carecord_health::events::RecordAccess;
-use carecord_health::ids::{ContentId, Id, MspId};
+use carecord_health::ids::Id;
 use carecord_health::model::Record;
-use carecord_health::records::{Attempt, NewRecord, NewVersion};
+use carecord_health::records::Attempt;
 use carecord_health::vocabulary::{Decision, Purpose};
 use carecord_proto::carecord::vault::Wrap;
 
 use super::contents::{OTHER_CONTENT, Source, commitment};
 use super::identity::verified_key;
-use super::keepers::Under;
-use super::{Person, json, random_id};
+use super::storing::Draft;
+use super::{Person, Upload};
 use crate::Error;
-use crate::card::Card;
 use crate::seal::{self, Binding, DataKey};
 use crate::wrap::{self, SUITE};
-
-/// Ciphertext format 1, see [`crate::seal`].
-const FORMAT: u32 = seal::FORMAT as u32;
 
 /// A record's plaintext.
 pub type Content = Vec<u8>;
@@ -45,7 +41,8 @@ impl Person {
     /// Stores a record of `patient`: sealed here, its data key wrapped to everyone who may read it now.
     ///
     /// A reader whose registered key fails verification is left out, and can be given the key later; the patient's
-    /// key must be good.
+    /// key must be good. After an error with an [effect](Error::effect), the same call in this process finishes that record;
+    /// [`Person::store_record`] does so across processes.
     pub async fn add_record(&self, patient: &Id, content: &[u8]) -> Result<Record, Error> {
         self.add_tagged_record(patient, content, &[]).await
     }
@@ -57,7 +54,7 @@ impl Person {
         content: &[u8],
         tags: &[Id],
     ) -> Result<Record, Error> {
-        self.add_named_record(&random_id()?, patient, content, tags).await
+        self.add_remembered(patient, content, tags).await
     }
 
     /// The same under an id of the caller's choice, which is taken if a record has it.
@@ -68,104 +65,8 @@ impl Person {
         content: &[u8],
         tags: &[Id],
     ) -> Result<Record, Error> {
-        self.add_from(id, patient, Source::Bytes(content), (tags, None)).await
-    }
-
-    pub(super) async fn add_from(
-        &self,
-        id: &Id,
-        patient: &Id,
-        content: Source<'_>,
-        (tags, card): (&[Id], Option<&Card>),
-    ) -> Result<Record, Error> {
-        let (record, keyed) = self.first_version(id, patient, content, (tags, card)).await?;
-        if keyed.is_err() {
-            // Nobody could open it, or nobody would find it. The error is what counts.
-            let _ = self.retract(&record.id).await;
-        }
-        keyed.map(|()| record)
-    }
-
-    /// The record on the ledger, and whether its readers have their keys.
-    pub(super) async fn first_version(
-        &self,
-        id: &Id,
-        patient: &Id,
-        content: Source<'_>,
-        (tags, card): (&[Id], Option<&Card>),
-    ) -> Result<(Record, Result<(), Error>), Error> {
-        // First: a record whose key could be wrapped to nobody must not come to be.
-        let recipients = self.recipients(patient, tags).await?;
-        let (key, data_key) = (DataKey::random()?, random_id()?);
-        let binding = Binding { record_id: id.as_str(), version: 1 };
-        let org =
-            MspId::new(self.gateway().signer().msp_id()).ok_or(Error::Answer("own MSP id"))?;
-        let (sent, commitment) = content.store(&self.vault(&org)?, &key, binding).await?;
-        let new = NewRecord {
-            id: id.clone(),
-            patient: patient.clone(),
-            cid: ContentId::new(sent.cid).ok_or(Error::Answer("content id"))?,
-            size: sent.size,
-            suite: FORMAT,
-            data_key: data_key.clone(),
-            commitment,
-            tags: (!tags.is_empty()).then(|| tags.to_vec()),
-        };
-        let (record, tx_id) = self.submit_noted::<Record>("records:Add", [json(&new)]).await?;
-        let keyed = self.hand_out((&record, &key), (recipients, card), &tx_id).await;
-        Ok((record, keyed))
-    }
-
-    /// Wraps the key of a version that was just written to everyone who may read it, and to the custodians; then stores its card.
-    async fn hand_out(
-        &self,
-        (record, key): (&Record, &DataKey),
-        (recipients, card): (Vec<Recipient>, Option<&Card>),
-        tx_id: &str,
-    ) -> Result<(), Error> {
-        let custody = self.emergency_shares(record, key).await?;
-        let mut wraps = self.wraps((record, key), recipients)?;
-        wraps.extend(custody);
-        self.store_wraps((record, key), &wraps, Under { tx_id, referral: "" }).await?;
-        match card {
-            Some(card) => Box::pin(self.store_card((record, key), card, tx_id)).await,
-            None => Ok(()),
-        }
-    }
-
-    /// Stores the next version of a record, sealed under a key of its own; the earlier one cannot be opened any more.
-    pub async fn add_version(&self, record: &Record, content: &[u8]) -> Result<Record, Error> {
-        self.next_version(record, content, None).await
-    }
-
-    pub(super) async fn next_version(
-        &self,
-        record: &Record,
-        content: &[u8],
-        card: Option<&Card>,
-    ) -> Result<Record, Error> {
-        // Owner and author also learn who was granted this very record.
-        let recipients = match [&record.owner, &record.author].contains(&&self.id) {
-            true => self.agreed("consent:RecipientsOf", &[record.id.to_string()]).await?,
-            false => self.recipients(&record.owner, &record.tags).await?,
-        };
-        let (key, data_key) = (DataKey::random()?, random_id()?);
-        let binding = Binding { record_id: record.id.as_str(), version: record.version + 1 };
-        let vault = self.vault(&record.org)?;
-        let (sent, commitment) = Source::Bytes(content).store(&vault, &key, binding).await?;
-        let new = NewVersion {
-            id: record.id.clone(),
-            version: binding.version,
-            cid: ContentId::new(sent.cid).ok_or(Error::Answer("content id"))?,
-            size: sent.size,
-            suite: FORMAT,
-            data_key,
-            commitment,
-        };
-        let (changed, tx_id) =
-            self.submit_noted::<Record>("records:AddVersion", [json(&new)]).await?;
-        self.hand_out((&changed, &key), (recipients, card), &tx_id).await?;
-        Ok(changed)
+        let draft = Draft { upload: &Upload::with_id(id.clone())?, patient, tags, card: None };
+        self.add_from(draft, &mut Source::Bytes(content)).await
     }
 
     /// Asks the ledger for access and, if it permits, fetches, decrypts and verifies the record.
@@ -190,13 +91,25 @@ impl Person {
         Ok(self.access(record, purpose).await?.key)
     }
 
-    /// The caller's own records, as patient.
+    /// The caller's own records, as patient. Keys that their readers lack are delivered, see [`Person::deliver_keys`].
     pub async fn my_records(&self) -> Result<Vec<Record>, Error> {
+        let records = self.own_chart().await?;
+        self.deliver_aside(&records, Purpose::PatientRequest).await;
+        Ok(records)
+    }
+
+    /// The records that the caller may open for `purpose`. Missing keys of those that the caller wrote are delivered.
+    pub async fn records_for_me(&self, purpose: Purpose) -> Result<Vec<Record>, Error> {
+        let records = self.readable(purpose).await?;
+        self.deliver_aside(&records, purpose).await;
+        Ok(records)
+    }
+
+    pub(super) async fn own_chart(&self) -> Result<Vec<Record>, Error> {
         self.list("records:ListMine", &[]).await
     }
 
-    /// The records that the caller may open for `purpose`.
-    pub async fn records_for_me(&self, purpose: Purpose) -> Result<Vec<Record>, Error> {
+    pub(super) async fn readable(&self, purpose: Purpose) -> Result<Vec<Record>, Error> {
         self.list("records:ListForMe", &[purpose.as_str().to_owned()]).await
     }
 
@@ -296,6 +209,7 @@ mod tests {
     use data_encoding::BASE64;
 
     use super::*;
+    use crate::health::random_id;
 
     /// What precedes an Ed25519 key in its SubjectPublicKeyInfo.
     const SPKI_ED25519: [u8; 12] = [0x30, 0x2a, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 3, 0x21, 0];

@@ -10,6 +10,7 @@ use carecord_health::vocabulary::{Purpose, Role};
 use super::records::Access;
 use super::{Person, json};
 use crate::Error;
+use crate::effect::persist;
 use crate::wrap::{EncryptionKey, SUITE};
 
 /// Another device has changed the key.
@@ -47,6 +48,10 @@ impl Person {
     /// Seals the data keys of the caller's own records to the present key; answers the records that cannot be opened, but for
     /// retracted ones. Each is opened for it, as the trail tells, unless the caller has sealed it so before.
     pub async fn reseal(&self) -> Result<Vec<Id>, Error> {
+        persist(|| self.seal_to_own_key()).await
+    }
+
+    async fn seal_to_own_key(&self) -> Result<Vec<Id>, Error> {
         let mut closed = Vec::new();
         if self.subject(self.id()).await?.role != Role::Patient {
             return Ok(closed);

@@ -14,6 +14,7 @@ use super::chart::SealTo;
 use super::keepers::Under;
 use super::records::Access;
 use crate::Error;
+use crate::effect::persist;
 
 /// Records whose keys are handed on at the same time.
 const RECORDS_AT_ONCE: usize = 8;
@@ -23,15 +24,19 @@ impl Person {
     ///
     /// The patient does it, or their guardian; whoever passed a grant on does it once the referral is accepted. `own` is the
     /// purpose for which the caller may open the records. For a grant to more than one person, the keys are wrapped as
-    /// records are written. A patient's call that was broken off goes on where it stopped.
+    /// records are written, and by [`Person::deliver_keys`]. A patient's call that was broken off goes on where it stopped.
     ///
     /// Answers the records that were left out because the caller has no key to them.
     pub async fn hand_on_covered(&self, grant: &Grant, own: Purpose) -> Result<Vec<Id>, Error> {
+        persist(|| self.hand_on_lacking(grant, own)).await
+    }
+
+    async fn hand_on_lacking(&self, grant: &Grant, own: Purpose) -> Result<Vec<Id>, Error> {
         let Grantee::Subject { subject } = &grant.grantee else { return Ok(vec![]) };
         let records = async {
             match grant.patient == *self.id() {
                 true => self.agreed_chart().await,
-                false => self.records_for_me(own).await,
+                false => self.readable(own).await,
             }
         };
         // Of the claims alone the insurer needs the keys, unless the patient names more.
@@ -144,7 +149,7 @@ impl Person {
         self.store_wraps((record, key), &[wrapped], Under { tx_id, referral }).await
     }
 
-    fn key_of(&self, reader: &PublicSubject) -> Result<SealTo, Error> {
+    pub(super) fn key_of(&self, reader: &PublicSubject) -> Result<SealTo, Error> {
         let registered = reader.encryption_key.as_ref();
         let registered = registered.ok_or(Error::Untrusted("the reader has no encryption key"))?;
         let public = self.verified_key(&reader.id, registered)?;

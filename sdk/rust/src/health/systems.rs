@@ -7,9 +7,10 @@ use carecord_health::records::ListAccess;
 use carecord_health::vocabulary::Purpose;
 
 use super::contents::Source;
-use super::{PAGE, Person, json};
-use crate::Error;
+use super::storing::Draft;
+use super::{PAGE, Person, Upload, json};
 use crate::card::Card;
+use crate::{Error, operation};
 
 impl Person {
     /// The patients who have said that the caller may add records.
@@ -31,7 +32,7 @@ impl Person {
 
     /// Stores a record under an id of the caller's choice, or the version after `before`.
     ///
-    /// A call that fails may leave a version without keys; the next one mends that.
+    /// A call that fails may leave a version whose key some readers lack; the next one repairs that.
     pub async fn put_record(
         &self,
         (id, patient): (&Id, &Id),
@@ -39,18 +40,22 @@ impl Person {
         content: &[u8],
         card: &Card,
     ) -> Result<Record, Error> {
-        let Some(before) = before else {
-            let (record, keyed) =
-                self.first_version(id, patient, Source::Bytes(content), (&[], Some(card))).await?;
-            return keyed.map(|()| record);
-        };
-        self.next_version(before, content, Some(card)).await
+        operation(async {
+            if let Some(before) = before {
+                return self.next_version(before, content, Some(card)).await;
+            }
+            let upload = &Upload::with_id(id.clone())?;
+            let draft = Draft { upload, patient, tags: &[], card: Some(card) };
+            let written = self.first_version(draft, &mut Source::Bytes(content)).await?;
+            written.handed_out.map(|()| written.record)
+        })
+        .await
     }
 
     /// The records of one patient that the caller may open.
     pub async fn records_of(&self, patient: &Id, purpose: Purpose) -> Result<Vec<Record>, Error> {
         if *patient == self.id {
-            return self.my_records().await;
+            return self.own_chart().await;
         }
         let (mut all, mut after) = (Vec::new(), format!("{patient}~{:032}", 0));
         while after.starts_with(patient.as_str()) {

@@ -11,7 +11,8 @@ use carecord_health::token::{
 use data_encoding::BASE64;
 
 use super::{Person, json, parse};
-use crate::{Contract, Error};
+use crate::effect::aside;
+use crate::{Contract, Error, operation};
 
 /// Agrees to the rules of the token for the caller's organisation; they hold once a second one agreed; an
 /// administrator's act.
@@ -74,18 +75,21 @@ impl Person {
 
     /// Folds all waiting credits into the settled balance; answers how many there were.
     pub async fn compact(&self, currency: Currency) -> Result<usize, Error> {
-        let mut folded = 0;
-        loop {
-            let args = [currency.as_str().to_owned(), FOLD_MAX.to_string()];
-            let waiting: Vec<Waiting> = self.evaluate("token:Incoming", args).await?;
-            if waiting.is_empty() {
-                return Ok(folded);
+        operation(async {
+            let mut folded = 0;
+            loop {
+                let args = [currency.as_str().to_owned(), FOLD_MAX.to_string()];
+                let waiting: Vec<Waiting> = self.evaluate("token:Incoming", args).await?;
+                if waiting.is_empty() {
+                    return Ok(folded);
+                }
+                folded += waiting.len();
+                let transactions = waiting.into_iter().map(|credit| credit.tx).collect();
+                let fold = json(&Fold { currency, transactions });
+                self.contract.submit("token:Compact", [fold]).await?;
             }
-            folded += waiting.len();
-            let transactions = waiting.into_iter().map(|credit| credit.tx).collect();
-            let fold = json(&Fold { currency, transactions });
-            self.contract.submit("token:Compact", [fold]).await?;
-        }
+        })
+        .await
     }
 
     /// All movements on the person's account.
@@ -124,7 +128,7 @@ impl Person {
         match self.contract.submit(function, args.clone()).await {
             // At endorsement nothing was ordered yet, whatever else the gateway says.
             Err(error @ Error::Gateway { step: "endorse", .. })
-                if error.is_refused(FUNDS.id) && self.compact(Currency::Care).await? > 0 =>
+                if error.is_refused(FUNDS.id) && aside(self.compact(Currency::Care)).await? > 0 =>
             {
                 self.contract.submit(function, args).await
             }

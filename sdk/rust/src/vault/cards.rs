@@ -5,13 +5,13 @@ use carecord_proto::carecord::vault::{
     CardsAsked, CardsHeader, CardsResponse, RecordIds, SealedCard, cards_header::Step,
 };
 
-use super::{Fresh, RECORDS_PER_REQUEST, Vault, WRAPS_PER_REQUEST, failed, fresh};
+use super::{Fresh, RECORDS_PER_REQUEST, Vault, WRAPS_PER_REQUEST, failed, fresh, written};
 use crate::Error;
 
 impl Vault {
     /// Stores the card of a data key's version, in place of the one before.
     pub async fn put_card(&self, card: SealedCard) -> Result<(), Error> {
-        self.cards("", Step::Store(card)).await.map(drop)
+        written(self.cards("", Step::Store(card))).await.map(drop)
     }
 
     /// Those records that have a card.

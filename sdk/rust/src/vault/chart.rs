@@ -5,8 +5,8 @@ use carecord_proto::carecord::vault::{
     ChartHeader, ChartResponse, ChartWrap, ChartWraps, RecordIds, SignedReceipt, chart_header::Step,
 };
 
-use super::{Fresh, Vault, failed, fresh};
-use crate::Error;
+use super::{Fresh, Vault, failed, fresh, written};
+use crate::{Error, operation};
 
 /// Records whose wraps a vault finds or deletes in one request.
 pub const RECORDS_PER_REQUEST: usize = 10_000;
@@ -24,7 +24,7 @@ impl Vault {
 
     /// Stores up to 1,000 wraps, all or none.
     pub async fn store_many(&self, wraps: Vec<ChartWrap>) -> Result<(), Error> {
-        self.chart("", Step::Store(ChartWraps { wraps })).await.map(drop)
+        written(self.chart("", Step::Store(ChartWraps { wraps }))).await.map(drop)
     }
 
     /// Deletes wraps to one key, or all of erased records; then there is a receipt for each record. With the answer their bytes have left the disk.
@@ -33,19 +33,22 @@ impl Vault {
         ids: Vec<String>,
         kid: Option<&str>,
     ) -> Result<Vec<SignedReceipt>, Error> {
-        let all = Step::Delete(RecordIds { ids: ids.clone() });
-        match self.chart(kid.unwrap_or_default(), all).await {
-            Err(error) if error.is_of_older_peer() => {}
-            answer => return Ok(answer?.receipts),
-        }
-        let mut receipts = Vec::new();
-        for id in &ids {
-            receipts.extend(self.delete_wraps_with_receipt(id, kid).await?.receipt);
-        }
-        Ok(receipts)
+        operation(async {
+            let all = Step::Delete(RecordIds { ids: ids.clone() });
+            match written(self.chart(kid.unwrap_or_default(), all)).await {
+                Err(error) if error.is_of_older_peer() => {}
+                answer => return Ok(answer?.receipts),
+            }
+            let mut receipts = Vec::new();
+            for id in &ids {
+                receipts.extend(self.delete_wraps_with_receipt(id, kid).await?.receipt);
+            }
+            Ok(receipts)
+        })
+        .await
     }
 
-    async fn chart(&self, kid: &str, step: Step) -> Result<ChartResponse, Error> {
+    pub(super) async fn chart(&self, kid: &str, step: Step) -> Result<ChartResponse, Error> {
         let Fresh { timestamp, nanos, nonce } = fresh()?;
         let header = ChartHeader {
             channel_id: self.channel_id.clone(),

@@ -12,6 +12,8 @@ use super::operations::wanted;
 use super::shelf::Reading;
 
 const FORMAT: &str = "_outputFormat";
+/// The type of the file that names the records which did not open.
+const OUTCOME: &str = "OperationOutcome";
 
 impl Facade {
     pub(super) fn begin_export(&self, asked: &Asked) -> Answer {
@@ -47,16 +49,22 @@ impl Facade {
             format!("{}/Patient/$export?{given}", self.base),
             Vec::from_iter(counts.into_iter().map(file)),
         );
+        let error = Vec::from_iter(reading.missing().map(|_| file((OUTCOME, 1))));
         Ok(plain_json(
             200,
-            &json!({"transactionTime": time, "request": request, "requiresAccessToken": true, "output": output, "error": []}),
+            &json!({"transactionTime": time, "request": request, "requiresAccessToken": true, "output": output, "error": error}),
         ))
     }
 
     pub(super) async fn exported(&self, reading: &Reading<'_>, given: &Parameters) -> Answer {
         let (is_wanted, charts) = (wanted(given, &[FORMAT])?, reading.charts(None, &[]).await?);
+        let missing = reading.missing().filter(|_| given.get("_type") == Some(OUTCOME));
         let all = Vec::from_iter(
-            charts.iter().flat_map(|it| it.items.values()).filter(|it| is_wanted(it)),
+            charts
+                .iter()
+                .flat_map(|it| it.items.values())
+                .filter(|it| is_wanted(it))
+                .chain(&missing),
         );
         reading.tell(all.iter().copied()).await?;
         Ok(reply(

@@ -32,12 +32,10 @@ impl Facade {
         reading.tell(page.iter().copied()).await?;
         let links =
             paging.links(&format!("{}/Patient/{id}/$everything", self.base), given, all.len());
-        Ok(searchset(
-            &self.base,
-            all.len(),
-            links,
-            &Vec::from_iter(page.iter().map(|it| (*it, "match"))),
-        ))
+        let missing = reading.missing();
+        let mut entries = Vec::from_iter(page.iter().map(|it| (*it, "match")));
+        entries.extend(missing.iter().map(|it| (it, "outcome")));
+        Ok(searchset(&self.base, all.len(), links, &entries))
     }
 
     /// Only for who may read all types: a summary of some would say that there is no allergy.

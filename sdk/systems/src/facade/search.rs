@@ -56,7 +56,9 @@ impl Facade {
         let more =
             page.iter().flat_map(|(chart, item)| includes.iter().flat_map(|it| it.of(chart, item)));
         let more = more.filter(|it| known.insert(it.name())).map(|it| (it, "include"));
-        let entries = Vec::from_iter(page.iter().map(|(_, it)| (*it, "match")).chain(more));
+        let missing = reading.missing();
+        let mut entries = Vec::from_iter(page.iter().map(|(_, it)| (*it, "match")).chain(more));
+        entries.extend(missing.iter().map(|it| (it, "outcome")));
         reading
             .tell(
                 entries

@@ -13,6 +13,7 @@ use carecord_health::vocabulary::Purpose;
 use carecord_sdk::fhir::read::Document;
 use carecord_sdk::health::Person;
 use futures::{StreamExt, TryStreamExt, stream};
+use serde_json::json;
 
 use super::answer::{Answer, Refusal, absent, refuse};
 use super::scopes::Access;
@@ -44,6 +45,8 @@ pub(super) struct Reading<'a> {
     pub(super) access: Access,
     /// The patients whose records it has looked at, and the records of which the ledger has its access.
     noted: RefCell<BTreeMap<Id, BTreeSet<Id>>>,
+    /// The records that it may read and could not open, each with the error's code.
+    unopened: RefCell<BTreeMap<Id, String>>,
 }
 
 impl Shelf {
@@ -58,7 +61,7 @@ impl Shelf {
         {
             (*open, *since) = (BTreeMap::new(), Instant::now());
         }
-        Reading { shelf: self, access, noted: RefCell::default() }
+        Reading { shelf: self, access, noted: RefCell::default(), unopened: RefCell::default() }
     }
 
     fn sheet(&self, record: &Record) -> Option<Arc<Sheet>> {
@@ -126,6 +129,20 @@ impl Reading<'_> {
             .buffer_unordered(AT_ONCE)
             .try_collect()
             .await?)
+    }
+
+    /// An OperationOutcome that names the records which are missing from the answer because they did not open.
+    pub(super) fn missing(&self) -> Option<Item> {
+        let issue = |(record, code): (&Id, &String)| {
+            let text = format!(
+                "record {record} does not open ({code}), so its resources are missing from this answer"
+            );
+            json!({"severity": "warning", "code": "incomplete", "diagnostics": text})
+        };
+        let issues = Vec::from_iter(self.unopened.borrow().iter().map(issue));
+        let outcome =
+            json!({"resourceType": "OperationOutcome", "id": "unopened", "issue": issues});
+        (!issues.is_empty()).then(|| Item::made(outcome))
     }
 
     /// A refusal is a look, too.
@@ -197,8 +214,14 @@ impl Reading<'_> {
                 open.borrow_mut().0.insert(sheet.record.data_key.clone(), Arc::clone(&sheet));
                 Ok(sheet)
             }
-            // Its writer has not handed the key on yet, or the consent has just ended.
-            Err(failure) if failure.code() == "CR-VLT-031" => Ok(unread()),
+            // The consent has just ended: the refusal is on the ledger.
+            Err(failure) if failure.code() == "CR-VLT-031" && failure.tx_id().is_some() => {
+                Ok(unread())
+            }
+            Err(failure) if failure.is_of_record() => {
+                self.unopened.borrow_mut().insert(record.id.clone(), failure.code().to_owned());
+                Ok(unread())
+            }
             Err(failure) => Err(failure),
         }
     }

@@ -37,7 +37,7 @@ pub(super) async fn refer(me: &Acting, step: Passed) -> Outcome<()> {
         until: grant.until,
         delegate: None,
     };
-    me.show("referral", &me.change(async |person| person.refer(&new).await).await?);
+    me.show("referral", &me.change(async |person| person.refer_once(&new).await).await?);
     Ok(())
 }
 

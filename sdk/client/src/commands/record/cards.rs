@@ -19,7 +19,7 @@ use crate::session::from_sdk;
 use crate::wallet::Names;
 
 /// What a card says beside its title.
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(super) struct About {
     /// What it is: result, letter, image, prescription, vaccination, note, or a word of your own.
     #[arg(long, requires = "title")]

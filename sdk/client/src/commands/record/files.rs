@@ -6,10 +6,8 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
 use carecord_health::ids::Id;
-use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use carecord_sdk::Error;
-use carecord_sdk::card::Card;
 use carecord_sdk::health::Person;
 
 use crate::codes::Code;
@@ -18,47 +16,32 @@ use crate::session::from_sdk;
 
 /// Larger contents are split by their writer.
 const CONTENT_BYTES_MAX: u64 = 256 << 20;
-/// Up to this a content is sealed in one piece.
+/// Up to this a file is read into memory.
 const WHOLE_BYTES_MAX: u64 = 512 << 10;
 /// The name that stands for standard input and output.
 pub(super) const STANDARD_STREAM: &str = "-";
 
-/// Stores a file as a record. What cannot be read twice, as a pipe, is held in memory: no plaintext goes to a disk.
-pub(super) async fn add(
-    person: &Person,
-    patient: &Id,
-    path: &Path,
-    card: Option<&Card>,
-) -> Outcome<Record> {
+/// A content that can be read more than once.
+pub(super) trait Content: Read + Seek + Send {}
+
+impl<T: Read + Seek + Send> Content for T {}
+
+/// Opens the file of a new record. What cannot be read twice, as a pipe, is held in memory: no plaintext goes to a disk.
+pub(super) fn content(path: &Path) -> Outcome<Box<dyn Content>> {
     let unread = |error: std::io::Error| Failure::file(path, &error);
     let source: Box<dyn Read> = if path == Path::new(STANDARD_STREAM) {
         Box::new(std::io::stdin())
     } else {
         let file = File::open(path).map_err(unread)?;
         if is_large(file.metadata().map_err(unread)?.len(), path)? {
-            return in_pieces(person, patient, file, card).await.map_err(failed(path));
+            return Ok(Box::new(file));
         }
         Box::new(file)
     };
     let mut content = Vec::new();
     source.take(CONTENT_BYTES_MAX + 1).read_to_end(&mut content).map_err(unread)?;
-    let added = match is_large(content.len() as u64, path)? || card.is_some() {
-        true => in_pieces(person, patient, Cursor::new(content), card).await,
-        false => person.add_record(patient, &content).await,
-    };
-    added.map_err(failed(path))
-}
-
-async fn in_pieces(
-    person: &Person,
-    patient: &Id,
-    content: impl Read + Seek + Send + 'static,
-    card: Option<&Card>,
-) -> Result<Record, Error> {
-    match card {
-        Some(card) => person.add_record_with_card(patient, content, card).await,
-        None => person.add_large_record(patient, content).await,
-    }
+    is_large(content.len() as u64, path)?;
+    Ok(Box::new(Cursor::new(content)))
 }
 
 /// Writes a record to a file, once all of it is verified; answers its bytes and the transaction that tells of the access.
@@ -99,7 +82,7 @@ fn is_large(bytes: u64, path: &Path) -> Outcome<bool> {
     Ok(bytes > WHOLE_BYTES_MAX)
 }
 
-fn failed(path: &Path) -> impl Fn(Error) -> Failure {
+pub(super) fn failed(path: &Path) -> impl Fn(Error) -> Failure {
     move |error| match error {
         Error::File(error) => Failure::file(path, &error),
         error => from_sdk(&error),

@@ -71,7 +71,7 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
             .map(|opened| words.in_content(&opened.content)),
         false => Ok(None),
     };
-    let (mut found, mut unread) = (Vec::new(), Vec::new());
+    let (mut found, mut unread, mut unopened) = (Vec::new(), Vec::new(), Vec::new());
     for (record, finds) in records
         .iter()
         .zip(stream::iter(&records).map(search).buffered(AT_ONCE).collect::<Vec<_>>().await)
@@ -82,8 +82,15 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
                 patient: &record.owner,
                 find,
             })),
-            Err(failure) if failure.is_of_network() => return Err(failure),
-            _ => unread.push(&record.id),
+            Ok(None) => unread.push(&record.id),
+            Err(failure) if failure.is_of_network() && !failure.is_of_record() => {
+                return Err(failure);
+            }
+            Err(failure) => {
+                output.note(&format!("record {} does not open: {}", record.id, failure.cause()));
+                unread.push(&record.id);
+                unopened.push(json!({"record": record.id, "code": failure.code()}));
+            }
         }
     }
     found.sort_by(|one, other| other.find.date.cmp(&one.find.date));
@@ -98,7 +105,7 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
             find.what.clone(),
         ]
     };
-    let value = json!({"schema": "carecord.finds/v1", "finds": found, "records": records.len(), "notSearched": unread});
+    let value = json!({"schema": "carecord.finds/v1", "finds": found, "records": records.len(), "notSearched": unread, "notOpened": unopened});
     output.result(&value, || {
         table(["RECORD", "PATIENT", "WHEN", "KIND", "WHAT"], found.iter().map(row))
     });

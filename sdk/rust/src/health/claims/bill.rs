@@ -11,9 +11,9 @@ use carecord_health::ids::Id;
 use carecord_health::model::Record;
 
 use super::{Asked, Fields, Insurance, Lines, Membership, sealed};
-use crate::Error;
 use crate::fhir::claim::Invoice;
 use crate::health::{Person, json};
+use crate::{Error, operation};
 
 const DOMAIN: &[u8] = b"carecord-bill-v1";
 /// Most records that tries which broke off can have left of one claim.
@@ -112,18 +112,21 @@ impl Person {
 
     /// Takes out of the chart what tries have left that did not become the claim.
     pub async fn clear_up(&self, bill: &Bill, claim: Option<&Claim>) -> Result<(), Error> {
-        let kept = claim.map(|claim| &claim.record);
-        if kept == bill.records.first() {
-            return Ok(());
-        }
-        for record in bill.records.iter().filter(|record| Some(*record) != kept) {
-            match self.retract(record).await {
-                Err(error) if error.is_refused(refusal::ABSENT.id) => break,
-                Err(error) if !error.is_refused(refusal::STATE.id) => return Err(error),
-                _ => {}
+        operation(async {
+            let kept = claim.map(|claim| &claim.record);
+            if kept == bill.records.first() {
+                return Ok(());
             }
-        }
-        Ok(())
+            for record in bill.records.iter().filter(|record| Some(*record) != kept) {
+                match self.retract(record).await {
+                    Err(error) if error.is_refused(refusal::ABSENT.id) => break,
+                    Err(error) if !error.is_refused(refusal::STATE.id) => return Err(error),
+                    _ => {}
+                }
+            }
+            Ok(())
+        })
+        .await
     }
 }
 

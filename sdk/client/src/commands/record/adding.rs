@@ -1,0 +1,141 @@
+//! `carecord record add`. A file in the wallet remembers the upload until it is complete, so the same command finishes it.
+
+use std::fs::{File, TryLockError};
+use std::io::{Read, Seek};
+use std::path::{Path, PathBuf};
+
+use carecord_health::ids::Id;
+use carecord_health::vocabulary::Role;
+use carecord_sdk::health::{Person, Upload};
+use clap::Args;
+use serde_json::json;
+use sha2::{Digest, Sha256};
+
+use super::{cards, files, parse_id};
+use crate::codes::Code;
+use crate::commands::target::Caller;
+use crate::error::{Failure, Outcome};
+use crate::output::Output;
+use crate::session::{Session, from_sdk};
+use crate::state::{alone, replace_secret};
+use crate::wallet::Wallet;
+
+/// Bytes that are hashed at a time.
+const PIECE_BYTES: usize = 256 << 10;
+
+#[derive(Debug, Args)]
+pub(super) struct Add {
+    #[command(flatten)]
+    pub(super) caller: Caller,
+    /// Patient whose record it is; may be left out by a patient, whose own record it then is.
+    #[arg(long)]
+    patient: Option<String>,
+    /// What lists call it; sealed like the content.
+    #[arg(long)]
+    title: Option<String>,
+    #[command(flatten)]
+    about: cards::About,
+    /// The record's id, 32 random hexadecimal digits. With the same id and file, the command never stores a second record.
+    #[arg(long)]
+    id: Option<String>,
+    /// File to store; `-` for standard input.
+    file: PathBuf,
+}
+
+pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
+    let card = step.title.clone().map(|title| step.about.clone().card(title)).transpose()?;
+    let id = step.id.as_deref().map(parse_id).transpose()?;
+    let session = step.caller.open()?;
+    let person = step.caller.person(&session).await?;
+    let patient = patient(step, &session, &person)?;
+    let mut content = files::content(&step.file)?;
+    let about = json!([person.contract().network().name(), patient, card, id]).to_string();
+    let name = digest(&about, &mut content).map_err(|error| Failure::file(&step.file, &error))?;
+    let upload = id.map_or_else(Upload::new, Upload::with_id).map_err(|error| from_sdk(&error))?;
+    let journal = Journal::open(&Wallet::uploads(step.caller.user(&session)?).join(name), &upload);
+    let earlier = journal.as_ref().ok().and_then(|journal| journal.earlier.clone());
+    let (was_sent, upload) = (earlier.is_some(), earlier.unwrap_or(upload));
+
+    let stored = person.store_record(&upload, &patient, content, &[], card.as_ref()).await;
+    let is_unfinished = stored.as_ref().is_err_and(|it| Upload::is_needed_after(it, was_sent));
+    // A wallet that cannot be written to remembers nothing.
+    let option =
+        if journal.is_ok() { String::new() } else { format!(" with `--id {}`", upload.id()) };
+    let told = stored.map_err(files::failed(&step.file)).map(|record| {
+        output.result(&json!({"schema": "carecord.record/v1", "record": record}), || {
+            format!(
+                "record {} is stored: {} bytes sealed as {}",
+                record.id, record.size, record.cid
+            )
+        });
+    });
+    // Last, so that a command that is killed before it has answered is repeated without a second record.
+    if let (Ok(journal), false) = (journal, is_unfinished) {
+        journal.close();
+    }
+    told.map_err(|failure| match is_unfinished && !failure.is_refusal() {
+        true => failure.hint(format!("the same command{option} finishes record {}", upload.id())),
+        false => failure,
+    })
+}
+
+fn patient(step: &Add, session: &Session, person: &Person) -> Outcome<Id> {
+    match &step.patient {
+        Some(name) => Wallet::id_of(session, name),
+        None if step.caller.role(session)? == Some(Role::Patient) => Ok(person.id().clone()),
+        None => {
+            let user = &step.caller.user;
+            let cause = format!("{user} is not a patient, so whose record this is must be said");
+            Err(Failure::new(Code::Argument, cause).hint("name the patient: `--patient NAME`"))
+        }
+    }
+}
+
+/// What tells one upload from another, in hexadecimal.
+fn digest(about: &str, content: &mut (impl Read + Seek)) -> std::io::Result<String> {
+    let (mut hash, mut piece) = (Sha256::new_with_prefix(about), vec![0; PIECE_BYTES]);
+    content.rewind()?;
+    loop {
+        match content.read(&mut piece)? {
+            0 => return Ok(hex::encode(hash.finalize())),
+            count => hash.update(&piece[..count]),
+        }
+    }
+}
+
+/// An upload that is not complete, in a file that is locked while a command works on it.
+struct Journal {
+    /// What an interrupted command left in it.
+    earlier: Option<Upload>,
+    path: PathBuf,
+    _lock: File,
+}
+
+impl Journal {
+    /// Takes up an interrupted upload with this name, or begins one. Commands that run at the same time each get their own.
+    fn open(name: &Path, new: &Upload) -> Outcome<Self> {
+        let failed = |error: std::io::Error| Failure::file(name, &error);
+        name.parent().map_or(Ok(()), std::fs::create_dir_all).map_err(failed)?;
+        let _alone = alone(name)?;
+        let mut number = 0;
+        loop {
+            let path = name.with_extension(number.to_string());
+            let earlier = std::fs::read(&path).ok().and_then(|bytes| Upload::from_bytes(&bytes));
+            if earlier.is_none() {
+                replace_secret(&path, &new.to_bytes())?;
+            }
+            let lock = File::open(&path).map_err(failed)?;
+            match lock.try_lock() {
+                Ok(()) => return Ok(Self { earlier, path, _lock: lock }),
+                Err(TryLockError::WouldBlock) => number += 1,
+                Err(TryLockError::Error(error)) => return Err(failed(error)),
+            }
+        }
+    }
+
+    /// Forgets the upload. If that fails, the same command returns this record once more.
+    fn close(self) {
+        let _alone = alone(&self.path);
+        let _ = std::fs::remove_file(&self.path);
+    }
+}

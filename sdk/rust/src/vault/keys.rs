@@ -1,0 +1,46 @@
+//! Key shares of a version that is not committed yet, and who holds shares of committed ones.
+
+use std::collections::BTreeMap;
+
+use carecord_proto::carecord::vault::{KeyHolder, PendingKeys, RecordIds, chart_header::Step};
+
+use super::{RECORDS_PER_REQUEST, Vault};
+use crate::Error;
+
+/// Wraps of one version that a vault takes before it is committed.
+pub(crate) const PENDING_WRAPS_MAX: usize = 32;
+/// How a vault of an older release refuses a step that it does not know.
+const UNKNOWN_STEP: &str = "no step is named";
+
+impl Vault {
+    /// Stores this vault's shares of a version that the caller is about to commit; false if the vault is too old for that.
+    pub async fn store_pending(&self, keys: PendingKeys) -> Result<bool, Error> {
+        match self.chart("", Step::Pending(keys)).await {
+            Err(Error::Gateway { status, .. }) if status.message().ends_with(UNKNOWN_STEP) => {
+                Ok(false)
+            }
+            Err(error) if error.is_of_older_peer() => Ok(false),
+            stored => stored.map(|_| true),
+        }
+    }
+
+    /// For each record, who has a wrap of its current data key here. The list is empty for a record about which the caller may
+    /// not know that.
+    pub async fn holders(
+        &self,
+        ids: Vec<String>,
+    ) -> Result<BTreeMap<String, Vec<KeyHolder>>, Error> {
+        let (mut all, mut left) = (BTreeMap::new(), ids.as_slice());
+        while !left.is_empty() {
+            let asked = &left[..left.len().min(RECORDS_PER_REQUEST)];
+            let step = Step::Holders(RecordIds { ids: asked.to_vec() });
+            let answered = self.chart("", step).await?.holders;
+            if !(1..=asked.len()).contains(&answered.len()) {
+                return Err(Error::Answer("key holders of other records than were asked for"));
+            }
+            left = &left[answered.len()..];
+            all.extend(asked.iter().cloned().zip(answered.into_iter().map(|it| it.holders)));
+        }
+        Ok(all)
+    }
+}
