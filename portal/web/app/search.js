@@ -16,7 +16,7 @@ const AT_ONCE = 6;
 /** Without case and accents. @param {string} text */
 export const plain = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
 
-/** Those in which one resource, or the text, has all the words; and how many are neither. @param {Session} me @param {Listed[]} records @param {string} typed */
+/** Those in which one resource, or the text, has all the words; how many are neither, and how many do not open. @param {Session} me @param {Listed[]} records @param {string} typed */
 export async function inside(me, records, typed) {
   if (records.length > RECORDS_MAX)
     throw new Mistake(t("At most {count} records are searched inside.", { count: RECORDS_MAX }));
@@ -25,16 +25,22 @@ export async function inside(me, records, typed) {
     records.filter((it) => it.status === "active" && it.size <= BYTES_MAX),
   ];
   const [found, read] = [new Set(), new Set()];
+  let unopened = 0;
   const search = async () => {
     for (let record = waiting.pop(); record; record = waiting.pop()) {
-      const text = textIn((await me.person.records.open(record.id, me.purpose)).content);
+      // A record that does not open must not keep the others from being searched.
+      const opened = await me.person.records
+        .open(record.id, me.purpose)
+        .catch((error) => (error.code?.startsWith("CR-VLT-") ? undefined : Promise.reject(error)));
+      if (!opened) unopened++;
+      const text = opened && textIn(opened.content);
       if (text === undefined || text.startsWith("%PDF")) continue;
       read.add(record);
       if (passages(text).some((it) => words.every((word) => it.includes(word)))) found.add(record);
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, search));
-  return { found: records.filter((it) => found.has(it)), unread: records.length - read.size };
+  return { found: records.filter((it) => found.has(it)), unread: records.length - read.size - unopened, unopened };
 }
 
 /** @param {string} text */

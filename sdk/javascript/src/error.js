@@ -1,6 +1,11 @@
 // The one error that this package throws. `carecord explain CODE` tells more about each code.
 
 /**
+ * What a call that failed has changed. `none`: nothing, and nothing can still change. `unknown`: a write was sent and not answered.
+ * `partial`: at least one write has taken effect. Audit-log entries of reads, and uploads that no record names, do not count.
+ * @typedef {"none" | "unknown" | "partial"} Effect
+ */
+/**
  * @typedef {object} Details
  * @property {string} [class] its kind, as gRPC names it: `NOT_FOUND`
  * @property {string} [hint] what the caller can do
@@ -10,6 +15,9 @@
  * @property {boolean} [unsure] whether a transaction was sent of which nobody said what became of it
  * @property {number} [comeAgainMs] when to come again, if a crowded peer said so
  */
+
+/** From the weakest to the strongest. @type {Effect[]} */
+const EFFECTS = ["none", "unknown", "partial"];
 
 export class CarecordError extends Error {
   name = "CarecordError";
@@ -25,7 +33,23 @@ export class CarecordError extends Error {
     this.retryable = details.retryable ?? false;
     this.unsure = details.unsure ?? false;
     this.comeAgainMs = details.comeAgainMs;
+    /** Whether the cause may pass by itself, whatever the call has changed. Only an idempotent call may be repeated on this alone. */
+    this.transient = this.retryable;
+    /** @type {Effect} */
+    this.effect = this.unsure ? "unknown" : "none";
   }
+}
+
+/**
+ * Adds the effect of earlier writes to an error, and returns it.
+ * @template E @param {E} error @param {{ effect: Effect, unsure?: boolean }} earlier
+ */
+export function after(error, { effect, unsure = false }) {
+  if (!(error instanceof CarecordError) || effect === "none") return error;
+  if (EFFECTS.indexOf(effect) > EFFECTS.indexOf(error.effect)) error.effect = effect;
+  error.unsure ||= unsure;
+  error.retryable = false;
+  return error;
 }
 
 /** A value that the caller gave cannot be used. @param {string} cause @param {string} [hint] */

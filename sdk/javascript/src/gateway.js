@@ -8,6 +8,7 @@ import { encode, Message } from "./wire/protobuf.js";
 /** @import { Bytes } from "./bytes.js" */
 /** @import { SigningKey } from "./crypto/signature.js" */
 /** @import { Call, Proposal } from "./proposal.js" */
+/** @import { Tally } from "./tally.js" */
 /** @import { Transport } from "./wire/grpc.js" */
 /** @typedef {{ mspId: string, certificate: string, key: SigningKey }} Identity the certificate in PEM */
 /**
@@ -21,10 +22,16 @@ const PATIENCE_MS = 10_000;
 const VALID = 0;
 /** MVCC_READ_CONFLICT and PHANTOM_READ_CONFLICT. */
 const CONFLICTS = [11, 12];
+/** Transactions that only add an entry to the audit log. */
+const ACCESSES = ["records:Open", "records:OpenAndGet", "records:OpenMine", "records:Browse"];
 
 export class Gateway {
-  /** @param {Transport} transport @param {Identity} identity @param {number} [patienceMs] for how long a failure may pass */
-  constructor(transport, identity, patienceMs = PATIENCE_MS) {
+  /**
+   * @param {Transport} transport @param {Identity} identity @param {number} [patienceMs] for how long a failure may pass
+   * @param {Tally} [tally] where the writes of an operation are noted
+   */
+  constructor(transport, identity, patienceMs = PATIENCE_MS, tally = undefined) {
+    this.tally = tally;
     this.transport = transport;
     this.identity = identity;
     this.patienceMs = patienceMs;
@@ -40,8 +47,15 @@ export class Gateway {
     return (await this.#ask(org, "Evaluate", request)).answer.at(1).bytes(3);
   }
 
-  /** Ends when the call is valid on the ledger. It counts once, however often it is tried. @param {Call} call @returns {Promise<Committed>} */
-  submit = (call) => patiently(this.patienceMs, () => this.#submit(call));
+  /** The same gateway for one operation. @param {Tally} tally */
+  within = (tally) => new Gateway(this.transport, this.identity, this.patienceMs, tally);
+
+  /**
+   * Ends when the call is valid on the ledger. It counts once, however often it is tried.
+   * @param {Call} call @param {(result: Bytes) => Promise<void>} [endorsed] runs before the transaction is sent to be ordered
+   * @returns {Promise<Committed>}
+   */
+  submit = (call, endorsed) => patiently(this.patienceMs, () => this.#submit(call, endorsed));
 
   /** Waits until a peer has a transaction, and fails unless it is valid. @param {string} txId @param {string} [org] */
   async status(txId, org = this.identity.mspId) {
@@ -56,14 +70,20 @@ export class Gateway {
   /** The message of bytes and their signature. @param {Bytes} bytes */
   signed = async (bytes) => encode({ 1: bytes, 2: await this.identity.key.sign(bytes) });
 
-  /** @param {Call} call @returns {Promise<Committed>} */
-  async #submit(call) {
+  /** @param {Call} call @param {(result: Bytes) => Promise<void>} [endorsed] @returns {Promise<Committed>} */
+  async #submit(call, endorsed) {
     const [proposal, home] = [await this.#propose(call), this.identity.mspId];
     const prepared = (await this.#ask(home, "Endorse", await this.#request(proposal, call.endorsers))).answer
       .at(1)
       .bytes(1);
     const [result, txId] = [resultOf(proposal, prepared), proposal.txId];
-    await this.#order(txId, encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(prepared) }));
+    await endorsed?.(result);
+    const request = encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(prepared) });
+    const isAccess = call.chaincode === "health" && ACCESSES.includes(`${call.args[0]}`);
+    const settle = isAccess ? undefined : this.tally?.begin("ledger");
+    const refusal = await this.#order(txId, request);
+    settle?.(!refusal);
+    if (refusal) throw refusal;
     // The next call may build on it, so the other endorsers should have it.
     const others = Object.keys(this.transport.peers).filter((org) => org !== home);
     const known = new Map([
@@ -76,21 +96,29 @@ export class Gateway {
     return { txId, result, knownAt };
   }
 
-  /** From here on nothing but this very transaction is handed over again: the ledger takes an id once. @param {string} txId @param {Bytes} request */
+  /**
+   * From here on nothing but this very transaction is handed over again: the ledger takes an id once.
+   * Returns why it does not count, or nothing if it does. Throws if nobody says.
+   * @param {string} txId @param {Bytes} request @returns {Promise<CarecordError | undefined>}
+   */
   async #order(txId, request) {
-    /** @type {unknown} */
-    let verdict;
+    let [tries, isTaken] = [0, false];
     try {
-      await patiently(this.patienceMs, () => this.#ask(this.identity.mspId, "Submit", request));
-      await patiently(this.patienceMs, async () => {
-        verdict = await this.status(txId).catch((error) => (error.txId ? error : Promise.reject(error)));
+      await patiently(this.patienceMs, () => {
+        tries++;
+        return this.#ask(this.identity.mspId, "Submit", request);
       });
+      isTaken = true;
+      return await patiently(this.patienceMs, () =>
+        this.status(txId).catch((error) => (error.txId ? error : Promise.reject(error))),
+      );
     } catch (error) {
-      if (!(error instanceof CarecordError) || error.class === "ABORTED") throw error;
+      if (!(error instanceof CarecordError)) throw error;
+      // An orderer's refusal says nothing of an earlier try whose answer was lost.
+      if (error.class === "ABORTED" && tries === 1 && !isTaken) return error;
       const hint = "it may still count: ask for its status before you repeat it";
       throw new CarecordError("CR-GW-003", error.message, { class: error.class, txId, unsure: true, hint });
     }
-    if (verdict) throw verdict;
   }
 
   /** @param {Call} call */

@@ -2,7 +2,8 @@
 
 import { joined, pieces, random, textOf } from "./bytes.js";
 import { contentId } from "./content.js";
-import { untrusted } from "./error.js";
+import { CarecordError, untrusted } from "./error.js";
+import { Tally } from "./tally.js";
 import { encode, Message } from "./wire/protobuf.js";
 import { SUITE } from "./wrap.js";
 
@@ -11,12 +12,24 @@ import { SUITE } from "./wrap.js";
 /** @import { Binding } from "./seal.js" */
 /** @import { Keyed, Wrap } from "./wrap.js" */
 /** @typedef {{ record: string, wrap: Wrap }} ChartWrap */
+/** @typedef {{ id: string, kid: string }} Holder who has a wrap, and to which of their keys */
 
 const CHUNK_BYTES = 256 << 10;
 const NONCE_BYTES = 16;
 const WRAPS_PER_REQUEST = 1000;
 const CARDS_PER_REQUEST = 1000;
 const RECORDS_PER_REQUEST = 10_000;
+/** How a vault of an older release refuses a step that it does not know. */
+const UNKNOWN_STEP = "no step is named";
+/** What a vault answers before it has changed anything. */
+const REFUSALS = [
+  "INVALID_ARGUMENT",
+  "PERMISSION_DENIED",
+  "UNAUTHENTICATED",
+  "RESOURCE_EXHAUSTED",
+  "FAILED_PRECONDITION",
+  "UNIMPLEMENTED",
+];
 /** In which field of each call's header the seconds stand. */
 const SECONDS = { Put: 5, Get: 4, PutWraps: 5, ReleaseWrap: 6, ReleaseShare: 6, Chart: 4, Cards: 4 };
 
@@ -49,8 +62,44 @@ export class Vault {
 
   /** @param {string} record @param {Wrap[]} wraps this vault's shares @param {string} [referral] under which they are passed on */
   async putWraps(record, wraps, referral) {
-    for (const some of pieces(wraps, WRAPS_PER_REQUEST))
-      await this.#ask("PutWraps", { 3: record, 4: some.map(written), 16: referral });
+    await this.#write(
+      "PutWraps",
+      pieces(wraps, WRAPS_PER_REQUEST).map((some) => ({ 3: record, 4: some.map(written), 16: referral })),
+    );
+  }
+
+  /**
+   * Stores this vault's shares of a version that the caller is about to commit; false if the vault is too old for that.
+   * @param {Keyed & { owner: string }} record @param {Wrap[]} wraps at most 32 @param {Bytes} [card] sealed
+   */
+  async storePending({ id, dataKey, owner }, wraps, card) {
+    try {
+      await this.#ask("Chart", { 9: encode({ 1: id, 2: dataKey, 3: owner, 4: wraps.map(written), 5: card }) });
+      return true;
+    } catch (error) {
+      if (error instanceof CarecordError && (error.message.endsWith(UNKNOWN_STEP) || error.class === "UNIMPLEMENTED"))
+        return false;
+      throw error;
+    }
+  }
+
+  /** For each record, who has a wrap of its current data key here; nobody if the caller may not know. @param {string[]} records */
+  async holders(records) {
+    /** @type {Map<string, Holder[]>} */
+    const all = new Map();
+    for (let done = 0; done < records.length; ) {
+      const asked = records.slice(done, done + RECORDS_PER_REQUEST);
+      const answered = (await this.#ask("Chart", { 10: encode({ 1: asked }) })).messages(4);
+      if (!answered.length || answered.length > asked.length)
+        throw untrusted("the vault tells of other records than were asked for");
+      for (const [at, one] of answered.entries())
+        all.set(
+          asked[at],
+          one.messages(1).map((it) => ({ id: it.text(1), kid: it.text(2) })),
+        );
+      done += answered.length;
+    }
+    return all;
   }
 
   /**
@@ -71,9 +120,11 @@ export class Vault {
 
   /** Up to 1,000, all or none. @param {ChartWrap[]} wraps */
   async storeMany(wraps) {
-    await this.#ask("Chart", {
-      7: encode({ 1: wraps.map(({ record, wrap }) => encode({ 1: record, 2: written(wrap) })) }),
-    });
+    await this.#write("Chart", [
+      {
+        7: encode({ 1: wraps.map(({ record, wrap }) => encode({ 1: record, 2: written(wrap) })) }),
+      },
+    ]);
   }
 
   /**
@@ -81,13 +132,16 @@ export class Vault {
    * @param {string[]} records @param {string} [kid]
    */
   deleteMany = async (records, kid) =>
-    (await this.#inParts("Chart", records, RECORDS_PER_REQUEST, (ids) => ({ 3: kid, 8: encode({ 1: ids }) }))).flatMap(
-      (it) => it.all(3),
-    );
+    (
+      await this.#write(
+        "Chart",
+        pieces(records, RECORDS_PER_REQUEST).map((ids) => ({ 3: kid, 8: encode({ 1: ids }) })),
+      )
+    ).flatMap((it) => it.all(3));
 
   /** @param {Keyed} record @param {Bytes} sealed */
   async putCard({ id, dataKey }, sealed) {
-    await this.#ask("Cards", { 7: encode({ 1: id, 2: dataKey, 3: sealed }) });
+    await this.#write("Cards", [{ 7: encode({ 1: id, 2: dataKey, 3: sealed }) }]);
   }
 
   /** Those that have a card. @param {string[]} records */
@@ -103,6 +157,23 @@ export class Vault {
     return answers
       .flatMap((it) => it.messages(2))
       .map((it) => ({ record: it.text(1), sealed: it.bytes(3), wrap: read(it.at(4)), byPatient: it.number(5) === 1 }));
+  }
+
+  /** Sends requests that change what the vault stores, and notes their effect. @param {keyof SECONDS} call @param {Parameters<typeof encode>[0][]} requests */
+  async #write(call, requests) {
+    const answers = [];
+    const tally = new Tally(this.#gateway.tally);
+    for (const fields of requests) {
+      const settle = tally.begin("vault");
+      try {
+        answers.push(await this.#ask(call, fields));
+        settle(true);
+      } catch (error) {
+        if (error instanceof CarecordError && REFUSALS.includes(error.class)) settle(false);
+        throw tally.fail(error);
+      }
+    }
+    return answers;
   }
 
   /** @param {keyof SECONDS} call @param {string[]} ids @param {number} atOnce @param {(ids: string[]) => Parameters<typeof encode>[0]} fields */

@@ -87,10 +87,12 @@ export class Desk {
   /** Pays in CARE what is due of these, each practitioner's together; answers the payments. @param {Claim[]} claims */
   async remit(claims) {
     const now = await Promise.all(claims.map((it) => this.contract.get(it.id)));
-    const payments = [];
-    for (const theirs of grouped(now.filter(isDue), (it) => it.practitioner).values())
-      for (const some of pieces(theirs, CLAIMS_AT_ONCE)) payments.push(await this.pay(randomId(), some));
-    return payments;
+    return this.#home.operation(async (clerk) => {
+      const payments = [];
+      for (const theirs of grouped(now.filter(isDue), (it) => it.practitioner).values())
+        for (const some of pieces(theirs, CLAIMS_AT_ONCE)) payments.push(await this.pay(randomId(), some, clerk));
+      return payments;
+    });
   }
 
   /** Answers a hospital's request, if its code is what was asked for. @param {Request} request @param {"permit" | "deny"} decision */
@@ -104,8 +106,8 @@ export class Desk {
     return this.contract.decidePriorAuth(id, decision, today(this.#me) + days);
   }
 
-  /** One payment, for due claims of one practitioner; of one that was paid before an appeal, only the rest. @param {string} id @param {Claim[]} claims */
-  async pay(id, claims) {
+  /** One payment, for due claims of one practitioner; of one that was paid before an appeal, only the rest. @param {string} id @param {Claim[]} claims @param {Person} [clerk] of the operation that it is a part of */
+  async pay(id, claims, clerk = this.#home) {
     const [outcomes, paid] = [
       /** @type {import("./decisions.js").Outcome[]} */ ([]),
       /** @type {import("./decisions.js").Outcome[]} */ ([]),
@@ -115,17 +117,19 @@ export class Desk {
       if (claim.remitted) paid.push((await this.#decisions.of(claim, claim.remitted)).outcome);
     }
     const [owed, given] = [outcomes, paid].map((some) => some.reduce((sum, it) => sum + BigInt(it.totals.insurer), 0n));
-    if (this.paper.circle && this.paper.plan.terms.currency === "CARE") await this.#cover(owed - given);
     const options = {
       transient: { outcomes: openings(outcomes), paid: openings(paid) },
       endorsers: this.#endorsers(claims[0]),
     };
-    return this.contract.remit({ id, claims: claims.map((it) => it.id) }, options);
+    return clerk.operation(async (home) => {
+      if (this.paper.circle && this.paper.plan.terms.currency === "CARE") await this.#cover(home, owed - given);
+      return atPlan(home, this.paper).contracts.claims.remit({ id, claims: claims.map((it) => it.id) }, options);
+    });
   }
 
-  /** Brings money into the circle, if it has too little and there is enough outside. @param {bigint} due */
-  async #cover(due) {
-    const [inside, outside] = [this.#me.contracts.token, this.#home.contracts.token];
+  /** Brings money into the circle, if it has too little and there is enough outside. @param {Person} home @param {bigint} due */
+  async #cover(home, due) {
+    const [inside, outside] = [atPlan(home, this.paper).contracts.token, home.contracts.token];
     const balance = async (/** @type {typeof inside} */ token) =>
       BigInt((await token.balanceOf(this.#me.id, "CARE")).amount);
     const redeem = () => inside.redeemNote().catch((error) => hasCode(error, "CR-CC-030") || Promise.reject(error));

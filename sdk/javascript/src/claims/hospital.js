@@ -4,6 +4,7 @@ import { randomId, utf8 } from "../bytes.js";
 import { invalid } from "../error.js";
 import { hasCome, isDay } from "../formats/date.js";
 import { jsonIn, object } from "../formats/json.js";
+import { unlessAbsent } from "../health/refusals.js";
 import { attempt } from "../wire/patience.js";
 import { commitment, recordTag, tagOf } from "./opening.js";
 import { among, atPlan, membership } from "./plan.js";
@@ -45,16 +46,33 @@ export async function askAuthorisation(me, paper, patient, code) {
   return { code, asked: { authorisation: await atPlan(me, paper).contracts.claims.priorAuth(wish), service } };
 }
 
-/** The ledger takes a service of one day once. What it would refuse leaves nothing in the chart. @param {Person} me @param {Paper} paper @param {string} patient @param {Bill} bill */
-export async function handIn(me, paper, patient, bill) {
+/**
+ * The ledger takes a service of one day once. What it would refuse leaves nothing in the chart.
+ * After an error with an effect, the same call in this process finishes that claim.
+ * @param {Person} me @param {Paper} paper @param {string} patient @param {Bill} bill
+ */
+export function handIn(me, paper, patient, bill) {
+  const makePlan = () => ({ id: randomId(), record: randomId(), salt: randomId() });
+  return me.resumable("claim", [paper.plan.id, patient, JSON.stringify(bill)], makePlan, async (me, plan, isRepeat) => {
+    const there = atPlan(me, paper);
+    const handedIn = () => there.contracts.claims.get(plan.id).catch(unlessAbsent);
+    if (!isRepeat) return submit(there, paper, patient, bill, plan);
+    // If the repeat is refused, the earlier transaction may have been on its way.
+    const orHandedIn = async (/** @type {unknown} */ error) => (await attempt(handedIn)) ?? Promise.reject(error);
+    return (await handedIn()) ?? submit(there, paper, patient, bill, plan).catch(orHandedIn);
+  });
+}
+
+/** @param {Person} me where the plan lies @param {Paper} paper @param {string} patient @param {Bill} bill @param {{ id: string, record: string, salt: string }} plan */
+async function submit(me, paper, patient, bill, plan) {
   const { items, requests = [], witnesses = [] } = bill;
-  const [{ contracts, records }, { enrolment, secret }] = [atPlan(me, paper), membership(paper, patient)];
-  const lines = await linesOf(me, paper, bill);
+  const [{ contracts, records }, { enrolment, secret }] = [me, membership(paper, patient)];
+  const lines = await linesOf(me, paper, bill, plan.salt);
   const authorisations = requests.map((it) => it.asked.authorisation.id);
   const claim = {
-    id: randomId(),
+    id: plan.id,
     enrolment: enrolment.id,
-    record: randomId(),
+    record: plan.record,
     lines: await commitment("claim", lines),
     authorisations,
   };
@@ -65,15 +83,18 @@ export async function handIn(me, paper, patient, bill) {
   await contracts.claims.checkClaim(claim, options);
   const clear = items.map(({ code, diagnoses = [], charge }) => [code, diagnoses, charge]);
   const sealed = JSON.stringify({ items: clear, lines, authorised: requests.map((it) => it.asked.service) });
-  const { id } = await records.add(utf8(sealed), { patient, tags: [await recordTag(enrolment.insurer)] });
-  return contracts.claims.submit({ ...claim, record: id }, options).catch(async (error) => {
-    if (!error.unsure) await attempt(() => contracts.records.retract(id));
+  await records.add(utf8(sealed), { id: plan.record, patient, tags: [await recordTag(enrolment.insurer)] });
+  return contracts.claims.submit(claim, options).catch(async (error) => {
+    // After an interruption the record stays for the repeat, and so it does if an earlier try has become the claim.
+    if (error.unsure || error.transient || (await contracts.claims.get(plan.id).catch(unlessAbsent))) throw error;
+    await attempt(() => contracts.records.retract(plan.record));
+    plan.record = randomId();
     throw error;
   });
 }
 
-/** @param {Person} me @param {Paper} paper @param {Bill} bill */
-async function linesOf(me, { tagKey }, { day, items }) {
+/** @param {Person} me @param {Paper} paper @param {Bill} bill @param {string} salt */
+async function linesOf(me, { tagKey }, { day, items }, salt) {
   const from = Date.parse(day) / 86_400_000;
   if (!items.every(({ code }) => typeof code === "string" && code.trim())) throw invalid("each item has a code");
   if (!isDay(day) || !hasCome(day, me.gateway.transport.now() / 1000))
@@ -85,5 +106,5 @@ async function linesOf(me, { tagKey }, { day, items }) {
     units,
     minutes: 0,
   }));
-  return JSON.stringify({ salt: randomId(), from, until: from, lines: await Promise.all(tagged) });
+  return JSON.stringify({ salt, from, until: from, lines: await Promise.all(tagged) });
 }

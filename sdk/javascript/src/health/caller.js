@@ -1,13 +1,17 @@
 // Somebody who acts on the health contracts: their calls, their keys, and the vaults as they reach them.
 
+import { hex } from "../bytes.js";
 import { hmac, sha256 } from "../crypto/hash.js";
 import { untrusted } from "../error.js";
+import { Tally } from "../tally.js";
 import { Vault } from "../vault.js";
 import { enough, patiently } from "../wire/patience.js";
 import { agreed } from "./agreed.js";
 import { call, contracts, parsed } from "./contracts.js";
 import { verified } from "./registration.js";
+import { withPlan } from "./unfinished.js";
 
+/** @import { Bytes } from "../bytes.js" */
 /** @import { EncryptionKey } from "../crypto/x25519.js" */
 /** @import { Committed, Gateway } from "../gateway.js" */
 
@@ -28,6 +32,39 @@ export class Caller {
     this.agreed = contracts({ submit, evaluate: (it) => agreed(gateway, it) });
   }
 
+  /**
+   * Runs several calls as one operation: its error tells the effect of all that were made through the `me` that `work` is given.
+   * @template T @param {(me: this) => Promise<T>} work
+   */
+  async operation(work) {
+    const tally = new Tally(this.gateway.tally);
+    try {
+      return await work(this.through(this.gateway.within(tally)));
+    } catch (error) {
+      throw tally.fail(error);
+    }
+  }
+
+  /**
+   * An operation that draws ids or keys at random. After an error with an effect, the same call in this process gets the same plan.
+   * @template P, T
+   * @param {string} name @param {(Bytes | string)[]} parts what tells one call from another @param {() => P} makePlan
+   * @param {(me: this, plan: P, isRepeat: boolean) => Promise<T>} work
+   */
+  async resumable(name, parts, makePlan, work) {
+    const about = JSON.stringify([name, this.gateway.transport.channel, this.id, parts.map((it) => it.length)]);
+    const digest = hex(await sha256([about, ...parts]));
+    return withPlan(digest, makePlan, (plan, isRepeat) => this.operation((me) => work(me, plan, isRepeat)));
+  }
+
+  /** The same person for maintenance, whose writes count for no operation. */
+  aside = () => this.through(this.gateway.within(new Tally()));
+
+  /** The same person at another gateway. @param {Gateway} gateway @returns {this} */
+  through(gateway) {
+    return Reflect.construct(this.constructor, [gateway, this.id, this.kid, this.keys]);
+  }
+
   /** For a call whose transaction the vaults have to know. @param {string} name @param {unknown[]} args */
   async noted(name, ...args) {
     const committed = await this.gateway.submit(call(name, args));
@@ -42,7 +79,8 @@ export class Caller {
   }
 
   /**
-   * Asks the vaults of some organisations at once, each when its peer knows a transaction; `needed` must answer.
+   * Asks the vaults of some organisations at once, each when its peer knows a transaction; `needed` must answer. What they
+   * are asked must be idempotent.
    * @template T
    * @param {string[]} orgs @param {number} needed @param {Committed | undefined} after @param {(vault: Vault, place: number) => Promise<T>} ask
    */
@@ -51,7 +89,11 @@ export class Caller {
       await after?.knownAt(org);
       return ask(this.vault(org), place);
     };
-    return patiently(this.gateway.patienceMs, () => enough(orgs.map(one), needed));
+    return patiently(
+      this.gateway.patienceMs,
+      () => enough(orgs.map(one), needed),
+      (error) => error.transient,
+    );
   }
 
   /** 32 bytes that only the owner of this key can make, the same each time. @param {string} purpose */

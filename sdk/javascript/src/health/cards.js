@@ -2,9 +2,11 @@
 
 import { same } from "../bytes.js";
 import { openCard, sealCard } from "../card.js";
+import { CarecordError } from "../error.js";
 import { unwrapBeginning } from "../wrap.js";
 import { byKeepers, grouped, idsOf } from "./chart.js";
 import { fromShares, needed } from "./keepers.js";
+import { ABSENT, unlessOlderPeer } from "./refusals.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Card } from "../card.js" */
@@ -16,9 +18,22 @@ import { fromShares, needed } from "./keepers.js";
 /** @typedef {Record & { card?: Card, retitled?: boolean }} Listed `retitled`: the card is the patient's, and the record somebody else's */
 /** @typedef {{ sealed: Bytes, wrap: Wrap, byPatient: boolean }} Answer of one keeper */
 
+/** Refuses the card of a message to a patient who has not allowed the caller to send any. The ledger cannot see cards. @param {Caller} me @param {string} patient @param {Card} [card] */
+export async function checkMessage(me, patient, card) {
+  if (patient === me.id || card?.kind !== "message") return;
+  if ((await me.contracts.consent.mayMessage(patient).catch(unlessOlderPeer))?.decision !== "deny") return;
+  const hint = "the patient has to allow messages";
+  throw new CarecordError(ABSENT, "no grant lets you send messages to this patient", { class: "NOT_FOUND", hint });
+}
+
 /** @param {Caller} me @param {Access} opened @param {Card} card */
 export async function storeCard(me, { record, dataKey, committed }, card) {
-  const sealed = await sealCard(dataKey, record, card);
+  await checkMessage(me, record.owner, card);
+  await storeSealedCard(me, record, await sealCard(dataKey, record, card), committed);
+}
+
+/** @param {Caller} me @param {Record} record @param {Bytes} sealed @param {Committed} committed what the vaults' peers must know first */
+export async function storeSealedCard(me, record, sealed, committed) {
   await me.atVaults(record.keepers, needed(record), committed, (vault) => vault.putCard(record, sealed));
 }
 

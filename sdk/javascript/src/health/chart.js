@@ -2,6 +2,7 @@
 
 import { pieces } from "../bytes.js";
 import { inShares, unwrap, wrap } from "../wrap.js";
+import { all } from "./contracts.js";
 import { fromShares, needed } from "./keepers.js";
 
 /** @import { Receiver } from "../wrap.js" */
@@ -43,6 +44,18 @@ export async function sealChart(me, records, to) {
   return keyless;
 }
 
+/**
+ * Seals to a reader those of the caller's records that they may read now; answers the records to which the caller has no key.
+ * @param {Caller} me @param {string} reader @param {Set<string>} [only] these records
+ */
+export async function sealReadable(me, reader, only) {
+  const [records, to] = await Promise.all([all(me.agreed.records.listMine), me.receiver(reader)]);
+  // Asked second, so that it knows every record of the first list.
+  const closed = new Set(idsOf(await all(me.agreed.records.listClosedTo, reader)));
+  const readable = records.filter((it) => !closed.has(it.id) && !it.hidden && it.status === "active");
+  return sealChart(me, only ? readable.filter((it) => only.has(it.id)) : readable, to);
+}
+
 /** At most one share of each wrap is left, which opens nothing; a vault that is away drops it when it is back. @param {Caller} me @param {Record[]} records @param {string} kid */
 export async function deleteWraps(me, records, kid) {
   for (const alike of byKeepers(records)) {
@@ -65,9 +78,9 @@ async function sealBatch(me, records, to) {
     );
     return { record, shares: dataKey ? await inShares(await wrap(dataKey, record, to), dataKey, keepers.length) : [] };
   });
-  const all = await Promise.all(sealing);
+  const sealed = await Promise.all(sealing);
   const keptAt = (/** @type {number} */ place) =>
-    all.flatMap(({ record, shares }) => (shares.length ? [{ record: record.id, wrap: shares[place] }] : []));
+    sealed.flatMap(({ record, shares }) => (shares.length ? [{ record: record.id, wrap: shares[place] }] : []));
   await me.atVaults(keepers, enough, committed, (vault, place) => vault.storeMany(keptAt(place)));
-  return all.filter(({ shares }) => !shares.length).map(({ record }) => record);
+  return sealed.filter(({ shares }) => !shares.length).map(({ record }) => record);
 }

@@ -2,13 +2,17 @@
 
 import { hex, randomId } from "../bytes.js";
 import { sha256 } from "../crypto/hash.js";
+import { CarecordError, hasCode } from "../error.js";
 import { wrap } from "../wrap.js";
-import { deleteWraps, idsOf, sealChart } from "./chart.js";
+import { deleteWraps, sealReadable } from "./chart.js";
 import { all } from "./contracts.js";
 import { accessToShare, storeWraps } from "./keepers.js";
+import { ABSENT, STATE } from "./refusals.js";
+import { grantOnce, referOnce } from "./repeats.js";
+import { inScope } from "./terms.js";
 
 /** @import { Caller } from "./caller.js" */
-/** @import { Grant, NewGrant, Record } from "./model.js" */
+/** @import { Grant, NewGrant, Referral } from "./model.js" */
 
 export class Consent {
   #me;
@@ -18,58 +22,60 @@ export class Consent {
     this.#me = me;
   }
 
-  /** Writes a grant; if it is to one person, what it covers is wrapped to them, apart from the records in `keyless`. @param {Omit<NewGrant, "id">} grant */
-  give = async (grant) => this.#followed(await this.#me.contracts.consent.grant({ id: randomId(), ...grant }));
+  /**
+   * Writes a grant; if it is to one person, what it covers is wrapped to them, apart from the records in `keyless`.
+   * The same consent given twice is one grant, which ends at the later of the two ends.
+   * @param {Omit<NewGrant, "id"> & { id?: string }} grant
+   */
+  give = (grant) => this.#me.operation(async (me) => followed(me, await grantOnce(me, grant)));
 
   /** Grants what was asked for. @param {string} request */
-  approve = async (request) => this.#followed(await this.#me.contracts.consent.approve(request));
+  approve = (request) =>
+    this.#me.operation(async (me) => {
+      const grant = await me.contracts.consent.approve(request).catch(async (error) => {
+        const grants = hasCode(error, ABSENT) ? await all(me.contracts.consent.listMine) : [];
+        return grants.find((it) => it.id === request && !it.revoked) ?? Promise.reject(error);
+      });
+      return followed(me, grant);
+    });
 
   /** Ends a grant, and takes back the keys that no other one covers. @param {Grant} grant */
-  async revoke({ id, grantee }) {
-    await this.#me.contracts.consent.revoke(id);
-    if ("subject" in grantee) await this.takeKeysBack(grantee.subject);
+  revoke({ id, grantee }) {
+    return this.#me.operation(async (me) => {
+      await me.contracts.consent.revoke(id).catch((error) => hasCode(error, STATE) || Promise.reject(error));
+      if ("subject" in grantee) await takeKeysBack(me, grantee.subject);
+    });
+  }
+
+  /** Ends all of a person's access, in every circle too: their permits, their right to write and their messages. @param {string} reader */
+  endAccess(reader) {
+    return this.#me.operation(async (me) => {
+      const ended = await me.contracts.consent.endAccess(reader);
+      await takeKeysBack(me, reader);
+      return ended;
+    });
   }
 
   /** Wraps to a reader the keys of all that they may read now; answers the records to which the caller has none. @param {string} reader */
-  async handKeysOn(reader) {
-    const me = this.#me;
-    const [records, to] = await Promise.all([all(me.agreed.records.listMine), me.receiver(reader)]);
-    // Asked second, so that it knows every record of the first list.
-    const closed = new Set(idsOf(await all(me.agreed.records.listClosedTo, reader)));
-    return sealChart(
-      me,
-      records.filter((it) => !closed.has(it.id) && !it.hidden && it.status === "active"),
-      to,
-    );
+  handKeysOn(reader) {
+    return this.#me.operation((me) => sealReadable(me, reader));
   }
 
   /** @param {string} reader */
-  async takeKeysBack(reader) {
-    const me = this.#me;
-    const { encryptionKey } = await me.contracts.identity.get(reader);
-    if (encryptionKey)
-      await deleteWraps(me, await all(me.agreed.records.listClosedTo, reader), encryptionKey.registration.kid);
+  takeKeysBack(reader) {
+    return this.#me.operation((me) => takeKeysBack(me, reader));
   }
 
-  /** Refers a patient on, under a grant that allows it; the specialist accepts by `contracts.consent.acceptReferral`. @param {Grant} grant the caller's @param {string} to */
-  async refer(grant, to) {
-    const me = this.#me;
-    const { id, purposes, until, scope, patient } = grant;
-    const referral = await me.contracts.consent.refer({
-      id: randomId(),
-      grant: id,
-      to,
-      verbs: ["read"],
-      purposes,
-      until,
-      scope,
+  /**
+   * Refers a patient on, under a grant that allows it; the specialist accepts by `contracts.consent.acceptReferral`.
+   * `keyless` are the records to which the caller has no key.
+   * @param {Grant} grant the caller's @param {string} to
+   */
+  refer({ id, purposes, until, scope }, to) {
+    return this.#me.operation(async (me) => {
+      const referral = await referOnce(me, { grant: id, to, verbs: ["read"], purposes, until, scope });
+      return { ...referral, keyless: await handOnReferred(me, referral) };
     });
-    const [receiver, records] = await Promise.all([me.receiver(to), all(me.contracts.records.listForMe, purposes[0])]);
-    for (const { id } of records.filter((it) => it.owner === patient && inScope(referral.grant, it))) {
-      const opened = await accessToShare(me, id, purposes[0]);
-      await storeWraps(me, opened, [await wrap(opened.dataKey, opened.record, receiver)], referral.grant.id);
-    }
-    return referral;
   }
 
   /** Gives oneself four hours, which an auditor reviews; the ledger gets SHA-256(salt ‖ reason). @param {string} patient @param {string} reason */
@@ -78,26 +84,37 @@ export class Consent {
     const emergency = { id: randomId(), patient, reason: hex(await sha256([salt, reason])), full: true };
     return { grant: await this.#me.contracts.consent.breakGlass(emergency), salt };
   }
-
-  /** @param {Grant} grant */
-  async #followed(grant) {
-    const { grantee, effect } = grant;
-    return {
-      ...grant,
-      keyless: "subject" in grantee && effect === "permit" ? await this.handKeysOn(grantee.subject) : [],
-    };
-  }
 }
 
-/** @param {Grant} grant @param {Record} record */
-function inScope({ scope }, { id, tags, created }) {
-  const tagged = (/** @type {string[]} */ some) => some.some((tag) => tags.includes(tag));
-  return (
-    (!scope.records.length || scope.records.includes(id)) &&
-    (!scope.tags.length || tagged(scope.tags)) &&
-    !scope.exceptRecords.includes(id) &&
-    !tagged(scope.exceptTags) &&
-    (scope.createdFrom ?? created) <= created &&
-    created < (scope.createdUntil ?? Number.POSITIVE_INFINITY)
-  );
+/** @param {Caller} me @param {Grant} grant */
+async function followed(me, grant) {
+  const { grantee, effect } = grant;
+  return {
+    ...grant,
+    keyless: "subject" in grantee && effect === "permit" ? await sealReadable(me, grantee.subject) : [],
+  };
+}
+
+/** @param {Caller} me @param {string} reader */
+async function takeKeysBack(me, reader) {
+  const { encryptionKey } = await me.contracts.identity.get(reader);
+  if (encryptionKey)
+    await deleteWraps(me, await all(me.agreed.records.listClosedTo, reader), encryptionKey.registration.kid);
+}
+
+/** Returns the records to which the caller has no key: they must not keep the others from the receiver. @param {Caller} me @param {Referral} referral */
+async function handOnReferred(me, { grant, to }) {
+  const [purpose] = grant.purposes;
+  const [receiver, records] = await Promise.all([me.receiver(to), all(me.contracts.records.listForMe, purpose)]);
+  const unlessKeyless = (/** @type {unknown} */ error) =>
+    error instanceof CarecordError && error.code === "CR-VLT-031" && error.class === "NOT_FOUND"
+      ? undefined
+      : Promise.reject(error);
+  const keyless = [];
+  for (const record of records.filter((it) => it.owner === grant.patient && inScope(grant, it))) {
+    const opened = await accessToShare(me, record.id, purpose).catch(unlessKeyless);
+    if (opened) await storeWraps(me, opened, [await wrap(opened.dataKey, opened.record, receiver)], grant.id);
+    else keyless.push(record);
+  }
+  return keyless;
 }

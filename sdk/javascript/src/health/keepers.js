@@ -14,6 +14,7 @@ import { verified } from "./registration.js";
 /** @import { Caller } from "./caller.js" */
 /** @import { Purpose, Recipient, Record } from "./model.js" */
 /** @typedef {{ record: Record, dataKey: Bytes, committed: Committed }} Access a data key, and the transaction by which one has it */
+/** @typedef {Omit<Access, "committed"> & { committed?: Committed }} Keyed the same without a transaction to wait for */
 
 /** How many of a record's keepers open it. @param {Record} record */
 export const needed = (record) => Math.min(record.keepers.length, NEEDED);
@@ -39,7 +40,8 @@ export async function access(me, id, purpose) {
   const noted = (/** @type {unknown} */ error) => {
     if (!hasCode(error, "CR-VLT-031")) throw error;
     isLacking = true;
-    const hint = "a keeper may be away; else the patient opens the record once, which stores its keys again";
+    const hint =
+      "a keeper may be away; else the key is delivered when the record's patient or author next lists their records";
     throw new CarecordError("CR-VLT-031", "too few vaults have a key to this record for this reader", {
       class: "NOT_FOUND",
       hint,
@@ -80,23 +82,32 @@ export async function fromShares(me, shares, open) {
 export const pairs = (shares) =>
   shares.flatMap((one, at) => shares.slice(at + 1).map((other) => /** @type {[Wrap, Wrap]} */ ([one, other])));
 
-/** Wraps the key of a version that was just written to everyone who may read it, and to the custodians. @param {Caller} me @param {Access} written @param {Recipient[]} recipients */
-export async function handOut(me, written, recipients) {
-  const { record, dataKey } = written;
+/** A wrap for each reader whose key is usable. @param {Caller} me @param {Keyed} keyed @param {Recipient[]} recipients */
+export async function wrapsFor(me, { record, dataKey }, recipients) {
   const { channel } = me.gateway.transport;
   // One reader's bad key must not keep a patient from having records; the patient's own must be good.
   const wrapping = recipients.map(({ subject, key }) => {
     const wrapped = async () => wrap(dataKey, record, await verified(channel, subject, key));
     return subject === record.owner ? wrapped() : attempt(wrapped);
   });
-  const [custodians, ...wraps] = await Promise.all([me.agreed.consent.custodians(record.id), ...wrapping]);
+  return (await Promise.all(wrapping)).filter((it) => it !== undefined);
+}
+
+/** Wraps the key of a version that was just written to everyone who may read it, and to the custodians. @param {Caller} me @param {Keyed} written @param {Recipient[]} recipients */
+export async function handOut(me, written, recipients) {
+  const { record, dataKey } = written;
+  const { channel } = me.gateway.transport;
+  const [custodians, wraps] = await Promise.all([
+    me.agreed.consent.custodians(record.id),
+    wrapsFor(me, written, recipients),
+  ]);
   const sealing = (custodians.length < NEEDED ? [] : custodians).map(async ({ org, share, key }) =>
     sealShare(dataKey, record, share, await verified(channel, await custodianId(org), key)),
   );
-  await storeWraps(me, written, [...wraps.filter((it) => it !== undefined), ...(await Promise.all(sealing))]);
+  await storeWraps(me, written, [...wraps, ...(await Promise.all(sealing))]);
 }
 
-/** Of a whole wrap each keeper gets a share; what is a share already goes to its keeper. @param {Caller} me @param {Access} opened @param {Wrap[]} wraps @param {string} [referral] */
+/** Of a whole wrap each keeper gets a share; what is a share already goes to its keeper. @param {Caller} me @param {Keyed} opened @param {Wrap[]} wraps @param {string} [referral] */
 export async function storeWraps(me, { record, dataKey, committed }, wraps, referral) {
   const { id, keepers } = record;
   const shares = (

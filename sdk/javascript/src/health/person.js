@@ -27,10 +27,14 @@ export class Person extends Caller {
 
   /** The same person in a circle. @param {string} channel @param {string[]} members their MSP ids */
   inCircle(channel, members) {
-    const { transport, identity, patienceMs } = this.gateway;
+    const { transport, identity, patienceMs, tally } = this.gateway;
     const peers = Object.fromEntries(Object.entries(transport.peers).filter(([org]) => members.includes(org)));
-    const gateway = new Gateway({ ...transport, channel, peers }, identity, patienceMs);
-    return Object.assign(new Person(gateway, this.id, this.kid, this.keys), { decisions: this.decisions });
+    return this.through(new Gateway({ ...transport, channel, peers }, identity, patienceMs, tally));
+  }
+
+  /** @override @param {Gateway} gateway @returns {this} */
+  through(gateway) {
+    return Object.assign(super.through(gateway), { decisions: this.decisions });
   }
 
   /** Registers the first encryption key, unless the ledger has one. */

@@ -1,15 +1,17 @@
 // Records: sealed and stored, listed, opened and verified, hidden, erased.
 
-import { random, randomId } from "../bytes.js";
 import { checkCard } from "../card.js";
 import { joinReleased } from "../custody.js";
 import { hasCode, invalid, untrusted } from "../error.js";
-import { commitment, DATA_KEY_BYTES, FORMAT, open, seal } from "../seal.js";
+import { commitment, open } from "../seal.js";
 import { attempt, patiently } from "../wire/patience.js";
 import { mendCard, storeCard, withCards } from "./cards.js";
 import { deleteWraps, sealChart } from "./chart.js";
 import { all } from "./contracts.js";
+import { deliver, deliverAside } from "./delivery.js";
 import { access, accessToShare, handOut, needed, pairs, permitted } from "./keepers.js";
+import { ABSENT, STATE, unlessAbsent } from "./refusals.js";
+import { storeRecord } from "./storing.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Card } from "../card.js" */
@@ -19,9 +21,6 @@ import { access, accessToShare, handOut, needed, pairs, permitted } from "./keep
 
 /** A content is held in memory whole, and more than once. */
 export const CONTENT_BYTES_MAX = 32 << 20;
-
-/** So that what was broken off can be repeated. @param {unknown} error */
-const unlessSoAlready = (error) => hasCode(error, "CR-CC-050") || Promise.reject(error);
 
 export class Records {
   #me;
@@ -33,37 +32,46 @@ export class Records {
 
   /**
    * Stores a record, its data key wrapped to everyone who may read it now.
-   * @param {Bytes} content @param {{ patient?: string, card?: Card, tags?: string[] }} [about] the patient is the caller unless named
+   * After an error with an effect, the same call in this process finishes that record; with the same `id` it does so anywhere.
+   * @param {Bytes} content @param {{ patient?: string, card?: Card, tags?: string[], id?: string }} [about] the patient is the caller unless named
    * @returns {Promise<Record>}
    */
-  async add(content, { patient = this.#me.id, card, tags = [] } = {}) {
-    const me = this.#me;
+  async add(content, { patient = this.#me.id, card, tags = [], id } = {}) {
     if (content.length > CONTENT_BYTES_MAX)
       throw invalid(`a record takes at most ${CONTENT_BYTES_MAX} bytes here`, "`carecord record add` takes more");
     if (card) checkCard(card);
-    const recipients = await me.agreed.consent.recipients(patient, tags);
-    const [dataKey, binding] = [random(DATA_KEY_BYTES), { id: randomId(), version: 1 }];
-    const sealed = await seal(dataKey, binding, content);
-    const cid = await patiently(me.gateway.patienceMs, () => me.vault(me.org).put(sealed, binding));
-    const stored = { cid, size: sealed.length, suite: FORMAT, commitment: await commitment(dataKey, content) };
-    const committed = await me.noted("records:Add", { ...stored, id: binding.id, patient, dataKey: randomId(), tags });
-    /** @type {Access} */
-    const written = { record: committed.answer, dataKey, committed };
-    try {
-      await Promise.all([handOut(me, written, recipients), card && storeCard(me, written, card)]);
-    } catch (error) {
-      // Nobody could open it, ever.
-      await attempt(() => me.contracts.records.retract(binding.id));
-      throw error;
-    }
-    return written.record;
+    return storeRecord(this.#me, content, { id, patient, tags, card });
   }
 
-  /** The caller's own, as patient, with their cards. */
-  mine = async () => this.withCards(await all(this.#me.contracts.records.listMine), "PATRQT");
+  /** The caller's own, as patient, with their cards. Keys that their readers lack are delivered. */
+  mine = async () => {
+    const records = await all(this.#me.contracts.records.listMine);
+    await deliverAside(this.#me, records, "PATRQT");
+    return this.withCards(records, "PATRQT");
+  };
 
-  /** Those of others that the caller may open. Their cards cost each patient an entry in the trail: see `withCards`. @param {Purpose} purpose */
-  forMe = (purpose) => all(this.#me.contracts.records.listForMe, purpose);
+  /**
+   * Those of others that the caller may open. Their cards cost each patient an entry in the trail: see `withCards`.
+   * Missing keys of those that the caller wrote are delivered.
+   * @param {Purpose} purpose
+   */
+  forMe = async (purpose) => {
+    const records = await all(this.#me.contracts.records.listForMe, purpose);
+    await deliverAside(this.#me, records, purpose);
+    return records;
+  };
+
+  /**
+   * Delivers the keys that readers and custodians lack: of the caller's own records for PATRQT, else of those that the caller wrote
+   * and may open for `purpose`. Returns the ids of the caller's own records to which the caller has no key.
+   * @param {Purpose} [purpose]
+   */
+  deliverKeys(purpose = "PATRQT") {
+    return this.#me.operation(async (me) => {
+      const { listMine, listForMe } = me.contracts.records;
+      return deliver(me, await (purpose === "PATRQT" ? all(listMine) : all(listForMe, purpose)), purpose);
+    });
+  }
 
   /** @param {Record[]} records @param {Purpose} purpose */
   withCards = (records, purpose) => withCards(this.#me, records, purpose);
@@ -71,7 +79,7 @@ export class Records {
   /** Gives a record its first card, as its patient or as its author who may open it; another one only as its patient. @param {string} id @param {Card} card @param {Purpose} purpose */
   async setCard(id, card, purpose) {
     checkCard(card);
-    await storeCard(this.#me, await accessToShare(this.#me, id, purpose), card);
+    await this.#me.operation(async (me) => storeCard(me, await accessToShare(me, id, purpose), card));
   }
 
   /** Asks the ledger for access; fetches, decrypts and verifies. For ETREAT two custodians give the key. @param {string} id @param {Purpose} purpose */
@@ -86,43 +94,46 @@ export class Records {
   }
 
   /** From now on only its patient opens it, whatever was granted. @param {Record} record */
-  async hide(record) {
-    const readers = await this.#readers(record);
-    await this.#me.contracts.records.hide(record.id).catch(unlessSoAlready);
-    for (const { key } of readers) await deleteWraps(this.#me, [record], key.registration.kid);
+  hide(record) {
+    return this.#me.operation(async (me) => {
+      const readers = await readersOf(me, record);
+      await setHidden(me, record, true);
+      for (const { key } of readers) await deleteWraps(me, [record], key.registration.kid);
+    });
   }
 
   /** Lets the grants decide again. @param {Record} record */
-  async unhide(record) {
-    const me = this.#me;
-    await me.contracts.records.unhide(record.id).catch(unlessSoAlready);
-    const agreed = await me.agreed.records.get(record.id, "PATRQT");
-    for (const { subject } of await this.#readers(record)) await sealChart(me, [agreed], await me.receiver(subject));
+  unhide(record) {
+    return this.#me.operation(async (me) => {
+      await setHidden(me, record, false);
+      const agreed = await me.agreed.records.get(record.id, "PATRQT");
+      for (const { subject } of await readersOf(me, record)) await sealChart(me, [agreed], await me.receiver(subject));
+    });
   }
 
-  /** Ends it for good, unless a law or an order keeps it; answers the receipts of the vaults that are there. @param {string} id */
-  async erase(id) {
-    const me = this.#me;
-    const committed = await me.noted("records:Erase", id);
-    return (
-      await me.atVaults(Object.keys(me.gateway.transport.peers), 1, committed, (vault) => vault.deleteMany([id]))
-    ).flat();
+  /** Ends it for good, unless a law or an order keeps it; answers the receipts of the vaults that are there, also for one that is erased already. @param {string} id */
+  erase(id) {
+    return this.#me.operation(async (me) => {
+      const committed = await me.noted("records:Erase", id).catch(async (error) => {
+        const left = hasCode(error, ABSENT) ? await me.agreed.records.tombstone(id).catch(unlessAbsent) : undefined;
+        return left?.owner === me.id ? undefined : Promise.reject(error);
+      });
+      const orgs = Object.keys(me.gateway.transport.peers);
+      return (await me.atVaults(orgs, 1, committed, (vault) => vault.deleteMany([id]))).flat();
+    });
   }
-
-  /** @param {Record} record */
-  #readers = async (record) =>
-    (await this.#me.agreed.consent.recipientsOf(record.id)).filter(({ subject }) => subject !== record.owner);
 
   /** A patient who opens a record stores again what a keeper has missed; a failure leaves it to the next time. @param {string} id @param {Purpose} purpose */
   async #mended(id, purpose) {
-    const [me, opened] = [this.#me, await access(this.#me, id, purpose)];
+    const opened = await access(this.#me, id, purpose);
     const mend = async () => {
+      const me = this.#me.aside();
       const record = await me.agreed.records.get(id, purpose);
       if (record.dataKey !== opened.record.dataKey) return;
       await handOut(me, { ...opened, record }, await me.agreed.consent.recipientsOf(id));
       await mendCard(me, record);
     };
-    if (opened.isLacking && opened.record.owner === me.id) await attempt(mend);
+    if (opened.isLacking && opened.record.owner === this.#me.id) await attempt(mend);
     return opened;
   }
 
@@ -156,4 +167,16 @@ export class Records {
         }),
     );
   }
+}
+
+/** @param {Caller} me @param {Record} record */
+const readersOf = async (me, { id, owner }) =>
+  (await me.agreed.consent.recipientsOf(id)).filter(({ subject }) => subject !== owner);
+
+/** Changes the ledger, unless it says so already. @param {Caller} me @param {Record} record @param {boolean} hidden */
+async function setHidden(me, { id }, hidden) {
+  const { hide, unhide, get } = me.contracts.records;
+  await (hidden ? hide : unhide)(id).catch(async (error) => {
+    if (!hasCode(error, STATE) || (await get(id, "PATRQT")).hidden !== hidden) throw error;
+  });
 }

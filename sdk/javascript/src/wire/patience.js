@@ -1,6 +1,6 @@
 // Waiting: for a failure to pass, and for several nodes of which some may be away.
 
-import { CarecordError, untrusted } from "../error.js";
+import { after, CarecordError, untrusted } from "../error.js";
 
 const PAUSES_MS = [25, 1000];
 /** Once enough have answered, the others are waited for so long. */
@@ -10,19 +10,24 @@ const LAST_PATIENCE_MS = 1000;
 export const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
 /**
- * Repeats a call while that may help.
+ * Repeats a call while that may help. The last error tells the effect of all tries.
  * @template T
- * @param {number} patienceMs @param {() => Promise<T>} call @returns {Promise<T>}
+ * @param {number} patienceMs @param {() => Promise<T>} call
+ * @param {(error: CarecordError) => boolean} [mayRepeat] for an idempotent call, more than the retryable errors
+ * @returns {Promise<T>}
  */
-export async function patiently(patienceMs, call) {
+export async function patiently(patienceMs, call, mayRepeat = (error) => error.retryable) {
   const end = performance.now() + patienceMs;
+  /** @type {CarecordError | undefined} */
+  let earlier;
   for (let wait = PAUSES_MS[0]; ; wait = Math.min(2 * wait, PAUSES_MS[1])) {
     try {
       return await call();
     } catch (error) {
-      if (!(error instanceof CarecordError && error.retryable)) throw error;
+      if (!(error instanceof CarecordError)) throw error;
+      earlier = earlier ? after(error, earlier) : error;
       const until = Math.max(wait, error.comeAgainMs ?? 0);
-      if (performance.now() + until > end) throw error;
+      if (!mayRepeat(error) || performance.now() + until > end) throw error;
       await pause(until);
     }
   }

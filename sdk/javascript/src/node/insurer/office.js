@@ -48,12 +48,15 @@ export class Office {
 
   /** @template T @param {() => Promise<T>} call */
   patiently(call) {
-    return patiently(this.#patienceMs, () =>
+    const marked = () =>
       call().catch((error) => {
-        if (error instanceof CarecordError && PASSING.test(error.code)) error.retryable = true;
+        if (error instanceof CarecordError && PASSING.test(error.code)) {
+          error.transient = true;
+          error.retryable = error.effect === "none";
+        }
         throw error;
-      }),
-    );
+      });
+    return patiently(this.#patienceMs, marked, (error) => error.transient);
   }
 
   /** The clerk on the channel, and in each circle in which they are entered. */

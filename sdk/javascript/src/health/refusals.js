@@ -1,0 +1,15 @@
+// The contracts' refusals by which a repeated call learns that a step is already done.
+
+import { hasCode } from "../error.js";
+
+export const ABSENT = "CR-CC-030";
+export const TAKEN = "CR-CC-040";
+export const STATE = "CR-CC-050";
+/** What a peer of an older release says of a newer function. */
+const NO_SUCH_FUNCTION = "CR-CC-001";
+
+/** For `catch`: nothing if the peer does not know the function. @param {unknown} error @returns {Promise<undefined>} */
+export const unlessOlderPeer = async (error) => (hasCode(error, NO_SUCH_FUNCTION) ? undefined : Promise.reject(error));
+
+/** For `catch`: nothing if the ledger has no such thing, or cannot tell. @param {unknown} error @returns {Promise<undefined>} */
+export const unlessAbsent = async (error) => (hasCode(error, ABSENT) ? undefined : unlessOlderPeer(error));
