@@ -17,7 +17,7 @@ With `-o json`, a command writes its error to standard error as one JSON object 
 | Field | Content |
 |---|---|
 | `code` | The error code. |
-| `specific_code` | With CR-CLI-002, one of the `CR-NF` codes, which says what was not found. |
+| `specific_code` | With CR-CLI-002, one of the `CR-NF` codes, which says what was not found. Otherwise null. |
 | `exit` | The exit status. |
 | `cause` | What went wrong. |
 | `place` | The file, address or node concerned, or null. |
@@ -43,7 +43,7 @@ vaults and portals, the status follows from the kind of refusal.
 ";
 
 /// The middle part of a code, and the title of its section. An area that is not listed gets its abbreviation as title.
-const AREAS: [(&str, &str); 23] = [
+const AREAS: [(&str, &str); 24] = [
     ("AUD", "Audit proofs"),
     ("CA", "Certificate authorities"),
     ("CC", "Contracts"),
@@ -60,6 +60,7 @@ const AREAS: [(&str, &str); 23] = [
     ("LED", "Ledger"),
     ("NET", "Networks and nodes"),
     ("NF", "Not found"),
+    ("ORD", "Ordering service"),
     ("PAS", "Health credentials"),
     ("POR", "Portal"),
     ("PVT", "Private data"),
