@@ -247,7 +247,7 @@ fn misread(error: &clap::Error) -> Failure {
     let cause = text.split("\n\n").next().unwrap_or_default();
     let words: Vec<&str> = cause.trim_start_matches("error: ").split_whitespace().collect();
     Failure::new(Code::Argument, words.join(" "))
-        .hint("the command with `--help` tells how it is used")
+        .hint("run the command with `--help` to see its usage")
         .after(Effect::None)
 }
 

@@ -9,7 +9,6 @@ use super::program::Program;
 use super::{Check, Context};
 
 mod access_cases;
-mod access_model;
 mod add_organisation;
 mod audit;
 mod bench;
@@ -70,8 +69,6 @@ mod vaults;
 mod verifier;
 mod watch;
 mod wiped_orderer;
-
-pub(super) use access_model::peer_if_asked;
 
 /// Every check of every group.
 pub(super) fn all() -> Vec<Check> {
@@ -135,7 +132,6 @@ pub(super) fn all() -> Vec<Check> {
         portal::CHECKS,
         systems::CHECKS,
         access_cases::CHECKS,
-        access_model::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

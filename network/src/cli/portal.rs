@@ -12,7 +12,7 @@ use serde_json::json;
 use super::in_runtime;
 use super::target::{Caller, Chain, Folder};
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
 use crate::portals::Home;
 use crate::state::NetworkDir;
@@ -20,37 +20,37 @@ use crate::{chain, people};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Portal {
-    /// Give an organisation a portal and start it; from then on `network up` and `down` start and stop it.
+    /// Add a portal to an organisation and start it. `network up` and `network down` then start and stop it too.
     Add {
         #[command(flatten)]
         chain: Chain,
-        /// Whose it is.
+        /// Organisation that runs the portal.
         organisation: String,
-        /// Where it listens; a free port of this machine if not named.
+        /// Address on which the portal listens. Default: a free local port.
         #[arg(long, value_name = "IP:PORT")]
         listen: Option<SocketAddr>,
     },
-    /// Start an organisation's portal anew, as after a change of its portal.toml; the nodes run on.
+    /// Restart an organisation's portal, for example after editing portal.toml. The nodes keep running.
     Restart {
         #[command(flatten)]
         folder: Folder,
-        /// Whose it is.
+        /// Organisation that runs the portal.
         organisation: String,
     },
     /// Run an organisation's portal in the foreground.
     Run {
         #[command(flatten)]
         folder: Folder,
-        /// Whose it is.
+        /// Organisation that runs the portal.
         organisation: String,
     },
-    /// Print a link that signs a browser of this machine in as a user of the folder; it serves once, for five minutes.
+    /// Print a sign-in link for a browser on this machine. It works once, within five minutes.
     Open(Caller),
-    /// Check that a portal serves the pages of this program, byte for byte.
+    /// Verify that a portal serves exactly the web files that are built into this program.
     Verify {
-        /// Its address, such as https://portal.hospital.example.
+        /// URL of the portal, such as https://portal.hospital.example.
         url: String,
-        /// The CA of its certificate, if not one of the system's.
+        /// CA certificate that verifies the server's TLS certificate. Default: the system's trust store.
         #[arg(long, value_name = "FILE")]
         ca: Option<PathBuf>,
     },
@@ -137,7 +137,8 @@ fn verify(url: &str, ca: Option<PathBuf>, output: Output) -> Outcome<()> {
         others.extend((!files::is_served(text, &served)).then_some(*path));
     }
     if !others.is_empty() {
-        let cause = format!("these are not the files of this program: {}", others.join(", "));
+        let cause =
+            format!("these files differ from those built into this program: {}", others.join(", "));
         return Err(Failure::new(Code::PortalFiles, cause)
             .at(url)
             .hint("verify with the version that the portal runs"));
@@ -148,6 +149,6 @@ fn verify(url: &str, ca: Option<PathBuf>, output: Output) -> Outcome<()> {
 }
 
 fn none(organisation: &str) -> Failure {
-    Failure::new(Code::Unknown, format!("{organisation} has no portal in this folder"))
-        .hint(format!("`carecord portal add {organisation}` makes one"))
+    Failure::missing(Missing::Portal, format!("{organisation} has no portal in this directory"))
+        .hint(format!("`carecord portal add {organisation}` creates one"))
 }

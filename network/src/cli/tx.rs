@@ -17,13 +17,13 @@ use found::{Found, Wanted};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Tx {
-    /// Endorse, order and await a transaction.
+    /// Submit a transaction and wait until it is committed.
     Submit(Call),
-    /// Run a function on one peer; nothing is ordered.
+    /// Evaluate a chaincode function on one peer, without changing the ledger.
     Evaluate(Call),
-    /// Where a transaction lies and which code it has.
+    /// Show a transaction's block, position and validation code.
     Show(Wanted),
-    /// Who endorsed it, what the policy asks, what it read and wrote, what conflicted, how long each stage took.
+    /// Explain a transaction: endorsers, policy, reads and writes, conflicts, and the duration of each stage.
     Explain(Wanted),
 }
 
@@ -31,11 +31,11 @@ pub(super) enum Tx {
 pub(super) struct Call {
     #[command(flatten)]
     caller: Caller,
-    /// Chaincode.
+    /// Name of the chaincode.
     chaincode: String,
-    /// Function, for example `put` or `records:Open`.
+    /// Function to call, such as `put` or `records:Open`.
     function: String,
-    /// Arguments.
+    /// Arguments of the function.
     arguments: Vec<String>,
 }
 

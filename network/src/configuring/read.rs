@@ -14,7 +14,7 @@ use prost::Message;
 
 use crate::chain::{Range, headers_as};
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry, host};
 
@@ -115,7 +115,7 @@ async fn after(
         }
     }
     Err(failed.unwrap_or_else(|| {
-        Failure::new(Code::Unknown, "the channel has no orderers").at(&channel.name)
+        Failure::missing(Missing::Orderers, "the channel has no orderers").at(&channel.name)
     }))
 }
 
@@ -225,7 +225,9 @@ impl Reader<'_> {
             blocks.push((number, self.block(number).await?));
             let before = self.last_config(&self.block(number - 1).await?)?;
             if before >= number {
-                return Err(self.refused("configuration blocks do not lead to the first block"));
+                return Err(
+                    self.refused("the configuration blocks do not lead back to the genesis block")
+                );
             }
             number = before;
         }
@@ -277,8 +279,7 @@ impl Reader<'_> {
             return failure;
         }
         failure.hint(format!(
-            "{} is the first block of another network than the one that {} is in: it may be older than this network; \
-             ask another member for the first block, not this orderer alone",
+            "{} is the genesis block of a different network than the one that {} is in, possibly an older one. Get the genesis block from another member, not only from this orderer",
             channel.genesis_file.display(),
             self.node.name
         ))
@@ -286,7 +287,7 @@ impl Reader<'_> {
 
     fn refused(&self, reason: impl std::fmt::Display) -> Failure {
         let cause = format!(
-            "the configuration of channel {} is not to be believed: {reason}",
+            "the configuration of channel {} cannot be verified: {reason}",
             self.channel.name
         );
         Failure::new(Code::ConfigUnverified, cause).at(&self.node.name)

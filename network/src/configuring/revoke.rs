@@ -16,7 +16,7 @@ use x509_parser::revocation_list::CertificateRevocationList;
 
 use crate::certificates::Certificate;
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 
 /// RFC 5280: a reason that is not told.
 const UNSPECIFIED: u8 = 0;
@@ -111,7 +111,10 @@ pub fn put_list(root: &mut ConfigGroup, organisation: &str, list: &Bytes) -> Out
     if found {
         return Ok(());
     }
-    Err(Failure::new(Code::Unknown, format!("the channel has no organisation {organisation:?}")))
+    Err(Failure::missing(
+        Missing::Member,
+        format!("the channel has no organisation {organisation:?}"),
+    ))
 }
 
 fn msp(value: &Bytes, organisation: &str) -> Outcome<(MspConfig, FabricMspConfig)> {

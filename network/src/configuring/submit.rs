@@ -9,7 +9,7 @@ use carecord_proto::common::{Envelope, Status};
 use super::follow::find;
 use super::{Current, missing};
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
 
@@ -62,7 +62,7 @@ pub async fn submit(
         tokio::time::sleep(PAUSE).await;
     }
     Err(last.unwrap_or_else(|| {
-        Failure::new(Code::Unknown, "the channel has no orderers").at(&channel.name)
+        Failure::missing(Missing::Orderers, "the channel has no orderers").at(&channel.name)
     }))
 }
 

@@ -101,6 +101,22 @@ fn a_name_that_several_users_have_is_refused_with_the_full_names() {
 }
 
 #[test]
+fn a_missing_object_keeps_the_general_code_and_names_a_specific_one() {
+    let root = tempfile::tempdir().unwrap();
+    let dir = root.path().join("net");
+    json(&["network", "init", "--dir", text(&dir)]);
+    let line = ["identity", "show", "--dir", text(&dir), "nobody"];
+    let (status, said) = failure(&line);
+    assert_eq!(status, 3);
+    assert!(said.starts_with("error CR-CLI-002: "), "{said}");
+    assert!(said.contains("\n  details: `carecord explain CR-NF-001`"), "{said}");
+    let (status, said) = failure(&[&line[..], &["-o", "json"]].concat());
+    let error: serde_json::Value = serde_json::from_str(&said).unwrap();
+    assert_eq!((status, &error["code"]), (3, &"CR-CLI-002".into()));
+    assert_eq!(error["specific_code"], "CR-NF-001");
+}
+
+#[test]
 fn a_network_of_another_version_is_refused() {
     let root = tempfile::tempdir().unwrap();
     std::fs::write(root.path().join("network.json"), r#"{"schema":"carecord.network/v9"}"#)

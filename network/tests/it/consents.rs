@@ -50,7 +50,7 @@ fn a_consent_holds_with_its_denial_or_not_at_all_and_comes_back_from_its_export(
     all_but_zoe["policyRule"] = concept("v3-ActCode", "OPTIN");
     all_but_zoe["provision"]["type"] = "permit".into();
     network.write("consent.json", &all_but_zoe);
-    assert!(network.attempt(IMPORT).unwrap_err().contains("it permits everybody"));
+    assert!(network.attempt(IMPORT).unwrap_err().contains("the file permits everybody"));
     let mut opt_out = but_zoe.clone();
     opt_out.as_object_mut().unwrap().remove("provision");
     for (file, expected) in [
@@ -58,7 +58,7 @@ fn a_consent_holds_with_its_denial_or_not_at_all_and_comes_back_from_its_export(
             consent(&json!({"period": {"start": "2090", "end": "2020"}})).to_string(),
             "ends before it begins",
         ),
-        (format!("{but_zoe}\n{opt_out}"), "comes to no grant"),
+        (format!("{but_zoe}\n{opt_out}"), "results in no grant"),
         (
             format!("{but_zoe}\n{}", json!({"resourceType": "Patient", "contained": [opt_out]})),
             "contains a Consent",

@@ -18,7 +18,7 @@ pub(crate) fn mistakes(place: &Place, table: &mut Table) {
         (
             "typed the channel wrong",
             &["tx", "submit", "--as", "client-p256", "-C", "cares", "bench", "put", "k", "v"],
-            &["cares", "there is care"],
+            &["cares", "known names: care"],
         ),
         (
             "typed the chaincode wrong",

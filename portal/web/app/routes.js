@@ -15,8 +15,7 @@ export const PUBLIC = {
   "sign-in": () => import("./pages/sign-in.js"),
   open: () => import("./pages/open.js"),
   verify: () => import("./pages/verify.js"),
-  shared: () => import("./pages/shared.js"),
-  trust: () => import("./pages/trust.js"),
+  "shlink:": () => import("./pages/shared.js"),
   outbox: () => import("./pages/outbox.js"),
 };
 

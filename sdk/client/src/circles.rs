@@ -12,7 +12,7 @@ use futures::future::try_join_all;
 
 use crate::chain;
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::session::{Session, from_sdk, retry};
 use crate::state::{ChannelEntry, NetworkFile, UserEntry};
 use crate::wallet::{key_hash, known_id};
@@ -43,8 +43,8 @@ impl NetworkFile {
     pub fn name_of(&self, msp_id: &str) -> Outcome<&str> {
         let mut all = self.organisations.iter().chain(&self.others.organisations);
         let unknown = || {
-            Failure::new(
-                Code::Unknown,
+            Failure::missing(
+                Missing::Name,
                 format!("the network has no organisation with the MSP id {msp_id:?}"),
             )
         };

@@ -125,7 +125,7 @@ codes! {
     NotInCircle = "CR-CIR-003", NotFound;
     /// An argument is not usable.
     Argument = "CR-CLI-001", Usage;
-    /// The network has no such user, node, channel or chaincode.
+    /// Something was not found. Use `Failure::missing`, which also says what.
     Unknown = "CR-CLI-002", NotFound;
     /// There is no such error code.
     UnknownCode = "CR-CLI-003", NotFound;

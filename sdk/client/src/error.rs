@@ -13,6 +13,7 @@ use carecord_sdk::Effect;
 use serde::Serialize;
 
 use crate::codes::Code;
+pub use crate::missing::Missing;
 
 const PREFIX: &str = "error ";
 const HINT: &str = "  hint: ";
@@ -53,6 +54,7 @@ struct Said {
     hint: Option<String>,
     tx_id: Option<String>,
     pointer: Option<String>,
+    missing: Option<Missing>,
     /// Absent if it is not known which writes came before the failure.
     effect: Option<Effect>,
 }
@@ -66,6 +68,13 @@ impl Failure {
     /// A failure with `code`'s usual exit code; `cause` is a lower-case fragment.
     pub fn new(code: Code, cause: impl fmt::Display) -> Self {
         Self::said(Cow::Borrowed(code.text()), code.exit(), cause)
+    }
+
+    /// A failure with the general "not found" code, and the specific code of `what` beside it.
+    pub fn missing(what: Missing, cause: impl fmt::Display) -> Self {
+        let mut failure = Self::new(Code::Unknown, cause);
+        failure.0.missing = Some(what);
+        failure
     }
 
     /// A failure that another component has given its own code to.
@@ -83,6 +92,7 @@ impl Failure {
             hint: None,
             tx_id: None,
             pointer: None,
+            missing: None,
             effect: None,
         }))
     }
@@ -158,13 +168,16 @@ impl Failure {
             std::io::ErrorKind::StorageFull | std::io::ErrorKind::QuotaExceeded => {
                 Self::new(Code::DiskFull, "no space is left on the disk")
                     .at(place)
-                    .hint("free some space or choose another folder with --dir")
+                    .hint("free some space, or choose another directory with --dir")
             }
-            std::io::ErrorKind::PermissionDenied => {
-                Self::new(Code::File, error.to_string().to_lowercase()).at(place).hint(
-                    "let the user who runs carecord read and write it (ls -l shows whose it is)",
-                )
-            }
+            std::io::ErrorKind::PermissionDenied => Self::new(
+                Code::File,
+                error.to_string().to_lowercase(),
+            )
+            .at(place)
+            .hint(
+                "give the user who runs carecord read and write permission (ls -l shows the owner)",
+            ),
             _ => Self::new(Code::File, error.to_string().to_lowercase()).at(place),
         }
     }
@@ -218,6 +231,16 @@ impl Failure {
         &self.0.code
     }
 
+    /// The code of the specific cause, if the error code covers several causes.
+    pub fn specific_code(&self) -> Option<&'static str> {
+        self.0.missing.map(Missing::code)
+    }
+
+    /// The line that points to the page of the specific code.
+    pub(crate) fn details_line(&self) -> Option<String> {
+        self.specific_code().map(|code| format!("  details: `carecord explain {code}`"))
+    }
+
     /// Where in the input a contract found the fault, as a JSON pointer.
     pub fn pointer(&self) -> Option<&str> {
         self.0.pointer.as_deref()
@@ -225,10 +248,8 @@ impl Failure {
 
     /// What to do.
     pub fn what_to_do(&self) -> String {
-        self.0
-            .hint
-            .clone()
-            .unwrap_or_else(|| format!("`carecord explain {}` says what to do", self.0.code))
+        let code = self.specific_code().unwrap_or(&self.0.code);
+        self.0.hint.clone().unwrap_or_else(|| format!("`carecord explain {code}` says what to do"))
     }
 
     /// The transaction that it tells of.
@@ -282,6 +303,7 @@ impl Failure {
         serde_json::json!({
             "schema": "carecord.error/v1",
             "code": self.0.code,
+            "specific_code": self.specific_code(),
             "exit": self.0.exit as u8,
             "cause": self.0.cause,
             "place": self.0.place,

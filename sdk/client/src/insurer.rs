@@ -28,7 +28,7 @@ use tokio::sync::Mutex;
 use crate::codes::Code;
 use crate::commands::acting::Acting;
 use crate::commands::claim::{deciding::Desk, papers::PlanPaper};
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
 use crate::session::Session;
 use crate::wallet::known_id;
@@ -102,9 +102,11 @@ fn acting(options: &Options) -> Outcome<Acting> {
     let user = session.file().user(&options.user)?.clone();
     if known_id(&user).is_none() {
         let hint = format!("carecord identity register {}", user.name);
-        return Err(
-            Failure::new(Code::Unknown, format!("{} is not registered", user.name)).hint(hint)
-        );
+        return Err(Failure::missing(
+            Missing::Registration,
+            format!("{} is not registered", user.name),
+        )
+        .hint(hint));
     }
     session.held = options.keys.clone().map(|keys| keys::held(&user, keys)).transpose()?;
     let channel = session.file().channel(options.channel.as_deref())?.name.clone();
@@ -141,7 +143,7 @@ impl Insurer {
     fn desk(&self, claim: &Claim) -> Outcome<&Mutex<Desk>> {
         let found = self.desks.iter().find(|(plan, _)| *plan == claim.plan).map(|(_, desk)| desk);
         found.ok_or_else(|| {
-            Failure::new(Code::Unknown, "the claim is on another plan")
+            Failure::missing(Missing::Plan, "the claim is on another plan")
                 .hint("name that plan's file when you connect")
         })
     }

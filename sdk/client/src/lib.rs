@@ -16,6 +16,7 @@ pub mod commands;
 pub mod contacts;
 pub mod error;
 pub mod insurer;
+mod missing;
 pub mod output;
 pub mod session;
 pub mod state;
@@ -24,3 +25,8 @@ pub mod wallet;
 #[cfg(doctest)]
 #[doc = include_str!("../README.md")]
 struct Readme;
+
+/// The SDK's examples open a session, so they are compiled here.
+#[cfg(doctest)]
+#[doc = include_str!("../../rust/README.md")]
+struct SdkReadme;

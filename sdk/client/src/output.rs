@@ -108,8 +108,9 @@ impl Output {
         let text = match self.format {
             Format::Json => failure.to_json().to_string(),
             Format::Table => {
-                let lines = [failure.to_string()].into_iter().chain(failure.effect_line());
-                Vec::from_iter(lines).join("\n")
+                let lines =
+                    [Some(failure.to_string()), failure.details_line(), failure.effect_line()];
+                Vec::from_iter(lines.into_iter().flatten()).join("\n")
             }
         };
         line(&mut std::io::stderr().lock(), &text);

@@ -6,7 +6,7 @@ mod pools;
 
 use carecord_client::codes::Code;
 use carecord_client::commands::target::Caller;
-use carecord_client::error::{Failure, Outcome};
+use carecord_client::error::{Failure, Missing, Outcome};
 use carecord_client::output::Output;
 use clap::{Args, Subcommand};
 
@@ -83,12 +83,15 @@ fn meant<T>(
 ) -> Outcome<T> {
     all.retain(|it| given.is_none_or(|given| id(it).starts_with(given)));
     match all.len() {
-        0 => Err(Failure::new(Code::Unknown, format!("there is no such {what}"))),
+        0 => Err(Failure::missing(Missing::Candidate, format!("there is no such {what}"))),
         1 => Ok(all.remove(0)),
-        _ => {
-            Err(Failure::new(Code::Argument, format!("several can be meant by this {what}")).hint(
-                format!("name one of {}", Vec::from_iter(all.iter().take(10).map(id)).join(", ")),
-            ))
-        }
+        _ => Err(Failure::new(
+            Code::Argument,
+            format!("more than one {what} matches, so an id is needed"),
+        )
+        .hint(format!(
+            "give one of these ids: {}",
+            Vec::from_iter(all.iter().take(10).map(id)).join(", ")
+        ))),
     }
 }

@@ -19,7 +19,6 @@ pub(crate) mod passed;
 mod referral;
 mod request;
 pub(crate) mod resuming;
-pub(crate) mod scan;
 pub mod within;
 pub(crate) mod writing;
 

@@ -5,7 +5,7 @@
 
 use carecord_chaincode::{Context, ContractError};
 
-use super::{add::change, derived, retention};
+use super::{add::change, retention};
 use crate::{
     audit,
     consent::lookup,
@@ -23,48 +23,26 @@ use crate::{
 pub(super) fn withdraw(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let actor = person::actor(context)?;
     let absent = || error::ABSENT.because("no such record, or none that the caller may withdraw");
-    let record: Record = context.get(&keys::record(&id))?.ok_or_else(absent)?;
+    let mut record: Record = context.get(&keys::record(&id))?.ok_or_else(absent)?;
     if !is_filed_by(context, &record, &actor)? {
         return Err(absent());
     }
-    if context.bytes(&keys::withdrawn(&id))?.is_some() {
+    let mark = keys::withdrawn(&id);
+    if context.bytes(&mark)?.is_some() {
         return Ok(());
     }
-    if is_held(context, &record)? {
+    if !retention::reasons(context, &record)?.holds.is_empty() {
         return Err(error::HELD.because("a legal hold keeps the record as it is"));
     }
     let patient = person::find(context, &record.owner)?.ok_or_else(absent)?;
-    for copy in derived::of(context, &record)? {
-        if is_held(context, &copy)? {
-            derived::restrict(context, &actor, copy, false, true)?;
-        } else if context.bytes(&keys::withdrawn(&copy.id))?.is_none() {
-            close(context, &actor, &patient, copy)?;
-        }
-    }
-    let record = close(context, &actor, &patient, record)?;
-    lookup::bump_epoch(context, &patient.id)?;
-    context.event(RECORD_RETRACTED, &change(&record))
-}
-
-fn is_held(context: &mut Context<'_>, record: &Record) -> Result<bool, ContractError> {
-    Ok(!retention::reasons(context, record)?.holds.is_empty())
-}
-
-/// Marks a record as withdrawn, and takes it out of its patient's list.
-fn close(
-    context: &mut Context<'_>,
-    actor: &Subject,
-    patient: &Subject,
-    record: Record,
-) -> Result<Record, ContractError> {
-    let (mark, record) =
-        (keys::withdrawn(&record.id), Record { status: RecordStatus::Retracted, ..record });
-    context.put(&keys::record(&record.id), &record)?;
-    context.delete(&keys::owned(&record.owner, &record.id))?;
+    record.status = RecordStatus::Retracted;
+    context.put(&keys::record(&id), &record)?;
+    context.delete(&keys::owned(&record.owner, &id))?;
     context.put_bytes(&mark, store::MARK)?;
     policy::protect(context, &record.org, &[mark])?;
-    audit::record_withdrawal(context, actor, &record.id, patient)?;
-    Ok(record)
+    lookup::bump_epoch(context, &patient.id)?;
+    audit::record_withdrawal(context, &actor, &id, &patient)?;
+    context.event(RECORD_RETRACTED, &change(&record))
 }
 
 /// Whether a practitioner filed the record, and `actor` is that practitioner or an administrator of their hospital.

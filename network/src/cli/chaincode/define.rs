@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::chaincodes::{self, Approval, Definition};
 use crate::cli::target::Chain;
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::ChannelEntry;
@@ -158,7 +158,7 @@ impl Approve {
             let name = self.organisation.unwrap_or_default();
             let cause =
                 format!("{name:?} is not on channel {}, or its keys are not here", channel.name);
-            return Err(Failure::new(Code::Unknown, cause)
+            return Err(Failure::missing(Missing::Member, cause)
                 .hint(format!("members: {}", channel.organisations.join(", "))));
         }
         let reader = session.file().reader(organisations[0])?;

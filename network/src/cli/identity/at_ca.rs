@@ -17,22 +17,22 @@ use crate::state::{NetworkDir, NodeEntry, read_credential};
 pub(super) struct AtCa {
     #[command(flatten)]
     pub(super) folder: Folder,
-    /// Organisation whose CA is meant.
+    /// Organisation whose CA is used.
     #[arg(long, value_name = "ORGANISATION")]
     pub(super) ca: Option<String>,
-    /// Address of a CA outside the network folder.
+    /// Address of a CA outside the network directory.
     #[arg(long, value_name = "HOST:PORT", conflicts_with = "ca", requires = "tls_ca")]
     pub(super) url: Option<String>,
-    /// Certificate of the CA that vouches for its TLS.
+    /// CA certificate that verifies the TLS certificate of the CA at --url.
     #[arg(long, value_name = "FILE", requires = "url")]
     pub(super) tls_ca: Option<PathBuf>,
-    /// Name in its TLS certificate; the host of its address if not named.
+    /// Name in the CA's TLS certificate. Default: the host of its address.
     #[arg(long, value_name = "NAME", requires = "url")]
     pub(super) tls_name: Option<String>,
-    /// Name of the CA among those of its server.
+    /// Name of the CA, if its server hosts several.
     #[arg(long, value_name = "NAME", requires = "url")]
     pub(super) ca_name: Option<String>,
-    /// MSP folder of the registrar; the first registrar of the network folder's CA if not named.
+    /// MSP directory of the registrar. Default: the first registrar of the network directory's CA.
     #[arg(long, value_name = "MSP")]
     pub(super) registrar: Option<PathBuf>,
 }
@@ -75,7 +75,7 @@ impl AtCa {
             (Some(folder), _) => read_msp(folder).map_err(failure),
             (None, Some(node)) => registrar(&node),
             (None, None) => Err(Failure::new(Code::Argument, "no registrar is named")
-                .hint("name the registrar's MSP folder with --registrar")),
+                .hint("name the registrar's MSP directory with --registrar")),
         }
     }
 

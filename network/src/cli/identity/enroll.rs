@@ -22,12 +22,12 @@ pub(in crate::cli) struct Enroll {
     at: AtCa,
     /// Enrolment id.
     id: String,
-    /// File with the secret.
+    /// File with the enrolment secret.
     #[arg(long, value_name = "FILE")]
     secret_file: PathBuf,
     #[command(flatten)]
     wish: Wish,
-    /// Name under which network.json shall know them, for `--as`; a TLS certificate is fetched, too.
+    /// Add the identity to network.json under this user name, for `--as`. Also fetches a TLS certificate.
     #[arg(long, value_name = "NAME", requires = "ca")]
     user: Option<String>,
 }
@@ -36,7 +36,7 @@ pub(in crate::cli) struct Enroll {
 pub(in crate::cli) struct Reenroll {
     #[command(flatten)]
     at: AtCa,
-    /// MSP folder of who has a certificate already.
+    /// MSP directory with the existing certificate.
     #[arg(long, value_name = "MSP")]
     msp: PathBuf,
     #[command(flatten)]
@@ -46,19 +46,19 @@ pub(in crate::cli) struct Reenroll {
 /// What the certificate shall be.
 #[derive(Debug, Args)]
 struct Wish {
-    /// MSP folder to write; `msp` in this folder, or for reenroll the one it came from, if not named.
+    /// MSP directory to write. Default: ./msp, or for reenroll the directory that was read.
     #[arg(long, value_name = "MSP")]
     out: Option<PathBuf>,
-    /// `tls` for a TLS certificate, `ca` for a CA's.
+    /// Certificate profile: `tls` for a TLS certificate, `ca` for an intermediate CA.
     #[arg(long)]
     profile: Option<String>,
-    /// Host name or address of a TLS certificate.
+    /// Host name or IP address for a TLS certificate. Repeatable.
     #[arg(long = "host", value_name = "HOST")]
     hosts: Vec<String>,
-    /// Key: p256, p384 or ed25519.
+    /// Key type: p256, p384 or ed25519.
     #[arg(long, default_value = "p256")]
     key: String,
-    /// Attribute for the certificate; the usual ones if none is named.
+    /// Attribute to include in the certificate. Repeatable. Default: the identity's default attributes.
     #[arg(long = "attr", value_name = "NAME")]
     attributes: Vec<String>,
 }
@@ -69,8 +69,8 @@ impl Wish {
     fn key(&self) -> Outcome<KeyKind> {
         let kinds = [KeyKind::P256, KeyKind::P384, KeyKind::Ed25519];
         kinds.into_iter().find(|kind| kind.name() == self.key).ok_or_else(|| {
-            Failure::new(Code::Argument, format!("{:?} is not a key", self.key))
-                .hint("it is one of p256, p384, ed25519")
+            Failure::new(Code::Argument, format!("{:?} is not a key type", self.key))
+                .hint("use p256, p384 or ed25519")
         })
     }
 

@@ -28,18 +28,18 @@ const HOURS_MAX: i64 = 720;
 pub(in crate::cli) struct Invite {
     #[command(flatten)]
     folder: Folder,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// What they are called here and on their own machine; a patient's name reaches no CA and no ledger.
+    /// User name, here and on the invited machine. A patient's name is not sent to the CA or the ledger.
     name: String,
-    /// Their role.
+    /// Role of the invited user.
     #[arg(long)]
     role: String,
-    /// Hours for which the invitation serves.
+    /// Hours until the invitation expires.
     #[arg(long, default_value_t = 24, value_parser = clap::value_parser!(i64).range(0..=HOURS_MAX))]
     hours: i64,
-    /// Where the invitation goes.
+    /// File to write the invitation to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -48,12 +48,12 @@ pub(in crate::cli) struct Invite {
 pub(in crate::cli) struct Accept {
     #[command(flatten)]
     folder: Folder,
-    /// The invitation.
+    /// Invitation file.
     file: PathBuf,
-    /// The twelve words that were read to you; asked for if not given.
+    /// The invitation's twelve-word passphrase. Default: prompt for it.
     #[arg(long)]
     words: Option<String>,
-    /// Seconds to wait for the registrar; the same command goes on later.
+    /// Seconds to wait for the registrar. Run the command again to resume.
     #[arg(long, default_value_t = 900, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -62,11 +62,11 @@ pub(in crate::cli) struct Accept {
 pub(in crate::cli) struct Know {
     #[command(flatten)]
     folder: Folder,
-    /// What commands of this folder are to call them.
+    /// Contact name to use in commands.
     name: String,
-    /// Their id, which `carecord identity show` tells them.
+    /// The user's id, as `carecord identity show` prints it on their machine.
     id: String,
-    /// Correct a name that stands for somebody else.
+    /// Replace the id of an existing contact name.
     #[arg(long)]
     instead: bool,
 }
@@ -119,7 +119,7 @@ impl Accept {
             );
             if begun.elapsed() >= Duration::from_secs(self.timeout) {
                 return Err(
-                    Failure::new(Code::Waiting, why).hint("give this command again after that")
+                    Failure::new(Code::Waiting, why).hint("run this command again afterwards")
                 );
             }
             if !std::mem::replace(&mut is_told, true) {
@@ -142,7 +142,7 @@ impl Know {
         people::check_new_name(&dir.read()?, &self.name)?;
         let id = Id::new(self.id.trim().to_ascii_lowercase()).ok_or_else(|| {
             Failure::new(Code::Argument, "an id has 32 hexadecimal digits")
-                .hint("`carecord identity show NAME` tells it to its owner")
+                .hint("`carecord identity show NAME` prints it on the user's own machine")
         })?;
         if !self.instead {
             contacts::refuse_taken(&dir, &self.name, Some(&id))?;

@@ -23,39 +23,39 @@ use crate::wallet::Wallet;
 pub(in crate::cli) struct Register {
     #[command(flatten)]
     at: AtCa,
-    /// Channel; the first one if not named.
+    /// Name of the channel. Default: the network's first channel.
     #[arg(short = 'C', long, env = "CARECORD_CHANNEL")]
     channel: Option<String>,
-    /// Node that is asked; the first peer if not named.
+    /// Node to connect to. Default: the first peer.
     #[arg(long, env = "CARECORD_NODE")]
     node: Option<String>,
-    /// Name of the person; with --ca the enrolment id, which a patient goes without.
+    /// User name. With --ca it is the enrolment id, which is omitted for a patient.
     user: Option<String>,
-    /// Everybody who has accepted an invitation of this host.
+    /// Register everyone who has accepted an invitation from this host.
     #[arg(long, conflicts_with_all = ["user", "ca", "url"])]
     enrolled: bool,
-    /// Organisation of a new person; a host's own if not named.
+    /// Organisation of a new user. Default: this host's organisation.
     #[arg(long)]
     organisation: Option<String>,
-    /// Role of a new person.
+    /// Role of a new user.
     #[arg(long)]
     role: Option<String>,
-    /// Key of a new person: p256, p384 or ed25519.
+    /// Key type of a new user: p256, p384 or ed25519.
     #[arg(long, default_value = "p256")]
     key: String,
-    /// Type at the CA: client, peer, orderer or admin.
+    /// Identity type at the CA: client, peer, orderer or admin.
     #[arg(long = "type", default_value = "client", value_name = "TYPE")]
     kind: String,
-    /// Affiliation at the CA; the registrar's if not named.
+    /// Affiliation at the CA. Default: the registrar's affiliation.
     #[arg(long, default_value = "")]
     affiliation: String,
-    /// Attribute at the CA; `:ecert` behind it puts it into certificates.
+    /// Attribute at the CA. With the suffix `:ecert` it is included in certificates. Repeatable.
     #[arg(long = "attr", value_name = "NAME=VALUE[:ecert]")]
     attributes: Vec<String>,
-    /// How often the secret serves.
+    /// How many times the enrolment secret can be used.
     #[arg(long, default_value_t = 1, value_name = "NUMBER")]
     max_enrollments: i64,
-    /// File for the secret, which only its owner may read; standard output if not named.
+    /// File to write the enrolment secret to, readable only by its owner. Default: standard output.
     #[arg(long, value_name = "FILE")]
     secret_out: Option<std::path::PathBuf>,
 }
@@ -72,7 +72,7 @@ impl Register {
         }
         let name = self.user.as_deref().ok_or_else(|| {
             Failure::new(Code::Argument, "no name is given")
-                .hint("only a patient at a CA (--ca) goes without")
+                .hint("the name can be omitted only for a patient at a CA (--ca)")
         })?;
         let chain_of = Chain {
             folder: self.at.folder.clone(),
@@ -160,8 +160,8 @@ impl Register {
         people::check_role(&role)?;
         let kinds = [KeyKind::P256, KeyKind::P384, KeyKind::Ed25519];
         let key = kinds.into_iter().find(|kind| kind.name() == self.key).ok_or_else(|| {
-            Failure::new(Code::Argument, format!("{:?} is not a key", self.key))
-                .hint("it is one of p256, p384, ed25519")
+            Failure::new(Code::Argument, format!("{:?} is not a key type", self.key))
+                .hint("use p256, p384 or ed25519")
         })?;
         Ok((organisation, Person { name: name.to_owned(), role: Some(role), admin: false, key }))
     }
@@ -211,7 +211,7 @@ fn attribute(text: &str) -> Outcome<Attribute> {
         None => (text, false),
     };
     let (name, value) = plain.split_once('=').ok_or_else(|| {
-        Failure::new(Code::Argument, format!("{text:?} is no attribute"))
+        Failure::new(Code::Argument, format!("{text:?} is not an attribute"))
             .hint("write it like --attr ward=7 or --attr ward=7:ecert")
     })?;
     Ok(Attribute { name: name.to_owned(), value: value.to_owned(), ecert })

@@ -22,7 +22,7 @@ pub(in crate::cli) struct List {
 pub(in crate::cli) struct Show {
     #[command(flatten)]
     at: AtCa,
-    /// Name, or `Admin@Organisation`; with --ca an enrolment id.
+    /// User name, or NAME@Organisation. With --ca, an enrolment id.
     user: String,
 }
 

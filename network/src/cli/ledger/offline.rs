@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::node::config::NodeConfig;
 use crate::node::failure::stopped;
 use crate::output::Output;
@@ -58,7 +58,7 @@ impl Stopped {
         };
         if !path.exists() {
             let cause = format!("the node has no data for channel {channel}");
-            return Err(Failure::new(Code::Unknown, cause).at(path.display()));
+            return Err(Failure::missing(Missing::LedgerData, cause).at(path.display()));
         }
         let options = Options { msp_id: Some(config.msp_id), ..Options::default() };
         let NodeEntry { name, role, .. } = node.clone();

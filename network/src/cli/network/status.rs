@@ -68,9 +68,9 @@ impl Status {
         let hint = if lack.is_some() {
             "`carecord network up` starts this host's nodes; if most orderers are lost for good, docs/operate/recovery.md has the way back"
         } else if status.nodes.iter().all(|node| node.problem.is_none()) {
-            "this host is well; `carecord network check` looks at the way to the others"
+            "this host is healthy. `carecord network check` tests the connections to the others"
         } else if status.nodes.iter().all(|node| node.pid.is_some()) {
-            "mend what the lines say, then `carecord network down` and `carecord network up`"
+            "fix the problems listed above, then run `carecord network down` and `carecord network up`"
         } else {
             "`carecord network up` starts nodes that are down"
         };

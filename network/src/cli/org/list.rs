@@ -5,9 +5,8 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use crate::cli::channel::Reader;
-use crate::codes::Code;
 use crate::configtx;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::output::{Output, table};
 use crate::state::NetworkFile;
 
@@ -79,7 +78,7 @@ impl Show {
         };
         let found = of("Application").or_else(|| of("Orderer")).ok_or_else(|| {
             let cause = format!("channel {} has no organisation {:?}", current.channel, self.name);
-            Failure::new(Code::Unknown, cause).hint("`carecord org list` shows the members")
+            Failure::missing(Missing::Member, cause).hint("`carecord org list` shows the members")
         })?;
         output.result(&found, || configtx::text(&found));
         Ok(())

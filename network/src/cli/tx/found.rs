@@ -24,10 +24,10 @@ const ONLY_OWN: &str = "patients and staff can read only transactions that they 
 pub(in crate::cli) struct Wanted {
     #[command(flatten)]
     pub(super) chain: Chain,
-    /// Person who asks; an administrator of the node's organisation if not named.
+    /// User who queries. Default: an administrator of the node's organisation.
     #[arg(long = "as", env = "CARECORD_AS", value_name = "USER")]
     user: Option<String>,
-    /// Its whole id.
+    /// Full transaction id.
     #[arg(value_parser = |id: &str| Ok::<_, Infallible>(id.to_ascii_lowercase().escape_debug().to_string()))]
     pub(super) tx_id: String,
 }
@@ -57,7 +57,7 @@ impl Wanted {
                 format!("no block of channel {channel} holds the transaction"),
             )
             .tx(tx_id)
-            .hint("an id has 64 digits; `carecord block show NUMBER` lists those of a block")
+            .hint("a transaction id has 64 hexadecimal digits. `carecord block show NUMBER` lists a block's transactions")
         };
         let queries = network.contract(LEDGER_QUERIES);
         let asked = queries.evaluate("GetBlockByTxID", [channel.to_owned(), tx_id.clone()]);

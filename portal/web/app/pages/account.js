@@ -23,9 +23,7 @@ export function page(me) {
   ]);
   const kept = me.kept.stays
     ? t("This device keeps your key until you sign out.")
-    : t(
-        "Your key is not stored on this device. Closing or reloading the page signs you out, and so do ten minutes without input.",
-      );
+    : t("This device forgets your key after ten minutes in which you do nothing.");
   return {
     title: t("Account"),
     content: [

@@ -18,7 +18,7 @@ use crate::chain;
 use crate::codes::Code;
 use crate::commands::reading::Reading;
 use crate::commands::target::Caller;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk, retry};
 use crate::state::UserEntry;
@@ -43,7 +43,7 @@ pub(super) struct Nothing {}
 /// A step on a thing that is there.
 #[derive(Debug, Args)]
 pub(super) struct Thing {
-    /// Its id, or the beginning of it; not needed where only one can be meant.
+    /// The id, or a unique prefix of it. Optional if there is only one candidate.
     pub(super) id: Option<String>,
 }
 
@@ -120,7 +120,7 @@ impl Acting {
     pub(super) fn msp_of(&self, organisation: &str) -> Outcome<MspId> {
         let entry = self.session.file().organisation(organisation)?;
         MspId::new(entry.msp_id.clone()).ok_or_else(|| {
-            Failure::new(Code::Argument, "its MSP id has characters that are not used")
+            Failure::new(Code::Argument, "its MSP id contains characters that are not allowed")
         })
     }
 
@@ -215,16 +215,21 @@ pub(super) fn meant<T>(
         (Some(only), true) => Ok(only),
         (None, _) => {
             let why = match given {
-                Some(given) => format!("no {what} that this step can take has the id '{given}'"),
-                None => format!("there is no {what} that this step can take now"),
+                Some(given) => {
+                    format!("no {what} with the id '{given}' is in a state that allows this step")
+                }
+                None => format!("no {what} is in a state that allows this step"),
             };
-            let hint = "the group's list shows all of yours and their states; another step may have to come first";
-            Err(Failure::new(Code::Unknown, why).hint(hint))
+            let hint = "the `list` command of this group shows yours with their states. Another step may have to come first";
+            Err(Failure::missing(Missing::Candidate, why).hint(hint))
         }
         (Some(last), false) => {
             let ids: Vec<String> = found.iter().chain([&last]).map(&id).collect();
-            Err(Failure::new(Code::Argument, format!("several can be meant by this {what}"))
-                .hint(format!("name one of {}", ids.join(", "))))
+            Err(Failure::new(
+                Code::Argument,
+                format!("more than one {what} matches, so an id is needed"),
+            )
+            .hint(format!("give one of these ids: {}", ids.join(", "))))
         }
     }
 }

@@ -20,15 +20,14 @@ use serde_json::{Value, json};
 use crate::clock::{moment, now_unix_s};
 use crate::commands::acting::meant;
 use crate::commands::target::Caller;
-use crate::error::{Exit, Outcome};
+use crate::error::{Exit, Failure, Missing, Outcome};
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
 use crate::state::{ChannelEntry, UserEntry};
 
 const PATIENT: &str = "patient";
 const AUDITOR: &str = "auditor";
-const NO_MANDATE: &str =
-    "ask the patient for `carecord audit allow --to YOU`; `carecord audit mandates` shows yours";
+const NO_MANDATE: &str = "ask the patient to run `carecord audit allow --to YOU`. `carecord audit mandates` lists your audit authorisations";
 /// Digits of an entry that a table shows; `prove` takes any beginning that means one.
 const ENTRY_SHOWN: usize = 12;
 
@@ -49,27 +48,27 @@ pub struct Audit {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Who did what: a patient sees every access to their records, everybody else their own acts.
+    /// List audit log entries. A patient sees every access to their records, and other users see their own actions.
     List {
         #[command(flatten)]
         trail: Trail,
     },
-    /// The same as FHIR R4: a bundle of AuditEvents, and Provenance of what was written.
+    /// Export the audit log as a FHIR R4 bundle of AuditEvent and Provenance resources.
     Export {
         #[command(flatten)]
         trail: Trail,
     },
-    /// Write a file that proves one entry without any network.
+    /// Write a proof of one audit log entry, which can be verified offline.
     Prove(proof::Prove),
-    /// Check such a file against the channel's configuration; needs no network.
+    /// Verify an audit proof offline against the channel's configuration.
     Verify(proof::Verify),
-    /// Let an auditor read: one's own trail, or, as a regulator, an organisation's.
+    /// Authorise an auditor to read your audit log, or (regulator) an organisation's.
     Allow(mandate::Allow),
-    /// Approve, for a second organisation, what a regulator asked for.
+    /// Approve a regulator's audit authorisation on behalf of a second organisation.
     Approve(mandate::Named),
-    /// Take a mandate back.
+    /// Revoke an audit authorisation (mandate).
     End(mandate::Named),
-    /// The calling auditor's mandates.
+    /// List the audit authorisations (mandates) that you hold (auditor).
     Mandates {
         #[command(flatten)]
         caller: Caller,
@@ -81,7 +80,7 @@ enum Command {
 pub(super) struct Trail {
     #[command(flatten)]
     caller: Caller,
-    /// As an auditor: the mandate to read under, if you hold several; `carecord audit mandates` shows yours.
+    /// Audit authorisation to read under, if you hold several (auditor). `carecord audit mandates` lists them.
     #[arg(long, value_name = "ID")]
     mandate: Option<String>,
 }
@@ -142,7 +141,7 @@ impl Trail {
         let id = |mandate: &Mandate| mandate.id.to_string();
         let mandate = meant("mandate", hold, id, self.mandate.as_deref());
         let mandate = mandate.map_err(|failure| match failure.kind() {
-            Exit::NotFound => failure.hint(NO_MANDATE),
+            Exit::NotFound => self.no_mandate(),
             _ => failure,
         })?;
         let mut places = vec![(channel.to_owned(), person)];
@@ -150,6 +149,13 @@ impl Trail {
             places.push((circle.name.clone(), session.person(user, &circle.name)?));
         }
         Ok((places, mandate.id))
+    }
+
+    fn no_mandate(&self) -> Failure {
+        let with_id = self.mandate.as_ref().map(|id| format!(" with the id '{id}'"));
+        let (auditor, with_id) = (&self.caller.user, with_id.unwrap_or_default());
+        let cause = format!("{auditor} has no audit authorisation (mandate){with_id} in force");
+        Failure::missing(Missing::AuditAuthorisation, cause).hint(NO_MANDATE)
     }
 
     /// Tells an auditor what the answer cannot include.

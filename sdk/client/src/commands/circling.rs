@@ -14,7 +14,7 @@ use futures::future::{LocalBoxFuture, try_join_all};
 use crate::circles::known_here;
 use crate::codes::Code;
 use crate::commands::acting::Acting;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
 use crate::session::Session;
 
@@ -25,7 +25,7 @@ pub type Found =
 /// A payment that a circle cannot cover brings in at least this share of what its payer has outside, so that the sum tells nothing of the payment.
 const LOT_SHARE: u128 = 16;
 const NOTE_TRIES: usize = 10;
-const ON_ITS_WAY: &str = "the money has left the channel and waits; when both members' peers are there, the same command brings it in, once";
+const ON_ITS_WAY: &str = "the money has left the main channel and is pending. Run the same command again when both members' peers are up: it is credited exactly once";
 
 impl Acting {
     /// The same person on another channel.
@@ -111,8 +111,11 @@ impl Acting {
         let known = known_here(&self.on(self.parent())?.person, &self.user, id).await?;
         known.filter(|it| it.active).ok_or_else(|| {
             let name = self.session.names().of(id);
-            Failure::new(Code::Unknown, format!("{name} is not registered, or is suspended"))
-                .hint(format!("register them first: `carecord identity register {name}`"))
+            Failure::missing(
+                Missing::Registration,
+                format!("{name} is not registered, or is suspended"),
+            )
+            .hint(format!("register them first: `carecord identity register {name}`"))
         })
     }
 
@@ -140,8 +143,11 @@ impl Acting {
                 return Ok(());
             }
         }
-        Err(Failure::new(Code::Deadline, "other notes keep coming between")
-            .hint("nothing was moved; give the command again"))
+        Err(Failure::new(
+            Code::Deadline,
+            "concurrent transfers into the circle keep conflicting with this one",
+        )
+        .hint("nothing was moved. Run the command again"))
     }
 
     /// CARE that has left the channel for this circle, and is not here yet.

@@ -39,39 +39,40 @@ pub struct Consent {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Let somebody read: all records, or those named; for payment what is claimed from them, for research those named.
+    /// Grant read access to all or selected records. A payment grant covers only claims, and a research grant only the
+    /// selected records.
     Grant(By<What>),
-    /// Let a hospital's practitioners, and its system, add records for you; `revoke` ends it.
+    /// Allow a hospital's practitioners and its EHR to add records for you. `consent revoke` withdraws this.
     AllowWriting(By<Hospital>),
-    /// Hand on the keys that a grant's reader lacks, after `grant` or `approve` was interrupted.
+    /// Deliver the keys that a grantee is missing after an interrupted `consent grant` or `consent approve`.
     Complete(By<Thing>),
     /// Revoke one grant, or with --from end all of a person's access: grants, writing and messages (patient).
     Revoke(By<ending::Revoked>),
     /// Keep a grant that your guardian gave, so that it outlasts the guardianship (patient).
     Keep(By<Thing>),
-    /// The caller's grants.
+    /// List the grants that you have given.
     List(By<Nothing>),
-    /// Give the grants and denials that FHIR Consent resources come to.
+    /// Create grants and denials from FHIR Consent resources.
     Import(By<fhir::Import>),
-    /// The caller's grants as FHIR Consent resources.
+    /// Export your grants as FHIR Consent resources.
     Export(By<fhir::Export>),
-    /// Ask a patient to let you read.
+    /// Request read access from a patient.
     Request(By<asking::Ask>),
-    /// As a patient, who asks you.
+    /// List the access requests that you have received (patient).
     Requests(By<Nothing>),
-    /// As a patient, grant what you were asked for.
+    /// Approve an access request (patient).
     Approve(By<Thing>),
-    /// As a patient, refuse it.
+    /// Reject an access request (patient).
     Reject(By<Thing>),
-    /// What patients permit you now.
+    /// List the access that patients currently grant you.
     Permissions(By<Nothing>),
-    /// As a patient, see whether somebody could open a record, and why.
+    /// Show whether a user could open one of your records, and why (patient).
     Explain(By<asking::About>),
-    /// Refer a patient: pass on what you were granted, with the keys to it.
+    /// Refer a patient: pass the access that you were granted, with its keys, to another practitioner.
     Refer(By<passing::Passed>),
-    /// Who referred whom to you.
+    /// List the referrals that you have received.
     Referrals(By<Nothing>),
-    /// Take a referral on.
+    /// Accept a referral.
     Accept(By<Thing>),
 }
 
@@ -113,19 +114,19 @@ impl Consent {
 pub(super) struct What {
     #[command(flatten)]
     purpose: Purposeful,
-    /// Person who may read: a user, or an id.
+    /// The grantee: a user name or an id.
     #[arg(long)]
     to: String,
-    /// For how many days.
+    /// Number of days until the grant expires.
     #[arg(long, default_value_t = 30, value_name = "DAYS")]
     days: u32,
-    /// Only this record; may be given more than once.
+    /// Limit the grant to this record. Repeatable.
     #[arg(long = "record", value_name = "ID")]
     records: Vec<String>,
-    /// They may refer to one more practitioner.
+    /// Allow the grantee to refer you to one more practitioner.
     #[arg(long)]
     may_refer: bool,
-    /// For a plan that has no circle: consent to payment stays on this channel, in the sight of all its members.
+    /// Keep a payment grant on this channel, visible to all its members. Use it for a plan without a circle.
     #[arg(long)]
     no_circle: bool,
 }
@@ -159,7 +160,7 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
     let keyless = person.hand_on_covered(&grant, Purpose::PatientRequest).await;
     let keyless = keyless.map_err(|error| {
         from_sdk(&error)
-            .hint("the grant holds; the same command, or `carecord consent complete`, hands the keys on that are missing")
+            .hint("the grant is in force. Run the same command, or `carecord consent complete`, to deliver the missing keys")
     })?;
     output.result(&json!({"schema": "carecord.grant/v1", "grant": grant}), || {
         let purposes: Vec<&str> = grant.purposes.iter().map(|purpose| purpose.as_str()).collect();
@@ -172,7 +173,7 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
 
 #[derive(Debug, Args)]
 pub(super) struct Hospital {
-    /// The organisation's name.
+    /// Name of the hospital's organisation.
     hospital: String,
 }
 
@@ -227,7 +228,7 @@ impl What {
     fn granted(&self, grantee: Grantee, reader: Role) -> Outcome<NewGrant> {
         let days = self.days;
         if !(1..=DAYS_MAX).contains(&days) {
-            let cause = format!("--days is {days}; it takes 1 to {DAYS_MAX}");
+            let cause = format!("--days is {days}, but must be 1 to {DAYS_MAX}");
             return Err(Failure::new(Code::Argument, cause));
         }
         let records = self.records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;

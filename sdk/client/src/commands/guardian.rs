@@ -29,17 +29,17 @@ pub struct Guardian {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// As an administrator of the patient's hospital, propose a guardian.
+    /// Propose a guardian for a patient (administrator of the patient's hospital).
     Propose(By<Proposed>),
-    /// As an administrator of another organisation, approve them.
+    /// Approve a proposed guardian (administrator of another organisation).
     Approve(By<Pair>),
-    /// As the guardian, take it on.
+    /// Accept a guardianship (guardian).
     Accept(By<Ward>),
-    /// As the patient, hand a guardian the keys of your records from before them.
+    /// Give a guardian the keys to records created before the guardianship (patient).
     Admit(By<Admitted>),
-    /// Whose guardian you are.
+    /// List the patients whose guardian you are.
     Wards(By<Nothing>),
-    /// As the guardian, let somebody read your ward's records.
+    /// Grant read access to your ward's records (guardian).
     Grant(By<Granted>),
     /// Revoke one of a ward's grants, or with --from end all of a person's access (guardian).
     Revoke(By<Revoked>),
@@ -49,13 +49,13 @@ enum Command {
 
 #[derive(Debug, Args)]
 pub(super) struct Ward {
-    /// The patient: a user, or an id.
+    /// The patient: a user name or an id.
     patient: String,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Admitted {
-    /// The guardian: a user, or an id.
+    /// The guardian: a user name or an id.
     guardian: String,
 }
 
@@ -63,7 +63,7 @@ pub(super) struct Admitted {
 pub(super) struct Pair {
     #[command(flatten)]
     ward: Ward,
-    /// The guardian, registered as a patient: a user, or an id.
+    /// The guardian, who must be registered as a patient: a user name or an id.
     #[arg(long = "by", value_name = "GUARDIAN")]
     guardian: String,
 }
@@ -72,13 +72,13 @@ pub(super) struct Pair {
 pub(super) struct Proposed {
     #[command(flatten)]
     pair: Pair,
-    /// Why they may act.
+    /// Legal basis of the guardianship.
     #[arg(long, value_parser = spelt::<Basis>)]
     basis: Basis,
-    /// The document that shows it; the ledger gets a salted hash.
+    /// Document that proves the legal basis. The ledger stores only a salted hash of it.
     #[arg(long, value_name = "FILE")]
     evidence: std::path::PathBuf,
-    /// For how many days; for a minor not beyond their 18th birthday.
+    /// Duration in days. For a minor it must not extend past their 18th birthday.
     #[arg(long)]
     days: u32,
 }
@@ -87,15 +87,15 @@ pub(super) struct Proposed {
 pub(super) struct Granted {
     #[command(flatten)]
     ward: Ward,
-    /// Who may read: a user, or an id.
+    /// The grantee: a user name or an id.
     #[arg(long)]
     to: String,
     #[command(flatten)]
     purpose: Purposeful,
-    /// For how many days.
+    /// Number of days until the grant expires.
     #[arg(long, default_value_t = 30)]
     days: u32,
-    /// As the second of two guardians who act jointly: what the first was told to pass on.
+    /// Co-sign a joint grant: the value that the first guardian's command printed.
     #[arg(long, value_name = "ID@UNTIL", conflicts_with = "days", value_parser = jointly)]
     joining: Option<(Id, i64)>,
 }
@@ -142,7 +142,7 @@ async fn propose(me: &Acting, step: Proposed) -> Outcome<()> {
         powers: vec![Power::Records, Power::Consent, Power::Appointments, Power::Trail],
         except_tags: None,
         until_day: u32::try_from(until_day)
-            .map_err(|_| Failure::new(Code::Argument, "so many days are not possible"))?,
+            .map_err(|_| Failure::new(Code::Argument, "--days is too large"))?,
         jointly: None,
     };
     me.show("guardian", &me.administer(async |it| propose_guardian(it, &new).await).await?);
@@ -268,7 +268,7 @@ impl Pair {
 fn jointly(text: &str) -> Result<(Id, i64), String> {
     let parts =
         text.split_once('@').and_then(|(id, until)| Some((Id::new(id)?, until.parse().ok()?)));
-    parts.ok_or_else(|| "it is an id, `@` and a number".to_owned())
+    parts.ok_or_else(|| "expected an id, `@` and a number".to_owned())
 }
 
 fn fresh() -> Outcome<Id> {

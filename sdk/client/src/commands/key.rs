@@ -39,39 +39,39 @@ pub struct Key {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Put a new encryption key in the place of yours; if that is interrupted, run it again.
+    /// Rotate your encryption key. If the command is interrupted, run it again.
     Rotate(By<Nothing>),
-    /// Seal records again for everybody who may read them, as their patient or author: a reader has a new key.
+    /// Re-wrap your records' keys for everyone who may read them, after a reader rotated their key (patient or author).
     Rewrap(By<Purposeful>),
-    /// As a patient, name people who may agree to a new certificate, should you lose yours.
+    /// Name the recovery contacts who can approve a new certificate if you lose your key (patient).
     Trust(By<Trusted>),
-    /// As an administrator of a patient's hospital, ask for a new certificate in the place of a lost one.
+    /// Start the recovery of a patient's lost signing key (administrator of the patient's hospital).
     Recover(By<Lost>),
-    /// As somebody whom the patient trusts, and who has spoken to them, agree to the new certificate.
+    /// Confirm a patient's key recovery, after speaking to the patient (recovery contact).
     Agree(By<Lost>),
-    /// As an administrator of another organisation, approve it.
+    /// Approve a patient's key recovery (administrator of another organisation).
     Approve(By<Lost>),
-    /// Who has agreed to a patient's new certificate, and when it was asked for.
+    /// Show when a patient's key recovery started, and who has approved it.
     Recovery(By<OfPatient>),
-    /// As the patient, end a recovery: your certificate's key is not lost.
+    /// Veto the recovery of your key, because you have not lost it (patient).
     Object(By<Nothing>),
-    /// With the new certificate, take the lost one's place, 72 hours after it was asked for.
+    /// Complete a key recovery with the new certificate, 72 hours after it started (patient).
     Finish(By<Nothing>),
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Trusted {
-    /// The people: users, or ids.
+    /// The recovery contacts: user names or ids.
     #[arg(required = true, value_name = "PERSON")]
     contacts: Vec<String>,
-    /// How many of them have to agree, at least two.
+    /// How many of the contacts must approve, at least two.
     #[arg(long, default_value_t = 2)]
     needed: u32,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct OfPatient {
-    /// The patient: a user, or an id.
+    /// The patient: a user name or an id.
     patient: String,
 }
 
@@ -79,7 +79,7 @@ pub(super) struct OfPatient {
 pub(super) struct Lost {
     #[command(flatten)]
     of: OfPatient,
-    /// The new certificate: its user, who is made if there is none of this name, or the hash of its key.
+    /// The new certificate: a user name (created if it does not exist), or the hash of its key.
     #[arg(long = "to", value_name = "USER")]
     successor: String,
 }
@@ -149,10 +149,11 @@ async fn seal_to_present(me: &Acting, next: &EncryptionKey) -> Outcome<()> {
         tokio::time::sleep(WAIT).await;
     };
     let Some(record) = closed.first() else { return Ok(()) };
-    let cause =
-        format!("you have no key to record {record}, and would lose what may still be had of it");
+    let cause = format!(
+        "you have no key to record {record}, and a rotation would lose the remaining chance to open it"
+    );
     Err(Failure::new(Code::Seal, cause).hint(
-        "its author can run `carecord key rewrap`; if nobody can open it, `carecord record retract` takes it out of the way",
+        "its author can run `carecord key rewrap`. If nobody can open it, retract it with `carecord record retract`",
     ))
 }
 

@@ -35,64 +35,66 @@ pub struct Record {
 enum Command {
     /// Encrypt a file and store it as a record. After an interruption, the same command finishes that record.
     Add(adding::Add),
-    /// Ask for access, fetch and decrypt a record; the access is on the ledger either way.
+    /// Fetch and decrypt a record. The attempt is written to the audit log, whether it is permitted or denied.
     Open {
         #[command(flatten)]
         caller: Caller,
         #[command(flatten)]
         purpose: Purposeful,
-        /// The record's id; not needed where you may open only one.
+        /// Id of the record. Optional if you may open only one.
         record: Option<String>,
-        /// File to write; standard output if not named.
+        /// File to write the record to. Default: standard output.
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    /// Give a record a title: its first as its author, any as its patient. Kind, date and source stay unless named.
+    /// Set a record's title. The patient can change it at any time, and the author can set only the first. Kind, date
+    /// and source are kept unless given.
     Title {
         #[command(flatten)]
         caller: Caller,
         #[command(flatten)]
         purpose: Purposeful,
-        /// The record's id.
+        /// Id of the record.
         record: String,
-        /// What lists call it; sealed like the content.
+        /// Title shown in lists. It is encrypted like the content.
         title: String,
         #[command(flatten)]
         about: cards::About,
     },
-    /// End a record for good: nodes delete it from their disks, unless a law or an order keeps it.
+    /// Erase records permanently from all vaults, unless a retention period or a legal hold applies.
     Erase {
         #[command(flatten)]
         caller: Caller,
-        /// The record's id; with several, the same command goes on where it was interrupted.
+        /// Ids of the records. If the command is interrupted, run it again to resume.
         #[arg(required = true)]
         record: Vec<String>,
     },
-    /// What keeps a record from being erased, and until when.
+    /// Show a record's retention periods and legal holds.
     Kept {
         #[command(flatten)]
         caller: Caller,
-        /// The record's id.
+        /// Id of the record.
         record: String,
     },
-    /// The records that you may open: your own, and those of others. Reading titles leaves one entry in each patient's trail.
+    /// List the records that you may open. Reading their titles adds one entry to each patient's audit log.
     List {
         #[command(flatten)]
         caller: Caller,
         #[command(flatten)]
         purpose: Purposeful,
     },
-    /// Find words and codes in what you may read. Each record that is searched stands in its patient's trail.
+    /// Search for words and codes in the records that you may read. Each searched record is logged in its patient's
+    /// audit log.
     Search(search::Search),
-    /// Hide one of your records from everybody else, whatever they were granted.
+    /// Hide one of your records from everyone else, regardless of grants.
     Hide(By<Thing>),
-    /// Let your grants decide about it again.
+    /// Unhide a record, so that your grants apply to it again.
     Unhide(By<Thing>),
-    /// Mark a record as an error, as its patient or author: nobody else opens it any more.
+    /// Mark a record as entered in error, so that nobody else can open it (patient or author).
     Retract {
         #[command(flatten)]
         caller: Caller,
-        /// The record's id.
+        /// Id of the record.
         record: String,
     },
     /// Withdraw a record that was filed under the wrong patient, so that nobody can open it, not even that patient (its author
@@ -201,7 +203,9 @@ async fn erase(caller: &Caller, records: &[String], output: Output) -> Outcome<(
     });
     ended.map_err(|error| {
         let (done, all) = (erased.len(), ids.len());
-        let hint = format!("{done} of {all} are erased; those behind this one were not tried");
+        let hint = format!(
+            "{done} of {all} records are erased. The records after this one were not attempted"
+        );
         from_sdk(&error).at(format!("record {}", ids[done])).hint(hint)
     })
 }

@@ -51,15 +51,16 @@ fn described(error: &Error) -> Failure {
         return of_refused(refused);
     }
     if error.lacks_witness() {
-        return Failure::new(Code::Witness, "this channel wants more endorsers than insurer and hospital, and they would see the claim")
-            .hint("nothing was sent to them. New plans have a circle; for this one name who may see it: --witness ORGANISATION");
+        return Failure::new(Code::Witness, "this channel requires more endorsers than the insurer and the hospital, and they would see the claim")
+            .hint("nothing was sent to them. Name an extra endorser with --witness ORGANISATION. New plans use a circle and need none");
     }
     if let Some(wait) = error.come_again() {
         let hint = match error {
             Error::Gateway { step: "commit status", .. } => {
-                "the transaction was ordered and may count, so look before you repeat it".to_owned()
+                "the transaction was ordered and may have committed, so check before you repeat it"
+                    .to_owned()
             }
-            _ => format!("give the command again in {} s", wait.as_secs() + 1),
+            _ => format!("run the command again in {} s", wait.as_secs() + 1),
         };
         return Failure::new(Code::Crowded, error).hint(hint);
     }
@@ -89,7 +90,7 @@ fn described(error: &Error) -> Failure {
         Error::Wrap(error) => Failure::new(Code::Seal, error),
         Error::Denied { tx_id } => {
             Failure::foreign("CR-VLT-031", Exit::Denied, "no access to this record")
-                .hint("ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`); this attempt is on the ledger")
+                .hint("ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`). This attempt is in the audit log")
                 .tx(tx_id)
         }
         Error::NoKey { record } => {
@@ -126,12 +127,12 @@ fn of_status(step: &str, code: Grpc, text: &str) -> Failure {
     match code {
         Grpc::Unimplemented if text.is_empty() => {
             Failure::new(Code::Endorse, format!("{step}: the node serves no gateway"))
-                .hint("the address may be an orderer's; a gateway is at a peer")
+                .hint("the address may be an orderer's. Only peers serve the gateway")
         }
         Grpc::Unavailable if step == "submit" => Failure::new(Code::Submit, cause)
-            .hint("`carecord network status` shows the orderers; it may still be ordered, so look before you repeat it"),
+            .hint("`carecord network status` shows the orderers. The transaction may still be ordered, so check before you repeat it"),
         Grpc::Unavailable => Failure::new(Code::GatewayUnreachable, cause)
-            .hint("`carecord network status` shows what is up"),
+            .hint("`carecord network status` shows which nodes are running"),
         Grpc::DeadlineExceeded => Failure::new(Code::Deadline, cause),
         Grpc::PermissionDenied | Grpc::Unauthenticated => {
             Failure::new(Code::Refused, cause).hint("choose another user with --as")
@@ -234,7 +235,7 @@ mod tests {
     #[test]
     fn nobody_is_told_to_repeat_what_was_ordered() {
         for (step, hint) in
-            [("endorse", "again in 1 s"), ("commit status", "look before you repeat")]
+            [("endorse", "again in 1 s"), ("commit status", "check before you repeat")]
         {
             let mut status = tonic::Status::unknown("too many requests");
             status.metadata_mut().insert("grpc-retry-pushback-ms", 250.into());

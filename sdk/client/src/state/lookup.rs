@@ -5,7 +5,7 @@ use carecord_health::vocabulary::Role;
 
 use super::{ChannelEntry, NetworkFile, NodeEntry, OrganisationEntry, UserEntry};
 use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 
 impl NetworkFile {
     /// The nodes of this folder, then those on other hosts.
@@ -83,7 +83,7 @@ impl NetworkFile {
             user.organisation == organisation && user.role.as_deref() == Some(role)
         };
         self.users.iter().find(fits).ok_or_else(|| {
-            Failure::new(Code::Unknown, format!("organisation {organisation} has no user with the role {role}"))
+            Failure::missing(Missing::Registrar, format!("organisation {organisation} has no user with the role {role}"))
                 .hint("add one to the topology, or `carecord identity register NAME --organisation ORG --role hospital-admin`")
         })
     }
@@ -110,8 +110,11 @@ impl NetworkFile {
         let names = || self.channels.iter().map(|channel| channel.name.as_str());
         match name {
             None => self.channels.first().ok_or_else(|| {
-                Failure::new(Code::Unknown, "this network directory has not joined a channel yet")
-                    .hint("join one with `carecord network join FILE`")
+                Failure::missing(
+                    Missing::Channel,
+                    "this network directory has not joined a channel yet",
+                )
+                .hint("join one with `carecord network join FILE`")
             }),
             Some(name) => self
                 .channels
@@ -168,7 +171,7 @@ impl NodeEntry {
 
 fn unknown<'a>(what: &str, name: &str, known: impl Iterator<Item = &'a str>) -> Failure {
     let known: Vec<&str> = known.collect();
-    let failure = Failure::new(Code::Unknown, format!("the network has no {what} {name:?}"));
+    let failure = Failure::missing(Missing::Name, format!("the network has no {what} {name:?}"));
     if known.is_empty() {
         return failure;
     }

@@ -25,16 +25,16 @@ pub(in crate::commands) struct Allow {
     caller: Caller,
     #[command(flatten)]
     purpose: Purposeful,
-    /// The auditor: a user, or an id.
+    /// The auditor: a user name or an id.
     #[arg(long)]
     to: String,
-    /// As a regulator: the organisation whose trail it is.
+    /// Organisation whose audit log may be read (regulator).
     #[arg(long, value_name = "NAME")]
     organisation: Option<String>,
-    /// For how many days.
+    /// Number of days for which it is valid.
     #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..=366))]
     days: u32,
-    /// How many days back the trail may be read.
+    /// How many days of past entries the auditor may read.
     #[arg(long, default_value_t = 0, value_name = "DAYS")]
     back: u32,
 }
@@ -43,7 +43,7 @@ pub(in crate::commands) struct Allow {
 pub(in crate::commands) struct Named {
     #[command(flatten)]
     caller: Caller,
-    /// The mandate's id.
+    /// Id of the audit authorisation.
     mandate: String,
 }
 

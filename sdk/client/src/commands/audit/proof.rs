@@ -19,25 +19,24 @@ use crate::output::Output;
 use crate::session::from_sdk;
 use crate::state::{ChannelEntry, replace_file};
 
-const WITHOUT_NETWORK: &str = "without a network's folder, --config names a configuration block of the channel: \
-     channels/NAME.block of whoever has the network";
+const WITHOUT_NETWORK: &str = "without a network directory, give a configuration block of the channel with --config, such as channels/NAME.block from a member";
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Prove {
     #[command(flatten)]
     trail: Trail,
-    /// The entry, by the beginning of its transaction's id as `audit list` shows it; the newest if not named.
+    /// Transaction id of the entry, or a prefix of it, as `audit list` shows it. Default: the newest entry.
     entry: Option<String>,
-    /// File to write.
+    /// File to write the proof to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Verify {
-    /// A file that `prove` has written.
+    /// Proof file written by `audit prove`.
     proof: PathBuf,
-    /// A configuration block of the channel; the first one in the network's folder if not named.
+    /// A configuration block of the channel. Default: the genesis block in the network directory.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     #[command(flatten)]
@@ -101,17 +100,17 @@ impl Verify {
 /// The one entry whose transaction, or transaction and object joined by a colon, begins like this.
 fn meant<'a>(entries: &'a [Entry], beginning: Option<&str>) -> Outcome<&'a Entry> {
     let none = |cause: String| {
-        Failure::new(Code::NoEntry, cause).hint("`carecord audit list` shows its entries")
+        Failure::new(Code::NoEntry, cause).hint("`carecord audit list` shows the entries")
     };
     let Some(beginning) = beginning else {
-        return entries.last().ok_or_else(|| none("your trail is empty".to_owned()));
+        return entries.last().ok_or_else(|| none("your audit log is empty".to_owned()));
     };
     let name = |entry: &Entry| format!("{}:{}", entry.tx, entry.object);
     let found: Vec<&Entry> =
         entries.iter().filter(|entry| name(entry).starts_with(beginning)).collect();
     match found[..] {
         [entry] => Ok(entry),
-        [] => Err(none(format!("your trail has no entry {beginning:?}"))),
+        [] => Err(none(format!("your audit log has no entry {beginning:?}"))),
         _ => {
             let names: Vec<String> = found.iter().map(|entry| name(entry)).collect();
             let cause = format!("{} entries begin with {beginning:?}", names.len());

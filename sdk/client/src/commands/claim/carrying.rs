@@ -14,7 +14,7 @@ use super::papers::PlanPaper;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::commands::acting::Acting;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::state::{read_text, replace_secret};
 
 const COLUMNS: [(&str, &str); 4] = [
@@ -122,8 +122,8 @@ pub(super) async fn sign(me: &Acting, Sign { file }: Sign) -> Outcome<()> {
         }
     }
     if signed.is_empty() {
-        return Err(Failure::new(
-            Code::Unknown,
+        return Err(Failure::missing(
+            Missing::Enrolment,
             "none of the accumulators in this file belongs to one of your enrolments",
         )
         .at(file.display()));

@@ -15,7 +15,7 @@ use super::insurer::BooksAt;
 use super::papers::PlanPaper;
 use crate::codes::Code;
 use crate::commands::acting::Acting;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::session::from_sdk;
 
 /// An insurer's clerk at work, with all that decisions can be opened with.
@@ -282,8 +282,8 @@ impl Desk {
 fn answered(authorised: Vec<Asked>) -> Outcome<Vec<Asked>> {
     match authorised.iter().all(|asked| asked.authorisation.decision.is_some()) {
         true => Ok(authorised),
-        false => Err(Failure::new(
-            Code::Unknown,
+        false => Err(Failure::missing(
+            Missing::PriorAuthorisation,
             "the claim refers to a prior authorisation that is not answered yet",
         )
         .hint("answer the hospital's request first: `carecord claim authorise`")),
@@ -293,7 +293,7 @@ fn answered(authorised: Vec<Asked>) -> Outcome<Vec<Asked>> {
 /// A decision that neither the books nor ledger and vaults give.
 fn lost(why: Option<Failure>) -> Failure {
     let why = why.map(|why| format!(": {} {}", why.code(), why.cause())).unwrap_or_default();
-    Failure::new(Code::Unknown, format!("an earlier decision for this member cannot be rebuilt{why}")).hint(
+    Failure::missing(Missing::Decision, format!("an earlier decision for this member cannot be rebuilt{why}")).hint(
         "give the adjudication cache that contains it with --books. Otherwise the clerk who decided must run the command, and the earlier claims' records must still exist, be covered by consent and be wrapped for that clerk's key (`carecord key rewrap`)",
     )
 }

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use crate::codes::Code;
 use crate::commands::acting::Acting;
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::session::from_sdk;
 use crate::state::{read_text, replace_secret};
 
@@ -155,7 +155,7 @@ impl PlanPaper {
     pub(super) fn membership(&self, patient: &Id) -> Outcome<Membership> {
         let member = self.members.get(patient).cloned();
         let MemberPaper { enrolment, secret } = member.ok_or_else(|| {
-            Failure::new(Code::Unknown, "the patient is not a member of the plan in this file")
+            Failure::missing(Missing::Enrolment, "the patient is not a member of the plan in this file")
                 .hint("the insurer enrols members with `carecord claim enroll`, and then sends the updated plan file")
         })?;
         Ok(Membership { enrolment, secret })

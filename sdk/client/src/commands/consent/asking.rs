@@ -25,15 +25,15 @@ const COLUMNS: [(&str, &str); 5] = [
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Ask {
-    /// The patient: a user, or an id.
+    /// The patient: a user name or an id.
     #[arg(long)]
     of: String,
     #[command(flatten)]
     purpose: Purposeful,
-    /// For how many days.
+    /// Number of days of access to request.
     #[arg(long, default_value_t = 30)]
     days: u32,
-    /// For a plan that has no circle: consent to payment is asked for on this channel, in the sight of all its members.
+    /// Request a payment grant on this channel, visible to all its members. Use it for a plan without a circle.
     #[arg(long)]
     no_circle: bool,
 }
@@ -42,7 +42,7 @@ pub(in crate::commands) struct Ask {
 pub(in crate::commands) struct About {
     #[command(flatten)]
     record: Thing,
-    /// Who would read: a user, or an id.
+    /// The reader to check: a user name or an id.
     #[arg(long)]
     by: String,
     #[command(flatten)]

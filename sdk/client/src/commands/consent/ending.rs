@@ -17,9 +17,8 @@ use serde_json::json;
 use super::permits;
 use crate::circles::known_here;
 use crate::clock::now_unix_s;
-use crate::codes::Code;
 use crate::commands::acting::{Acting, Thing, meant};
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 
 const SECOND_GUARDIAN: &str =
     "nothing has ended yet: a second guardian has to run the same command within a week";
@@ -106,8 +105,9 @@ impl Patient<'_> {
     async fn end_access(&self, name: &str) -> Outcome<()> {
         let me = self.me;
         let reader = known_here(&me.person, &me.user, &me.id_of(name)?).await?;
-        let reader = reader
-            .ok_or_else(|| Failure::new(Code::Unknown, format!("{name} is not registered")))?;
+        let reader = reader.ok_or_else(|| {
+            Failure::missing(Missing::Registration, format!("{name} is not registered"))
+        })?;
         let theirs = Grantee::Subject { subject: reader.id.clone() };
         let grants = self.grants().await?;
         let is_done = match self.end_in_circles(&reader, &grants).await {

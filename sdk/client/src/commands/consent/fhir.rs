@@ -28,36 +28,36 @@ const LAG_S: i64 = 60;
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Import {
-    /// FHIR R4 with Consent resources: one, a bundle, or one on each line.
+    /// FHIR R4 file with Consent resources: a single resource, a bundle or NDJSON.
     file: PathBuf,
-    /// Who a reference of the file is here, a user or an organisation: `Patient/17=alice`; may be given more than once.
+    /// Map a reference in the file to a user or an organisation, as in `Patient/17=alice`. Repeatable.
     #[arg(long = "who", value_name = "REFERENCE=NAME", value_parser = pair)]
     parties: Vec<(String, String)>,
-    /// Which record a reference of the file is; may be given more than once.
+    /// Map a reference in the file to a record id. Repeatable.
     #[arg(long = "record", value_name = "REFERENCE=ID", value_parser = pair)]
     records: Vec<(String, String)>,
-    /// For how many days a permit holds that has no end.
+    /// Validity in days of a permit that has no end date.
     #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..=i64::from(DAYS_MAX)))]
     days: u32,
-    /// You mean it, where the file permits without naming whom, as the policy OPTIN does: all organisations of the channel.
+    /// Confirm that a permit without an actor, such as the policy OPTIN, applies to all organisations of the channel.
     #[arg(long)]
     everybody: bool,
-    /// Show the grants, and give none.
+    /// Show the grants without creating them.
     #[arg(long)]
     dry_run: bool,
 }
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Export {
-    /// A grant's id, or the beginning of it; all that hold, as a bundle, if none is named.
+    /// Id of a grant, or a unique prefix of it. Default: all active grants, as a bundle.
     grant: Option<String>,
-    /// File to write; standard output if none is named.
+    /// File to write. Default: standard output.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
 }
 
 fn pair(text: &str) -> Result<(String, String), &'static str> {
-    let (reference, here) = text.rsplit_once('=').ok_or("it has `=` in the middle")?;
+    let (reference, here) = text.rsplit_once('=').ok_or("expected two values separated by `=`")?;
     Ok((reference.to_owned(), here.to_owned()))
 }
 
@@ -84,7 +84,7 @@ pub(super) async fn import(me: &Acting, step: Import) -> Outcome<()> {
         me.note("an exception narrows its own permit: where no row says `denies`, another grant may still open it (`carecord consent explain`)");
     }
     if step.dry_run {
-        me.note("nothing was given");
+        me.note("nothing was granted");
         return Ok(());
     }
     follow_with_keys(me, &grants).await
@@ -114,8 +114,8 @@ async fn weigh(me: &Acting, new: &NewGrant) -> Outcome<Grant> {
     me.ask(async |person| person.weigh_grant(new).await).await.map_err(|failure| {
         let to = grantee(&me.session.names(), &new.grantee);
         let hint = match failure.is(refusal::ABSENT) {
-            true => "nothing was given; an organisation is registered with the first of its people: `carecord identity register NAME`",
-            false => "nothing was given",
+            true => "nothing was granted. An organisation is registered together with its first user: `carecord identity register NAME`",
+            false => "nothing was granted",
         };
         failure.at(format!("the rule for {to}")).hint(hint)
     })
@@ -135,7 +135,9 @@ fn read(step: &Import, known: &Known, given: &[Grant]) -> Outcome<Vec<NewGrant>>
     let (document, file) = (document(&step.file)?, step.file.display());
     let refused = |cause: String| Failure::new(Code::Argument, cause).at(&file);
     if let Some(part) = document.part() {
-        return Err(refused(format!("this is {part}")).hint("give all Consents in one file"));
+        return Err(
+            refused(format!("this is {part}")).hint("put all Consent resources in one file")
+        );
     }
     let from = now_unix_s();
     let window = Window { from, until: from + i64::from(step.days) * DAY_S };
@@ -145,7 +147,7 @@ fn read(step: &Import, known: &Known, given: &[Grant]) -> Outcome<Vec<NewGrant>>
         let mut contained = value["contained"].as_array().into_iter().flatten();
         if contained.any(|it| it["resourceType"] == "Consent") {
             let cause = format!("the resource in line {} contains a Consent", resource.line);
-            return Err(refused(cause).hint("give it as a resource of its own"));
+            return Err(refused(cause).hint("make the Consent a top-level resource"));
         }
         if resource.kind != "Consent" {
             continue;
@@ -155,11 +157,11 @@ fn read(step: &Import, known: &Known, given: &[Grant]) -> Outcome<Vec<NewGrant>>
             let failure = refused("this grant was revoked after it was exported".to_owned());
             return Err(failure
                 .at(place)
-                .hint("take it out; without its id it would be given anew"));
+                .hint("remove it from the file. Without its id it would be granted again"));
         }
         grants.extend(grants_of(&value, known, window, step.everybody).map_err(|it| it.at(place))?);
         if grants.len() > GRANTS_MAX {
-            return Err(refused(format!("it comes to more than {GRANTS_MAX} grants")));
+            return Err(refused(format!("the file results in more than {GRANTS_MAX} grants")));
         }
     }
     if grants.is_empty() {
@@ -178,19 +180,23 @@ fn grants_of(
     let read = |known: &Known| consent::import(consent, known, &mut Tags::unmarked(), window);
     let grants = read(known).map_err(|error| {
         let hint = match &error {
-            Error::Fhir(Inexpressible { at, .. }) if at == "/patient" || at.ends_with("/reference") => {
-                "say what the reference there is: --who Patient/17=alice, or --record Observation/3=ID"
+            Error::Fhir(Inexpressible { at, .. })
+                if at == "/patient" || at.ends_with("/reference") =>
+            {
+                "map the reference with --who Patient/17=alice, or --record Observation/3=ID"
             }
-            _ => "nothing was given; `carecord consent grant` gives what the ledger can hold",
+            _ => {
+                "nothing was granted. Use `carecord consent grant` for what the ledger can express"
+            }
         };
         Failure::new(Code::Argument, error).hint(hint)
     })?;
     if grants.is_empty() {
         return Err(Failure::new(
             Code::Argument,
-            "it comes to no grant: it opts out of all, or is over",
+            "the file results in no grant: it opts out of everything, or has expired",
         )
-        .hint("what was granted before stays; `carecord consent revoke` ends it"));
+        .hint("earlier grants stay in force. `carecord consent revoke` revokes them"));
     }
     let permits =
         |all: &[NewGrant]| all.iter().filter(|it| it.effect != Some(Effect::Deny)).count();
@@ -200,9 +206,9 @@ fn grants_of(
     }
     Err(Failure::new(
         Code::Argument,
-        "it permits everybody: by OPTIN, or by a rule without an actor",
+        "the file permits everybody, through OPTIN or a rule without an actor",
     )
-    .hint("if that is meant add --everybody; with --dry-run it shows who would get what"))
+    .hint("if that is intended, add --everybody. With --dry-run the command shows who would get which access"))
 }
 
 async fn known(me: &Acting, step: &Import) -> Outcome<Known> {

@@ -13,7 +13,7 @@ use crate::session::from_sdk;
 pub(in crate::commands) struct Passed {
     #[command(flatten)]
     grant: Thing,
-    /// To whom: a user, or an id.
+    /// The practitioner to refer to: a user name or an id.
     #[arg(long)]
     to: String,
 }

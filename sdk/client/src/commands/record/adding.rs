@@ -27,10 +27,10 @@ const PIECE_BYTES: usize = 256 << 10;
 pub(super) struct Add {
     #[command(flatten)]
     pub(super) caller: Caller,
-    /// Patient whose record it is; may be left out by a patient, whose own record it then is.
+    /// Patient to whom the record belongs. Default: yourself, if you are a patient.
     #[arg(long)]
     patient: Option<String>,
-    /// What lists call it; sealed like the content.
+    /// Title shown in lists. It is encrypted like the content.
     #[arg(long)]
     title: Option<String>,
     #[command(flatten)]
@@ -38,7 +38,7 @@ pub(super) struct Add {
     /// The record's id, 32 random hexadecimal digits. With the same id and file, the command never stores a second record.
     #[arg(long)]
     id: Option<String>,
-    /// File to store; `-` for standard input.
+    /// File to store, or `-` for standard input.
     file: PathBuf,
 }
 
@@ -85,7 +85,7 @@ fn patient(step: &Add, session: &Session, person: &Person) -> Outcome<Id> {
         None if step.caller.role(session)? == Some(Role::Patient) => Ok(person.id().clone()),
         None => {
             let user = &step.caller.user;
-            let cause = format!("{user} is not a patient, so whose record this is must be said");
+            let cause = format!("{user} is not a patient, so the record's patient must be named");
             Err(Failure::new(Code::Argument, cause).hint("name the patient: `--patient NAME`"))
         }
     }

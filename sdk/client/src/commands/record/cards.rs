@@ -21,13 +21,13 @@ use crate::wallet::Names;
 /// What a card says beside its title.
 #[derive(Clone, Debug, Args)]
 pub(super) struct About {
-    /// What it is: result, letter, image, prescription, vaccination, note, or a word of your own.
+    /// Kind of record: result, letter, image, prescription, vaccination, note, or a word of your own.
     #[arg(long, requires = "title")]
     kind: Option<String>,
-    /// The day of what it is about, YYYY-MM-DD.
+    /// Date of the event that the record describes, as YYYY-MM-DD.
     #[arg(long, requires = "title")]
     date: Option<String>,
-    /// Where it comes from, such as a laboratory.
+    /// Source of the record, such as a laboratory.
     #[arg(long, requires = "title")]
     source: Option<String>,
 }

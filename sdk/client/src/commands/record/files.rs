@@ -74,10 +74,10 @@ fn draft_beside(path: &Path) -> Option<File> {
 
 fn is_large(bytes: u64, path: &Path) -> Outcome<bool> {
     if bytes > CONTENT_BYTES_MAX {
-        let cause = format!("a record takes at most {CONTENT_BYTES_MAX} bytes");
+        let cause = format!("a record can have at most {CONTENT_BYTES_MAX} bytes");
         return Err(Failure::new(Code::Argument, cause)
             .at(path.display())
-            .hint("split it, and store each part"));
+            .hint("split the file, and store each part as a record"));
     }
     Ok(bytes > WHOLE_BYTES_MAX)
 }

@@ -26,13 +26,13 @@ pub(super) struct Search {
     pub(super) caller: Caller,
     #[command(flatten)]
     purpose: Purposeful,
-    /// Whose records; your own if left out.
+    /// Patient whose records are searched. Default: yourself.
     #[arg(long, conflicts_with = "all_patients")]
     patient: Option<String>,
-    /// Everybody's whom you may read; each of them sees that you did.
+    /// Search all patients whose records you may read. The access appears in each one's audit log.
     #[arg(long)]
     all_patients: bool,
-    /// All must be in one resource, or one text: a part of a word, a whole code, or `system|code`.
+    /// Search terms: part of a word, a whole code, or `system|code`. All must occur in the same resource or text.
     #[arg(required = true)]
     words: Vec<String>,
 }
@@ -47,7 +47,7 @@ struct Found<'a> {
 
 pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
     let words = Words::new(&step.words.join(" "))
-        .ok_or_else(|| Failure::new(Code::Argument, "there is no word to search for"))?;
+        .ok_or_else(|| Failure::new(Code::Argument, "no search term is given"))?;
     let session = step.caller.open()?;
     let (me, purpose) =
         (&step.caller.person(&session).await?, step.purpose.purpose(step.caller.role(&session)?)?);
@@ -60,8 +60,8 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
             me.my_records().await
         }
         (None, false) => {
-            return Err(Failure::new(Code::Argument, "whose records must be said")
-                .hint("--patient NAME, or --all-patients"));
+            return Err(Failure::new(Code::Argument, "no patient is named for the search")
+                .hint("give --patient NAME or --all-patients"));
         }
     };
     let records = limited(records.map_err(|error| from_sdk(&error))?)?;

@@ -15,7 +15,7 @@ use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::commands::acting::{Acting, Thing, meant, spelt};
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::session::from_sdk;
 
 /// Visits that did not take place, and those for which a practitioner may take no money.
@@ -78,7 +78,7 @@ pub(super) async fn invoice(me: &Acting, step: Extras) -> Outcome<()> {
 pub(super) async fn pay(me: &Acting, step: Extras) -> Outcome<()> {
     let (visit, channel) = unpaid(me, step.visit.id.as_deref(), &[MatchStatus::Done]).await?;
     let invoice = channel.invoice.as_ref().ok_or_else(|| {
-        Failure::new(Code::Unknown, "the visit has no invoice yet")
+        Failure::missing(Missing::Invoice, "the visit has no invoice yet")
             .hint("the practitioner creates it with `carecord visit invoice`")
     })?;
     let agreed = price(&visit, &channel, step.extras)?;
