@@ -118,8 +118,8 @@ test("composite keys, private data, identity and calls of other chaincode work a
   await notes.submit("hide", { arguments: [collection], transientData: { secret }, endorsingOrganizations: MEMBERS });
   assert.equal(text(await notes.evaluateTransaction("hidden", collection)), secret);
 
-  const told = json(await notes.evaluateTransaction("author"));
-  assert.deepEqual([told.msp, told.role], ["HospitalAMSP", "practitioner"]);
+  const told = json(await notesOf(t, "registrar").evaluateTransaction("author"));
+  assert.deepEqual([told.msp, told.role], ["HospitalAMSP", "hospital-admin"]);
   assert.ok(Math.abs(told.seconds - Date.now() / 1000) < 60);
 
   const key = unique("through");
