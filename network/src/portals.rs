@@ -3,6 +3,7 @@
 //! `network.json` does not list them: they are clients of the network, and no part of it.
 
 mod issuer;
+mod revocation;
 
 use std::fs::OpenOptions;
 use std::net::{SocketAddr, TcpStream};
@@ -22,6 +23,8 @@ use crate::process::{Process, SUPERVISOR};
 use crate::session::unusable;
 use crate::state::{NetworkDir, NetworkFile, read_credential};
 
+pub(crate) use revocation::PortalAccount;
+
 const CONFIG_FILE: &str = "portal.toml";
 const PATIENCE: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(10);
@@ -29,6 +32,7 @@ const POLL: Duration = Duration::from_millis(10);
 const BACKLOG: u32 = 4_096;
 
 /// A portal's own folder.
+#[derive(Clone)]
 pub struct Home {
     /// The network's.
     dir: NetworkDir,

@@ -1,6 +1,7 @@
 // portal-patient
 
 import { check } from "./stage.js";
+import { device } from "./stories/device.js";
 import { mishaps } from "./stories/mishaps.js";
 import { firstDay } from "./stories/patient.js";
 
@@ -11,8 +12,9 @@ await check(async (stage) => {
   const first = await stage.visitor();
   const sizes = await first.page.evaluate(() => performance.getEntries().map((it) => it.transferSize ?? 0));
   const [bytes, ms] = [sizes.reduce((sum, it) => sum + it), await first.waited()];
-  const { waited } = await firstDay(stage);
+  const { waited, words } = await firstDay(stage);
   await mishaps(stage);
+  await device(stage, words);
   if (waited > WAITING_MS_MAX) stage.wrong.push("the patient waited too long");
   if (bytes > FIRST_PAGE.bytes || ms > FIRST_PAGE.ms) stage.wrong.push("the first page is too large or too slow");
   return `${(waited / 1000).toFixed(1)} s of waiting on two browsers; first page ${Math.round(bytes / 1000)} KB in ${Math.round(ms)} ms`;

@@ -166,7 +166,7 @@ class Visitor {
 }
 
 /** In the page: it is at work from its start until it is shown, and while its main part or a button says so. */
-function stopwatch() {
+export function stopwatch() {
   const isIdle = () => document.querySelector("main[aria-busy=false]") && !document.querySelector("[aria-disabled]");
   let since = 0;
   new MutationObserver(() => {

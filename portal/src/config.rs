@@ -104,6 +104,12 @@ impl Config {
         format!("{scheme}://{}:{}", self.host(), self.listen.port())
     }
 
+    /// Whether visitors come through a proxy: the operator says so, or browsers use TLS that this portal does not serve.
+    pub(crate) fn is_proxied(&self) -> bool {
+        let is_public = self.address.as_ref().is_some_and(|it| it.as_str().starts_with("https:"));
+        self.behind_proxy || (is_public && self.tls.is_none())
+    }
+
     /// Where everybody else does.
     pub(crate) fn address(&self) -> String {
         let own = || self.url().to_lowercase().trim_end_matches(":443").to_owned();

@@ -65,7 +65,7 @@ pub(crate) async fn take(
     visitor: Visitor,
     Plain(Take { id }): Plain<Take>,
 ) -> Answer<Vec<u8>> {
-    visitor.local()?;
+    visitor.not_remote()?;
     let work = move |portal: &Portal| {
         let folder = portal.home.join(FOLDER);
         forget_old(&folder);

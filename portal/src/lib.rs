@@ -10,6 +10,7 @@
 //!
 //! Place in the flow: between the SDK and the orderer; `network` gives it an [`Organisation`] and a listener.
 
+pub mod accounts;
 mod codes;
 mod config;
 mod desk;
@@ -17,11 +18,13 @@ pub mod files;
 mod folder;
 pub mod handover;
 pub mod http;
+mod issuers;
 mod ledger;
 mod limits;
 mod links;
 mod members;
 mod onboarding;
+mod passports;
 mod refusal;
 mod relay;
 mod signed;
@@ -69,6 +72,7 @@ pub struct Portal {
     outbox: Mutex<onboarding::Outbox>,
     relayed: relay::Places,
     links: links::Links,
+    passports: passports::Passports,
     trust: trust::Published,
     /// For what blocks.
     work: Semaphore,
@@ -82,6 +86,9 @@ impl Portal {
         config: Config,
         organisation: impl Organisation,
     ) -> Outcome<Self> {
+        if config.is_proxied() && config.code_hook.is_none() {
+            tracing::warn!("nobody can sign up: behind a proxy, one-time codes need a code_hook");
+        }
         Ok(Self {
             folder: folder::Folder::open(dir, &config)?,
             members: members::Members::open(home)?,
@@ -91,6 +98,7 @@ impl Portal {
             outbox: Mutex::default(),
             relayed: relay::Places::new(),
             links: links::Links::open(home)?,
+            passports: passports::Passports::open(home)?,
             trust: trust::Published::default(),
             work: Semaphore::new(limits::WORK),
             config,
@@ -101,6 +109,7 @@ impl Portal {
     pub fn routes(self) -> Router {
         let portal = Arc::new(self);
         tokio::spawn(links::sweep(Arc::downgrade(&portal)));
+        tokio::spawn(passports::revoke_lapsed(Arc::downgrade(&portal)));
         let for_any_site = Router::new()
             .route("/trust-list.json", get(trust::list))
             .route("/issuers/{*path}", get(trust::of_issuer))
@@ -125,6 +134,7 @@ impl Portal {
             .route("/api/decide", post(desk::decide))
             .route("/api/status", post(desk::status))
             .route("/api/enter", post(desk::enter))
+            .route("/api/passport", post(passports::register))
             .layer(DefaultBodyLimit::max(limits::QUESTION_BYTES))
             .route("/api/link", post(links::leave).layer(large))
             .route("/relay/{organisation}/{service}/{method}", post(relay::relay))

@@ -55,5 +55,13 @@ pub(crate) const LINK_BYTES_MIN: u64 = 256 << 10;
 /// Files of opened links that wait to be fetched, and for how long.
 pub(crate) const TICKETS: usize = 10_000;
 pub(crate) const TICKET: Duration = Duration::from_secs(300);
-/// Between two looks for links that have ended.
-pub(crate) const SWEEP_DISTANCE: Duration = Duration::from_secs(600);
+/// The longest time that the ledger takes to count an opening.
+pub(crate) const OPENING: Duration = Duration::from_secs(60);
+/// The pause between two looks for links that have ended: so many times as long as the last look took, within these bounds.
+pub(crate) const SWEEP_PAUSE_FACTOR: u32 = 10;
+pub(crate) const SWEEP_PAUSE_MIN: Duration = Duration::from_secs(2);
+pub(crate) const SWEEP_PAUSE_MAX: Duration = Duration::from_secs(600);
+/// Revocation ids of one issuer whose records the portal follows.
+pub(crate) const PASSPORTS_PER_ISSUER: usize = 20_000;
+/// Revocations of lapsed passports go to the ledger at multiples of this time.
+pub(crate) const REVOCATION_BATCH_SECONDS: u64 = 3_600;

@@ -1,6 +1,7 @@
 //! SMART Health Links: a patient leaves sealed files, and who has the link gets them once the ledger has counted it (decision 35).
 //!
 //! The key is in the link alone. Of the secret in its address and of its passcode only hashes lie here.
+//! The link's id on the ledger is random, and only this portal knows which address belongs to it.
 
 mod copies;
 
@@ -27,15 +28,19 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use crate::Portal;
 use crate::codes::reference;
-use crate::limits::{SWEEP_DISTANCE, TICKET, TICKETS};
+use crate::limits::{
+    OPENING, SWEEP_PAUSE_FACTOR, SWEEP_PAUSE_MAX, SWEEP_PAUSE_MIN, TICKET, TICKETS,
+};
 use crate::refusal::{Answer, Refusal};
 use crate::signed::{Plain, Signed};
-use copies::{Copies, Kind};
+use copies::{About, Copies, Kind};
 
 /// The sealed files, and who may fetch one.
 pub(crate) struct Links {
     copies: Copies,
     tickets: Mutex<HashMap<String, Ticket>>,
+    /// When each link was last asked for. Its last opening is on the ledger before its tickets exist.
+    asked: Mutex<HashMap<Id, Instant>>,
 }
 
 struct Ticket {
@@ -47,6 +52,8 @@ struct Ticket {
 #[derive(Deserialize)]
 pub(crate) struct Left {
     id: Id,
+    /// The first half of SHA-256 of the secret in the link's address. Earlier clients use it as the id.
+    lookup: Option<Id>,
     /// HMAC of the passcode under the secret in the link's address.
     passcode: Option<Commitment>,
     files: Vec<(Kind, String)>,
@@ -71,7 +78,7 @@ impl AsRef<[u8]> for Held {
 
 impl Links {
     pub(crate) fn open(home: &std::path::Path) -> Outcome<Self> {
-        Ok(Self { copies: Copies::open(home)?, tickets: Mutex::default() })
+        Ok(Self { copies: Copies::open(home)?, tickets: Mutex::default(), asked: Mutex::default() })
     }
 
     fn has_room(&self) -> bool {
@@ -87,7 +94,18 @@ impl Links {
     }
 
     fn is_awaited(&self, link: &Id) -> bool {
-        self.tickets.lock().values().any(|it| it.link == *link && it.given.elapsed() < TICKET)
+        self.asked.lock().get(link).is_some_and(|at| at.elapsed() < OPENING)
+            || self
+                .tickets
+                .lock()
+                .values()
+                .any(|it| it.link == *link && it.given.elapsed() < TICKET)
+    }
+
+    fn note_opening(&self, link: &Id) {
+        let mut asked = self.asked.lock();
+        asked.retain(|_, at| at.elapsed() < OPENING);
+        asked.insert(link.clone(), Instant::now());
     }
 }
 
@@ -106,9 +124,9 @@ pub(crate) async fn leave(
     if left.files.len() != link.records.len() {
         return Err(Refusal::Malformed("a link has one file for each of its records"));
     }
-    portal
-        .at_work(move |it| it.links.copies.keep(&left.id, left.passcode, &left.files).map(Json))
-        .await
+    let (kinds, files): (Vec<_>, Vec<_>) = left.files.into_iter().unzip();
+    let about = About { passcode: left.passcode, kinds, lookup: left.lookup };
+    portal.at_work(move |it| it.links.copies.keep(&left.id, &about, &files).map(Json)).await
 }
 
 /// The answer waits for the ledger whether the passcode is right or wrong, so that no guess goes uncounted.
@@ -117,12 +135,14 @@ pub(crate) async fn manifest(
     Path(secret): Path<String>,
     Plain(asked): Plain<Asked>,
 ) -> Answer<Response> {
-    let id = Id::new(hex::encode(&Sha256::digest(&secret)[..16])).ok_or(Refusal::Broken)?;
+    let lookup = Id::new(hex::encode(&Sha256::digest(&secret)[..16])).ok_or(Refusal::Broken)?;
+    let id = portal.links.copies.id_of(&lookup)?;
     let copy = portal.links.copies.find(&id)?;
     let _place =
         portal.work.try_acquire().ok().filter(|_| portal.links.has_room()).ok_or(Refusal::Busy)?;
     let is_right =
         copy.passcode.is_none_or(|it| fits(&secret, &asked.passcode.unwrap_or_default(), &it));
+    portal.links.note_opening(&id);
     let decision = if is_right { Decision::Permit } else { Decision::Deny };
     let (view, args) = (portal.folder.view(), [id.as_str(), decision.as_str()]);
     let link: Link = view.ledger.change("links:Open", &args).await.map_err(Refusal::gone)?;
@@ -138,13 +158,17 @@ pub(crate) async fn manifest(
     Ok(Json(json!({"files": Vec::from_iter(files)})).into_response())
 }
 
-/// A ticket serves once.
+/// A ticket serves once, and not after the link's records were hidden, changed or erased.
 pub(crate) async fn file(
     State(portal): State<Arc<Portal>>,
     Path(name): Path<String>,
 ) -> Answer<Response> {
+    let link = portal.links.tickets.lock().get(&name).map(|it| it.link.clone());
+    if !serves(&portal, &link.ok_or(Refusal::Gone)?).await? {
+        return Err(Refusal::Gone);
+    }
     let read = move |portal: &Portal| {
-        let Links { copies, tickets } = &portal.links;
+        let Links { copies, tickets, .. } = &portal.links;
         let named =
             |it: &Ticket| (it.given.elapsed() < TICKET).then(|| copies.path(&it.link, it.file));
         let path = tickets.lock().get(&name).and_then(named).ok_or(Refusal::Gone)?;
@@ -158,16 +182,29 @@ pub(crate) async fn file(
 /// Deletes the files of links that have ended, for as long as the portal lives.
 pub(crate) async fn sweep(portal: Weak<Portal>) {
     while let Some(portal) = portal.upgrade() {
+        let begun = Instant::now();
         for id in portal.links.copies.all() {
-            let link = portal.folder.view().ledger.ask::<Link>("links:Get", &[id.as_str()]).await;
-            let Ok(link) = link else { continue };
-            if link.status == LinkStatus::Ended && !portal.links.is_awaited(&id) {
+            if is_over(&portal, &id).await.is_ok_and(|is_over| is_over) {
                 portal.links.copies.delete(&id);
             }
         }
         drop(portal);
-        tokio::time::sleep(SWEEP_DISTANCE).await;
+        let pause = begun.elapsed().saturating_mul(SWEEP_PAUSE_FACTOR);
+        tokio::time::sleep(pause.clamp(SWEEP_PAUSE_MIN, SWEEP_PAUSE_MAX)).await;
     }
+}
+
+/// Whether the link has ended, and no file of its last opening may still be fetched.
+async fn is_over(portal: &Portal, id: &Id) -> Outcome<bool> {
+    let link: Link = portal.folder.view().ledger.ask("links:Get", &[id.as_str()]).await?;
+    if link.status != LinkStatus::Ended {
+        return Ok(false);
+    }
+    Ok(!portal.links.is_awaited(id) || !serves(portal, id).await?)
+}
+
+async fn serves(portal: &Portal, id: &Id) -> Outcome<bool> {
+    portal.folder.view().ledger.ask("links:Serves", &[id.as_str()]).await
 }
 
 fn fits(secret: &str, passcode: &str, kept: &Commitment) -> bool {

@@ -1,22 +1,25 @@
 //! Who has joined here: a file for each key, with the certificate that a new device needs. Of a patient it holds no name.
 
+mod numbers;
+
 use std::path::{Path, PathBuf};
 
 use aws_lc_rs::hmac;
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
-use carecord_client::state::{read_credential, read_text, replace_secret};
+use carecord_client::state::{read_credential, read_text, replace_file, replace_secret};
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::vocabulary::Role;
 use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 
 use crate::codes::{Number, reference};
+use numbers::Numbers;
 
 const PATIENTS: &str = "patients";
 const STAFF: &str = "staff";
-/// An empty file for each account of a number.
-const NUMBERS: &str = "numbers";
+/// An empty file for each revoked key. Commands write here, and never to the members' own files.
+const REVOKED: &str = "revoked";
 const PEPPER: &str = "pepper";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -31,6 +34,9 @@ pub(crate) struct Member {
     pub(crate) since: i64,
     /// PEM, and until when it holds.
     pub(crate) certificate: Option<(String, i64)>,
+    /// Earlier certificates that had not expired when the newest was issued. A revocation has to list them too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) replaced: Vec<(String, i64)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,23 +46,27 @@ pub(crate) enum State {
     Waiting,
     Admitted,
     Refused,
+    /// By `carecord identity revoke`. Never stored in the member's file.
+    Revoked,
 }
 
 pub(crate) struct Members {
     home: PathBuf,
     pepper: hmac::Key,
+    numbers: Numbers,
     changing: Mutex<()>,
 }
 
 impl Members {
     pub(crate) fn open(home: &Path) -> Outcome<Self> {
-        [PATIENTS, STAFF, NUMBERS].iter().try_for_each(|name| made(&home.join(name)))?;
+        [PATIENTS, STAFF].iter().try_for_each(|name| made(&home.join(name)))?;
         let path = home.join(PEPPER);
         if !path.exists() {
             replace_secret(&path, [reference(), reference()].concat().as_bytes())?;
         }
         let pepper = hmac::Key::new(hmac::HMAC_SHA256, &read_credential(&path)?);
-        Ok(Self { home: home.to_owned(), pepper, changing: Mutex::default() })
+        let numbers = Numbers::open(home)?;
+        Ok(Self { home: home.to_owned(), pepper, numbers, changing: Mutex::default() })
     }
 
     /// Held from looking at the files until they are written.
@@ -69,46 +79,67 @@ impl Members {
     }
 
     pub(crate) fn accounts_of(&self, number: &Number) -> usize {
-        std::fs::read_dir(self.home.join(NUMBERS).join(number)).map_or(0, Iterator::count)
+        self.numbers.accounts_of(number)
     }
 
     /// Which account it is stays unsaid.
     pub(crate) fn count(&self, number: &Number) -> Outcome<()> {
-        let folder = self.home.join(NUMBERS).join(number);
-        made(&folder)?;
-        let path = folder.join(reference());
-        std::fs::write(&path, b"").map_err(|error| Failure::file(&path, &error))
+        self.numbers.add_account(number)
     }
 
     pub(crate) fn find(&self, key: &KeyHash) -> Outcome<Option<Member>> {
-        let mut paths = [PATIENTS, STAFF].into_iter().map(|folder| self.path(folder, key));
-        paths.find(|path| path.exists()).map(|path| read(&path)).transpose()
+        find(&self.home, key)
     }
 
     pub(crate) fn keep(&self, member: &Member) -> Outcome<()> {
         let folder = if member.role == Role::Patient { PATIENTS } else { STAFF };
         let text = serde_json::to_vec(member).expect("it is plain data");
-        replace_secret(&self.path(folder, &member.key), &text)
+        replace_secret(&path(&self.home, folder, &member.key), &text)
     }
 
     pub(crate) fn staff(&self) -> Outcome<Vec<Member>> {
-        let folder = self.home.join(STAFF);
-        let entries = std::fs::read_dir(&folder).map_err(|error| Failure::file(&folder, &error))?;
-        let files = entries.flatten().map(|entry| entry.path());
-        files
-            .filter(|path| path.extension().is_some_and(|it| it == "json"))
-            .map(|it| read(&it))
-            .collect()
-    }
-
-    fn path(&self, folder: &str, key: &KeyHash) -> PathBuf {
-        self.home.join(folder).join(format!("{key}.json"))
+        listed(&self.home, STAFF)
     }
 }
 
-fn read(path: &Path) -> Outcome<Member> {
-    serde_json::from_str(&read_text(path)?)
-        .map_err(|error| Failure::new(Code::File, error).at(path.display()))
+pub(crate) fn find(home: &Path, key: &KeyHash) -> Outcome<Option<Member>> {
+    let mut paths = [PATIENTS, STAFF].into_iter().map(|folder| path(home, folder, key));
+    paths.find(|path| path.exists()).map(|path| read(home, &path)).transpose()
+}
+
+pub(crate) fn all(home: &Path) -> Outcome<Vec<Member>> {
+    Ok([listed(home, PATIENTS)?, listed(home, STAFF)?].concat())
+}
+
+pub(crate) fn mark_revoked(home: &Path, key: &KeyHash) -> Outcome<()> {
+    // Readable by a portal that runs as another user than the command.
+    replace_file(&home.join(REVOKED).join(key.as_str()), b"")
+}
+
+/// The `.json` files in a directory, which need not exist.
+pub(crate) fn json_files(folder: &Path) -> Outcome<Vec<PathBuf>> {
+    let entries = match std::fs::read_dir(folder) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(Vec::new()),
+        other => other.map_err(|error| Failure::file(folder, &error))?,
+    };
+    let files = entries.flatten().map(|entry| entry.path());
+    Ok(files.filter(|path| path.extension().is_some_and(|it| it == "json")).collect())
+}
+
+fn listed(home: &Path, folder: &str) -> Outcome<Vec<Member>> {
+    json_files(&home.join(folder))?.iter().map(|path| read(home, path)).collect()
+}
+
+fn path(home: &Path, folder: &str, key: &KeyHash) -> PathBuf {
+    home.join(folder).join(format!("{key}.json"))
+}
+
+fn read(home: &Path, path: &Path) -> Outcome<Member> {
+    let member: Member = serde_json::from_str(&read_text(path)?)
+        .map_err(|error| Failure::new(Code::File, error).at(path.display()))?;
+    let mark = home.join(REVOKED).join(member.key.as_str());
+    let is_revoked = mark.try_exists().map_err(|error| Failure::file(&mark, &error))?;
+    Ok(if is_revoked { Member { state: State::Revoked, ..member } } else { member })
 }
 
 fn made(folder: &Path) -> Outcome<()> {

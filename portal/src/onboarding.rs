@@ -8,7 +8,8 @@ use axum::extract::State as Shared;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use carecord_client::clock::now_unix_s;
-use carecord_health::ids::Id;
+use carecord_client::session::Session;
+use carecord_health::ids::{Id, KeyHash};
 use carecord_health::vocabulary::Role;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -140,6 +141,7 @@ impl Portal {
             state: State::Waiting,
             since: now_unix_s(),
             certificate: None,
+            replaced: Vec::new(),
             role,
             name,
         };
@@ -177,16 +179,35 @@ impl Portal {
             self.organisation.enter(session, &member.id, &member.key)?;
             member.state = State::Admitted;
         }
-        let holds =
-            member.certificate.as_ref().is_some_and(|it| it.1 > now_unix_s() + RENEWAL_SECONDS);
-        if member.state == State::Admitted && !holds {
-            let spki = STANDARD.decode(&member.spki).map_err(|_| Refusal::Broken)?;
-            member.certificate = Some(self.organisation.certify(session, &spki, member.role)?);
-            let _alone = self.members.alone();
-            self.members.keep(&member)?;
+        if member.state == State::Admitted && is_due(&member) {
+            member = self.certified(session, &member.key)?;
+        }
+        if member.state == State::Revoked {
+            return Err(Refusal::Revoked);
         }
         Ok(Json(member))
     }
+
+    /// Issues one certificate at a time, so that the member's file lists every certificate that was handed out.
+    fn certified(&self, session: &Session, key: &KeyHash) -> Answer<Member> {
+        let _alone = self.members.alone();
+        let stored = || self.members.find(key)?.ok_or(Refusal::Stranger);
+        let mut member = stored()?;
+        if member.state != State::Revoked && is_due(&member) {
+            let spki = STANDARD.decode(&member.spki).map_err(|_| Refusal::Broken)?;
+            let new = self.organisation.certify(session, &spki, member.role)?;
+            member.replaced.extend(member.certificate.replace(new));
+            member.replaced.retain(|(_, until)| *until >= now_unix_s());
+            self.members.keep(&Member { state: State::Admitted, ..member })?;
+        }
+        // Read again: a command may have revoked the account before it could see the new certificate.
+        stored()
+    }
+}
+
+/// Whether the member needs a first certificate, or a new one.
+fn is_due(member: &Member) -> bool {
+    member.certificate.as_ref().is_none_or(|it| it.1 <= now_unix_s() + RENEWAL_SECONDS)
 }
 
 /// Blanks and the usual separators do not count, nor the (0) that some write behind the country.

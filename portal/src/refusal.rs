@@ -23,6 +23,8 @@ pub(crate) enum Refusal {
     /// Nobody here has the key that signed.
     Stranger,
     Forbidden(&'static str),
+    /// The organisation has revoked the account's certificates.
+    Revoked,
     /// A shared link, an issuer or a person is not there, or no more.
     Gone,
     /// The ledger, the hook or the disk failed; the log says how.
@@ -64,6 +66,9 @@ impl IntoResponse for Refusal {
                 (Http::NOT_FOUND, "CR-POR-005", "NOT_FOUND", "nobody here has this key")
             }
             Self::Forbidden(cause) => (Http::FORBIDDEN, "CR-POR-006", "PERMISSION_DENIED", cause),
+            Self::Revoked => {
+                (Http::FORBIDDEN, "CR-POR-012", "PERMISSION_DENIED", "this account was revoked")
+            }
             Self::Gone => {
                 (Http::NOT_FOUND, "CR-POR-009", "NOT_FOUND", "it is not here, or no more")
             }

@@ -1,6 +1,6 @@
 //! For who verifies passports: the ledger's issuers and revocations, in the forms of SMART Health Cards (decision 34).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -13,16 +13,15 @@ use bytes::Bytes;
 use carecord_client::clock::{moment, now_unix_s};
 use carecord_client::error::Outcome;
 use carecord_health::ids::Id;
-use carecord_health::page::{PAGE_MAX, Page};
 use carecord_health::passport::{Issuer, Standing};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-use crate::Portal;
-use crate::folder::View;
 use crate::ledger::Ledger;
 use crate::limits::TRUST_AGE;
+use crate::passports::Passports;
 use crate::refusal::{Answer, Refusal};
+use crate::{Portal, issuers};
 
 const LIST: &str = "trust-list.json";
 
@@ -51,16 +50,17 @@ pub(crate) async fn of_issuer(
 async fn file(portal: &Portal, name: &str) -> Answer<impl IntoResponse + use<>> {
     let mut published = portal.trust.lock().await;
     if published.as_ref().is_none_or(|(made, _)| made.elapsed() > TRUST_AGE) {
-        let files = files(&portal.folder.view(), &portal.config.address()).await?;
+        let files = files(portal).await?;
         *published = Some((Instant::now(), files));
     }
     let file = published.as_ref().and_then(|(_, files)| files.get(name).cloned());
     Ok(([(header::CONTENT_TYPE, "application/json")], file.ok_or(Refusal::Gone)?))
 }
 
-async fn files(view: &View, address: &str) -> Outcome<BTreeMap<String, Bytes>> {
+async fn files(portal: &Portal) -> Outcome<BTreeMap<String, Bytes>> {
+    let (view, address) = (portal.folder.view(), portal.config.address());
     let (mut files, mut listed) = (BTreeMap::new(), Vec::new());
-    for ((iss, org), Keys { keys, crls }) in by_iss(&view.ledger).await? {
+    for ((iss, org), Keys { keys, crls }) in by_iss(&view.ledger, &portal.passports).await? {
         files.insert(format!("{iss}/.well-known/jwks.json"), json!({"keys": keys}));
         for crl in &crls {
             let kid = crl["kid"].as_str().unwrap_or_default();
@@ -75,31 +75,24 @@ async fn files(view: &View, address: &str) -> Outcome<BTreeMap<String, Bytes>> {
 }
 
 /// An `iss` ends with its hospital's MSP id, so that no hospital has a key under another's.
-async fn by_iss(ledger: &Ledger) -> Outcome<BTreeMap<(String, String), Keys>> {
+async fn by_iss(
+    ledger: &Ledger,
+    passports: &Passports,
+) -> Outcome<BTreeMap<(String, String), Keys>> {
     let mut all = BTreeMap::<_, Keys>::new();
-    for issuer in issuers(ledger).await? {
+    // Asked first: an id leaves this set only after the ledger has it.
+    let lapsed = passports.lapsed(ledger).await?;
+    for issuer in issuers::trusted(ledger).await? {
         let Some(key) = jwk(&issuer) else { continue };
-        let revoked: Vec<Id> = match issuer.revoked {
-            0 => Vec::new(),
+        let mut revoked: BTreeSet<Id> = match issuer.revoked {
+            0 => BTreeSet::new(),
             _ => ledger.ask("passport:Revoked", &[issuer.key.as_str()]).await?,
         };
+        revoked.extend(lapsed.iter().filter(|it| it.0 == issuer.key).map(|it| it.1.clone()));
         let iss = format!("{}/issuers/{}", issuer.address, issuer.org);
         all.entry((iss, issuer.org.to_string())).or_default().add(key, &revoked);
     }
     Ok(all)
-}
-
-async fn issuers(ledger: &Ledger) -> Outcome<Vec<Issuer>> {
-    let (mut all, mut after) = (Vec::new(), String::new());
-    loop {
-        let page: Page<Issuer> =
-            ledger.ask("passport:Issuers", &[&after, &PAGE_MAX.to_string()]).await?;
-        all.extend(page.items.into_iter().filter(|it| it.standing != Standing::Withdrawn));
-        if page.next.is_empty() {
-            return Ok(all);
-        }
-        after = page.next;
-    }
 }
 
 /// Its `kid` is the thumbprint of RFC 7638; `retired` is ours.
@@ -115,7 +108,7 @@ fn jwk(issuer: &Issuer) -> Option<Value> {
 }
 
 impl Keys {
-    fn add(&mut self, mut key: Value, revoked: &[Id]) {
+    fn add(&mut self, mut key: Value, revoked: &BTreeSet<Id>) {
         let rids = revoked.iter().filter_map(|id| hex::decode(id.as_str()).ok());
         let rids = Vec::from_iter(rids.map(|id| URL_SAFE_NO_PAD.encode(id)));
         let version = 1 + rids.len();

@@ -29,12 +29,20 @@ const TO_ANY_SITE: [(&str, &str); 3] = [
     ("cross-origin-resource-policy", "cross-origin"),
 ];
 
+const NOT_LOCAL: Refusal = Refusal::Forbidden("this is for the portal's own machine");
+
+/// Headers by which proxies make themselves known.
+const OF_A_PROXY: [&str; 6] =
+    ["x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "forwarded", "via"];
+
 /// Where a request comes from.
 pub(crate) struct Visitor {
     /// Of IPv6 the /64 network.
     pub(crate) address: IpAddr,
-    /// Whether it is a browser of this machine that has asked for this machine by name.
+    /// Whether it is a browser of this machine that has asked for this machine by name. Never behind a proxy.
     pub(crate) is_local: bool,
+    /// Whether nothing in the request says otherwise. A proxy that adds no header makes this true for everybody.
+    may_be_local: bool,
 }
 
 impl FromRequestParts<Arc<Portal>> for Visitor {
@@ -61,18 +69,20 @@ impl Visitor {
         let is_named = host.is_some_and(|it| {
             ["localhost", "127.0.0.1", "[::1]", &config.host()].contains(&it.host())
         });
-        Self {
-            address,
-            is_local: (peer.to_canonical().is_loopback() || peer == config.listen.ip())
-                && forwarded.is_none()
-                && is_named,
-        }
+        let may_be_local = (peer.to_canonical().is_loopback() || peer == config.listen.ip())
+            && !OF_A_PROXY.iter().any(|name| headers.contains_key(*name))
+            && is_named;
+        Self { address, is_local: may_be_local && !config.is_proxied(), may_be_local }
     }
 
+    /// For what is protected by nothing else.
     pub(crate) fn local(&self) -> Answer<()> {
-        self.is_local
-            .then_some(())
-            .ok_or(Refusal::Forbidden("this is for the portal's own machine"))
+        self.is_local.then_some(()).ok_or(NOT_LOCAL)
+    }
+
+    /// For a request that also has to carry a secret.
+    pub(crate) fn not_remote(&self) -> Answer<()> {
+        self.may_be_local.then_some(()).ok_or(NOT_LOCAL)
     }
 }
 
@@ -123,6 +133,16 @@ mod tests {
         assert!(
             !visitor(&[("host", "localhost"), ("x-forwarded-for", "192.0.2.1")], false).is_local
         );
+    }
+
+    #[test]
+    fn behind_a_proxy_that_adds_no_header_nobody_is_local() {
+        for host in ["localhost", "127.0.0.1:80", "[::1]"] {
+            assert_eq!(visitor(&[("host", host)], true).local(), Err(NOT_LOCAL));
+        }
+        for name in OF_A_PROXY {
+            assert!(!visitor(&[("host", "localhost"), (name, "x")], false).is_local, "{name}");
+        }
     }
 
     #[test]

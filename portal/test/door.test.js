@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { appendFileSync, readFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { after, test } from "node:test";
@@ -150,6 +150,21 @@ test("when its places are taken the portal says so at once, and still lets a tra
     );
   assert.deepEqual([refusal?.code, refusal?.retryable, refusal?.comeAgainMs], ["CR-POR-002", true, 1000]);
   await patient.gateway.status(txId);
+});
+
+test("behind a proxy that adds no header nobody reads the outbox, and an operator's link still serves", async (t) => {
+  const file = `${net.dir}/portals/HospitalA/portal.toml`;
+  const before = readFileSync(file, "utf8");
+  const restartWith = (text) => {
+    writeFileSync(file, text);
+    return net.run("portal", "restart", "HospitalA");
+  };
+  t.after(() => restartWith(before));
+  await restartWith(`${before.replace("behind_proxy = false", "behind_proxy = true")}address = "${url}"\n`);
+  await portal.register("+447700900009");
+  assert.equal((await fetch(`${url}/api/outbox`)).status, 403);
+  const id = (await net.run("portal", "open", "--as", "alice")).link.split("/").at(-2);
+  assert.ok((await portal.bytes("handover", { id })).length > 0);
 });
 
 test("with a hook a code goes there and into no outbox, and accounts outlast a restart", async (t) => {

@@ -1,6 +1,7 @@
 // Sharing by link, at a real portal.
 
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { readdirSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { all, Portal, spkiOf, textOf, utf8 } from "../../sdk/javascript/src/index.js";
@@ -30,6 +31,7 @@ async function share(terms, shared = records) {
   return { id, ...readLink(link) };
 }
 const open = (link, passcode) => openLink(link, { recipient: "a test", passcode });
+const lookupOf = (secret) => createHash("sha256").update(secret).digest("hex").slice(0, 32);
 const post = (url, body, headers) => fetch(url, { method: "POST", body: JSON.stringify(body), headers });
 
 test("a link opens with its passcode as often as it may, byte for byte, and each try is in the trail", async () => {
@@ -93,6 +95,37 @@ test("only its patient leaves a link's files, and is entered in a circle", async
   const [asker, { id }] = [{ spki: spkiOf(identity.certificate), key: identity.key }, await share()];
   await assert.rejects(portal.ask("link", { id, files: [] }, asker), { code: "CR-POR-009" });
   await assert.rejects(portal.ask("enter", { id: alice.id, circle: "care" }, asker), { code: "CR-POR-006" });
+});
+
+test("neither a link nor its files hold anything that is on the ledger", async () => {
+  const about = (id) => JSON.stringify({ resourceType: "Observation", subject: { reference: `Patient/${id}` } });
+  const link = await share({}, [await alice.records.add(utf8(about(alice.id)))]);
+  assert.notEqual(link.id, lookupOf(link.url.split("/").pop()));
+  assert.equal(link.exp, undefined);
+  const shown = textOf((await open(link))[0].content);
+  assert.equal(shown, about(/Patient\/(\w{32})/.exec(shown)[1]));
+  assert.ok(!shown.includes(alice.id));
+});
+
+test("a link of an earlier client, whose id is the hash of its address, opens", async () => {
+  const [secret, { identity }] = ["s".repeat(43), alice.gateway];
+  const [id, until] = [lookupOf(secret), Math.floor(Date.now() / 1000) + 3600];
+  await alice.contracts.links.share({ id, portal: alice.org, records: [records[0].id], until, openings: 2 });
+  const files = [["application/fhir+json", "sealed"]];
+  await portal.ask("link", { id, files, passcode: null }, { spki: spkiOf(identity.certificate), key: identity.key });
+  await net.run("portal", "restart", "HospitalA");
+  const manifest = await (await post(`${net.url}/links/${secret}`, { recipient: "" })).json();
+  assert.equal(await (await fetch(manifest.files[0].location)).text(), "sealed");
+});
+
+test("a file that was not fetched yet is withheld once its record is hidden, and deleted once it is erased", async () => {
+  const record = await alice.records.add(utf8("short-lived"));
+  const link = await share({ openings: 1 }, [record]);
+  const { files } = await (await post(link.url, { recipient: "" })).json();
+  await alice.records.hide(record);
+  assert.equal((await fetch(files[0].location)).status, 404);
+  await alice.records.erase(record.id);
+  while (readdirSync(`${net.dir}/portals/HospitalA/links`).includes(link.id)) await pause(100);
 });
 
 test("a link outlasts its portal's process, and the copy of an erased record does not", async () => {

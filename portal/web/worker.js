@@ -1,27 +1,36 @@
 // Keeps the pages and the list of issuers, so that they open when there is no network. It never keeps what is somebody's.
 
 /** @typedef {Event & { request: Request, respondWith(answer: Promise<Response>): void }} FetchEvent */
+/** @typedef {Event & { waitUntil(work: Promise<unknown>): void }} LifeEvent */
 
+const CACHE = "files";
+/** Earlier versions stored pages under their whole address, which can hold the key of a shared link. */
+const OLD_CACHE = "pages";
 const FIRST_PAGE = `/ /style.css /icon.svg /app/main.js /app/dom.js /app/routes.js /app/shell.js /app/texts.js
   /app/trouble.js`.split(/\s+/);
 
-addEventListener("install", async () => (await caches.open("pages")).addAll(FIRST_PAGE));
+addEventListener("install", async () => {
+  Object(self).skipWaiting();
+  await (await caches.open(CACHE)).addAll(FIRST_PAGE);
+});
+
+addEventListener("activate", (event) => /** @type {LifeEvent} */ (event).waitUntil(caches.delete(OLD_CACHE)));
 
 addEventListener("fetch", (event) => {
   const fetching = /** @type {FetchEvent} */ (event);
-  const { method, url } = fetching.request;
-  if (method === "GET" && !/^\/(api|files)\//.test(new URL(url).pathname))
-    fetching.respondWith(newest(fetching.request));
+  const { origin, pathname } = new URL(fetching.request.url);
+  if (fetching.request.method === "GET" && origin === location.origin && !/^\/(api|files|links)\//.test(pathname))
+    fetching.respondWith(newest(pathname));
 });
 
-/** @param {Request} request */
-async function newest(request) {
-  const kept = await caches.open("pages");
+/** Only the path is fetched and stored: what follows a `#` may be a secret. @param {string} path */
+async function newest(path) {
+  const [kept, url] = [await caches.open(CACHE), location.origin + path];
   try {
-    const answer = await fetch(request);
-    if (answer.ok) kept.put(request, answer.clone());
+    const answer = await fetch(url);
+    if (answer.ok) kept.put(url, answer.clone());
     return answer;
   } catch {
-    return (await kept.match(request, { ignoreVary: true })) ?? Response.error();
+    return (await kept.match(url, { ignoreVary: true })) ?? Response.error();
   }
 }

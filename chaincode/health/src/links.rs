@@ -47,7 +47,7 @@ vocabulary! {
 json_object! {
     /// A link as its patient makes it.
     pub struct NewLink {
-        /// The first half of SHA-256 of the secret in its address.
+        /// A random id. It must not follow from the link's address.
         pub id: Id,
         /// The organisation whose portal serves it.
         pub portal: MspId,
@@ -111,6 +111,16 @@ pub(crate) fn contract() -> Contract {
             Function::evaluate("Get", "answers a link of the caller or their portal", &["linkId"], get)
                 .roles(&["patient", "hospital-admin"])
                 .errors(&[PERSON, ORG, ABSENT]),
+        )
+        .function(
+            Function::evaluate(
+                "Serves",
+                "tells whether the files of an opening that was counted may still be handed out",
+                &["linkId"],
+                serves,
+            )
+            .roles(&["hospital-admin"])
+            .errors(&[ORG, ABSENT]),
         )
         .function(
             Function::evaluate("Mine", "answers the caller's links, those that ended lately too", &[], mine)
@@ -198,7 +208,19 @@ fn revoke(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
 
 /// `Get(linkId)`.
 fn get(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
-    let link: Option<Link> = context.get(&link_key(&id))?;
+    let link = stored(context, &id)?;
+    as_it_stands(context, link)
+}
+
+/// `Serves(linkId)`: whether the link would open if it had an opening left.
+fn serves(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
+    let link = Link { openings: 1, ..stored(context, &id)? };
+    Ok(as_it_stands(context, link)?.status == LinkStatus::Open)
+}
+
+/// A link of the calling patient, or of the caller's portal.
+fn stored(context: &mut Context<'_>, id: &Id) -> Result<Link, ContractError> {
+    let link: Option<Link> = context.get(&link_key(id))?;
     let link = if context.caller()?.role() == Some(Role::Admin.as_str()) {
         let org = person::admin_org(context)?;
         link.filter(|link| link.portal == org.msp)
@@ -206,7 +228,7 @@ fn get(context: &mut Context<'_>, id: Id) -> Result<Link, ContractError> {
         let patient = person::caller(context)?;
         link.filter(|link| link.patient == patient.id)
     };
-    as_it_stands(context, link.ok_or_else(|| ABSENT.because("no such link of the caller"))?)
+    link.ok_or_else(|| ABSENT.because("no such link of the caller"))
 }
 
 /// `Mine()`.

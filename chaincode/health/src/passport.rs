@@ -7,6 +7,8 @@
 //! | `issuer` key hash | [`Issuer`] |
 //! | `revoked` key hash, passport | a mark |
 
+mod validity;
+
 use base64::{Engine, engine::general_purpose::STANDARD};
 use carecord_chaincode::{Context, Contract, ContractError, Function, codes, json_object};
 
@@ -18,6 +20,8 @@ use crate::{
     store::{MARK, build},
     vocabulary::{OrgKind, Role, vocabulary},
 };
+
+pub use validity::{CHECKED_MAX, CertifiedVersion};
 
 /// Most passports of one issuer that are revoked one by one.
 pub const REVOKED_MAX: u32 = 10_000;
@@ -117,6 +121,25 @@ pub(crate) fn contract() -> Contract {
             &["keyHash"],
             revoked,
         ))
+        .function(
+            Function::evaluate(
+                "Suspended",
+                "returns those of these active issuers who are suspended or whose key was replaced",
+                &["keyHashes"],
+                suspended,
+            )
+            .errors(&[codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
+                "Lapsed",
+                "returns those of these record versions that were replaced, retracted or erased",
+                &["versions"],
+                validity::lapsed,
+            )
+            .roles(&["hospital-admin"])
+            .errors(&[ORG, codes::VALUE]),
+        )
 }
 
 /// `NameIssuer(subjectId, address)`; again after they retired, at the address that their passports name.
@@ -194,6 +217,21 @@ fn issuers(
 fn revoked(context: &mut Context<'_>, key: KeyHash) -> Result<Vec<Id>, ContractError> {
     let marks = page::whole(context, "revoked", &[key.as_str()])?;
     Ok(marks.into_iter().flatten().filter_map(Id::new).collect())
+}
+
+/// `Suspended(keyHashes)`. A retired issuer is never among them: their hospital has decided that their passports stay valid.
+fn suspended(context: &mut Context<'_>, keys: Vec<KeyHash>) -> Result<Vec<KeyHash>, ContractError> {
+    validity::check_count(keys.len(), "/keyHashes")?;
+    let mut suspended = Vec::new();
+    for key in keys {
+        let issuer: Option<Issuer> = context.get(&issuer_key(&key))?;
+        let Some(issuer) = issuer.filter(|it| it.standing == Standing::Active) else { continue };
+        let subject = person::find(context, &issuer.subject)?;
+        if !subject.is_some_and(|it| it.active && it.key_hash == key) {
+            suspended.push(key);
+        }
+    }
+    Ok(suspended)
 }
 
 /// An issuer who is the caller, or of whose hospital the caller is an administrator.

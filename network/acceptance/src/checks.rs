@@ -9,6 +9,7 @@ use super::program::Program;
 use super::{Check, Context};
 
 mod access_cases;
+mod access_model;
 mod add_organisation;
 mod audit;
 mod bench;
@@ -69,6 +70,8 @@ mod vaults;
 mod verifier;
 mod watch;
 mod wiped_orderer;
+
+pub(super) use access_model::peer_if_asked;
 
 /// Every check of every group.
 pub(super) fn all() -> Vec<Check> {
@@ -132,6 +135,7 @@ pub(super) fn all() -> Vec<Check> {
         portal::CHECKS,
         systems::CHECKS,
         access_cases::CHECKS,
+        access_model::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

@@ -33,7 +33,7 @@ use carecord::error::Outcome;
 use carecord::output::Output;
 
 fn main() -> ExitCode {
-    writer::if_asked().unwrap_or_else(run::main)
+    writer::if_asked().or_else(checks::peer_if_asked).unwrap_or_else(run::main)
 }
 
 /// What a check is given.

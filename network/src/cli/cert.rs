@@ -5,6 +5,8 @@ mod renew;
 mod revoke;
 mod show;
 
+pub(super) use revoke::put_in_force;
+
 use clap::Subcommand;
 
 use crate::error::Outcome;

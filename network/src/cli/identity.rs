@@ -52,7 +52,7 @@ impl Identity {
             Self::Know(command) => command.run(output),
             Self::Enroll(command) => command.run(output),
             Self::Reenroll(command) => command.run(output),
-            Self::Revoke(command) => command.run(output),
+            Self::Revoke(command) => command.run(output).await,
             Self::Suspend(command) => command.suspend(output).await,
             Self::Resume(command) => command.resume(output).await,
         }

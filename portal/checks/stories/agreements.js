@@ -38,11 +38,15 @@ export async function family({ stage, alice, registrar, second }) {
   await alice.submit("Act for somebody", { id: pair.patient }, "Accept");
   await child.click("Sharing");
   await child.click("Send the keys again");
+  await child.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" } });
+  await child.click("Let them read");
   await alice.shot("family");
   await alice.page.getByRole("link", { name: "Person" }).click();
   await alice.sees(`You are acting for ${name}`);
   await alice.submit("Add a record", { title: "Fever diary", text: "38.2 at noon" }, "Add the record");
   await alice.shot("ward");
+  await alice.click("End it", "doctor-b");
+  await alice.sees("doctor-b is shut out");
   await alice.click("Fever diary");
   await alice.sees("38.2 at noon");
   await second.submit("Approve or end a guardianship", { ...pair, step: { label: "End it" } }, "Save");

@@ -2,6 +2,7 @@
 
 import { family, money } from "./agreements.js";
 import { claims } from "./claims.js";
+import { endings } from "./endings.js";
 import { link, passports } from "./passports.js";
 import { numberOf, signUp } from "./patient.js";
 
@@ -20,7 +21,21 @@ export async function days(stage) {
     second: "registrar-b",
   };
   for (const [part, user] of Object.entries(users)) cast[part] = await stage.visitor(user);
-  const all = [money, admission, visit, care, emergency, claims, study, passports, link, family, audit, operating];
+  const all = [
+    money,
+    admission,
+    visit,
+    care,
+    emergency,
+    claims,
+    study,
+    passports,
+    link,
+    family,
+    endings,
+    audit,
+    operating,
+  ];
   for (const day of all) await day(cast);
   return all.length;
 }
@@ -125,6 +140,7 @@ async function care({ stage, alice, doctor }) {
   await specialist.click("rash.txt");
   await specialist.sees("It itches at night.");
   await alice.click("End it", "doctor-a");
+  await alice.click("Lift it");
 }
 
 async function emergency({ stage, alice, registrar, second }) {

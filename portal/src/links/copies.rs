@@ -1,5 +1,6 @@
 //! The sealed files of links: a folder for each, which counts once its `link.json` is there.
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use carecord_client::error::{Failure, Outcome};
@@ -25,19 +26,30 @@ pub(super) enum Kind {
 pub(super) struct About {
     pub(super) passcode: Option<Commitment>,
     pub(super) kinds: Vec<Kind>,
+    /// The hash of the secret in the link's address. Links of earlier versions have none: their id is that hash.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) lookup: Option<Id>,
 }
 
 pub(super) struct Copies {
     folder: PathBuf,
     /// Of all; held while one is written or deleted.
     bytes: Mutex<u64>,
+    /// Each link's id, by the hash of the secret in its address.
+    ids: Mutex<HashMap<Id, Id>>,
 }
 
 impl Copies {
     pub(super) fn open(home: &Path) -> Outcome<Self> {
-        let copies = Self { folder: home.join("links"), bytes: Mutex::new(0) };
+        let copies =
+            Self { folder: home.join("links"), bytes: Mutex::new(0), ids: Mutex::default() };
         std::fs::create_dir_all(&copies.folder).map_err(|it| Failure::file(&copies.folder, &it))?;
         *copies.bytes.lock() = copies.all().iter().map(|id| copies.bytes_of(id)).sum();
+        for id in copies.all() {
+            if let Ok(about) = copies.find(&id) {
+                copies.ids.lock().insert(about.lookup.unwrap_or_else(|| id.clone()), id);
+            }
+        }
         Ok(copies)
     }
 
@@ -49,54 +61,54 @@ impl Copies {
         self.of(id).join(file.to_string())
     }
 
+    pub(super) fn id_of(&self, lookup: &Id) -> Answer<Id> {
+        self.ids.lock().get(lookup).cloned().ok_or(Refusal::Gone)
+    }
+
     pub(super) fn find(&self, id: &Id) -> Answer<About> {
         let text = std::fs::read(self.of(id).join(ABOUT)).map_err(|_| Refusal::Gone)?;
         serde_json::from_slice(&text).map_err(|_| Refusal::Broken)
     }
 
     /// What was left first stays.
-    pub(super) fn keep(
-        &self,
-        id: &Id,
-        passcode: Option<Commitment>,
-        files: &[(Kind, String)],
-    ) -> Answer<()> {
+    pub(super) fn keep(&self, id: &Id, about: &About, files: &[String]) -> Answer<()> {
         let mut bytes = self.bytes.lock();
         if self.find(id).is_ok() {
             return Ok(());
+        }
+        let lookup = about.lookup.as_ref().unwrap_or(id);
+        if self.id_of(lookup).is_ok() {
+            return Err(Refusal::Forbidden("another link has this address"));
         }
         if *bytes >= ALL_LINKS_BYTES {
             return Err(Refusal::TooMany("the portal has no room for another link"));
         }
         *bytes = bytes.saturating_sub(self.bytes_of(id));
-        let written = self.write(id, passcode, files);
+        let written = self.write(id, about, files);
         *bytes += self.bytes_of(id);
-        Ok(written?)
+        written?;
+        self.ids.lock().insert(lookup.clone(), id.clone());
+        Ok(())
     }
 
     pub(super) fn delete(&self, id: &Id) {
         let (mut bytes, freed) = (self.bytes.lock(), self.bytes_of(id));
+        self.ids.lock().retain(|_, it| it != id);
         match std::fs::remove_dir_all(self.of(id)) {
             Ok(()) => *bytes = bytes.saturating_sub(freed),
             Err(error) => tracing::warn!(%error, "the files of a link that has ended stay"),
         }
     }
 
-    fn write(
-        &self,
-        id: &Id,
-        passcode: Option<Commitment>,
-        files: &[(Kind, String)],
-    ) -> Outcome<()> {
+    fn write(&self, id: &Id, about: &About, files: &[String]) -> Outcome<()> {
         std::fs::create_dir_all(self.of(id))
             .map_err(|error| Failure::file(&self.folder, &error))?;
-        for (file, (_, sealed)) in files.iter().enumerate() {
+        for (file, sealed) in files.iter().enumerate() {
             replace_secret(&self.path(id, file), sealed.as_bytes())?;
         }
-        let about = About { passcode, kinds: files.iter().map(|(kind, _)| *kind).collect() };
         replace_secret(
             &self.of(id).join(ABOUT),
-            &serde_json::to_vec(&about).expect("it is plain data"),
+            &serde_json::to_vec(about).expect("it is plain data"),
         )
     }
 

@@ -22,20 +22,35 @@ export async function chartOf(me, patient) {
   const records =
     patient === me.id
       ? await all(me.contracts.records.listMine)
-      : (await me.person.records.forMe(me.purpose)).filter((it) => it.owner === patient);
-  return (await me.withCards(records)).sort((a, b) => dateOf(b).localeCompare(dateOf(a)) || b.created - a.created);
+      : (await me.readable()).filter((it) => it.owner === patient);
+  const chart = (await me.withCards(records)).sort(
+    (a, b) => dateOf(b).localeCompare(dateOf(a)) || b.created - a.created,
+  );
+  if (patient !== me.id) await rememberNames(me, chart);
+  else if (me.name !== nameIn(chart)) await me.remember({ name: nameIn(chart) });
+  return chart;
 }
 
+/** Keeps the names in these records for as long as the records may be read. @param {Session} me @param {Listed[]} records the newest first */
+export async function rememberNames(me, records) {
+  const named = records.filter(isProfile).reverse();
+  const names = Object.fromEntries(
+    named.map(({ owner, id, card }) => [owner, { name: card?.title ?? "", record: id }]),
+  );
+  if (named.length) await me.remember({ names: { ...me.kept.names, ...names } });
+}
+
+/** @param {Listed} record */
+const isProfile = (record) => record.card?.kind === PROFILE && record.author === record.owner;
+
 /** What the patient calls themselves. @param {Listed[]} chart */
-export const nameIn = (chart) =>
-  chart.find((it) => it.card?.kind === PROFILE && it.author === it.owner)?.card?.title ?? "";
+const nameIn = (chart) => chart.find((it) => isProfile(it) && it.status === "active")?.card?.title ?? "";
 
 /** As its writer wrote it: else it is a record like any, whose page says who changed it. @param {Listed} record */
 export const isMessage = ({ card, retitled, version }) => card?.kind === MESSAGE && !retitled && version === 1;
 
 /** @param {Listed} record */
-export const isDocument = (record) =>
-  !isMessage(record) && !(record.card?.kind === PROFILE && record.author === record.owner);
+export const isDocument = (record) => !isMessage(record) && !isProfile(record);
 
 /** What a reader should know before they believe it. @param {Listed} record */
 export const marksOf = ({ status, hidden, version, retitled }) => [
@@ -98,8 +113,9 @@ export function addForm(me, patient) {
       date: typed.text("date"),
       source: file && oneLine(file.name),
     };
-    await me.person.records.add(file ? await bytesOf(file) : utf8(text), { patient, card });
-    go(t("The record is stored."));
+    const { id } = await me.person.records.add(file ? await bytesOf(file) : utf8(text), { patient, card });
+    // A clinician who may not read the chart needs the id to withdraw the record.
+    go([t("The record is stored."), me.role === "practitioner" && h("small", {}, `${t("The record's id")}: ${id}`)]);
   });
 }
 

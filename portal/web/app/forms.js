@@ -46,7 +46,11 @@ export const field = (label, name, attributes = {}, help) =>
 
 /** @param {string} label @param {string} name @param {Attributes} [attributes] */
 export const lines = (label, name, attributes = {}) =>
-  labelled(label, undefined, h("textarea", { name, required: true, rows: 3, dir: "auto", ...attributes }));
+  labelled(
+    label,
+    undefined,
+    h("textarea", { name, required: true, rows: 3, dir: "auto", autocomplete: "off", ...attributes }),
+  );
 
 /** @param {string} label @param {string} name @param {[string, string][]} options value and text @param {string} [chosen] */
 export const choice = (label, name, options, chosen) =>

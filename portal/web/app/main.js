@@ -11,12 +11,14 @@ import { told } from "./trouble.js";
 
 /** Counts the pages that were asked for: a slow one gives way to a later one. */
 let asked = 0;
+/** The shared link with which the page was opened. It holds a key, so it is taken out of the address at once. */
+let sharedLink = "";
 
 /** @param {Child} [said] */
 async function show(said) {
   const [turn, main] = [++asked, landmark("main")];
   main.ariaBusy = "true";
-  const { title, content } = await pageOf(location.hash.replace(/^#\/?/, "").split("/"), turn).catch(failed);
+  const { title, content } = await pageOf(address(), turn).catch(failed);
   if (turn !== asked) return;
   const heading = h("h1", { tabindex: -1, dir: "auto" }, title);
   // A title may tell of somebody's health, and browsers keep those of their tabs.
@@ -25,9 +27,21 @@ async function show(said) {
   if (turn > 1) heading.focus();
 }
 
+function address() {
+  if (/shlink:/.test(location.hash)) {
+    sharedLink = location.hash;
+    history.replaceState(null, "", "#/shared");
+  }
+  if (location.hash === "#/shared") return ["shared", sharedLink];
+  sharedLink = "";
+  return location.hash.replace(/^#\/?/, "").split("/");
+}
+
 /** @param {string[]} address @param {number} turn @returns {Promise<Page>} */
 async function pageOf([name, ...parts], turn) {
-  const me = localStorage.getItem("signed-in") ? await (await import("./session.js")).resume() : undefined;
+  // That page has to open when the session cannot be resumed because of the pinned certificates.
+  const me =
+    name !== "trust" && localStorage.getItem("signed-in") ? await (await import("./session.js")).resume() : undefined;
   if (turn === asked) showHeader(me, name);
   const routes = me ? routesOf(me.role) : {};
   if (me && Object.hasOwn(routes, name)) return (await routes[name].load()).page(me, ...parts);
@@ -38,7 +52,9 @@ async function pageOf([name, ...parts], turn) {
 
 /** @param {unknown} error @returns {Page} */
 function failed(error) {
-  const again = h("button", { type: "button", click: () => location.reload() }, t("Try again"));
+  // A reload may sign the person out, but only a reload fetches a module again that failed to load.
+  const click = () => (error instanceof TypeError ? location.reload() : show());
+  const again = h("button", { type: "button", click }, t("Try again"));
   return {
     title: t("This cannot be shown"),
     content: [h("p", { class: "notice bad" }, told(error)), h("div", { class: "actions" }, again)],

@@ -19,8 +19,16 @@ const SYSTEM = "urn:carecord:person";
 export const readersOf = async (me, patient) =>
   (await me.contracts.consent.recipients(patient, [])).map((it) => it.subject).filter((id) => id !== patient);
 
+/** Why the caller may not write to this patient, if they may not. @param {Session} me @param {string} patient */
+export async function whyNotWrite(me, patient) {
+  if (patient === me.id || (await me.contracts.consent.mayMessage(patient)).decision === "permit") return undefined;
+  return t("You cannot write to this patient: they have not allowed messages from you, or have ended your access.");
+}
+
 /** @param {Session} me @param {string} patient @param {string} words @param {File} [file] */
 export async function send(me, patient, words, file) {
+  const refusal = await whyNotWrite(me, patient);
+  if (refusal) throw new Mistake(refusal);
   const readers = await readersOf(me, patient);
   if (!words) throw new Mistake(t("Write something first."));
   if (!readers.length) throw new Mistake(t("Nobody would read this: first let a clinician read, under Sharing."));

@@ -78,7 +78,7 @@ const genuine = ({ issuer, holder, issued, expires, facts: said, remarks }) => [
       t("Date of birth"),
       holder.birthDate.length === 10 && Date.parse(holder.birthDate) ? day(holder.birthDate) : holder.birthDate,
     ],
-    [t("Issued"), day(issued)],
+    [t("Issued"), day(new Date(1000 * issued).toISOString().slice(0, 10))],
     [t("Valid until"), expires ? day(expires) : undefined],
     [t("Remarks"), remarks.length > 0 && h("span", { lang: "en" }, remarks.join("; "))],
   ]),

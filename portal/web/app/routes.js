@@ -15,7 +15,8 @@ export const PUBLIC = {
   "sign-in": () => import("./pages/sign-in.js"),
   open: () => import("./pages/open.js"),
   verify: () => import("./pages/verify.js"),
-  "shlink:": () => import("./pages/shared.js"),
+  shared: () => import("./pages/shared.js"),
+  trust: () => import("./pages/trust.js"),
   outbox: () => import("./pages/outbox.js"),
 };
 

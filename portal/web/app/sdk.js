@@ -1,7 +1,7 @@
 // The JavaScript SDK. The path is the same in the sources and at the portal.
 
-export { same, unpem } from "../../../sdk/javascript/src/bytes.js";
-export { aesKey, decrypt, encrypt } from "../../../sdk/javascript/src/crypto/aes.js";
+export { joined, random, same, unpem } from "../../../sdk/javascript/src/bytes.js";
+export { aesKey, decrypt, encrypt, NONCE_BYTES } from "../../../sdk/javascript/src/crypto/aes.js";
 export { element, integer, SEQUENCE } from "../../../sdk/javascript/src/crypto/der.js";
 export { sha256 } from "../../../sdk/javascript/src/crypto/hash.js";
 export { jsonIn, list, object, text } from "../../../sdk/javascript/src/formats/json.js";

@@ -1,10 +1,12 @@
 // The person who is signed in: their keys at work, and the names that they know.
 
-import { forget, isIdle, keep, recall, touch } from "./device.js";
+import { forget, keep, recall } from "./device.js";
 import { watchingMentions } from "./mentions.js";
 import { PATIENCE_MS, portal } from "./portal.js";
-import { base64, CarecordError, connect, encryptionKey, signingKey, spkiOf, unbase64 } from "./sdk.js";
+import { base64, CarecordError, connect, encryptionKey, randomId, signingKey, spkiOf, unbase64 } from "./sdk.js";
+import { fromOpenTab, hold, isIdle, touch } from "./tabs.js";
 import { apart, t } from "./texts.js";
+import { Mistake } from "./trouble.js";
 
 /** @import { Kept } from "./device.js" */
 /** @import { Listed, Person, Portal } from "./sdk.js" */
@@ -16,18 +18,25 @@ const LOOK_MS = 15_000;
 const DIRECTORY_MS = 60_000;
 /** Most ids in one question to the portal. */
 const IDS_MAX = 300;
+/** In `localStorage`: where the keys are ("device" or "memory"), and a random id of this sign-in. Other tabs reload when it changes. */
+const MARK = "signed-in";
 
 /** @type {Session | undefined} */
 let current;
+/** @type {Promise<void> | undefined} */
+let restoring;
 
 export class Session {
   /** @type {Directory} */
   directory = { staff: [], circles: [], partners: [] };
   /** The lookups of a patient's session, by id. @type {Map<string, Promise<unknown>>} */
   #lookups = new Map();
-  /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled">>} */
+  /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled" | "id" | "owner">>} */
   #cards = new Map();
   #asked = Number.NEGATIVE_INFINITY;
+  #listed = Number.NEGATIVE_INFINITY;
+  /** The value of `MARK` for this sign-in. */
+  mark = "";
 
   /** @param {Kept} kept @param {Person} person @param {Portal} portal */
   constructor(kept, person, portal) {
@@ -89,7 +98,7 @@ export class Session {
   /** @param {string} id @param {string} [org] */
   nameOf(id, org) {
     if (id === this.id) return t("You");
-    const name = this.directory.staff.find((it) => it.id === id)?.name || this.kept.patients[id];
+    const name = this.directory.staff.find((it) => it.id === id)?.name || this.kept.names?.[id]?.name;
     const number = id.slice(0, 8);
     return (
       name ||
@@ -119,24 +128,53 @@ export class Session {
     const key = (/** @type {Listed} */ { id, version }) => `${id}/${version}`;
     const unknown = records.filter((record) => !this.#cards.get(key(record))?.card);
     for (const record of await this.person.records.withCards(unknown, this.purpose))
-      this.#cards.set(key(record), { card: record.card, retitled: record.retitled });
+      this.#cards.set(key(record), {
+        id: record.id,
+        owner: record.owner,
+        card: record.card,
+        retitled: record.retitled,
+      });
     return records.map((record) => ({ ...record, ...this.#cards.get(key(record)) }));
   }
 
   forgetCards = () => this.#cards.clear();
 
+  /** The records of others that the caller may open. Titles and names from any other record are forgotten. */
+  async readable() {
+    const records = await this.person.records.forMe(this.purpose);
+    const ids = new Set(records.map((it) => it.id));
+    for (const [key, { id, owner }] of this.#cards) if (owner !== this.id && !ids.has(id)) this.#cards.delete(key);
+    const known = Object.entries(this.kept.names ?? {});
+    const names = known.filter(([, { record }]) => ids.has(record));
+    if (names.length < known.length) await this.remember({ names: Object.fromEntries(names) });
+    this.#listed = performance.now();
+    return records;
+  }
+
+  /** Whether patients' names are kept that were not checked lately. */
+  hasStaleNames = () =>
+    Object.keys(this.kept.names ?? {}).length > 0 && performance.now() - this.#listed > DIRECTORY_MS;
+
   /** @param {Partial<Kept>} changed */
-  remember = (changed) => keep(Object.assign(this.kept, changed));
+  async remember(changed) {
+    Object.assign(this.kept, changed);
+    // Another tab may have signed out meanwhile.
+    if (this.kept.stays && localStorage.getItem(MARK) === this.mark) await keep(this.kept);
+  }
 }
 
 /** Who this browser is signed in as. */
 export async function resume() {
+  if (lockIfIdle()) return undefined;
   if (!current) {
-    const kept = await recall();
-    current = kept && (await opened(kept));
-    if (current?.kept.joined) await renew(current);
+    restoring ??= restore().finally(() => {
+      restoring = undefined;
+    });
+    await restoring;
   }
   if (current && !current.knowsNames()) await current.learnNames().catch(unlessRefused);
+  // Names that the ledger does not confirm are not kept.
+  if (current?.hasStaleNames()) await current.readable().catch(() => current?.remember({ names: {} }));
   return current;
 }
 
@@ -145,10 +183,31 @@ function unlessRefused(error) {
   if (!(error instanceof CarecordError && ["CR-POR-006", "CR-POR-007"].includes(error.code))) throw error;
 }
 
-/** @param {Omit<Kept, "patients">} who */
-export async function signIn(who) {
-  const session = await opened({ ...who, patients: {} });
-  await session.remember({});
+async function restore() {
+  const mark = localStorage.getItem(MARK) ?? "";
+  const kept = await (mark.startsWith("memory") ? fromOpenTab(mark) : recall());
+  if (current) return;
+  if (!kept) return localStorage.removeItem(MARK);
+  const session = await begin(await opened(kept), mark);
+  if (kept.joined) await renew(session);
+}
+
+/** @param {Kept} kept */
+export async function signIn(kept) {
+  const session = await opened(kept);
+  await forget();
+  if (kept.stays) await keep(kept);
+  await begin(session, `${kept.stays ? "device" : "memory"} ${randomId()}`);
+  localStorage.setItem(MARK, session.mark);
+  return session;
+}
+
+/** @param {Session} session @param {string} mark */
+async function begin(session, mark) {
+  if (!session.kept.stays) await hold(session.kept, mark);
+  session.mark = mark;
+  // In the background: readers get the keys that an interrupted step did not send. The next sign-in tries again.
+  if (session.role === "patient") session.person.records.deliverKeys().catch(() => {});
   current = session;
   return session;
 }
@@ -167,14 +226,20 @@ export async function signInMember({ id, role, name, certificate }, secrets, sta
     certificate: certificate?.[0] ?? "",
     signing: base64(secrets.signing),
   };
-  const session = await opened({ ...who, encryption, stays, joined: true, patients: {} });
+  const session = await opened({ ...who, encryption, stays, joined: true });
+  // The id comes from the portal, which could name somebody else's.
+  if ((await session.person.agreed.identity.me()).id !== id)
+    throw new Mistake(t("The portal and the hospitals disagree on whose key this is. Tell your hospital."));
   await session.person.registerKey();
   return signIn(session.kept);
 }
 
 export async function signOut() {
-  await forget();
-  location.replace("/");
+  current = undefined;
+  localStorage.removeItem(MARK);
+  // A form that is at work can hold the page back.
+  document.querySelector("main")?.replaceChildren();
+  await forget().finally(() => location.replace("/"));
 }
 
 /** @param {Kept} kept */
@@ -202,9 +267,18 @@ async function renew(session) {
   const [certificate] =
     (await session.ask("me").catch((error) => (error instanceof CarecordError ? {} : Promise.reject(error))))
       .certificate ?? [];
-  if (certificate && certificate !== session.kept.certificate) await signIn({ ...session.kept, certificate });
+  if (certificate && certificate !== session.kept.certificate) {
+    await session.remember({ certificate });
+    await begin(await opened(session.kept), session.mark);
+  }
 }
 
-const lockIfIdle = () => current && isIdle(current.kept) && signOut();
+function lockIfIdle() {
+  const isOver = current !== undefined && !current.kept.stays && isIdle();
+  if (isOver) signOut();
+  return isOver;
+}
+
 for (const event of ["pointerdown", "keydown"]) addEventListener(event, () => lockIfIdle() || touch());
+for (const event of ["pageshow", "visibilitychange"]) addEventListener(event, lockIfIdle);
 setInterval(lockIfIdle, LOOK_MS);

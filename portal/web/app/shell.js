@@ -36,6 +36,11 @@ export function showFooter(languages) {
     h("option", { value: code, lang: code, selected: code === document.documentElement.lang }, named(code)),
   );
   const change = () => {
+    const isInMemory = localStorage.getItem("signed-in")?.startsWith("memory");
+    if (isInMemory && !confirm(t("Changing the language reloads the page, which can sign you out. Continue?"))) {
+      choice.value = document.documentElement.lang;
+      return;
+    }
     localStorage.setItem("language", choice.value);
     location.reload();
   };

@@ -25,6 +25,7 @@ export function trailRow(me, entry, title) {
 function sentenceOf({ act, decision, object, patient, purpose }, name) {
   const who = { name };
   if (act === "open" && purpose === "HPAYMT" && decision === "permit") return t("{name} opened a bill", who);
+  if (act === "retract" && purpose === "HOPERAT") return t("A record that was filed here by mistake was withdrawn");
   if (act === "open" && object === patient) {
     return decision === "deny"
       ? t("{name} tried to see the list of records", who)

@@ -11,13 +11,21 @@ export class Mistake extends Error {}
 /** @param {unknown} thrown */
 export function told(thrown) {
   if (thrown instanceof Mistake) return [thrown.message];
-  const { code, message, unsure } = /** @type {CarecordError} */ (thrown);
+  const { code, message, unsure, effect } = /** @type {CarecordError} */ (thrown);
   if (typeof code !== "string")
     return [navigator.onLine ? t("That did not work.") : t("There is no network."), h("small", {}, message)];
   const sentence = unsure
     ? t("The connection broke, and this may or may not have been done. Look before you repeat it.")
     : sentences()[code];
-  return [sentence ?? t("That did not work."), h("small", { lang: "en" }, `${code}: ${message}`)];
+  const rest = effect === "partial" && !unsure && ` ${t("Part of this was done. Repeat it to finish the rest.")}`;
+  const more = code === "CR-POR-011" && h("a", { href: "#/trust" }, t("What this means"));
+  return [
+    sentence ?? t("That did not work."),
+    rest,
+    more && " ",
+    more,
+    h("small", { lang: "en" }, `${code}: ${message}`),
+  ];
 }
 
 /** @returns {Record<string, string>} */
@@ -30,6 +38,9 @@ const sentences = () => ({
   "CR-POR-005": t("Nobody has signed up here with these words."),
   "CR-POR-009": t("This link does not open, or no more. Ask for a new one."),
   "CR-POR-010": t("The passcode is wrong."),
+  "CR-POR-011": t("The hospitals' certificates are not those that this browser has remembered. Tell your hospital."),
+  "CR-POR-012": t("This account was closed. Ask your organisation."),
+  "CR-VLT-001": t("The answer could not be confirmed by two organisations, so it was not used."),
   "CR-PAS-001": t("This is no passport, or a damaged one."),
   "CR-PAS-002": t("Not valid: its issuer is not trusted."),
   "CR-PAS-003": t("Not valid: it was changed after it was signed."),

@@ -3,11 +3,14 @@
 import { base64, textOf, unpem, utf8 } from "./bytes.js";
 import { children } from "./crypto/der.js";
 import { signingKey } from "./crypto/signature.js";
+import { TrustRoots } from "./endorsement/roots.js";
 import { patiently } from "./wire/patience.js";
 import { fetched, relayed } from "./wire/web.js";
 
 /** @import { Bytes } from "./bytes.js" */
 /** @import { SigningKey } from "./crypto/signature.js" */
+/** @import { PinStore } from "./endorsement/roots.js" */
+/** @import { Transport } from "./wire/grpc.js" */
 /** @import { Secrets } from "./words.js" */
 /**
  * @typedef {object} Network
@@ -37,17 +40,22 @@ export class Portal {
   #address;
   #patienceMs;
 
-  /** @param {string} address `https://portal.hospital.example` @param {number} [patienceMs] for how long a failure may pass */
-  static async at(address, patienceMs = PATIENCE_MS) {
-    return new Portal(address, JSON.parse(textOf(await fetched(`${address}/api/network`))), patienceMs);
+  /**
+   * @param {string} address `https://portal.hospital.example` @param {number} [patienceMs] for how long a failure may pass
+   * @param {PinStore} [pins] without it, the trust roots are pinned for the life of this object only
+   */
+  static async at(address, patienceMs = PATIENCE_MS, pins = undefined) {
+    return new Portal(address, JSON.parse(textOf(await fetched(`${address}/api/network`))), patienceMs, pins);
   }
 
-  /** @param {string} address @param {Network} network @param {number} patienceMs */
-  constructor(address, network, patienceMs) {
+  /** @param {string} address @param {Network} network @param {number} patienceMs @param {PinStore} [pins] */
+  constructor(address, network, patienceMs, pins) {
     this.#address = address;
     this.#patienceMs = patienceMs;
     this.network = network;
-    this.transport = relayed(address, network);
+    const roots = new TrustRoots(network.channel, Object.keys(network.peers), pins);
+    /** @type {Transport} */
+    this.transport = { ...relayed(address, network), roots };
   }
 
   /** Has a one-time code sent; answers the reference for `verify`. @param {string} phone with its country @returns {Promise<string>} */

@@ -2,9 +2,11 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { random, randomId } from "../src/bytes.js";
 import { base45, unbase45 } from "../src/formats/base45.js";
 import { uncbor } from "../src/formats/cbor.js";
 import { packed } from "../src/formats/zip.js";
+import { handOut } from "../src/health/keepers.js";
 import { textOf, unhex, utf8 } from "../src/index.js";
 import { fromFolder } from "../src/node/index.js";
 import {
@@ -15,6 +17,7 @@ import {
   Trust,
   verifyPassports,
 } from "../src/passport/index.js";
+import { commitment, FORMAT, seal } from "../src/seal.js";
 import { pause } from "../src/wire/patience.js";
 import { network } from "./network.js";
 import { HOLDER, SWAB, VACCINATION, YESTERDAY } from "./samples.js";
@@ -45,6 +48,16 @@ const stored = async (resource, by = doctor) =>
 const issue = (id, more, by = doctor) => issuePassport(by, id, { holder: HOLDER, title: "Passport", ...more });
 const trust = async () =>
   new Trust(await (await pause(TRUST_MS).then(() => fetch(`${net.url}/trust-list.json`))).text());
+
+/** Stores a second version, as the Rust SDK does. */
+async function correct(id, resource) {
+  const [dataKey, binding, content] = [random(32), { id, version: 2 }, utf8(JSON.stringify(resource))];
+  const sealed = await seal(dataKey, binding, content);
+  const stored = { cid: await doctor.vault(doctor.org).put(sealed, binding), size: sealed.length, suite: FORMAT };
+  const version = { ...binding, ...stored, dataKey: randomId(), commitment: await commitment(dataKey, content) };
+  const committed = await doctor.noted("records:AddVersion", version);
+  await handOut(doctor, { record: committed.answer, dataKey, committed }, await doctor.agreed.consent.recipientsOf(id));
+}
 
 test("a passport of either format is its patient's record, and says what the clinician's record says", async () => {
   const [id, trusted] = [await stored(VACCINATION), await trust()];
@@ -123,6 +136,64 @@ test("revoking ends a record's passports and no others, and a new one counts", a
   const [atHand] = await verifyPassports(unrelated.text, trusted);
   await revokePassport(registrar, atHand);
   await assert.rejects(revokePassport(registrar, atHand), { code: "CR-CC-040" });
+});
+
+test("a passport states the day of its issue, and not the time of any transaction", async () => {
+  const [id, trusted] = [await stored(VACCINATION), await trust()];
+  for (const { text, record } of [await issue(id), await issue(id, { eu: EU })]) {
+    const [{ issued, expires = 0 }] = await verifyPassports(text, trusted);
+    assert.deepEqual([issued % 86_400, expires % 86_400], [0, 0]);
+    assert.ok(Math.abs(record.created - issued) < 86_500);
+  }
+});
+
+test("a passport ends when its record is retracted, corrected or erased by any client, and not when it is hidden", async () => {
+  const ids = [];
+  for (let count = 0; count < 4; count++) ids.push(await stored(VACCINATION));
+  const texts = [];
+  for (const id of ids) texts.push((await issue(id)).text);
+  await net.run("record", "retract", ids[0], "--as", "doctor-a");
+  await correct(ids[1], { ...VACCINATION, lotNumber: "2" });
+  await net.run("record", "erase", ids[2], "--as", "alice");
+  await net.run("record", "hide", ids[3], "--as", "alice");
+  texts.push((await issue(ids[1])).text);
+  const verdicts = async () => {
+    const trusted = await trust();
+    return Promise.all(
+      texts.map((text) =>
+        verifyPassports(text, trusted).then(
+          () => "valid",
+          (error) => error.code,
+        ),
+      ),
+    );
+  };
+  const expected = ["CR-PAS-005", "CR-PAS-005", "CR-PAS-005", "valid", "valid"];
+  assert.deepEqual(await verdicts(), expected);
+  // A portal writes its revocations to the ledger when it starts, and each hour.
+  await net.run("portal", "restart", "HospitalA");
+  const onLedger = () => doctor.contracts.passport.revoked(issuer.key);
+  while ((await onLedger()).length < 5) await pause(100);
+  assert.deepEqual(await verdicts(), expected);
+});
+
+test("a passport's own record is hidden and erased with its source", async () => {
+  const id = await stored(VACCINATION);
+  const { record } = await issue(id);
+  await doctor.records.open(record.id, "TREAT");
+  await net.run("record", "hide", id, "--as", "alice");
+  await assert.rejects(doctor.records.open(record.id, "TREAT"), { code: "CR-VLT-031" });
+  await alice.records.open(record.id, "PATRQT");
+  await alice.records.erase(id);
+  assert.equal((await alice.contracts.records.tombstone(record.id)).status, "erased");
+});
+
+test("a suspended issuer's passports count again when the issuer is reinstated", async () => {
+  const { text } = await issue(await stored(VACCINATION));
+  await registrar.contracts.identity.suspend(doctor.id);
+  await assert.rejects(verifyPassports(text, await trust()), { code: "CR-PAS-002" });
+  await registrar.contracts.identity.reinstate(doctor.id);
+  await verifyPassports(text, await trust());
 });
 
 test("what a retired issuer has signed counts, and what a withdrawn one has does not", async () => {

@@ -169,7 +169,11 @@ impl Facade {
             }
             Err(_) => tokio::time::sleep(IDLE / 100).await,
         };
-        TcpListenerStream::new(listener).for_each_concurrent(CONNECTIONS_MAX, serve).await;
+        let serving = TcpListenerStream::new(listener).for_each_concurrent(CONNECTIONS_MAX, serve);
+        tokio::select! {
+            () = serving => {}
+            () = Box::pin(self.shelf.review()) => {}
+        }
     }
 }
 

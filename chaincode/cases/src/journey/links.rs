@@ -16,6 +16,7 @@ pub(super) fn share(play: &mut Play<'_>) -> Result<(), String> {
     play.by("patient")
         .colleagues(&["hospital-admin"])
         .call("links:Get", |c| args![c.id("link")])?;
+    play.by("hospital-admin").org().call("links:Serves", |c| args![c.id("link")])?;
     play.by("patient").own().call("links:Mine", |_| args![])?;
     play.by("patient").call("links:Revoke", |c| args![c.id("link")])?;
     Ok(())

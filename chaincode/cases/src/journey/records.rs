@@ -24,6 +24,8 @@ pub(super) fn write(play: &mut Play<'_>) -> Result<(), String> {
         args![json!({"id": c.id("record"), "version": 2, "cid": c.cid(), "size": 1000, "suite": 1,
                      "dataKey": c.new_id("data key"), "commitment": c.commitment()})]
     })?;
+    play.by("practitioner").call("records:Add", |c| args![new_record(c, "excerpt", &[])])?;
+    play.by("practitioner").call("records:Derive", |c| args![c.id("excerpt"), c.id("mistake")])?;
     play.by("practitioner").call("records:Retract", |c| args![c.id("mistake")])?;
     play.by("practitioner")
         .colleagues(&["hospital-admin"])

@@ -11,6 +11,7 @@ use crate::{
         emergency::{self, EmergencyMode},
         grant::{Grant, GrantRef, Grantee},
         groups, inherited, keys, lookup,
+        scan::{all_grants, grants_in},
         writing::{may_write, writable_patient},
     },
     error,
@@ -20,13 +21,8 @@ use crate::{
     page::{self, Page},
     person,
     records::{self, limits::TAGS_MAX},
-    store,
     vocabulary::{Decision, Effect, Purpose, Role, Verb},
 };
-
-/// A patient's grants, ended ones included, are read in so many pages of so many.
-const GRANT_PAGES_MAX: usize = 100;
-const GRANTS_AT_ONCE: usize = 200;
 
 json_object! {
     /// Somebody to whom a data key is to be wrapped; their key is to be checked with [`crate::keys::verify`].
@@ -184,23 +180,6 @@ fn candidates(
     Ok(people)
 }
 
-/// A patient's grants that have not ended.
-pub(crate) fn all_grants(
-    context: &mut Context<'_>,
-    patient: &Id,
-) -> Result<Vec<Grant>, ContractError> {
-    let (now, mut after, mut grants) = (context.now(), String::new(), Vec::new());
-    for _ in 0..GRANT_PAGES_MAX {
-        let listed = grants_in(context, "grant", patient, &after, GRANTS_AT_ONCE)?;
-        grants.extend(listed.items.into_iter().filter(|it| it.revoked.is_none() && now < it.until));
-        if listed.next.is_empty() {
-            return Ok(grants);
-        }
-        after = listed.next;
-    }
-    Err(error::LIMIT.because("the patient has too many grants to resolve at once"))
-}
-
 /// `ListMine(after, limit)`: those that were put aside come last.
 pub(super) fn mine(
     context: &mut Context<'_>,
@@ -223,24 +202,6 @@ pub(super) fn mine(
     items.extend(aside.items);
     let next = if aside.next.is_empty() { aside.next } else { format!("{ASIDE}{}", aside.next) };
     Ok(Page { items, next })
-}
-
-/// A page of a patient's grants in one of their two tables.
-fn grants_in(
-    context: &mut Context<'_>,
-    table: &str,
-    patient: &Id,
-    after: &str,
-    limit: usize,
-) -> Result<Page<Grant>, ContractError> {
-    let listed = page::index(context, table, &[patient.as_str()], after, limit)?;
-    let mut items = Vec::with_capacity(listed.items.len());
-    for attributes in &listed.items {
-        let [grantee, id] = attributes.as_slice() else { continue };
-        let stored = context.get(&store::build(table, &[patient.as_str(), grantee, id]))?;
-        items.extend(stored.map(|grant| inherited::current(context, grant)).transpose()?);
-    }
-    Ok(Page { items, next: listed.next })
 }
 
 /// `ListForMe(after, limit)`.

@@ -19,6 +19,7 @@ pub(crate) mod passed;
 mod referral;
 mod request;
 pub(crate) mod resuming;
+pub(crate) mod scan;
 pub mod within;
 pub(crate) mod writing;
 

@@ -44,6 +44,16 @@ fn keeping(contract: Contract) -> Contract {
             .events(&[RECORD_RETRACTED]),
         )
         .function(
+            Function::submit(
+                "Derive",
+                "makes a record by the caller follow its source when that is hidden, retracted, withdrawn or erased",
+                &["recordId", "sourceId"],
+                super::derived::derive,
+            )
+            .roles(&["practitioner"])
+            .errors(&[PERSON, ABSENT, LIMIT, codes::VALUE]),
+        )
+        .function(
             Function::evaluate(
                 "Tombstone",
                 "answers what is left of an erased record",

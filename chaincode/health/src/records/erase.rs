@@ -6,14 +6,14 @@
 
 use carecord_chaincode::{Context, ContractError};
 
-use super::{add::change, retention, withdraw};
+use super::{add::change, derived, retention, withdraw};
 use crate::{
     audit::{self, Act},
     consent::lookup,
     error,
     events::RECORD_ERASED,
     ids::Id,
-    model::{Record, RecordStatus, Tombstone},
+    model::{Record, RecordStatus, Subject, Tombstone},
     person, policy,
     records::keys,
 };
@@ -23,23 +23,43 @@ pub(super) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, Cont
     let actor = person::actor(context)?;
     let absent = || error::ABSENT.because("no such record, or none that the caller may erase");
     let record: Record = context.get(&keys::record(&id))?.ok_or_else(absent)?;
-    let is_own_error = record.status == RecordStatus::Retracted
-        && withdraw::is_filed_by(context, &record, &actor)?;
-    if record.owner != actor.id && !is_own_error {
+    let may_erase = record.owner == actor.id
+        || (record.status == RecordStatus::Retracted
+            && withdraw::is_filed_by(context, &record, &actor)?);
+    if !may_erase {
         return Err(absent());
     }
     let patient = person::find(context, &record.owner)?.ok_or_else(absent)?;
     refuse_while_kept(context, &record)?;
-    remove(context, &record)?;
+    for copy in derived::of(context, &record)? {
+        let kept = retention::reasons(context, &copy)?;
+        if kept.until.is_none() && kept.holds.is_empty() {
+            bury(context, &actor, &patient, &copy)?;
+        } else {
+            derived::restrict(context, &actor, copy, true, true)?;
+        }
+    }
+    let tombstone = bury(context, &actor, &patient, &record)?;
+    lookup::bump_epoch(context, &patient.id)?;
+    context.event(RECORD_ERASED, &change(&record))?;
+    Ok(tombstone)
+}
+
+/// Replaces a record by its tombstone.
+fn bury(
+    context: &mut Context<'_>,
+    actor: &Subject,
+    patient: &Subject,
+    record: &Record,
+) -> Result<Tombstone, ContractError> {
+    remove(context, record)?;
     let (status, versions) = (RecordStatus::Erased, record.version);
-    let (record_id, owner, erased) = (id.clone(), patient.id.clone(), context.now());
-    let tombstone = Tombstone { record: record_id, owner, status, versions, erased };
-    let key = keys::erased(&id);
+    let (id, owner, erased) = (record.id.clone(), patient.id.clone(), context.now());
+    let tombstone = Tombstone { record: id, owner, status, versions, erased };
+    let key = keys::erased(&record.id);
     context.put(&key, &tombstone)?;
     policy::protect(context, &record.home, &[key])?;
-    lookup::bump_epoch(context, &patient.id)?;
-    audit::record(context, &actor, Act::Erase, &id, Some(&patient))?;
-    context.event(RECORD_ERASED, &change(&record))?;
+    audit::record(context, actor, Act::Erase, &record.id, Some(patient))?;
     Ok(tombstone)
 }
 
@@ -66,13 +86,11 @@ fn refuse_while_kept(context: &mut Context<'_>, record: &Record) -> Result<(), C
 fn remove(context: &mut Context<'_>, record: &Record) -> Result<(), ContractError> {
     let id = &record.id;
     let versions = (1..=record.version).map(|number| keys::version(id, number));
-    let single = [
-        keys::record(id),
-        keys::owned(&record.owner, id),
-        keys::retention(id),
-        keys::withdrawn(id),
-    ];
-    for key in versions.chain(single) {
+    let single = [keys::record(id), keys::owned(&record.owner, id), keys::retention(id)];
+    // Only where they can exist: an ordinary erasure must write the same keys as on a peer of the previous release.
+    let withdrawn = (record.status == RecordStatus::Retracted).then(|| keys::withdrawn(id));
+    let derived = derived::is_source(record).then(|| keys::derived(id));
+    for key in versions.chain(single).chain(withdrawn).chain(derived) {
         context.delete(&key)?;
     }
     Ok(())

@@ -6,6 +6,7 @@
 //! | `version` record, number | [`crate::model::Version`] |
 //! | `erased` record | [`crate::model::Tombstone`], in place of the record and its versions |
 //! | `withdrawn` record | a mark: its hospital withdrew it, and nobody opens it |
+//! | `derived` record | the ids of the records that were derived from it |
 //! | `owned` owner, record | a mark |
 //! | `moving` patient | [`crate::records::Move`] |
 //! | `retention` record | [`crate::records::Retention`] |
@@ -23,6 +24,10 @@ pub(crate) fn record(id: &Id) -> String {
 
 pub(crate) fn version(record: &Id, number: u64) -> String {
     build("version", &[record.as_str(), &padded(number)])
+}
+
+pub(crate) fn derived(source: &Id) -> String {
+    build("derived", &[source.as_str()])
 }
 
 pub(crate) fn erased(record: &Id) -> String {

@@ -10,7 +10,7 @@ use crate::{
     ids::Id,
     model::{Record, RecordStatus},
     person,
-    records::{add::change, keys},
+    records::{add::change, derived, keys},
 };
 
 /// `Hide(recordId)`.
@@ -37,6 +37,7 @@ fn set_hidden(context: &mut Context<'_>, id: &Id, hidden: bool) -> Result<(), Co
     let (act, event) =
         if hidden { (Act::Hide, RECORD_HIDDEN) } else { (Act::Unhide, RECORD_UNHIDDEN) };
     if hidden {
+        derived::follow(context, &patient, &record)?;
         lookup::bump_epoch(context, &patient.id)?;
     }
     audit::record(context, &patient, act, id, Some(&patient))?;
@@ -59,6 +60,7 @@ pub(super) fn retract(context: &mut Context<'_>, id: Id) -> Result<(), ContractE
     }
     record.status = RecordStatus::Retracted;
     context.put(&keys::record(&id), &record)?;
+    derived::follow(context, &caller, &record)?;
     lookup::bump_epoch(context, &record.owner)?;
     audit::record(context, &caller, Act::Retract, &id, Some(&owner))?;
     context.event(RECORD_RETRACTED, &change(&record))

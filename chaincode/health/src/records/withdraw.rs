@@ -5,7 +5,7 @@
 
 use carecord_chaincode::{Context, ContractError};
 
-use super::{add::change, retention};
+use super::{add::change, derived, retention};
 use crate::{
     audit,
     consent::lookup,
@@ -23,26 +23,48 @@ use crate::{
 pub(super) fn withdraw(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let actor = person::actor(context)?;
     let absent = || error::ABSENT.because("no such record, or none that the caller may withdraw");
-    let mut record: Record = context.get(&keys::record(&id))?.ok_or_else(absent)?;
+    let record: Record = context.get(&keys::record(&id))?.ok_or_else(absent)?;
     if !is_filed_by(context, &record, &actor)? {
         return Err(absent());
     }
-    let mark = keys::withdrawn(&id);
-    if context.bytes(&mark)?.is_some() {
+    if context.bytes(&keys::withdrawn(&id))?.is_some() {
         return Ok(());
     }
-    if !retention::reasons(context, &record)?.holds.is_empty() {
+    if is_held(context, &record)? {
         return Err(error::HELD.because("a legal hold keeps the record as it is"));
     }
     let patient = person::find(context, &record.owner)?.ok_or_else(absent)?;
-    record.status = RecordStatus::Retracted;
-    context.put(&keys::record(&id), &record)?;
-    context.delete(&keys::owned(&record.owner, &id))?;
+    for copy in derived::of(context, &record)? {
+        if is_held(context, &copy)? {
+            derived::restrict(context, &actor, copy, false, true)?;
+        } else if context.bytes(&keys::withdrawn(&copy.id))?.is_none() {
+            close(context, &actor, &patient, copy)?;
+        }
+    }
+    let record = close(context, &actor, &patient, record)?;
+    lookup::bump_epoch(context, &patient.id)?;
+    context.event(RECORD_RETRACTED, &change(&record))
+}
+
+fn is_held(context: &mut Context<'_>, record: &Record) -> Result<bool, ContractError> {
+    Ok(!retention::reasons(context, record)?.holds.is_empty())
+}
+
+/// Marks a record as withdrawn, and takes it out of its patient's list.
+fn close(
+    context: &mut Context<'_>,
+    actor: &Subject,
+    patient: &Subject,
+    record: Record,
+) -> Result<Record, ContractError> {
+    let (mark, record) =
+        (keys::withdrawn(&record.id), Record { status: RecordStatus::Retracted, ..record });
+    context.put(&keys::record(&record.id), &record)?;
+    context.delete(&keys::owned(&record.owner, &record.id))?;
     context.put_bytes(&mark, store::MARK)?;
     policy::protect(context, &record.org, &[mark])?;
-    lookup::bump_epoch(context, &patient.id)?;
-    audit::record_withdrawal(context, &actor, &id, &patient)?;
-    context.event(RECORD_RETRACTED, &change(&record))
+    audit::record_withdrawal(context, actor, &record.id, patient)?;
+    Ok(record)
 }
 
 /// Whether a practitioner filed the record, and `actor` is that practitioner or an administrator of their hospital.

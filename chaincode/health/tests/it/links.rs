@@ -118,3 +118,16 @@ fn a_link_does_not_take_the_id_of_a_person() {
     wish["id"] = json!(it.town.doctor.id);
     it.town.refused(&it.patient.identity, &["links:Share", &wish.to_string()], "CR-CC-040");
 }
+
+#[test]
+fn the_last_opening_is_served_until_its_record_is_hidden_retracted_or_erased() {
+    for function in ["records:Hide", "records:Retract", "records:Erase"] {
+        let mut it = Shared::new();
+        let portal = it.town.admin_a.clone();
+        it.open("permit");
+        assert_eq!(it.open("permit").status, LinkStatus::Ended);
+        assert!(it.town.ok::<bool>(&portal, &["links:Serves", &it.link]));
+        it.does(function, &it.record.clone());
+        assert!(!it.town.ok::<bool>(&portal, &["links:Serves", &it.link]), "{function}");
+    }
+}

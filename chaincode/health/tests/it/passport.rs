@@ -1,14 +1,19 @@
 //! Issuers of passports, and revocation.
 
-use carecord_chaincode::test_util::KeyKind;
+use carecord_chaincode::{
+    serde_json::{Value, json},
+    test_util::KeyKind,
+};
 use carecord_health::{
     ids::Id,
+    model::{Record, RecordStatus},
+    page::Page,
     passport::{Address, Issuer, Standing},
 };
 
 use crate::{
     people,
-    town::{Town, random_id, register},
+    town::{Town, add_record, random_id, register},
 };
 
 const PORTAL: &str = "https://portal.hospital.example";
@@ -63,4 +68,75 @@ fn an_address_is_a_host_under_tls_or_this_machine_and_holds_nothing_else() {
     {
         assert!(Address::new(bad).is_none(), "{bad}");
     }
+}
+
+#[test]
+fn an_issuer_is_suspended_with_the_person_unless_they_were_retired() {
+    let mut town = Town::new();
+    people!(town: doctor);
+    let admin = town.admin_b.clone();
+    let Issuer { key, .. } = town.ok(&admin, &["passport:NameIssuer", &doctor.id, PORTAL]);
+    let keys = json!([key]).to_string();
+    let steps: [(&[&str], usize); 4] = [
+        (&["identity:Suspend", &doctor.id], 1),
+        (&["identity:Reinstate", &doctor.id], 0),
+        (&["identity:Suspend", &doctor.id], 1),
+        (&["passport:EndIssuer", key.as_str(), "retired"], 0),
+    ];
+    for (step, count) in steps {
+        let _: Value = town.ok(&admin, step);
+        let suspended: Vec<String> = town.ok(&admin, &["passport:Suspended", &keys]);
+        assert_eq!(suspended.len(), count, "{step:?}");
+    }
+}
+
+#[test]
+fn a_certified_record_lapses_by_retraction_and_erasure_but_not_when_hidden_or_unknown() {
+    let mut town = Town::new();
+    people!(town: patient);
+    let mut versions = vec![json!({"record": random_id(), "version": 1})];
+    for function in ["records:Hide", "records:Retract", "records:Erase"] {
+        let record = add_record(&mut town, &patient, &patient.id);
+        let _: Value = town.ok(&patient.identity, &[function, &record]);
+        versions.push(json!({"record": record, "version": 1}));
+    }
+    let (admin, asked) = (town.admin_a.clone(), json!(versions).to_string());
+    assert_eq!(town.ok::<Vec<Value>>(&admin, &["passport:Lapsed", &asked]), versions[2..]);
+}
+
+#[test]
+fn a_derived_record_is_hidden_retracted_withdrawn_and_erased_with_its_source() {
+    let ends = [
+        ("records:Hide", Some((true, RecordStatus::Active))),
+        ("records:Retract", Some((false, RecordStatus::Retracted))),
+        ("records:Withdraw", None),
+        ("records:Erase", None),
+    ];
+    for (function, expected) in ends {
+        let mut town = Town::new();
+        people!(town: patient, author);
+        let [source, derived, other] =
+            [(); 3].map(|()| add_record(&mut town, &author, &patient.id));
+        for _ in 0..2 {
+            let _: Value = town.ok(&author.identity, &["records:Derive", &derived, &source]);
+        }
+        let by = if function == "records:Withdraw" { &author } else { &patient };
+        let _: Value = town.ok(&by.identity, &[function, &source]);
+        let listed: Page<Record> = town.ok(&patient.identity, &["records:ListMine", "", "10"]);
+        let state = |id: &str| {
+            listed.items.iter().find(|it| it.id.as_str() == id).map(|it| (it.hidden, it.status))
+        };
+        assert_eq!(state(&derived), expected, "{function}");
+        assert_eq!(state(&other), Some((false, RecordStatus::Active)), "{function}");
+    }
+}
+
+#[test]
+fn a_record_that_is_derived_from_a_hidden_one_is_hidden_at_once() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let [source, derived] = [(); 2].map(|()| add_record(&mut town, &author, &patient.id));
+    let _: Value = town.ok(&patient.identity, &["records:Hide", &source]);
+    let _: Value = town.ok(&author.identity, &["records:Derive", &derived, &source]);
+    assert!(town.ok::<Record>(&patient.identity, &["records:Get", &derived, "PATRQT"]).hidden);
 }

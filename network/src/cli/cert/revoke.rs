@@ -51,40 +51,12 @@ impl Revoke {
         let users = self.user.iter().map(|name| session.file().user(name));
         let users = users.collect::<Outcome<Vec<_>>>()?;
         let admin = self.admin(session, &users)?;
-        let organisation = admin.organisation.clone();
         let source = self.source(session, &users).await?;
         // From here on nothing may be asked as somebody who is revoked.
         hand_over(session, &users, admin)?;
         let session = Session::open(&self.folder.dir)?;
-        let mut done = Vec::new();
-        for channel in &session.file().channels {
-            let of_organisation = is_on(&session, channel, &organisation);
-            let named = self.channel.is_empty() || self.channel.contains(&channel.name);
-            if !named || !of_organisation {
-                continue;
-            }
-            let nodes = configuring::nodes_of(&session, channel);
-            let change = Change {
-                channel: &channel.name,
-                signers: &[admin],
-                nodes: &nodes,
-                patience: PATIENCE,
-                force: false,
-            };
-            let changed = configuring::change(&session, &change, |root| {
-                let list = source.list(&session, root)?;
-                configuring::put_list(root, &organisation, &list)
-            });
-            let changed = changed.await.map_err(|failure| not_by(admin, failure))?;
-            done.push((channel.name.clone(), changed.block));
-        }
-        if done.is_empty() {
-            return Err(Failure::new(
-                Code::Unknown,
-                "the organisation is on none of these channels",
-            )
-            .at(organisation));
-        }
+        let list = |root: &ConfigGroup| source.list(&session, root);
+        let done = put_in_force(&session, admin, &self.channel, list).await?;
         let rows: Vec<_> = done
             .iter()
             .map(|(channel, block)| json!({"channel": channel, "block": block}))
@@ -130,6 +102,43 @@ impl Revoke {
         let text = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
         Ok(Source::File(text.into()))
     }
+}
+
+/// Puts a revocation list into the channels of the administrator's organisation: those in `only`, or all if it is empty.
+///
+/// Returns each channel with the block from which the list is in force.
+pub(in crate::cli) async fn put_in_force(
+    session: &Session,
+    admin: &UserEntry,
+    only: &[String],
+    list: impl Fn(&ConfigGroup) -> Outcome<Bytes>,
+) -> Outcome<Vec<(String, u64)>> {
+    let (organisation, mut done) = (&admin.organisation, Vec::new());
+    for channel in &session.file().channels {
+        let named = only.is_empty() || only.contains(&channel.name);
+        if !named || !is_on(session, channel, organisation) {
+            continue;
+        }
+        let nodes = configuring::nodes_of(session, channel);
+        let change = Change {
+            channel: &channel.name,
+            signers: &[admin],
+            nodes: &nodes,
+            patience: PATIENCE,
+            force: false,
+        };
+        let changed = configuring::change(session, &change, |root| {
+            let list = list(root)?;
+            configuring::put_list(root, organisation, &list)
+        });
+        let changed = changed.await.map_err(|failure| not_by(admin, failure))?;
+        done.push((channel.name.clone(), changed.block));
+    }
+    if done.is_empty() {
+        let cause = "the organisation is on none of these channels";
+        return Err(Failure::new(Code::Unknown, cause).at(organisation));
+    }
+    Ok(done)
 }
 
 /// Keeps in the network's file that commands act as `admin` and as none of `users` for the organisation.

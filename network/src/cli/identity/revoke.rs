@@ -1,5 +1,7 @@
 //! `carecord identity revoke`.
 
+mod portal;
+
 use std::path::PathBuf;
 
 use carecord_ca::client::CertificateName;
@@ -11,13 +13,15 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::membership::said;
 use crate::output::Output;
-use crate::state::replace_file;
+use crate::portals::PortalAccount;
+use crate::session::Session;
+use crate::state::{NetworkDir, replace_file};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Revoke {
     #[command(flatten)]
     at: AtCa,
-    /// Enrolment id: all its certificates, and it never enrols again.
+    /// Enrolment id: all its certificates, and it never enrols again. Or the id or staff name of a portal account, which needs no --ca.
     id: Option<String>,
     /// Number of one certificate, hexadecimal.
     #[arg(long, requires = "aki", conflicts_with = "id")]
@@ -36,7 +40,26 @@ pub(in crate::cli) struct Revoke {
 // === impl Revoke ===
 
 impl Revoke {
-    pub(super) fn run(self, output: Output) -> Outcome<()> {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let Some(account) = self.portal_account()? else { return self.at_ca(output) };
+        let session = Session::open(&self.at.folder.dir)?;
+        portal::revoke(&session, &account, self.crl.as_deref(), output).await
+    }
+
+    /// The account at a portal of the network directory, if the arguments name one.
+    fn portal_account(&self) -> Outcome<Option<PortalAccount>> {
+        if self.at.url.is_some() {
+            return Ok(None);
+        }
+        let (dir, organisation) = (NetworkDir::new(&self.at.folder.dir)?, self.at.ca.as_deref());
+        match (&self.id, &self.serial) {
+            (Some(id), _) => PortalAccount::named(&dir, organisation, id),
+            (None, Some(serial)) => PortalAccount::with_serial(&dir, organisation, serial),
+            (None, None) => Ok(None),
+        }
+    }
+
+    fn at_ca(&self, output: Output) -> Outcome<()> {
         let (client, registrar) = (self.at.client()?, self.at.registrar()?);
         let wanted = self.crl.is_some();
         let done = match (&self.id, &self.serial, &self.aki) {

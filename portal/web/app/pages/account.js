@@ -23,7 +23,9 @@ export function page(me) {
   ]);
   const kept = me.kept.stays
     ? t("This device keeps your key until you sign out.")
-    : t("This device forgets your key after ten minutes in which you do nothing.");
+    : t(
+        "Your key is not stored on this device. Closing or reloading the page signs you out, and so do ten minutes without input.",
+      );
   return {
     title: t("Account"),
     content: [

@@ -3,7 +3,7 @@
 import { chartOf, isMessage, marksOf } from "../chart.js";
 import { h } from "../dom.js";
 import { field, form, lines } from "../forms.js";
-import { readersOf, send } from "../message.js";
+import { readersOf, send, whyNotWrite } from "../message.js";
 import { card, faint, link } from "../parts.js";
 import { go } from "../shell.js";
 import { apart, moment, t } from "../texts.js";
@@ -13,7 +13,8 @@ import { apart, moment, t } from "../texts.js";
 
 /** @param {Session} me @param {string} [patient] */
 export async function page(me, patient = me.id) {
-  const [chart, readers] = await Promise.all([chartOf(me, patient), readersOf(me, patient).catch(() => undefined)]);
+  const [chart, refusal] = await Promise.all([chartOf(me, patient), whyNotWrite(me, patient)]);
+  const composing = refusal ? faint(refusal) : writing(me, patient, await readersOf(me, patient));
   const messages = chart.filter(isMessage).sort((a, b) => a.created - b.created);
   const thread = messages.length
     ? h(
@@ -24,7 +25,7 @@ export async function page(me, patient = me.id) {
     : faint(t("There are no messages yet."));
   return {
     title: patient === me.id ? t("Messages") : t("Messages with {name}", { name: me.nameOf(patient) }),
-    content: [h("div", { class: "card" }, thread), card(t("Write"), writing(me, patient, readers))],
+    content: [h("div", { class: "card" }, thread), card(t("Write"), composing)],
   };
 }
 
@@ -40,9 +41,8 @@ function bubble(me, message) {
   return h("li", { class: author === me.id && "own" }, marksOf(message), h("p", { dir: "auto" }, card?.title), beneath);
 }
 
-/** @param {Session} me @param {string} patient @param {string[]} [readers] unknown to who may not write */
+/** @param {Session} me @param {string} patient @param {string[]} readers */
 function writing(me, patient, readers) {
-  if (!readers) return faint(t("The patient has not let you write."));
   if (!readers.length) return faint(t("Nobody would read this: first let a clinician read, under Sharing."));
   const names = [patient, ...readers]
     .filter((id) => id !== me.id)

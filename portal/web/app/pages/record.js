@@ -8,6 +8,7 @@ import { messageIn, send } from "../message.js";
 import { actions, card, download, facts, faint, folded, link } from "../parts.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
+import { withdrawing } from "../withdrawing.js";
 import { ALL_KINDS, KINDS, said } from "../words.js";
 
 /** @import { Listed } from "../sdk.js" */
@@ -45,6 +46,7 @@ export async function page(me, id, how) {
       h("div", { class: "card" }, about),
       content && purpose === "TREAT" && (await (await import("./clinician/issuing.js")).issuing(me, record, content)),
       record.owner === me.id && owners(me, record),
+      me.role === "practitioner" && record.author === me.id && withdrawing(me, record.id),
     ],
   };
 }
@@ -77,11 +79,15 @@ function owners(me, record) {
   const wrong = form(
     [
       lines(t("What is wrong?"), "text", { maxlength: 5000 }),
-      faint(t("Your clinicians get this as a message, with the record's title, even if it is hidden.")),
+      faint(t("Your clinicians get this as a message. It says when the record was added, and not its title.")),
     ],
     t("Tell my clinicians"),
     async (typed) => {
-      await send(me, me.id, `${t("About “{title}”:", { title: titleOf(record) })} ${typed.text("text")}`);
+      await send(
+        me,
+        me.id,
+        `${t("About the record added on {moment}:", { moment: moment(record.created) })} ${typed.text("text")}`,
+      );
       go(t("Sent. The answer will be here."), "#/messages");
     },
   );

@@ -1,8 +1,8 @@
 // What somebody has shared by a link. Nothing is asked before a click: each opening counts.
 
 import { shownOf } from "../content.js";
-import { filled, h } from "../dom.js";
-import { button, field, form } from "../forms.js";
+import { filled, h, landmark } from "../dom.js";
+import { button, field, form, lines } from "../forms.js";
 import { actions, card, download, faint } from "../parts.js";
 import { portal } from "../portal.js";
 import { openLink, readLink } from "../sdk/links.js";
@@ -12,14 +12,19 @@ import { Mistake } from "../trouble.js";
 
 /** @import { Bytes } from "../sdk.js" */
 
-export async function page() {
-  const link = readLink(location.hash);
+/** @param {string} [written] the link, unless the page was reloaded or opened without one */
+export async function page(written) {
+  if (!written) return { title: t("Open a shared link"), content: [h("div", { class: "card" }, pasting())] };
+  const link = readLink(written);
   const { origin, pathname } = new URL(link.url);
   if (origin !== (await portal()).network.address)
     throw new Mistake(t("This link is of another portal: {address}", { address: origin }));
   const whole = h("div", { class: "stack" });
   const fields = [
     faint(t("It opens only a few times, and the patient sees each one.")),
+    faint(
+      t("Your browser's history may still hold the link. On a device that is not yours, delete it there afterwards."),
+    ),
     link.exp ? faint(t("until {day}", { day: moment(link.exp) })) : undefined,
     link.flag?.includes("P") && field(t("Passcode"), "passcode"),
   ];
@@ -35,6 +40,17 @@ export async function page() {
     );
   });
   return { title: link.label || t("Shared with you"), content: [filled(whole, h("div", { class: "card" }, opening))] };
+}
+
+/** A link that is pasted never is in the address, and so never in the browser's history. */
+function pasting() {
+  const fields = [lines(t("Paste the link"), "link", { spellcheck: "false" })];
+  return form(fields, t("Continue"), async (typed) => {
+    const { title, content } = await page(typed.text("link"));
+    filled(landmark("main"), h("h1", { tabindex: -1, dir: "auto" }, title), ...content)
+      .querySelector("h1")
+      ?.focus();
+  });
 }
 
 /** @param {Bytes} file */

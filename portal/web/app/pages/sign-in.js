@@ -1,9 +1,9 @@
 // The twelve words open the account on any device.
 
-import { chartOf, nameIn } from "../chart.js";
+import { chartOf } from "../chart.js";
 import { h } from "../dom.js";
 import { box, form, lines } from "../forms.js";
-import { link } from "../parts.js";
+import { faint, link } from "../parts.js";
 import { portal } from "../portal.js";
 import { readWords, secretsOf } from "../sdk.js";
 import { signInMember } from "../session.js";
@@ -23,6 +23,11 @@ export function page() {
       spellcheck: "false",
     }),
     box(t("This is my own device: stay signed in"), "stays"),
+    faint(
+      t(
+        "Otherwise your key is not stored: closing or reloading the page signs you out, and so do ten minutes without input.",
+      ),
+    ),
   ];
   return {
     title: t("Sign in"),
@@ -46,7 +51,7 @@ async function enter(typed) {
     );
   if (member.state === "refused") throw new Mistake(t("A registrar has turned your request down."));
   const me = await signInMember(member, secrets, typed.has("stays"));
-  if (me.role === "patient") await me.remember({ name: nameIn(await chartOf(me, me.id)) });
+  if (me.role === "patient") await chartOf(me, me.id);
   go(undefined, location.hash === "#/sign-in" ? "#/" : location.hash);
 }
 

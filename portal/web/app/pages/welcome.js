@@ -23,7 +23,7 @@ export const page = () => ({
       { class: "columns" },
       card(
         t("Opened on your device"),
-        faint(t("Your key is made in this browser and stays there. This portal cannot read a word.")),
+        faint(t("Your key is made in this browser and stays there. Records leave it only in encrypted form.")),
       ),
       card(
         t("Shared by you"),
@@ -34,7 +34,44 @@ export const page = () => ({
         faint(t("Each attempt to open a record is written down where no single hospital can change it.")),
       ),
     ),
+    card(t("What you still have to trust"), trusted()),
     h("p", {}, link("#/verify", t("Verify a passport"))),
+    h("p", {}, link("#/shared", t("Open a shared link"))),
     h("p", {}, link("#/sign-up/staff", t("I work here, and need an account"))),
   ],
 });
+
+function trusted() {
+  const points = [
+    [
+      t("Whoever runs this portal."),
+      t(
+        "They deliver these pages, and changed pages could steal your key. They also tell you which clinician is behind a name.",
+      ),
+    ],
+    [
+      t("Your first sign-in on a device."),
+      t(
+        "The browser then remembers the organisations' certificates. From then on it accepts a reader's key and the list of who looked only if two organisations have signed them.",
+      ),
+    ],
+    [
+      t("That no two organisations work together against you."),
+      t("Two of them together could open your records and hide that they did."),
+    ],
+    [
+      t("Those who read."),
+      t("They can keep a copy. In an emergency a named clinician can read without asking, and you see it afterwards."),
+    ],
+    [
+      t("The organisations' administrators."),
+      t("They see who stored and opened records under your number, and when. They do not see titles or contents."),
+    ],
+    [t("Your device and your twelve words."), t("Whoever controls one of them can act as you.")],
+  ];
+  return h(
+    "ul",
+    { class: "points" },
+    points.map(([what, why]) => h("li", {}, h("strong", {}, what), " ", why)),
+  );
+}

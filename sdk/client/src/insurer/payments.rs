@@ -26,6 +26,8 @@ impl Payments<'_> {
         for claim in claims {
             payees.entry((&claim.plan, &claim.practitioner)).or_default().insert(&claim.id, claim);
         }
+        // A practitioner whom the ledger does not pay, such as a suspended one, holds up nobody else's payment.
+        let mut refused = None;
         for theirs in payees.into_values() {
             for some in Vec::from_iter(theirs.into_values()).chunks(CLAIMS_MAX) {
                 let (desk, first) = (self.0.desk(some[0])?, id_of(idempotency_key, some));
@@ -33,13 +35,21 @@ impl Payments<'_> {
                     let paid = self
                         .0
                         .patiently(async || pay(&mut *desk.lock().await, &id, some).await)
-                        .await?;
-                    let Some(payment) = paid else { break };
-                    payments.push(payment);
+                        .await;
+                    match paid {
+                        Ok(Some(payment)) => {
+                            payments.push(payment);
+                            continue;
+                        }
+                        Ok(None) => {}
+                        Err(error) if error.code == STATE.id => refused = Some(error),
+                        Err(error) => return Err(error),
+                    }
+                    break;
                 }
             }
         }
-        Ok(payments)
+        refused.map_or(Ok(payments), Err)
     }
 }
 

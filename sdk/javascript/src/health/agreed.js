@@ -1,37 +1,42 @@
-// An evaluation on which data keys hang: peers of two organisations must answer alike, since one lying peer could name a reader,
-// or a key, of its own.
+// An evaluation on which data keys or the audit log hang: peers of two organisations must answer alike, since one lying peer could
+// name a reader, or a key, of its own. Through a portal the answers must be signed. On a direct connection TLS identifies the peer.
 
 import { same } from "../bytes.js";
-import { CarecordError, unreachable } from "../error.js";
+import { endorsedAt } from "../endorsement/answer.js";
+import { fromTwo } from "../endorsement/quorum.js";
+import { notSigned } from "../endorsement/roots.js";
 import { patiently } from "../wire/patience.js";
 
+/** @import { TrustRoots } from "../endorsement/roots.js" */
 /** @import { Gateway } from "../gateway.js" */
 /** @import { Call } from "../proposal.js" */
 
 /** @param {Gateway} gateway @param {Call} call */
 export const agreed = (gateway, call) =>
   patiently(gateway.patienceMs, async () => {
-    const home = gateway.identity.mspId;
-    const others = Object.keys(gateway.transport.peers).filter((org) => org !== home);
-    if (!others.length) return gateway.evaluateAt(home, call);
-    const [own, other] = await Promise.allSettled([gateway.evaluateAt(home, call), ofAnother(gateway, others, call)]);
-    if (own.status === "fulfilled" && other.status === "fulfilled" && same(own.value, other.value)) return own.value;
-    if (own.status === "rejected" && (other.status === "rejected" || own.reason.retryable)) throw own.reason;
-    if (other.status === "rejected" && other.reason.retryable) throw other.reason;
-    throw new CarecordError("CR-VLT-001", "peers of two organisations answer differently", {
-      class: "ABORTED",
-      retryable: true,
-    });
+    const [home, { peers, roots }] = [gateway.identity.mspId, gateway.transport];
+    const others = Object.keys(peers).filter((org) => org !== home);
+    const ask = (/** @type {string} */ org) =>
+      roots ? verifiedAt(gateway, roots, org, call) : gateway.evaluateAt(org, call);
+    if (others.length) return fromTwo([home], others, ask, same);
+    const result = await ask(home);
+    // The portal lists the peers, so only the pinned configuration can say that there is no second organisation.
+    if (roots && Object.keys((await roots.current(gateway)).organisations).length > 1)
+      throw notSigned("a second organisation");
+    return result;
   });
 
-/** What the first says that can be reached. @param {Gateway} gateway @param {string[]} others @param {Call} call */
-async function ofAnother(gateway, others, call) {
-  for (const org of others) {
-    try {
-      return await gateway.evaluateAt(org, call);
-    } catch (error) {
-      if (!(error instanceof CarecordError && error.retryable)) throw error;
-    }
-  }
-  throw unreachable("no other organisation's peer can be reached, and two must agree on who gets a key");
+/** An evaluation by one peer; through a portal, the audit log needs two. @param {Gateway} gateway @param {Call} call */
+export const evaluated = (gateway, call) =>
+  gateway.transport.roots && `${call.args[0]}`.startsWith("audit:") ? agreed(gateway, call) : gateway.evaluate(call);
+
+/** @param {Gateway} gateway @param {TrustRoots} roots @param {string} org @param {Call} call */
+async function verifiedAt(gateway, roots, org, call) {
+  const known = roots.current(gateway);
+  // If both fail, the refusal of the call itself says more.
+  known.catch(() => {});
+  const { result, isSigned } = await endorsedAt(gateway, org, call);
+  // The organisation may have joined, or changed its CA, since the configuration was read.
+  if ((await isSigned(await known)) || (await isSigned(await roots.refresh(gateway)))) return result;
+  throw notSigned(org);
 }

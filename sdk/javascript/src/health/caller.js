@@ -6,7 +6,7 @@ import { untrusted } from "../error.js";
 import { Tally } from "../tally.js";
 import { Vault } from "../vault.js";
 import { enough, patiently } from "../wire/patience.js";
-import { agreed } from "./agreed.js";
+import { agreed, evaluated } from "./agreed.js";
 import { call, contracts, parsed } from "./contracts.js";
 import { verified } from "./registration.js";
 import { withPlan } from "./unfinished.js";
@@ -27,7 +27,7 @@ export class Caller {
     this.keys = keys;
     this.org = gateway.identity.mspId;
     const submit = (/** @type {ReturnType<typeof call>} */ it) => gateway.submit(it).then(({ result }) => result);
-    this.contracts = contracts({ submit, evaluate: gateway.evaluate });
+    this.contracts = contracts({ submit, evaluate: (it) => evaluated(gateway, it) });
     /** The same, as peers of two organisations answer alike. */
     this.agreed = contracts({ submit, evaluate: (it) => agreed(gateway, it) });
   }

@@ -2,13 +2,14 @@
 
 import { base64, hex, savedText, unbase64, unhex, utf8 } from "../bytes.js";
 import { sha256 } from "../crypto/hash.js";
-import { invalid } from "../error.js";
+import { hasCode, invalid } from "../error.js";
 import { jsonIn } from "../formats/json.js";
 import { certifiable, checkHolder } from "../passport/bundle.js";
 import { makeEuCertificate } from "../passport/eu-certificate.js";
 import { makeHealthCard } from "../passport/health-card.js";
 import { uncertifiable } from "../passport/refusals.js";
-import { spkiOf } from "../portal.js";
+import { Portal, spkiOf } from "../portal.js";
+import { attempt } from "../wire/patience.js";
 import { all } from "./contracts.js";
 
 /** @import { Holder } from "../passport/bundle.js" */
@@ -22,9 +23,11 @@ import { all } from "./contracts.js";
  * @property {string} title of the new record
  * @property {number[]} [facts] which of those that `certifiable` finds; all, if not said
  * @property {Particulars & { hospital: string }} [eu] makes it an EU certificate, which is of one fact
+ * @property {Portal} [portal] the hospital's, which revokes the passport with its record; the one at the issuer's address if not given
  */
 
 export const PASSPORT = "passport";
+const DAY_SECONDS = 86_400;
 
 /** The caller as an issuer, if they were ever named. @param {Person} me */
 export async function issuerOf(me) {
@@ -33,7 +36,10 @@ export async function issuerOf(me) {
 }
 
 /** Answers the new record, and its text. @param {Person} me @param {string} id of the record that it is made of @param {Wish} wish */
-export async function issuePassport(me, id, { holder, title, facts: places, eu }) {
+export const issuePassport = (me, id, wish) => me.operation((me) => issue(me, id, wish));
+
+/** @param {Person} me @param {string} id @param {Wish} wish */
+async function issue(me, id, { holder, title, facts: places, eu, portal }) {
   const now = Math.floor(me.gateway.transport.now() / 1000);
   checkHolder(holder, now);
   const issuer = await issuerOf(me);
@@ -51,11 +57,19 @@ export async function issuePassport(me, id, { holder, title, facts: places, eu }
     name: eu?.hospital ?? "",
     spki: unbase64(issuer.spki),
     key: me.gateway.identity.key,
-    rid: unhex((await unrevoked(me, issuer, id))[0]),
+    rid: unhex(await registeredId(me, issuer, record, portal ?? (await Portal.at(issuer.address)))),
     now,
+    // The exact time would match the transaction that stores the passport for its patient.
+    issued: now - (now % DAY_SECONDS),
   };
   const text = await (eu ? makeEuCertificate(by, holder, facts[0], eu) : makeHealthCard(by, holder, facts));
-  return { text, record: await me.records.add(utf8(text), { patient: record.owner, card: { title, kind: PASSPORT } }) };
+  const stored = await me.records.add(utf8(text), { patient: record.owner, card: { title, kind: PASSPORT } });
+  await me.contracts.records.derive(stored.id, id).catch(async (error) => {
+    // It would stay readable after its source was hidden.
+    await attempt(() => me.contracts.records.retract(stored.id));
+    throw error;
+  });
+  return { text, record: stored };
 }
 
 /** All that the caller has made of a record so far; they need not be able to open it. @param {Person} me @param {string} id */
@@ -63,12 +77,33 @@ export async function revokePassportsOf(me, id) {
   if (!/^[0-9a-f]{32}$/.test(id)) throw invalid("a record's id has 32 hexadecimal digits, in lower case");
   const issuer = await issuerOf(me);
   if (!issuer) throw uncertifiable("the caller was never an issuer");
-  for (const rid of await unrevoked(me, issuer, id)) await me.contracts.passport.revoke(issuer.key, rid);
+  await me.operation(async (me) => {
+    for (const rid of await unrevoked(me, issuer, id)) await me.contracts.passport.revoke(issuer.key, rid);
+  });
 }
 
 /** One that is at hand, by its issuer or their registrar. @param {Person} me @param {Verified} passport */
 export const revokePassport = async (me, { spki, rid }) =>
   me.contracts.passport.revoke(hex(await sha256([spki])), hex(unbase64(rid)));
+
+/**
+ * A revocation id that the portal knows to stand for this version of the record.
+ * @param {Person} me @param {Issuer} issuer @param {Record} record @param {Portal} portal
+ */
+async function registeredId(me, issuer, { id, version }, portal) {
+  const asker = { spki: unbase64(issuer.spki), key: me.gateway.identity.key };
+  const register = async (/** @type {string} */ rid) =>
+    (await portal.ask("passport", { rid, certifies: { record: id, version } }, asker)).registered;
+  const [first] = await unrevoked(me, issuer, id);
+  if (await register(first)) return first;
+  // Passports of an earlier version have this id. They have lapsed, and the ledger has not been told yet.
+  await me.contracts.passport
+    .revoke(issuer.key, first)
+    .catch((error) => hasCode(error, "CR-CC-040") || Promise.reject(error));
+  const [next] = await unrevoked(me, { ...issuer, revoked: issuer.revoked + 1 }, id);
+  if (await register(next)) return next;
+  throw uncertifiable("the record was changed while the passport was being made");
+}
 
 /** Nobody gets a passport for what they have written themselves. @param {Person} me @param {Record} record */
 async function checkWriters(me, { id, version, author }) {

@@ -1,6 +1,6 @@
 // A patient shares records by a link: the ledger counts, a portal keeps a sealed copy, and the key is in the link alone.
 
-import { base64, base64url, hex, random, textOf, utf8 } from "../bytes.js";
+import { base64, base64url, hex, random, randomId, textOf, utf8 } from "../bytes.js";
 import { hmac, sha256 } from "../crypto/hash.js";
 import { invalid } from "../error.js";
 import { jsonIn, object } from "../formats/json.js";
@@ -23,20 +23,24 @@ const LABEL_LETTERS_MAX = 80;
 const TYPES = { "89504e47": "image/png", ffd8ff: "image/jpeg", 25504446: "application/pdf" };
 
 /** Answers the link, which nobody can show again, and its id on the ledger. @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms} terms */
-export async function shareByLink(me, portal, records, terms) {
+export const shareByLink = (me, portal, records, terms) => me.operation((me) => share(me, portal, records, terms));
+
+/** Nobody learns the address of a link that fails halfway, so a repeat makes a new one. @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms} terms */
+async function share(me, portal, records, terms) {
   const [{ until, openings, label }, passcode] = [terms, passcodeOf(terms.passcode)];
   if ((label?.length ?? 0) > LABEL_LETTERS_MAX) throw invalid(`a label has at most ${LABEL_LETTERS_MAX} letters`);
   if (records.reduce((sum, it) => sum + it.size, 0) > SHARED_BYTES_MAX)
     throw invalid(`a link takes at most ${SHARED_BYTES_MAX >> 20} MiB of records`);
   const [secret, key, { organisation, address }] = [base64url(random(32)), random(32), portal.network];
-  const id = hex((await sha256([secret])).subarray(0, 16));
+  // Nothing in the link may match its entry on the ledger: the id is random, and the link does not state its expiry.
+  const [id, lookup, alias] = [randomId(), hex((await sha256([secret])).subarray(0, 16)), randomId()];
   await me.contracts.links.share({ id, portal: organisation, records: records.map((it) => it.id), until, openings });
   try {
-    const files = await Promise.all(records.map((record) => sealed(me, record, key)));
+    const files = await Promise.all(records.map((record) => sealed(me, record, key, alias)));
     const asker = { spki: spkiOf(me.gateway.identity.certificate), key: me.gateway.identity.key };
     await portal.ask(
       "link",
-      { id, files, passcode: passcode ? hex(await hmac(utf8(secret), [passcode])) : null },
+      { id, lookup, files, passcode: passcode ? hex(await hmac(utf8(secret), [passcode])) : null },
       asker,
     );
   } catch (error) {
@@ -46,24 +50,28 @@ export async function shareByLink(me, portal, records, terms) {
   const link = {
     url: `${address}/links/${secret}`,
     key: base64url(key),
-    exp: until,
     flag: passcode ? "P" : undefined,
     label: label || undefined,
   };
   return { id, link: `${address}/#${writeLink(link)}` };
 }
 
-/** @param {Person} me @param {Listed} record @param {Bytes} key */
-async function sealed(me, record, key) {
-  const file = fileOf(record, (await me.records.open(record.id, "PATRQT")).content);
+/** @param {Person} me @param {Listed} record @param {Bytes} key @param {string} alias takes the place of the patient's pseudonym */
+async function sealed(me, record, key, alias) {
+  const { content } = await me.records.open(record.id, "PATRQT");
+  const file = fileOf(record, content, (text) => text.replaceAll(me.id, alias));
   return [file.type, await sealFile(key, file)];
 }
 
-/** FHIR and health cards go as they are, all else as an attachment. @param {Listed} record @param {Bytes} content @returns {File} */
-function fileOf({ card }, content) {
-  const { resourceType, verifiableCredential } = object(jsonIn(textOf(content)));
+/**
+ * FHIR and health cards go as they are, all else as an attachment. FHIR that the facade or a message wrote names the pseudonym.
+ * @param {Listed} record @param {Bytes} content @param {(text: string) => string} disguised @returns {File}
+ */
+function fileOf({ card }, content, disguised) {
+  const written = textOf(content);
+  const { resourceType, verifiableCredential } = object(jsonIn(written));
   if (verifiableCredential) return { type: "application/smart-health-card", content };
-  if (resourceType) return { type: FHIR, content };
+  if (resourceType) return { type: FHIR, content: disguised(written) === written ? content : utf8(disguised(written)) };
   const attachment = {
     contentType: typeOf(content),
     title: card?.title,

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { textOf } from "../bytes.js";
 import { CarecordError } from "../error.js";
+import { membersOf, valueIn } from "../wire/config.js";
 import { Message } from "../wire/protobuf.js";
 
 /** @import { Peer } from "./grpc.js" */
@@ -71,24 +72,17 @@ export class Folder {
     const numbers = (existsSync(kept) ? readdirSync(kept) : []).flatMap((it) => /^\d+(?=\.block$)/.exec(it) ?? []);
     const newest = numbers.length ? `${kept}/${Math.max(...numbers.map(Number))}.block` : this.path(genesis);
     const root = new Message(new Uint8Array(readFileSync(newest))).at(2, 1, 1, 2, 1, 2);
-    const members = named(root, GROUPS, "Application").messages(GROUPS);
-    return Object.fromEntries(members.map((it) => anchorsOf(it.at(2))));
+    return Object.fromEntries(membersOf(root).map(anchorsOf));
   }
 }
 
-/** The fields of a `common.ConfigGroup`. */
-const [GROUPS, VALUES] = [2, 3];
-
 /** @param {Message} member a `common.ConfigGroup` @returns {[string, Peer[]]} */
 function anchorsOf(member) {
-  const msp = named(member, VALUES, "MSP").at(2, 2);
+  const msp = valueIn(member, "MSP").at(2);
   const ca = [...msp.all(9), ...msp.all(10)].map(textOf).join("\n");
-  const anchors = named(member, VALUES, "AnchorPeers").at(2).messages(1);
+  const anchors = valueIn(member, "AnchorPeers").messages(1);
   return [msp.text(1), anchors.map((it) => ({ address: `${it.text(1)}:${it.number(2)}`, serverName: it.text(1), ca }))];
 }
-
-/** @param {Message} group @param {number} field @param {string} name */
-const named = (group, field, name) => (group.messages(field).find((it) => it.text(1) === name) ?? new Message()).at(2);
 
 /** @param {string} cause @param {string} [hint] */
 export const unknown = (cause, hint) => new CarecordError("CR-CLI-002", cause, { class: "NOT_FOUND", hint });

@@ -30,11 +30,11 @@ const KINDS = " tvr";
 
 /** @param {Issuing} by @param {Holder} holder @param {Json} fact @param {Particulars} particulars */
 export async function makeEuCertificate(by, holder, fact, particulars) {
-  const content = euContent(by, holder, fact, particulars);
-  const expires = content.t ? Date.parse(content.t[0].sc) / 1000 + TEST_SECONDS : by.now + VACCINATION_SECONDS;
+  const [content, issued] = [euContent(by, holder, fact, particulars), by.issued ?? by.now];
+  const expires = content.t ? Date.parse(content.t[0].sc) / 1000 + TEST_SECONDS : issued + VACCINATION_SECONDS;
   if (expires <= by.now) throw uncertifiable("the test is more than a week old");
   const header = cbor(new Map().set(ALGORITHM, ES256).set(KEY_ID, await shortId(by.spki)));
-  const claims = new Map().set(COUNTRY, particulars.country).set(EXPIRES, expires).set(ISSUED, by.now);
+  const claims = new Map().set(COUNTRY, particulars.country).set(EXPIRES, expires).set(ISSUED, issued);
   const payload = cbor(claims.set(HEALTH, new Map().set(EU, content)));
   const signature = sideBySide(await by.key.sign(toBeSigned(header, payload)), 32);
   return PREFIX + base45(await packed(tagged(SIGN1, [header, {}, payload, signature]), "deflate"));

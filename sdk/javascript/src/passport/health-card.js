@@ -21,11 +21,11 @@ const COVID = /cvx\|(20[78]|21[0-3789]|22[18-9]|30[0-289]|31[0-3])$|loinc\.org\|
 const SECONDS_MAX = 1e11;
 
 /** Answers the text of its file. @param {Issuing} by @param {Holder} holder @param {Json[]} facts */
-export async function makeHealthCard({ iss, spki, key, rid, now }, holder, facts) {
+export async function makeHealthCard({ iss, spki, key, rid, now, issued = now }, holder, facts) {
   const credentialSubject = { fhirVersion: "4.0.1", fhirBundle: bundleOf(holder, facts) };
   const vc = { type: typesOf(facts), credentialSubject, rid: base64url(rid) };
   const header = utf8(JSON.stringify({ zip: "DEF", alg: "ES256", kid: await thumbprint(spki) }));
-  const payload = await packed(utf8(JSON.stringify({ iss, nbf: now, vc })), "deflate-raw");
+  const payload = await packed(utf8(JSON.stringify({ iss, nbf: issued, vc })), "deflate-raw");
   const signed = `${base64url(header)}.${base64url(payload)}`;
   const signature = sideBySide(await key.sign(utf8(signed)), 32);
   return JSON.stringify({ verifiableCredential: [`${signed}.${base64url(signature)}`] });

@@ -10,7 +10,7 @@ import { unreadable } from "./refusals.js";
 /** @import { Json } from "../formats/json.js" */
 /** @import { Holder } from "./bundle.js" */
 /** @import { Trust } from "./trust.js" */
-/** @typedef {{ iss: string, name: string, spki: Bytes, key: SigningKey, rid: Bytes, now: number }} Issuing who signs, and the id by which it is revoked */
+/** @typedef {{ iss: string, name: string, spki: Bytes, key: SigningKey, rid: Bytes, now: number, issued?: number }} Issuing who signs, and the id by which it is revoked; the passport states `issued`, or else `now` */
 /**
  * @typedef {object} Verified
  * @property {"health-card" | "eu-certificate"} format

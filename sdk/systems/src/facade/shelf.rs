@@ -1,6 +1,8 @@
 //! The records behind an answer. What was opened stays in memory for a while, but no answer leaves before the ledger has permitted it anew:
 //! an access to each record that it shows something of, or else a look through the patient's list.
 
+mod cache;
+
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -20,6 +22,7 @@ use super::scopes::Access;
 use crate::chart::{Chart, Item, Sheet};
 use crate::ledger;
 use crate::resource::PATIENT_CARD;
+use cache::Cache;
 
 /// What one request may open.
 const PATIENTS_MAX: usize = 200;
@@ -30,13 +33,14 @@ const RECORD_BYTES_MAX: u64 = 32 << 20;
 const AT_ONCE: usize = 16;
 /// What is open is forgotten after so long, and whenever it is more than [`BYTES_MAX`].
 const MEMORY: Duration = Duration::from_secs(15 * 60);
+/// How often the ledger is asked whether what is in memory may still be read.
+const REVIEW: Duration = Duration::from_secs(10);
 
 pub(super) struct Shelf {
     pub(super) me: Person,
     pub(super) is_patient: bool,
     purpose: Purpose,
-    /// By data key, so by version.
-    open: RefCell<(BTreeMap<Id, Arc<Sheet>>, Instant)>,
+    open: RefCell<(Cache, Instant)>,
 }
 
 /// One request's way through records.
@@ -51,21 +55,37 @@ pub(super) struct Reading<'a> {
 
 impl Shelf {
     pub(super) fn new(me: Person, purpose: Purpose, is_patient: bool) -> Self {
-        Self { me, purpose, is_patient, open: RefCell::new((BTreeMap::new(), Instant::now())) }
+        Self { me, purpose, is_patient, open: RefCell::new((Cache::default(), Instant::now())) }
     }
 
     pub(super) fn reading(&self, access: Access) -> Reading<'_> {
-        let (open, since) = &mut *self.open.borrow_mut();
-        if since.elapsed() > MEMORY
-            || open.values().map(|it| it.record.size).sum::<u64>() > BYTES_MAX
-        {
-            (*open, *since) = (BTreeMap::new(), Instant::now());
-        }
+        self.expire();
         Reading { shelf: self, access, noted: RefCell::default(), unopened: RefCell::default() }
     }
 
+    /// Drops records from memory once they are hidden, retracted, erased or no longer granted, also while no request comes. Never returns.
+    pub(super) async fn review(&self) {
+        loop {
+            tokio::time::sleep(REVIEW).await;
+            self.expire();
+            let patients = self.open.borrow().0.patients();
+            for patient in patients {
+                // If the ledger cannot confirm the access, nothing of the patient is kept.
+                let readable = self.me.records_of(&patient, self.purpose).await.unwrap_or_default();
+                self.open.borrow_mut().0.keep_only(&patient, &readable);
+            }
+        }
+    }
+
+    fn expire(&self) {
+        let (open, since) = &mut *self.open.borrow_mut();
+        if since.elapsed() > MEMORY || open.bytes() > BYTES_MAX {
+            (*open, *since) = (Cache::default(), Instant::now());
+        }
+    }
+
     fn sheet(&self, record: &Record) -> Option<Arc<Sheet>> {
-        self.open.borrow().0.get(&record.data_key).cloned()
+        self.open.borrow().0.get(record)
     }
 }
 
@@ -165,7 +185,9 @@ impl Reading<'_> {
         for patient in BTreeSet::from_iter(
             whom.unwrap_or_else(|| Vec::from_iter(is_patient.then(|| me.id().clone()))),
         ) {
-            records.extend(ledger(|| me.records_of(&patient, *purpose)).await?);
+            let readable = ledger(|| me.records_of(&patient, *purpose)).await?;
+            self.shelf.open.borrow_mut().0.keep_only(&patient, &readable);
+            records.extend(readable);
             lists.extend(
                 (patient == *me.id() && *is_patient).then(|| (patient.clone(), Vec::new())),
             );
@@ -211,7 +233,7 @@ impl Reading<'_> {
                     record: opened.record,
                     stored,
                 });
-                open.borrow_mut().0.insert(sheet.record.data_key.clone(), Arc::clone(&sheet));
+                open.borrow_mut().0.insert(Arc::clone(&sheet));
                 Ok(sheet)
             }
             // The consent has just ended: the refusal is on the ledger.

@@ -5,7 +5,7 @@ use carecord_chaincode::{Context, ContractError};
 use super::model::Guardian;
 use crate::{
     audit::{self, Act, Entry},
-    consent::{grant::Grant, inherited, keys, lists, lookup, passed},
+    consent::{grant::Grant, inherited, keys, lookup, passed, scan},
     ids::Id,
     page, person,
     vocabulary::Effect,
@@ -15,7 +15,7 @@ use crate::{
 pub(super) fn end_all(context: &mut Context<'_>, guardian: &Guardian) -> Result<(), ContractError> {
     let Some(ward) = person::find(context, &guardian.patient)? else { return Ok(()) };
     let actor = person::actor(context)?;
-    for grant in lists::all_grants(context, &ward.id)? {
+    for grant in scan::all_grants(context, &ward.id)? {
         if grant.effect == Effect::Permit
             && is_given_by(context, &grant, guardian)?
             && let Some(found) = passed::find(context, &grant.id)?

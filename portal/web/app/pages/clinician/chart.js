@@ -1,6 +1,6 @@
 // One patient: their timeline, and what a clinician can do for them.
 
-import { addForm, chartOf, nameIn, timeline, titleOf } from "../../chart.js";
+import { addForm, chartOf, timeline, titleOf } from "../../chart.js";
 import { h } from "../../dom.js";
 import { button, form, lines, person } from "../../forms.js";
 import { actions, card, download, faint, folded, link, row, rows } from "../../parts.js";
@@ -24,7 +24,6 @@ export async function page(me, patient) {
     identity.get(patient),
     me.learnNames(),
   ]);
-  if (nameIn(chart)) await me.remember({ patients: { ...me.kept.patients, [patient]: nameIn(chart) } });
   const own = grants.filter((it) => it.patient === patient && it.effect === "permit");
   const [isEmergency, passable] = [
     own.some((it) => it.purposes.includes("ETREAT")),

@@ -30,7 +30,7 @@ export async function issuing(me, record, content) {
     facts.some(isForEu) && euFields(),
   ];
   const issue = async (/** @type {Typed} */ typed) => {
-    await issuePassport(me.person, record.id, wishOf(me, record, typed));
+    await issuePassport(me.person, record.id, { ...wishOf(me, record, typed), portal: me.portal });
     go(t("The passport is among the patient's records."), `#/patient/${record.owner}`);
   };
   const revoke = button(

@@ -1,12 +1,13 @@
 // A clinician's patients: those who let them read, those who were referred to them, and the way to others.
 
-import { nameIn } from "../../chart.js";
+import { rememberNames } from "../../chart.js";
 import { h } from "../../dom.js";
 import { button, field, form, personNumber } from "../../forms.js";
 import { card, folded, link, row, rows, tag } from "../../parts.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, moment, t } from "../../texts.js";
+import { withdrawingById } from "../../withdrawing.js";
 
 /** @import { Grant, Referral } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
@@ -17,7 +18,7 @@ export async function page(me) {
   const [grants, referrals, records] = await Promise.all([
     all(consent.listForMe),
     all(consent.listReferrals),
-    me.person.records.forMe("TREAT"),
+    me.readable(),
   ]);
   const permits = grants.filter((it) => it.effect === "permit");
   const patients = [...new Set([...permits.map((it) => it.patient), ...records.map((it) => it.owner)])];
@@ -57,20 +58,15 @@ export async function page(me) {
         ),
       ),
       folded(t("Another patient"), finding),
+      withdrawingById(me),
     ],
   };
 }
 
 /** A name costs its patient a line in the trail, so the device keeps it. @param {Session} me @param {import("../../sdk.js").Listed[]} records */
 async function learnNames(me, records) {
-  const unknown = await me.withCards(
-    records.filter((it) => it.author === it.owner && !Object.hasOwn(me.kept.patients, it.owner)),
-  );
-  const names = [...new Set(unknown.map((it) => it.owner))].map((id) => [
-    id,
-    nameIn(unknown.filter((it) => it.owner === id)),
-  ]);
-  if (names.length) await me.remember({ patients: { ...me.kept.patients, ...Object.fromEntries(names) } });
+  const unknown = records.filter((it) => it.author === it.owner && !me.kept.names?.[it.owner]);
+  await rememberNames(me, await me.withCards(unknown.sort((a, b) => b.created - a.created)));
 }
 
 /** @param {Session} me @param {string} id @param {Grant[]} grants @param {number} [wrote] */

@@ -5,6 +5,7 @@ import { button, choice, field, form, person, personNumber } from "../../forms.j
 import { card, faint, folded, row, rows, tag } from "../../parts.js";
 import { go } from "../../shell.js";
 import { moment, t } from "../../texts.js";
+import { withdrawingById } from "../../withdrawing.js";
 import { ROLES, SPECIALTIES, said } from "../../words.js";
 
 /** @import { Role, Specialty } from "../../model.js" */
@@ -38,6 +39,7 @@ export async function page(me) {
       ),
       clinicians.length > 0 && folded(t("Vouch for a specialty"), vouching(me, clinicians)),
       folded(t("Somebody's words were stolen"), suspending(me)),
+      withdrawingById(me),
     ],
   };
 }

@@ -10,21 +10,23 @@ import { day, t } from "../../texts.js";
 import { trailRow } from "../../trail.js";
 import { ROLES, said } from "../../words.js";
 
-/** @import { Grant } from "../../model.js" */
+/** @import { Entry, Grant } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
 const NEWEST = 5;
 
 /** @param {Session} me */
 export async function page(me) {
-  const { audit, consent } = me.contracts;
+  const { audit } = me.contracts;
   const [trail, requests, chart] = await Promise.all([
     all(audit.listMine),
-    all(consent.listRequests),
+    all(me.person.agreed.consent.listRequests),
     chartOf(me, me.id),
   ]);
   const titles = new Map(chart.map((record) => [record.id, titleOf(record)]));
-  const looks = trail.filter((it) => it.actor !== me.id && ["open", "breakGlass", "refer"].includes(it.act)).reverse();
+  const isShown = (/** @type {Entry} */ { act, purpose }) =>
+    ["open", "breakGlass", "refer"].includes(act) || (act === "retract" && purpose === "HOPERAT");
+  const looks = trail.filter((it) => it.actor !== me.id && isShown(it)).reverse();
   const newest = chart
     .filter(isDocument)
     .sort((a, b) => b.created - a.created)

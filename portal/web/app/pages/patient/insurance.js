@@ -5,13 +5,15 @@ import { serviceName, stateOf } from "../../claim.js";
 import { filled, h } from "../../dom.js";
 import { button, form } from "../../forms.js";
 import { card, faint, row, rows } from "../../parts.js";
+import { ended, inForce } from "../../permissions.js";
 import { all, jsonIn, list, object, text, textOf } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { staffPicker } from "../../staff.js";
 import { day, moment, money, t } from "../../texts.js";
 import { trailRow } from "../../trail.js";
+import { told } from "../../trouble.js";
 
-/** @import { Claim, Grant } from "../../model.js" */
+/** @import { Claim, Entry, Grant } from "../../model.js" */
 /** @import { Person } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
 
@@ -23,16 +25,19 @@ export async function page(me) {
   const circles = circlesOf(me);
   /** @template T @param {(there: Person) => Promise<T[]>} list */
   const gathered = async (list) => (await Promise.all(circles.map((it) => ifEntered(list(it.person))))).flat();
-  const [grants, claims, trail] = await Promise.all([
-    gathered(async (there) =>
-      (await all(there.contracts.consent.listMine))
-        .filter((it) => !it.revoked && me.now() < it.until)
-        .map((it) => grantRow(me, there, it)),
-    ),
+  const [grants, claims] = await Promise.all([
+    gathered(async (there) => {
+      const permits = inForce(me, await all(there.contracts.consent.listMine)).filter((it) => it.effect === "permit");
+      return permits.map((it) => grantRow(me, there, it, permits));
+    }),
     gathered(async (there) => (await all(there.contracts.claims.statement)).map((claim) => ({ ...claim, there }))),
-    gathered((there) => all(there.contracts.audit.listMine)),
   ]);
-  const looks = trail.filter((it) => it.actor !== me.id && it.act === "open").sort((a, b) => b.at - a.at);
+  // The audit log needs the insurer's signature. While its peer is down, the rest of the page has to work.
+  const looks = h("div", { role: "status" });
+  gathered((there) => all(there.contracts.audit.listMine)).then(
+    (trail) => filled(looks, lookRows(me, trail)),
+    (error) => filled(looks, h("p", { class: "notice bad" }, told(error))),
+  );
   return {
     title: t("Insurance"),
     content: [
@@ -50,11 +55,7 @@ export async function page(me) {
           t("There are none."),
         ),
       ),
-      looks.length > 0 &&
-        card(
-          t("Who looked"),
-          rows(looks, (it) => trailRow(me, it), ""),
-        ),
+      circles.length > 0 && card(t("Who looked"), looks),
       card(t("Let an insurer read what is claimed"), allowing(me)),
     ],
   };
@@ -78,10 +79,26 @@ function claimRow(me, there, claim) {
   );
 }
 
-/** @param {Session} me @param {Person} there @param {Grant} grant */
-function grantRow(me, there, grant) {
+/** @param {Session} me @param {Entry[]} trail */
+function lookRows(me, trail) {
+  const looks = trail.filter((it) => it.actor !== me.id && it.act === "open").sort((a, b) => b.at - a.at);
+  return rows(looks, (it) => trailRow(me, it), t("Nobody."));
+}
+
+/** Ends all of a clerk's permissions. If the insurer's peer is down, the main channel takes the revocations. @param {Session} me @param {Person} there @param {Grant} grant @param {Grant[]} permits */
+async function endAll(me, there, { grantee }, permits) {
+  const alike = permits.filter((it) => JSON.stringify(it.grantee) === JSON.stringify(grantee));
+  try {
+    for (const one of alike) await there.consent.revoke(one);
+  } catch {
+    for (const one of alike) await me.contracts.consent.revokeInCircles(one.id);
+  }
+}
+
+/** @param {Session} me @param {Person} there @param {Grant} grant @param {Grant[]} permits */
+function grantRow(me, there, grant, permits) {
   const name = "subject" in grant.grantee ? me.nameOf(grant.grantee.subject) : "";
-  const end = () => there.consent.revoke(grant).then(() => go(t("Ended. What was read before cannot be taken back.")));
+  const end = () => endAll(me, there, grant, permits).then(() => go(ended()));
   return row(
     t("{name} may read what is claimed until {day}", { name, day: day(grant.until) }),
     [],

@@ -3,13 +3,13 @@
 import { chartOf, isDocument } from "../../chart.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, form, typedIn } from "../../forms.js";
-import { given, termsOf } from "../../grant.js";
+import { given } from "../../grant.js";
 import { actions, card, faint, folded, row, rows } from "../../parts.js";
+import { ended, inForce, permissionRow } from "../../permissions.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { staffPicker } from "../../staff.js";
 import { day, t } from "../../texts.js";
-import { ROLES, said } from "../../words.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Grant, Verb } from "../../model.js" */
@@ -22,11 +22,11 @@ const MANDATE_DAYS = 30;
 /** @param {Session} me */
 export async function page(me) {
   const [grants, chart, writers] = await Promise.all([
-    all(me.contracts.consent.listMine),
+    all(me.person.agreed.consent.listMine),
     chartOf(me, me.id),
     writing(me),
   ]);
-  const lasting = grants.filter((it) => !it.revoked && me.now() < it.until);
+  const lasting = inForce(me, grants);
   return {
     title: t("Sharing"),
     content: [
@@ -37,6 +37,8 @@ export async function page(me) {
           (shown) => shown,
           t("Nothing: only you can read."),
         ),
+        lasting.some((it) => it.effect === "permit") &&
+          faint(t("“End it” ends all of that person's permissions, their right to add records, and their messages.")),
       ),
       card(t("Let a clinician read"), granting(me, chart.filter(isDocument))),
       actions(
@@ -44,6 +46,7 @@ export async function page(me) {
         h("a", { class: "button", href: "#/insurance" }, t("Insurance")),
         h("a", { class: "button", href: "#/family" }, t("Family")),
       ),
+      folded(t("Shut a clinician out"), shuttingOut(me)),
       folded(t("Let a hospital add records"), writers),
       folded(t("Let an auditor see who looked"), mandating(me)),
     ],
@@ -52,29 +55,23 @@ export async function page(me) {
 
 /** @param {Session} me @param {Grant} grant @param {Grant[]} lasting */
 function grantRow(me, grant, lasting) {
-  const { grantee, effect, verbs, until } = grant;
-  const who = { name: granteeName(me, grantee), day: day(until) };
-  const sentence =
-    effect === "deny"
-      ? t("{name} is shut out until {day}", who)
-      : verbs.includes("read")
-        ? t("{name} may read until {day}", who)
-        : t("{name} may add records until {day}", who);
-  // "End it" must not leave the same reader another way in.
-  const alike = lasting.filter((it) => it.effect === effect && JSON.stringify(it.grantee) === JSON.stringify(grantee));
-  const end = async () => {
-    for (const one of alike)
-      await me.person.consent.revoke(one).catch((error) => error.code === "CR-CC-050" || Promise.reject(error));
-    go(t("Ended. What was read before cannot be taken back."));
-  };
+  const [{ grantee }, { consent }] = [grant, me.person];
   const again =
     "subject" in grantee &&
-    effect === "permit" &&
-    button(t("Send the keys again"), () =>
-      me.person.consent.handKeysOn(grantee.subject).then((keyless) => go(given(keyless))),
-    );
-  return row(sentence, termsOf(me, grant), button(t("End it"), end, { main: true }), again);
+    button(t("Send the keys again"), () => consent.handKeysOn(grantee.subject).then((keyless) => go(given(keyless))));
+  return permissionRow(me, grant, lasting, consent, again);
 }
+
+/** Also for a clinician of the own hospital, who needs no permission to file records. @param {Session} me */
+const shuttingOut = (me) =>
+  form(
+    [
+      ...staffPicker(me, t("Who"), () => me.staff("practitioner")),
+      faint(t("They can then neither read, nor add records, nor write to you. Only an emergency is excepted.")),
+    ],
+    t("Shut them out"),
+    (typed) => me.person.consent.endAccess(typed.text("who")).then(() => go(ended())),
+  );
 
 /** The ledger lists no mandates for who gave them, but the trail has them. @param {Session} me */
 async function mandateRows(me) {
@@ -90,15 +87,6 @@ async function mandateRows(me) {
         button(t("End it"), () => end(object)),
       ),
     );
-}
-
-/** @param {Session} me @param {Grant["grantee"]} grantee */
-function granteeName(me, grantee) {
-  if ("subject" in grantee) return me.nameOf(grantee.subject);
-  if ("group" in grantee) return t("A group of yours");
-  return "role" in grantee
-    ? `${me.organisation(grantee.org)} (${said(ROLES, grantee.role)})`
-    : me.organisation(grantee.org);
 }
 
 /** @param {Session} me @param {Listed[]} documents */
@@ -119,6 +107,7 @@ function granting(me, documents) {
       "30",
     ),
     box(t("They may add records and write to me"), "writes", true),
+    faint(t("Clinicians of your own hospital can file records without this, until you shut them out.")),
     box(t("They may refer me to a colleague"), "refers"),
     preview,
   ];

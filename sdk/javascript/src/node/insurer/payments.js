@@ -37,15 +37,20 @@ export class Payments {
   async #remit(clerk, claims, idempotencyKey) {
     /** @type {Remittance[]} */
     const payments = [];
+    /** @type {unknown[]} A practitioner whom the ledger does not pay, such as a suspended one, holds up nobody else's payment. */
+    const refusals = [];
+    const setAside = (/** @type {unknown} */ error) =>
+      hasCode(error, STATE) ? void refusals.push(error) : Promise.reject(error);
     for (const theirs of grouped(claims, (it) => this.#office.desk(it) && it.plan + it.practitioner).values())
       for (const ids of pieces([...new Set(theirs.map((it) => it.id))].sort(), CLAIMS_AT_ONCE))
         for (let key = idempotencyKey; ; ) {
           const id = idOf(await sha256(["carecord-remittance-v1", await sha256([key]), ...ids]));
-          const payment = await this.#office.atDesk(theirs[0], (desk) => pay(clerk, desk, id, ids));
+          const payment = await this.#office.atDesk(theirs[0], (desk) => pay(clerk, desk, id, ids)).catch(setAside);
           if (!payment) break;
           payments.push(payment);
           key = id;
         }
+    if (refusals.length) throw refusals[0];
     return payments;
   }
 }

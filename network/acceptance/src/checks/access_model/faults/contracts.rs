@@ -1,0 +1,169 @@
+//! The health contracts with a planted fault: the real ones run on a stub that loses or alters what the fault is about.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use bytes::Bytes;
+use carecord_chaincode::{
+    Chaincode, Contracts, KeyModification, KeyValue, Response, Stub, StubError, Timestamp,
+};
+
+use super::{ALL, Fault};
+
+pub(super) struct Faulty {
+    contracts: Contracts,
+    /// The file that names the fault in force.
+    switch: PathBuf,
+}
+
+struct FaultyStub<'a> {
+    real: &'a mut dyn Stub,
+    args: Vec<Bytes>,
+    fault: Fault,
+    /// Whether a circle reads the main channel through this stub.
+    is_of_parent: bool,
+}
+
+impl Faulty {
+    pub(super) fn new(switch: PathBuf) -> Self {
+        Self { contracts: carecord_health::chaincode(), switch }
+    }
+}
+
+impl Chaincode for Faulty {
+    fn name(&self) -> &str {
+        self.contracts.name()
+    }
+
+    fn invoke(&self, stub: &mut dyn Stub) -> Response {
+        let name = std::fs::read_to_string(&self.switch).unwrap_or_default();
+        let Some(fault) = ALL.into_iter().find(|fault| fault.name() == name) else {
+            return self.contracts.invoke(stub);
+        };
+        let mut stub =
+            FaultyStub { args: stub.args().to_vec(), real: stub, fault, is_of_parent: false };
+        if stub.is(Fault::WithdrawalRetracts, "records:Withdraw")
+            && stub.is_signed_by_practitioner()
+        {
+            stub.args[0] = Bytes::from_static(b"records:Retract");
+        }
+        self.contracts.invoke(&mut stub)
+    }
+}
+
+impl FaultyStub<'_> {
+    /// Whether this fault is in force, and this function runs.
+    fn is(&self, fault: Fault, function: &str) -> bool {
+        self.fault == fault && self.args.first().is_some_and(|name| name == function)
+    }
+
+    fn loses_writes(&self) -> bool {
+        self.is(Fault::RevocationLost, "consent:Revoke")
+    }
+
+    /// Registrars cannot retract, so their withdrawals are left as they are.
+    fn is_signed_by_practitioner(&self) -> bool {
+        let caller = carecord_chaincode::Caller::from_creator(self.creator());
+        caller.is_ok_and(|caller| caller.role() == Some("practitioner"))
+    }
+}
+
+impl Stub for FaultyStub<'_> {
+    fn args(&self) -> &[Bytes] {
+        &self.args
+    }
+
+    fn get_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        let value = self.real.get_state(key)?;
+        if self.fault != Fault::SuspensionStaysOnMain || !self.is_of_parent {
+            return Ok(value);
+        }
+        Ok(value.map(|value| match std::str::from_utf8(&value) {
+            Ok(text) => text.replace(r#""active":false"#, r#""active":true"#).into(),
+            Err(_) => value,
+        }))
+    }
+
+    fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError> {
+        if self.loses_writes() { Ok(()) } else { self.real.put_state(key, value) }
+    }
+
+    fn del_state(&mut self, key: &str) -> Result<(), StubError> {
+        if self.loses_writes() { Ok(()) } else { self.real.del_state(key) }
+    }
+
+    fn set_state_validation_parameter(
+        &mut self,
+        key: &str,
+        policy: Bytes,
+    ) -> Result<(), StubError> {
+        if self.loses_writes() {
+            Ok(())
+        } else {
+            self.real.set_state_validation_parameter(key, policy)
+        }
+    }
+
+    fn range(&mut self, start: &str, end: &str, limit: usize) -> Result<Vec<KeyValue>, StubError> {
+        let mut found = self.real.range(start, end, limit)?;
+        if self.is(Fault::DenialIgnored, "records:OpenAndGet") {
+            found.retain(|it| !String::from_utf8_lossy(&it.value).contains(r#""effect":"deny""#));
+        }
+        Ok(found)
+    }
+
+    fn read_channel(
+        &mut self,
+        channel: &str,
+        read: &mut dyn FnMut(&mut dyn Stub),
+    ) -> Result<(), StubError> {
+        let (args, fault) = (&self.args, self.fault);
+        self.real.read_channel(channel, &mut |real| {
+            read(&mut FaultyStub { real, args: args.clone(), fault, is_of_parent: true });
+        })
+    }
+
+    fn tx_id(&self) -> &str {
+        self.real.tx_id()
+    }
+
+    fn channel_id(&self) -> &str {
+        self.real.channel_id()
+    }
+
+    fn creator(&self) -> &Bytes {
+        self.real.creator()
+    }
+
+    fn timestamp(&self) -> Timestamp {
+        self.real.timestamp()
+    }
+
+    fn transient(&self) -> &BTreeMap<String, Bytes> {
+        self.real.transient()
+    }
+
+    fn history(&mut self, key: &str, limit: usize) -> Result<Vec<KeyModification>, StubError> {
+        self.real.history(key, limit)
+    }
+
+    fn get_state_validation_parameter(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        self.real.get_state_validation_parameter(key)
+    }
+
+    fn invoke_chaincode(&mut self, chaincode: &str, args: Vec<Bytes>, channel: &str) -> Response {
+        self.real.invoke_chaincode(chaincode, args, channel)
+    }
+
+    fn set_event(&mut self, name: &str, payload: Bytes) -> Result<(), StubError> {
+        self.real.set_event(name, payload)
+    }
+
+    fn is_member(&self, msp_id: &str) -> bool {
+        self.real.is_member(msp_id)
+    }
+
+    fn accepts_creator(&self) -> bool {
+        self.real.accepts_creator()
+    }
+}

@@ -1,0 +1,62 @@
+//! `carecord identity revoke` for somebody who signed up at a portal.
+
+use std::cell::RefCell;
+use std::path::Path;
+
+use bytes::Bytes;
+use serde_json::json;
+
+use crate::cli::cert::put_in_force;
+use crate::clock::now_unix_s;
+use crate::error::Outcome;
+use crate::output::{Output, table};
+use crate::portals::PortalAccount;
+use crate::session::Session;
+use crate::state::replace_file;
+use crate::{configuring, renewal};
+
+/// Closes the account, then lists its certificates in every channel of its organisation. It can be repeated.
+pub(super) async fn revoke(
+    session: &Session,
+    account: &PortalAccount,
+    crl_file: Option<&Path>,
+    output: Output,
+) -> Outcome<()> {
+    let organisation = account.organisation();
+    let admin = session.file().admin(organisation)?;
+    let (_, authority) = renewal::organisation(session, organisation)?;
+    let (certificates, newest) = (account.close()?, RefCell::new(Bytes::new()));
+    let mut channels = Vec::new();
+    // An applicant whom nobody has admitted has no certificate.
+    if !certificates.is_empty() {
+        let updating = put_in_force(session, admin, &[], |root| {
+            let before = configuring::lists(root, organisation)?;
+            let list =
+                configuring::revocation_list(&authority, &certificates, &before, now_unix_s());
+            let list = Bytes::from(list?);
+            newest.replace(list.clone());
+            Ok(list)
+        });
+        channels = Box::pin(updating).await.map_err(|failure| {
+            failure.hint("the portal account is closed, but a channel may still accept its certificate; repeat the command")
+        })?;
+    }
+    let crl_file = crl_file.filter(|_| !channels.is_empty());
+    crl_file.map(|path| replace_file(path, &newest.borrow())).transpose()?;
+    let value = json!({
+        "schema": "carecord.revocation/v1",
+        "certificates": Vec::from_iter(certificates.iter().map(|it| json!({"Serial": it.serial}))),
+        "crl_file": crl_file,
+        "portal": organisation,
+        "channels": Vec::from_iter(channels.iter().map(|(channel, block)| json!({"channel": channel, "block": block}))),
+    });
+    output.result(&value, || {
+        let rows = channels.iter().map(|(channel, block)| [channel.clone(), block.to_string()]);
+        format!(
+            "the account at the portal of {organisation} is closed; certificates revoked: {}\n{}",
+            certificates.len(),
+            table(["CHANNEL", "IN FORCE FROM BLOCK"], rows)
+        )
+    });
+    Ok(())
+}

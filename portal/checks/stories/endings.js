@@ -1,0 +1,47 @@
+// A misfiled record is withdrawn, and a patient ends a clinician's access.
+
+import { numberOf, signUp } from "./patient.js";
+
+const MISFILED = "Result of somebody else";
+
+export async function endings({ stage, doctor }) {
+  const [patient, name] = [await stage.visitor(), stage.secret("Trial Patient Wd2")];
+  await patient.click("Sign up");
+  await signUp(patient, "+447700900104", { name });
+  const id = await numberOf(patient);
+  await patient.click("Sharing");
+  for (const refers of [false, true]) {
+    await patient.fill({ search: "doctor-a", who: { label: "doctor-a (HospitalA)" }, refers });
+    await patient.click("Let them read");
+  }
+  await patient.shot("sharing-twice");
+  await patient.click("End only this one");
+
+  await doctor.go(`#/patient/${id}`);
+  await doctor.sees(name);
+  await doctor.submit("Add a record", { title: MISFILED, text: "Not theirs." }, "Add the record");
+  await patient.click("Records");
+  await patient.sees(MISFILED);
+  await doctor.click(MISFILED);
+  const address = new URL(doctor.page.url()).hash;
+  await doctor.unfold("Filed under the wrong patient?");
+  await doctor.shot("withdrawing");
+  await doctor.click("Withdraw it");
+  await patient.click("Overview");
+  await patient.sees("A record that was filed here by mistake was withdrawn");
+  await patient.misses(MISFILED);
+  await patient.go(address);
+  await patient.sees("You may not open this record.");
+
+  await doctor.go(`#/messages/${id}`);
+  await doctor.fill({ text: "Written before the end." });
+  await patient.click("Sharing");
+  await patient.click("End it");
+  await patient.sees("doctor-a is shut out");
+  await patient.shot("shut-out");
+  await doctor.click("Send");
+  await doctor.sees("You cannot write to this patient");
+  await doctor.go(`#/messages/${id}`);
+  await doctor.misses(name);
+  await doctor.shot("no-messages");
+}

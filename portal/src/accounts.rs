@@ -1,0 +1,42 @@
+//! The accounts in a portal's directory, for commands that revoke them. The portal may be running meanwhile.
+
+use std::path::Path;
+
+use carecord_client::error::Outcome;
+use carecord_health::ids::{Id, KeyHash};
+
+use crate::members::{self, Member};
+
+/// Somebody who signed up at a portal.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Account {
+    /// Their id on the ledger.
+    pub id: Id,
+    /// The name of a member of staff. Patients have none.
+    pub name: Option<String>,
+    /// The certificates that the portal issued to them and that may still be valid, in PEM.
+    pub certificates: Vec<String>,
+    key: KeyHash,
+}
+
+impl From<Member> for Account {
+    fn from(member: Member) -> Self {
+        let certificates = member.certificate.into_iter().chain(member.replaced);
+        let certificates = certificates.map(|(pem, _)| pem).collect();
+        Self { id: member.id, name: member.name, certificates, key: member.key }
+    }
+}
+
+/// All accounts of the portal whose directory is `home`.
+pub fn all(home: &Path) -> Outcome<Vec<Account>> {
+    Ok(members::all(home)?.into_iter().map(Account::from).collect())
+}
+
+/// Stops the portal from signing the account in or renewing its certificate. Returns the account as it is from then on.
+pub fn close(home: &Path, account: &Account) -> Outcome<Account> {
+    members::mark_revoked(home, &account.key)?;
+    // Read after the mark is written: the portal stores a new certificate before it looks for the mark.
+    let member = members::find(home, &account.key)?;
+    Ok(member.map_or_else(|| account.clone(), Account::from))
+}

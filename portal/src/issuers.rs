@@ -1,0 +1,26 @@
+//! The issuers of passports whose keys a portal publishes.
+
+use carecord_client::error::Outcome;
+use carecord_health::ids::KeyHash;
+use carecord_health::page::{PAGE_MAX, Page};
+use carecord_health::passport::{Issuer, Standing};
+use serde_json::json;
+
+use crate::ledger::Ledger;
+
+/// All issuers but those who are withdrawn or suspended. A suspended issuer could still sign, with any date.
+pub(crate) async fn trusted(ledger: &Ledger) -> Outcome<Vec<Issuer>> {
+    let (mut all, mut after) = (Vec::new(), String::new());
+    loop {
+        let Page { mut items, next }: Page<Issuer> =
+            ledger.ask("passport:Issuers", &[&after, &PAGE_MAX.to_string()]).await?;
+        let keys = json!(Vec::from_iter(items.iter().map(|it| &it.key))).to_string();
+        let suspended: Vec<KeyHash> = ledger.ask("passport:Suspended", &[&keys]).await?;
+        items.retain(|it| it.standing != Standing::Withdrawn && !suspended.contains(&it.key));
+        all.extend(items);
+        if next.is_empty() {
+            return Ok(all);
+        }
+        after = next;
+    }
+}

@@ -1,0 +1,43 @@
+// Withdrawing a record that was filed under the wrong patient.
+
+import { h } from "./dom.js";
+import { button, field, form } from "./forms.js";
+import { actions, faint, folded } from "./parts.js";
+import { go } from "./shell.js";
+import { t } from "./texts.js";
+import { Mistake } from "./trouble.js";
+
+/** @import { Session } from "./session.js" */
+
+const consequence = () =>
+  faint(t("Once it is withdrawn nobody can open it, not even this patient. Their trail shows that it was withdrawn."));
+const question = () => t("Withdraw this record? This cannot be undone.");
+
+/** @param {Session} me @param {string} id */
+async function withdraw(me, id) {
+  await me.contracts.records.withdraw(id);
+  go(t("The record is withdrawn."), "#/");
+}
+
+/** On the record's own page. @param {Session} me @param {string} id */
+export const withdrawing = (me, id) =>
+  folded(
+    t("Filed under the wrong patient?"),
+    h(
+      "div",
+      { class: "stack" },
+      consequence(),
+      actions(button(t("Withdraw it"), () => withdraw(me, id), { sure: question() })),
+    ),
+  );
+
+/** For an author who may not open the record, and for their registrar. @param {Session} me */
+export const withdrawingById = (me) =>
+  folded(
+    t("Withdraw a misfiled record"),
+    form([field(t("The record's id"), "record"), consequence()], t("Withdraw it"), async (typed) => {
+      const id = typed.text("record").toLowerCase();
+      if (!/^[0-9a-f]{32}$/.test(id)) throw new Mistake(t("A record's id has 32 digits and letters."));
+      if (confirm(question())) await withdraw(me, id);
+    }),
+  );
