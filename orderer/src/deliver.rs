@@ -89,6 +89,7 @@ impl Stream {
         let request = Request::open(envelope, now_ms(), binding)?;
         let channel = self.registry.get(&request.channel_id);
         let channel = channel.ok_or_else(|| Refusal::unknown_channel(&request.channel_id))?;
+        channel.shared().note_reader(&request);
         if *channel.height().borrow() == 0 {
             let info = "the channel is still being brought to the block that it was joined by";
             return Err(Refusal { status: Code::ServiceUnavailable, reason: info.to_owned() });

@@ -18,6 +18,7 @@ mod credentials;
 mod deliver;
 mod error;
 mod host;
+mod import;
 mod orderer;
 #[allow(clippy::result_large_err, reason = "an error is an answer, made once a request")]
 mod participation;
@@ -37,6 +38,7 @@ pub use cluster::OwnCertificates;
 pub use config::Config;
 pub use credentials::Credentials;
 pub use error::Error;
+pub use import::{Import, StoredChain};
 pub use orderer::{ChannelStatus, Orderer, Statuses};
 pub use participation::{ConsenterView, Consenters};
 pub use recovery::{Recovery, RecoveryError};

@@ -10,7 +10,7 @@ use carecord_channel::Bundle;
 use carecord_channel::config::update::UpdateError;
 use carecord_consensus::{HardState, Record, SnapshotPoint};
 use carecord_msp::Signer;
-use carecord_proto::common::{Block, BlockMetadataIndex, Envelope, SignatureHeader};
+use carecord_proto::common::{Block, Envelope, SignatureHeader};
 use carecord_proto::etcdraft::BlockMetadata;
 use carecord_proto::{block, envelope};
 use prost::Message;
@@ -58,17 +58,8 @@ impl Recovery {
     }
 
     /// Takes the next block, without what a peer has added to it.
-    pub fn push(&mut self, mut next: Block) -> Result<(), Error> {
-        for slot in [BlockMetadataIndex::TransactionsFilter, BlockMetadataIndex::CommitHash] {
-            block::set_slot(&mut next, slot, Bytes::new());
-        }
-        if block::number(&next) == 0 {
-            self.appender.begin(&next)?;
-        } else {
-            let index = block::consenter_metadata(&next)?.raft_index;
-            self.appender
-                .append(&[Record::Fetched { index, block: next.encode_to_vec().into() }])?;
-        }
+    pub fn push(&mut self, next: Block) -> Result<(), Error> {
+        self.appender.append_copied(next.clone())?;
         self.newest = Some(next);
         Ok(())
     }

@@ -14,7 +14,7 @@ use carecord_blocks::storage::{Disk, Storage};
 use carecord_blocks::{Record as Stored, RecordLog, RecordReader};
 use carecord_consensus::{LogEntry, LogReadError, LogReader, Record, Replay, Restored};
 use carecord_proto::block;
-use carecord_proto::common::Block;
+use carecord_proto::common::{Block, BlockMetadataIndex};
 use parking_lot::RwLock;
 use prost::Message;
 use std::sync::Arc;
@@ -116,22 +116,32 @@ fn restore(
 impl Appender {
     /// Appends the channel's first block.
     pub(crate) fn begin(&mut self, first: &Block) -> Result<(), Error> {
-        let bytes = Bytes::from(first.encode_to_vec());
-        let position = self.log.append(GENESIS, 0, 0, &bytes)?;
-        let next = self.log.end();
-        let stored = Stored { position, next, kind: GENESIS, index: 0, term: 0, bytes };
-        self.places.write().note(&stored)
+        self.write((GENESIS, 0, 0, first.encode_to_vec().into()))
+    }
+
+    /// Appends a block from another node's ledger as fetched, without what a peer has added to it.
+    pub(crate) fn append_copied(&mut self, mut copied: Block) -> Result<(), Error> {
+        for slot in [BlockMetadataIndex::TransactionsFilter, BlockMetadataIndex::CommitHash] {
+            block::set_slot(&mut copied, slot, Bytes::new());
+        }
+        if block::number(&copied) == 0 {
+            return self.begin(&copied);
+        }
+        let index = block::consenter_metadata(&copied)?.raft_index;
+        self.append(&[Record::Fetched { index, block: copied.encode_to_vec().into() }])
     }
 
     /// Appends records; they are durable after [`Appender::sync`].
     pub(crate) fn append(&mut self, records: &[Record]) -> Result<(), Error> {
-        for record in records {
-            let (kind, index, term, body) = stored(record);
-            let position = self.log.append(kind, index, term, &body)?;
-            let next = self.log.end();
-            self.places.write().note(&Stored { position, next, kind, index, term, bytes: body })?;
-        }
-        Ok(())
+        records.iter().try_for_each(|record| self.write(stored(record)))
+    }
+
+    /// Every record is written here. One that would replace a committed or fetched block is refused, whoever asks.
+    fn write(&mut self, (kind, index, term, bytes): (u8, u64, u64, Bytes)) -> Result<(), Error> {
+        self.places.read().check(kind, &bytes)?;
+        let position = self.log.append(kind, index, term, &bytes)?;
+        let next = self.log.end();
+        self.places.write().note(&Stored { position, next, kind, index, term, bytes })
     }
 
     pub(crate) fn sync(&mut self) -> Result<(), Error> {
@@ -191,7 +201,7 @@ impl LogReader for Entries {
 #[cfg(test)]
 mod tests {
     use carecord_blocks::storage::Simulated;
-    use carecord_consensus::EntryBody;
+    use carecord_consensus::{EntryBody, HardState};
 
     use super::*;
 
@@ -229,5 +239,44 @@ mod tests {
         assert_eq!(log.block(3).unwrap(), None);
         let entries = Entries(log).entries(1, 3, u64::MAX).unwrap();
         assert_eq!(entries.iter().map(|entry| entry.term).collect::<Vec<_>>(), [1, 2]);
+    }
+
+    /// The same log as a start reads it.
+    fn reopened(appender: Appender) -> Appender {
+        let mut places = Places::default();
+        for stored in appender.log.scan(0).records() {
+            places.note(&stored.unwrap()).unwrap();
+        }
+        *appender.places.write() = places;
+        appender
+    }
+
+    #[test]
+    fn a_committed_or_fetched_block_is_never_replaced_not_after_a_restart_either() {
+        let fetched = |number, block| Record::Fetched { index: number, block };
+        let other = |number| Bytes::from(block::new(number, Bytes::new(), vec![]).encode_to_vec());
+        let committed = Record::HardState(HardState { term: 1, vote: 0, commit: 1 });
+        let (mut appender, log) = appender();
+        let held = [fetched(0, block(0)), entry_of(1, 1, block(1)), committed];
+        appender.append(&held).unwrap();
+        assert!(appender.append(&[entry_of(2, 2, other(1))]).is_err(), "it is committed");
+        appender.append(&[fetched(2, block(2))]).unwrap();
+        appender.sync().unwrap();
+        for _ in 0..2 {
+            let end = appender.log.end();
+            for number in 0..=2 {
+                for record in [entry_of(2, 2, other(number)), fetched(number, other(number))] {
+                    let said = appender.append(&[record]).unwrap_err().to_string();
+                    let expected = format!("CR-ORD-001: refused to replace block {number},");
+                    assert!(said.starts_with(&expected), "{said}");
+                }
+                assert_eq!(log.block(number).unwrap(), Some(block(number)));
+            }
+            assert!(appender.append(&[fetched(4, block(4))]).is_err(), "it would leave a gap");
+            assert_eq!(appender.log.end(), end, "nothing was written");
+            appender = reopened(appender);
+        }
+        appender.append(&[entry_of(2, 2, block(2))]).unwrap();
+        assert_eq!(log.block(2).unwrap(), Some(block(2)), "served while its copy is not synced");
     }
 }

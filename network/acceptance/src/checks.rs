@@ -44,6 +44,7 @@ mod lifecycle;
 mod log_after_restart;
 mod main_job;
 mod manual;
+mod onboarding;
 mod operator_mistakes;
 mod orderer_faults;
 mod osnadmin;
@@ -97,6 +98,7 @@ pub(super) fn all() -> Vec<Check> {
         lifecycle::CHECKS,
         osnadmin::CHECKS,
         wiped_orderer::CHECKS,
+        onboarding::CHECKS,
         under_load::CHECKS,
         orderer_faults::CHECKS,
         expiry::CHECKS,

@@ -41,6 +41,11 @@ pub(crate) enum ChainError {
     RaftIndex { number: u64, expected: u64, found: u64 },
     #[error("fetched block {0} is not the one that the leader named")]
     Target(u64),
+    #[error(
+        "CR-ORD-001: refused to replace block {0}, which this orderer already holds, with a different block; \
+         the channel has two chains, so stop its orderers and compare their blocks with the peers'"
+    )]
+    Replaces(u64),
     #[error("block {number}: {reason}")]
     Metadata { number: u64, reason: String },
 }
@@ -169,10 +174,15 @@ pub(crate) fn decode(bytes: &Bytes) -> Result<Block, ChainError> {
 
 /// The number that a block's bytes claim, without reading the rest.
 pub(crate) fn claimed_number(bytes: &Bytes) -> Option<u64> {
+    claimed_header(bytes).map(|header| header.number)
+}
+
+/// The header in a block's bytes, without reading the rest.
+pub(crate) fn claimed_header(bytes: &Bytes) -> Option<common::BlockHeader> {
     #[derive(Clone, PartialEq, prost::Message)]
     struct HeaderOnly {
         #[prost(message, optional, tag = "1")]
         header: Option<common::BlockHeader>,
     }
-    HeaderOnly::decode(bytes.clone()).ok()?.header.map(|header| header.number)
+    HeaderOnly::decode(bytes.clone()).ok()?.header
 }

@@ -14,7 +14,9 @@ mod config;
 mod core;
 mod cutter;
 mod event;
+mod fetched;
 pub mod limits;
+pub mod onboarding;
 mod raft;
 mod reader;
 mod record;
@@ -31,6 +33,7 @@ pub use admission::{
 };
 pub use config::{Acknowledge, BatchSize, ChannelParams, Config, ConfigError, RaftOptions};
 pub use event::{Effect, Event, Millis, NodeId, PersistToken, RequestId, SignToken, Submission};
+pub use fetched::Fingerprint;
 pub use reader::{LogReadError, LogReader};
 pub use record::{EntryBody, HardState, LogEntry, Record, SnapshotPoint};
 pub use restored::{Replay, ReplayError, Restored};

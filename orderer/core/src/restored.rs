@@ -11,8 +11,13 @@ use carecord_proto::block;
 use carecord_proto::common::Block;
 
 use crate::chain::{self, ChainError, Tip};
+use crate::fetched::{Fetched, Fingerprint};
 use crate::raft::{ConfChange, Members, TermSpans};
 use crate::record::{EntryBody, HardState, LogEntry, Record, SnapshotPoint};
+
+/// The term of the point at which a log adopts a fetched chain. Blocks do not name their term, so all consenters use the
+/// lowest one, and their logs match at that point.
+const ADOPTED_TERM: u64 = 1;
 
 /// Why the records of a log do not make sense together.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -54,6 +59,13 @@ pub enum ReplayError {
     },
 }
 
+impl ReplayError {
+    /// The refusal to replace the committed or fetched block with this number.
+    pub fn replaces(number: u64) -> Self {
+        ChainError::Replaces(number).into()
+    }
+}
+
 impl From<ChainError> for ReplayError {
     fn from(error: ChainError) -> Self {
         Self::Chain(error.to_string())
@@ -76,8 +88,10 @@ pub struct Restored {
     pub(crate) tail: VecDeque<LogEntry>,
     /// The committed chain's tip.
     pub(crate) tip: Tip,
-    /// The last block fetched beyond the tip in a catch-up that did not end.
-    pub(crate) fetched: Option<Tip>,
+    /// The blocks fetched beyond the tip.
+    pub(crate) fetched: Fetched,
+    /// Index and block number of the first entry that an earlier version wrote over a fetched block.
+    overwritten: Option<(u64, u64)>,
 }
 
 impl Replay {
@@ -91,7 +105,8 @@ impl Replay {
                 spans: TermSpans::after(0, 0),
                 tail: VecDeque::new(),
                 tip,
-                fetched: None,
+                fetched: Fetched::default(),
+                overwritten: None,
             },
         })
     }
@@ -141,11 +156,51 @@ impl Restored {
         self.last_index()
     }
 
-    fn newest(&self) -> &Tip {
-        self.fetched
-            .as_ref()
-            .filter(|fetched| fetched.number > self.tip.number)
-            .unwrap_or(&self.tip)
+    /// Whether blocks were fetched that Raft's log does not hold. Such a node cannot lead.
+    pub fn log_lacks_blocks(&self) -> bool {
+        let is_newest = |entry: &LogEntry| matches!(&entry.body, EntryBody::Block(bytes) if self.fetched.ends_with(bytes));
+        self.fetched.newest().is_some() && !self.tail.iter().any(is_newest)
+    }
+
+    /// The last index of the log, or 0 if it lacks blocks that were fetched.
+    pub fn log_reach(&self) -> u64 {
+        if self.log_lacks_blocks() { 0 } else { self.last_index() }
+    }
+
+    /// How many blocks Raft's log holds, committed or not.
+    pub(crate) fn log_height(&self) -> u64 {
+        let is_block = |entry: &&LogEntry| matches!(entry.body, EntryBody::Block(_));
+        self.height() + self.tail.iter().filter(is_block).count() as u64
+    }
+
+    /// The first fetched block that an earlier version replaced with a different, committed one.
+    pub fn overwritten_block(&self) -> Option<u64> {
+        let (index, number) = self.overwritten?;
+        (index <= self.hard_state.commit).then_some(number)
+    }
+
+    /// Fails if Raft has committed other entries in the place of blocks that were fetched later.
+    pub fn check_fetched(&self) -> Result<(), ReplayError> {
+        Ok(self.fetched.check_commit(self.hard_state.commit)?)
+    }
+
+    /// The records that make the fetched chain the start of Raft's log, with its last consenters as voters.
+    pub(crate) fn adoption(&self) -> Option<Vec<Record>> {
+        let newest = self.fetched.newest()?;
+        let point = SnapshotPoint {
+            index: newest.raft_index,
+            term: ADOPTED_TERM,
+            voters: Members::voting(newest.consenters.consenter_ids.iter().copied()).voters,
+            learners: Vec::new(),
+            block_number: newest.number,
+            block_hash: newest.hash,
+        };
+        let state = HardState { term: self.term().max(ADOPTED_TERM), ..self.hard_state };
+        Some(vec![Record::HardState(state), Record::Snapshot(point)])
+    }
+
+    pub(crate) fn newest(&self) -> &Tip {
+        self.fetched.newest().unwrap_or(&self.tip)
     }
 
     /// The number of the last committed configuration block.
@@ -166,8 +221,12 @@ impl Restored {
         if entry.index != self.last_index() + 1 {
             return Err(ReplayError::Gap { last: self.last_index(), found: entry.index });
         }
-        if let EntryBody::Block(bytes) = &entry.body {
-            forget_overtaken(&mut self.fetched, bytes);
+        // Only logs of earlier versions hold such an entry. They are read as they were then: the entry counts.
+        if let EntryBody::Block(bytes) = &entry.body
+            && let Err(ChainError::Replaces(number)) = self.fetched.check_block(bytes)
+        {
+            self.fetched = Fetched::default();
+            self.overwritten.get_or_insert((entry.index, number));
         }
         self.spans.push(entry.index, entry.term);
         self.tail.push_back(entry);
@@ -191,6 +250,8 @@ impl Restored {
         match &entry.body {
             EntryBody::Block(bytes) => {
                 self.tip = self.tip.follow_at(&chain::decode(bytes)?, entry.index)?;
+                self.fetched.check(self.tip.number, Fingerprint::of(&self.tip.hash))?;
+                self.fetched.committed(self.tip.number);
             }
             EntryBody::ConfChange(bytes) => {
                 let change =
@@ -198,9 +259,6 @@ impl Restored {
                 self.members.apply(&change);
             }
             EntryBody::Empty => {}
-        }
-        if self.fetched.as_ref().is_some_and(|fetched| fetched.number <= self.tip.number) {
-            self.fetched = None;
         }
         Ok(())
     }
@@ -210,6 +268,7 @@ impl Restored {
             return Err(ReplayError::Truncate { from, commit: self.hard_state.commit });
         }
         self.spans.truncate(from);
+        self.overwritten.take_if(|(index, _)| *index >= from);
         while self.tail.back().is_some_and(|entry| entry.index >= from) {
             self.tail.pop_back();
         }
@@ -218,15 +277,18 @@ impl Restored {
 
     fn fetched(&mut self, bytes: &Bytes) -> Result<(), ReplayError> {
         let block = chain::decode(bytes)?;
-        // A catch-up that was given up begins anew after the tip.
-        let anew = block::number(&block) == self.tip.number + 1;
-        let before = self.fetched.as_ref().filter(|_| !anew).unwrap_or(&self.tip);
-        self.fetched = Some(before.follow(&block)?);
+        // Earlier versions gave a catch-up up and began again after the tip.
+        if block::number(&block) == self.tip.number + 1 {
+            self.fetched = Fetched::default();
+        }
+        let next = self.newest().follow(&block)?;
+        self.fetched.push(next);
         Ok(())
     }
 
     fn snapshot(&mut self, point: SnapshotPoint) -> Result<(), ReplayError> {
-        let tip = self.fetched.take().unwrap_or_else(|| self.tip.clone());
+        let at_tip = point.block_number == self.tip.number;
+        let tip = if at_tip { &self.tip } else { self.newest() }.clone();
         if tip.number != point.block_number || tip.hash != point.block_hash {
             return Err(ReplayError::Snapshot { index: point.index, number: point.block_number });
         }
@@ -234,20 +296,13 @@ impl Restored {
             let commit = self.hard_state.commit;
             return Err(ReplayError::Commit { commit, last: point.index });
         }
+        self.overwritten.take_if(|(index, _)| *index > self.hard_state.commit);
+        self.fetched.committed(tip.number);
         self.tip = tip;
         self.members = Members { voters: point.voters, learners: point.learners };
         self.spans = TermSpans::after(point.index, point.term);
         self.tail.clear();
         self.hard_state.commit = point.index;
         Ok(())
-    }
-}
-
-/// An entry that holds a block number already fetched overtakes the fetched one: for every committed number the last
-/// record must be the committed block, so what was fetched from there on is fetched again if need be.
-pub(crate) fn forget_overtaken(fetched: &mut Option<Tip>, bytes: &Bytes) {
-    let Some(tip) = fetched else { return };
-    if chain::claimed_number(bytes).is_none_or(|number| number <= tip.number) {
-        *fetched = None;
     }
 }

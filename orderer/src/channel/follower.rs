@@ -9,6 +9,7 @@
 
 mod chain;
 mod source;
+mod sweep;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,6 +28,7 @@ use crate::host::Host;
 use crate::storage::Appender;
 use chain::{ChainEnd, Portion};
 use source::Source;
+pub(super) use sweep::Offer;
 
 /// Bytes of blocks that are written and synced at a time.
 const PORTION_BYTES: usize = 4 << 20;
@@ -42,8 +44,20 @@ pub(super) struct Follower {
     appender: Option<Appender>,
     /// Where the chain ends that is here; nothing before the first block.
     end: Option<ChainEnd>,
-    /// True to fetch what there is and end.
-    once: bool,
+    /// How many committed or fetched blocks the log held at the start.
+    stored: u64,
+    mode: Mode,
+}
+
+/// How long a follower goes on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Mode {
+    /// Until this node is a consenter.
+    Follow,
+    /// It fetches what there is and ends: this consenter may have missed a change of the consenters.
+    Once,
+    /// The same for a consenter that is onboarding; see [`Follower::sweep`].
+    Sweep,
 }
 
 /// Why a source was left.
@@ -67,11 +81,11 @@ impl<E: Into<Error>> From<E> for Left {
 }
 
 /// Answers what comes to a channel that orders nothing here; returns when the channel ends.
-pub(super) async fn refuse(inputs: &mut mpsc::Receiver<Input>, why: &str) {
+pub(super) async fn refuse(inputs: &mut mpsc::Receiver<Input>, why: impl Fn() -> String) {
     while let Some(input) = inputs.recv().await {
         match input {
             Input::Submit { reply, .. } => {
-                let _ = reply.send((Status::ServiceUnavailable, why.to_owned()));
+                let _ = reply.send((Status::ServiceUnavailable, why()));
             }
             Input::Stop => return,
             _ => {}
@@ -86,9 +100,10 @@ impl Follower {
         host: Arc<Host>,
         shared: Arc<Shared>,
         appender: Appender,
-        once: bool,
+        stored: u64,
+        mode: Mode,
     ) -> Self {
-        Self { host, shared, appender: Some(appender), end: None, once }
+        Self { host, shared, appender: Some(appender), end: None, stored, mode }
     }
 
     pub(super) fn into_appender(self) -> Option<Appender> {
@@ -98,41 +113,39 @@ impl Follower {
     /// Follows until this node has another role, or until told to stop.
     pub(super) async fn run(&mut self, inputs: &mut mpsc::Receiver<Input>) -> End {
         self.show(false);
-        let shared = Arc::clone(&self.shared);
-        self.host.links.trust(&shared.name, &shared.bundle.load());
         let why = format!(
             "this node is not a consenter of channel {}, it follows; send to one that is",
-            shared.name
+            self.shared.name
         );
         tokio::select! {
             end = self.pull() => end,
-            () = refuse(inputs, &why) => End::Stopped,
+            () = refuse(inputs, || why.clone()) => End::Stopped,
         }
     }
 
+    /// Trusts the channel's orderers, and reads where the chain ends here.
+    async fn prepare(&mut self) -> Result<(), End> {
+        self.host.links.trust(&self.shared.name, &self.shared.bundle.load());
+        self.end = self.chain_end().await.map_err(|error| self.halt(&error.to_string()))?;
+        Ok(())
+    }
+
     async fn pull(&mut self) -> End {
-        match self.chain_end().await {
-            Ok(end) => self.end = end,
-            Err(error) => return self.halt(&error.to_string()),
+        if let Err(end) = self.prepare().await {
+            return end;
         }
         let mut pause = PAUSES.0;
         loop {
             let before = self.next();
             for address in self.shared.sources(&self.host) {
-                match self.pull_from(&address).await {
-                    Ok(()) => {}
-                    Err(Left::Over) => return End::Over,
-                    Err(Left::Halt(reason)) => return self.halt(&reason),
-                    Err(Left::Source(error)) => {
-                        tracing::info!(channel = self.shared.name, address, %error, "source left");
-                    }
+                if let Err(end) = self.visit(&address).await {
+                    return end;
                 }
-                self.show(false);
                 if self.is_consenter() {
                     return End::Over;
                 }
             }
-            if self.once {
+            if self.is_once() {
                 return End::Over;
             }
             pause = if self.next() > before { PAUSES.0 } else { (pause * 2).min(PAUSES.1) };
@@ -140,30 +153,65 @@ impl Follower {
         }
     }
 
-    fn next(&self) -> u64 {
+    /// Takes what one source gives. Fails if following ends.
+    async fn visit(&mut self, address: &str) -> Result<(), End> {
+        match self.pull_from(address).await {
+            Ok(()) => {}
+            Err(Left::Over) => return Err(End::Over),
+            Err(Left::Halt(reason)) => return Err(self.halt(&reason)),
+            Err(Left::Source(error)) => {
+                tracing::info!(channel = self.shared.name, address, %error, "source left");
+            }
+        }
+        self.show(false);
+        Ok(())
+    }
+
+    fn is_once(&self) -> bool {
+        self.mode != Mode::Follow
+    }
+
+    /// The number of the next block.
+    pub(super) fn next(&self) -> u64 {
         self.end.as_ref().map_or(0, |end| end.next)
     }
 
     fn is_consenter(&self) -> bool {
-        !self.once && self.shared.is_whole() && self.shared.own_id(&self.host).is_some()
+        !self.is_once() && self.shared.is_whole() && self.shared.own_id(&self.host).is_some()
     }
 
     async fn pull_from(&mut self, address: &str) -> Result<(), Left> {
         let mut source =
-            Source::open(&self.host, &self.shared.name, address, self.next(), self.once).await?;
+            Source::open(&self.host, &self.shared.name, address, self.next(), self.is_once())
+                .await?;
         self.show(true);
         while let Some(block) = self.next_block(&mut source, address).await? {
             let mut portion = Portion::default();
-            self.take(block, &mut portion)?;
-            while portion.bytes < PORTION_BYTES
-                && let Some(block) = source.waiting()?
-            {
-                self.take(block, &mut portion)?;
+            let gathered = self.gather(block, &mut source, &mut portion);
+            // The blocks before a failure are verified and counted, so they must be written. After a halt none is of use.
+            if !matches!(gathered, Err(Left::Halt(_))) {
+                self.write(portion).await?;
             }
-            self.write(portion).await?;
+            gathered?;
             if self.is_consenter() {
                 return Err(Left::Over);
             }
+        }
+        Ok(())
+    }
+
+    /// Verifies `first` and the blocks that have already arrived after it.
+    fn gather(
+        &mut self,
+        first: Block,
+        source: &mut Source,
+        portion: &mut Portion,
+    ) -> Result<(), Left> {
+        self.take(first, portion)?;
+        while portion.bytes < PORTION_BYTES
+            && let Some(block) = source.waiting()?
+        {
+            self.take(block, portion)?;
         }
         Ok(())
     }
@@ -181,17 +229,13 @@ impl Follower {
     async fn overtaken(&self, address: &str) {
         loop {
             tokio::time::sleep(QUIET).await;
-            if self.once || self.is_consenter() {
+            if self.is_once() || self.is_consenter() {
                 return;
             }
             let other = self.shared.sources(&self.host).into_iter().find(|other| other != address);
-            let ahead = async {
-                let (name, other) = (&self.shared.name, other?);
-                let mut source =
-                    Source::open(&self.host, name, &other, self.next(), true).await.ok()?;
-                source.next().await.ok()?
-            };
-            if tokio::time::timeout(QUIET, ahead).await.is_ok_and(|block| block.is_some()) {
+            if let Some(other) = other
+                && self.probe(&other).await == Offer::More
+            {
                 return;
             }
         }
@@ -211,8 +255,8 @@ impl Follower {
             }
         };
         self.check_join_block(&end)?;
-        self.end = Some(end);
         portion.push(block)?;
+        self.end = Some(end);
         Ok(())
     }
 
@@ -284,7 +328,7 @@ impl Follower {
     /// What the log holds.
     async fn chain_end(&self) -> Result<Option<ChainEnd>, Error> {
         let log = Arc::clone(&self.shared.log);
-        let height = self.shared.stored();
+        let height = self.stored;
         let read = move || {
             let Some(newest) = height.checked_sub(1) else { return Ok(None) };
             let hash = log.header_hash(newest)?.ok_or(Error::NoBlock(newest))?;
@@ -295,7 +339,9 @@ impl Follower {
     }
 
     fn show(&self, connected: bool) {
-        let onboarding = !self.shared.is_whole();
+        // A consenter is onboarding until it has fetched all there is, which can be more than its join block.
+        let will_order = self.mode != Mode::Once && self.shared.own_id(&self.host).is_some();
+        let onboarding = will_order || !self.shared.is_whole();
         self.shared.show(State::Following { onboarding, connected }, &self.host.metrics);
     }
 

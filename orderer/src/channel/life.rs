@@ -7,15 +7,19 @@
 //! |---|---|
 //! | names this node's certificate, under an id that it may vote by | consenter ([`Owner`]) |
 //! | does not, or the node lost data under that id, or blocks below the join block are missing | follower ([`Follower`]) |
+//!
+//! A consenter with new data, or with fetched blocks that its Raft log lacks, goes through [`Onboarding`] first.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use carecord_channel::Bundle;
 use carecord_consensus::{ChannelCore, ChannelParams, NodeId, Restored};
 use tokio::sync::mpsc;
 
-use super::follower::Follower;
+use super::follower::{Follower, Mode, refuse};
+use super::onboarding::{self, Onboarding, Outcome};
 use super::{Input, Owner, Shared, Start, State};
 use crate::Error;
 use crate::host::Host;
@@ -51,16 +55,20 @@ impl Life {
     /// Lives until the channel ends here. `restored` is nothing while the channel's first block is missing.
     pub(crate) async fn run(mut self, mut appender: Appender, mut restored: Option<Restored>) {
         let mut suspects = false;
+        let mut onboarding = self.onboarding();
         loop {
+            let stored = restored.as_ref().map_or(0, Restored::stored);
+            let log_reach = restored.as_ref().map_or(0, Restored::log_reach);
+            self.shared.log_reach.store(log_reach, Ordering::Relaxed);
             let own = self.shared.own_id(&self.host).filter(|_| !suspects);
             let (end, returned) = match (own, restored.take()) {
                 (Some(own), Some(restored)) if self.shared.is_whole() => {
-                    match self.consent(own, appender, restored).await {
+                    match self.take_part(own, appender, restored, &mut onboarding).await {
                         Ok(ended) => ended,
                         Err(error) => return self.fail(&error.to_string()).await,
                     }
                 }
-                _ => self.follow(appender, suspects).await,
+                _ => self.follow(appender, stored, suspects).await,
             };
             match end {
                 End::Stopped => return,
@@ -74,6 +82,38 @@ impl Life {
                 Err(error) => return self.fail(&error.to_string()).await,
             }
         }
+    }
+
+    fn onboarding(&self) -> Onboarding {
+        Onboarding::new(Arc::clone(&self.host), Arc::clone(&self.shared))
+    }
+
+    /// Runs as a consenter, as soon as that cannot fork the chain.
+    async fn take_part(
+        &mut self,
+        own: NodeId,
+        mut appender: Appender,
+        restored: Restored,
+        onboarding: &mut Onboarding,
+    ) -> Result<(End, Option<Appender>), Error> {
+        restored.check_fetched()?;
+        if self.shared.has_new_data() || restored.log_lacks_blocks() {
+            let shared = &self.shared;
+            let asking = onboarding::waiting(&shared.name, &"the other orderers are being asked");
+            let why = || shared.waits_for.lock().clone().unwrap_or_else(|| asking.clone());
+            let outcome = tokio::select! {
+                outcome = Box::pin(onboarding.run(own, appender, &restored)) => outcome,
+                () = refuse(&mut self.inputs, why) => Outcome::Ended(End::Stopped),
+            };
+            appender = match outcome {
+                Outcome::Start(appender) => appender,
+                Outcome::Changed(appender) => return Ok((End::Over, Some(appender))),
+                Outcome::Ended(end) => return Ok((end, None)),
+            };
+            *onboarding = self.onboarding();
+            *self.shared.waits_for.lock() = None;
+        }
+        Box::pin(self.consent(own, appender, restored)).await
     }
 
     async fn consent(
@@ -117,10 +157,16 @@ impl Life {
         Ok((end, writer.end().await))
     }
 
-    async fn follow(&mut self, appender: Appender, once: bool) -> (End, Option<Appender>) {
+    async fn follow(
+        &mut self,
+        appender: Appender,
+        stored: u64,
+        once: bool,
+    ) -> (End, Option<Appender>) {
         let (host, shared) = (Arc::clone(&self.host), Arc::clone(&self.shared));
         tracing::info!(channel = shared.name, "follower");
-        let mut follower = Follower::new(host, shared, appender, once);
+        let mode = if once { Mode::Once } else { Mode::Follow };
+        let mut follower = Follower::new(host, shared, appender, stored, mode);
         let end = follower.run(&mut self.inputs).await;
         (end, follower.into_appender())
     }
@@ -133,7 +179,7 @@ impl Life {
 
     /// Refuses what comes until the channel is removed or the node stops.
     async fn wait_for_end(&mut self) {
-        super::follower::refuse(&mut self.inputs, "the channel is halted").await;
+        refuse(&mut self.inputs, || "the channel is halted".to_owned()).await;
     }
 }
 

@@ -1,8 +1,10 @@
 //! One channel of this orderer: what the services see of it. Its [`owner`] alone drives the core.
 
 mod admission;
+mod ahead;
 mod follower;
 mod life;
+mod onboarding;
 mod open;
 mod owner;
 mod peers;
@@ -140,6 +142,7 @@ impl ChannelHandle {
         envelope: Envelope,
     ) -> Result<impl Future<Output = Answer> + use<>, Rejection> {
         let admitted = self.admit(&envelope)?;
+        self.0.ahead.settled().await;
         Ok(self.queue(admitted, false).await)
     }
 

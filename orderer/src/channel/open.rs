@@ -1,7 +1,7 @@
 //! From a channel's folder to its running task.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use arc_swap::ArcSwap;
 use carecord_channel::Bundle;
@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
+use super::ahead::Ahead;
 use super::life::Life;
 use super::{ChannelHandle, Inbox, Shared, State};
 use crate::Error;
@@ -36,7 +37,14 @@ pub(crate) fn open(
     let consenters = members.iter().count();
     let (inbox, inputs) = Inbox::new();
     let height = if join_block.is_some() { 0 } else { stored };
+    let lacks_blocks = opened.restored.as_ref().is_some_and(Restored::log_lacks_blocks);
     let onboarding = join_block.is_some();
+    let new_data = folder.has_new_data();
+    if new_data {
+        folder.mark_new_data()?; // a restored backup is known by its missing incarnation, which is made below
+    }
+    let only_block =
+        (new_data && stored == 1).then(|| opened.log.last_config_block(0)).transpose()?;
     let shared = Arc::new(Shared {
         name: bundle.channel_id().to_owned(),
         inbox,
@@ -52,12 +60,23 @@ pub(crate) fn open(
         join_point: Mutex::new(join_block.as_ref().and_then(join_point)),
         stored: AtomicU64::new(stored),
         consenters: watch::Sender::new(Vec::new()),
+        new_data: AtomicBool::new(new_data),
+        ahead: Ahead::new(only_block.as_ref()),
+        log_reach: AtomicU64::new(opened.restored.as_ref().map_or(0, Restored::log_reach)),
+        waits_for: Mutex::new(None),
         barred: Mutex::new(Shared::read_barred(folder)?),
     });
     let name = shared.name.as_str();
     let proven = opened.restored.as_ref().is_some_and(super::life::is_proven);
-    if (proven || joined_now) && shared.is_whole() && shared.own_id(host).is_some() {
+    let is_consenter = shared.is_whole() && shared.own_id(host).is_some();
+    if is_consenter && lacks_blocks {
+        shared.state.send_replace(State::Following { onboarding: true, connected: false });
+    } else if is_consenter && (proven || joined_now) {
         shared.state.send_replace(State::Active { leader: None, is_self: false });
+    }
+    if let Some(block) = opened.restored.as_ref().and_then(Restored::overwritten_block) {
+        let text = "CR-ORD-001: an earlier version replaced a fetched block in this log; the channel has two chains";
+        tracing::error!(channel = name, block, "{text}");
     }
     host.metrics.begin_channel(name);
     host.metrics.raft.cluster_size.with_label_values(&[name]).set(consenters as i64);

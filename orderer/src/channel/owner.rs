@@ -10,6 +10,7 @@ mod role;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -27,7 +28,7 @@ use super::life::End;
 use super::peers::Peers;
 use super::replies::Replies;
 use super::transfer::Transfers;
-use super::{Input, Shared, admission};
+use super::{Input, Shared, admission, onboarding};
 use crate::Error;
 use crate::host::Host;
 use crate::writer::Writer;
@@ -75,6 +76,8 @@ struct Doubts {
     leader_missing: bool,
     /// Ticks since the configuration names this node no more; the most there can be once Raft let it go.
     evicted: u32,
+    /// Since when blocks are known to exist that Raft's log here does not hold.
+    behind_since: Option<Instant>,
 }
 
 // === impl Owner ===
@@ -148,6 +151,11 @@ impl<'a> Owner<'a> {
         match input {
             Input::Core(event) => self.feed(event),
             Input::Submit { admitted, forwarded, reply } => {
+                if let Some(ahead) = self.start.shared.node_ahead() {
+                    let info = onboarding::waiting(&self.start.shared.name, &ahead);
+                    let _ = reply.send((Status::ServiceUnavailable, info));
+                    return false;
+                }
                 self.count_proposal(&admitted);
                 let id = self.replies.enter(reply);
                 let submission = Submission { id, admitted, forwarded, answered: false };
@@ -182,6 +190,7 @@ impl<'a> Owner<'a> {
             let effects = self.start.core.handle(self.at(), event);
             let core = &self.start.core;
             self.start.shared.greeting.note(core.term(), core.log_end());
+            self.start.shared.log_reach.store(core.log_reach(), Ordering::Relaxed);
             self.carry_out(effects);
         }
         if !self.stale.is_empty() {

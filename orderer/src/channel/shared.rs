@@ -1,16 +1,18 @@
 //! What a channel's task publishes and the services read.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use arc_swap::ArcSwap;
 use carecord_channel::Bundle;
+use carecord_consensus::onboarding::Progress;
 use carecord_consensus::{ConsenterStatus, NodeId};
 use carecord_monitoring::OrdererMetrics;
 use carecord_msp::CurrentSigner;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
+use super::ahead::Ahead;
 use super::{Inbox, State};
 use crate::Error;
 use crate::cluster::{Greeting, Members, Pins};
@@ -41,6 +43,13 @@ pub(crate) struct Shared {
     /// How many blocks the log holds.
     pub(crate) stored: AtomicU64,
     pub(crate) barred: Mutex<Option<NodeId>>,
+    /// True from the creation or the restore of the channel's data until this node commits a block.
+    pub(crate) new_data: AtomicBool,
+    pub(super) ahead: Ahead,
+    /// The last index of the Raft log, or 0 if that lacks fetched blocks.
+    pub(crate) log_reach: AtomicU64,
+    /// Why this consenter has not started Raft, as its clients are told.
+    pub(crate) waits_for: Mutex<Option<String>>,
     /// The consenters as the core sees them, brought up to date at each tick.
     pub(crate) consenters: watch::Sender<Vec<ConsenterStatus>>,
 }
@@ -72,6 +81,31 @@ impl Shared {
     /// How many blocks the log holds, to be delivered or not.
     pub(crate) fn stored(&self) -> u64 {
         self.stored.load(Ordering::Relaxed).max(*self.height.borrow())
+    }
+
+    pub(crate) fn has_new_data(&self) -> bool {
+        self.new_data.load(Ordering::Relaxed)
+    }
+
+    /// This node has committed a block with the others, so its data is that of the channel.
+    pub(crate) fn confirm_data(&self) -> Result<(), Error> {
+        match self.new_data.swap(false, Ordering::Relaxed) {
+            true => self.folder.unmark_new_data(),
+            false => Ok(()),
+        }
+    }
+
+    /// What this node reports to a consenter with new data.
+    pub(crate) fn progress(&self) -> Progress {
+        let joined_by = self.join_point().map_or(0, |(number, _)| number.saturating_add(1));
+        let elsewhere = self.node_ahead().map(|ahead| ahead.height);
+        let is_barred = self.members.load().iter().any(|member| self.is_barred(member.id));
+        let is_halted = matches!(*self.state.borrow(), State::Failed { .. });
+        Progress {
+            height: self.stored().max(joined_by).max(elsewhere.unwrap_or(0)),
+            log_reach: if elsewhere.is_some() { 0 } else { self.log_reach.load(Ordering::Relaxed) },
+            votes: !is_barred && !is_halted,
+        }
     }
 
     /// So many blocks are verified and durable.

@@ -10,6 +10,7 @@ mod links;
 mod members;
 mod own;
 mod pins;
+mod progress;
 mod service;
 
 pub(crate) use fetch::{Start as FetchStart, fetch};
@@ -19,4 +20,5 @@ pub(crate) use links::Links;
 pub(crate) use members::{Member, Members};
 pub use own::OwnCertificates;
 pub(crate) use pins::Pins;
+pub(crate) use progress::ask as ask_progress;
 pub(crate) use service::ClusterService;

@@ -112,8 +112,11 @@ impl Cluster for ClusterService {
         let committed = channel.height().borrow().saturating_sub(1);
         let end = end.min(committed).min(start.saturating_add(BLOCKS_PER_REQUEST - 1));
         let (sender, stream) = mpsc::channel(READ_AHEAD);
+        let mut response: Response<Self::BlocksStream> =
+            Response::new(Box::pin(ReceiverStream::new(stream)));
+        super::progress::write(channel.shared().progress(), response.metadata_mut());
         tokio::task::spawn_blocking(move || send_blocks(&channel, start, end, &sender));
-        Ok(Response::new(Box::pin(ReceiverStream::new(stream))))
+        Ok(response)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Where the channels' data lie, and how a channel's folder appears and disappears: whole or not at all.
 //!
 //! ```text
-//! <data>/<channel>/           the log, the join block until it is reached, the incarnation, the pins
+//! <data>/<channel>/           the log, the join block until it is reached, the incarnation, the pins, the mark of new data
 //! <data>/.joining/<channel>/  being made; swept at the start
 //! <data>/.removing/<channel>/ removed, its bytes on their way out; swept at the start
 //! <data>/.removed/<channel>   removed on purpose: the node's own configuration does not bring it back
@@ -28,6 +28,10 @@ const REMOVED: &str = ".removed";
 const BEFORE: &str = ".before";
 /// The block that a channel is joined by, while blocks below it are missing.
 const JOIN_BLOCK: &str = "join.block";
+/// Present from the creation or the restore of a channel's data until this node commits a block as a consenter.
+const NEW_DATA: &str = "new-data";
+/// The name of this body of data. A backup leaves it out.
+const INCARNATION: &str = "incarnation";
 
 /// The folders of all channels.
 #[derive(Debug)]
@@ -42,9 +46,14 @@ pub(crate) struct Folder(PathBuf);
 // === impl Folders ===
 
 impl Folders {
+    /// The folders as they are, only to be looked at.
+    pub(crate) fn at(data: &Path) -> Self {
+        Self { data: data.to_owned() }
+    }
+
     /// Makes what is missing and ends what a crash left half done.
     pub(crate) fn open(data: &Path) -> Result<Self, Error> {
-        let folders = Self { data: data.to_owned() };
+        let folders = Self::at(data);
         for name in [JOINING, REMOVING, REMOVED] {
             let path = data.join(name);
             fs::create_dir_all(&path).map_err(|source| disk(&path, source))?;
@@ -80,6 +89,7 @@ impl Folders {
             0 => super::begin(&making.0, first)?,
             _ => making.write(JOIN_BLOCK, &first.encode_to_vec())?,
         }
+        making.mark_new_data()?;
         self.place(channel, &making)?;
         Ok(folder)
     }
@@ -181,7 +191,24 @@ impl Folder {
 
     /// The block that the channel was joined by is in the log.
     pub(crate) fn joined(&self) -> Result<(), Error> {
-        let path = self.0.join(JOIN_BLOCK);
+        self.remove(JOIN_BLOCK)
+    }
+
+    /// Whether the data is missing, or was created or restored and no block has been committed on it since.
+    pub(crate) fn has_new_data(&self) -> bool {
+        self.0.join(NEW_DATA).exists() || !self.0.join(INCARNATION).exists()
+    }
+
+    pub(crate) fn mark_new_data(&self) -> Result<(), Error> {
+        self.write(NEW_DATA, b"")
+    }
+
+    pub(crate) fn unmark_new_data(&self) -> Result<(), Error> {
+        self.remove(NEW_DATA)
+    }
+
+    fn remove(&self, name: &str) -> Result<(), Error> {
+        let path = self.0.join(name);
         match fs::remove_file(&path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(disk(&path, error)),
             _ => sync(&self.0),
@@ -190,13 +217,12 @@ impl Folder {
 
     /// The name of this very body of data; made if there is none.
     pub(crate) fn incarnation(&self) -> Result<Incarnation, Error> {
-        const FILE: &str = "incarnation";
-        let found = self.read(FILE)?.and_then(|text| Incarnation::parse(&text));
+        let found = self.read(INCARNATION)?.and_then(|text| Incarnation::parse(&text));
         if let Some(found) = found {
             return Ok(found);
         }
         let made = Incarnation::random();
-        self.write(FILE, made.to_string().as_bytes())?;
+        self.write(INCARNATION, made.to_string().as_bytes())?;
         Ok(made)
     }
 

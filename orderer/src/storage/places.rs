@@ -1,16 +1,22 @@
-//! Where blocks and entries lie in the log.
+//! Where blocks and entries are stored in the log, and which blocks are final.
 
+use std::collections::VecDeque;
+
+use bytes::Bytes;
 use carecord_blocks::Record as Stored;
-use carecord_proto::common::Block;
-use prost::Message;
+use carecord_consensus::{Fingerprint, ReplayError};
 
-use super::records::{BLOCK, CONF_CHANGE, EMPTY, FETCHED, GENESIS, SNAPSHOT, TRUNCATE};
+use super::records::{BLOCK, CONF_CHANGE, EMPTY, FETCHED, GENESIS, HARD_STATE, SNAPSHOT, TRUNCATE};
 use crate::Error;
 
-/// Where blocks and entries lie; for every number and index the record appended last.
+/// The position of each block and entry. For an entry, and for a block that is not final, it is the record appended last.
 #[derive(Debug, Default)]
 pub(super) struct Places {
-    blocks: Vec<u64>,
+    blocks: Vec<(u64, Fingerprint)>,
+    /// How many blocks are final: committed or fetched.
+    final_blocks: usize,
+    /// Raft index and block number of the entries that are not known to be committed.
+    uncommitted: VecDeque<(u64, usize)>,
     entries: Vec<u64>,
     /// The index before the first of `entries`.
     base: u64,
@@ -20,7 +26,7 @@ pub(super) struct Places {
 
 impl Places {
     pub(super) fn block(&self, number: usize) -> Option<u64> {
-        self.blocks.get(number).copied()
+        self.blocks.get(number).map(|(position, _)| *position)
     }
 
     pub(super) fn entry(&self, index: u64) -> Option<u64> {
@@ -28,17 +34,35 @@ impl Places {
         self.entries.get(usize::try_from(offset).ok()?).copied()
     }
 
+    /// Fails if a record would replace a final block or leave a gap. Called before the record is written.
+    pub(super) fn check(&self, kind: u8, bytes: &Bytes) -> Result<(), Error> {
+        if ![GENESIS, FETCHED, BLOCK].contains(&kind) {
+            return Ok(());
+        }
+        let (number, fingerprint) = self.identify(bytes)?;
+        match self.final_block(number) {
+            Some(held) if held != fingerprint => Err(ReplayError::replaces(number as u64).into()),
+            _ => Ok(()),
+        }
+    }
+
     pub(super) fn note(&mut self, stored: &Stored) -> Result<(), Error> {
         match stored.kind {
-            GENESIS | FETCHED => self.note_block(stored)?,
+            GENESIS | FETCHED => {
+                let number = self.note_block(stored)?;
+                self.final_blocks = self.final_blocks.max(number + 1);
+            }
             BLOCK => {
-                self.note_block(stored)?;
+                let number = self.note_block(stored)?;
                 self.note_entry(stored);
+                self.uncommitted.push_back((stored.index, number));
             }
             EMPTY | CONF_CHANGE => self.note_entry(stored),
+            HARD_STATE => self.commit(stored.index),
             TRUNCATE => self.truncate(stored.index),
             SNAPSHOT => {
                 self.entries.clear();
+                self.uncommitted.clear();
                 self.base = stored.index;
             }
             _ => {}
@@ -51,24 +75,47 @@ impl Places {
         self.entries.push(stored.position);
     }
 
+    fn commit(&mut self, commit: u64) {
+        while let Some(&(index, number)) = self.uncommitted.front()
+            && index <= commit
+        {
+            self.final_blocks = self.final_blocks.max(number + 1);
+            self.uncommitted.pop_front();
+        }
+    }
+
     fn truncate(&mut self, from: u64) {
         let kept = from.saturating_sub(self.base + 1);
         self.entries.truncate(usize::try_from(kept).unwrap_or(usize::MAX));
+        while self.uncommitted.back().is_some_and(|(index, _)| *index >= from) {
+            self.uncommitted.pop_back();
+        }
     }
 
-    fn note_block(&mut self, stored: &Stored) -> Result<(), Error> {
-        let block = Block::decode(stored.bytes.clone())?;
-        let number = block.header.as_ref().ok_or(Error::NoHeader)?.number;
-        let number = usize::try_from(number).map_err(|_| Error::NoBlock(number))?;
-        if number > self.blocks.len() {
-            return Err(Error::NoBlock(self.blocks.len() as u64));
+    /// Returns the block's number.
+    fn note_block(&mut self, stored: &Stored) -> Result<usize, Error> {
+        let (number, fingerprint) = self.identify(&stored.bytes)?;
+        if self.final_block(number) == Some(fingerprint) {
+            return Ok(number); // Raft brings a fetched block again; the first copy stays the one that is served
         }
-        // What lies above stays: a follower has fetched blocks that Raft brings again one by one. No more is delivered
-        // than is known to be committed, and each committed block was appended last.
+        // Only a log of an earlier version has a record that replaces a final block. It is read as it was then.
+        self.final_blocks = self.final_blocks.min(number);
         match self.blocks.get_mut(number) {
-            Some(position) => *position = stored.position,
-            None => self.blocks.push(stored.position),
+            Some(place) => *place = (stored.position, fingerprint),
+            None => self.blocks.push((stored.position, fingerprint)),
         }
-        Ok(())
+        Ok(number)
+    }
+
+    fn final_block(&self, number: usize) -> Option<Fingerprint> {
+        let place = self.blocks.get(number).filter(|_| number < self.final_blocks);
+        place.map(|(_, fingerprint)| *fingerprint)
+    }
+
+    fn identify(&self, bytes: &Bytes) -> Result<(usize, Fingerprint), Error> {
+        let (number, fingerprint) = Fingerprint::of_block(bytes).ok_or(Error::NoHeader)?;
+        let next = self.blocks.len();
+        let number = usize::try_from(number).ok().filter(|number| *number <= next);
+        Ok((number.ok_or(Error::NoBlock(next as u64))?, fingerprint))
     }
 }

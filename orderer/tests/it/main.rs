@@ -12,6 +12,7 @@ mod following;
 mod harness;
 mod joining;
 mod membership;
+mod onboarding;
 mod participation;
 mod rows;
 mod updating;

@@ -10,15 +10,15 @@ use prost::Message;
 use crate::harness::{Ask, CHANNEL, Cluster, Draft};
 use crate::updating::{current, edit_raft, edited, send, signed};
 
-const CHANNELS: &str = "/participation/v1/channels";
+pub(crate) const CHANNELS: &str = "/participation/v1/channels";
 
 /// What a node says of its part in the channel.
-async fn told(cluster: &Cluster, index: usize) -> String {
+pub(crate) async fn told(cluster: &Cluster, index: usize) -> String {
     cluster.ask(index, Ask::new("GET", format!("{CHANNELS}/{CHANNEL}"))).await.text()
 }
 
 /// Waits until what a node says of its part in the channel has all of `words`.
-async fn tells(cluster: &Cluster, index: usize, words: &[&str]) {
+pub(crate) async fn tells(cluster: &Cluster, index: usize, words: &[&str]) {
     let mut last = String::new();
     for _ in 0..400 {
         last = told(cluster, index).await;
@@ -30,7 +30,7 @@ async fn tells(cluster: &Cluster, index: usize, words: &[&str]) {
     panic!("node {index} never told {words:?}, but {last}");
 }
 
-async fn order(cluster: &Cluster, index: usize, count: usize) {
+pub(crate) async fn order(cluster: &Cluster, index: usize, count: usize) {
     let user = cluster.user();
     for _ in 0..count {
         ordered(cluster, index, Draft::default().signed_by(&user)).await;
@@ -38,7 +38,7 @@ async fn order(cluster: &Cluster, index: usize, count: usize) {
 }
 
 /// Sends an envelope, again while there is no leader, as a client does.
-async fn ordered(cluster: &Cluster, index: usize, envelope: Envelope) {
+pub(crate) async fn ordered(cluster: &Cluster, index: usize, envelope: Envelope) {
     let mut last = String::new();
     for _ in 0..200 {
         let (status, info) = send(cluster, index, envelope.clone()).await;
@@ -79,7 +79,7 @@ async fn consenters(cluster: &Cluster, index: usize) -> Vec<Consenter> {
     known
 }
 
-async fn config_block(cluster: &Cluster, index: usize) -> Vec<u8> {
+pub(crate) async fn config_block(cluster: &Cluster, index: usize) -> Vec<u8> {
     let path = format!("{CHANNELS}/{CHANNEL}/blocks/config");
     cluster.ask(index, Ask::new("GET", path)).await.body
 }

@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 use carecord_proto::common::{Envelope, Status};
-use carecord_proto::orderer::SeekInfo;
 use carecord_proto::orderer::seek_info::SeekContentType;
+use carecord_proto::orderer::{SeekInfo, seek_position};
 use carecord_proto::{Malformed, decode, envelope};
 use prost_types::Timestamp;
 
@@ -78,6 +78,14 @@ impl Request {
     pub fn is_header_only(&self) -> bool {
         let headers = SeekContentType::HeaderWithSig as i32;
         self.seek.as_ref().is_ok_and(|seek| seek.content_type == headers)
+    }
+
+    /// The number of the first block wanted, if the request names one.
+    pub fn start_number(&self) -> Option<u64> {
+        match self.seek.as_ref().ok()?.start.as_ref()?.r#type.as_ref()? {
+            seek_position::Type::Specified(at) => Some(at.number),
+            _ => None,
+        }
     }
 
     /// Opens an envelope; every refusal here is a BAD_REQUEST.

@@ -11,6 +11,7 @@ use carecord_proto::carecord::orderer::RaftMessage;
 use super::{ChannelCore, Stop};
 use crate::chain::{self, ChainError, Tip};
 use crate::event::{Effect, NodeId, PersistToken};
+use crate::fetched::{Fetched, Fingerprint};
 use crate::limits;
 use crate::raft::Dropped;
 use crate::record::{Record, SnapshotPoint};
@@ -18,8 +19,8 @@ use crate::record::{Record, SnapshotPoint};
 /// How far a catch-up is.
 #[derive(Debug, Default)]
 pub(super) struct CatchUp {
-    /// The last block fetched beyond the committed tip.
-    pub(super) fetched: Option<Tip>,
+    /// The blocks fetched beyond the committed tip.
+    pub(super) fetched: Fetched,
     /// The held snapshot message.
     held: Option<Held>,
     /// The last block of the fetch under way.
@@ -43,15 +44,13 @@ struct Held {
 impl CatchUp {
     /// Goes on where an earlier run stopped. Whether a configuration block was among what is fetched already is not
     /// known any more, so it is taken for granted.
-    pub(super) fn continued(fetched: Option<Tip>) -> Self {
-        Self { config_changed: fetched.is_some(), fetched, ..Self::default() }
+    pub(super) fn continued(fetched: Fetched) -> Self {
+        Self { config_changed: fetched.newest().is_some(), fetched, ..Self::default() }
     }
 
     /// Forgets what Raft has brought meanwhile.
     pub(super) fn forget_below(&mut self, tip: &Tip) {
-        if self.fetched.as_ref().is_some_and(|fetched| fetched.number <= tip.number) {
-            self.fetched = None;
-        }
+        self.fetched.committed(tip.number);
         if self.held.as_ref().is_some_and(|held| held.block_number <= tip.number) {
             self.held = None;
             self.asked = None;
@@ -70,6 +69,9 @@ impl ChannelCore {
             }
             *self.counts.dropped.entry(Dropped::Snapshot).or_default() += 1;
             return Ok(());
+        }
+        if let Ok(hash) = <&[u8; 32]>::try_from(&snapshot.block_hash[..]) {
+            self.catch_up.fetched.check(snapshot.block_number, Fingerprint::of(hash))?;
         }
         // A target of the same leadership stays: the leader sends again before a long fetch can end.
         let same = self.catch_up.held.as_ref().is_some_and(|held| {
@@ -143,18 +145,16 @@ impl ChannelCore {
         if number != self.next_wanted() || number > held.block_number {
             return Ok(None);
         }
-        let before = self.catch_up.fetched.as_ref().unwrap_or(&self.tip);
-        let tip = before.follow(&fetched)?;
+        let tip = self.newest().follow(&fetched)?;
         let at_target = number == held.block_number;
         if at_target && tip.hash[..] != held.block_hash || tip.raft_index > held.index {
             // Either the leader's word or the source's blocks are false; both are asked for again.
             self.catch_up.held = None;
-            self.catch_up.fetched = None;
             return Err(ChainError::Target(number));
         }
         let index = tip.raft_index;
         self.catch_up.config_changed |= block::is_config(&fetched);
-        self.catch_up.fetched = Some(tip);
+        self.catch_up.fetched.push(tip);
         Ok(Some(index))
     }
 
@@ -168,7 +168,7 @@ impl ChannelCore {
     /// Lets Raft see the snapshot once all blocks up to it are durable.
     fn finish_catch_up(&mut self) -> Result<(), Stop> {
         let Some(held) = &self.catch_up.held else { return Ok(()) };
-        let end = self.catch_up.fetched.as_ref().unwrap_or(&self.tip);
+        let end = self.newest();
         if end.number < held.block_number || self.catch_up.writing.is_some() {
             return Ok(());
         }
@@ -182,7 +182,7 @@ impl ChannelCore {
 
     /// Raft took the snapshot: the fetched blocks are the chain now.
     pub(super) fn on_snapshot_installed(&mut self, point: &SnapshotPoint) -> Result<(), Stop> {
-        let tip = self.catch_up.fetched.take().unwrap_or_else(|| self.tip.clone());
+        let tip = self.newest().clone();
         if tip.number != point.block_number || tip.hash != point.block_hash {
             let text = "a snapshot was installed without the blocks below it";
             return Err(Stop(text.to_owned()));
@@ -192,12 +192,32 @@ impl ChannelCore {
             self.awaits_configuration |= config_changed;
             self.effects.push(Effect::CaughtUp { number: tip.number, config_changed });
         }
+        self.catch_up.fetched.committed(tip.number);
         self.tip = tip;
         self.effects.push(Effect::MembersChanged);
         Ok(())
     }
 
     fn next_wanted(&self) -> u64 {
-        self.catch_up.fetched.as_ref().unwrap_or(&self.tip).number + 1
+        self.newest().number + 1
+    }
+
+    /// The last block that this node holds, fetched or committed.
+    pub(super) fn newest(&self) -> &Tip {
+        self.catch_up.fetched.newest().unwrap_or(&self.tip)
+    }
+
+    /// Whether blocks were fetched that Raft's log does not hold. As leader this node would order others in their place.
+    pub fn log_lacks_blocks(&self) -> bool {
+        let fetched = &self.catch_up.fetched;
+        fetched.newest().is_some_and(|newest| {
+            let in_log = self.node.newest_block(newest.raft_index);
+            !in_log.is_some_and(|bytes| fetched.ends_with(&bytes))
+        })
+    }
+
+    /// The last index of the log, or 0 if it lacks blocks that were fetched.
+    pub fn log_reach(&self) -> u64 {
+        if self.log_lacks_blocks() { 0 } else { self.log_end() }
     }
 }

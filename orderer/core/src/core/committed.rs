@@ -19,6 +19,7 @@ impl ChannelCore {
             match entry.body {
                 EntryBody::Empty => {}
                 EntryBody::Block(bytes) => {
+                    self.catch_up.fetched.check_block(&bytes)?;
                     self.on_block(entry.index, entry.term, bytes).map_err(|error| {
                         Stop(format!(
                             "committed entry {} is not the next block: {error}",
@@ -38,7 +39,7 @@ impl ChannelCore {
         }
         self.node.applied_to(last, self.tip.number, self.tip.hash)?;
         self.catch_up.forget_below(&self.tip);
-        Ok(())
+        Ok(self.catch_up.fetched.check_commit(last)?)
     }
 
     fn forget_strangers(&mut self) {

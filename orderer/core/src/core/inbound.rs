@@ -17,6 +17,14 @@ impl ChannelCore {
             // The first heartbeat tells whether this node lost what it had confirmed; entries would cover that up.
             Ok(()) if !self.has_met_leader && brings_entries(&message) => self.on_early(&message),
             Ok(()) if message.snapshot.is_some() => self.on_snapshot(message),
+            Ok(()) if self.would_elect_short_log(&message) => {
+                *self.counts.dropped.entry(Dropped::NotVoting).or_default() += 1;
+                Ok(())
+            }
+            Ok(()) if self.contradicts_fetched(&message)? => {
+                *self.counts.dropped.entry(Dropped::Entries).or_default() += 1;
+                Ok(())
+            }
             Ok(()) => {
                 self.has_met_leader |= raft::is_heartbeat(&message);
                 self.check_appended(&message)?;
@@ -46,6 +54,27 @@ impl ChannelCore {
         *self.counts.dropped.entry(Dropped::Early).or_default() += 1;
         let is_known = self.node.leader() == Some(message.from) && self.node.term() == message.term;
         if is_known { Ok(()) } else { Ok(self.node.step(raft::claim_of(message))?) }
+    }
+
+    /// Whether the message would help to elect a node whose log ends before the newest block here. Raft compares logs
+    /// only, and does not know of fetched blocks.
+    fn would_elect_short_log(&self, message: &RaftMessage) -> bool {
+        let is_short = raft::asks_for_vote(message) && message.index < self.newest().raft_index;
+        is_short || raft::hands_over(message) && self.log_lacks_blocks()
+    }
+
+    /// Whether the message brings a different block under the number of a fetched one. A leader that was replaced
+    /// without knowing it may send one. If the sender has committed that block, there are two chains and the channel halts.
+    fn contradicts_fetched(&self, message: &RaftMessage) -> Result<bool, Stop> {
+        for entry in &message.entries {
+            let EntryBody::Block(bytes) = raft::body_in(entry) else { continue };
+            match self.catch_up.fetched.check_block(&bytes) {
+                Ok(()) => {}
+                Err(error) if entry.index <= message.commit => return Err(error.into()),
+                Err(_) => return Ok(true),
+            }
+        }
+        Ok(false)
     }
 
     /// What a leader appends must be blocks by their numbers, before anything else enters the log.

@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use carecord_proto::common::Status;
 
-use crate::chain::Tip;
+use crate::chain::{ChainError, Tip};
 use crate::config::{ChannelParams, Config, ConfigError};
 use crate::event::{Effect, Event, Millis, NodeId, PersistToken, RequestId};
 use crate::raft::{Dropped, Fault, Node};
@@ -302,6 +302,12 @@ impl ChannelCore {
 /// Why the channel cannot go on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Stop(String);
+
+impl From<ChainError> for Stop {
+    fn from(error: ChainError) -> Self {
+        Self(error.to_string())
+    }
+}
 
 impl From<Fault> for Stop {
     fn from(fault: Fault) -> Self {

@@ -8,8 +8,7 @@ use carecord_proto::carecord::orderer::RaftMessage;
 use super::{ChannelCore, Stop};
 use crate::event::{Effect, PersistToken};
 use crate::raft::Work;
-use crate::record::{EntryBody, Record};
-use crate::restored::forget_overtaken;
+use crate::record::Record;
 
 /// A write that the shell has not yet reported durable.
 #[derive(Debug)]
@@ -42,13 +41,6 @@ impl ChannelCore {
 
     fn on_work(&mut self, work: Work) -> Result<(), Stop> {
         self.send(work.messages);
-        for record in &work.records {
-            if let Record::Entry(entry) = record
-                && let EntryBody::Block(bytes) = &entry.body
-            {
-                forget_overtaken(&mut self.catch_up.fetched, bytes);
-            }
-        }
         if !work.records.is_empty() {
             self.persist(work.records, true, work.number, work.persisted_messages);
         } else if let Some(last) = self.outstanding.back_mut() {

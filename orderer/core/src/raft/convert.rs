@@ -92,6 +92,17 @@ pub(crate) fn is_append(message: &RaftMessage) -> bool {
     message.r#type == MessageType::MsgAppend as i32
 }
 
+/// True for a request for a vote or a pre-vote.
+pub(crate) fn asks_for_vote(message: &RaftMessage) -> bool {
+    let kind = message_type(message.r#type);
+    matches!(kind, Some(MessageType::MsgRequestVote | MessageType::MsgRequestPreVote))
+}
+
+/// True if a leader tells the receiver to stand for election at once.
+pub(crate) fn hands_over(message: &RaftMessage) -> bool {
+    message_type(message.r#type) == Some(MessageType::MsgTimeoutNow)
+}
+
 pub(super) fn entry_in(entry: RaftEntry) -> Option<Entry> {
     let mut out = Entry::default();
     out.entry_type = match entry.r#type {

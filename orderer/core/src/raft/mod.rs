@@ -15,7 +15,7 @@ mod node;
 mod spans;
 mod view;
 
-pub(crate) use convert::{body_in, claim_of, is_append, is_heartbeat};
+pub(crate) use convert::{asks_for_vote, body_in, claim_of, hands_over, is_append, is_heartbeat};
 pub use inbox::Dropped;
 pub(crate) use inbox::check;
 pub(crate) use members::{ConfChange, Members, Step};

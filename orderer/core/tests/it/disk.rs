@@ -26,6 +26,8 @@ struct Log {
     entries: BTreeMap<u64, usize>,
     /// Where the last record of each block number lies.
     blocks: BTreeMap<u64, usize>,
+    /// The number of the last fetched block.
+    fetched: u64,
 }
 
 impl Disk {
@@ -36,6 +38,23 @@ impl Disk {
         let count = backup.append(log.records[..log.durable].to_vec());
         backup.make_durable(count);
         backup
+    }
+
+    /// A copy that lacks the fetched blocks with which the log begins.
+    pub(crate) fn without_first_fetch(&self) -> Self {
+        let copy = Self::default();
+        let records = self.0.lock().unwrap().records.clone();
+        let is_fetched = |record: &Record| matches!(record, Record::Fetched { .. });
+        copy.append(records.into_iter().skip_while(is_fetched).collect());
+        copy
+    }
+
+    /// The number of the block that a record would replace, if that one is fetched or below the committed height.
+    pub(crate) fn replaces(&self, record: &Record, height: u64) -> Option<u64> {
+        let offered = block_of(record)?;
+        let fetched = self.0.lock().unwrap().fetched;
+        let number = number_of(offered).filter(|number| *number < height || *number <= fetched)?;
+        (self.block(number)? != *offered).then_some(number)
     }
 
     /// Appends, not yet durable; tells how much there is now.
@@ -140,6 +159,9 @@ impl Log {
         }
         if let Some(number) = block_of(&record).and_then(number_of) {
             self.blocks.insert(number, at);
+            if matches!(record, Record::Fetched { .. }) {
+                self.fetched = self.fetched.max(number);
+            }
         }
         self.records.push(record);
     }

@@ -482,3 +482,95 @@ fn a_node_that_lost_its_data_neither_votes_nor_stands() {
     let nobody: Option<NodeId> = None;
     assert_eq!(victim.core.leader(), nobody);
 }
+
+/// Node 1 of 3 with an empty Raft log and three fetched blocks, at the indexes 2 to 4.
+fn with_fetched_blocks() -> (Victim, Vec<Block>) {
+    let mut chain = vec![block::new(0, Bytes::new(), vec![Bytes::from_static(b"genesis")])];
+    let disk = Disk::default();
+    for number in 1..=3 {
+        let next = next_block(chain.last().unwrap(), number, number + 1);
+        disk.append(vec![Record::Fetched {
+            index: number + 1,
+            block: next.encode_to_vec().into(),
+        }]);
+        chain.push(next);
+    }
+    disk.settle();
+    (Victim::start(disk, chain[0].clone(), 1), chain)
+}
+
+/// A block 1 that follows the genesis block, and is not the fetched one.
+fn other_first_block(chain: &[Block]) -> Bytes {
+    let previous = chain[1].header.as_ref().unwrap().previous_hash.clone();
+    let other = block::new(1, previous, vec![envelope(99)]);
+    Block { metadata: chain[1].metadata.clone(), ..other }.encode_to_vec().into()
+}
+
+/// A leader's first entry, and this block as its second.
+fn first_append(data: Bytes, commit: u64) -> RaftMessage {
+    let entry = |index, data| RaftEntry { index, term: 2, data, ..RaftEntry::default() };
+    let entries = vec![entry(1, Bytes::new()), entry(2, data)];
+    RaftMessage { entries, commit, ..from_leader(APPEND) }
+}
+
+#[test]
+fn a_different_block_in_place_of_a_fetched_one_is_refused_also_after_a_restart() {
+    let (mut victim, chain) = with_fetched_blocks();
+    victim.hear(from_leader(HEARTBEAT));
+    victim.hear(first_append(other_first_block(&chain), 0));
+    assert_eq!((victim.dropped(Dropped::Entries), victim.halts.len()), (1, 0), "not committed");
+    for _ in 0..2 {
+        victim.hear(from_leader(HEARTBEAT));
+        victim.hear(first_append(other_first_block(&chain), 2));
+        assert!(victim.halts[0].starts_with("CR-ORD-001: refused to replace block 1,"));
+        assert_eq!(victim.disk.block(1).unwrap(), chain[1].encode_to_vec());
+        victim = Victim::start(victim.disk, victim.genesis, 2);
+    }
+    victim.hear(from_leader(HEARTBEAT));
+    victim.hear(first_append(chain[1].encode_to_vec().into(), 2));
+    assert_eq!((victim.core.height(), victim.halts.len()), (2, 0), "the same block is taken");
+    assert_eq!(victim.disk.replay(&victim.genesis, 3).unwrap().stored(), 4, "none is forgotten");
+}
+
+#[test]
+fn a_node_with_fetched_blocks_neither_stands_nor_votes_for_a_shorter_log() {
+    const VOTE: i32 = 5;
+    let (mut victim, _) = with_fetched_blocks();
+    (0..100).for_each(|_| victim.tell(Event::Tick, true));
+    victim.hear(RaftMessage { index: 3, log_term: 1, ..from_leader(VOTE) });
+    assert_eq!(victim.sent, []);
+    victim.hear(RaftMessage { index: 4, log_term: 1, ..from_leader(VOTE) });
+    assert!(victim.sent.iter().any(|answer| answer.r#type == VOTE + 1 && !answer.reject));
+}
+
+/// Earlier versions forgot their fetched blocks at the first entry with one of their numbers.
+#[test]
+fn logs_in_which_an_earlier_version_forgot_fetched_blocks_open_as_they_did() {
+    let (_, chain) = with_fetched_blocks();
+    let encoded = |number: usize| Bytes::from(chain[number].encode_to_vec());
+    let commit = |commit| Record::HardState(HardState { term: 2, vote: 0, commit });
+    let replayed = |first: Bytes, more: Vec<Record>| {
+        let disk = with_fetched_blocks().0.disk;
+        disk.append(vec![entry(1, 1, EntryBody::Empty), entry(2, 1, EntryBody::Block(first))]);
+        disk.append(more);
+        let restored = disk.replay(&chain[0], 3).unwrap();
+        (restored.height(), restored.overwritten_block())
+    };
+    let point = |number: usize| {
+        Record::Snapshot(carecord_consensus::SnapshotPoint {
+            index: number as u64 + 1,
+            term: 1,
+            voters: vec![1, 2, 3],
+            learners: Vec::new(),
+            block_number: number as u64,
+            block_hash: block::header_hash(chain[number].header.as_ref().unwrap()),
+        })
+    };
+    let fetched_again = Record::Fetched { index: 3, block: encoded(2) };
+    assert_eq!(replayed(encoded(1), vec![commit(2), fetched_again, point(2)]), (3, None));
+    assert_eq!(replayed(encoded(1), vec![commit(2), point(1)]), (2, None));
+    let corrected =
+        vec![Record::Truncate { from: 2 }, entry(2, 2, EntryBody::Block(encoded(1))), commit(2)];
+    assert_eq!(replayed(other_first_block(&chain), corrected), (2, None));
+    assert_eq!(replayed(other_first_block(&chain), vec![commit(2)]), (2, Some(1)));
+}

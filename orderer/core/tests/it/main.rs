@@ -7,6 +7,7 @@ mod catching_up;
 mod disk;
 mod hostile;
 mod membership;
+mod onboarding;
 mod ordering;
 mod transfer;
 mod world;

@@ -6,6 +6,7 @@
 mod checks;
 mod faults;
 mod membership;
+mod onboarding;
 mod shell;
 mod transfer;
 
@@ -16,6 +17,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use carecord_channel::raft::{Consenters, Membership};
+use carecord_consensus::onboarding::Progress;
 use carecord_consensus::{
     BatchSize, ChannelCore, ChannelParams, Class, Config, ConfigChange, Event, Millis, NodeId,
     RaftOptions, Record, RequestId, TransferError, TransferToken,
@@ -28,6 +30,8 @@ use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use crate::disk::Disk;
+
+pub(crate) use onboarding::{Follower, Joining};
 
 pub(crate) const TICK_MS: u64 = 100;
 
@@ -63,7 +67,7 @@ impl Setting {
     }
 }
 
-/// A planted bug of the shell: an fsync left out.
+/// A planted bug of the shell: an fsync left out, or a step of onboarding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Lie {
     Never,
@@ -72,13 +76,15 @@ pub(crate) enum Lie {
     Entries,
     /// What a restart reads back is taken for durable.
     ReadBack,
+    /// A consenter starts Raft as soon as it has its join block, and its core is not told of the blocks that it fetched.
+    NoOnboarding,
 }
 
 impl Lie {
     fn covers(self, records: &[Record]) -> bool {
         let entries = records.iter().any(|record| matches!(record, Record::Entry(_)));
         match self {
-            Self::Never | Self::ReadBack => false,
+            Self::Never | Self::ReadBack | Self::NoOnboarding => false,
             Self::Always => true,
             Self::Votes => !entries,
             Self::Entries => entries,
@@ -100,6 +106,12 @@ pub(crate) struct Peer {
     pub retired: bool,
     /// Its disk was wiped or replaced by an older state.
     pub lost_data: bool,
+    /// Present if it came with new data to a chain that exists.
+    joining: Option<Joining>,
+    /// True while its process runs and its core has not started.
+    onboards: bool,
+    /// What it last reported of its data; nothing before it is joined.
+    progress: Option<Progress>,
     requests: BTreeMap<RequestId, Asker>,
     promises: checks::Promises,
 }
@@ -119,6 +131,7 @@ enum What {
     Message { from: NodeId, message: RaftMessage },
     Forwarded { from: NodeId, life: u64, request: RequestId, envelope: Bytes },
     Fetch { from: NodeId, start: u64, end: u64 },
+    Onboard,
     Restart,
     PowerCut,
 }
@@ -138,6 +151,9 @@ pub(crate) struct World {
     pub genesis: Block,
     /// The chain that the first node to commit each block committed.
     pub agreed: Vec<Bytes>,
+    pub followers: Vec<Follower>,
+    /// The height that a peer shows to consenters with new data; 0 if none does.
+    pub peer_height: u64,
     /// Directed links that are cut.
     pub cut: BTreeSet<(NodeId, NodeId)>,
     /// Who leads each term.
@@ -170,6 +186,7 @@ pub(crate) struct Stats {
     pub refused: u64,
     pub caught_up: u64,
     pub elections: u64,
+    pub adoptions: u64,
 }
 
 impl World {
@@ -181,6 +198,8 @@ impl World {
             peers: BTreeMap::new(),
             agreed: vec![genesis.encode_to_vec().into()],
             genesis,
+            followers: Vec::new(),
+            peer_height: 0,
             cut: BTreeSet::new(),
             leaders: BTreeMap::new(),
             answers: BTreeMap::new(),
@@ -205,18 +224,17 @@ impl World {
         world
     }
 
-    /// Starts a node from its disk.
-    pub(crate) fn start(&mut self, id: NodeId) {
+    /// Starts a node's core from its disk.
+    fn start_core(&mut self, id: NodeId) {
         let consenters = self.setting.nodes as usize;
-        if self.peers[&id].retired {
-            return;
-        }
         let seed = self.rng.random();
         let peer = self.peers.get_mut(&id).unwrap();
         if self.setting.lie != Lie::ReadBack {
             peer.disk.settle();
         }
-        let restored = match peer.disk.replay(&self.genesis, consenters) {
+        let hides = self.setting.lie == Lie::NoOnboarding && peer.joining.is_some();
+        let disk = if hides { peer.disk.without_first_fetch() } else { peer.disk.clone() };
+        let restored = match disk.replay(&self.genesis, consenters) {
             Ok(restored) => restored,
             Err(error) => return self.violation(format!("node {id} cannot restart: {error}")),
         };
@@ -321,7 +339,9 @@ impl World {
             }
             return;
         }
-        if peer.core.is_none() || life.is_some_and(|life| life != peer.life) {
+        let runs =
+            peer.core.is_some() || peer.onboards && matches!(what, What::Onboard | What::PowerCut);
+        if !runs || life.is_some_and(|life| life != peer.life) {
             return;
         }
         if let What::Message { from, .. } | What::Forwarded { from, .. } = &what
@@ -358,6 +378,8 @@ impl World {
                 let after = self.rng.random_range(1..1_000);
                 self.restart_after(node, after);
             }
+            What::Onboard if peer.onboards => self.onboard(node),
+            What::Onboard => self.onboard_again(node),
             What::Restart => {}
         }
     }
@@ -407,6 +429,9 @@ impl Peer {
             votes: true,
             retired: false,
             lost_data: false,
+            joining: None,
+            onboards: false,
+            progress: None,
             requests: BTreeMap::new(),
             promises: checks::Promises::default(),
         }

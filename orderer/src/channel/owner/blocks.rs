@@ -33,6 +33,9 @@ impl Owner<'_> {
         if is_config && let Err(error) = self.reconfigure(block) {
             return self.halted(format!("configuration block {number}: {error}"));
         }
+        if let Err(error) = self.start.shared.confirm_data() {
+            tracing::warn!(channel = self.start.shared.name, %error, "the mark of new data stays");
+        }
         self.publish(number);
         if stages::are_followed() {
             let opened = |raw| Opened::open(&open_envelope(raw).ok()?).ok();

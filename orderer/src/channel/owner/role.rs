@@ -1,17 +1,24 @@
 //! What this node is in its channel: leader, follower of a leader, about to leave, or halted.
 
+use std::time::{Duration, Instant};
+
 use carecord_consensus::NodeId;
 
 use super::Owner;
-use crate::channel::State;
 use crate::channel::life::End;
+use crate::channel::{State, onboarding};
 
 /// Election timeouts after which a node goes that the configuration names no more and that Raft does not let go.
 const ELECTIONS_TO_LEAVE: u32 = 6;
+/// How long Raft gets to bring blocks that are known to exist, before this node goes through onboarding again.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Owner<'_> {
     /// Another role, if the configuration or what others say asks for one.
     pub(super) fn reconsider(&mut self) -> Option<End> {
+        if self.is_left_behind() {
+            return Some(End::Over);
+        }
         let own = self.start.shared.own_id(&self.start.host);
         let has_leader = self.start.core.leader().is_some();
         let doubts = &mut self.doubts;
@@ -29,6 +36,23 @@ impl Owner<'_> {
         let election = self.start.params.raft.election_tick;
         let gone = doubts.evicted > ELECTIONS_TO_LEAVE.saturating_mul(election);
         (gone || self.start.shared.is_barred(self.start.own)).then_some(End::Over)
+    }
+
+    /// Whether the chain is longer than Raft's log here, and no other leader is there to bring the rest.
+    fn is_left_behind(&mut self) -> bool {
+        let (core, shared) = (&self.start.core, &self.start.shared);
+        let ahead = shared.node_ahead();
+        if core.halted().is_some() || ahead.is_none() && !core.log_lacks_blocks() {
+            self.doubts.behind_since = None;
+            return false;
+        }
+        let since = *self.doubts.behind_since.get_or_insert_with(Instant::now);
+        let is_alone = core.is_leader() || core.leader().is_none() && self.doubts.leader_missing;
+        let gives_up = is_alone && since.elapsed() > CATCH_UP_TIMEOUT;
+        if gives_up && let Some(ahead) = ahead {
+            tracing::warn!(channel = shared.name, "{}", onboarding::waiting(&shared.name, &ahead));
+        }
+        gives_up
     }
 
     pub(super) fn barred(&mut self, info: &str) {

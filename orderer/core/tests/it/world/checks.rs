@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use carecord_consensus::NodeId;
+use carecord_consensus::{NodeId, Record};
 use carecord_proto::carecord::orderer::RaftMessage;
 use carecord_proto::common::{Block, Status};
 use prost::Message;
@@ -87,6 +87,17 @@ impl World {
         if other.is_some_and(|other| other != node) {
             self.violation(format!("two leaders in term {term}"));
         }
+    }
+
+    /// Appends to a node's disk. No record may replace a block that the node has committed or fetched.
+    pub(super) fn append(&mut self, node: NodeId, records: Vec<Record>) -> usize {
+        let peer = &self.peers[&node];
+        let replaced = records.iter().find_map(|record| peer.disk.replaces(record, peer.height));
+        let count = peer.disk.append(records);
+        if let Some(number) = replaced {
+            self.violation(format!("node {node} replaced block {number}"));
+        }
+        count
     }
 
     /// A block becomes visible at a node: the next one, and the same as everywhere.

@@ -36,7 +36,7 @@ impl World {
     /// lived.
     pub(crate) fn kill(&mut self, id: NodeId) -> bool {
         let peer = self.peers.get_mut(&id).unwrap();
-        if peer.core.take().is_none() {
+        if peer.core.take().is_none() && !std::mem::take(&mut peer.onboards) {
             return false;
         }
         self.stats.crashes += 1;

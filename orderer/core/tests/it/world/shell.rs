@@ -73,7 +73,11 @@ impl World {
             Effect::LeaderChanged { term, is_self, .. } => self.leader_changed(node, term, is_self),
             Effect::TransferEnded { token, outcome } => self.transfer_ended(token, outcome),
             Effect::MembersChanged => {}
-            Effect::LeaderMissing => self.look_elsewhere(node),
+            Effect::LeaderMissing => {
+                self.look_elsewhere(node);
+                let life = self.peers[&node].life;
+                self.schedule(node, Some(life), 0, What::Onboard);
+            }
             Effect::LostData => {
                 let peer = self.peers.get_mut(&node).unwrap();
                 peer.votes = false;
@@ -94,7 +98,8 @@ impl World {
                 peer.promises.truncated(*from);
             }
         }
-        let (life, count) = (Some(peer.life), peer.disk.append(records));
+        let life = Some(peer.life);
+        let count = self.append(node, records);
         let done = Event::Persisted { token };
         let after = self.rng.random_range(0..=self.setting.write_ms);
         if !sync {
