@@ -18,6 +18,7 @@ mod genesis;
 mod health;
 pub mod host;
 mod init;
+mod lost_chain;
 pub(crate) mod moves;
 mod newcomer;
 mod ports;

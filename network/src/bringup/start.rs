@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use carecord_ca::service::PASSPHRASE_VARIABLE;
 use carecord_monitoring::otlp;
 
-use super::{health, moves};
+use super::{health, lost_chain, moves};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
@@ -43,6 +43,7 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
     let waiting = waiting(file);
     // Before anything runs, since the remedy gives the nodes other addresses.
     waiting.iter().try_for_each(|node| moves::check_free(file, node))?;
+    lost_chain::restore(file, &waiting, output)?;
     let step = output.step("nodes");
     let started = Vec::from_iter(waiting.iter().map(|node| Started::new(node)));
     let (deadline, mut failed) = (Instant::now() + patience, Vec::new());

@@ -134,3 +134,33 @@ fn an_orderer_that_left_joins_by_the_configuration_in_force_and_not_by_the_first
     assert!(listed(), "the configuration names it");
     becomes(dir, "orderer2", ("follower", "active"));
 }
+
+#[test]
+fn orderers_that_all_lost_their_data_go_on_after_the_last_block_of_the_peers() {
+    let network = Running::up("bench.toml");
+    let blocks = |node: &str| {
+        let listed = network.run(&format!("block list -n 100 --node {node}"));
+        (listed["height"].as_u64().unwrap(), listed["blocks"].as_array().unwrap().clone())
+    };
+    let hashes = |blocks: &[serde_json::Value]| {
+        Vec::from_iter(blocks.iter().map(|block| block["header_hash"].as_str().unwrap().to_owned()))
+    };
+    // First while the peers keep running, then with the whole network down.
+    for (round, downs) in
+        [vec!["--node orderer1", "--node orderer2", "--node orderer3"], vec![""]].iter().enumerate()
+    {
+        network.run(&format!("chaincode invoke --as client-a bench put before {round}"));
+        let (height, before) = blocks("orderer1");
+        for down in downs {
+            network.run(&format!("network down {down}"));
+        }
+        for node in nodes(network.dir()).iter().filter(|node| node["role"] == "orderer") {
+            std::fs::remove_dir_all(node["data_dir"].as_str().unwrap()).unwrap();
+        }
+        network.run("network up --detach");
+        network.run(&format!("chaincode invoke --as client-a bench put after {round}"));
+        let (new_height, after) = blocks("orderer1");
+        assert!(new_height > height);
+        assert!(hashes(&before).iter().all(|hash| hashes(&after).contains(hash)), "{after:?}");
+    }
+}
