@@ -31,11 +31,10 @@ pub struct StoredChain {
 }
 
 impl Import {
-    /// Whether the orderer with this data directory lacks the channel without having left it, or has committed no block
+    /// Whether the orderer with this data directory lacks the channel, or has committed no block
     /// since the channel's data was created or restored.
     pub fn is_needed(data: &Path, channel: &str) -> Result<bool, Error> {
-        let folders = Folders::at(data);
-        Ok(!folders.was_removed(channel)? && folders.folder(channel)?.has_new_data())
+        Ok(Folders::at(data).folder(channel)?.has_new_data())
     }
 
     /// Opens the channel's log, and creates it with the genesis block if there is none.

@@ -79,13 +79,24 @@ async fn wait(
             Err(failure) => failure,
         };
         if node.role == "orderer" && failure.code() == Code::NoBlock.text() {
-            failure = take_in(session, node, channel).await.err().unwrap_or(failure);
+            failure = take_all_in(session, channel).await.err().unwrap_or(failure);
         }
         if Instant::now() >= deadline {
             return Err(failure);
         }
         tokio::time::sleep(POLL).await;
     }
+}
+
+/// Joins every orderer of this directory that lacks the channel. If most do, none is served before the others have joined.
+async fn take_all_in(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
+    let mut outcome = Ok(());
+    for node in configuring::nodes_of(session, channel) {
+        if node.role == "orderer" {
+            outcome = outcome.and(take_in(session, node, channel).await);
+        }
+    }
+    outcome
 }
 
 /// Hands an orderer that is not on its channel the configuration in force.

@@ -144,7 +144,8 @@ fn is_absence(failure: &Failure) -> bool {
         .any(|code| failure.code() == code.text())
 }
 
-/// The newest configuration block, or the first block if no orderer but `newcomer` is on the channel: what it joins by.
+/// The newest configuration block, by which `newcomer` joins. If no other orderer is on the channel it comes from the
+/// peers, and if none of those answers it is the first block.
 ///
 /// # Errors
 /// If another orderer should have it and none answers: an old configuration would be joined by.
@@ -156,15 +157,35 @@ pub async fn join_block(
     let mut others = channel.clone();
     others.orderers.retain(|name| *name != newcomer.name);
     if others.orderers.is_empty() {
-        return genesis(channel);
+        return newest_at_peers(session, channel).await.map_or_else(|| genesis(channel), Ok);
     }
     let admin = session.file().admin(&newcomer.organisation)?;
     match current(session, &others, admin).await {
         Ok(current) => Ok(current.block),
         // They answer, and have not one block of it.
-        Err(failure) if failure.code() == Code::NoBlock.text() => genesis(channel),
+        Err(failure) if failure.code() == Code::NoBlock.text() => {
+            newest_at_peers(session, channel).await.map_or_else(|| genesis(channel), Ok)
+        }
+        // They have no leader, or are still onboarding themselves.
+        Err(failure) if failure.code() == Code::Deliver.text() => {
+            newest_at_peers(session, channel).await.ok_or(failure)
+        }
         Err(failure) => Err(failure),
     }
+}
+
+/// The newest configuration block among this directory's peers that answer. It names the orderers that may hold the chain.
+async fn newest_at_peers(session: &Session, channel: &ChannelEntry) -> Option<Block> {
+    let (known, mut newest) = (known(session, channel).ok()?, None::<Current>);
+    let peers = Vec::from_iter(session.file().peers_on(channel).filter(|node| node.is_here()));
+    for node in peers {
+        let Ok(user) = session.file().admin(&node.organisation) else { continue };
+        let reader = Reader { session, node, user, channel };
+        let Ok(mut newer) = reader.after(&known).await else { continue };
+        let last = newer.pop().unwrap_or_else(|| known.clone());
+        newest = newest.into_iter().chain([last]).max_by_key(|it| it.number);
+    }
+    newest.map(|current| current.block)
 }
 
 /// The first block as the network's folder has it.
