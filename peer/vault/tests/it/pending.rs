@@ -5,7 +5,7 @@ use carecord_vault::Limits;
 use serde_json::json;
 
 use crate::shares::{Scene, refused};
-use crate::world::{Added, Person, VAULT, Ward, cid, now, random, random_id};
+use crate::world::{Added, Person, Ward, cid, now, random, random_id};
 
 const DENIED: &str = "CR-VLT-031";
 const DAY: i64 = 86_400;
@@ -34,7 +34,7 @@ fn commit(ward: &Ward, patient: &Person, record: &Added) {
 async fn pending_shares_serve_once_their_version_is_committed_and_are_removed_if_it_never_is() {
     let (ward, dir) = (Ward::new(), tempfile::tempdir().unwrap());
     let (patient, kept, late) = (ward.person("patient"), uncommitted(), uncommitted());
-    let running = ward.vault(VAULT, dir.path(), Limits::default()).await;
+    let running = ward.vault_with(dir.path(), Limits::default()).await;
     let vault = running.sdk(&patient).await;
     for record in [&kept, &late] {
         assert!(vault.store_pending(keys(&patient, record)).await.unwrap());
@@ -54,7 +54,7 @@ async fn pending_shares_replace_nobody_elses_and_count_against_their_sender() {
     let (patient, stranger) = (ward.person("patient"), ward.person("patient"));
     let limits =
         Limits { unnamed_contents_per_person: 1, wraps_per_record: 1, ..Limits::default() };
-    let running = ward.vault(VAULT, dir.path(), limits).await;
+    let running = ward.vault_with(dir.path(), limits).await;
     let (own, other) = (running.sdk(&patient).await, running.sdk(&stranger).await);
     let record = uncommitted();
     for _ in 0..2 {

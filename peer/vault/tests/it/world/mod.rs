@@ -307,10 +307,19 @@ impl Ward {
 
     /// The vault of a member, named after the address where it answers.
     pub(crate) async fn vault_of(&self, msp_id: &str, dir: &Path) -> Running {
+        self.named_vault(msp_id, dir, Limits::default()).await
+    }
+
+    /// The hospital's own, named so.
+    pub(crate) async fn vault_with(&self, dir: &Path, limits: Limits) -> Running {
+        self.named_vault(MSP, dir, limits).await
+    }
+
+    async fn named_vault(&self, msp_id: &str, dir: &Path, limits: Limits) -> Running {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let name = carecord_proto::vault_name(msp_id, &listener.local_addr().unwrap().to_string());
         let contents = Contents::open(&dir.join("contents")).unwrap();
-        self.serve(&name, listener, contents, dir, Limits::default()).await
+        self.serve(&name, listener, contents, dir, limits).await
     }
 
     /// A peer's identity of a member.
