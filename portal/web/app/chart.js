@@ -73,11 +73,12 @@ export function recordRow(me, record) {
 /** @param {Session} me @param {Listed[]} chart @param {string} none */
 export function timeline(me, chart, none) {
   const [documents, found] = [chart.filter(isDocument), h("div", { class: "card" })];
-  const show = (/** @type {Listed[]} */ some, /** @type {string} */ otherwise, unread = 0) =>
+  const show = (/** @type {Listed[]} */ some, /** @type {string} */ otherwise, unread = 0, unopened = 0) =>
     filled(
       found,
       rows(some, (record) => recordRow(me, record), otherwise),
       unread > 0 && faint(t("Not searched, as they are no text: {count}", { count: unread })),
+      unopened > 0 && faint(t("Not searched, as they could not be opened: {count}", { count: unopened })),
     );
   const input = (/** @type {Event} */ event) => {
     const words = plain(/** @type {HTMLInputElement} */ (event.target).value.trim());
@@ -88,8 +89,8 @@ export function timeline(me, chart, none) {
   const help = t("Searching inside opens each record, and the patient's trail says so.");
   const search = field(t("Search the titles"), "search", { type: "search", input }, help);
   const deeply = form([search], t("Search inside the records"), async (typed) => {
-    const { found, unread } = await inside(me, documents, typed.text("search"));
-    show(found, t("No record has these words."), unread);
+    const { found, unread, unopened } = await inside(me, documents, typed.text("search"));
+    show(found, t("No record has these words."), unread, unopened);
   });
   show(documents, none);
   return [documents.length > 0 && deeply, found];

@@ -5,7 +5,8 @@ import { readFileSync } from "node:fs";
 import { after, describe, test } from "node:test";
 import { atPlan, handIn, readPlans } from "../src/claims/index.js";
 import { unreachable } from "../src/error.js";
-import { all, connect, randomId, textOf, utf8 } from "../src/index.js";
+import { all, connect, Portal, randomId, textOf, utf8 } from "../src/index.js";
+import { shareByLink } from "../src/link/index.js";
 import { fromFolder } from "../src/node/index.js";
 import { network } from "./network.js";
 
@@ -210,6 +211,26 @@ describe("with the connection cut at each call", { concurrency: 4 }, () => {
         assert.equal((await open()).length, 1);
         assert.ok((await sharesOf(patient, record, specialist)) >= 2);
       },
+    });
+  });
+
+  test("sharing by link leaves one open link", async () => {
+    const [patient, portal] = [await newPatient(), await Portal.at(net.url)];
+    const record = await patient.records.add(utf8("linked"));
+    const links = () => patient.contracts.links.mine();
+    await atEachCall(patient, {
+      async prepare() {
+        for (const { id, status } of await links()) if (status === "open") await patient.contracts.links.revoke(id);
+        return { before: (await links()).length };
+      },
+      run: async (me, state) =>
+        Object.assign(state, await shareByLink(me, portal, [record], { until: inDays(1), openings: 1 })),
+      isOnLedger: async ({ before }) => (await links()).length > before,
+      check: async ({ id }) =>
+        assert.deepEqual(
+          (await links()).filter((it) => it.status === "open").map((it) => it.id),
+          [id],
+        ),
     });
   });
 

@@ -3,11 +3,12 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { random, randomId } from "../src/bytes.js";
+import { unreachable } from "../src/error.js";
 import { base45, unbase45 } from "../src/formats/base45.js";
 import { uncbor } from "../src/formats/cbor.js";
 import { packed } from "../src/formats/zip.js";
 import { handOut } from "../src/health/keepers.js";
-import { textOf, unhex, utf8 } from "../src/index.js";
+import { connect, textOf, unhex, utf8 } from "../src/index.js";
 import { fromFolder } from "../src/node/index.js";
 import {
   certifiable,
@@ -186,6 +187,29 @@ test("a passport's own record is hidden and erased with its source", async () =>
   await alice.records.open(record.id, "PATRQT");
   await alice.records.erase(id);
   assert.equal((await alice.contracts.records.tombstone(record.id)).status, "erased");
+});
+
+test("issuing is finished by a repeat after the connection broke, with one record that follows its source", async () => {
+  const source = await stored(VACCINATION);
+  const { transport, identity } = doctor.gateway;
+  let isCut = false;
+  const call = (org, method, messages) => {
+    isCut ||= method.endsWith("/PutWraps");
+    return isCut ? Promise.reject(unreachable("the connection is cut")) : transport.call(org, method, messages);
+  };
+  const cut = await connect(
+    { ...transport, call },
+    { id: doctor.id, identity, keys: doctor.keys },
+    { patienceMs: 500 },
+  );
+  await assert.rejects(issue(source, { title: "Interrupted" }, cut), { effect: "partial", retryable: false });
+  await issue(source, { title: "Interrupted" });
+  await alice.records.hide(await alice.contracts.records.get(source, "PATRQT"));
+  const made = (await alice.records.mine()).filter((it) => it.card?.title === "Interrupted");
+  assert.deepEqual(
+    made.map((it) => it.hidden),
+    [true],
+  );
 });
 
 test("a suspended issuer's passports count again when the issuer is reinstated", async () => {

@@ -1,6 +1,6 @@
 // An issuer makes passports out of records, and revokes them. A passport is a record of its patient (decision 34).
 
-import { base64, hex, savedText, unbase64, unhex, utf8 } from "../bytes.js";
+import { base64, hex, randomId, savedText, unbase64, unhex, utf8 } from "../bytes.js";
 import { sha256 } from "../crypto/hash.js";
 import { hasCode, invalid } from "../error.js";
 import { jsonIn } from "../formats/json.js";
@@ -25,6 +25,7 @@ import { all } from "./contracts.js";
  * @property {Particulars & { hospital: string }} [eu] makes it an EU certificate, which is of one fact
  * @property {Portal} [portal] the hospital's, which revokes the passport with its record; the one at the issuer's address if not given
  */
+/** @typedef {{ made?: { version: number, text: string, record: string } }} Plan what an interrupted call had signed, of which version, to be stored under which id */
 
 export const PASSPORT = "passport";
 const DAY_SECONDS = 86_400;
@@ -36,10 +37,19 @@ export async function issuerOf(me) {
 }
 
 /** Answers the new record, and its text. @param {Person} me @param {string} id of the record that it is made of @param {Wish} wish */
-export const issuePassport = (me, id, wish) => me.operation((me) => issue(me, id, wish));
+export function issuePassport(me, id, wish) {
+  const { holder, title, facts, eu } = wish;
+  const parts = [JSON.stringify([id, holder, title, facts, eu])];
+  return me.resumable(
+    "passport",
+    parts,
+    () => /** @type {Plan} */ ({}),
+    (me, plan) => issue(me, id, wish, plan),
+  );
+}
 
-/** @param {Person} me @param {string} id @param {Wish} wish */
-async function issue(me, id, { holder, title, facts: places, eu, portal }) {
+/** @param {Person} me @param {string} id @param {Wish} wish @param {Plan} plan */
+async function issue(me, id, { holder, title, facts: places, eu, portal }, plan) {
   const now = Math.floor(me.gateway.transport.now() / 1000);
   checkHolder(holder, now);
   const issuer = await issuerOf(me);
@@ -62,11 +72,19 @@ async function issue(me, id, { holder, title, facts: places, eu, portal }) {
     // The exact time would match the transaction that stores the passport for its patient.
     issued: now - (now % DAY_SECONDS),
   };
-  const text = await (eu ? makeEuCertificate(by, holder, facts[0], eu) : makeHealthCard(by, holder, facts));
-  const stored = await me.records.add(utf8(text), { patient: record.owner, card: { title, kind: PASSPORT } });
+  if (plan.made?.version !== record.version) {
+    const text = await (eu ? makeEuCertificate(by, holder, facts[0], eu) : makeHealthCard(by, holder, facts));
+    plan.made = { version: record.version, text, record: randomId() };
+  }
+  const { text } = plan.made;
+  const stored = await me.records.add(utf8(text), {
+    id: plan.made.record,
+    patient: record.owner,
+    card: { title, kind: PASSPORT },
+  });
   await me.contracts.records.derive(stored.id, id).catch(async (error) => {
     // It would stay readable after its source was hidden.
-    await attempt(() => me.contracts.records.retract(stored.id));
+    await attempt(() => me.contracts.records.retract(stored.id).then(() => Object.assign(plan, { made: undefined })));
     throw error;
   });
   return { text, record: stored };

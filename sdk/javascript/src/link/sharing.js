@@ -2,8 +2,9 @@
 
 import { base64, base64url, hex, random, randomId, textOf, utf8 } from "../bytes.js";
 import { hmac, sha256 } from "../crypto/hash.js";
-import { invalid } from "../error.js";
+import { hasCode, invalid } from "../error.js";
 import { jsonIn, object } from "../formats/json.js";
+import { STATE, unlessAbsent } from "../health/refusals.js";
 import { spkiOf } from "../portal.js";
 import { attempt } from "../wire/patience.js";
 import { passcodeOf, sealFile, writeLink } from "./link.js";
@@ -23,17 +24,27 @@ const LABEL_LETTERS_MAX = 80;
 const TYPES = { "89504e47": "image/png", ffd8ff: "image/jpeg", 25504446: "application/pdf" };
 
 /** Answers the link, which nobody can show again, and its id on the ledger. @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms} terms */
-export const shareByLink = (me, portal, records, terms) => me.operation((me) => share(me, portal, records, terms));
+export function shareByLink(me, portal, records, terms) {
+  const parts = [JSON.stringify([records.map((it) => it.id), terms.openings, terms.label])];
+  const makePlan = () => ({ id: "" });
+  return me.resumable("link", parts, makePlan, async (me, plan) => {
+    // Nobody has learnt the address of a link that failed halfway, so a repeat ends it and makes a new one.
+    if (plan.id)
+      await me.contracts.links.revoke(plan.id).catch((error) => hasCode(error, STATE) || unlessAbsent(error));
+    plan.id = randomId();
+    return share(me, portal, records, { ...terms, id: plan.id });
+  });
+}
 
-/** Nobody learns the address of a link that fails halfway, so a repeat makes a new one. @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms} terms */
+/** @param {Person} me @param {Portal} portal @param {Listed[]} records @param {Terms & { id: string }} terms */
 async function share(me, portal, records, terms) {
-  const [{ until, openings, label }, passcode] = [terms, passcodeOf(terms.passcode)];
+  const [{ id, until, openings, label }, passcode] = [terms, passcodeOf(terms.passcode)];
   if ((label?.length ?? 0) > LABEL_LETTERS_MAX) throw invalid(`a label has at most ${LABEL_LETTERS_MAX} letters`);
   if (records.reduce((sum, it) => sum + it.size, 0) > SHARED_BYTES_MAX)
     throw invalid(`a link takes at most ${SHARED_BYTES_MAX >> 20} MiB of records`);
   const [secret, key, { organisation, address }] = [base64url(random(32)), random(32), portal.network];
   // Nothing in the link may match its entry on the ledger: the id is random, and the link does not state its expiry.
-  const [id, lookup, alias] = [randomId(), hex((await sha256([secret])).subarray(0, 16)), randomId()];
+  const [lookup, alias] = [hex((await sha256([secret])).subarray(0, 16)), randomId()];
   await me.contracts.links.share({ id, portal: organisation, records: records.map((it) => it.id), until, openings });
   try {
     const files = await Promise.all(records.map((record) => sealed(me, record, key, alias)));
