@@ -41,16 +41,10 @@ test: setup
 	. scripts/env.sh
 	scripts/test.sh
 
-## acceptance: every claim as a named check: GROUP=network or ONLY=name, SCALE=0.1 for shorter runs
+## acceptance: every claim as a named check: GROUP=network or ONLY=name, SCALE=0.1 for shorter runs, BUILD=debug or release
 acceptance: setup
 	scripts/setup.sh acceptance
-	. scripts/env.sh
-	with_node
-	echo "building carecord for servers (half an hour the first time, seconds after) ..." >&2
-	scripts/release.sh
-	cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack
-	ln -f "$$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack} "$$CARECORD_CACHE/dist"
-	CARECORD_STATUS=$${CARECORD_STATUS-docs/status.md} "$$CARECORD_CACHE/dist/carecord-acceptance"
+	scripts/acceptance.sh
 
 ## compat: compare the public interfaces with each release: ONLY=rust, javascript or python; PLANTED=1 shows that it can fail
 compat:
@@ -73,7 +67,7 @@ lint: setup
 	. scripts/env.sh
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path network/compat/fuzz/Cargo.toml -- --check
-	shellcheck --external-sources --shell=bash scripts/{deb,image,insurers,javascript,python,semver,test-data}.sh network/pack/debian/DEBIAN/p*
+	shellcheck --external-sources --shell=bash scripts/{acceptance,deb,image,insurers,javascript,python,semver,test-data}.sh network/pack/debian/DEBIAN/p*
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings

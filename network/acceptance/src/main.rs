@@ -14,6 +14,7 @@ mod ledgers;
 mod load;
 mod namespace;
 mod program;
+mod provenance;
 mod registered;
 mod run;
 mod script;
@@ -64,6 +65,8 @@ pub struct Finding {
     pub remark: Option<String>,
     /// What the run was shortened to, if it was.
     pub shortened_to: Option<String>,
+    /// Whether the check ran a debug build of its own, whichever build the run was given.
+    pub is_of_debug_build: bool,
     /// Figures in full, for programs; the JSON report has them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub details: Option<serde_json::Value>,
@@ -90,8 +93,21 @@ pub struct Check {
 impl Finding {
     /// A figure that reaches its goal or does not.
     pub fn new(figure: impl Into<String>, ok: bool) -> Self {
-        let figure = figure.into();
-        Self { figure, ok, left_out: false, remark: None, shortened_to: None, details: None }
+        Self {
+            figure: figure.into(),
+            ok,
+            left_out: false,
+            remark: None,
+            shortened_to: None,
+            is_of_debug_build: false,
+            details: None,
+        }
+    }
+
+    /// Marks the result of tests that cargo has built without optimisation.
+    #[must_use]
+    pub fn of_debug_build(self) -> Self {
+        Self { is_of_debug_build: true, ..self }
     }
 
     /// Of a check for which this machine refuses `what`.

@@ -9,6 +9,7 @@ use carecord::error::{Exit, Failure, Outcome};
 use carecord::output::{Format, Output, table};
 use serde::Serialize;
 
+use super::provenance::Provenance;
 use super::{Check, Context, Finding, checks, status};
 
 const ONLY: &str = "ONLY";
@@ -20,6 +21,8 @@ const REPORT: &str = "CARECORD_REPORT";
 /// The page into which each result is written, if any.
 const STATUS: &str = "CARECORD_STATUS";
 const REPORT_FILE: &str = "acceptance.json";
+/// Checks that `GROUP` also selects under a second name: check, group.
+const SECOND_GROUPS: [(&str, &str); 1] = [("released", "access")];
 
 /// Result of one check.
 #[derive(Debug, Serialize)]
@@ -40,6 +43,8 @@ struct Line {
 struct Report {
     schema: &'static str,
     scale: f64,
+    #[serde(flatten)]
+    provenance: Provenance,
     short: usize,
     left_out: usize,
     checks: Vec<Line>,
@@ -61,6 +66,7 @@ pub(crate) fn main() -> ExitCode {
 fn run(output: Output) -> Outcome<()> {
     let chosen = choose(&checks::all(), variable(ONLY).as_deref(), variable(GROUP).as_deref())?;
     let context = context(output)?;
+    let provenance = Provenance::of_this_run();
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
@@ -73,7 +79,7 @@ fn run(output: Output) -> Outcome<()> {
             Finding::new("could not run", false).remark(failure.to_string())
         });
         if let Some(page) = variable(STATUS).filter(|_| !finding.left_out)
-            && let Err(failure) = status::record(page.as_ref(), &check, &finding)
+            && let Err(failure) = status::record(page.as_ref(), &check, &finding, &provenance)
         {
             output.failure(&failure);
         }
@@ -84,7 +90,7 @@ fn run(output: Output) -> Outcome<()> {
     super::trial::end_all_within(&context.work);
     // Networks of this run are not needed any more; what is left of them on failure helps nobody.
     let _ = std::fs::remove_dir_all(&context.work);
-    report(lines, context.scale, output)
+    report(lines, context.scale, provenance, output)
 }
 
 fn line(check: &Check, finding: Finding, begun: Instant) -> Line {
@@ -100,35 +106,48 @@ fn line(check: &Check, finding: Finding, begun: Instant) -> Line {
     }
 }
 
-fn report(checks: Vec<Line>, scale: f64, output: Output) -> Outcome<()> {
+fn report(checks: Vec<Line>, scale: f64, provenance: Provenance, output: Output) -> Outcome<()> {
     let [short, left_out] =
         ["short", "left out"].map(|it| checks.iter().filter(|line| line.verdict == it).count());
-    let report = Report { schema: "carecord.acceptance/v1", scale, short, left_out, checks };
+    let report =
+        Report { schema: "carecord.acceptance/v1", scale, provenance, short, left_out, checks };
     output.result(&report, || {
         let rows = report.checks.iter().map(|line| {
             [
                 line.name.to_owned(),
                 line.figure.clone(),
                 line.goal.to_owned(),
-                line.verdict.to_owned(),
+                shown(line.verdict).to_owned(),
                 line.remark.clone().unwrap_or_default(),
             ]
         });
-        table(["CHECK", "FIGURE", "GOAL", "", "REMARK"], rows)
+        table(["CHECK", "FIGURE", "GOAL", "RESULT", "REMARK"], rows)
     });
     let path = report_file();
     let json = serde_json::to_vec_pretty(&report).expect("a report is plain data");
     carecord::state::replace_file(&path, &json)?;
     output.note(&format!("as JSON, with figures in full: {}", path.display()));
     if left_out > 0 {
-        output.note(&format!("checks left out: {left_out}"));
+        output.note(&format!("checks skipped: {left_out}"));
     }
     if short == 0 {
         return Ok(());
     }
     let total = report.checks.len();
-    Err(Failure::new(Code::Short, format!("{short} of {total} checks fell short"))
-        .exit(Exit::Failed))
+    Err(Failure::new(Code::Short, format!("{short} of {total} checks failed")).exit(Exit::Failed))
+}
+
+/// The word that people see for a verdict of the JSON report, whose values programs rely on.
+fn shown(verdict: &str) -> &'static str {
+    match verdict {
+        "ok" => "passed",
+        "left out" => "skipped",
+        _ => "failed",
+    }
+}
+
+fn is_in_group(check: &Check, group: &str) -> bool {
+    check.group == group || SECOND_GROUPS.contains(&(check.name, group))
 }
 
 /// The checks that the names choose; a name that chooses nothing is a mistake, not an empty success.
@@ -136,7 +155,7 @@ fn choose(all: &[Check], only: Option<&str>, group: Option<&str>) -> Outcome<Vec
     let chosen: Vec<Check> = all
         .iter()
         .filter(|check| only.is_none_or(|names| names.split(',').any(|name| name == check.name)))
-        .filter(|check| group.is_none_or(|name| check.group == name))
+        .filter(|check| group.is_none_or(|name| is_in_group(check, name)))
         .copied()
         .collect();
     let mut named = only.into_iter().flat_map(|names| names.split(','));
@@ -211,6 +230,14 @@ mod tests {
         assert_eq!(names(None, Some("network")), ["a", "b"]);
         assert_eq!(names(Some("c"), None), ["c"]);
         assert_eq!(names(Some("c,a"), None), ["a", "c"]);
+    }
+
+    #[test]
+    fn a_check_with_a_second_group_is_chosen_by_both() {
+        for group in ["promises", "access"] {
+            let chosen = choose(&checks::all(), None, Some(group)).unwrap();
+            assert_eq!(chosen.iter().filter(|check| check.name == "released").count(), 1);
+        }
     }
 
     #[test]

@@ -1,39 +1,32 @@
 //! The status page: each check's last result, kept as JSON beside the page and shown in it as tables.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod row;
+mod tables;
+
 use std::io::ErrorKind;
 use std::path::Path;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::state::replace_file;
-use serde::{Deserialize, Serialize};
 
+use self::row::{Row, Rows};
+use crate::provenance::Provenance;
 use crate::{Check, Finding, checks};
 
 const BEGIN: &str = "<!-- `make acceptance` writes from here -->\n";
 const END: &str = "<!-- to here -->\n";
-/// Longer remarks stand in the JSON alone.
-const REMARK_CHARS_MAX: usize = 320;
-
-/// What a check said last.
-#[derive(Debug, Serialize, Deserialize)]
-struct Row {
-    day: String,
-    machine: String,
-    ok: bool,
-    figure: String,
-    remark: Option<String>,
-    shortened_to: Option<String>,
-}
-
-type Rows = BTreeMap<String, Row>;
 
 /// Puts `finding` in the place of the check's last one, and writes the tables of `page` anew.
-pub(super) fn record(page: &Path, check: &Check, finding: &Finding) -> Outcome<()> {
+pub(super) fn record(
+    page: &Path,
+    check: &Check,
+    finding: &Finding,
+    provenance: &Provenance,
+) -> Outcome<()> {
     let (json, all) = (page.with_extension("json"), checks::all());
     let mut rows = read(&json)?;
-    rows.insert(check.name.to_owned(), Row::of(finding));
+    rows.insert(check.name.to_owned(), Row::of(finding, provenance));
     rows.retain(|name, _| all.iter().any(|check| check.name == name));
     let text = std::fs::read_to_string(page).map_err(|error| Failure::file(page, &error))?;
     let text = filled(&text, &all, &rows).ok_or_else(|| {
@@ -56,93 +49,62 @@ fn read(json: &Path) -> Outcome<Rows> {
 fn filled(page: &str, all: &[Check], rows: &Rows) -> Option<String> {
     let (before, rest) = page.split_once(BEGIN)?;
     let (_, after) = rest.split_once(END)?;
-    let mut seen = BTreeSet::new();
-    let groups = all.iter().map(|check| check.group).filter(|group| seen.insert(*group));
-    let tables: String = groups.map(|group| table(group, all, rows)).collect();
-    Some(format!("{before}{BEGIN}\n{}\n\n{tables}{END}{after}", head(all, rows)?))
-}
-
-fn head(all: &[Check], rows: &Rows) -> Option<String> {
-    let days: BTreeSet<&str> = rows.values().map(|row| row.day.as_str()).collect();
-    let when = match (days.first()?, days.last()?) {
-        (first, last) if first == last => format!("on {first}"),
-        (first, last) => format!("from {first} to {last}"),
-    };
-    let machines: BTreeSet<&str> = rows.values().map(|row| row.machine.as_str()).collect();
-    let machines = Vec::from_iter(machines).join(" and ");
-    let ok = rows.values().filter(|row| row.ok).count();
-    let (short, not_run) = (rows.len() - ok, all.len() - rows.len());
-    Some(format!("Measured {when}, on {machines}: {ok} ok, {short} short, {not_run} not run."))
-}
-
-fn table(group: &str, all: &[Check], rows: &Rows) -> String {
-    let line = |Check { name, goal, .. }: &Check| {
-        let (figure, verdict) = match rows.get(*name) {
-            Some(row) => (row.told(), row.verdict()),
-            None => (String::new(), "not run"),
-        };
-        format!("| `{name}` | {} | {} | {verdict} |\n", cell(goal), cell(&figure))
-    };
-    let lines: String = all.iter().filter(|check| check.group == group).map(line).collect();
-    format!("## `GROUP={group}`\n\n| Check | Goal | Figure | |\n|---|---|---|---|\n{lines}\n")
-}
-
-fn cell(text: &str) -> String {
-    text.replace('\n', " ").replace('|', "\\|").replace('<', "&lt;")
-}
-
-fn machine() -> String {
-    let cores = std::thread::available_parallelism().map_or(1, usize::from);
-    let processors = std::fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
-    let model = processors.lines().find_map(|line| line.strip_prefix("model name\t: "));
-    format!("{cores} cores ({})", model.unwrap_or(std::env::consts::ARCH))
-}
-
-// === impl Row ===
-
-impl Row {
-    fn of(finding: &Finding) -> Self {
-        let Finding { ok, figure, remark, shortened_to, .. } = finding.clone();
-        let day = time::OffsetDateTime::now_utc().date().to_string();
-        Self { day, machine: machine(), ok, figure, remark, shortened_to }
-    }
-
-    fn told(&self) -> String {
-        let remark = self.remark.as_ref().filter(|it| it.chars().count() <= REMARK_CHARS_MAX);
-        match (remark, &self.shortened_to) {
-            (Some(remark), _) => format!("{} ({remark})", self.figure),
-            (None, Some(size)) => format!("{} (scaled to {size})", self.figure),
-            (None, None) => self.figure.clone(),
-        }
-    }
-
-    fn verdict(&self) -> &'static str {
-        match (self.ok, &self.shortened_to) {
-            (true, None) => "ok",
-            (true, Some(_)) => "ok, scaled",
-            (false, _) => "**short**",
-        }
-    }
+    Some(format!("{before}{BEGIN}\n{}{END}{after}", tables::all(all, rows)))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::provenance::Build;
 
-    #[test]
-    fn a_result_replaces_its_own_row_and_nothing_else() {
+    fn on(commit: &str) -> Provenance {
+        Provenance { commit: commit.to_owned(), build: Build::Release }
+    }
+
+    /// The page after these results, each with the index of its check and its commit.
+    fn page_after(results: &[(usize, Finding, &str)]) -> String {
         let folder = tempfile::tempdir().unwrap();
         let page = folder.path().join("status.md");
         std::fs::write(&page, format!("method\n{BEGIN}{END}limits\n")).unwrap();
-        let all = checks::all();
-        record(&page, &all[0], &Finding::new("outdated", true)).unwrap();
-        record(&page, &all[1], &Finding::new("kept", true)).unwrap();
-        record(&page, &all[0], &Finding::new("a|b\nc", false).remark(END)).unwrap();
-        let text = std::fs::read_to_string(&page).unwrap();
+        for (check, finding, commit) in results {
+            record(&page, &checks::all()[*check], finding, &on(commit)).unwrap();
+        }
+        std::fs::read_to_string(&page).unwrap()
+    }
+
+    #[test]
+    fn a_result_replaces_its_own_row_and_nothing_else() {
+        let text = page_after(&[
+            (0, Finding::new("superseded", true), "1111111"),
+            (1, Finding::new("kept", true), "1111111"),
+            (0, Finding::new("a|b\nc", false).remark(END), "2222222"),
+        ]);
         assert!(text.starts_with("method\n") && text.ends_with(&format!("{END}limits\n")));
-        assert!(text.contains("| kept | ok |") && !text.contains("outdated"));
-        assert!(text.contains("| a\\|b c (&lt;!-- to here --> ) | **short** |"));
-        assert!(text.contains(&format!("1 ok, 1 short, {} not run", all.len() - 2)));
+        assert!(text.contains("| passed | kept | `1111111`, release, "));
+        assert!(text.contains("| **failed** | a\\|b c (&lt;!-- to here --> ) | `2222222`, "));
+        assert!(!text.contains("superseded"));
+    }
+
+    #[test]
+    fn shortened_runs_are_counted_apart_and_debug_builds_are_named() {
+        let shortened =
+            |ok| Finding { shortened_to: Some("3 rounds".into()), ..Finding::new("3", ok) };
+        let text = page_after(&[
+            (0, Finding::new("tests", true).of_debug_build(), "1111111"),
+            (1, shortened(true), "1111111"),
+            (2, shortened(true), "1111111"),
+            (3, shortened(false), "1111111"),
+        ]);
+        let checks = checks::all().len();
+        assert!(text.contains(&format!("| {checks} | 1 | 2 | 1 | {} |", checks - 4)));
+        assert!(text.contains("| passed, shortened | 3 (shortened to 3 rounds) |"));
+        assert!(text.contains("| passed | tests | `1111111`, debug, "));
+    }
+
+    #[test]
+    fn the_committed_results_can_be_read() {
+        let json = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/status.json");
+        assert!(read(json.as_ref()).unwrap().contains_key("released"));
     }
 
     #[test]
@@ -150,7 +112,8 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let page = folder.path().join("status.md");
         std::fs::write(&page, "prose").unwrap();
-        assert!(record(&page, &checks::all()[0], &Finding::new("1", true)).is_err());
+        let finding = Finding::new("1", true);
+        assert!(record(&page, &checks::all()[0], &finding, &on("1111111")).is_err());
         assert_eq!(std::fs::read_to_string(&page).unwrap(), "prose");
     }
 }

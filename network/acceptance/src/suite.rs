@@ -55,7 +55,8 @@ pub(super) async fn run(
     }
     let Tally { passed, failed, expected_min, printed } = tally;
     let ok = failed == 0 && passed >= expected_min;
-    let finding = Finding::new(format!("{passed} tests passed, {failed} failed"), ok);
+    let finding =
+        Finding::new(format!("{passed} tests passed, {failed} failed"), ok).of_debug_build();
     let finding = match passed + failed < expected_min {
         true => finding.remark(format!("there should be {expected_min}")),
         false => finding,
@@ -95,8 +96,11 @@ impl Suite<'_> {
     /// The test program with the features that the whole workspace has, as `make test` builds it: built alone, a crate
     /// and all below it would be compiled again.
     async fn built(&self) -> Outcome<Program> {
+        let target: &[&str] =
+            if self.target == LIB { &["--lib"] } else { &["--test", self.target] };
         let cargo = Program::new(cargo())
             .args(["test", "--workspace", "--locked", "--no-run", "--message-format=json"])
+            .args(target)
             .within(&sources());
         let said = cargo.succeed(PATIENCE).await?;
         let built = said.out.lines().filter_map(|line| serde_json::from_str(line).ok());

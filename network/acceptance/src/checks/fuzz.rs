@@ -48,7 +48,7 @@ async fn fuzz(context: &Context) -> Outcome<Finding> {
     let ok = replay.ok && remarks.is_empty() && targets.len() >= TARGETS_MIN;
     remarks.extend(replay.remark.into_iter().chain([replay.figure]));
     let figure = format!("{} targets, {}, {mended} findings kept", targets.len(), effort(&runs));
-    Ok(Finding::new(figure, ok).remark(remarks.join("; ")).details(&runs))
+    Ok(Finding::new(figure, ok).of_debug_build().remark(remarks.join("; ")).details(&runs))
 }
 
 fn runs(record: &str) -> Option<Vec<Run<'_>>> {

@@ -100,6 +100,6 @@ async fn s3(_: &Context) -> Outcome<Finding> {
         true => "a content of 6 MiB stored, read in parts, proven, and read by another process",
         false => "it did not work",
     };
-    let finding = Finding::new(finding.to_owned(), passed);
+    let finding = Finding::new(finding.to_owned(), passed).of_debug_build();
     Ok(if passed { finding } else { finding.remark(said.last_words()) })
 }

@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Builds the program and runs the acceptance checks that GROUP and ONLY select.
+# BUILD=release tests the optimised program, which every speed figure needs. BUILD=debug tests the program of `make test`.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. scripts/env.sh
+with_node
+
+case ${GROUP:-} in
+  access | manual) default_build=debug ;; # These groups measure no speed.
+  *) default_build=release ;;
+esac
+case ${BUILD:-$default_build} in
+  debug)
+    echo "building carecord as for 'make test' ..." >&2
+    build_debug_programs
+    programs=$CARGO_TARGET_DIR/debug
+    ;;
+  release)
+    echo "building the optimised carecord (half an hour the first time; BUILD=debug is enough for checks that measure no speed) ..." >&2
+    scripts/release.sh
+    cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack
+    programs=$CARECORD_CACHE/dist
+    ln -f "$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack} "$programs"
+    ;;
+  *)
+    echo "carecord: BUILD is '$BUILD'; it must be debug or release" >&2
+    exit 2
+    ;;
+esac
+CARECORD_STATUS=${CARECORD_STATUS-docs/status.md} exec "$programs/carecord-acceptance"
