@@ -29,7 +29,8 @@ const MEMBER_ADMIN: &str = "Admin@HospitalA";
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "add-organisation",
     group: "membership",
-    goal: "a fifth organisation joins by the document's commands; before and after its membership each call is refused",
+    goal: "A fifth organisation joins with the manual's commands. Its calls are refused before it joins and after it is \
+           removed",
     work: |context| Box::pin(add_organisation(context)),
 }];
 

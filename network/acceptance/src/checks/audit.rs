@@ -36,13 +36,15 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "audit-proof",
         group: "health",
-        goal: "entries are proven offline by peers of two organisations; a proof with any byte changed is refused",
+        goal: "Audit entries are proven offline with the signatures of two organisations' peers. A proof with any byte changed is \
+               refused",
         work: |context| Box::pin(proofs(context)),
     },
     Check {
         name: "audit-events",
         group: "health",
-        goal: "random operations: one entry for each attempt, permitted or denied; as FHIR all pass fhir.resources",
+        goal: "Random operations leave one audit entry for each attempt, permitted or denied. Their FHIR export passes \
+               fhir.resources",
         work: |context| Box::pin(events(context)),
     },
 ];

@@ -25,19 +25,20 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "bench-submit",
         group: "network",
-        goal: "share of limit at least 0.45 (1,300 tx/s on the reference machine), VALID in the chain = claim",
+        goal: "Throughput reaches 0.45 of the limit set by signature verification (1,300 tx/s on the reference machine), and the \
+               chain holds as many VALID transactions as reported",
         work: |context| Box::pin(submit(context)),
     },
     Check {
         name: "bench-latency",
         group: "network",
-        goal: "p50 at one in flight under 20 ms",
+        goal: "Median latency is under 20 ms with one transaction in flight",
         work: |context| Box::pin(latency(context)),
     },
     Check {
         name: "bench-evaluate",
         group: "network",
-        goal: "at least 8,000 evaluations/s of random keys out of 100,000",
+        goal: "At least 8,000 queries per second read random keys out of 100,000",
         work: |context| Box::pin(evaluate(context)),
     },
 ];

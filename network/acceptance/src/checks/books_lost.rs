@@ -16,7 +16,8 @@ use crate::{Check, Context, Finding};
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "books-lost",
     group: "outside",
-    goal: "all books lost or damaged between any two steps, two workers at once, the insurer's peer away for a while: everything that was decided is paid once",
+    goal: "Every adjudicated claim is paid once, even if the adjudication cache is lost or damaged between any two steps, two \
+           workers run at once, or the insurer's peer is down for a while",
     work: |context| Box::pin(books_lost(context)),
 }];
 

@@ -14,7 +14,7 @@ const UP_SECONDS_MAX: f64 = 10.0;
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "bring-up",
     group: "network",
-    goal: "under 10 s to the first committed transaction, all nodes agree",
+    goal: "A new network commits its first transaction in under 10 s, and all nodes agree",
     work: |context| Box::pin(bring_up(context)),
 }];
 

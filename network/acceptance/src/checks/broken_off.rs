@@ -18,7 +18,7 @@ use crate::{Check, Context, Finding};
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "broken-off",
     group: "health",
-    goal: "a command killed at any moment loses no record, no decision on a claim and nobody's access once it is run again",
+    goal: "A command that is killed at any moment and run again loses no record, no claim decision and nobody's access",
     work: |context| Box::pin(broken_off(context)),
 }];
 

@@ -19,7 +19,7 @@ const PRESENT: [&str; 3] = ["hospital-a", "hospital-b", "insurer"];
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "catch-up",
     group: "network",
-    goal: "a peer away for 5,000 transactions ends with the chain and state of the others",
+    goal: "A peer that misses 5,000 transactions catches up to the same chain and state as the others",
     work: |context| Box::pin(catch_up(context)),
 }];
 

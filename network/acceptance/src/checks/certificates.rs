@@ -32,13 +32,14 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "rotate-under-load",
         group: "membership",
-        goal: "every TLS and signing certificate of every node exchanged: none lost, none doubled, commit hashes equal",
+        goal: "Every node's TLS and signing certificates are rotated under load. No transaction is lost or duplicated, and the \
+               commit hashes are equal",
         work: |context| Box::pin(rotate(context)),
     },
     Check {
         name: "revoked-everywhere",
         group: "membership",
-        goal: "a revoked user is refused at gateway, endorser, orderer and deliver with the block of the list",
+        goal: "A revoked user is refused by gateway, endorser, orderer and deliver service from the block that carries the CRL",
         work: |context| Box::pin(revoked(context)),
     },
 ];

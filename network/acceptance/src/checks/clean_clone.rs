@@ -25,7 +25,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "clone-demo",
         group: "clone",
-        goal: "`make demo` on a clean clone exits 0 within 60 minutes, everything compiled",
+        goal: "`make demo` on a clean clone exits 0 within 60 minutes, including all compilation",
         work: |context| Box::pin(command(context, "demo")),
     },
     Check {
@@ -37,13 +37,13 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "first-run",
         group: "clone",
-        goal: "`make demo` from an empty cache takes at most half the processor time of the released commit's",
+        goal: "`make demo` from an empty cache takes at most half the CPU time of 0.1.0",
         work: |context| Box::pin(first_run(context)),
     },
     Check {
         name: "package-git",
         group: "clone",
-        goal: "`cargo install --git` into an empty folder needs no setting of ours, and `carecord demo` runs",
+        goal: "`cargo install --git` into an empty directory needs no project settings, and `carecord demo` runs",
         work: |context| Box::pin(package(context)),
     },
 ];

@@ -12,13 +12,13 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "config-vectors",
         group: "membership",
-        goal: "updates and verdicts of Fabric's own tool and validator: 0 differences",
+        goal: "Configuration updates and verdicts equal those of Fabric's own tool and validator, with 0 differences",
         work: |context| Box::pin(suite::run(context, VECTORS, &[])),
     },
     Check {
         name: "config-model",
         group: "membership",
-        goal: "100,000 random updates against a slow model: 0 differences",
+        goal: "100,000 random configuration updates match a simple reference model, with 0 differences",
         work: |context| Box::pin(model(context)),
     },
 ];

@@ -14,13 +14,13 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "discovery",
         group: "outside",
-        goal: "the unmodified npm package fabric-network finds peers and orderers, plans its endorsements and submits",
+        goal: "The unmodified npm package fabric-network discovers peers and orderers, plans its endorsements and submits",
         work: |context| Box::pin(sdk(context)),
     },
     Check {
         name: "discovery-tool",
         group: "outside",
-        goal: "the requests of Fabric's discover tool get peers, configuration and endorsers",
+        goal: "The requests of Fabric's `discover` tool return peers, configuration and endorsers",
         work: |context| Box::pin(suite::run(context, TOOL, &[])),
     },
 ];

@@ -10,19 +10,22 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "emergency-access",
         group: "health",
-        goal: "a named practitioner reads a stranger's record by two custodians' shares; nobody else, nor too often, nor later",
+        goal: "A designated practitioner gets break-glass access with the key shares of two custodians. Other people, excessive \
+               reads and late reads are refused",
         work: |context| Box::pin(glass::broken(context)),
     },
     Check {
         name: "custodians",
         group: "health",
-        goal: "four hours later, by another identity, with another share, for who forbids it: nothing is released",
+        goal: "Custodians release nothing after four hours, to another identity, for another share, or for a patient who forbids \
+               it",
         work: |context| Box::pin(suite::run(context, CUSTODIANS, &[])),
     },
     Check {
         name: "lost-vault",
         group: "health",
-        goal: "a vault wiped: every record still opens, the owner's client restores it, and another one may go",
+        goal: "After a vault is wiped every record still opens, the owner's client restores the vault's part, and a second vault \
+               may then be lost",
         work: |context| Box::pin(lost::survived(context)),
     },
 ];

@@ -22,8 +22,8 @@ const POLL: Duration = Duration::from_millis(500);
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "erasure",
     group: "health",
-    goal: "no ciphertext, wrap or data key of an erased record on any node's disk, also of a node that was away; \
-           what a law or an order keeps stays readable",
+    goal: "No node's disk holds the ciphertext, wrapped key or data key of an erased record, including a node that was down. \
+           Records under retention or legal hold stay readable",
     work: |context| Box::pin(erasure(context)),
 }];
 

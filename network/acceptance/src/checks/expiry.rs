@@ -41,7 +41,8 @@ const ORDERER: &str = "orderer1";
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "expiry",
     group: "membership",
-    goal: "10 clients, 10 administrators and a peer 10 times expire mid-stream: FORBIDDEN, BAD_REQUEST, no block; all served again with new certificates (F29)",
+    goal: "Certificates of 10 clients, 10 administrators and a peer (10 times) expire during a stream. They get FORBIDDEN, \
+           BAD_REQUEST or no block, and are served again with new certificates",
     work: |context| Box::pin(expiry(context)),
 }];
 

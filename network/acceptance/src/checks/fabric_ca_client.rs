@@ -12,7 +12,8 @@ const TEST: &str = "test/membership.test.js";
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "fabric-ca-client",
     group: "membership",
-    goal: "the unmodified npm package fabric-ca-client enrols, registers, revokes and fetches the list, and what it enrols submits",
+    goal: "The unmodified npm package fabric-ca-client enrols, registers, revokes and fetches the CRL, and an identity that it \
+           enrols can submit",
     work: |context| Box::pin(work(context)),
 }];
 

@@ -8,8 +8,8 @@ use crate::{Check, Context, Finding};
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "fabric-ca-go",
     group: "outside",
-    goal: "a CA answers every command of the Go fabric-ca-client 1.5, at paths without /api/v1; a request that was refused \
-           succeeds once the mistake is mended, and none has its effect twice",
+    goal: "A CA answers every command of the Go fabric-ca-client 1.5, at paths without /api/v1. A refused request succeeds \
+           once it is corrected, and none takes effect twice",
     work: |context| Box::pin(work(context)),
 }];
 

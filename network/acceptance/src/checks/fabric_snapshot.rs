@@ -6,7 +6,8 @@ use crate::suite::{self, Suite};
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "fabric-snapshot",
     group: "outside",
-    goal: "joined from a real snapshot: every code and commit hash equal; made at its block: all ten files equal",
+    goal: "A peer that joins from a real Fabric snapshot gets Fabric's validation codes and commit hashes. A snapshot made at \
+           the same block equals it in all ten files",
     work: |context| Box::pin(suite::run(context, SUITES, &[])),
 }];
 

@@ -22,7 +22,7 @@ const SEED: u64 = 20_261_121;
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "golden-flips",
     group: "network",
-    goal: "each of 1,000 flips a ledger refused, or without effect",
+    goal: "Each of 1,000 single-bit flips per ledger is refused or has no effect",
     work: |context| Box::pin(async move { flips(context) }),
 }];
 

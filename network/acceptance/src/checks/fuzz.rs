@@ -15,7 +15,7 @@ const SECONDS_MIN: u64 = 600;
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "fuzz",
     group: "outside",
-    goal: "10 targets, each 10 minutes since its last finding; corpora and findings replayed",
+    goal: "Each of 10 fuzz targets has run for 10 minutes since its last finding. Corpora and findings are replayed",
     work: |context| Box::pin(fuzz(context)),
 }];
 

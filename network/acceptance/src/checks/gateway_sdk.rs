@@ -20,13 +20,13 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "gateway-sdk-node",
         group: "network",
-        goal: "every test with the unmodified npm package @hyperledger/fabric-gateway passes",
+        goal: "Every test with the unmodified npm package @hyperledger/fabric-gateway passes",
         work: |context| Box::pin(node(context)),
     },
     Check {
         name: "gateway-sdk-rust",
         group: "network",
-        goal: "the independent crate fabric-sdk submits and evaluates",
+        goal: "The independent crate fabric-sdk submits and evaluates transactions",
         work: |context| Box::pin(rust(context)),
     },
 ];

@@ -20,13 +20,13 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "golden-ledgers",
         group: "network",
-        goal: "every block accepted, every code and commit hash equal to Fabric's",
+        goal: "Every block of real Fabric ledgers is accepted, and every validation code and commit hash equals Fabric's",
         work: |context| Box::pin(async move { ledgers(context) }),
     },
     Check {
         name: "golden-state",
         group: "network",
-        goal: "every key and value equal to Fabric's",
+        goal: "After replaying a real Fabric ledger, every key and value equals Fabric's",
         work: |context| Box::pin(async move { state(context) }),
     },
 ];

@@ -14,31 +14,36 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: silent_node::NAME,
         group: "growth",
-        goal: "packets of each node in turn dropped for 30 s: no call fails or takes 2 s (3 s with an election), none lost or doubled",
+        goal: "Each node's packets are dropped for 30 s in turn. No call fails or takes 2 s (3 s with an election), and no transaction \
+               is lost or duplicated",
         work: |context| Box::pin(silent_node::check(context)),
     },
     Check {
         name: "organisations",
         group: "growth",
-        goal: "4, 8, 16, 24 organisations write with a minority stopped; a transaction at 16 costs at most 5 times one at 4",
+        goal: "Networks of 4, 8, 16 and 24 organisations write with a minority stopped. A transaction with 16 costs at most 5 \
+               times as much as with 4",
         work: |context| Box::pin(organisations::check(context)),
     },
     Check {
         name: "overload",
         group: "growth",
-        goal: "4, 16, 64 times the best number of callers: 0.9 of the best rate, no failure, p99 under 2 s, memory at 64 within twice that at 4",
+        goal: "With 4, 16 and 64 times the best number of callers, throughput stays at 0.9 of the best, nothing fails, and p99 is \
+               under 2 s. Memory at 64 times is within twice that at 4 times",
         work: |context| Box::pin(overload::check(context)),
     },
     Check {
         name: "many-records",
         group: "growth",
-        goal: "100, 1,000, 10,000 records, each command broken off once: ten times as many cost at most 12 times as much; revoked in 2 minutes; lists whole",
+        goal: "With 100, 1,000 and 10,000 records and each command interrupted once, ten times as many records cost at most 12 \
+               times as much. Revocation takes under 2 minutes, and lists are complete",
         work: |context| Box::pin(many_records::check(context)),
     },
     Check {
         name: "large-files",
         group: "growth",
-        goal: "250 MB stored and opened in at most 1.5 times the memory of 1 MB; over a limit a refusal that names it, within a second",
+        goal: "250 MB is stored and opened in at most 1.5 times the memory of 1 MB. A request over a limit is refused within a \
+               second, and the error names the limit",
         work: |context| Box::pin(large_files::check(context)),
     },
 ];

@@ -21,13 +21,14 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "people-rules",
         group: "health",
-        goal: "guardians, recovery, directory: each rule, and each way around it refused",
+        goal: "Each rule for guardians, key recovery and the directory holds, and each attempt to bypass it is refused",
         work: |context| Box::pin(suite::run(context, RULES, &[])),
     },
     Check {
         name: "guardians",
         group: "health",
-        goal: "a parent opens a child's record and lets a doctor in, who refers on; after the end nobody but they open it",
+        goal: "A parent opens a child's record and grants access to a doctor, who refers the child on. After the guardianship \
+               ends, the parent can no longer open it",
         work: |context| Box::pin(family(context)),
     },
 ];

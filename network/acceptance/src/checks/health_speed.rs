@@ -35,20 +35,20 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "bench-health",
         group: "health",
-        goal: "1,200 VALID opens, grants and anchors a second of 1,000 patients, one audit entry each; \
-               consent to first read p99 under 1 s",
+        goal: "1,200 VALID opens, grants and anchors per second on 1,000 patients, with one audit entry each. From consent to \
+               first read takes under 1 s (p99)",
         work: |context| Box::pin(workload(context)),
     },
     Check {
         name: "matching-speed",
         group: "health",
-        goal: "300 x 300 matched by the contract under 100 ms, 2,000 x 2,000 proven under 1 s",
+        goal: "The contract matches 300 x 300 in under 100 ms, and verifies a matching of 2,000 x 2,000 in under 1 s",
         work: |_| Box::pin(matching()),
     },
     Check {
         name: "channel-state-speed",
         group: "health",
-        goal: "over 10,000 states of payment channels verified a second on one core, both signatures each",
+        goal: "One core verifies both signatures of over 10,000 payment channel states per second",
         work: |_| Box::pin(channel_states()),
     },
 ];

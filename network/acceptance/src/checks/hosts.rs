@@ -19,38 +19,41 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "hosts-founding",
         group: "hosts",
-        goal: "four hosts found a channel in 60 s, a fifth joins, records, claims and studies cross hosts, as the page has it; no key leaves its host",
+        goal: "With the manual's commands, four hosts create a channel in 60 s, a fifth joins, and records, claims and studies \
+               work across hosts. No private key leaves its host",
         work: |it| Box::pin(lab::apart(it, "hosts-founding", Box::pin(founding::check(it)))),
     },
     Check {
         name: "hosts-lines",
         group: "hosts",
-        goal: "each host for 60 s cut off, one-way, with 5 % loss, 100 ms late: no call of the others fails or takes 2 s (3 s with an election); \
-               the same on all from 5 s after; one chain",
+        goal: "For 60 s each host is partitioned, partitioned one way, given 5 % packet loss, and delayed by 100 ms. No call on \
+               other hosts fails or takes 2 s (3 s with an election). The same holds for all hosts 5 s later, and the chains are \
+               equal",
         work: |it| Box::pin(lines::check(it)),
     },
     Check {
         name: "hosts-lost",
         group: "hosts",
-        goal: "a host is restored on a new machine, one that is lost is replaced, and the channel goes on after most orderers are lost",
+        goal: "A host is restored on a new machine, a lost host is replaced, and the channel continues after most orderers are \
+               lost",
         work: |it| Box::pin(lab::apart(it, "hosts-lost", Box::pin(lost::check(it)))),
     },
     Check {
         name: "hosts-upgrade",
         group: "hosts",
-        goal: "hosts go from the released commit to this one in turn, under load: no call of the others fails, one chain",
+        goal: "In a rolling upgrade from 0.1.0 under load, no call on other hosts fails and the chains are equal",
         work: |it| Box::pin(upgrade::check(it)),
     },
     Check {
         name: "package-deb",
         group: "hosts",
-        goal: "installed in a clean Debian, it runs `carecord demo`, and its units pass `systemd-analyze verify`",
+        goal: "The package installs on a clean Debian and runs `carecord demo`, and its units pass `systemd-analyze verify`",
         work: |it| Box::pin(packages::deb(it)),
     },
     Check {
         name: "package-image",
         group: "hosts",
-        goal: "the image's own files run `carecord demo` as its user",
+        goal: "The image's own files run `carecord demo` as the image's user",
         work: |it| Box::pin(packages::image(it)),
     },
 ];

@@ -24,19 +24,22 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "insurers-day",
         group: "health",
-        goal: "436 Synthea claims submitted and adjudicated in a circle, 404 of 404 items equal to their explanations of benefit; no code on any disk",
+        goal: "436 Synthea claims are submitted and adjudicated in a bilateral channel, and 404 of 404 items equal their \
+               explanations of benefit. No billing code is on any disk",
         work: |context| Box::pin(insurers_day(context)),
     },
     Check {
         name: "claims-rules",
         group: "health",
-        goal: "10^4 random plans equal to a second implementation; duplicates, appeals, flags, payments and instalments",
+        goal: "10,000 random plans give the same results as a second implementation. The rules for duplicates, appeals, flags, \
+               payments and instalments hold",
         work: |context| Box::pin(suite::run(context, CLAIM_RULES, &[])),
     },
     Check {
         name: "research-rules",
         group: "health",
-        goal: "data-use terms, rewards paid once under 100 accepts at once, withdrawal within a block",
+        goal: "Data-use terms are enforced, rewards are paid once under 100 concurrent acceptances, and a withdrawal takes effect \
+               within a block",
         work: |context| Box::pin(suite::run(context, RESEARCH_RULES, &[])),
     },
 ];

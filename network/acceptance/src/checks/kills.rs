@@ -18,19 +18,19 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "kill-leader",
         group: "network",
-        goal: "kill -9 of the leading orderer 20 times: none lost, none doubled, chains equal",
+        goal: "After kill -9 of the Raft leader 20 times, no transaction is lost or duplicated and the chains are equal",
         work: |context| Box::pin(kill(context, Victim::Leader, 20)),
     },
     Check {
         name: "kill-peer",
         group: "network",
-        goal: "kill -9 of a peer 20 times: none lost, none doubled, commit hashes equal",
+        goal: "After kill -9 of a peer 20 times, no transaction is lost or duplicated and the commit hashes are equal",
         work: |context| Box::pin(kill(context, Victim::Peer, 20)),
     },
     Check {
         name: "kill-all",
         group: "network",
-        goal: "kill -9 of all nodes at once 5 times: none lost, none doubled, commit hashes equal",
+        goal: "After kill -9 of all nodes at once 5 times, no transaction is lost or duplicated and the commit hashes are equal",
         work: |context| Box::pin(kill(context, Victim::All, 5)),
     },
 ];

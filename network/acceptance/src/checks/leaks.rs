@@ -22,7 +22,7 @@ const PATIENCE: Duration = Duration::from_secs(120);
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "leak-scan",
     group: "network",
-    goal: "no name, street, patient id or data key in any node's folder, and every canary found",
+    goal: "No node directory contains a name, street, patient id or data key, and the scan finds every planted canary",
     work: |context| Box::pin(leaks(context)),
 }];
 

@@ -31,15 +31,15 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "snapshot-join",
         group: "membership",
-        goal: "under load two peers make equal snapshots of one block, and a peer that begins with one ends with the \
-               commit hash of the others",
+        goal: "Under load, two peers make equal snapshots at one block, and a peer that joins from one reaches the same commit \
+               hash as the others",
         work: |context| Box::pin(snapshot_join(context)),
     },
     Check {
         name: "backup-restore",
         group: "membership",
-        goal: "a peer copied under load, lost and restored ends with the chain of the others, and a record stored \
-               before opens from its vault",
+        goal: "A peer is backed up under load, lost and restored. It reaches the same chain as the others, and an earlier record \
+               opens from its vault",
         work: |context| Box::pin(backup_restore(context)),
     },
 ];

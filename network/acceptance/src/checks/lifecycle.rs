@@ -13,19 +13,20 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "peer-cli",
         group: "membership",
-        goal: "the requests of Fabric's peer tool: channel, lifecycle, invoke with waitForEvent on two peers, query",
+        goal: "The requests of Fabric's `peer` tool work: channel, lifecycle, invoke with waitForEvent on two peers, and query",
         work: |context| Box::pin(peer_cli(context)),
     },
     Check {
         name: "lifecycle-sdk",
         group: "membership",
-        goal: "the lifecycle client of the independent crate fabric-sdk installs, approves, commits and asks",
+        goal: "The lifecycle client of the independent crate fabric-sdk installs, approves, commits and queries",
         work: |context| Box::pin(sdk(context)),
     },
     Check {
         name: "lifecycle-rules",
         group: "membership",
-        goal: "packages, approvals, upgrades, init calls; plaintext of approvals over restarts and loss of state",
+        goal: "The rules for packages, approvals, upgrades and init calls hold. The private data of approvals survives restarts \
+               and loss of state",
         work: |context| Box::pin(rules(context)),
     },
 ];

@@ -6,8 +6,8 @@ use crate::suite::{self, Suite};
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "log-after-restart",
     group: "outside",
-    goal: "200 seeds of kills before an fsync, failed fsyncs and power cuts: nothing acknowledged lost; \
-           without writing the tail again something is",
+    goal: "In 200 seeds of kills before an fsync, failed fsyncs and power cuts, nothing acknowledged is lost. Without \
+           rewriting the log's tail, something is lost",
     work: |context| Box::pin(suite::run(context, SUITES, &[])),
 }];
 

@@ -25,19 +25,20 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "demo",
         group: "network",
-        goal: "every step ends as it must, equal heights and commit hashes on all peers, exit 0",
+        goal: "Every step of the demo has the expected result, all peers have equal heights and commit hashes, and the exit code \
+               is 0",
         work: |context| Box::pin(demo(context)),
     },
     Check {
         name: "main-job-synthea",
         group: "network",
-        goal: "every record of 31 Synthea patients stored, opened, refused and refused again",
+        goal: "Every record of 31 Synthea patients is stored and opened, and each access without consent is refused",
         work: |context| Box::pin(synthea(context)),
     },
     Check {
         name: "memory",
         group: "network",
-        goal: "under 200 MB PSS of 7 processes, 60 s idle, patients loaded",
+        goal: "The 7 processes use under 200 MB (PSS) after 60 s idle, with patients loaded",
         work: |context| Box::pin(memory(context)),
     },
 ];

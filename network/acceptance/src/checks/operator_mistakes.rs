@@ -8,7 +8,8 @@ use crate::{Check, Context, Finding};
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "operator-mistakes",
     group: "membership",
-    goal: "of at least 45 scripted mistakes all but two are answered with their cause; the texts are as committed",
+    goal: "Of at least 45 scripted operator mistakes, all but two get an error that names the cause, and the error texts equal \
+           the committed ones",
     work: |context| Box::pin(mistakes(context)),
 }];
 

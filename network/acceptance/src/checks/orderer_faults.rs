@@ -31,13 +31,13 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "exchange-one-down",
         group: "membership",
-        goal: "with one of three orderers down its own TLS certificate can be exchanged and no other's, 20 times (F27)",
+        goal: "With one of three orderers down, its TLS certificate can be replaced and no other orderer's can, 20 times",
         work: |context| Box::pin(exchange_one_down(context)),
     },
     Check {
         name: "lone-orderer",
         group: "membership",
-        goal: "a lone orderer leads and orders again within two election timeouts of its start, 50 times (F28)",
+        goal: "A single orderer becomes leader and orders again within two election timeouts of its start, 50 times",
         work: |context| Box::pin(lone_orderer(context)),
     },
 ];

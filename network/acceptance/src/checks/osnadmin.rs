@@ -11,8 +11,8 @@ const TESTS_MIN: u64 = 3;
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "osnadmin",
     group: "membership",
-    goal: "the osnadmin client of the independent crate fabric-sdk lists, shows, joins and removes; update and fetch as \
-           osnadmin sends them",
+    goal: "The osnadmin client of the independent crate fabric-sdk lists, shows, joins and removes channels. Update and fetch \
+           work as osnadmin sends them",
     work: |context| Box::pin(osnadmin(context)),
 }];
 

@@ -23,8 +23,8 @@ const CREATE: [&str; 7] =
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "osnadmin-cryptogen",
     group: "outside",
-    goal: "the osnadmin client of the independent crate fabric-sdk joins and removes with certificates that have no unit admin, \
-           where node.toml says so, and is refused elsewhere",
+    goal: "The osnadmin client of the independent crate fabric-sdk joins and removes channels with certificates that lack the \
+           admin OU where node.toml allows it, and is refused elsewhere",
     work: |context| Box::pin(work(context)),
 }];
 

@@ -37,13 +37,13 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "wraps-pyhpke",
         group: "health",
-        goal: "100 key wraps open with the PyPI package pyhpke, and with other info or data they do not",
+        goal: "100 wrapped keys open with the PyPI package pyhpke, and do not open with altered info or associated data",
         work: |context| Box::pin(wraps(context)),
     },
     Check {
         name: "content-ids",
         group: "health",
-        goal: "content ids are those of the npm packages multiformats and ipfs-unixfs",
+        goal: "Content ids equal those of the npm packages multiformats and ipfs-unixfs",
         work: |context| Box::pin(content_ids(context)),
     },
 ];

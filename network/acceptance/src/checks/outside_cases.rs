@@ -6,7 +6,7 @@ use crate::suite::{self, Suite};
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "cases",
     group: "outside",
-    goal: "21 of 21 cases; each of HL7's 17 claims is taken, or refused for a reason that is true of it",
+    goal: "All 21 regression cases pass. Each of HL7's 17 example claims is accepted, or refused for a correct reason",
     work: |context| Box::pin(suite::run(context, SUITES, &[])),
 }];
 

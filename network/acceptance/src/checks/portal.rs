@@ -20,49 +20,56 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "portal-patient",
         group: "portal",
-        goal: "sign up, find, read, hide, let a doctor read, see him look, end it, see him refused; again on a second browser; under 5 s of waiting",
+        goal: "A patient signs up, finds, reads and hides a record, grants a doctor access, sees the access, revokes it and sees \
+               the refusal, then signs in on a second browser. Waiting totals under 5 s",
         work: |it| Box::pin(script(it, "patient")),
     },
     Check {
         name: "portal-roles",
         group: "portal",
-        goal: "by clicks: money, admission, a visit paid by the minute and a refund, messages and a referral, an emergency, claims from plan to payment, a study, passports, a link, a guardian, a mandate, the explorer",
+        goal: "These work in the browser: money, admission, a metered visit and a refund, messages and a referral, an emergency, \
+               claims from plan to payment, a study, health credentials, a link, a guardian, an audit authorisation, the explorer",
         work: |it| Box::pin(script(it, "roles")),
     },
     Check {
         name: "portal-blind",
         group: "portal",
-        goal: "no title, patient's name, message, word or key in the portal's memory, on any disk or in a log; no request to another host",
+        goal: "No title, patient name, message, recovery phrase or key is in the portal's memory, on any disk or in a log. No \
+               request goes to another host",
         work: |it| Box::pin(script(it, "blind")),
     },
     Check {
         name: "js-vectors",
         group: "portal",
-        goal: "1,000 random cases of every format between Rust and JavaScript, both ways; the published vectors of HPKE and BIP-39",
+        goal: "1,000 random cases of keys, encrypted contents, wrapped keys, key shares and record metadata agree between Rust and \
+               JavaScript, in both directions. The published HPKE and BIP-39 vectors pass. Claim formats are not covered",
         work: |it| Box::pin(vectors(it)),
     },
     Check {
         name: "portal-judges",
         group: "portal",
-        goal: "on every page no violation by axe and IBM's engine, no error by html-validate and vnu; no finding in the CSP; Lighthouse 95",
+        goal: "On every page, axe and IBM's accessibility checker find no violation, html-validate and vnu find no error, the CSP \
+               has no finding, and Lighthouse scores 95",
         work: |it| Box::pin(script(it, "judges")),
     },
     Check {
         name: "passport-judges",
         group: "portal",
-        goal: "others' verifiers take issued cards, certificates and links, and refuse changed ones; all published ones are judged as their files say",
+        goal: "Third-party verifiers accept issued SMART Health Cards, EU certificates and links, and refuse altered ones. All \
+               published samples get their expected verdicts",
         work: |it| Box::pin(script(it, "passports")),
     },
     Check {
         name: "portal-many",
         group: "portal",
-        goal: "a patient with 5,000 records finds one, and waits at most 15 times as long as with 500",
+        goal: "A patient with 5,000 records finds one, and waits at most 15 times as long as with 500",
         work: |it| Box::pin(script(it, "many")),
     },
     Check {
         name: "portal-load",
         group: "portal",
-        goal: "200 people sign up and read at once: no error, p95 under 1 s, bounded memory; of 2,000 at once each is served or told busy",
+        goal: "200 people sign up and read at once with no error, a p95 under 1 s and bounded memory. Of 2,000 at once, each is \
+               served or told to retry",
         work: |it| Box::pin(script(it, "load")),
     },
 ];

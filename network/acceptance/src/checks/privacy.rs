@@ -12,20 +12,22 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "bystander",
         group: "privacy",
-        goal: "of claims without circles a judge with two other members' disks gets 95 % right; with circles no amount, no claim, no proposal, \
-               at most 18 of 24 insurers and 28 of 40 volumes",
+        goal: "Without bilateral channels, an observer with two other members' disks infers 95 % of the facts about claims. With \
+               them, it finds no amount, claim or proposal, and at most 18 of 24 insurers and 28 of 40 volumes",
         work: |context| Box::pin(bystander::check(context)),
     },
     Check {
         name: "claims-released",
         group: "privacy",
-        goal: "claims that the released commit has stored, decided or not, are decided and paid where they lie, once a witness is named",
+        goal: "Claims that 0.1.0 stored, adjudicated or not, are adjudicated and paid on their channel once an extra endorser is \
+               named",
         work: |context| Box::pin(old_claims::check(context)),
     },
     Check {
         name: "many-circles",
         group: "privacy",
-        goal: "50 circles on one peer, idle: 2 MiB each, 5 % of a core in all; started in 10 s; a tenth of one channel's rate over all of them",
+        goal: "50 idle bilateral channels on one peer use 2 MiB each and 5 % of a core in all, and start in 10 s. Together they \
+               reach a tenth of one channel's throughput",
         work: |context| Box::pin(many_circles::check(context)),
     },
 ];

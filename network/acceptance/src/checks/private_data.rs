@@ -60,14 +60,14 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "private-data",
         group: "health",
-        goal: "10,000 private transactions, peers killed and cut off: members have all, others no byte, \
-               hashes equal; 60 s after a purge no byte on any disk, receipts hold offline",
+        goal: "After 10,000 private transactions with peers killed and partitioned, members have all data, others have none, and \
+               the hashes are equal. 60 s after a purge no disk holds the data, and the receipts verify offline",
         work: |context| Box::pin(private_data(context)),
     },
     Check {
         name: "private-write-speed",
         group: "health",
-        goal: "a private write of two members, both endorsing, reaches 0.8 of the speed of a public one",
+        goal: "A private write endorsed by two members reaches 0.8 of the throughput of a public write",
         work: |context| Box::pin(speed::private_write_speed(context)),
     },
 ];

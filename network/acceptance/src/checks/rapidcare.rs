@@ -19,19 +19,21 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "story-rapidcare",
         group: "health",
-        goal: "request, match, channel, 17 metered minutes, invoice, close, refund; a cheating doctor loses",
+        goal: "A visit goes through request, match, payment channel, 17 metered minutes, invoice, close and refund. A doctor who \
+               cheats loses money",
         work: |context| Box::pin(story(context)),
     },
     Check {
         name: "money-conserved",
         group: "health",
-        goal: "no money appears or vanishes in 10^6 operations and 10^5 lives of channels",
+        goal: "No money is created or lost in 1,000,000 operations and 100,000 payment channel lifecycles",
         work: |context| Box::pin(conserved(context)),
     },
     Check {
         name: "channels-model",
         group: "health",
-        goal: "every interleaving of old state, double close, late challenge and crash; planted faults found",
+        goal: "Payment channels are correct in every interleaving of stale state, double close, late challenge and crash, and \
+               planted faults are found",
         work: |context| Box::pin(suite::run(context, MODEL, &[])),
     },
 ];

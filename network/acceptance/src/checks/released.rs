@@ -25,19 +25,20 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "released",
         group: "promises",
-        goal: "for 0.1.0 (543fc2c) and 0.2.0 (145e6ad): the stored networks open with all their data, every command and option exists, and the documented journeys run",
+        goal: "For 0.1.0 (543fc2c) and 0.2.0 (145e6ad), the stored networks open with all their data, every command and option \
+               exists, and the documented journeys run",
         work: |context| Box::pin(suite::run(context, SUITES, &[])),
     },
     Check {
         name: "bench-released",
         group: "promises",
-        goal: "the load of `bench-submit` costs at most 1.05 of the released commit's processor time",
+        goal: "The load of `bench-submit` costs at most 1.05 times the CPU time of 0.1.0",
         work: |context| Box::pin(speed(context, "submit", &[])),
     },
     Check {
         name: "health-released",
         group: "promises",
-        goal: "the same of the load of `bench-health`, with 200 patients",
+        goal: "The load of `bench-health`, with 200 patients, costs at most 1.05 times the CPU time of 0.1.0",
         work: |context| Box::pin(speed(context, "health", &["--patients", "200"])),
     },
 ];

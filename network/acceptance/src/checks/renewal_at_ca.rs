@@ -30,7 +30,8 @@ const ROUNDS: usize = 2;
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "renewal-at-ca",
     group: "membership",
-    goal: "under load the new certificates of every node and a user come from the running CAs and stand in their logs; whom a CA revokes is refused everywhere",
+    goal: "Under load, the running CAs renew and log the certificates of every node and of a user. A user whom a CA revokes is \
+           refused everywhere",
     work: |context| Box::pin(work(context)),
 }];
 

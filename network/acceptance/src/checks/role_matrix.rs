@@ -27,7 +27,8 @@ const SHOWN: usize = 12;
 pub(super) const CHECKS: &[Check] = &[Check {
     name: NAME,
     group: "health",
-    goal: "every function by every role and with every id spoofed: 0 unauthorised successes, state unchanged, over 1,000 cells",
+    goal: "Every function is called by every role and with every id spoofed, in over 1,000 combinations. No unauthorised call \
+           succeeds or changes state",
     work: |context| {
         Box::pin(with_clock(context, NAME, PATIENCE, |context| Box::pin(matrix(context))))
     },

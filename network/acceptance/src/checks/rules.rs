@@ -25,33 +25,34 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "consent-cedar",
         group: "health",
-        goal: "100,000 requests, a fifth of them permitted and a fifth denied, as the crate cedar-policy \
-               decides; each missing clause noticed",
+        goal: "100,000 requests, at least a fifth permitted and a fifth denied, are decided as the crate cedar-policy decides \
+               them. Removing any clause is detected",
         work: |context| Box::pin(cedar(context)),
     },
     Check {
         name: "planted-bugs",
         group: "health",
-        goal: "19 bugs planted in the health contracts, each caught by the tests for it",
+        goal: "Each of 19 bugs planted in the health contracts is caught by its tests",
         work: |context| Box::pin(suite::run(context, PLANTED, &[])),
     },
     Check {
         name: "consent-mirror",
         group: "health",
-        goal: "the indexes of grants by patient and by grantee mirror each other in 100 random runs",
+        goal: "The indexes of grants by patient and by grantee stay consistent in 100 random runs",
         work: |context| Box::pin(mirror(context)),
     },
     Check {
         name: "hl7-consents",
         group: "health",
-        goal: "HL7's 12 examples of Consent decide as the specification says; what is written is read \
-               again, and the PyPI package fhir.resources takes it",
+        goal: "HL7's 12 Consent examples are decided as the specification says. Exported resources can be imported again, and the \
+               PyPI package fhir.resources accepts them",
         work: |context| Box::pin(consents(context)),
     },
     Check {
         name: "matching-rules",
         group: "health",
-        goal: "matching: 10,000 instances up to 7 x 7 equal to brute force, and the properties P1 to P7",
+        goal: "Appointment matching equals brute force on 10,000 instances up to 7 x 7. It is feasible, independent of input \
+               order, monotonic in urgency and free of starvation",
         work: |context| Box::pin(suite::run(context, MATCHING, &[])),
     },
 ];

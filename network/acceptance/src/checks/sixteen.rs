@@ -27,7 +27,7 @@ const PATIENCE: Duration = Duration::from_secs(1_800);
 pub(super) const CHECKS: &[Check] = &[Check {
     name: NAME,
     group: "health",
-    goal: "each of the sixteen attacks is carried out with a valid certificate and fails",
+    goal: "Each of 16 scripted attacks by the holder of a valid certificate fails",
     work: |context| {
         Box::pin(with_clock(context, NAME, PATIENCE, |context| Box::pin(attacks(context))))
     },

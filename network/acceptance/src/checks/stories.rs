@@ -20,25 +20,28 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "story-unirecord",
         group: "health",
-        goal: "upload, hide, unhide, grant, revoke; a doctor sees only what patients allow; nothing readable on any disk",
+        goal: "Records are uploaded, hidden, unhidden, granted and revoked. A doctor sees only what patients allow, and no disk \
+               holds plaintext",
         work: |context| Box::pin(unirecord(context)),
     },
     Check {
         name: "story-bootcamp",
         group: "health",
-        goal: "a chart is passed on by referral, a study pays for data; both end when the patient says so; nothing readable on any disk",
+        goal: "A chart is shared by referral and a study pays for data. Both end when the patient says so, and no disk holds \
+               plaintext",
         work: |context| Box::pin(bootcamp(context)),
     },
     Check {
         name: "story-techpoint",
         group: "health",
-        goal: "primary care, coordinated care, research and remote monitoring; nothing readable on any disk",
+        goal: "Primary care, coordinated care, research and remote monitoring work end to end, and no disk holds plaintext",
         work: |context| Box::pin(techpoint(context)),
     },
     Check {
         name: "story-patientory",
         group: "health",
-        goal: "tokens buy storage at three organisations, which prove it and are paid; nothing readable on any disk",
+        goal: "Tokens buy storage at three organisations, which prove that they hold the data and are paid. No disk holds \
+               plaintext",
         work: |context| Box::pin(patientory(context)),
     },
 ];

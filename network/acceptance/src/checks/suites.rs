@@ -12,25 +12,25 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "golden-killers",
         group: "network",
-        goal: "the seven inputs that a Fabric peer does not survive get their codes",
+        goal: "The seven inputs that crash or stop a Fabric peer get their validation codes",
         work: |context| Box::pin(suite::run(context, KILLERS, &[])),
     },
     Check {
         name: "fabric-vectors",
         group: "network",
-        goal: "identities, policies, range queries, configuration: 0 differences",
+        goal: "Identities, policies, range queries and configuration are decided as Fabric decides them, with 0 differences",
         work: |context| Box::pin(suite::run(context, VECTORS, &[])),
     },
     Check {
         name: "power-loss",
         group: "network",
-        goal: "200 runs with every unsynced write dropped: none lost",
+        goal: "In 200 simulated runs that drop every unsynced write, nothing acknowledged is lost",
         work: |context| Box::pin(power_loss(context)),
     },
     Check {
         name: "power-loss-unsynced",
         group: "network",
-        goal: "taking out any one fsync makes power-loss fail",
+        goal: "Removing any one fsync makes `power-loss` fail",
         work: |context| Box::pin(suite::run(context, UNSYNCED, &[])),
     },
 ];

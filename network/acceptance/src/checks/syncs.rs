@@ -22,7 +22,7 @@ const ATTACH: Duration = Duration::from_secs(1);
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "fsync-count",
     group: "network",
-    goal: "each node syncs its log; at a peer at least once a block",
+    goal: "Each node syncs its log to disk, and a peer does so at least once per block",
     work: |context| Box::pin(count(context)),
 }];
 

@@ -20,25 +20,29 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "sdk-insurer",
         group: "systems",
-        goal: "the insurer's day in 40 lines each of TypeScript, Python and Rust, from their packages: 404 of 404 items as explained, through kills of program and peers, nothing paid twice",
+        goal: "Programs of 40 lines in TypeScript, Python and Rust adjudicate and pay claims with the packaged SDKs while they and \
+               the peers are killed. 404 of 404 items match their explanations of benefit, and nothing is paid twice",
         work: |it| Box::pin(insurer::days(it)),
     },
     Check {
         name: "sync",
         group: "systems",
-        goal: "31 Synthea patients from sekmet through 20 kills, each resource once and byte for byte; a change within 10 s; 1,000 patients in at most 15 times the time of 100",
+        goal: "31 Synthea patients are synchronised from the FHIR server sekmet through 20 kills, each resource once and byte for \
+               byte. A change arrives within 10 s. 1,000 patients take at most 15 times as long as 100",
         work: |it| Box::pin(with_patients(it, "sync", SYNCED)),
     },
     Check {
         name: "fhir-clients",
         group: "systems",
-        goal: "fhir-kit-client, @medplum/core, fhirpy and fhirclient (SMART, in Chromium) read, search and write; sekmet's conformance_smoke passes; 31 summaries pass fhir.resources",
+        goal: "fhir-kit-client, @medplum/core, fhirpy and fhirclient (SMART, in Chromium) read, search and write. The \
+               conformance_smoke test of sekmet passes, and 31 summaries pass fhir.resources",
         work: |it| Box::pin(with_patients(it, "clients", 31)),
     },
     Check {
         name: "questions",
         group: "systems",
-        goal: "on 615 people exact answers equal a plain computation, the noise is as theory says, the budget holds, and 100,000 questions single nobody out",
+        goal: "On 615 people, exact federated counts equal a direct computation, the noise matches theory, the privacy budget \
+               holds, and 100,000 queries single nobody out",
         work: |it| Box::pin(questions::asked(it)),
     },
 ];

@@ -37,7 +37,7 @@ const PACKAGES: [(&str, &str); 18] = [
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "bad-input",
     group: "network",
-    goal: "every row of bad input gets its answer",
+    goal: "Every row of the manual's table of bad inputs gets the documented response",
     work: |context| Box::pin(bad_input(context)),
 }];
 

@@ -39,8 +39,8 @@ const NEW: &str = "hospital-a2";
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "membership-under-load",
     group: "membership",
-    goal: "at 200 tx/s all certificates rotated, each orderer replaced, one wiped and rejoined, leadership moved 20 \
-           times, a new peer from a snapshot: every transaction VALID once with at most 3 resends",
+    goal: "At 200 tx/s all certificates are rotated, each orderer is replaced, one is wiped and rejoins, leadership moves 20 \
+           times, and a peer joins from a snapshot. Every transaction is VALID once, with at most 3 resends",
     work: |context| Box::pin(under_load(context)),
 }];
 

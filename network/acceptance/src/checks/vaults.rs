@@ -19,31 +19,31 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "mnemonics",
         group: "health",
-        goal: "twelve words and their seeds are those of BIP-39's published vectors",
+        goal: "Recovery phrases and their seeds match the published BIP-39 vectors",
         work: |context| Box::pin(suite::run(context, MNEMONICS, &[])),
     },
     Check {
         name: "vault-repair",
         group: "health",
-        goal: "one of three vaults stopped and wiped: contents readable, then three copies again",
+        goal: "With one of three vaults stopped and wiped, contents stay readable and are replicated to three copies again",
         work: |context| Box::pin(suite::run(context, REPAIR, &[])),
     },
     Check {
         name: "large-file",
         group: "health",
-        goal: "2 GiB sealed, stored at three organisations, read back in under 64 MiB of memory",
+        goal: "A 2 GiB file is encrypted, stored at three organisations and read back in under 64 MiB of memory",
         work: |context| Box::pin(large(context)),
     },
     Check {
         name: "vault-places",
         group: "health",
-        goal: "copies lie where contract storage placed a content; those of erased records leave every vault",
+        goal: "Copies are stored where the storage contract placed them, and copies of erased records are deleted from every vault",
         work: |context| Box::pin(suite::run(context, PLACES, &[])),
     },
     Check {
         name: "vault-s3",
         group: "health",
-        goal: "a vault keeps its contents in S3, as the PyPI package moto serves it",
+        goal: "A vault stores its contents in S3, as served by the PyPI package moto",
         work: |context| Box::pin(s3(context)),
     },
 ];

@@ -26,7 +26,7 @@ const PATIENCE: Duration = Duration::from_secs(600);
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "verify-ledger",
     group: "network",
-    goal: "the independent verifier passes the chain of every node, 1,000 transactions of all key kinds",
+    goal: "An independent verifier accepts every node's chain of 1,000 transactions, signed with all key types",
     work: |context| Box::pin(verify(context)),
 }];
 

@@ -16,7 +16,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "alerts-live",
         group: "watch",
-        goal: "each trouble fires its alerts in time and no other, and they resolve; an hour of ordinary load fires none",
+        goal: "Each fault fires its alerts in time and no others, and they resolve. An hour of ordinary load fires none",
         work: |context| {
             Box::pin(apart(context, "alerts-live", Box::pin(alerts_live::check(context))))
         },
@@ -24,19 +24,21 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "dashboard",
         group: "watch",
-        goal: "every query of every panel gives data under load, in the panel's unit; a picture lies beside the report",
+        goal: "Every query of every panel returns data under load, in the panel's unit. A picture is saved beside the report",
         work: |context| Box::pin(apart(context, "dashboard", Box::pin(dashboard::check(context)))),
     },
     Check {
         name: "tracing",
         group: "watch",
-        goal: "one transaction's spans and log lines join over all nodes; `tx explain` within 100 ms; with tracing off no slower than the released commit",
+        goal: "One transaction's spans and log lines can be joined across all nodes, and `tx explain` takes under 100 ms. With \
+               tracing off, the program is no slower than 0.1.0",
         work: |context| Box::pin(tracing::check(context)),
     },
     Check {
         name: "certificate-guards",
         group: "watch",
-        goal: "a foreign, a nameless, a mismatched and an ended pair are refused by peer, orderer and CA, at reload and at start; `cert renew` mends it",
+        goal: "Peer, orderer and CA refuse a certificate that is foreign, lacks the node's name, does not match its key or has \
+               expired, at reload and at start. `cert renew` repairs it",
         work: |context| Box::pin(certificate_guards::check(context)),
     },
 ];

@@ -35,8 +35,8 @@ const NEW: &str = "orderer4";
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "wiped-orderer",
     group: "membership",
-    goal: "orderers wiped, restored from an old copy, evicted while down, replaced while dead, under load: no vote under an \
-           old id, back under a new one without a restart, none lost, none doubled",
+    goal: "Under load, orderers are wiped, restored from an old copy, evicted while down and replaced while dead. None votes \
+           under an old id, each rejoins under a new id without a restart, and no transaction is lost or duplicated",
     work: |context| Box::pin(wiped_orderer(context)),
 }];
 
