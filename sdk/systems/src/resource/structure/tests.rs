@@ -8,7 +8,10 @@ use super::*;
 #[test]
 fn all_examples_of_hl7_and_all_of_synthea_are_sound() {
     for folder in ["fhir-r4-examples", "synthea-r4", "ips"] {
-        let Some(folder) = testdata::path(folder) else { return testdata::skipped(folder) };
+        let Some(folder) = testdata::path(folder) else {
+            testdata::skipped(folder);
+            continue;
+        };
         let mut count = 0;
         for path in std::fs::read_dir(folder).unwrap().map(|it| it.unwrap().path()) {
             let file: Value =
