@@ -62,18 +62,24 @@ plant_in_rustdoc() {
     | .index[$id].name = $name' "$1"
 }
 
+# Prints a short hash of its input, the compiler and the list of crates: all that a cached description depends on.
+cache_key() { { cat && rustc --version && printf '%s\n' "${!crates[@]}" | sort; } | sha256sum | cut -c 1-12; }
+
 check_rust() {
-  local release baseline file name
+  local release current baseline file name
   command -v cargo-semver-checks >/dev/null || {
     echo "building cargo-semver-checks once ..." >&2
     cargo install --quiet --debug --locked "${quickly[@]}" cargo-semver-checks@0.51.0 \
       --root "$CARECORD_CACHE/tools" --target-dir "$work/install"
     rm -rf "$work/install"
   }
-  describe . "$scratch/current"
+  current=$work/current-$({ git rev-parse 'HEAD^{tree}' && git diff HEAD && git ls-files -oz --exclude-standard | xargs -0r sha256sum; } | cache_key)
+  if [ ! -d "$current" ]; then
+    rm -rf "$work"/current-*
+    describe . "$current"
+  fi
   for release in "${releases[@]}"; do
-    # The crates' names are part of the cache key, so that a crate added to the list is documented in the releases too.
-    baseline=$work/$release-$({ rustc --version && printf '%s\n' "${!crates[@]}" | sort; } | sha256sum | cut -c 1-12)
+    baseline=$work/$release-$(cache_key </dev/null)
     [ -d "$baseline" ] || describe "$scratch/$release" "$baseline"
     for file in "$baseline"/*.json; do
       name=$(basename "$file" .json)
@@ -82,7 +88,7 @@ check_rust() {
         file=$scratch/planted.json
       fi
       compare "Rust crate ${name//_/-} against $release" cargo semver-checks --release-type minor \
-        --baseline-rustdoc "$file" --current-rustdoc "$scratch/current/$name.json"
+        --baseline-rustdoc "$file" --current-rustdoc "$current/$name.json"
     done
   done
 }
