@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Compares the public interfaces of the Rust crates and of the JavaScript and Python packages with those of each release.
 # Usage: semver.sh [javascript] [python] [rust]   (default: all three)
+# cargo-semver-checks does not compare type aliases, or the types of parameters and fields.
 # With PLANTED=1, each release is given a name that the current code lacks, and each comparison must report that name.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -53,13 +54,13 @@ describe() {
   mv "$work/target/doc" "$2"
 }
 
-# plant_in_rustdoc FILE: prints the JSON with the first public module of the crate renamed.
+# plant_in_rustdoc FILE: prints the JSON with the first public module or re-exported struct of the crate renamed.
 plant_in_rustdoc() {
   jq --arg name "$planted_name" '
     . as $crate
     | first(.index["\(.root)"].inner.module.items[] | tostring
-        | select($crate.index[.] | .visibility == "public" and .inner.module and (.attrs | tostring | contains("hidden") | not))) as $id
-    | .index[$id].name = $name' "$1"
+        | select($crate.index[.] | .visibility == "public" and (.inner.module or $crate.index["\(.inner.use.id)"].inner.struct))) as $id
+    | .index[$id] |= if .inner.use then .inner.use.name = $name else .name = $name end' "$1"
 }
 
 # Prints a short hash of its input, the compiler and the list of crates: all that a cached description depends on.
