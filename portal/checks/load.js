@@ -62,7 +62,7 @@ try {
   const isClear = (it) => ["CR-POR-002", "CR-GW-008"].includes(it.code) && it.comeAgainMs;
   wrong.push(...[...failed, ...crowd.filter((it) => !isClear(it))].map((it) => `${it.code}: ${it.message}`));
   if (p95 > P95_MS_MAX || peakMiB() > MIB_MAX) wrong.push("too slow or too large");
-  const figure = `${PEOPLE} people: ${failed.length} errors, p95 of ${count} requests ${p95} ms, ${usual} MiB; ${CROWD} at once: ${CROWD - crowd.length} served, ${busy - before} times told to come again, ${peakMiB()} MiB`;
+  const figure = `${PEOPLE} people: ${failed.length} errors, p95 of ${count} requests ${p95} ms, ${usual} MiB; ${CROWD} at once: ${CROWD - crowd.length} served, ${busy - before} times told to retry, ${peakMiB()} MiB`;
   console.log(JSON.stringify({ figure, wrong: [...new Set(wrong)] }));
 } finally {
   await net.down();

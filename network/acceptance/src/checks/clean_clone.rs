@@ -67,7 +67,7 @@ async fn first_run(context: &Context) -> Outcome<Finding> {
         cold_minutes(context, RELEASED, &released_cache)
     )?;
     let ratio = now / released;
-    let figure = format!("{ratio:.2}: {now:.1} processor minutes, {RELEASED} takes {released:.1}");
+    let figure = format!("{ratio:.2}: {now:.1} CPU minutes, {RELEASED} takes {released:.1}");
     Ok(Finding::new(figure, ratio <= FIRST_RUN_RATIO_MAX))
 }
 
@@ -82,7 +82,7 @@ async fn cold_minutes(context: &Context, commit: &str, cache: &Path) -> Outcome<
     let times = said.err.lines().last().unwrap_or_default().split(' ');
     let seconds: Result<f64, _> = times.map(str::parse::<f64>).sum();
     let minutes = seconds.map_err(|_| Failure::new(Code::Short, "bash told no times"))? / 60.0;
-    context.output.note(&format!("{commit}: {minutes:.1} processor minutes"));
+    context.output.note(&format!("{commit}: {minutes:.1} CPU minutes"));
     Ok(minutes)
 }
 

@@ -73,7 +73,7 @@ fn effort(runs: &[Run<'_>]) -> String {
     let sum = |of: fn(&Run<'_>) -> u64| runs.iter().map(of).sum::<u64>();
     let (minutes, processor) = (sum(|run| run.seconds) / 60, sum(|run| run.processor_seconds) / 60);
     let executions = sum(|run| run.executions);
-    format!("{minutes} minutes recorded ({processor} of a processor), {executions} executions")
+    format!("{minutes} minutes recorded ({processor} CPU minutes), {executions} executions")
 }
 
 /// The files of a folder, without their endings.

@@ -83,7 +83,7 @@ async fn insurers_day(context: &Context) -> Outcome<Finding> {
         day.claims, day.equal, day.seconds, leak.figure
     );
     let finding = Finding::new(figure, ok)
-        .remark(format!("{} handed in twice were refused", day.duplicates))
+        .remark(format!("{} submitted twice were refused", day.duplicates))
         .remark(format!(
             "of a service to be authorised {authorised:?} is paid: unasked, refused, permitted"
         ))

@@ -62,7 +62,7 @@ pub(super) async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outco
     };
     let (cost, rate) = (median(|it| it.cpu_ms_per_tx), median(|it| it.committed_per_second));
     let figure = format!(
-        "{cost:.2} of {RELEASED}'s processor time a transaction, {rate:.2} of its rate; medians of {ROUNDS} rounds"
+        "{cost:.2} of {RELEASED}'s CPU time per transaction, {rate:.2} of its throughput; medians of {ROUNDS} rounds"
     );
     Ok(Finding::new(figure, cost > 0.0 && cost <= COST_RATIO_MAX).details(&rounds))
 }

@@ -68,7 +68,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
         lines.push(format!("{name} {time:.1} and {bytes:.1} ({:.0} s)", took.as_secs_f64()));
     }
     let figure = format!(
-        "steepest growth of processor time and of bytes (time for the most): {}",
+        "steepest growth of CPU time and of bytes (time for the most): {}",
         lines.join(", ")
     );
     Ok(context.scale_remark(Finding::new(figure, ok).details(&runs), "100 and 1,000 records"))

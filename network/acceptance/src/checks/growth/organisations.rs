@@ -31,7 +31,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let costs = Vec::from_iter(reports.iter().map(|report| report.cpu_ms_per_tx));
     let ratio = in_turn(context).await?;
     let figure = format!(
-        "{ratio:.1} times, median of {ROUNDS} rounds; {costs:.1?} ms of processor time; {failed} writes failed"
+        "{ratio:.1} times, median of {ROUNDS} rounds; {costs:.1?} ms of CPU time; {failed} writes failed"
     );
     let finding = Finding::new(figure, ratio <= RATIO_MAX && failed == 0).details(&reports);
     Ok(bench::with_errors(finding, &reports))

@@ -35,7 +35,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
             (crowd.committed_per_second / calm.committed_per_second, alone.errors + crowd.errors);
         ok &= share >= SHARE_MIN && p99_ms < P99_MS_MAX && errors == 0;
         figure += &format!(
-            "; {in_flight}: {share:.2} of that rate, p99 {p99_ms:.0} ms, {turned_away} turned away, {errors} failed, {peak:.0} MiB"
+            "; {in_flight}: {share:.2} of that rate, p99 {p99_ms:.0} ms, {turned_away} rejected, {errors} failed, {peak:.0} MiB"
         );
         reports.extend([alone, calm, crowd]);
         peaks.push(peak);

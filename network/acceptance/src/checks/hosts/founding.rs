@@ -38,7 +38,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let verdict = lab.judge(members, &calls.promises()).await?;
     let (keys, strayed) = strayed_keys(&lab)?;
     let figure = format!(
-        "founded in {:.1} s; {commands} commands as written in {:.1} s; of {keys} private keys {} lie on another host or in the post; {verdict}",
+        "founded in {:.1} s; {commands} commands as written in {:.1} s; of {keys} private keys {} are on another host or in the exchanged files; {verdict}",
         took.as_secs_f64(),
         all.as_secs_f64(),
         strayed.len()
