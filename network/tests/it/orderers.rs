@@ -23,7 +23,7 @@ fn leadership_is_shown_and_moves_where_it_is_sent() {
     }
     let (code, said) = failure(&["orderer", "transfer-leader", "--dir", dir, "--to", "hospital-a"]);
     assert_eq!(code, 2, "{said}");
-    assert!(said.contains("the node is no orderer"), "{said}");
+    assert!(said.contains("the node is not an orderer"), "{said}");
 }
 
 #[test]

@@ -25,7 +25,7 @@ fn a_draft_in_which_the_own_card_is_changed_or_missing_joins_nothing() {
     hosts.draft(&["forged", "B"], "--out changed");
     hosts.draft(&["B"], "--out missing");
     hosts.refuses("A", &hosts.join("changed"), &["CR-JOI-002", "on your card"]);
-    hosts.refuses("A", &hosts.join("missing"), &["CR-JOI-002", "A is no member"]);
+    hosts.refuses("A", &hosts.join("missing"), &["CR-JOI-002", "A is not a member"]);
     assert!(!hosts.read("A/network.json").contains("care.block"));
 }
 
