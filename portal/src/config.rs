@@ -15,30 +15,33 @@ const CODES_A_DAY: usize = 2_000;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
-    /// Whose it is.
+    /// Organisation that runs the portal.
     pub organisation: String,
-    /// On which channel its people are.
+    /// Channel on which its users are registered.
     pub channel: String,
-    /// Where it listens.
+    /// IP address and port on which the portal listens.
     pub listen: SocketAddr,
-    /// The host name in its own certificate, for links.
+    /// Host name in the portal's TLS certificate, used in links.
     pub name: Option<String>,
-    /// What people's browsers call it, if not its own name and port: passports and shared links name it for good.
+    /// Public URL of the portal, if it differs from its own name and port. Health credentials and shared links contain
+    /// it permanently.
     pub address: Option<Address>,
-    /// Whether a proxy before it ends TLS, and names the visitor last in `X-Forwarded-For`.
+    /// Whether a reverse proxy terminates TLS and appends the visitor's address to `X-Forwarded-For`. Sign-ups then
+    /// need `code_hook`. Default: `false`.
     #[serde(default)]
     pub behind_proxy: bool,
-    /// Where a one-time code is sent, as `POST {"to", "code"}`. Without it they stand on a page that only this machine sees.
+    /// Webhook that delivers one-time codes, called with `POST {"to", "code"}`. Without it, the codes are shown on a
+    /// page that only this machine can open.
     pub code_hook: Option<String>,
-    /// The CA of an `https` hook, if not one of the system's.
+    /// CA certificate that verifies an `https` webhook. Default: the system's trust store.
     pub code_hook_ca: Option<PathBuf>,
-    /// Most one-time codes on a day, to all numbers together.
+    /// Maximum one-time codes per day, for all phone numbers together. Default: `2000`.
     #[serde(default = "codes_a_day")]
     pub codes_a_day: usize,
-    /// Contacts of the folder who are staff of other organisations: members see their names.
+    /// Contacts in the network directory who are staff of other organisations. The portal's users can see their names.
     #[serde(default)]
     pub colleagues: Vec<String>,
-    /// Its own certificate.
+    /// The portal's own TLS certificate.
     pub tls: Option<Tls>,
 }
 
@@ -46,9 +49,9 @@ pub struct Config {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Tls {
-    /// With the chain above it.
+    /// Certificate that browsers trust, followed by its chain, in PEM.
     pub certificate: PathBuf,
-    /// Its key.
+    /// Its private key, in PEM.
     pub key: PathBuf,
 }
 

@@ -189,7 +189,7 @@ impl Entry {
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    mandates(trails(Contract::new("audit", "who did what to whose records")))
+    mandates(trails(Contract::new("audit", "the audit log: who did what to whose records")))
 }
 
 fn trails(contract: Contract) -> Contract {
@@ -197,7 +197,7 @@ fn trails(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListMine",
-                "lists the trail of the calling patient, oldest first by the time that each signer gave",
+                "lists the calling patient's audit log, oldest first by the signers' timestamps",
                 &["after", "limit"],
                 list_mine,
             )
@@ -207,7 +207,7 @@ fn trails(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListMyActs",
-                "lists what the caller did to records and grants of others",
+                "lists the caller's actions on other people's records and grants",
                 &["after", "limit"],
                 list_my_acts,
             )
@@ -217,7 +217,7 @@ fn trails(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListForAuditor",
-                "lists the trail that a mandate lets the calling auditor read",
+                "lists the audit log that a mandate authorises the calling auditor to read",
                 &["mandateId", "after", "limit"],
                 list_for_auditor,
             )
@@ -227,7 +227,7 @@ fn trails(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Get",
-                "answers one entry to its patient or its actor",
+                "returns one entry to its patient or its actor",
                 &["transactionId", "objectId"],
                 get,
             )
@@ -241,7 +241,7 @@ fn mandates(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Mandate",
-                "lets an auditor read the calling patient's trail, or asks a second organisation to let them read one's",
+                "authorises an auditor to read the calling patient's audit log, or proposes this for an organisation's log",
                 &["mandate"],
                 mandate::give,
             )
@@ -251,7 +251,7 @@ fn mandates(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ApproveMandate",
-                "approves what a regulator of another organisation asked for",
+                "approves an audit authorisation that a regulator of another organisation proposed",
                 &["mandateId"],
                 mandate::approve,
             )
@@ -261,7 +261,7 @@ fn mandates(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "EndMandate",
-                "takes a mandate back, by who gave it",
+                "revokes an audit authorisation that the caller gave",
                 &["mandateId"],
                 mandate::end,
             )
@@ -271,7 +271,7 @@ fn mandates(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListMandates",
-                "lists the calling auditor's mandates, ended ones too",
+                "lists the calling auditor's authorisations, including ended ones",
                 &["after", "limit"],
                 mandate::list,
             )

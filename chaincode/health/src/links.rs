@@ -86,16 +86,16 @@ json_object! {
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    Contract::new("links", "records that are shared by a link")
+    Contract::new("links", "records that are shared through a SMART Health Link")
         .function(
-            Function::submit("Share", "makes a link to records of the caller", &["link"], share)
+            Function::submit("Share", "creates a link to some of the caller's records", &["link"], share)
                 .roles(&["patient"])
                 .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE]),
         )
         .function(
             Function::submit(
                 "Open",
-                "counts an opening or a wrong passcode at the caller's portal; answers what is left",
+                "counts an opening or a wrong passcode at the caller's portal, and returns what remains",
                 &["linkId", "decision"],
                 open,
             )
@@ -103,19 +103,19 @@ pub(crate) fn contract() -> Contract {
             .errors(&[ORG, ABSENT, STATE]),
         )
         .function(
-            Function::submit("Revoke", "ends a link of the caller", &["linkId"], revoke)
+            Function::submit("Revoke", "revokes one of the caller's links", &["linkId"], revoke)
                 .roles(&["patient"])
                 .errors(&[PERSON, ABSENT, STATE]),
         )
         .function(
-            Function::evaluate("Get", "answers a link of the caller or their portal", &["linkId"], get)
+            Function::evaluate("Get", "returns a link of the caller or of their portal", &["linkId"], get)
                 .roles(&["patient", "hospital-admin"])
                 .errors(&[PERSON, ORG, ABSENT]),
         )
         .function(
             Function::evaluate(
                 "Serves",
-                "tells whether the files of an opening that was counted may still be handed out",
+                "returns whether the files of a counted opening may still be served",
                 &["linkId"],
                 serves,
             )
@@ -123,7 +123,7 @@ pub(crate) fn contract() -> Contract {
             .errors(&[ORG, ABSENT]),
         )
         .function(
-            Function::evaluate("Mine", "answers the caller's links, those that ended lately too", &[], mine)
+            Function::evaluate("Mine", "returns the caller's links, including recently ended ones", &[], mine)
                 .roles(&["patient"])
                 .errors(&[PERSON]),
         )

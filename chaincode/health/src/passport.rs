@@ -80,11 +80,11 @@ impl Issuer {
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    Contract::new("passport", "who signs health passports, and which are revoked")
+    Contract::new("passport", "issuers and revocations of verifiable health credentials")
         .function(
             Function::submit(
                 "NameIssuer",
-                "lets a practitioner of the caller's hospital sign passports",
+                "authorises a practitioner of the caller's hospital to issue health credentials",
                 &["subjectId", "address"],
                 name,
             )
@@ -94,7 +94,7 @@ pub(crate) fn contract() -> Contract {
         .function(
             Function::submit(
                 "EndIssuer",
-                "retires an issuer of the caller's hospital, or withdraws all that they signed",
+                "retires an issuer of the caller's hospital, or invalidates everything that they signed",
                 &["keyHash", "standing"],
                 end,
             )
@@ -104,7 +104,7 @@ pub(crate) fn contract() -> Contract {
         .function(
             Function::submit(
                 "Revoke",
-                "revokes a passport, by its issuer or an administrator of their hospital",
+                "revokes a health credential, as its issuer or an administrator of their hospital",
                 &["keyHash", "passportId"],
                 revoke,
             )
@@ -117,7 +117,7 @@ pub(crate) fn contract() -> Contract {
         )
         .function(Function::evaluate(
             "Revoked",
-            "answers an issuer's revoked passports",
+            "returns an issuer's revoked health credentials",
             &["keyHash"],
             revoked,
         ))

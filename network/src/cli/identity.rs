@@ -15,23 +15,23 @@ use crate::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Identity {
-    /// People whose keys this network folder holds; with --ca, everybody whom an organisation's CA knows.
+    /// List the users whose keys are in the network directory, or with --ca all identities of a CA.
     List(show::List),
-    /// One person, with the files of their keys; with --ca, what an organisation's CA knows of them.
+    /// Show a user and their key files, or with --ca their registration at a CA.
     Show(show::Show),
-    /// Register a person on the health chaincode, somebody new with a certificate; with --ca, register at the CA only.
+    /// Register a user on the ledger, and issue a certificate if the user is new. With --ca, register only at the CA.
     Register(register::Register),
-    /// Invite somebody whose keys are to be on their own machine.
+    /// Invite a user who will generate their keys on their own machine.
     Invite(invite::Invite),
-    /// Make your keys and your folder out of an invitation.
+    /// Accept an invitation: generate your keys and create your network directory.
     Accept(invite::Accept),
-    /// Give a name to somebody on another machine, whom the ledger knows by an id.
+    /// Save a contact name for a user on another machine, whom the ledger knows only by id.
     Know(invite::Know),
-    /// Get a certificate from a CA for an id and its secret.
+    /// Get a certificate from a CA with an enrolment id and its secret.
     Enroll(enroll::Enroll),
-    /// Get a new certificate from a CA for somebody who has one.
+    /// Get a new certificate from a CA with an existing one.
     Reenroll(enroll::Reenroll),
-    /// Take certificates back at a CA; the channel learns of it by the CA's revocation list.
+    /// Revoke a portal account, or certificates at a CA. Publish a CA's new CRL to the channels with `cert revoke`.
     Revoke(revoke::Revoke),
     /// Suspend a person on the ledger, on the channel and in all its circles (registrar).
     Suspend(StatusChange),

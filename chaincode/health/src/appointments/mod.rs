@@ -55,7 +55,10 @@ const BOTH_SIDES: &[&str] = &["patient", "practitioner"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("appointments", "from a patient's request to a visit");
+    let contract = Contract::new(
+        "appointments",
+        "appointment scheduling, from a patient's request to the visit",
+    );
     views(visits(answers(batches(requests(slots_of(contract))))))
 }
 
@@ -64,7 +67,7 @@ fn slots_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Qualify",
-                "vouches for the specialties of a practitioner of the caller's organisation",
+                "certifies the specialties of a practitioner of the caller's organisation",
                 &["practitionerId", "specialties"],
                 profile::qualify,
             )
@@ -74,7 +77,7 @@ fn slots_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SetProfile",
-                "says what the caller speaks, charges and takes on",
+                "sets the caller's languages, rate, insurers and daily capacity",
                 &["profile"],
                 profile::set,
             )
@@ -84,7 +87,7 @@ fn slots_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "PublishSlots",
-                "offers time, in order, without overlap",
+                "publishes appointment slots, which must be in order and must not overlap",
                 &["slots"],
                 slots::publish,
             )
@@ -95,7 +98,7 @@ fn slots_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "WithdrawSlot",
-                "takes an open slot back",
+                "withdraws an open slot",
                 &["slotId"],
                 slots::withdraw,
             )
@@ -108,7 +111,7 @@ fn slots_of(contract: Contract) -> Contract {
 fn requests(contract: Contract) -> Contract {
     contract
         .function(
-            Function::submit("Request", "asks for a visit", &["request"], request::request)
+            Function::submit("Request", "requests an appointment", &["request"], request::request)
                 .roles(PATIENT)
                 .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE])
                 .events(&[APPOINTMENT_REQUESTED]),
@@ -126,7 +129,7 @@ fn requests(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Cancel",
-                "takes a request back, and undoes its match until the patient has checked in",
+                "cancels a request, and its match if the patient has not checked in",
                 &["requestId"],
                 request::cancel,
             )
@@ -148,7 +151,7 @@ fn requests(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ClaimBecause",
-                "picks any open request for one of the caller's slots, for a reason",
+                "picks any open request for one of the caller's slots, with a stated reason",
                 &["requestId", "slotId", "reason"],
                 claim::claim_because,
             )
@@ -163,7 +166,7 @@ fn batches(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "FreezeBatch",
-                "writes down the open requests and slots of a pool, to be matched",
+                "freezes the open requests and slots of a pool as a batch for matching",
                 &["batchId", "specialty", "before"],
                 freeze::freeze,
             )
@@ -172,7 +175,7 @@ fn batches(contract: Contract) -> Contract {
             .events(&[BATCH_FROZEN]),
         )
         .function(
-            Function::submit("RunMatching", "matches a frozen batch", &["batchId"], batch::run)
+            Function::submit("RunMatching", "computes the matching of a frozen batch", &["batchId"], batch::run)
                 .roles(ADMIN)
                 .errors(&[ORG, ABSENT, STATE, LIMIT])
                 .events(&[BATCH_RUN]),
@@ -180,7 +183,7 @@ fn batches(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SubmitMatching",
-                "takes the matching of a frozen batch that was solved elsewhere, if its prices prove it",
+                "accepts a matching that was computed off the ledger, if its prices prove it optimal",
                 &["batchId", "slots", "prices"],
                 batch::submit,
             )
@@ -191,20 +194,20 @@ fn batches(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "VerifyMatching",
-                "checks the proof of a batch that was run",
+                "verifies the optimality proof of a matched batch",
                 &["batchId"],
                 batch::verify_stored,
             )
             .errors(&[ABSENT, PROOF]),
         )
         .function(
-            Function::evaluate("GetBatch", "answers the head of a batch", &["batchId"], batch::get)
+            Function::evaluate("GetBatch", "returns the header of a batch", &["batchId"], batch::get)
                 .errors(&[ABSENT]),
         )
         .function(
             Function::evaluate(
                 "GetBatchPart",
-                "answers 250 requests and slots of a frozen batch",
+                "returns 250 requests and slots of a frozen batch",
                 &["batchId", "part"],
                 batch::part,
             )
@@ -213,7 +216,7 @@ fn batches(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "GetResult",
-                "answers what became of a batch",
+                "returns the result of a batch",
                 &["batchId"],
                 |context: &mut carecord_chaincode::Context<'_>, id: Id| {
                     batch::stored_result(context, &id)
@@ -228,7 +231,7 @@ fn answers(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Accept",
-                "says that the practitioner is willing",
+                "accepts a match as its practitioner",
                 &["matchId"],
                 answer::accept,
             )
@@ -237,7 +240,7 @@ fn answers(contract: Contract) -> Contract {
             .events(&[MATCH_CHANGED]),
         )
         .function(
-            Function::submit("Decline", "says no to a match", &["matchId"], answer::decline)
+            Function::submit("Decline", "declines a match", &["matchId"], answer::decline)
                 .roles(BOTH_SIDES)
                 .errors(&[PERSON, ABSENT, STATE])
                 .events(&[MATCH_CHANGED]),
@@ -245,7 +248,7 @@ fn answers(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Release",
-                "gives back an accepted match, at the cost of free choice",
+                "releases an accepted match, which reduces the practitioner's free choice of requests",
                 &["matchId"],
                 answer::release,
             )
@@ -256,7 +259,7 @@ fn answers(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Confirm",
-                "binds the patient and opens the channel out of which the visit is paid",
+                "confirms a visit as its patient, and opens the payment channel for it",
                 &["matchId", "deposit"],
                 confirm::confirm,
             )
@@ -269,18 +272,13 @@ fn answers(contract: Contract) -> Contract {
 fn visits(contract: Contract) -> Contract {
     contract
         .function(
-            Function::submit(
-                "CheckIn",
-                "says that the patient is there",
-                &["matchId"],
-                visit::check_in,
-            )
-            .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, STATE])
-            .events(&[MATCH_CHANGED]),
+            Function::submit("CheckIn", "checks the patient in", &["matchId"], visit::check_in)
+                .roles(PATIENT)
+                .errors(&[PERSON, ABSENT, STATE])
+                .events(&[MATCH_CHANGED]),
         )
         .function(
-            Function::submit("Start", "begins the visit", &["matchId"], visit::start)
+            Function::submit("Start", "starts the visit", &["matchId"], visit::start)
                 .roles(PRACTITIONER)
                 .errors(&[PERSON, ABSENT, STATE])
                 .events(&[MATCH_CHANGED]),
@@ -294,7 +292,7 @@ fn visits(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "NoShow",
-                "says that the other side did not come",
+                "reports that the other party did not attend",
                 &["matchId"],
                 visit::no_show,
             )
@@ -337,14 +335,14 @@ fn views(contract: Contract) -> Contract {
             .errors(&[PERSON, codes::VALUE]),
         )
         .function(
-            Function::evaluate("GetMatch", "answers a match", &["matchId"], answer::get)
+            Function::evaluate("GetMatch", "returns a match", &["matchId"], answer::get)
                 .roles(BOTH_SIDES)
                 .errors(&[PERSON, ABSENT]),
         )
         .function(
             Function::evaluate(
                 "GetProfile",
-                "answers how a practitioner works",
+                "returns a practitioner's profile",
                 &["practitionerId"],
                 profile::get,
             )
@@ -353,7 +351,7 @@ fn views(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Stats",
-                "answers how a practitioner's time is used",
+                "returns statistics of how a practitioner's time is used",
                 &["practitionerId", "from", "until"],
                 stats::stats,
             )

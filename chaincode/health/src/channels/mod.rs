@@ -36,7 +36,10 @@ const WATCHERS: &[&str] = &["patient", "practitioner", "insurer", "researcher"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("channels", "deposits out of which visits are paid by the minute");
+    let contract = Contract::new(
+        "channels",
+        "payment channels: deposits from which visits are paid by the minute",
+    );
     reading(disputing(closing(invoicing(opening(contract)))))
 }
 
@@ -45,7 +48,7 @@ fn opening(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Open",
-                "opens a channel to a practitioner and puts the caller's deposit in",
+                "opens a payment channel to a practitioner with the caller's deposit",
                 &["channel"],
                 open::open,
             )
@@ -56,7 +59,7 @@ fn opening(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Accept",
-                "puts the payee's deposit into a proposed channel",
+                "adds the payee's deposit to a proposed payment channel",
                 &["channelId"],
                 open::accept,
             )
@@ -67,7 +70,7 @@ fn opening(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Cancel",
-                "takes back a channel that nobody accepted",
+                "cancels a payment channel that was not accepted",
                 &["channelId"],
                 open::cancel,
             )
@@ -78,7 +81,7 @@ fn opening(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "TopUp",
-                "puts more into a channel, from a division that both signed",
+                "adds funds to a payment channel, starting from a state that both sides signed",
                 &["channelId", "amount", "base"],
                 open::top_up,
             )
@@ -89,7 +92,7 @@ fn opening(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Delegate",
-                "lets somebody object for the caller",
+                "authorises a watchtower to challenge on the caller's behalf",
                 &["channelId", "tower"],
                 open::delegate,
             )
@@ -104,7 +107,7 @@ fn invoicing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Invoice",
-                "says what the visit costs",
+                "invoices the visit",
                 &["channelId", "invoice"],
                 close::invoice,
             )
@@ -115,7 +118,7 @@ fn invoicing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "PayInvoice",
-                "pays the invoice out of the deposit and ends the channel",
+                "pays the invoice from the deposit and closes the payment channel",
                 &["channelId", "hash"],
                 close::pay_invoice,
             )
@@ -130,7 +133,7 @@ fn closing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "CloseCooperative",
-                "ends the channel at a state that both signed as the final one",
+                "closes the payment channel at a state that both sides signed as final",
                 &["channelId", "state"],
                 close::cooperative,
             )
@@ -141,7 +144,7 @@ fn closing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "CloseUnilateral",
-                "begins to end the channel without the other side",
+                "starts closing the payment channel without the other side",
                 &["channelId", "close"],
                 close::unilateral,
             )
@@ -152,7 +155,7 @@ fn closing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Expire",
-                "begins to end a channel whose time is over",
+                "starts closing a payment channel that has expired",
                 &["channelId"],
                 close::expire,
             )
@@ -167,7 +170,7 @@ fn disputing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Challenge",
-                "shows a state that the closer kept back",
+                "presents a newer state that the closing side withheld",
                 &["channelId", "state"],
                 close::challenge,
             )
@@ -178,7 +181,7 @@ fn disputing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Witness",
-                "counts one block of the window",
+                "counts one block of the dispute window",
                 &["channelId"],
                 close::witness,
             )
@@ -188,7 +191,7 @@ fn disputing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Finalize",
-                "ends the channel when the window is over",
+                "closes the payment channel after the dispute window",
                 &["channelId"],
                 close::finalize,
             )
@@ -203,7 +206,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Get",
-                "answers a channel to its sides and their watchtowers",
+                "returns a payment channel to its parties and their watchtowers",
                 &["channelId"],
                 close::get,
             )
@@ -213,7 +216,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Beats",
-                "answers how many blocks of the window are counted",
+                "returns how many blocks of the dispute window have been counted",
                 &["channelId"],
                 close::get_beats,
             )
@@ -223,7 +226,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListMine",
-                "lists the channels of which the caller is a side or a watchtower",
+                "lists the payment channels in which the caller is a party or a watchtower",
                 &["after", "limit"],
                 close::list_mine,
             )

@@ -56,20 +56,20 @@ const APPELLANTS: &[&str] = &["patient", "practitioner"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("claims", "what insurers pay for, and what patients owe");
+    let contract = Contract::new("claims", "insurance plans, claims, adjudication and payments");
     carrying(reading(paying(flagging(claiming(planning(contract))))))
 }
 
 fn planning(contract: Contract) -> Contract {
     contract
         .function(
-            Function::submit("RegisterPlan", "registers a plan", &["plan"], plans::register)
+            Function::submit("RegisterPlan", "registers an insurance plan", &["plan"], plans::register)
                 .roles(INSURER)
                 .errors(&[PERSON, ABSENT, TAKEN, codes::VALUE])
                 .events(&[CLAIM_PLAN_CHANGED]),
         )
         .function(
-            Function::submit("Enroll", "makes a patient a member", &["enrolment"], plans::enroll)
+            Function::submit("Enroll", "enrols a patient as a member of a plan", &["enrolment"], plans::enroll)
                 .roles(INSURER)
                 .errors(&[PERSON, ABSENT, TAKEN, codes::VALUE])
                 .events(&[CLAIM_PLAN_CHANGED]),
@@ -77,7 +77,7 @@ fn planning(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "CheckEligibility",
-                "answers whether a member is covered today, and the caller in the network",
+                "returns whether a member is covered today and the caller is in-network",
                 &["enrolmentId"],
                 plans::check_eligibility,
             )
@@ -87,7 +87,7 @@ fn planning(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "PriorAuth",
-                "asks the insurer to authorise a service",
+                "requests prior authorisation for a service",
                 &["authorisation"],
                 plans::prior_auth,
             )
@@ -98,7 +98,7 @@ fn planning(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "DecidePriorAuth",
-                "authorises a service until a day, in days since 1970, or does not",
+                "denies a prior authorisation, or approves it until a day given in days since 1970",
                 &["authorisationId", "decision", "until"],
                 plans::decide_prior_auth,
             )
@@ -109,7 +109,7 @@ fn planning(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Authorisation",
-                "answers what a provider asked to be authorised, with the insurer's answer, to both",
+                "returns a prior-authorisation request and its decision to the provider and the insurer",
                 &["authorisationId"],
                 plans::authorisation,
             )
@@ -123,7 +123,7 @@ fn claiming(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "CheckClaim",
-                "answers whether Submit would take a claim, before its record is stored",
+                "returns whether Submit would accept a claim, before its record is stored",
                 &["claim"],
                 submit::check,
             )
@@ -132,7 +132,7 @@ fn claiming(contract: Contract) -> Contract {
             .errors(&[PERSON, ABSENT, TAKEN, STATE, OPENING, codes::VALUE]),
         )
         .function(
-            Function::submit("Submit", "hands a claim in", &["claim"], submit::submit)
+            Function::submit("Submit", "submits a claim", &["claim"], submit::submit)
                 .roles(PROVIDER)
                 .transient(&["claim", "member"])
                 .errors(&[PERSON, ABSENT, TAKEN, STATE, OPENING, codes::VALUE])
@@ -141,7 +141,7 @@ fn claiming(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Adjudicate",
-                "decides who pays what of a claim",
+                "adjudicates a claim, deciding who pays what",
                 &["claimId"],
                 decide::adjudicate,
             )
@@ -153,7 +153,7 @@ fn claiming(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Appeal",
-                "asks for another decision, with corrected lines if need be",
+                "appeals against a decision, optionally with corrected lines",
                 &["appeal"],
                 submit::appeal,
             )
@@ -169,7 +169,7 @@ fn flagging(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SignEncounter",
-                "signs when the caller treated a patient",
+                "records the caller's signed statement of when they treated a patient",
                 &["encounterId", "patientId", "facts"],
                 encounters::sign,
             )
@@ -203,7 +203,7 @@ fn flagging(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ClearFlags",
-                "lets a flagged claim be paid",
+                "releases a flagged claim for payment",
                 &["claimId"],
                 encounters::clear_flags,
             )
@@ -230,7 +230,7 @@ fn paying(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "CreatePlan",
-                "proposes to a patient to pay in instalments",
+                "proposes a payment plan with instalments to a patient",
                 &["plan"],
                 payplan::create,
             )
@@ -242,7 +242,7 @@ fn paying(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "MarkLate",
-                "marks an instalment whose days of grace are over",
+                "marks an instalment as late after its grace period",
                 &["planId", "number"],
                 payplan::mark_late,
             )
@@ -253,7 +253,7 @@ fn paying(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Default",
-                "asks for the whole rest, after three late instalments",
+                "makes the whole remainder due after three late instalments",
                 &["planId"],
                 payplan::default,
             )
@@ -267,16 +267,21 @@ fn paying(contract: Contract) -> Contract {
 fn owing(contract: Contract) -> Contract {
     contract
         .function(
-            Function::submit("AcceptPlan", "accepts a plan", &["planId"], payplan::accept)
+            Function::submit("AcceptPlan", "accepts a payment plan", &["planId"], payplan::accept)
                 .roles(PATIENT)
                 .errors(&[PERSON, ABSENT, STATE])
                 .events(&[CLAIM_PAYMENT]),
         )
         .function(
-            Function::submit("DeclinePlan", "declines a plan", &["planId"], payplan::decline)
-                .roles(PATIENT)
-                .errors(&[PERSON, ABSENT, STATE])
-                .events(&[CLAIM_PAYMENT]),
+            Function::submit(
+                "DeclinePlan",
+                "declines a payment plan",
+                &["planId"],
+                payplan::decline,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, STATE])
+            .events(&[CLAIM_PAYMENT]),
         )
         .function(
             Function::submit(
@@ -292,7 +297,7 @@ fn owing(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "PaymentPlan",
-                "answers a payment plan to its patient or insurer",
+                "returns a payment plan to its patient or insurer",
                 &["planId"],
                 payplan::get,
             )
@@ -316,7 +321,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Remittance",
-                "answers a payment to its insurer, and to who was paid",
+                "returns a remittance to its insurer and its payee",
                 &["remittanceId"],
                 remit::get,
             )
@@ -324,7 +329,7 @@ fn reading(contract: Contract) -> Contract {
             .errors(&[PERSON, ABSENT]),
         )
         .function(
-            Function::evaluate("Get", "answers a claim to its parties", &["claimId"], lists::get)
+            Function::evaluate("Get", "returns a claim to its parties", &["claimId"], lists::get)
                 .roles(PARTIES)
                 .errors(&[PERSON, ABSENT]),
         )
@@ -341,7 +346,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Decisions",
-                "answers all decisions on a member's claims, in their order, to the insurer",
+                "returns all decisions on a member's claims, in order, to the insurer",
                 &["enrolmentId"],
                 decisions::decisions,
             )
@@ -355,7 +360,7 @@ fn carrying(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "CarrySums",
-                "says what a member has paid in other circles; in a circle it counts once insurer and then member have said it alike",
+                "transfers a member's accumulators from other circles, once the insurer and then the member have submitted the same values",
                 &["carry"],
                 carry::carry,
             )
@@ -364,7 +369,7 @@ fn carrying(contract: Contract) -> Contract {
             .events(&[CLAIM_PLAN_CHANGED]),
         )
         .function(
-            Function::evaluate("Carried", "answers what was said so, to member and insurer", &["enrolmentId"], carry::carried)
+            Function::evaluate("Carried", "returns the transferred accumulators to the member and the insurer", &["enrolmentId"], carry::carried)
                 .roles(&["patient", "insurer"])
                 .errors(&[PERSON, ABSENT]),
         )

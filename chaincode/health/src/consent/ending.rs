@@ -41,7 +41,7 @@ pub(super) fn declare(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "EndAccess",
-                "revokes all of the caller's permits to a person, and their right to write; on the main channel also in its circles",
+                "revokes all of the caller's permits to a person, and their right to write. On the main channel it also applies to the circles",
                 &["subjectId"],
                 end_access,
             )
@@ -52,7 +52,7 @@ pub(super) fn declare(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "RevokeInCircles",
-                "on the main channel, revokes a permit that the caller gave in a circle; the insurer's peer need not be up",
+                "revokes, on the main channel, a permit that the caller gave in a circle, even while the insurer's peer is down",
                 &["grantId"],
                 revoke_in_circles,
             )

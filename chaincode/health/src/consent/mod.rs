@@ -53,59 +53,60 @@ const WRITERS: &[&str] = &["patient", "practitioner"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("consent", "what patients let others do with their records")
-        .function(
-            Function::submit(
-                "Grant",
-                "permits or forbids somebody something",
-                &["grant"],
-                functions::grant,
+    let contract =
+        Contract::new("consent", "patients' grants and denials of access to their records")
+            .function(
+                Function::submit(
+                    "Grant",
+                    "creates a grant that permits or denies access",
+                    &["grant"],
+                    functions::grant,
+                )
+                .roles(PATIENT)
+                .errors(&[PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
+                .events(&[CONSENT_GRANTED]),
             )
-            .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
-            .events(&[CONSENT_GRANTED]),
-        )
-        .function(
-            Function::submit(
-                "Revoke",
-                "ends one of the caller's grants",
-                &["grantId"],
-                functions::revoke,
+            .function(
+                Function::submit(
+                    "Revoke",
+                    "revokes one of the caller's grants",
+                    &["grantId"],
+                    functions::revoke,
+                )
+                .roles(PATIENT)
+                .errors(&[PERSON, ABSENT, STATE])
+                .events(&[CONSENT_REVOKED]),
             )
-            .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, STATE])
-            .events(&[CONSENT_REVOKED]),
-        )
-        .function(
-            Function::evaluate(
-                "Check",
-                "answers whether the caller could open a record now",
-                &["recordId", "purpose"],
-                functions::check,
+            .function(
+                Function::evaluate(
+                    "Check",
+                    "returns whether the caller could open a record now",
+                    &["recordId", "purpose"],
+                    functions::check,
+                )
+                .roles(READERS)
+                .errors(&[PERSON]),
             )
-            .roles(READERS)
-            .errors(&[PERSON]),
-        )
-        .function(
-            Function::evaluate(
-                "Explain",
-                "tells the patient what would be decided for somebody, and by which grants",
-                &["recordId", "subjectId", "verb", "purpose"],
-                functions::explain,
+            .function(
+                Function::evaluate(
+                    "Explain",
+                    "shows the patient what would be decided for a reader, and by which grants",
+                    &["recordId", "subjectId", "verb", "purpose"],
+                    functions::explain,
+                )
+                .roles(PATIENT)
+                .errors(&[PERSON, ABSENT]),
             )
-            .roles(PATIENT)
-            .errors(&[PERSON, ABSENT]),
-        )
-        .function(
-            Function::evaluate(
-                "MayMessage",
-                "answers whether a patient's grants let the caller send her messages",
-                &["patientId"],
-                functions::may_message,
-            )
-            .roles(WRITERS)
-            .errors(&[PERSON]),
-        );
+            .function(
+                Function::evaluate(
+                    "MayMessage",
+                    "returns whether a patient's grants allow the caller to send them messages",
+                    &["patientId"],
+                    functions::may_message,
+                )
+                .roles(WRITERS)
+                .errors(&[PERSON]),
+            );
     lists(emergencies(groups_of(requests(referrals(ending::declare(contract))))))
 }
 
@@ -114,7 +115,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SetEmergency",
-                "sets what an emergency opens of the calling patient",
+                "sets which of the calling patient's records break-glass access can open",
                 &["preset"],
                 emergency::set,
             )
@@ -124,7 +125,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "BreakGlass",
-                "gives the caller a grant of four hours in an emergency, to be reviewed",
+                "declares an emergency and gives the caller four hours of access, subject to review",
                 &["emergency"],
                 emergency::break_glass,
             )
@@ -135,7 +136,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ReviewBreakGlass",
-                "says whether there was an emergency, by an auditor of another organisation",
+                "records whether a break-glass access was justified, as an auditor of another organisation",
                 &["emergencyId", "outcome"],
                 emergency::review,
             )
@@ -146,7 +147,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "GetEmergency",
-                "answers a use of emergency access to those it concerns",
+                "returns a break-glass access to the people concerned",
                 &["emergencyId"],
                 emergency::get,
             )
@@ -156,7 +157,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Custodians",
-                "lists the custodians of a record of the caller's; nobody if its patient forbids emergencies",
+                "lists the custodians of one of the caller's records, or none if its patient forbids break-glass access",
                 &["recordId"],
                 lists::custodians,
             )
@@ -165,7 +166,7 @@ fn emergencies(contract: Contract) -> Contract {
         )
         .function(Function::evaluate(
             "Overdue",
-            "lists the emergencies of a practitioner that were not reviewed in time",
+            "lists a practitioner's break-glass accesses whose review is overdue",
             &["subjectId"],
             emergency::overdue,
         ))
@@ -176,7 +177,7 @@ fn referrals(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Amend",
-                "changes verbs, purposes, scope or end of one of the caller's grants",
+                "changes the verbs, purposes, scope or expiry of one of the caller's grants",
                 &["amendment"],
                 amend::amend,
             )
@@ -187,7 +188,7 @@ fn referrals(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Refer",
-                "offers to pass on what the caller was granted",
+                "offers a referral, which passes on access that the caller was granted",
                 &["referral"],
                 referral::refer,
             )
@@ -198,7 +199,7 @@ fn referrals(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AcceptReferral",
-                "takes what was passed on to the caller: a grant comes of it",
+                "accepts a referral, which creates a grant to the caller",
                 &["referralId"],
                 referral::accept,
             )
@@ -209,7 +210,7 @@ fn referrals(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "EndReferral",
-                "ends a referral by either side, with the grant that came of it",
+                "ends a referral and its grant, as either party",
                 &["referralId"],
                 referral::end,
             )
@@ -244,7 +245,7 @@ fn requests(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Request",
-                "asks a patient for a grant to the caller",
+                "requests a grant from a patient",
                 &["request"],
                 request::request,
             )
@@ -255,7 +256,7 @@ fn requests(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Approve",
-                "grants what the caller was asked for",
+                "approves an access request to the caller",
                 &["requestId"],
                 request::approve,
             )
@@ -266,7 +267,7 @@ fn requests(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Reject",
-                "refuses what the caller was asked for",
+                "rejects an access request to the caller",
                 &["requestId"],
                 request::reject,
             )
@@ -277,7 +278,7 @@ fn requests(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListRequests",
-                "lists what the calling patient is asked for",
+                "lists the access requests to the calling patient",
                 &["after", "limit"],
                 request::list,
             )
@@ -291,7 +292,7 @@ fn groups_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Link",
-                "puts somebody into one of the caller's groups, to which grants may go",
+                "adds a person to one of the caller's groups, which can receive grants",
                 &["groupId", "subjectId"],
                 groups::link,
             )
@@ -302,7 +303,7 @@ fn groups_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Unlink",
-                "takes somebody out of one of the caller's groups",
+                "removes a person from one of the caller's groups",
                 &["groupId", "subjectId"],
                 groups::unlink,
             )
@@ -313,7 +314,7 @@ fn groups_of(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListLinks",
-                "lists who is in the caller's groups",
+                "lists the members of the caller's groups",
                 &["after", "limit"],
                 groups::list,
             )
@@ -327,7 +328,7 @@ fn lists(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Recipients",
-                "lists to whom the data key of a new record of a patient is to be wrapped",
+                "lists the readers for whom the data key of a patient's new record must be wrapped",
                 &["patientId", "tags"],
                 lists::recipients,
             )
@@ -337,7 +338,7 @@ fn lists(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "RecipientsOf",
-                "lists to whom the data key of a record of the caller's is to be wrapped",
+                "lists the readers for whom the data key of one of the caller's records must be wrapped",
                 &["recordId"],
                 lists::recipients_of,
             )
@@ -357,7 +358,7 @@ fn lists(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListForMe",
-                "lists the permitting grants to the caller in person that hold now",
+                "lists the active permits that name the caller personally",
                 &["after", "limit"],
                 lists::for_me,
             )

@@ -27,11 +27,14 @@ const ATTESTERS: &[&str] = &["practitioner", "device"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("governance", "rules that two organisations set, and permissions");
+    let contract = Contract::new(
+        "governance",
+        "retention policies, jurisdictions, reward campaigns and a patient's overview of permissions",
+    );
     campaigning(retention(contract)).function(
         Function::evaluate(
             "Permissions",
-            "tells the calling patient everything that they have given out",
+            "lists every permission that the calling patient has given",
             &["after", "limit"],
             permissions::permissions,
         )
@@ -45,7 +48,7 @@ fn campaigning(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "StartCampaign",
-                "sets rewards apart for patients who reach a goal",
+                "starts a campaign and escrows its rewards for patients who reach a goal",
                 &["campaign"],
                 campaigns::start,
             )
@@ -56,7 +59,7 @@ fn campaigning(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AttestGoal",
-                "says that a patient reached the goal of a campaign",
+                "attests that a patient has reached a campaign's goal",
                 &["attestation"],
                 campaigns::attest,
             )
@@ -67,7 +70,7 @@ fn campaigning(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ClaimReward",
-                "pays the calling patient the reward of a goal that was attested",
+                "pays the calling patient the reward for an attested goal",
                 &["campaignId"],
                 campaigns::claim,
             )
@@ -78,7 +81,7 @@ fn campaigning(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "EndCampaign",
-                "takes back the rewards that nobody claimed in time",
+                "reclaims the rewards that were not claimed in time",
                 &["campaignId"],
                 campaigns::end,
             )
@@ -87,7 +90,7 @@ fn campaigning(contract: Contract) -> Contract {
             .events(&[CAMPAIGN_CHANGED]),
         )
         .function(
-            Function::evaluate("Campaign", "answers a campaign", &["campaignId"], campaigns::get)
+            Function::evaluate("Campaign", "returns a campaign", &["campaignId"], campaigns::get)
                 .errors(&[ABSENT]),
         )
 }
@@ -97,7 +100,7 @@ fn retention(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SetRetentionPolicy",
-                "says how long records are kept, once two organisations have called it alike",
+                "sets a retention period for records, once two organisations have submitted the same values",
                 &["policy"],
                 policies::set,
             )
@@ -108,7 +111,7 @@ fn retention(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SetSeat",
-                "says under whose law an organisation keeps records, once two have called it alike",
+                "sets an organisation's jurisdiction, once two organisations have submitted the same values",
                 &["seat"],
                 policies::seat,
             )

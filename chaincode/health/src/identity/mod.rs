@@ -62,7 +62,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "NameEmergency",
-                "names a practitioner of the caller's organisation for emergency access",
+                "designates a practitioner of the caller's organisation for break-glass access",
                 &["subjectId"],
                 emergency::name,
             )
@@ -73,7 +73,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ApproveEmergency",
-                "approves a practitioner whom another organisation named",
+                "approves a break-glass designation that another organisation made",
                 &["subjectId"],
                 emergency::approve,
             )
@@ -84,7 +84,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "EndEmergency",
-                "takes the right to emergency access back, by either organisation",
+                "withdraws a break-glass designation, as either organisation",
                 &["subjectId"],
                 emergency::end,
             )
@@ -95,7 +95,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "RegisterCustodian",
-                "registers the key to which the caller's organisation gets its shares of data keys for emergencies",
+                "registers the key for which the caller's organisation receives break-glass key shares",
                 &["registration"],
                 custodian::register,
             )
@@ -106,7 +106,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Custodian",
-                "answers the key that an organisation registered as custodian",
+                "returns an organisation's custodian key",
                 &["msp"],
                 custodian::get,
             )
@@ -115,7 +115,7 @@ fn emergencies(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Emergency",
-                "answers who named and approved a practitioner for emergencies",
+                "returns who designated and approved a practitioner for break-glass access",
                 &["subjectId"],
                 emergency::get,
             )
@@ -177,7 +177,7 @@ fn people(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Suspend",
-                "stops a person of the caller's organisation",
+                "suspends a person of the caller's organisation",
                 &["subjectId"],
                 person::suspend,
             )
@@ -188,7 +188,7 @@ fn people(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Reinstate",
-                "lets a suspended person act again",
+                "reinstates a suspended person",
                 &["subjectId"],
                 person::reinstate,
             )
@@ -211,14 +211,14 @@ fn profiles(contract: Contract) -> Contract {
             .errors(&[PERSON]),
         )
         .function(
-            Function::evaluate("Me", "answers the caller's registration", &[], person::me)
+            Function::evaluate("Me", "returns the caller's registration", &[], person::me)
                 .roles(ANYONE)
                 .errors(&[PERSON]),
         )
         .function(
             Function::evaluate(
                 "Get",
-                "answers a person's public registration",
+                "returns a person's public registration",
                 &["subjectId"],
                 person::get,
             )
@@ -242,7 +242,7 @@ fn keys(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "RotateKey",
-                "replaces the caller's encryption key by the next one of the chain",
+                "replaces the caller's encryption key with the next one in their key chain",
                 &["registration"],
                 key::rotate,
             )
@@ -258,7 +258,7 @@ fn keys(contract: Contract) -> Contract {
         )
         .function(Function::evaluate(
             "Keys",
-            "answers the chain of a person's encryption keys, oldest first",
+            "returns a person's chain of encryption keys, oldest first",
             &["subjectId"],
             key::chain,
         ))

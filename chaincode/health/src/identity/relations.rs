@@ -19,7 +19,7 @@ fn recoveries(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SetRecovery",
-                "names whom the caller trusts to agree to a new key",
+                "sets the caller's recovery contacts",
                 &["contacts"],
                 recovery::set,
             )
@@ -29,7 +29,7 @@ fn recoveries(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "StartRecovery",
-                "asks for a new certificate key for a patient of the caller's hospital",
+                "starts the recovery of the certificate key of a patient of the caller's hospital",
                 &["patientId", "keyHash"],
                 recovery::start,
             )
@@ -40,7 +40,7 @@ fn recoveries(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "VoteRecovery",
-                "agrees to a patient's new key, as one of their contacts",
+                "agrees to a patient's new key, as one of their recovery contacts",
                 &["patientId", "keyHash"],
                 recovery::vote,
             )
@@ -51,7 +51,7 @@ fn recoveries(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ApproveRecovery",
-                "agrees to a patient's new key, as another organisation",
+                "approves a patient's new key, as a second organisation",
                 &["patientId", "keyHash"],
                 recovery::approve,
             )
@@ -67,7 +67,7 @@ fn new_keys(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "VetoRecovery",
-                "ends the recovery of the caller's key: it is not lost",
+                "vetoes the recovery of the caller's key",
                 &[],
                 recovery::veto,
             )
@@ -78,7 +78,7 @@ fn new_keys(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "FinishRecovery",
-                "puts the calling key in the place of a lost one, with its first encryption key",
+                "replaces a lost certificate key with the calling key, and registers its first encryption key",
                 &["patientId", "registration"],
                 recovery::finish,
             )
@@ -89,7 +89,7 @@ fn new_keys(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "GetRecovery",
-                "answers a recovery under way to those it concerns",
+                "returns a recovery in progress to the people concerned",
                 &["patientId"],
                 recovery::get,
             )
@@ -102,7 +102,7 @@ fn vouching(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AttestProvider",
-                "vouches for a fact about a practitioner of another organisation",
+                "attests a fact about a practitioner of another organisation",
                 &["attestation"],
                 directory::attest,
             )
@@ -113,7 +113,7 @@ fn vouching(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "DisputeAttestation",
-                "says that what another organisation vouches for is wrong",
+                "disputes another organisation's attestation",
                 &["providerId", "fact", "org"],
                 directory::dispute,
             )
@@ -124,7 +124,7 @@ fn vouching(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Directory",
-                "lists practitioners with what other organisations vouch for",
+                "lists practitioners with other organisations' attestations",
                 &["after", "limit"],
                 directory::list,
             )
@@ -133,7 +133,7 @@ fn vouching(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AskVerification",
-                "sets money apart for the organisations that check a fact about a practitioner",
+                "escrows a reward for the organisations that verify a fact about a practitioner",
                 &["verification"],
                 directory::ask,
             )
@@ -144,7 +144,7 @@ fn vouching(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SettleVerification",
-                "shares a reward among the organisations that checked in time",
+                "divides a reward among the organisations that verified in time",
                 &["verificationId"],
                 directory::settle,
             )
@@ -159,7 +159,7 @@ fn contacts(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SetContact",
-                "notes by which contact a patient of the caller's hospital is found",
+                "records the contact by which a patient of the caller's hospital can be located",
                 &["patientId", "contact"],
                 locate::set,
             )
@@ -169,7 +169,7 @@ fn contacts(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Locate",
-                "answers which hospital to ask for somebody with this contact",
+                "returns which hospital to ask about the person with this contact",
                 &["contact"],
                 locate::locate,
             )
@@ -194,7 +194,7 @@ fn guardians(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ApproveGuardian",
-                "approves a guardian, by another organisation or by the patient who gave a power of attorney",
+                "approves a guardian, as another organisation or as the patient who gave a power of attorney",
                 &["patientId", "guardianId"],
                 guardian::approve,
             )
@@ -205,7 +205,7 @@ fn guardians(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AcceptGuardian",
-                "takes a guardianship on",
+                "accepts a guardianship",
                 &["patientId"],
                 guardian::accept,
             )
@@ -216,7 +216,7 @@ fn guardians(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "EndGuardian",
-                "ends a guardianship before its time, and revokes the permits that the guardian gave",
+                "ends a guardianship early, and revokes the permits that the guardian gave",
                 &["patientId", "guardianId"],
                 guardian::end,
             )
@@ -232,7 +232,7 @@ fn wards(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ActFor",
-                "calls a function in the name of a patient whose guardian the caller is",
+                "calls a function on behalf of the caller's ward",
                 &["patientId", "call"],
                 acting::act_for,
             )
@@ -252,7 +252,7 @@ fn wards(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Guardians",
-                "lists who is or was a guardian of a patient, to those it concerns",
+                "lists a patient's current and former guardians to the people concerned",
                 &["patientId"],
                 guardian::list,
             )
@@ -260,13 +260,8 @@ fn wards(contract: Contract) -> Contract {
             .errors(&[ORG, PERSON, ABSENT]),
         )
         .function(
-            Function::evaluate(
-                "Wards",
-                "lists whose guardian the caller is now",
-                &[],
-                guardian::wards,
-            )
-            .roles(PATIENT)
-            .errors(&[PERSON]),
+            Function::evaluate("Wards", "lists the caller's current wards", &[], guardian::wards)
+                .roles(PATIENT)
+                .errors(&[PERSON]),
         )
 }

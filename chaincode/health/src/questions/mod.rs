@@ -28,7 +28,10 @@ const ANSWERER: &[&str] = &["practitioner"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    asked(pooled(Contract::new("questions", "counts over many hospitals, within a privacy budget")))
+    asked(pooled(Contract::new(
+        "questions",
+        "federated count queries across hospitals, within a differential privacy budget",
+    )))
 }
 
 fn pooled(contract: Contract) -> Contract {
@@ -36,7 +39,7 @@ fn pooled(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "OpenPool",
-                "opens a pool that the caller's organisation may ask",
+                "creates a cohort that the caller's organisation may query",
                 &["pool"],
                 pools::open,
             )
@@ -46,7 +49,7 @@ fn pooled(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "NameAnswerer",
-                "agrees to a pool for the caller's hospital, and says who answers",
+                "agrees to a cohort for the caller's hospital, and names its responder",
                 &["poolId", "subjectId"],
                 pools::name,
             )
@@ -56,7 +59,7 @@ fn pooled(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Join",
-                "lets the calling patient be counted in a pool",
+                "opts the calling patient in to a cohort",
                 &["poolId"],
                 pools::join,
             )
@@ -64,19 +67,24 @@ fn pooled(contract: Contract) -> Contract {
             .errors(&[PERSON, ABSENT, TAKEN, STATE]),
         )
         .function(
-            Function::submit("Leave", "takes that back", &["poolId"], pools::leave)
-                .roles(PATIENT)
-                .errors(&[PERSON, ABSENT]),
+            Function::submit(
+                "Leave",
+                "opts the calling patient out of a cohort",
+                &["poolId"],
+                pools::leave,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT]),
         )
         .function(
-            Function::evaluate("Pools", "lists all pools", &["after", "limit"], pools::list)
+            Function::evaluate("Pools", "lists all cohorts", &["after", "limit"], pools::list)
                 .roles(&["patient", "practitioner", "researcher", "hospital-admin", "regulator"])
                 .errors(&[codes::VALUE]),
         )
         .function(
             Function::evaluate(
                 "Joined",
-                "lists the pools in which the calling patient is counted",
+                "lists the cohorts to which the calling patient has opted in",
                 &["after", "limit"],
                 pools::joined,
             )
@@ -86,7 +94,7 @@ fn pooled(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Members",
-                "lists whom the caller counts for a pool",
+                "lists the patients whom the caller counts for a cohort",
                 &["poolId", "after", "limit"],
                 pools::members,
             )
@@ -100,7 +108,7 @@ fn asked(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Ask",
-                "asks a pool's hospitals, and pays from its budget",
+                "submits a query to a cohort's hospitals, and charges its privacy budget",
                 &["question"],
                 asking::ask,
             )
@@ -111,7 +119,7 @@ fn asked(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Answer",
-                "gives the masked part of the caller's hospital, once",
+                "submits the masked answer of the caller's hospital, once",
                 &["questionId", "numbers"],
                 asking::answer,
             )
@@ -122,7 +130,7 @@ fn asked(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Get",
-                "answers a question and its parts so far, to asker and answerers",
+                "returns a query and its answers so far to the researcher and the responders",
                 &["questionId"],
                 asking::get,
             )
@@ -132,7 +140,7 @@ fn asked(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Mine",
-                "lists the questions that the caller has asked, or has to answer",
+                "lists the queries that the caller has submitted or has to answer",
                 &["after", "limit"],
                 asking::mine,
             )

@@ -15,7 +15,7 @@ const AUTHORITIES: &[&str] = &["hospital-admin", "regulator"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("records", "encrypted records and who opened them");
+    let contract = Contract::new("records", "encrypted records and access to them");
     moving(permitting(keeping(reading(opening(writing(contract))))))
 }
 
@@ -24,7 +24,7 @@ fn keeping(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Erase",
-                "erases a record, unless a law or an order keeps it: by its patient, or once it is retracted by the hospital that filed it",
+                "erases a record permanently, as its patient or, once it is retracted, as the hospital that filed it. A retention period or a legal hold prevents this",
                 &["recordId"],
                 erase::erase,
             )
@@ -56,7 +56,7 @@ fn keeping(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Tombstone",
-                "answers what is left of an erased record",
+                "returns the tombstone of an erased record",
                 &["recordId"],
                 erase::tombstone,
             )
@@ -65,7 +65,7 @@ fn keeping(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "SetRetention",
-                "says what sort of record it is and until when it is kept",
+                "sets a record's retention category and the end of its retention",
                 &["retention"],
                 retention::set,
             )
@@ -76,7 +76,7 @@ fn keeping(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Kept",
-                "tells the patient what keeps a record from being erased",
+                "returns a record's retention period and legal holds to its patient",
                 &["recordId"],
                 retention::kept,
             )
@@ -86,7 +86,7 @@ fn keeping(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Hold",
-                "keeps a record by an order; it lasts when a second organisation has called it alike",
+                "places a legal hold on a record, which lasts once a second organisation has submitted the same values",
                 &["recordId", "order"],
                 holds::hold,
             )
@@ -97,7 +97,7 @@ fn keeping(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ReleaseHold",
-                "ends a hold, once each organisation that holds has called it",
+                "releases a legal hold, once every holding organisation has called it",
                 &["recordId", "order"],
                 holds::release,
             )
@@ -112,7 +112,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Transfer",
-                "says which hospital is to be the calling patient's home",
+                "names the hospital to which the calling patient wants to move",
                 &["org"],
                 transfer::wish,
             )
@@ -122,7 +122,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AcceptTransfer",
-                "takes over a patient who wants to come",
+                "accepts a patient who wants to move to the caller's hospital",
                 &["patientId"],
                 transfer::accept,
             )
@@ -133,7 +133,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "MoveOn",
-                "takes the next page of a patient's records and grants to their new home",
+                "moves the next page of a patient's records and grants to their new home hospital",
                 &["patientId", "limit"],
                 transfer::next,
             )
@@ -145,12 +145,12 @@ fn moving(contract: Contract) -> Contract {
 fn permitting(contract: Contract) -> Contract {
     contract
         .function(
-            Function::evaluate("ListWritable", "lists the patients who have said that the caller may add records", &["after", "limit"], write::writable)
+            Function::evaluate("ListWritable", "lists the patients who allow the caller to add records", &["after", "limit"], write::writable)
                 .roles(&["practitioner"])
                 .errors(&[PERSON, codes::VALUE]),
         )
         .function(
-            Function::evaluate("Written", "answers those of some records that the caller wrote for such a patient", &["patientId", "recordIds"], write::written)
+            Function::evaluate("Written", "returns those of the given records that the caller wrote for a patient who allows it", &["patientId", "recordIds"], write::written)
                 .roles(&["practitioner"])
                 .errors(&[PERSON, ABSENT, codes::VALUE]),
         )
@@ -162,7 +162,7 @@ fn permitting(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "GrantWrite",
-                "lets the practitioners of an organisation add records for the caller",
+                "allows an organisation's practitioners to add records for the caller",
                 &["grantId", "org"],
                 write::grant,
             )
@@ -173,7 +173,7 @@ fn permitting(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "RevokeWrite",
-                "takes back what GrantWrite gave to an organisation",
+                "revokes an organisation's right to add records for the caller",
                 &["org"],
                 write::revoke,
             )
@@ -184,7 +184,7 @@ fn permitting(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ProveCustody",
-                "answers who stored which bytes of a version when, to whoever could open the record",
+                "returns who stored which bytes of a version and when, to a caller who could open the record",
                 &["recordId", "version", "purpose"],
                 custody::prove,
             )
@@ -215,7 +215,7 @@ fn writing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Hide",
-                "denies a record to everyone but the caller",
+                "hides a record from everyone but the caller",
                 &["recordId"],
                 status::hide,
             )
@@ -226,7 +226,7 @@ fn writing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Unhide",
-                "lets the grants decide again",
+                "unhides a record, so that grants apply to it again",
                 &["recordId"],
                 status::unhide,
             )
@@ -252,7 +252,7 @@ fn opening(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Open",
-                "records an attempt to open a record and whether it is permitted",
+                "logs an attempt to open a record, and whether it is permitted",
                 &["recordId", "purpose"],
                 open::open,
             )
@@ -263,7 +263,7 @@ fn opening(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "OpenAndGet",
-                "does what Open does, and answers the record's entry too if it is permitted",
+                "works like Open, and also returns the record's entry if access is permitted",
                 &["recordId", "purpose"],
                 open::open_and_get,
             )
@@ -285,7 +285,7 @@ fn opening(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Browse",
-                "records an attempt to look through the cards of a patient's records",
+                "logs an attempt to read the titles and other metadata of a patient's records",
                 &["patientId", "purpose"],
                 browse::browse,
             )
@@ -300,7 +300,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Get",
-                "answers a record's entry to whoever could open it",
+                "returns a record's entry to a caller who could open it",
                 &["recordId", "purpose"],
                 open::get,
             )
@@ -310,7 +310,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "History",
-                "answers a record's versions to whoever could open it, newest last",
+                "returns a record's versions, oldest first, to a caller who could open it",
                 &["recordId", "purpose"],
                 open::history,
             )
@@ -330,7 +330,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListClosedTo",
-                "lists the calling patient's records that no grant lets somebody read",
+                "lists the calling patient's records that no grant lets a given reader open",
                 &["subjectId", "after", "limit"],
                 list::closed_to,
             )

@@ -39,7 +39,8 @@ pub fn tag(study: &Id) -> Id {
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("research", "studies, who takes part, and what they get");
+    let contract =
+        Contract::new("research", "research studies, their participants and their rewards");
     collecting(joining(studying(contract)))
 }
 
@@ -48,7 +49,7 @@ fn studying(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "PublishStudy",
-                "publishes a study and sets all its rewards apart",
+                "publishes a study and escrows all its rewards",
                 &["study"],
                 studies::publish,
             )
@@ -59,7 +60,7 @@ fn studying(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Approve",
-                "approves or rejects a study for the ethics board",
+                "approves or rejects a study, as its ethics board",
                 &["studyId", "decision"],
                 studies::approve,
             )
@@ -70,7 +71,7 @@ fn studying(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Settle",
-                "takes back the rewards that nobody earned",
+                "reclaims a study's unearned rewards",
                 &["studyId"],
                 studies::settle,
             )
@@ -79,7 +80,7 @@ fn studying(contract: Contract) -> Contract {
             .events(&[STUDY_CHANGED]),
         )
         .function(
-            Function::evaluate("Get", "answers a study", &["studyId"], studies::get)
+            Function::evaluate("Get", "returns a study", &["studyId"], studies::get)
                 .roles(READERS)
                 .errors(&[PERSON, ABSENT]),
         )
@@ -95,7 +96,7 @@ fn joining(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Offer",
-                "offers a place in a study to a patient",
+                "invites a patient to a study",
                 &["studyId", "patientId", "place"],
                 parties::offer,
             )
@@ -106,7 +107,7 @@ fn joining(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Accept",
-                "joins a study: consents to its use of data and is paid",
+                "joins a study, consenting to its use of data, and pays the reward",
                 &["acceptance"],
                 parties::accept,
             )
@@ -115,13 +116,18 @@ fn joining(contract: Contract) -> Contract {
             .events(&[STUDY_ACCEPTED]),
         )
         .function(
-            Function::submit("Decline", "does not join a study", &["studyId"], parties::decline)
-                .roles(PATIENT)
-                .errors(&[PERSON, ABSENT, STATE])
-                .events(&[STUDY_PLACE_CHANGED]),
+            Function::submit(
+                "Decline",
+                "declines an invitation to a study",
+                &["studyId"],
+                parties::decline,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, STATE])
+            .events(&[STUDY_PLACE_CHANGED]),
         )
         .function(
-            Function::submit("Withdraw", "leaves a study", &["studyId"], parties::withdraw)
+            Function::submit("Withdraw", "withdraws from a study", &["studyId"], parties::withdraw)
                 .roles(PATIENT)
                 .errors(&[PERSON, ABSENT, STATE])
                 .events(&[STUDY_PLACE_CHANGED]),
@@ -129,7 +135,7 @@ fn joining(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListMine",
-                "lists the studies that the calling patient was offered",
+                "lists the studies to which the calling patient was invited",
                 &["after", "limit"],
                 parties::mine,
             )
@@ -143,7 +149,7 @@ fn collecting(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Contribute",
-                "gives a de-identified record to a study",
+                "contributes a de-identified record to a study",
                 &["studyId", "recordId"],
                 data::contribute,
             )
@@ -154,7 +160,7 @@ fn collecting(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Collect",
-                "lists the records of those who take part now",
+                "lists the records of a study's current participants",
                 &["studyId", "after", "limit"],
                 data::collect,
             )
@@ -164,7 +170,7 @@ fn collecting(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Search",
-                "asks the hospitals how many patients fit",
+                "asks the hospitals how many patients match a search",
                 &["search"],
                 data::search,
             )

@@ -38,7 +38,8 @@ const PARTIES: &[&str] = &["patient", "practitioner", "insurer", "researcher", "
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("storage", "who keeps which ciphertext, proven and paid");
+    let contract =
+        Contract::new("storage", "paid storage of ciphertexts, with proofs of possession");
     challenges(objects_of(quotas(providing(contract))))
 }
 
@@ -56,7 +57,7 @@ fn providing(contract: Contract) -> Contract {
             .events(&[PROVIDER_CHANGED]),
         )
         .function(
-            Function::submit("Exit", "takes no more objects", &[], providers::exit)
+            Function::submit("Exit", "stops accepting new objects", &[], providers::exit)
                 .roles(PROVIDER)
                 .errors(&[PERSON, STATE])
                 .events(&[PROVIDER_CHANGED]),
@@ -64,7 +65,7 @@ fn providing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ReportLatency",
-                "says how long a retrieval took",
+                "reports how long a retrieval took",
                 &["providerId", "ms"],
                 providers::report,
             )
@@ -74,7 +75,7 @@ fn providing(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "ListDuties",
-                "lists what the calling provider keeps, and the challenges of it",
+                "lists the objects that the calling provider stores, with their challenges",
                 &["after", "limit"],
                 duties::list,
             )
@@ -97,7 +98,7 @@ fn quotas(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "BuyQuota",
-                "puts a deposit in, out of which providers are paid",
+                "buys a quota with a deposit from which providers are paid",
                 &["quota"],
                 quota::buy,
             )
@@ -108,7 +109,7 @@ fn quotas(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "CloseQuota",
-                "gives the rest of a quota's deposit back",
+                "closes a quota and returns the rest of its deposit",
                 &["quotaId"],
                 quota::close,
             )
@@ -117,14 +118,14 @@ fn quotas(contract: Contract) -> Contract {
             .events(&[QUOTA_CHANGED]),
         )
         .function(
-            Function::evaluate("GetQuota", "answers a quota", &["quotaId"], quota::get)
+            Function::evaluate("GetQuota", "returns a quota", &["quotaId"], quota::get)
                 .roles(OWNERS)
                 .errors(&[PERSON, ABSENT]),
         )
         .function(
             Function::submit(
                 "Settle",
-                "pays the provider for an epoch in which it proved an object",
+                "pays a provider for an epoch in which it proved possession of an object",
                 &["objectId", "epoch"],
                 settle::settle,
             )
@@ -150,7 +151,7 @@ fn objects_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Keep",
-                "says that the provider has checked the bytes and keeps them",
+                "confirms that the provider has verified and stored an object",
                 &["objectId"],
                 objects::keep,
             )
@@ -161,7 +162,7 @@ fn objects_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Repair",
-                "gives copies that were lost to other providers",
+                "assigns lost replicas to other providers",
                 &["objectId"],
                 objects::repair,
             )
@@ -172,7 +173,7 @@ fn objects_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Remove",
-                "ends the keeping of an object",
+                "ends the storage of an object",
                 &["objectId"],
                 objects::remove,
             )
@@ -183,7 +184,7 @@ fn objects_of(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Drop",
-                "gives up an object that nobody pays for any more",
+                "drops an object that is no longer paid for",
                 &["objectId"],
                 objects::give_up,
             )
@@ -194,7 +195,7 @@ fn objects_of(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "GetObject",
-                "answers an object and its copies to its owner and its providers",
+                "returns an object and its replicas to its owner and its providers",
                 &["objectId"],
                 objects::get,
             )
@@ -208,7 +209,7 @@ fn challenges(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Challenge",
-                "opens a challenge of a copy, with a commitment to random bits",
+                "opens a possession challenge for a replica, with a commitment to random bits",
                 &["challenge"],
                 challenge::open,
             )
@@ -230,7 +231,7 @@ fn challenges(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Reveal",
-                "shows the challenger's bits, which decides the block",
+                "reveals the challenger's random bits, which selects the block",
                 &["challengeId", "nonce"],
                 challenge::reveal,
             )
@@ -241,7 +242,7 @@ fn challenges(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Respond",
-                "shows the block that is asked for, in the transient field block",
+                "presents the selected block, as transient data",
                 &["proof"],
                 challenge::respond,
             )
@@ -253,7 +254,7 @@ fn challenges(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Lapse",
-                "ends a challenge whose next step was not done in time",
+                "ends a challenge whose next step was not taken in time",
                 &["challengeId"],
                 challenge::lapse,
             )
@@ -264,7 +265,7 @@ fn challenges(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "GetChallenge",
-                "answers a challenge",
+                "returns a challenge",
                 &["challengeId"],
                 challenge::get,
             )

@@ -34,7 +34,10 @@ const VIEWERS: &[&str] = &["patient", "device", "practitioner"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("telemetry", "what devices measure, in chains of signed batches");
+    let contract = Contract::new(
+        "telemetry",
+        "remote patient monitoring: devices' measurements in chains of signed batches",
+    );
     views(watching(measuring(contract)))
 }
 
@@ -43,7 +46,7 @@ fn measuring(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "LinkDevice",
-                "asks a device of the patient's home to measure the patient",
+                "invites a device of the patient's home hospital to measure the patient",
                 &["link"],
                 links::propose,
             )
@@ -54,7 +57,7 @@ fn measuring(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AcceptLink",
-                "takes a link on and begins its chain",
+                "accepts a device link and starts its chain of batches",
                 &["linkId"],
                 links::accept,
             )
@@ -63,7 +66,7 @@ fn measuring(contract: Contract) -> Contract {
             .events(&[DEVICE_LINKED]),
         )
         .function(
-            Function::submit("UnlinkDevice", "ends a link", &["linkId"], links::end)
+            Function::submit("UnlinkDevice", "ends a device link", &["linkId"], links::end)
                 .roles(LINKED)
                 .errors(&[PERSON, ABSENT, STATE])
                 .events(&[DEVICE_LINKED]),
@@ -84,13 +87,18 @@ fn measuring(contract: Contract) -> Contract {
 fn watching(contract: Contract) -> Contract {
     contract
         .function(
-            Function::submit("SetRule", "sets a sealed rule for a link", &["rule"], rules::set)
-                .roles(PRACTITIONER)
-                .errors(&[PERSON, ABSENT, STATE, TAKEN])
-                .events(&[RULE_CHANGED]),
+            Function::submit(
+                "SetRule",
+                "sets an encrypted alert rule for a link",
+                &["rule"],
+                rules::set,
+            )
+            .roles(PRACTITIONER)
+            .errors(&[PERSON, ABSENT, STATE, TAKEN])
+            .events(&[RULE_CHANGED]),
         )
         .function(
-            Function::submit("EndRule", "ends a rule", &["ruleId"], rules::end)
+            Function::submit("EndRule", "ends an alert rule", &["ruleId"], rules::end)
                 .roles(&["practitioner", "patient"])
                 .errors(&[PERSON, ABSENT, STATE])
                 .events(&[RULE_CHANGED]),
@@ -98,7 +106,7 @@ fn watching(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "RaiseAlert",
-                "says that a rule fired, with the proof of its sample",
+                "raises an alert for a rule, with a proof of the sample that triggered it",
                 &["alert"],
                 alerts::raise,
             )
@@ -115,7 +123,7 @@ fn watching(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Escalate",
-                "lifts an alert that nobody acknowledged in time",
+                "escalates an alert that was not acknowledged in time",
                 &["alertId"],
                 alerts::escalate,
             )
@@ -140,7 +148,7 @@ fn views(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "GetLink",
-                "answers a link and the end of its chain",
+                "returns a link and the head of its chain",
                 &["linkId"],
                 prove::chain,
             )

@@ -12,7 +12,8 @@ const VIEWERS: &[&str] =
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
-    let contract = Contract::new("token", "money on the ledger, and receipts of money outside");
+    let contract =
+        Contract::new("token", "the ledger's token, and receipts of payments made elsewhere");
     notes(receipts(reading(holding(burning(moving(issuing(contract)))))))
 }
 
@@ -21,7 +22,7 @@ fn issuing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Init",
-                "fixes the rules of the token, once two organisations have called it alike",
+                "sets the token's rules, once two organisations have submitted the same values",
                 &["settings"],
                 motion::init,
             )
@@ -32,7 +33,7 @@ fn issuing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Mint",
-                "issues money to a person, once two organisations have called it alike",
+                "issues tokens to a person, once two organisations have submitted the same values",
                 &["mint"],
                 motion::mint,
             )
@@ -43,7 +44,7 @@ fn issuing(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Burn",
-                "destroys the caller's money",
+                "burns the caller's tokens",
                 &["currency", "amount"],
                 functions::burn,
             )
@@ -58,7 +59,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Transfer",
-                "gives the caller's money to somebody",
+                "transfers the caller's tokens to another person",
                 &["to", "currency", "amount"],
                 functions::transfer,
             )
@@ -69,7 +70,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Approve",
-                "lets somebody take up to an amount of the caller's money",
+                "allows another person to spend up to an amount of the caller's tokens",
                 &["allowance"],
                 functions::approve,
             )
@@ -80,7 +81,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "TransferFrom",
-                "gives money of somebody who allowed it to the caller",
+                "transfers another person's tokens within their allowance to the caller",
                 &["transfer"],
                 functions::transfer_from,
             )
@@ -91,7 +92,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Compact",
-                "folds waiting credits of the caller into the settled balance",
+                "merges the caller's pending credits into the settled balance",
                 &["fold"],
                 functions::compact,
             )
@@ -106,7 +107,7 @@ fn burning(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "CompactBurnt",
-                "folds what was destroyed, so that the supply is quickly told",
+                "merges the burnt amounts, so that the total supply is quick to compute",
                 &["fold"],
                 functions::compact_burnt,
             )
@@ -117,7 +118,7 @@ fn burning(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Burnt",
-                "lists what was destroyed and is not folded yet",
+                "lists the burnt amounts that are not merged yet",
                 &["currency", "limit"],
                 functions::burnt,
             )
@@ -130,7 +131,7 @@ fn holding(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Hold",
-                "sets the caller's money apart for somebody",
+                "places the caller's tokens in escrow for another person",
                 &["hold"],
                 hold::hold,
             )
@@ -141,7 +142,7 @@ fn holding(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "ReleaseHold",
-                "pays out what was set apart, or gives it back",
+                "pays out an escrow, or returns it",
                 &["holdId", "release"],
                 hold::release,
             )
@@ -156,7 +157,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "BalanceOf",
-                "answers what lies in an account, to its owner or an auditor of their organisation",
+                "returns an account's balance to its owner or an auditor of their organisation",
                 &["subjectId", "currency"],
                 functions::balance_of,
             )
@@ -166,7 +167,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "TotalSupply",
-                "answers how much of a currency there is",
+                "returns the total supply of a currency",
                 &["currency"],
                 functions::total_supply,
             )
@@ -175,7 +176,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Settings",
-                "answers the rules of the token and the id of the network",
+                "returns the token's rules and the network's id",
                 &[],
                 motion::settings,
             )
@@ -184,7 +185,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Incoming",
-                "lists credits of the caller that are not folded yet",
+                "lists the caller's pending credits",
                 &["currency", "limit"],
                 functions::incoming,
             )
@@ -194,7 +195,7 @@ fn reading(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Statement",
-                "lists the movements on the caller's account, oldest first by the signers' clocks",
+                "lists the movements on the caller's account, oldest first by the signers' timestamps",
                 &["currency", "after", "limit"],
                 statement::statement,
             )
@@ -219,7 +220,7 @@ fn receipts(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Receipt",
-                "answers a receipt to its payer or payee",
+                "returns a receipt to its payer or payee",
                 &["receiptId"],
                 receipt::get,
             )
@@ -233,7 +234,7 @@ fn notes(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "NextNote",
-                "answers the id under which the caller's next note is good on this channel",
+                "returns the id under which the caller's next cross-channel transfer can be redeemed on this channel",
                 &[],
                 note::next,
             )
@@ -243,7 +244,7 @@ fn notes(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "WriteNote",
-                "destroys CARE of the caller, for a note that a circle redeems",
+                "burns the caller's CARE for a cross-channel transfer that a circle redeems",
                 &["noteId", "amount"],
                 note::write,
             )
@@ -252,14 +253,14 @@ fn notes(contract: Contract) -> Contract {
             .events(&[TOKEN_CHANGED]),
         )
         .function(
-            Function::evaluate("Note", "answers a note to its owner", &["noteId"], note::get)
+            Function::evaluate("Note", "returns a cross-channel transfer to its owner", &["noteId"], note::get)
                 .roles(HOLDERS)
                 .errors(&[PERSON, ABSENT]),
         )
         .function(
             Function::submit(
                 "RedeemNote",
-                "gives the caller the CARE of their next note",
+                "credits the caller with the CARE of their next cross-channel transfer",
                 &[],
                 note::redeem,
             )

@@ -13,7 +13,7 @@ use crate::certificates::Certificate;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::configuring::{self, Change};
-use crate::error::{Failure, Outcome};
+use crate::error::{Failure, Missing, Outcome};
 use crate::output::{Output, table};
 use crate::renewal;
 use crate::session::Session;
@@ -25,19 +25,20 @@ const PATIENCE: Duration = Duration::from_secs(60);
 pub(in crate::cli) struct Revoke {
     #[command(flatten)]
     folder: Folder,
-    /// People of one organisation: all their certificates, at its CA if that runs, and by a list in the channels.
+    /// User whose certificates are all revoked, at the CA (if it runs) and in the channels' CRL. Repeatable, for users
+    /// of one organisation.
     #[arg(long, value_name = "USER", required_unless_present = "crl")]
     user: Vec<String>,
-    /// Administrator of the organisation who signs the update; its first one if not named.
+    /// Administrator who signs the configuration update. Default: the organisation's first administrator.
     #[arg(long = "as", value_name = "ADMIN")]
     signer: Option<String>,
-    /// Revocation list of an organisation's CA, PEM, as `carecord identity` or a Fabric CA gives it.
+    /// CRL of an organisation's CA (PEM), from `carecord identity revoke` or a Fabric CA.
     #[arg(long, value_name = "FILE", requires = "org", conflicts_with = "user")]
     crl: Option<PathBuf>,
-    /// Organisation of the list.
+    /// Organisation whose CA issued the CRL.
     #[arg(long, value_name = "ORGANISATION")]
     org: Option<String>,
-    /// Channel; every channel that the organisation is on if not named.
+    /// Channel to update. Default: every channel of the organisation.
     #[arg(short = 'C', long)]
     channel: Vec<String>,
 }
@@ -78,15 +79,16 @@ impl Revoke {
             None => file.admin(organisation)?,
         };
         if admin.organisation != organisation || !(admin.admin || is_admin(admin)?) {
-            let cause = format!("this is no administrator of {organisation}");
+            let cause = format!("this user is not an administrator of {organisation}");
             return Err(Failure::new(Code::Argument, cause)
                 .at(&admin.name)
-                .hint("nothing was revoked; --as names one"));
+                .hint("nothing was revoked. Name an administrator with --as"));
         }
         match users.iter().find(|user| user.certificate_file == admin.certificate_file) {
             None => Ok(admin),
             Some(user) => {
-                let cause = "this administrator signs the update and would no longer be one";
+                let cause =
+                    "this administrator would revoke their own certificate by signing the update";
                 Err(Failure::new(Code::ConfigDangerous, cause).at(&user.name).hint(format!(
                     "nothing was revoked; let another administrator of {organisation} sign with --as NAME (the CA makes one: \
                      `carecord identity register NAME --ca {organisation} --type admin`, then `enroll --user NAME`)"
@@ -136,7 +138,7 @@ pub(in crate::cli) async fn put_in_force(
     }
     if done.is_empty() {
         let cause = "the organisation is on none of these channels";
-        return Err(Failure::new(Code::Unknown, cause).at(organisation));
+        return Err(Failure::missing(Missing::Member, cause).at(organisation));
     }
     Ok(done)
 }

@@ -21,18 +21,19 @@ use crate::state::{NetworkDir, replace_file};
 pub(in crate::cli) struct Revoke {
     #[command(flatten)]
     at: AtCa,
-    /// Enrolment id: all its certificates, and it never enrols again. Or the id or staff name of a portal account, which needs no --ca.
+    /// Enrolment id whose certificates are all revoked, so that it cannot enrol again. Or the id or staff name of a
+    /// portal account, which needs no --ca.
     id: Option<String>,
-    /// Number of one certificate, hexadecimal.
+    /// Serial number of a single certificate to revoke, in hexadecimal.
     #[arg(long, requires = "aki", conflicts_with = "id")]
     serial: Option<String>,
-    /// Key identifier of its issuer, hexadecimal.
+    /// Authority key identifier of that certificate, in hexadecimal.
     #[arg(long, requires = "serial")]
     aki: Option<String>,
-    /// Why, in a word of RFC 5280.
+    /// Revocation reason from RFC 5280, such as keycompromise.
     #[arg(long, default_value = "unspecified")]
     reason: String,
-    /// File for the new revocation list.
+    /// File to write the new CRL to.
     #[arg(long, value_name = "FILE")]
     crl: Option<PathBuf>,
 }
@@ -69,7 +70,7 @@ impl Revoke {
                 client.revoke_certificate(&registrar, &name, &self.reason, wanted)
             }
             _ => {
-                return Err(Failure::new(Code::Argument, "nobody is named")
+                return Err(Failure::new(Code::Argument, "no identity or certificate is named")
                     .hint("name an enrolment id, or a certificate with --serial and --aki"));
             }
         };

@@ -6,193 +6,193 @@ export interface Contracts {
     add(record: NewRecord): Promise<Record>;
     /** Adds the next version of a record. For patient, practitioner. */
     addVersion(version: NewVersion): Promise<Record>;
-    /** Denies a record to everyone but the caller. For patient. */
+    /** Hides a record from everyone but the caller. For patient. */
     hide(recordId: string): Promise<void>;
-    /** Lets the grants decide again. For patient. */
+    /** Unhides a record, so that grants apply to it again. For patient. */
     unhide(recordId: string): Promise<void>;
     /** Marks a record as entered in error, by its patient or its author. For patient, practitioner. */
     retract(recordId: string): Promise<void>;
-    /** Records an attempt to open a record and whether it is permitted. For patient, practitioner, insurer, researcher. */
+    /** Logs an attempt to open a record, and whether it is permitted. For patient, practitioner, insurer, researcher. */
     open(recordId: string, purpose: Purpose): Promise<RecordAccess>;
-    /** Does what Open does, and answers the record's entry too if it is permitted. For patient, practitioner, insurer, researcher. */
+    /** Works like Open, and also returns the record's entry if access is permitted. For patient, practitioner, insurer, researcher. */
     openAndGet(recordId: string, purpose: Purpose): Promise<Attempt>;
     /** Opens up to 100 of the calling patient's records at once. For patient. */
     openMine(recordIds: string[]): Promise<void>;
-    /** Records an attempt to look through the cards of a patient's records. For patient, practitioner, insurer, researcher. */
+    /** Logs an attempt to read the titles and other metadata of a patient's records. For patient, practitioner, insurer, researcher. */
     browse(patientId: string, purpose: Purpose): Promise<ListAccess>;
-    /** Answers a record's entry to whoever could open it. For patient, practitioner, insurer, researcher. */
+    /** Returns a record's entry to a caller who could open it. For patient, practitioner, insurer, researcher. */
     get(recordId: string, purpose: Purpose): Promise<Record>;
-    /** Answers a record's versions to whoever could open it, newest last. For patient, practitioner, insurer, researcher. */
+    /** Returns a record's versions, oldest first, to a caller who could open it. For patient, practitioner, insurer, researcher. */
     history(recordId: string, purpose: Purpose): Promise<Version[]>;
     /** Lists the calling patient's records. For patient. */
     listMine(after: string, limit: number): Promise<Page<Record>>;
-    /** Lists the calling patient's records that no grant lets somebody read. For patient. */
+    /** Lists the calling patient's records that no grant lets a given reader open. For patient. */
     listClosedTo(subjectId: string, after: string, limit: number): Promise<Page<Record>>;
     /** Lists the records that the caller could open for a purpose. For patient, practitioner, insurer, researcher. */
     listForMe(purpose: Purpose, after: string, limit: number): Promise<Page<Record>>;
-    /** Erases a record, unless a law or an order keeps it: by its patient, or once it is retracted by the hospital that filed it. For patient, hospital-admin. */
+    /** Erases a record permanently, as its patient or, once it is retracted, as the hospital that filed it. A retention period or a legal hold prevents this. For patient, hospital-admin. */
     erase(recordId: string): Promise<Tombstone>;
     /** Closes a record that was filed under the wrong patient to everybody, that patient included. For practitioner, hospital-admin. */
     withdraw(recordId: string): Promise<void>;
-    /** Answers what is left of an erased record. For any member. */
+    /** Returns the tombstone of an erased record. For any member. */
     tombstone(recordId: string): Promise<Tombstone>;
-    /** Says what sort of record it is and until when it is kept. For hospital-admin. */
+    /** Sets a record's retention category and the end of its retention. For hospital-admin. */
     setRetention(retention: NewRetention): Promise<Retention>;
-    /** Tells the patient what keeps a record from being erased. For patient. */
+    /** Returns a record's retention period and legal holds to its patient. For patient. */
     kept(recordId: string): Promise<Kept>;
-    /** Keeps a record by an order; it lasts when a second organisation has called it alike. For hospital-admin, regulator. */
+    /** Places a legal hold on a record, which lasts once a second organisation has submitted the same values. For hospital-admin, regulator. */
     hold(recordId: string, order: string): Promise<LegalHold>;
-    /** Ends a hold, once each organisation that holds has called it. For hospital-admin, regulator. */
+    /** Releases a legal hold, once every holding organisation has called it. For hospital-admin, regulator. */
     releaseHold(recordId: string, order: string): Promise<LegalHold>;
-    /** Lists the patients who have said that the caller may add records. For practitioner. */
+    /** Lists the patients who allow the caller to add records. For practitioner. */
     listWritable(after: string, limit: number): Promise<Page<string>>;
-    /** Answers those of some records that the caller wrote for such a patient. For practitioner. */
+    /** Returns those of the given records that the caller wrote for a patient who allows it. For practitioner. */
     written(patientId: string, recordIds: string[]): Promise<Record[]>;
     /** Returns a record to its patient, or to its author who may still write. For patient, practitioner. */
     authored(recordId: string): Promise<Record>;
-    /** Lets the practitioners of an organisation add records for the caller. For patient. */
+    /** Allows an organisation's practitioners to add records for the caller. For patient. */
     grantWrite(grantId: string, org: string): Promise<Grant>;
-    /** Takes back what GrantWrite gave to an organisation. For patient. */
+    /** Revokes an organisation's right to add records for the caller. For patient. */
     revokeWrite(org: string): Promise<void>;
-    /** Answers who stored which bytes of a version when, to whoever could open the record. For patient, practitioner, insurer, researcher. */
+    /** Returns who stored which bytes of a version and when, to a caller who could open the record. For patient, practitioner, insurer, researcher. */
     proveCustody(recordId: string, version: number, purpose: Purpose): Promise<Custody>;
-    /** Says which hospital is to be the calling patient's home. For patient. */
+    /** Names the hospital to which the calling patient wants to move. For patient. */
     transfer(org: string): Promise<void>;
-    /** Takes over a patient who wants to come. For hospital-admin. */
+    /** Accepts a patient who wants to move to the caller's hospital. For hospital-admin. */
     acceptTransfer(patientId: string): Promise<void>;
-    /** Takes the next page of a patient's records and grants to their new home. For hospital-admin. */
+    /** Moves the next page of a patient's records and grants to their new home hospital. For hospital-admin. */
     moveOn(patientId: string, limit: number): Promise<Move>;
   };
   consent: {
-    /** Permits or forbids somebody something. For patient. */
+    /** Creates a grant that permits or denies access. For patient. */
     grant(grant: NewGrant): Promise<Grant>;
-    /** Ends one of the caller's grants. For patient. */
+    /** Revokes one of the caller's grants. For patient. */
     revoke(grantId: string): Promise<void>;
-    /** Answers whether the caller could open a record now. For patient, practitioner, insurer, researcher. */
+    /** Returns whether the caller could open a record now. For patient, practitioner, insurer, researcher. */
     check(recordId: string, purpose: Purpose): Promise<Answer>;
-    /** Tells the patient what would be decided for somebody, and by which grants. For patient. */
+    /** Shows the patient what would be decided for a reader, and by which grants. For patient. */
     explain(recordId: string, subjectId: string, verb: Verb, purpose: Purpose): Promise<Explanation>;
-    /** Answers whether a patient's grants let the caller send her messages. For patient, practitioner. */
+    /** Returns whether a patient's grants allow the caller to send them messages. For patient, practitioner. */
     mayMessage(patientId: string): Promise<Answer>;
-    /** Revokes all of the caller's permits to a person, and their right to write; on the main channel also in its circles. For patient. */
+    /** Revokes all of the caller's permits to a person, and their right to write. On the main channel it also applies to the circles. For patient. */
     endAccess(subjectId: string): Promise<EndedAccess>;
-    /** On the main channel, revokes a permit that the caller gave in a circle; the insurer's peer need not be up. For patient. */
+    /** Revokes, on the main channel, a permit that the caller gave in a circle, even while the insurer's peer is down. For patient. */
     revokeInCircles(grantId: string): Promise<void>;
     /** Makes a guardian's permit the caller's own, so that it outlasts the guardianship. For patient. */
     keep(grantId: string): Promise<Grant>;
-    /** Changes verbs, purposes, scope or end of one of the caller's grants. For patient. */
+    /** Changes the verbs, purposes, scope or expiry of one of the caller's grants. For patient. */
     amend(amendment: Amendment): Promise<Grant>;
-    /** Offers to pass on what the caller was granted. For practitioner. */
+    /** Offers a referral, which passes on access that the caller was granted. For practitioner. */
     refer(referral: NewReferral): Promise<Referral>;
-    /** Takes what was passed on to the caller: a grant comes of it. For practitioner. */
+    /** Accepts a referral, which creates a grant to the caller. For practitioner. */
     acceptReferral(referralId: string): Promise<Grant>;
-    /** Ends a referral by either side, with the grant that came of it. For practitioner. */
+    /** Ends a referral and its grant, as either party. For practitioner. */
     endReferral(referralId: string): Promise<void>;
     /** Returns a referral to its sender or its receiver. For practitioner. */
     getReferral(referralId: string): Promise<Referral>;
     /** Lists the referrals to the caller. For practitioner. */
     listReferrals(after: string, limit: number): Promise<Page<Referral>>;
-    /** Asks a patient for a grant to the caller. For patient, practitioner, insurer, researcher. */
+    /** Requests a grant from a patient. For patient, practitioner, insurer, researcher. */
     request(request: NewRequest): Promise<Grant>;
-    /** Grants what the caller was asked for. For patient. */
+    /** Approves an access request to the caller. For patient. */
     approve(requestId: string): Promise<Grant>;
-    /** Refuses what the caller was asked for. For patient. */
+    /** Rejects an access request to the caller. For patient. */
     reject(requestId: string): Promise<void>;
-    /** Lists what the calling patient is asked for. For patient. */
+    /** Lists the access requests to the calling patient. For patient. */
     listRequests(after: string, limit: number): Promise<Page<Grant>>;
-    /** Puts somebody into one of the caller's groups, to which grants may go. For patient. */
+    /** Adds a person to one of the caller's groups, which can receive grants. For patient. */
     link(groupId: string, subjectId: string): Promise<void>;
-    /** Takes somebody out of one of the caller's groups. For patient. */
+    /** Removes a person from one of the caller's groups. For patient. */
     unlink(groupId: string, subjectId: string): Promise<void>;
-    /** Lists who is in the caller's groups. For patient. */
+    /** Lists the members of the caller's groups. For patient. */
     listLinks(after: string, limit: number): Promise<Page<Linked>>;
-    /** Sets what an emergency opens of the calling patient. For patient. */
+    /** Sets which of the calling patient's records break-glass access can open. For patient. */
     setEmergency(preset: EmergencyPreset): Promise<EmergencyPreset>;
-    /** Gives the caller a grant of four hours in an emergency, to be reviewed. For practitioner. */
+    /** Declares an emergency and gives the caller four hours of access, subject to review. For practitioner. */
     breakGlass(emergency: NewEmergency): Promise<Grant>;
-    /** Says whether there was an emergency, by an auditor of another organisation. For auditor. */
+    /** Records whether a break-glass access was justified, as an auditor of another organisation. For auditor. */
     reviewBreakGlass(emergencyId: string, outcome: ("justified" | "unjustified")): Promise<Emergency>;
-    /** Answers a use of emergency access to those it concerns. For patient, practitioner, auditor. */
+    /** Returns a break-glass access to the people concerned. For patient, practitioner, auditor. */
     getEmergency(emergencyId: string): Promise<Emergency>;
-    /** Lists the custodians of a record of the caller's; nobody if its patient forbids emergencies. For patient, practitioner. */
+    /** Lists the custodians of one of the caller's records, or none if its patient forbids break-glass access. For patient, practitioner. */
     custodians(recordId: string): Promise<Custodian[]>;
-    /** Lists the emergencies of a practitioner that were not reviewed in time. For any member. */
+    /** Lists a practitioner's break-glass accesses whose review is overdue. For any member. */
     overdue(subjectId: string): Promise<string[]>;
-    /** Lists to whom the data key of a new record of a patient is to be wrapped. For patient, practitioner. */
+    /** Lists the readers for whom the data key of a patient's new record must be wrapped. For patient, practitioner. */
     recipients(patientId: string, tags: string[]): Promise<Recipient[]>;
-    /** Lists to whom the data key of a record of the caller's is to be wrapped. For patient, practitioner. */
+    /** Lists the readers for whom the data key of one of the caller's records must be wrapped. For patient, practitioner. */
     recipientsOf(recordId: string): Promise<Recipient[]>;
     /** Lists the caller's grants. For patient. */
     listMine(after: string, limit: number): Promise<Page<Grant>>;
-    /** Lists the permitting grants to the caller in person that hold now. For patient, practitioner, insurer, researcher. */
+    /** Lists the active permits that name the caller personally. For patient, practitioner, insurer, researcher. */
     listForMe(after: string, limit: number): Promise<Page<Grant>>;
   };
   audit: {
-    /** Lists the trail of the calling patient, oldest first by the time that each signer gave. For patient. */
+    /** Lists the calling patient's audit log, oldest first by the signers' timestamps. For patient. */
     listMine(after: string, limit: number): Promise<Page<Entry>>;
-    /** Lists what the caller did to records and grants of others. For practitioner, insurer, researcher, auditor, regulator. */
+    /** Lists the caller's actions on other people's records and grants. For practitioner, insurer, researcher, auditor, regulator. */
     listMyActs(after: string, limit: number): Promise<Page<Entry>>;
-    /** Lists the trail that a mandate lets the calling auditor read. For auditor. */
+    /** Lists the audit log that a mandate authorises the calling auditor to read. For auditor. */
     listForAuditor(mandateId: string, after: string, limit: number): Promise<Page<Entry>>;
-    /** Answers one entry to its patient or its actor. For patient, practitioner, insurer, researcher, auditor, regulator. */
+    /** Returns one entry to its patient or its actor. For patient, practitioner, insurer, researcher, auditor, regulator. */
     get(transactionId: string, objectId: string): Promise<Entry>;
-    /** Lets an auditor read the calling patient's trail, or asks a second organisation to let them read one's. For patient, regulator. */
+    /** Authorises an auditor to read the calling patient's audit log, or proposes this for an organisation's log. For patient, regulator. */
     mandate(mandate: NewMandate): Promise<Mandate>;
-    /** Approves what a regulator of another organisation asked for. For hospital-admin. */
+    /** Approves an audit authorisation that a regulator of another organisation proposed. For hospital-admin. */
     approveMandate(mandateId: string): Promise<Mandate>;
-    /** Takes a mandate back, by who gave it. For patient, regulator. */
+    /** Revokes an audit authorisation that the caller gave. For patient, regulator. */
     endMandate(mandateId: string): Promise<Mandate>;
-    /** Lists the calling auditor's mandates, ended ones too. For auditor. */
+    /** Lists the calling auditor's authorisations, including ended ones. For auditor. */
     listMandates(after: string, limit: number): Promise<Page<Mandate>>;
   };
   appointments: {
-    /** Vouches for the specialties of a practitioner of the caller's organisation. For hospital-admin. */
+    /** Certifies the specialties of a practitioner of the caller's organisation. For hospital-admin. */
     qualify(practitionerId: string, specialties: Specialty[]): Promise<void>;
-    /** Says what the caller speaks, charges and takes on. For practitioner. */
+    /** Sets the caller's languages, rate, insurers and daily capacity. For practitioner. */
     setProfile(profile: Profile): Promise<void>;
-    /** Offers time, in order, without overlap. For practitioner. */
+    /** Publishes appointment slots, which must be in order and must not overlap. For practitioner. */
     publishSlots(slots: NewSlot[]): Promise<void>;
-    /** Takes an open slot back. For practitioner. */
+    /** Withdraws an open slot. For practitioner. */
     withdrawSlot(slotId: string): Promise<void>;
-    /** Asks for a visit. For patient. */
+    /** Requests an appointment. For patient. */
     request(request: AppointmentsNewRequest): Promise<Request>;
     /** Changes the terms of an open request. For patient. */
     amend(requestId: string, terms: AppointmentsTerms): Promise<Request>;
-    /** Takes a request back, and undoes its match until the patient has checked in. For patient. */
+    /** Cancels a request, and its match if the patient has not checked in. For patient. */
     cancel(requestId: string): Promise<void>;
     /** Picks one of the best open requests for one of the caller's slots. For practitioner. */
     claim(requestId: string, slotId: string): Promise<Match>;
-    /** Picks any open request for one of the caller's slots, for a reason. For practitioner. */
+    /** Picks any open request for one of the caller's slots, with a stated reason. For practitioner. */
     claimBecause(requestId: string, slotId: string, reason: AppointmentsReason): Promise<Match>;
-    /** Writes down the open requests and slots of a pool, to be matched. For hospital-admin. */
+    /** Freezes the open requests and slots of a pool as a batch for matching. For hospital-admin. */
     freezeBatch(batchId: string, specialty: Specialty, before: number): Promise<BatchHead>;
-    /** Matches a frozen batch. For hospital-admin. */
+    /** Computes the matching of a frozen batch. For hospital-admin. */
     runMatching(batchId: string): Promise<BatchResult>;
-    /** Takes the matching of a frozen batch that was solved elsewhere, if its prices prove it. For hospital-admin. */
+    /** Accepts a matching that was computed off the ledger, if its prices prove it optimal. For hospital-admin. */
     submitMatching(batchId: string, slots: number[], prices: string[]): Promise<BatchResult>;
-    /** Checks the proof of a batch that was run. For any member. */
+    /** Verifies the optimality proof of a matched batch. For any member. */
     verifyMatching(batchId: string): Promise<Proven>;
-    /** Answers the head of a batch. For any member. */
+    /** Returns the header of a batch. For any member. */
     getBatch(batchId: string): Promise<BatchHead>;
-    /** Answers 250 requests and slots of a frozen batch. For any member. */
+    /** Returns 250 requests and slots of a frozen batch. For any member. */
     getBatchPart(batchId: string, part: number): Promise<BatchPart>;
-    /** Answers what became of a batch. For any member. */
+    /** Returns the result of a batch. For any member. */
     getResult(batchId: string): Promise<BatchResult>;
-    /** Says that the practitioner is willing. For practitioner. */
+    /** Accepts a match as its practitioner. For practitioner. */
     accept(matchId: string): Promise<Match>;
-    /** Says no to a match. For patient, practitioner. */
+    /** Declines a match. For patient, practitioner. */
     decline(matchId: string): Promise<void>;
-    /** Gives back an accepted match, at the cost of free choice. For practitioner. */
+    /** Releases an accepted match, which reduces the practitioner's free choice of requests. For practitioner. */
     release(matchId: string): Promise<void>;
-    /** Binds the patient and opens the channel out of which the visit is paid. For patient. */
+    /** Confirms a visit as its patient, and opens the payment channel for it. For patient. */
     confirm(matchId: string, deposit: Deposit): Promise<Match>;
-    /** Says that the patient is there. For patient. */
+    /** Checks the patient in. For patient. */
     checkIn(matchId: string): Promise<Match>;
-    /** Begins the visit. For practitioner. */
+    /** Starts the visit. For practitioner. */
     start(matchId: string): Promise<Match>;
     /** Ends the visit. For patient, practitioner. */
     stop(matchId: string): Promise<Match>;
-    /** Says that the other side did not come. For patient, practitioner. */
+    /** Reports that the other party did not attend. For patient, practitioner. */
     noShow(matchId: string): Promise<void>;
     /** Lists the open requests of a specialty that the caller serves, oldest first. For practitioner. */
     listOpen(specialty: Specialty, after: string, limit: number): Promise<Page<Request>>;
@@ -200,125 +200,125 @@ export interface Contracts {
     listMine(after: string, limit: number): Promise<Page<Request>>;
     /** Lists the caller's matches, oldest first. For patient, practitioner. */
     listMatches(after: string, limit: number): Promise<Page<Match>>;
-    /** Answers a match. For patient, practitioner. */
+    /** Returns a match. For patient, practitioner. */
     getMatch(matchId: string): Promise<Match>;
-    /** Answers how a practitioner works. For any member. */
+    /** Returns a practitioner's profile. For any member. */
     getProfile(practitionerId: string): Promise<Profile>;
-    /** Answers how a practitioner's time is used. For practitioner, hospital-admin. */
+    /** Returns statistics of how a practitioner's time is used. For practitioner, hospital-admin. */
     stats(practitionerId: string, from: number, until: number): Promise<Stats>;
   };
   channels: {
-    /** Opens a channel to a practitioner and puts the caller's deposit in. For patient, insurer. */
+    /** Opens a payment channel to a practitioner with the caller's deposit. For patient, insurer. */
     open(channel: NewChannel): Promise<Channel>;
-    /** Puts the payee's deposit into a proposed channel. For practitioner. */
+    /** Adds the payee's deposit to a proposed payment channel. For practitioner. */
     accept(channelId: string): Promise<Channel>;
-    /** Takes back a channel that nobody accepted. For patient, insurer. */
+    /** Cancels a payment channel that was not accepted. For patient, insurer. */
     cancel(channelId: string): Promise<Channel>;
-    /** Puts more into a channel, from a division that both signed. For patient, insurer, practitioner. */
+    /** Adds funds to a payment channel, starting from a state that both sides signed. For patient, insurer, practitioner. */
     topUp(channelId: string, amount: string, base: SignedState): Promise<Channel>;
-    /** Lets somebody object for the caller. For patient, insurer, practitioner. */
+    /** Authorises a watchtower to challenge on the caller's behalf. For patient, insurer, practitioner. */
     delegate(channelId: string, tower: string): Promise<Channel>;
-    /** Says what the visit costs. For practitioner. */
+    /** Invoices the visit. For practitioner. */
     invoice(channelId: string, invoice: Invoice): Promise<Channel>;
-    /** Pays the invoice out of the deposit and ends the channel. For patient, insurer. */
+    /** Pays the invoice from the deposit and closes the payment channel. For patient, insurer. */
     payInvoice(channelId: string, hash: string): Promise<Channel>;
-    /** Ends the channel at a state that both signed as the final one. For patient, insurer, practitioner. */
+    /** Closes the payment channel at a state that both sides signed as final. For patient, insurer, practitioner. */
     closeCooperative(channelId: string, state: SignedState): Promise<Channel>;
-    /** Begins to end the channel without the other side. For patient, insurer, practitioner. */
+    /** Starts closing the payment channel without the other side. For patient, insurer, practitioner. */
     closeUnilateral(channelId: string, close: Close): Promise<Channel>;
-    /** Begins to end a channel whose time is over. For patient, insurer, practitioner. */
+    /** Starts closing a payment channel that has expired. For patient, insurer, practitioner. */
     expire(channelId: string): Promise<Channel>;
-    /** Shows a state that the closer kept back. For patient, practitioner, insurer, researcher. */
+    /** Presents a newer state that the closing side withheld. For patient, practitioner, insurer, researcher. */
     challenge(channelId: string, state: SignedState): Promise<Channel>;
-    /** Counts one block of the window. For patient, practitioner, insurer, researcher. */
+    /** Counts one block of the dispute window. For patient, practitioner, insurer, researcher. */
     witness(channelId: string): Promise<Beats>;
-    /** Ends the channel when the window is over. For patient, practitioner, insurer, researcher. */
+    /** Closes the payment channel after the dispute window. For patient, practitioner, insurer, researcher. */
     finalize(channelId: string): Promise<Channel>;
-    /** Answers a channel to its sides and their watchtowers. For patient, practitioner, insurer, researcher. */
+    /** Returns a payment channel to its parties and their watchtowers. For patient, practitioner, insurer, researcher. */
     get(channelId: string): Promise<Channel>;
-    /** Answers how many blocks of the window are counted. For patient, practitioner, insurer, researcher. */
+    /** Returns how many blocks of the dispute window have been counted. For patient, practitioner, insurer, researcher. */
     beats(channelId: string): Promise<Beats>;
-    /** Lists the channels of which the caller is a side or a watchtower. For patient, practitioner, insurer, researcher. */
+    /** Lists the payment channels in which the caller is a party or a watchtower. For patient, practitioner, insurer, researcher. */
     listMine(after: string, limit: number): Promise<Page<Channel>>;
   };
   claims: {
-    /** Registers a plan. For insurer. */
+    /** Registers an insurance plan. For insurer. */
     registerPlan(plan: NewPlan): Promise<Plan>;
-    /** Makes a patient a member. For insurer. */
+    /** Enrols a patient as a member of a plan. For insurer. */
     enroll(enrolment: NewEnrolment): Promise<Enrolment>;
-    /** Answers whether a member is covered today, and the caller in the network. For patient, practitioner, insurer. */
+    /** Returns whether a member is covered today and the caller is in-network. For patient, practitioner, insurer. */
     checkEligibility(enrolmentId: string): Promise<Eligibility>;
-    /** Asks the insurer to authorise a service. For practitioner. */
+    /** Requests prior authorisation for a service. For practitioner. */
     priorAuth(authorisation: NewAuthorisation): Promise<Authorisation>;
-    /** Authorises a service until a day, in days since 1970, or does not. For insurer. */
+    /** Denies a prior authorisation, or approves it until a day given in days since 1970. For insurer. */
     decidePriorAuth(authorisationId: string, decision: ("permit" | "deny"), until: number): Promise<Authorisation>;
-    /** Answers what a provider asked to be authorised, with the insurer's answer, to both. For practitioner, insurer. */
+    /** Returns a prior-authorisation request and its decision to the provider and the insurer. For practitioner, insurer. */
     authorisation(authorisationId: string): Promise<Authorisation>;
-    /** Answers whether Submit would take a claim, before its record is stored. For practitioner. */
+    /** Returns whether Submit would accept a claim, before its record is stored. For practitioner. */
     checkClaim(claim: NewClaim, options: Options): Promise<void>;
-    /** Hands a claim in. For practitioner. */
+    /** Submits a claim. For practitioner. */
     submit(claim: NewClaim, options: Options): Promise<Claim>;
-    /** Decides who pays what of a claim. For insurer. */
+    /** Adjudicates a claim, deciding who pays what. For insurer. */
     adjudicate(claimId: string, options: Options): Promise<Claim>;
-    /** Asks for another decision, with corrected lines if need be. For patient, practitioner. */
+    /** Appeals against a decision, optionally with corrected lines. For patient, practitioner. */
     appeal(appeal: NewAppeal, options: Options): Promise<Claim>;
-    /** Signs when the caller treated a patient. For practitioner. */
+    /** Records the caller's signed statement of when they treated a patient. For practitioner. */
     signEncounter(encounterId: string, patientId: string, facts: string): Promise<Encounter>;
     /** Confirms that an encounter took place as the practitioner signed it. For patient. */
     confirmEncounter(encounterId: string): Promise<Encounter>;
     /** Flags a claim whose practitioner was in another encounter at the same time. For insurer. */
     reportOverlap(claimId: string, encounterId: string, options: Options): Promise<Claim>;
-    /** Lets a flagged claim be paid. For insurer. */
+    /** Releases a flagged claim for payment. For insurer. */
     clearFlags(claimId: string): Promise<Claim>;
     /** Pays a practitioner for claims. For insurer. */
     remit(remittance: NewRemittance, options: Options): Promise<Remittance>;
-    /** Proposes to a patient to pay in instalments. For insurer. */
+    /** Proposes a payment plan with instalments to a patient. For insurer. */
     createPlan(plan: NewPaymentPlan, options: Options): Promise<PaymentPlan>;
-    /** Marks an instalment whose days of grace are over. For insurer. */
+    /** Marks an instalment as late after its grace period. For insurer. */
     markLate(planId: string, number: number): Promise<PaymentPlan>;
-    /** Asks for the whole rest, after three late instalments. For insurer. */
+    /** Makes the whole remainder due after three late instalments. For insurer. */
     default(planId: string): Promise<PaymentPlan>;
-    /** Accepts a plan. For patient. */
+    /** Accepts a payment plan. For patient. */
     acceptPlan(planId: string): Promise<PaymentPlan>;
-    /** Declines a plan. For patient. */
+    /** Declines a payment plan. For patient. */
     declinePlan(planId: string): Promise<PaymentPlan>;
     /** Pays the next instalment. For patient. */
     payInstallment(payment: Payment): Promise<PaymentPlan>;
-    /** Answers a payment plan to its patient or insurer. For patient, insurer. */
+    /** Returns a payment plan to its patient or insurer. For patient, insurer. */
     paymentPlan(planId: string): Promise<PaymentPlan>;
     /** Lists the payment plans of the calling patient or insurer. For patient, insurer. */
     paymentPlans(after: string, limit: number): Promise<Page<PaymentPlan>>;
-    /** Answers a payment to its insurer, and to who was paid. For practitioner, insurer. */
+    /** Returns a remittance to its insurer and its payee. For practitioner, insurer. */
     remittance(remittanceId: string): Promise<Remittance>;
-    /** Answers a claim to its parties. For patient, practitioner, insurer. */
+    /** Returns a claim to its parties. For patient, practitioner, insurer. */
     get(claimId: string): Promise<Claim>;
     /** Lists the claims of the calling patient, insurer or hospital. For patient, practitioner, insurer. */
     statement(after: string, limit: number, filter?: ClaimFilter): Promise<Page<Claim>>;
-    /** Answers all decisions on a member's claims, in their order, to the insurer. For insurer. */
+    /** Returns all decisions on a member's claims, in order, to the insurer. For insurer. */
     decisions(enrolmentId: string): Promise<DecidedYear[]>;
-    /** Says what a member has paid in other circles; in a circle it counts once insurer and then member have said it alike. For patient, insurer. */
+    /** Transfers a member's accumulators from other circles, once the insurer and then the member have submitted the same values. For patient, insurer. */
     carrySums(carry: Carry): Promise<Carried>;
-    /** Answers what was said so, to member and insurer. For patient, insurer. */
+    /** Returns the transferred accumulators to the member and the insurer. For patient, insurer. */
     carried(enrolmentId: string): Promise<Carried>;
   };
   governance: {
-    /** Says how long records are kept, once two organisations have called it alike. For hospital-admin. */
+    /** Sets a retention period for records, once two organisations have submitted the same values. For hospital-admin. */
     setRetentionPolicy(policy: NewRetentionPolicy): Promise<Motion>;
-    /** Says under whose law an organisation keeps records, once two have called it alike. For hospital-admin. */
+    /** Sets an organisation's jurisdiction, once two organisations have submitted the same values. For hospital-admin. */
     setSeat(seat: Seat): Promise<Motion>;
     /** Lists the retention policies, by jurisdiction, kind and age. For any member. */
     getPolicies(after: string, limit: number): Promise<Page<RetentionPolicy>>;
-    /** Sets rewards apart for patients who reach a goal. For insurer, researcher. */
+    /** Starts a campaign and escrows its rewards for patients who reach a goal. For insurer, researcher. */
     startCampaign(campaign: NewCampaign): Promise<Campaign>;
-    /** Says that a patient reached the goal of a campaign. For practitioner, device. */
+    /** Attests that a patient has reached a campaign's goal. For practitioner, device. */
     attestGoal(attestation: GovernanceNewAttestation): Promise<GovernanceAttestation>;
-    /** Pays the calling patient the reward of a goal that was attested. For patient. */
+    /** Pays the calling patient the reward for an attested goal. For patient. */
     claimReward(campaignId: string): Promise<GovernanceAttestation>;
-    /** Takes back the rewards that nobody claimed in time. For insurer, researcher. */
+    /** Reclaims the rewards that were not claimed in time. For insurer, researcher. */
     endCampaign(campaignId: string): Promise<Campaign>;
-    /** Answers a campaign. For any member. */
+    /** Returns a campaign. For any member. */
     campaign(campaignId: string): Promise<Campaign>;
-    /** Tells the calling patient everything that they have given out. For patient. */
+    /** Lists every permission that the calling patient has given. For patient. */
     permissions(after: string, limit: number): Promise<Permissions>;
   };
   identity: {
@@ -332,153 +332,153 @@ export interface Contracts {
     registerPractitioner(subjectId: string, keyHash: string): Promise<PublicSubject>;
     /** Registers an insurer, researcher, auditor, device or storage provider of the caller's organisation. For hospital-admin. */
     registerMember(subjectId: string, keyHash: string, role: Role): Promise<PublicSubject>;
-    /** Stops a person of the caller's organisation. For hospital-admin. */
+    /** Suspends a person of the caller's organisation. For hospital-admin. */
     suspend(subjectId: string): Promise<void>;
-    /** Lets a suspended person act again. For hospital-admin. */
+    /** Reinstates a suspended person. For hospital-admin. */
     reinstate(subjectId: string): Promise<void>;
     /** Writes a salted commitment to the caller's profile. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     upsertProfile(commitment: string): Promise<void>;
-    /** Answers the caller's registration. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
+    /** Returns the caller's registration. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     me(): Promise<Subject>;
-    /** Answers a person's public registration. For any member. */
+    /** Returns a person's public registration. For any member. */
     get(subjectId: string): Promise<PublicSubject>;
     /** Registers the caller's first encryption key, signed by the caller's certificate key. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     registerKey(registration: KeyRegistration): Promise<void>;
-    /** Replaces the caller's encryption key by the next one of the chain. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
+    /** Replaces the caller's encryption key with the next one in their key chain. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     rotateKey(registration: KeyRegistration): Promise<void>;
     /** Revokes the caller's encryption key. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     revokeKey(kid: string): Promise<void>;
-    /** Answers the chain of a person's encryption keys, oldest first. For any member. */
+    /** Returns a person's chain of encryption keys, oldest first. For any member. */
     keys(subjectId: string): Promise<EncryptionKey[]>;
-    /** Names a practitioner of the caller's organisation for emergency access. For hospital-admin. */
+    /** Designates a practitioner of the caller's organisation for break-glass access. For hospital-admin. */
     nameEmergency(subjectId: string): Promise<EmergencyRole>;
-    /** Approves a practitioner whom another organisation named. For hospital-admin. */
+    /** Approves a break-glass designation that another organisation made. For hospital-admin. */
     approveEmergency(subjectId: string): Promise<EmergencyRole>;
-    /** Takes the right to emergency access back, by either organisation. For hospital-admin. */
+    /** Withdraws a break-glass designation, as either organisation. For hospital-admin. */
     endEmergency(subjectId: string): Promise<void>;
-    /** Registers the key to which the caller's organisation gets its shares of data keys for emergencies. For hospital-admin. */
+    /** Registers the key for which the caller's organisation receives break-glass key shares. For hospital-admin. */
     registerCustodian(registration: KeyRegistration): Promise<EncryptionKey>;
-    /** Answers the key that an organisation registered as custodian. For any member. */
+    /** Returns an organisation's custodian key. For any member. */
     custodian(msp: string): Promise<EncryptionKey>;
-    /** Answers who named and approved a practitioner for emergencies. For any member. */
+    /** Returns who designated and approved a practitioner for break-glass access. For any member. */
     emergency(subjectId: string): Promise<EmergencyRole>;
     /** Proposes a guardian for a patient of the caller's hospital. For hospital-admin. */
     addGuardian(guardian: NewGuardian): Promise<Guardian>;
-    /** Approves a guardian, by another organisation or by the patient who gave a power of attorney. For patient, hospital-admin. */
+    /** Approves a guardian, as another organisation or as the patient who gave a power of attorney. For patient, hospital-admin. */
     approveGuardian(patientId: string, guardianId: string): Promise<Guardian>;
-    /** Takes a guardianship on. For patient. */
+    /** Accepts a guardianship. For patient. */
     acceptGuardian(patientId: string): Promise<Guardian>;
-    /** Ends a guardianship before its time, and revokes the permits that the guardian gave. For patient, hospital-admin. */
+    /** Ends a guardianship early, and revokes the permits that the guardian gave. For patient, hospital-admin. */
     endGuardian(patientId: string, guardianId: string): Promise<Guardian>;
-    /** Calls a function in the name of a patient whose guardian the caller is. For patient. */
+    /** Calls a function on behalf of the caller's ward. For patient. */
     actFor(patientId: string, call: WardCall): Promise<Acted>;
-    /** Lists who is or was a guardian of a patient, to those it concerns. For patient, hospital-admin. */
+    /** Lists a patient's current and former guardians to the people concerned. For patient, hospital-admin. */
     guardians(patientId: string): Promise<Guardian[]>;
-    /** Lists whose guardian the caller is now. For patient. */
+    /** Lists the caller's current wards. For patient. */
     wards(): Promise<Guardian[]>;
-    /** Names whom the caller trusts to agree to a new key. For patient. */
+    /** Sets the caller's recovery contacts. For patient. */
     setRecovery(contacts: RecoveryContacts): Promise<RecoveryContacts>;
-    /** Asks for a new certificate key for a patient of the caller's hospital. For hospital-admin. */
+    /** Starts the recovery of the certificate key of a patient of the caller's hospital. For hospital-admin. */
     startRecovery(patientId: string, keyHash: string): Promise<Recovery>;
-    /** Agrees to a patient's new key, as one of their contacts. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
+    /** Agrees to a patient's new key, as one of their recovery contacts. For patient, practitioner, insurer, researcher, auditor, device, storage-provider, regulator. */
     voteRecovery(patientId: string, keyHash: string): Promise<Recovery>;
-    /** Agrees to a patient's new key, as another organisation. For hospital-admin. */
+    /** Approves a patient's new key, as a second organisation. For hospital-admin. */
     approveRecovery(patientId: string, keyHash: string): Promise<Recovery>;
-    /** Ends the recovery of the caller's key: it is not lost. For patient. */
+    /** Vetoes the recovery of the caller's key. For patient. */
     vetoRecovery(): Promise<void>;
-    /** Puts the calling key in the place of a lost one, with its first encryption key. For patient. */
+    /** Replaces a lost certificate key with the calling key, and registers its first encryption key. For patient. */
     finishRecovery(patientId: string, registration: KeyRegistration): Promise<void>;
-    /** Answers a recovery under way to those it concerns. For any member. */
+    /** Returns a recovery in progress to the people concerned. For any member. */
     getRecovery(patientId: string): Promise<Recovery>;
-    /** Vouches for a fact about a practitioner of another organisation. For hospital-admin. */
+    /** Attests a fact about a practitioner of another organisation. For hospital-admin. */
     attestProvider(attestation: NewAttestation): Promise<Attestation>;
-    /** Says that what another organisation vouches for is wrong. For hospital-admin. */
+    /** Disputes another organisation's attestation. For hospital-admin. */
     disputeAttestation(providerId: string, fact: Fact, org: string): Promise<Attestation>;
-    /** Lists practitioners with what other organisations vouch for. For any member. */
+    /** Lists practitioners with other organisations' attestations. For any member. */
     directory(after: string, limit: number): Promise<Page<Provider>>;
-    /** Sets money apart for the organisations that check a fact about a practitioner. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Escrows a reward for the organisations that verify a fact about a practitioner. For patient, practitioner, insurer, researcher, storage-provider. */
     askVerification(verification: NewVerification): Promise<Verification>;
-    /** Shares a reward among the organisations that checked in time. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Divides a reward among the organisations that verified in time. For patient, practitioner, insurer, researcher, storage-provider. */
     settleVerification(verificationId: string): Promise<Verification>;
-    /** Notes by which contact a patient of the caller's hospital is found. For hospital-admin. */
+    /** Records the contact by which a patient of the caller's hospital can be located. For hospital-admin. */
     setContact(patientId: string, contact: string): Promise<void>;
-    /** Answers which hospital to ask for somebody with this contact. For hospital-admin. */
+    /** Returns which hospital to ask about the person with this contact. For hospital-admin. */
     locate(contact: string): Promise<Located>;
   };
   links: {
-    /** Makes a link to records of the caller. For patient. */
+    /** Creates a link to some of the caller's records. For patient. */
     share(link: LinksNewLink): Promise<LinksLink>;
-    /** Counts an opening or a wrong passcode at the caller's portal; answers what is left. For hospital-admin. */
+    /** Counts an opening or a wrong passcode at the caller's portal, and returns what remains. For hospital-admin. */
     open(linkId: string, decision: ("permit" | "deny")): Promise<LinksLink>;
-    /** Ends a link of the caller. For patient. */
+    /** Revokes one of the caller's links. For patient. */
     revoke(linkId: string): Promise<LinksLink>;
-    /** Answers a link of the caller or their portal. For patient, hospital-admin. */
+    /** Returns a link of the caller or of their portal. For patient, hospital-admin. */
     get(linkId: string): Promise<LinksLink>;
-    /** Answers the caller's links, those that ended lately too. For patient. */
+    /** Returns the caller's links, including recently ended ones. For patient. */
     mine(): Promise<LinksLink[]>;
   };
   passport: {
-    /** Lets a practitioner of the caller's hospital sign passports. For hospital-admin. */
+    /** Authorises a practitioner of the caller's hospital to issue health credentials. For hospital-admin. */
     nameIssuer(subjectId: string, address: string): Promise<Issuer>;
-    /** Retires an issuer of the caller's hospital, or withdraws all that they signed. For hospital-admin. */
+    /** Retires an issuer of the caller's hospital, or invalidates everything that they signed. For hospital-admin. */
     endIssuer(keyHash: string, standing: ("active" | "retired" | "withdrawn")): Promise<Issuer>;
-    /** Revokes a passport, by its issuer or an administrator of their hospital. For practitioner, hospital-admin. */
+    /** Revokes a health credential, as its issuer or an administrator of their hospital. For practitioner, hospital-admin. */
     revoke(keyHash: string, passportId: string): Promise<Issuer>;
     /** Lists all issuers. For any member. */
     issuers(after: string, limit: number): Promise<Page<Issuer>>;
-    /** Answers an issuer's revoked passports. For any member. */
+    /** Returns an issuer's revoked health credentials. For any member. */
     revoked(keyHash: string): Promise<string[]>;
   };
   questions: {
-    /** Opens a pool that the caller's organisation may ask. For researcher, practitioner. */
+    /** Creates a cohort that the caller's organisation may query. For researcher, practitioner. */
     openPool(pool: NewPool): Promise<Pool>;
-    /** Agrees to a pool for the caller's hospital, and says who answers. For hospital-admin. */
+    /** Agrees to a cohort for the caller's hospital, and names its responder. For hospital-admin. */
     nameAnswerer(poolId: string, subjectId: string): Promise<Pool>;
-    /** Lets the calling patient be counted in a pool. For patient. */
+    /** Opts the calling patient in to a cohort. For patient. */
     join(poolId: string): Promise<Pool>;
-    /** Takes that back. For patient. */
+    /** Opts the calling patient out of a cohort. For patient. */
     leave(poolId: string): Promise<void>;
-    /** Lists all pools. For patient, practitioner, researcher, hospital-admin, regulator. */
+    /** Lists all cohorts. For patient, practitioner, researcher, hospital-admin, regulator. */
     pools(after: string, limit: number): Promise<Page<Pool>>;
-    /** Lists the pools in which the calling patient is counted. For patient. */
+    /** Lists the cohorts to which the calling patient has opted in. For patient. */
     joined(after: string, limit: number): Promise<Page<string>>;
-    /** Lists whom the caller counts for a pool. For practitioner. */
+    /** Lists the patients whom the caller counts for a cohort. For practitioner. */
     members(poolId: string, after: string, limit: number): Promise<Page<string>>;
-    /** Asks a pool's hospitals, and pays from its budget. For researcher, practitioner. */
+    /** Submits a query to a cohort's hospitals, and charges its privacy budget. For researcher, practitioner. */
     ask(question: NewQuestion): Promise<Question>;
-    /** Gives the masked part of the caller's hospital, once. For practitioner. */
+    /** Submits the masked answer of the caller's hospital, once. For practitioner. */
     answer(questionId: string, numbers: string): Promise<void>;
-    /** Answers a question and its parts so far, to asker and answerers. For researcher, practitioner. */
+    /** Returns a query and its answers so far to the researcher and the responders. For researcher, practitioner. */
     get(questionId: string): Promise<Answered>;
-    /** Lists the questions that the caller has asked, or has to answer. For researcher, practitioner. */
+    /** Lists the queries that the caller has submitted or has to answer. For researcher, practitioner. */
     mine(after: string, limit: number): Promise<Page<string>>;
   };
   research: {
-    /** Publishes a study and sets all its rewards apart. For researcher. */
+    /** Publishes a study and escrows all its rewards. For researcher. */
     publishStudy(study: NewStudy): Promise<Study>;
-    /** Approves or rejects a study for the ethics board. For regulator. */
+    /** Approves or rejects a study, as its ethics board. For regulator. */
     approve(studyId: string, decision: ("permit" | "deny")): Promise<Study>;
-    /** Takes back the rewards that nobody earned. For researcher. */
+    /** Reclaims a study's unearned rewards. For researcher. */
     settle(studyId: string): Promise<Study>;
-    /** Answers a study. For patient, practitioner, researcher, regulator. */
+    /** Returns a study. For patient, practitioner, researcher, regulator. */
     get(studyId: string): Promise<Study>;
     /** Lists the studies. For patient, practitioner, researcher, regulator. */
     list(after: string, limit: number): Promise<Page<Study>>;
-    /** Offers a place in a study to a patient. For patient, practitioner. */
+    /** Invites a patient to a study. For patient, practitioner. */
     offer(studyId: string, patientId: string, place: number): Promise<Party>;
-    /** Joins a study: consents to its use of data and is paid. For patient. */
+    /** Joins a study, consenting to its use of data, and pays the reward. For patient. */
     accept(acceptance: Acceptance): Promise<Party>;
-    /** Does not join a study. For patient. */
+    /** Declines an invitation to a study. For patient. */
     decline(studyId: string): Promise<Party>;
-    /** Leaves a study. For patient. */
+    /** Withdraws from a study. For patient. */
     withdraw(studyId: string): Promise<Party>;
-    /** Lists the studies that the calling patient was offered. For patient. */
+    /** Lists the studies to which the calling patient was invited. For patient. */
     listMine(after: string, limit: number): Promise<Page<Party>>;
-    /** Gives a de-identified record to a study. For patient, practitioner. */
+    /** Contributes a de-identified record to a study. For patient, practitioner. */
     contribute(studyId: string, recordId: string): Promise<Contribution>;
-    /** Lists the records of those who take part now. For researcher. */
+    /** Lists the records of a study's current participants. For researcher. */
     collect(studyId: string, after: string, limit: number): Promise<Page<Contribution>>;
-    /** Asks the hospitals how many patients fit. For researcher. */
+    /** Asks the hospitals how many patients match a search. For researcher. */
     search(search: NewSearch): Promise<Search>;
     /** Answers a search for the caller's hospital. For practitioner. */
     answerSearch(searchId: string, count: number): Promise<ResearchAnswer>;
@@ -488,69 +488,69 @@ export interface Contracts {
   storage: {
     /** Registers the caller as a provider, or changes its terms. For storage-provider. */
     registerProvider(provider: NewProvider): Promise<StorageProvider>;
-    /** Takes no more objects. For storage-provider. */
+    /** Stops accepting new objects. For storage-provider. */
     exit(): Promise<void>;
-    /** Says how long a retrieval took. For patient, practitioner, insurer, researcher. */
+    /** Reports how long a retrieval took. For patient, practitioner, insurer, researcher. */
     reportLatency(providerId: string, ms: number): Promise<void>;
-    /** Lists what the calling provider keeps, and the challenges of it. For storage-provider. */
+    /** Lists the objects that the calling provider stores, with their challenges. For storage-provider. */
     listDuties(after: string, limit: number): Promise<Page<Duty>>;
     /** Lists the providers. For any member. */
     listProviders(after: string, limit: number): Promise<Page<StorageProvider>>;
-    /** Puts a deposit in, out of which providers are paid. For patient, practitioner, insurer, researcher. */
+    /** Buys a quota with a deposit from which providers are paid. For patient, practitioner, insurer, researcher. */
     buyQuota(quota: NewQuota): Promise<Quota>;
-    /** Gives the rest of a quota's deposit back. For patient, practitioner, insurer, researcher. */
+    /** Closes a quota and returns the rest of its deposit. For patient, practitioner, insurer, researcher. */
     closeQuota(quotaId: string): Promise<Quota>;
-    /** Answers a quota. For patient, practitioner, insurer, researcher. */
+    /** Returns a quota. For patient, practitioner, insurer, researcher. */
     getQuota(quotaId: string): Promise<Quota>;
-    /** Pays the provider for an epoch in which it proved an object. For storage-provider. */
+    /** Pays a provider for an epoch in which it proved possession of an object. For storage-provider. */
     settle(objectId: string, epoch: number): Promise<string>;
     /** Places an object with providers. For patient, practitioner, insurer, researcher. */
     place(object: NewObject): Promise<Object>;
-    /** Says that the provider has checked the bytes and keeps them. For storage-provider. */
+    /** Confirms that the provider has verified and stored an object. For storage-provider. */
     keep(objectId: string): Promise<void>;
-    /** Gives copies that were lost to other providers. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
+    /** Assigns lost replicas to other providers. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
     repair(objectId: string): Promise<Object>;
-    /** Ends the keeping of an object. For patient, practitioner, insurer, researcher. */
+    /** Ends the storage of an object. For patient, practitioner, insurer, researcher. */
     remove(objectId: string): Promise<void>;
-    /** Gives up an object that nobody pays for any more. For storage-provider. */
+    /** Drops an object that is no longer paid for. For storage-provider. */
     drop(objectId: string): Promise<void>;
-    /** Answers an object and its copies to its owner and its providers. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Returns an object and its replicas to its owner and its providers. For patient, practitioner, insurer, researcher, storage-provider. */
     getObject(objectId: string): Promise<Object>;
-    /** Opens a challenge of a copy, with a commitment to random bits. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
+    /** Opens a possession challenge for a replica, with a commitment to random bits. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
     challenge(challenge: NewChallenge): Promise<Challenge>;
     /** Adds a third organisation's random bits. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
     draw(challengeId: string, nonce: string): Promise<Challenge>;
-    /** Shows the challenger's bits, which decides the block. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
+    /** Reveals the challenger's random bits, which selects the block. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
     reveal(challengeId: string, nonce: string): Promise<Challenge>;
-    /** Shows the block that is asked for, in the transient field block. For storage-provider. */
+    /** Presents the selected block, as transient data. For storage-provider. */
     respond(proof: BlockProof, options: Options): Promise<Challenge>;
-    /** Ends a challenge whose next step was not done in time. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
+    /** Ends a challenge whose next step was not taken in time. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
     lapse(challengeId: string): Promise<Challenge>;
-    /** Answers a challenge. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
+    /** Returns a challenge. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
     getChallenge(challengeId: string): Promise<Challenge>;
   };
   telemetry: {
-    /** Asks a device of the patient's home to measure the patient. For patient. */
+    /** Invites a device of the patient's home hospital to measure the patient. For patient. */
     linkDevice(link: NewLink): Promise<Link>;
-    /** Takes a link on and begins its chain. For device. */
+    /** Accepts a device link and starts its chain of batches. For device. */
     acceptLink(linkId: string): Promise<Link>;
-    /** Ends a link. For patient, device. */
+    /** Ends a device link. For patient, device. */
     unlinkDevice(linkId: string): Promise<void>;
     /** Adds a signed batch to the chain of a link. For device. */
     anchor(batch: NewBatch): Promise<void>;
-    /** Sets a sealed rule for a link. For practitioner. */
+    /** Sets an encrypted alert rule for a link. For practitioner. */
     setRule(rule: NewRule): Promise<Rule>;
-    /** Ends a rule. For practitioner, patient. */
+    /** Ends an alert rule. For practitioner, patient. */
     endRule(ruleId: string): Promise<void>;
-    /** Says that a rule fired, with the proof of its sample. For device. */
+    /** Raises an alert for a rule, with a proof of the sample that triggered it. For device. */
     raiseAlert(alert: NewAlert): Promise<Alert>;
     /** Acknowledges an alert. For practitioner. */
     ack(alertId: string): Promise<Alert>;
-    /** Lifts an alert that nobody acknowledged in time. For patient, device, practitioner. */
+    /** Escalates an alert that was not acknowledged in time. For patient, device, practitioner. */
     escalate(alertId: string): Promise<Alert>;
     /** Checks that a sample is in an anchored batch. For patient, device, practitioner. */
     proveSample(proof: SampleProof): Promise<TelemetryProven>;
-    /** Answers a link and the end of its chain. For patient, device, practitioner. */
+    /** Returns a link and the head of its chain. For patient, device, practitioner. */
     getLink(linkId: string): Promise<{ link: Link; tip: Tip }>;
     /** Lists the batches of a link, oldest first. For patient, device, practitioner. */
     listBatches(linkId: string, after: string, limit: number): Promise<Page<Batch>>;
@@ -558,49 +558,49 @@ export interface Contracts {
     listAlerts(linkId: string, after: string, limit: number): Promise<Page<Alert>>;
   };
   token: {
-    /** Fixes the rules of the token, once two organisations have called it alike. For hospital-admin. */
+    /** Sets the token's rules, once two organisations have submitted the same values. For hospital-admin. */
     init(settings: NewSettings): Promise<Motion>;
-    /** Issues money to a person, once two organisations have called it alike. For hospital-admin. */
+    /** Issues tokens to a person, once two organisations have submitted the same values. For hospital-admin. */
     mint(mint: NewMoney): Promise<Motion>;
-    /** Destroys the caller's money. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Burns the caller's tokens. For patient, practitioner, insurer, researcher, storage-provider. */
     burn(currency: Currency, amount: string): Promise<void>;
-    /** Gives the caller's money to somebody. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Transfers the caller's tokens to another person. For patient, practitioner, insurer, researcher, storage-provider. */
     transfer(to: string, currency: Currency, amount: string): Promise<void>;
-    /** Lets somebody take up to an amount of the caller's money. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Allows another person to spend up to an amount of the caller's tokens. For patient, practitioner, insurer, researcher, storage-provider. */
     approve(allowance: NewAllowance): Promise<void>;
-    /** Gives money of somebody who allowed it to the caller. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Transfers another person's tokens within their allowance to the caller. For patient, practitioner, insurer, researcher, storage-provider. */
     transferFrom(transfer: TransferFrom): Promise<void>;
-    /** Folds waiting credits of the caller into the settled balance. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Merges the caller's pending credits into the settled balance. For patient, practitioner, insurer, researcher, storage-provider. */
     compact(fold: Fold): Promise<void>;
-    /** Folds what was destroyed, so that the supply is quickly told. For hospital-admin. */
+    /** Merges the burnt amounts, so that the total supply is quick to compute. For hospital-admin. */
     compactBurnt(fold: Fold): Promise<void>;
-    /** Lists what was destroyed and is not folded yet. For any member. */
+    /** Lists the burnt amounts that are not merged yet. For any member. */
     burnt(currency: Currency, limit: number): Promise<Waiting[]>;
-    /** Sets the caller's money apart for somebody. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Places the caller's tokens in escrow for another person. For patient, practitioner, insurer, researcher, storage-provider. */
     hold(hold: NewHold): Promise<Hold>;
-    /** Pays out what was set apart, or gives it back. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Pays out an escrow, or returns it. For patient, practitioner, insurer, researcher, storage-provider. */
     releaseHold(holdId: string, release: ("pay" | "refund")): Promise<Hold>;
-    /** Answers what lies in an account, to its owner or an auditor of their organisation. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
+    /** Returns an account's balance to its owner or an auditor of their organisation. For patient, practitioner, insurer, researcher, auditor, storage-provider. */
     balanceOf(subjectId: string, currency: Currency): Promise<Balance>;
-    /** Answers how much of a currency there is. For any member. */
+    /** Returns the total supply of a currency. For any member. */
     totalSupply(currency: Currency): Promise<Balance>;
-    /** Answers the rules of the token and the id of the network. For any member. */
+    /** Returns the token's rules and the network's id. For any member. */
     settings(): Promise<Settings>;
-    /** Lists credits of the caller that are not folded yet. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Lists the caller's pending credits. For patient, practitioner, insurer, researcher, storage-provider. */
     incoming(currency: Currency, limit: number): Promise<Waiting[]>;
-    /** Lists the movements on the caller's account, oldest first by the signers' clocks. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Lists the movements on the caller's account, oldest first by the signers' timestamps. For patient, practitioner, insurer, researcher, storage-provider. */
     statement(currency: Currency, after: string, limit: number): Promise<Page<TokenEntry>>;
     /** Records that fiat money was paid, signed by payer and payee. For patient, practitioner, insurer, researcher, storage-provider. */
     recordReceipt(receipt: NewReceipt): Promise<Receipt>;
-    /** Answers a receipt to its payer or payee. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Returns a receipt to its payer or payee. For patient, practitioner, insurer, researcher, storage-provider. */
     receipt(receiptId: string): Promise<Receipt>;
-    /** Answers the id under which the caller's next note is good on this channel. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Returns the id under which the caller's next cross-channel transfer can be redeemed on this channel. For patient, practitioner, insurer, researcher, storage-provider. */
     nextNote(): Promise<string>;
-    /** Destroys CARE of the caller, for a note that a circle redeems. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Burns the caller's CARE for a cross-channel transfer that a circle redeems. For patient, practitioner, insurer, researcher, storage-provider. */
     writeNote(noteId: string, amount: string): Promise<void>;
-    /** Answers a note to its owner. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Returns a cross-channel transfer to its owner. For patient, practitioner, insurer, researcher, storage-provider. */
     note(noteId: string): Promise<Note>;
-    /** Gives the caller the CARE of their next note. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Credits the caller with the CARE of their next cross-channel transfer. For patient, practitioner, insurer, researcher, storage-provider. */
     redeemNote(): Promise<Note>;
   };
 }
