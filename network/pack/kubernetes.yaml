@@ -55,7 +55,7 @@ spec:
           type: RuntimeDefault
       initContainers:
         - name: keys # makes them at the first start, on the volume; later it only writes the card again
-          image: &image carecord:0.1.0
+          image: &image carecord:0.3.0
           args: [org, new, $(NAME), --kind, $(KIND), --host, $(HOST), --orderer, --out, $(NAME).card]
           workingDir: /post
           envFrom:

@@ -12,7 +12,9 @@ test("the package runs the README's examples in a folder of its own", async (t) 
   t.after(() => rmSync(cwd, { recursive: true }));
   execFileSync("npm", ["pack", "--silent", "--pack-destination", cwd], { cwd: sources });
   writeFileSync(`${cwd}/package.json`, "{}");
-  execFileSync("npm", ["install", "--silent", "--offline", "--no-audit", "./carecord-0.1.0.tgz"], { cwd });
+  // The package has the version of the program.
+  const [, version] = `${execFileSync(process.env.CARECORD_BIN ?? "carecord", ["--version"])}`.split(/\s/);
+  execFileSync("npm", ["install", "--silent", "--offline", "--no-audit", `./carecord-${version}.tgz`], { cwd });
   const net = await network("alice", "doctor-a", "doctor-b", "insurer-clerk", "researcher");
   t.after(net.down);
   await net.run("identity", "register", "auditor", "--organisation", "HospitalB", "--role", "auditor");
