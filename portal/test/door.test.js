@@ -88,7 +88,7 @@ test("staff have no certificate until a registrar of this organisation admits th
 
 test("the directory names staff and no patient", async () => {
   await net.run("identity", "register", "alice");
-  const { staff } = await portal.ask("directory", {}, await asker("doctor-b"));
+  const { staff } = await portal.ask("directory", {}, await asker("registrar-a"));
   assert.deepEqual(
     ["doctor-a", "alice"].map((name) => staff.some((it) => it.name === name)),
     [true, false],

@@ -306,6 +306,8 @@ pub(super) fn end_all_within(work: &Path) {
 /// Ends every process of the network in `dir`, by its pid file.
 pub(super) fn end_all(dir: &Path) {
     let Ok(session) = Session::open(dir) else { return };
+    // A demonstration network also runs a portal.
+    let _ = carecord::portals::stop(session.dir());
     for node in &session.file().nodes {
         if let Some(process) = Process::of_file(&node.pid_file) {
             process.end(End::AtOnce);
