@@ -216,6 +216,9 @@ impl Session {
         let (verdict, info) = judge(channel, from, hello);
         if verdict == Verdict::Welcome {
             self.welcomed.insert(channel.name().to_owned(), from);
+        } else if channel.shared().greeting.own().is_none() {
+            // Usual while this node is onboarding; the sender tries again.
+            tracing::debug!(channel = channel.name(), from, info, "hello refused");
         } else {
             tracing::warn!(channel = channel.name(), from, info, "hello refused");
         }
