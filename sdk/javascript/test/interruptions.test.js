@@ -221,11 +221,11 @@ describe("with the connection cut at each call", { concurrency: 4 }, () => {
     await atEachCall(patient, {
       async prepare() {
         for (const { id, status } of await links()) if (status === "open") await patient.contracts.links.revoke(id);
-        return { before: (await links()).length };
+        return {};
       },
       run: async (me, state) =>
         Object.assign(state, await shareByLink(me, portal, [record], { until: inDays(1), openings: 1 })),
-      isOnLedger: async ({ before }) => (await links()).length > before,
+      isOnLedger: async () => (await links()).some((it) => it.status === "open"),
       check: async ({ id }) =>
         assert.deepEqual(
           (await links()).filter((it) => it.status === "open").map((it) => it.id),
