@@ -206,7 +206,9 @@ fn one_error(said: &Said, exit: i32, code: &str, place: &str, what: &str) {
     let begin = format!("error {code}: {place}");
     assert!(said.err.starts_with(&begin), "{said:?} does not begin with {begin}");
     assert!(said.err.contains(what), "{said:?} lacks {what}");
-    let lines: Vec<&str> = said.err.trim_end().lines().collect();
+    let is_extra =
+        |line: &&str| ["  details: ", "  effect: none"].iter().any(|it| line.starts_with(it));
+    let lines: Vec<&str> = said.err.trim_end().lines().filter(|line| !is_extra(line)).collect();
     assert!(lines.len() == 2 && lines[1].starts_with("  hint: "), "{said:?}");
     assert_eq!(said.out, "", "{said:?}");
 }
