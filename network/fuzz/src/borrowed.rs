@@ -11,6 +11,7 @@ pub(crate) mod client {
     #[allow(clippy::enum_variant_names, reason = "at home they are public, and released")]
     pub mod codes;
     pub mod error;
+    pub mod missing;
 }
 
 #[path = "../../src"]

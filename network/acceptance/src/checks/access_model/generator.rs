@@ -164,7 +164,7 @@ fn erase(model: &Model, rng: &mut StdRng) -> Option<Operation> {
 fn withdraw(model: &Model, rng: &mut StdRng) -> Option<Operation> {
     let (record, Record { author, channel, .. }) = records(model).choose(rng)?;
     let by = *[None, Some(author), Some(author), Some(Who::Specialist)].choose(rng)?;
-    let can_try = by.map_or(model.removed != Some(author.org()), |by| channel.has(by));
+    let can_try = by.map_or_else(|| model.removed != Some(author.org()), |by| channel.has(by));
     can_try.then_some(Operation::Withdraw { by, record })
 }
 
