@@ -4,7 +4,7 @@ import { NEEDED } from "../crypto/shares.js";
 import { custodianId, sealShare } from "../custody.js";
 import { CarecordError, hasCode, untrusted } from "../error.js";
 import { attempt } from "../wire/patience.js";
-import { inShares, join, unwrap, wrap } from "../wrap.js";
+import { inShares, join, kidOf, unwrap, wrap } from "../wrap.js";
 import { verified } from "./registration.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -37,8 +37,7 @@ export async function permitted(me, id, purpose) {
 export async function access(me, id, purpose) {
   const { record, committed } = await permitted(me, id, purpose);
   let isLacking = false;
-  const noted = (/** @type {unknown} */ error) => {
-    if (!hasCode(error, "CR-VLT-031")) throw error;
+  const lacking = () => {
     isLacking = true;
     const hint =
       "a keeper may be away; else the key is delivered when the record's patient or author next lists their records";
@@ -47,8 +46,13 @@ export async function access(me, id, purpose) {
       hint,
     });
   };
+  // After a key recovery the vaults release what was wrapped to the lost key.
+  const kids = await Promise.all(me.keys.map((key) => kidOf(key.public)));
   const shares = await me.atVaults(record.keepers, needed(record), committed, (vault) =>
-    vault.release("ReleaseWrap", id, me.kid, committed.txId).catch(noted),
+    vault.release("ReleaseWrap", id, me.kid, committed.txId).then(
+      (share) => (kids.includes(share.recipientKid) ? share : lacking()),
+      (error) => (hasCode(error, "CR-VLT-031") ? lacking() : Promise.reject(error)),
+    ),
   );
   const dataKey = await fromShares(me, shares, (whole, key) => unwrap(whole, record, key));
   if (!dataKey) throw untrusted("what the vaults released does not fit together");

@@ -93,6 +93,11 @@ impl Person {
         let mut asked: FuturesUnordered<_> = record.keepers.iter().map(ask).collect();
         let mut answers = Answers::default();
         while let Some((keeper, answer)) = asked.next().await {
+            // After a key recovery the vaults release what was wrapped to the lost key.
+            if answer.as_ref().is_ok_and(|share| !self.holds_key_of(share)) {
+                answers.without.push(keeper);
+                continue;
+            }
             answers.add(keeper, answer);
             let Some(key) = self.joined(record, &answers) else { continue };
             if self.id == record.owner {
@@ -107,7 +112,8 @@ impl Person {
             }
             return Ok(key);
         }
-        if answers.without.len() == record.keepers.len() {
+        let removed = record.keepers.iter().filter(|it| !self.peers.contains_key(it.as_str()));
+        if answers.rule_out_a_key(record.keepers.len(), removed.count()) {
             return Err(Error::NoKey { record: record.id.clone() });
         }
         let apart = Error::Untrusted(
@@ -124,6 +130,14 @@ impl Person {
             1 => open(newest),
             _ => others.iter().find_map(|(_, other)| open(&wrap::join(other, newest).ok()?)),
         }
+    }
+
+    /// Whether a share is for the caller's present key, or for the previous one if the caller still has it.
+    fn holds_key_of(&self, share: &Wrap) -> bool {
+        let mut keys = std::iter::once(&self.encryption).chain(&self.former);
+        keys.any(|key| {
+            carecord_health::keys::kid(wrap::SUITE, key.public()).as_str() == share.recipient_kid
+        })
     }
 
     /// The data key in a whole wrap to the caller's present key, or to the one before.
@@ -226,6 +240,13 @@ impl Person {
 // === impl Answers ===
 
 impl<'a> Answers<'a> {
+    /// Whether so many keepers have nothing for the reader that the others' shares cannot make a key. `removed` of the
+    /// keepers have left the channel.
+    fn rule_out_a_key(&self, keepers: usize, removed: usize) -> bool {
+        let left = keepers.saturating_sub(self.without.len() + removed);
+        !self.without.is_empty() && left < keepers.min(NEEDED.into())
+    }
+
     fn add(&mut self, keeper: &'a MspId, answer: Result<Wrap, Error>) {
         match answer {
             Ok(share) => self.shares.push((keeper, share)),
@@ -235,6 +256,32 @@ impl<'a> Answers<'a> {
                 }
                 self.failure = Some(error);
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reader_has_no_key_if_too_few_keepers_are_left_who_may_have_a_share() {
+        let org = MspId::new("HospitalMSP").unwrap();
+        for (keepers, without, removed, expected) in [
+            (3, 3, 0, true),
+            (3, 2, 0, true),
+            (3, 1, 0, false),
+            (3, 1, 1, true),
+            (3, 0, 2, false),
+            (2, 1, 0, true),
+            (1, 1, 0, true),
+        ] {
+            let answers = Answers { without: vec![&org; without], ..Answers::default() };
+            assert_eq!(
+                answers.rule_out_a_key(keepers, removed),
+                expected,
+                "{without} of {keepers}"
+            );
         }
     }
 }
