@@ -88,6 +88,8 @@ pub(super) enum Action {
         record: Id,
     },
     FinishRecovery,
+    /// Registers the encryption key of a finished recovery in a circle.
+    FollowRecovery,
     DeliverKeys,
     /// One transaction of the health contracts.
     Submit {
@@ -177,9 +179,10 @@ impl Request {
     pub(super) fn suits(&self, client: Client) -> bool {
         match client {
             Client::Rust => true,
-            Client::JavaScript => {
-                !matches!(self.action, Action::GiveFor { .. } | Action::FinishRecovery)
-            }
+            Client::JavaScript => !matches!(
+                self.action,
+                Action::GiveFor { .. } | Action::FinishRecovery | Action::FollowRecovery
+            ),
             Client::Command => self.command.is_some(),
         }
     }

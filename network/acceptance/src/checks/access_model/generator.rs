@@ -62,13 +62,13 @@ pub(super) fn racing(model: &Model, operation: Operation) -> Option<Operation> {
 }
 
 fn add(model: &Model, rng: &mut StdRng) -> Option<Operation> {
-    let channel = channel(rng)?;
+    let channel = channel(model, rng)?;
     let by = model.writers(channel).choose(rng)?;
     (records(model).count() < RECORDS_MAX).then_some(Operation::Add { by, channel })
 }
 
 fn permit(model: &Model, rng: &mut StdRng) -> Option<Operation> {
-    let (by, channel) = (patient_or_parent(model, rng), channel(rng)?);
+    let (by, channel) = (patient_or_parent(model, rng), channel(model, rng)?);
     let to = match (by, channel.clerk()) {
         (_, Some(clerk)) => clerk,
         (Who::Patient, None) if rng.random_bool(0.1) => Who::ClerkX,
@@ -84,7 +84,7 @@ fn permit(model: &Model, rng: &mut StdRng) -> Option<Operation> {
 }
 
 fn deny(model: &Model, rng: &mut StdRng) -> Option<Operation> {
-    let channel = channel(rng)?;
+    let channel = channel(model, rng)?;
     let others = model.people(channel).filter(|it| ![Who::Patient, Who::LostKey].contains(it));
     let (to, only) = (others.choose(rng)?, one_record(model, channel, rng));
     let terms = Terms { channel, to, right: Right::Denied, only, short: rng.random_bool(0.3) };
@@ -214,8 +214,8 @@ fn deliver_keys(model: &Model, rng: &mut StdRng) -> Option<Operation> {
 }
 
 /// The main channel half of the time.
-fn channel(rng: &mut StdRng) -> Option<Channel> {
-    [Channel::Main].into_iter().chain(Channel::ALL).choose(rng)
+fn channel(model: &Model, rng: &mut StdRng) -> Option<Channel> {
+    [Channel::Main].into_iter().chain(Channel::ALL).filter(|it| model.is_intact(*it)).choose(rng)
 }
 
 /// The patient, or sometimes the holder of her lost key.
@@ -237,15 +237,15 @@ fn one_record(model: &Model, channel: Channel, rng: &mut StdRng) -> Option<usize
     rng.random_bool(0.25).then_some(record)
 }
 
-/// The records that exist, with their numbers.
+/// The records that exist on intact channels, with their numbers.
 fn records(model: &Model) -> impl Iterator<Item = (usize, Record)> {
     let all = model.records.iter().copied().enumerate();
-    all.filter(|(_, it)| it.state != RecordState::Gone)
+    all.filter(|(_, it)| it.state != RecordState::Gone && model.is_intact(it.channel))
 }
 
 fn grants(model: &Model, state: GrantState) -> impl Iterator<Item = (usize, Grant)> {
     let all = model.grants.iter().copied().enumerate();
-    all.filter(move |(_, it)| it.state == state)
+    all.filter(move |(_, it)| it.state == state && model.is_intact(it.terms.channel))
 }
 
 #[cfg(test)]

@@ -21,6 +21,8 @@ pub(super) struct History {
     pub(super) rng: StdRng,
     pub(super) tally: Tally,
     pub(super) steps: usize,
+    /// Whether a client or a peer may be interrupted during the current step.
+    pub(super) is_disturbed: bool,
     seed: u64,
     log: Vec<String>,
 }
@@ -57,7 +59,17 @@ impl History {
     pub(super) fn new(seed: u64, number: usize) -> Self {
         let rng = StdRng::seed_from_u64(seed.rotate_left(32) ^ number as u64);
         let (model, names, tally) = Default::default();
-        Self { number, model, names, rng, tally, steps: 0, seed, log: Vec::new() }
+        Self {
+            number,
+            model,
+            names,
+            rng,
+            tally,
+            steps: 0,
+            is_disturbed: false,
+            seed,
+            log: Vec::new(),
+        }
     }
 
     pub(super) fn requests<'a>(&'a self, clients: Clients<'a>) -> Requests<'a> {

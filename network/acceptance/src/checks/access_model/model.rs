@@ -23,7 +23,7 @@ pub(super) enum Expected {
     /// The ledger permits it. The reader may lack the key, because no client that has it was at work since.
     Permit,
     Refusal,
-    /// The manual does not say.
+    /// The manual promises nothing.
     Anything,
 }
 
@@ -83,6 +83,8 @@ pub(super) struct Model {
     access_ended: BTreeSet<(Who, Channel)>,
     /// The readers who must have a record's key by now.
     keys: BTreeSet<Reading>,
+    /// Keys that were delivered while a vault may have been unreachable. Only two of their three shares need exist.
+    fragile_keys: BTreeSet<Reading>,
     /// The keys that the operation just before sent along with a referral.
     referred_keys: BTreeSet<Reading>,
 }
@@ -92,7 +94,7 @@ impl Model {
     pub(super) fn read(&self, reading @ (record, who): Reading) -> Expected {
         if !self.is_active(who) || !self.is_entitled(reading) {
             Expected::Refusal
-        } else if who == Who::Parent && self.records[record].channel != Channel::Main {
+        } else if self.is_unspecified(who, self.records[record].channel) {
             Expected::Anything
         } else if self.keys.contains(&reading) {
             Expected::Content
@@ -146,6 +148,11 @@ impl Model {
         who != Who::LostKey && !self.suspended.contains(&who) && self.removed != Some(who.org())
     }
 
+    /// Whether a channel has all the members that it needs. A circle that has lost one may fail any call.
+    pub(super) fn is_intact(&self, channel: Channel) -> bool {
+        channel.clerk().is_none_or(|clerk| self.removed != Some(clerk.org()))
+    }
+
     /// Everybody who can try something on a channel.
     pub(super) fn people(&self, channel: Channel) -> impl Iterator<Item = Who> {
         let lost_key = (self.recoveries > 0).then_some(Who::LostKey);
@@ -197,6 +204,11 @@ impl Model {
             None => !is_clerk || terms.channel != Channel::Main,
         };
         terms.right != Right::Denied && terms.channel == self.records[record].channel && is_in_scope
+    }
+
+    /// Whether the manual leaves open if somebody who is entitled to read on a channel can do so.
+    fn is_unspecified(&self, who: Who, channel: Channel) -> bool {
+        !self.is_intact(channel) || (who == Who::Parent && channel != Channel::Main)
     }
 
     fn is_guardian(&self, who: Who) -> bool {

@@ -161,7 +161,10 @@ impl History {
         let changed = all().filter(|&(who, it)| {
             is_new(who) || model.may_write(who, it) != other.may_write(who, it)
         });
-        let mut writes = changed.choose_multiple(&mut self.rng, CHANGED_WRITES_MAX);
+        let is_promised =
+            |&(who, it): &(Who, Channel)| model.is_intact(it) || !model.may_write(who, it);
+        let mut writes =
+            changed.filter(is_promised).choose_multiple(&mut self.rng, CHANGED_WRITES_MAX);
         if self.rng.random_bool(SAMPLED_WRITE_SHARE) {
             writes
                 .extend(all().filter(|&(who, it)| !model.may_write(who, it)).choose(&mut self.rng));
@@ -188,7 +191,8 @@ impl History {
 
     /// Sends a request until it succeeds or is refused.
     ///
-    /// For the people of a removed organisation any error is a refusal: their own peer no longer serves the main channel.
+    /// Any error is a refusal for the people of a removed organisation, whose peer no longer serves the main channel, and in a
+    /// circle that has lost a member.
     pub(super) async fn decided(
         &self,
         clients: Clients<'_>,
@@ -196,6 +200,10 @@ impl History {
         request: &Request,
         who: Who,
     ) -> Outcome<Answer> {
+        let is_here = |it: &Channel| clients.network.channel(*it) == request.channel;
+        let is_broken =
+            Channel::ALL.into_iter().filter(is_here).any(|it| !self.model.is_intact(it));
+        let is_cut_off = is_broken || self.model.removed == Some(who.org());
         let deadline = Instant::now() + REPEATED_FOR;
         loop {
             let mut answer = clients.send(client, request, None).await?;
@@ -203,7 +211,7 @@ impl History {
                 Answer::Done(_) => true,
                 Answer::Killed => false,
                 Answer::Failed(error) => {
-                    if self.model.removed == Some(who.org()) && error.kind == ErrorKind::Other {
+                    if is_cut_off && error.kind == ErrorKind::Other {
                         error.kind = ErrorKind::Refused;
                     }
                     error.is_refusal() || error.kind == ErrorKind::NoKey

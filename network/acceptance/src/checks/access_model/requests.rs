@@ -66,6 +66,10 @@ impl Requests<'_> {
         Ok(self.by(who, self.model.records[record].channel, action))
     }
 
+    pub(super) fn follow_recovery(&self, circle: Channel) -> Request {
+        self.by(Who::Patient, circle, Action::FollowRecovery)
+    }
+
     pub(super) fn of(&self, operation: Operation) -> Outcome<Request> {
         match operation {
             Operation::Add { by, channel } => self.add(by, channel),

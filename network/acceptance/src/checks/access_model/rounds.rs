@@ -113,9 +113,10 @@ impl Rounds {
         let delay = Duration::from_millis(self.rng.random_range(0..KILL_DELAY_MAX_MS));
         if let Some(org) = peer {
             self.run.tally.add(PEERS_KILLED, 1);
-            self.histories.iter_mut().for_each(|it| {
-                it.log(format!("the peer of {org:?} is killed during the next step"))
-            });
+            for history in &mut self.histories {
+                history.is_disturbed = true;
+                history.log(format!("the peer of {org:?} is killed during the next step"));
+            }
         }
         let attempts = try_join_all(self.histories.iter_mut().map(|it| it.attempt(clients)));
         let (attempts, ()) = futures::try_join!(attempts, kill(clients, peer, kills_node, delay))?;

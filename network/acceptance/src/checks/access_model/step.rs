@@ -8,14 +8,14 @@ use rand::Rng;
 use rand::seq::IndexedRandom;
 use serde_json::Value;
 
-use super::cast::{Org, Who};
+use super::cast::{Channel, Org, Who};
 use super::clients::{
     Action, Answer, Client, Clients, Effect, Interruption, InterruptionKind, Request,
 };
 use super::generator;
 use super::history::{History, Kind, Stop};
 use super::model::Model;
-use super::operation::{Operation, Right};
+use super::operation::{Operation, Recovery, Right};
 use super::probes::{PAUSE, REPEATED_FOR};
 use super::tally::{CLIENTS_KILLED, ERRORS, FORBIDDEN, STEPS};
 
@@ -54,6 +54,7 @@ impl History {
             let client = if is_command { Client::Command } else { self.sdk_for(&request) };
             let interruption =
                 self.interruption().filter(|_| second.is_none() && self.model.allows(operation));
+            self.is_disturbed |= interruption.is_some();
             planned.push((operation, request, client, interruption));
         }
         let sent =
@@ -97,11 +98,30 @@ impl History {
             };
             if has_effect {
                 self.tally.add(operation.kind(), 1);
+                if operation == Operation::Recovery(Recovery::Finish) {
+                    Box::pin(self.follow_recovery(clients)).await?;
+                }
             } else {
                 taken.other = self.model.after(operation);
             }
         }
+        if std::mem::take(&mut self.is_disturbed) {
+            self.model.note_disturbance(&taken.other);
+        }
         Ok(taken)
+    }
+
+    /// The rest of `carecord key finish`: the client registers the new encryption key in the patient's circles.
+    async fn follow_recovery(&mut self, clients: Clients<'_>) -> Result<(), Stop> {
+        clients.network.settle().await?;
+        for circle in Channel::CIRCLES {
+            if !self.model.is_intact(circle) {
+                continue;
+            }
+            let request = self.requests(clients).follow_recovery(circle);
+            self.repeat(clients, (Client::Rust, &request), Effect::None).await?;
+        }
+        Ok(())
     }
 
     async fn conclude_forbidden(
@@ -142,6 +162,10 @@ impl History {
     ) -> Result<bool, Stop> {
         let Attempt { operation, ref request, client, .. } = attempt;
         if let Answer::Done(returned) = &attempt.answer {
+            // A list does not report that its delivery of keys was interrupted: the next list goes on with it.
+            if matches!(operation, Operation::DeliverKeys(_)) && self.is_disturbed {
+                self.repeat(clients, (client, request), Effect::None).await?;
+            }
             self.apply(operation, request, returned);
             return Ok(true);
         }

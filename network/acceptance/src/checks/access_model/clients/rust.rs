@@ -73,6 +73,7 @@ async fn call(person: &Person, action: &Action) -> Result<Value, carecord_sdk::E
         Action::Erase { record } => person.erase(record).await.map(|_| Value::Null),
         Action::Withdraw { record } => person.withdraw(record).await.map(|_| Value::Null),
         Action::FinishRecovery => person.finish_recovery().await.map(json),
+        Action::FollowRecovery => person.follow_recovery().await.map(json),
         Action::DeliverKeys => person.my_records().await.map(|_| Value::Null),
         Action::Submit { function, args } => {
             person.contract().submit(function, args.clone()).await.map(|_| Value::Null)

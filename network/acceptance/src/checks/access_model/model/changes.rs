@@ -33,9 +33,17 @@ impl Model {
         next.tidied()
     }
 
-    /// The state after an organisation was removed from the main channel.
+    /// The state after an organisation was removed from the main channel. Its vault's key shares are lost with it.
     pub(in super::super) fn without(&self, org: Org) -> Self {
-        Self { removed: Some(org), ..self.clone() }.tidied()
+        let keys = self.keys.difference(&self.fragile_keys).copied().collect();
+        Self { removed: Some(org), keys, ..self.clone() }.tidied()
+    }
+
+    /// Notes that the keys which were delivered since `before` may not have reached every vault.
+    pub(in super::super) fn note_disturbance(&mut self, before: &Self) {
+        let delivered = self.keys.difference(&before.keys).chain(&self.referred_keys);
+        self.fragile_keys
+            .extend(delivered.filter(|it| self.records[it.0].channel == Channel::Main));
     }
 
     fn change(&mut self, operation: Operation) {
