@@ -106,9 +106,9 @@ fn granted(evidence: RecordAccess, request: &Request<'_>) -> Result<RecordAccess
 /// Whether evidence that [`access_granted`] accepted still holds in the committed state of this moment.
 pub fn still_granted(state: &dyn Committed, evidence: &RecordAccess) -> Result<(), NotGranted> {
     let record: Record = read(state, &records::keys::record(&evidence.record))?;
-    let unchanged = evidence.data_key.as_ref() == Some(&record.data_key)
-        && epoch(state, &record.owner)? == evidence.epoch;
     let reader = subject(state, &evidence.reader)?;
+    let unchanged = evidence.data_key.as_ref() == Some(&record.data_key)
+        && epoch(state, &record.owner, reader.role)? == evidence.epoch;
     let key = reader.encryption_key.as_ref().ok_or(NotGranted::Withdrawn)?;
     let own_key = evidence.recipient.as_ref() == Some(&key.registration.kid);
     let readable =
@@ -214,6 +214,11 @@ pub use crate::committed::{Committed, NotGranted, Ranged};
 pub use crate::storage::keepers;
 pub use facts::is_erased;
 
-fn epoch(state: &dyn Committed, owner: &Id) -> Result<u64, NotGranted> {
-    read(state, &consent::keys::epoch(owner))
+/// A patient's consent epoch as the contract counts it for a reader of this role.
+fn epoch(state: &dyn Committed, owner: &Id, reader: Role) -> Result<u64, NotGranted> {
+    let here: u64 = read(state, &consent::keys::epoch(owner))?;
+    match reader {
+        Role::Patient => Ok(here),
+        _ => Ok(here.saturating_add(read(state, &circle::main_epoch(owner)).unwrap_or(0))),
+    }
 }

@@ -4,9 +4,13 @@ use carecord_chaincode::key::split;
 
 use crate::{
     committed::{Committed, read},
+    consent::keys,
+    ids::Id,
     model::Subject,
-    status,
+    status, store,
 };
+
+const MAIN_EPOCH: &str = "mainepoch";
 
 /// The vault's own peer's copy of a circle's main channel.
 pub struct MainChannel<'a> {
@@ -22,18 +26,20 @@ pub fn value_in_circle(
     main: Option<&MainChannel<'_>>,
     key: &str,
 ) -> Option<Vec<u8>> {
-    match split(key).map(|(object_type, _)| object_type) {
-        Ok("keyref") => main?.state.value(key).or_else(|| circle.value(key)),
-        Ok("subject") => {
+    match split(key) {
+        Ok(("keyref", _)) => main?.state.value(key).or_else(|| circle.value(key)),
+        Ok(("subject", _)) => {
             let (entered, main) = (read::<Subject>(circle, key).ok()?, main?);
             let is_member = (main.is_member)(entered.msp.as_str());
             serde_json::to_vec(&status::current(entered, read(main.state, key).ok(), is_member))
                 .ok()
         }
-        Ok("epoch") => {
-            let on_main = read::<u64>(main?.state, key).unwrap_or(0);
-            serde_json::to_vec(&on_main.saturating_add(read(circle, key).ok()?)).ok()
-        }
+        Ok((MAIN_EPOCH, patient)) => main?.state.value(&keys::epoch(&Id::new(*patient.first()?)?)),
         _ => circle.value(key),
     }
+}
+
+/// A key that no ledger stores. Under it [`value_in_circle`] gives a patient's consent epoch on the main channel.
+pub(super) fn main_epoch(patient: &Id) -> String {
+    store::build(MAIN_EPOCH, &[patient.as_str()])
 }

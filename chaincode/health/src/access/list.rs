@@ -41,7 +41,10 @@ impl Browsing {
         let person = subject(state, by)?;
         let key = person.encryption_key.filter(|key| key.revoked.is_none());
         let is_own = key.is_some_and(|key| key.registration.kid == *recipient);
-        if !person.active || !is_own || epoch(state, &evidence.patient)? != evidence.epoch {
+        if !person.active
+            || !is_own
+            || epoch(state, &evidence.patient, person.role)? != evidence.epoch
+        {
             return Err(NotGranted::Withdrawn);
         }
         evidence.claimed.sort();

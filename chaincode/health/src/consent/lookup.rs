@@ -17,7 +17,7 @@ use crate::{
     ids::Id,
     model::{Record, RecordStatus, Subject},
     page, records, status,
-    vocabulary::{Decision, Effect, Purpose, Verb},
+    vocabulary::{Decision, Effect, Purpose, Role, Verb},
 };
 
 /// Most grants that a patient can have for one grantee at a time; those that have ended make way.
@@ -72,11 +72,17 @@ pub(crate) fn grantees_of(reader: &Reader) -> Vec<Grantee> {
     grantees
 }
 
-/// The patient's consent epoch: how often something was withdrawn. A circle counts the main channel's withdrawals, too.
+/// The patient's consent epoch: how often something was withdrawn.
+///
+/// For staff a circle counts the main channel's withdrawals, too. They void no permit of the patient herself, so her calls do not
+/// depend on them, and go on when the peer of a removed insurer has only an old copy of the main channel.
 pub(crate) fn epoch(context: &mut Context<'_>, patient: &Id) -> Result<u64, ContractError> {
     let key = keys::epoch(patient);
-    let on_parent: u64 = status::parent_value(context, &key)?.unwrap_or(0);
-    Ok(on_parent.saturating_add(context.get(&key)?.unwrap_or(0)))
+    let here: u64 = context.get(&key)?.unwrap_or(0);
+    if context.caller()?.role() == Some(Role::Patient.as_str()) {
+        return Ok(here);
+    }
+    Ok(here.saturating_add(status::parent_value(context, &key)?.unwrap_or(0)))
 }
 
 /// Counts a withdrawal; answers the new epoch.

@@ -291,3 +291,13 @@ fn a_mandate_of_the_main_channel_shows_the_circles_audit_log_until_it_or_its_aud
     circle.patient_calls_main("audit:EndMandate", &id);
     circle.town.refused(&auditor.identity, &list, "CR-CC-030");
 }
+
+#[test]
+fn a_patients_own_calls_do_not_depend_on_her_revocations_on_the_main_channel() {
+    let mut circle = Circle::new();
+    let before = open(&mut circle.town, &circle.patient, &circle.record, "PATRQT");
+    circle.patient_calls_main("consent:RevokeInCircles", &random_id());
+    // The peer of a removed insurer never gets that block, and has to endorse the same answer.
+    assert_eq!(open(&mut circle.town, &circle.patient, &circle.record, "PATRQT"), before);
+    assert!(circle.vault_releases(&before));
+}
