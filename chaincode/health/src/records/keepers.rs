@@ -28,7 +28,8 @@ pub(super) fn complete(
     if record.keepers.is_empty() {
         record.keepers.push(record.org.clone());
     }
-    others.retain(|org| !record.keepers.contains(org));
+    // An organisation stays registered after it is removed from the channel.
+    others.retain(|org| !record.keepers.contains(org) && context.stub().is_member(org.as_str()));
     others.sort_by_cached_key(|org| place(&record.id, org));
     record.keepers.extend(others);
     record.keepers.truncate(KEEPERS);

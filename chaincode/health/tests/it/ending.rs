@@ -187,3 +187,16 @@ fn a_permit_that_a_guardian_gave_under_an_earlier_version_ends_too() {
     let reads = [&author, &doctor].map(|reader| opens(&mut town, reader, &record, "TREAT"));
     assert_eq!(reads, [true, false]);
 }
+
+#[test]
+fn a_removed_organisation_gets_no_key_share_of_a_new_record() {
+    let mut town = Town::new();
+    people!(town: patient);
+    town.ledger.removed.insert("InsurerMSP".to_owned());
+    for _ in 0..20 {
+        let record: Value =
+            town.ok(&patient.identity, &["records:Add", &new_record(&patient.id).to_string()]);
+        let keepers = record["keepers"].as_array().unwrap();
+        assert!(keepers.len() == 3 && !keepers.contains(&json!("InsurerMSP")), "{keepers:?}");
+    }
+}
