@@ -31,18 +31,18 @@ export const FUNCTIONS = {
   },
   links: {
     submit: "Share Open Revoke",
-    evaluate: "Get Mine",
+    evaluate: "Get Serves Mine",
   },
   passport: {
     submit: "NameIssuer EndIssuer Revoke",
-    evaluate: "Issuers Revoked",
+    evaluate: "Issuers Revoked Suspended Lapsed",
   },
   questions: {
     submit: "OpenPool NameAnswerer Join Leave Ask Answer",
     evaluate: "Pools Joined Members Get Mine",
   },
   records: {
-    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase Withdraw SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
+    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase Withdraw Derive SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
     evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written Authored ProveCustody",
   },
   research: {

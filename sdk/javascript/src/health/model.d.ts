@@ -34,6 +34,8 @@ export interface Contracts {
     erase(recordId: string): Promise<Tombstone>;
     /** Closes a record that was filed under the wrong patient to everybody, that patient included. For practitioner, hospital-admin. */
     withdraw(recordId: string): Promise<void>;
+    /** Makes a record by the caller follow its source when that is hidden, retracted, withdrawn or erased. For practitioner. */
+    derive(recordId: string, sourceId: string): Promise<void>;
     /** Returns the tombstone of an erased record. For any member. */
     tombstone(recordId: string): Promise<Tombstone>;
     /** Sets a record's retention category and the end of its retention. For hospital-admin. */
@@ -414,6 +416,8 @@ export interface Contracts {
     revoke(linkId: string): Promise<LinksLink>;
     /** Returns a link of the caller or of their portal. For patient, hospital-admin. */
     get(linkId: string): Promise<LinksLink>;
+    /** Returns whether the files of a counted opening may still be served. For hospital-admin. */
+    serves(linkId: string): Promise<boolean>;
     /** Returns the caller's links, including recently ended ones. For patient. */
     mine(): Promise<LinksLink[]>;
   };
@@ -428,6 +432,10 @@ export interface Contracts {
     issuers(after: string, limit: number): Promise<Page<Issuer>>;
     /** Returns an issuer's revoked health credentials. For any member. */
     revoked(keyHash: string): Promise<string[]>;
+    /** Returns those of these active issuers who are suspended or whose key was replaced. For any member. */
+    suspended(keyHashes: string[]): Promise<string[]>;
+    /** Returns those of these record versions that were replaced, retracted or erased. For hospital-admin. */
+    lapsed(versions: CertifiedVersion[]): Promise<CertifiedVersion[]>;
   };
   questions: {
     /** Creates a cohort that the caller's organisation may query. For researcher, practitioner. */
@@ -747,6 +755,10 @@ export type Carry = {
   enrolment: string;
   outOfPocket: number;
   year: number;
+};
+export type CertifiedVersion = {
+  record: string;
+  version: number;
 };
 export type Challenge = {
   block?: number | null;
