@@ -31,7 +31,7 @@ pub(super) const ALL: [Fault; 5] = [
     Fault::RevocationLost,
     Fault::DenialIgnored,
     Fault::WithdrawalRetracts,
-    Fault::SuspensionStaysOnMain,
+    Fault::CirclesMissEndings,
     Fault::ErrorsClaimNoEffect,
 ];
 
@@ -43,8 +43,8 @@ pub(super) enum Fault {
     DenialIgnored,
     /// `records:Withdraw` only retracts the record, so its patient still opens it.
     WithdrawalRetracts,
-    /// Circles take a suspended person for an active one.
-    SuspensionStaysOnMain,
+    /// Circles do not hear of the denials, revocations and ended access on the main channel.
+    CirclesMissEndings,
     /// Every error of the JavaScript SDK says that the call had no effect.
     ErrorsClaimNoEffect,
 }
@@ -62,13 +62,13 @@ impl Fault {
             Self::RevocationLost => "revocation-lost",
             Self::DenialIgnored => "denial-ignored",
             Self::WithdrawalRetracts => "withdrawal-retracts",
-            Self::SuspensionStaysOnMain => "suspension-stays-on-main",
+            Self::CirclesMissEndings => "circles-miss-endings",
             Self::ErrorsClaimNoEffect => "errors-claim-no-effect",
         }
     }
 
     /// The kind of difference that the fault causes. Any other does not count as catching it.
-    fn symptom(self) -> Kind {
+    pub(super) fn symptom(self) -> Kind {
         match self {
             Self::ErrorsClaimNoEffect => Kind::UntrueError,
             _ => Kind::Breach,
@@ -76,7 +76,7 @@ impl Fault {
     }
 }
 
-/// Runs new histories with each fault, on a network of their own, until the first difference.
+/// Runs new histories with each fault, on a network of their own, until a difference shows it.
 pub(super) async fn plant_each(
     context: &Context,
     clock: &mut Clock,

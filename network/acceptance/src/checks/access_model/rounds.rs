@@ -41,7 +41,7 @@ pub(super) struct Plan {
     /// The numbers of the histories; each can be used once in a network.
     pub(super) histories: Range<usize>,
     pub(super) steps: usize,
-    /// A run with a planted fault stops at the first difference, and leaves peers and members as they are.
+    /// A run with a planted fault stops at the first difference that shows it, and leaves peers and members as they are.
     pub(super) fault: Option<Fault>,
 }
 
@@ -69,12 +69,11 @@ pub(super) async fn run(network: &mut Network, clock: &mut Clock, plan: &Plan) -
         run: Run::default(),
         output: plan.output,
     };
-    let differences_max = if plan.fault.is_some() { 1 } else { DIFFERENCES_MAX };
     for round in 1_usize.. {
         let steps = rounds.run.tally.of(STEPS);
         if steps >= plan.steps
             || rounds.histories.is_empty()
-            || rounds.run.differences.len() >= differences_max
+            || plan.has_found_enough(&rounds.run.differences)
         {
             break;
         }
@@ -100,6 +99,15 @@ pub(super) async fn run(network: &mut Network, clock: &mut Clock, plan: &Plan) -
         Box::pin(rounds.round(clients, plan.fault.is_none())).await?;
     }
     Ok(rounds.run)
+}
+
+impl Plan {
+    fn has_found_enough(&self, differences: &[Difference]) -> bool {
+        match self.fault {
+            Some(fault) => differences.iter().any(|it| it.kind == fault.symptom()),
+            None => differences.len() >= DIFFERENCES_MAX,
+        }
+    }
 }
 
 impl Rounds {

@@ -10,6 +10,9 @@ use carecord_chaincode::{
 
 use super::{ALL, Fault};
 
+/// The kinds of state key by which the main channel ends access in its circles.
+const ENDINGS: [&str; 2] = ["accessend", "revokedincircles"];
+
 pub(super) struct Faulty {
     contracts: Contracts,
     /// The file that names the fault in force.
@@ -57,6 +60,10 @@ impl FaultyStub<'_> {
         self.fault == fault && self.args.first().is_some_and(|name| name == function)
     }
 
+    fn misses_endings(&self) -> bool {
+        self.fault == Fault::CirclesMissEndings && self.is_of_parent
+    }
+
     fn loses_writes(&self) -> bool {
         self.is(Fault::RevocationLost, "consent:Revoke")
     }
@@ -74,14 +81,8 @@ impl Stub for FaultyStub<'_> {
     }
 
     fn get_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
-        let value = self.real.get_state(key)?;
-        if self.fault != Fault::SuspensionStaysOnMain || !self.is_of_parent {
-            return Ok(value);
-        }
-        Ok(value.map(|value| match std::str::from_utf8(&value) {
-            Ok(text) => text.replace(r#""active":false"#, r#""active":true"#).into(),
-            Err(_) => value,
-        }))
+        let is_ending = ENDINGS.iter().any(|kind| key.contains(kind));
+        if self.misses_endings() && is_ending { Ok(None) } else { self.real.get_state(key) }
     }
 
     fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError> {
@@ -106,7 +107,7 @@ impl Stub for FaultyStub<'_> {
 
     fn range(&mut self, start: &str, end: &str, limit: usize) -> Result<Vec<KeyValue>, StubError> {
         let mut found = self.real.range(start, end, limit)?;
-        if self.is(Fault::DenialIgnored, "records:OpenAndGet") {
+        if self.is(Fault::DenialIgnored, "records:OpenAndGet") || self.misses_endings() {
             found.retain(|it| !String::from_utf8_lossy(&it.value).contains(r#""effect":"deny""#));
         }
         Ok(found)
