@@ -7,7 +7,7 @@
 //! | what | records with one of the patient's summary tags; all of them if asked for and the patient allows that |
 //! | what never | what the patient hid or forbids this reader: a denial wins over this permit as over any other |
 //! | how often | [`PER_DAY_MAX`] times in 24 hours, and not at all while a use waits longer than [`REVIEW_SECONDS`] for review |
-//! | review | by an auditor of another organisation than the practitioner's; an unjustified use ends the right |
+//! | review | by an auditor of another organisation than the practitioner's; an unjustified use ends the right, and revokes what is running |
 //!
 //! That the patient forbids it and that there is no such patient are one answer.
 
@@ -18,7 +18,7 @@ use crate::{
     consent::{
         functions::write,
         grant::{Grant, Grantee, LIST_MAX, Scope},
-        keys, lookup,
+        keys, lookup, running_emergencies,
     },
     error,
     events::{ConsentChange, EMERGENCY_ACCESS, EMERGENCY_REVIEWED},
@@ -138,6 +138,13 @@ pub(super) fn set(
     let key = keys::emergency_preset(&patient.id);
     context.put(&key, &preset)?;
     policy::protect(context, &patient.msp, &[key])?;
+    match preset.mode {
+        EmergencyMode::Allow => {}
+        EmergencyMode::Summary => running_emergencies::of_patient(context, &patient, |grant| {
+            grant.scope.tags != preset.summary
+        })?,
+        EmergencyMode::Forbid => running_emergencies::of_patient(context, &patient, |_| true)?,
+    }
     audit::record(context, &patient, Act::SetEmergency, &patient.id, Some(&patient))?;
     Ok(preset)
 }

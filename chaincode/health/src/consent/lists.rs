@@ -10,7 +10,7 @@ use crate::{
         decision::{Facts, Question, Reader, decide, purposes_of},
         emergency::{self, EmergencyMode},
         grant::{Grant, GrantRef, Grantee},
-        groups, inherited, keys, lookup,
+        groups, inherited, keys, lookup, running_emergencies,
         scan::{all_grants, grants_in},
         writing::{may_write, writable_patient},
     },
@@ -115,7 +115,13 @@ fn readers(
     let patient = owner.id.clone();
     let mut people = candidates(context, &patient)?;
     people.insert(patient.clone(), owner);
-    let grants = all_grants(context, &patient)?;
+    // Who breaks the glass gets keys from two custodians only, who check the emergency each time.
+    let mut grants = Vec::new();
+    for grant in all_grants(context, &patient)? {
+        if !running_emergencies::is_break_glass(context, &grant)? {
+            grants.push(grant);
+        }
+    }
     let now = context.now();
     let mut recipients = Vec::new();
     for subject in people.into_values().filter(|subject| subject.active) {

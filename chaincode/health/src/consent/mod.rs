@@ -19,6 +19,7 @@ pub(crate) mod passed;
 mod referral;
 mod request;
 pub(crate) mod resuming;
+pub(crate) mod running_emergencies;
 pub(crate) mod scan;
 pub mod within;
 pub(crate) mod writing;
@@ -120,7 +121,7 @@ fn emergencies(contract: Contract) -> Contract {
                 emergency::set,
             )
             .roles(PATIENT)
-            .errors(&[PERSON, codes::VALUE]),
+            .errors(&[PERSON, LIMIT, codes::VALUE]),
         )
         .function(
             Function::submit(

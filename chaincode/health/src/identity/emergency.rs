@@ -96,11 +96,12 @@ pub(crate) fn of(
     context.get(&keys::emergency_role(id))
 }
 
-/// Ends the right, if there is one: what an unjustified use leads to.
+/// Ends the right, if there is one, with the grants that are running under it: what an unjustified use leads to.
 pub(crate) fn take_back(context: &mut Context<'_>, id: &Id) -> Result<(), ContractError> {
     let Some(mut role) = of(context, id)? else { return Ok(()) };
     role.ended.get_or_insert_with(|| context.now());
-    context.put(&keys::emergency_role(id), &role)
+    context.put(&keys::emergency_role(id), &role)?;
+    crate::consent::running_emergencies::of_clinician(context, id)
 }
 
 fn named(context: &mut Context<'_>, id: &Id) -> Result<(String, EmergencyRole), ContractError> {
