@@ -173,6 +173,11 @@ impl Entry {
         self.act == Act::Open && self.patient.as_ref() == Some(&self.object)
     }
 
+    /// Whether it tells that all of a person's access was ended. Its object is then that person, and its grant the denial.
+    pub fn is_ending(&self) -> bool {
+        self.act == Act::Revoke && !self.grants.is_empty()
+    }
+
     /// Whether it tells that a hospital withdrew a misfiled record, which the patient cannot open any more.
     pub fn is_withdrawal(&self) -> bool {
         self.act == Act::Retract && self.purpose == Some(Purpose::Operations)
@@ -301,6 +306,17 @@ pub(crate) fn record_withdrawal(
 ) -> Result<(), ContractError> {
     let retraction = permitted(context, actor, Act::Retract, record, Some(patient));
     write(context, &Entry { purpose: Some(Purpose::Operations), ..retraction }, Some(&patient.msp))
+}
+
+/// Writes the entry of the ending of a person's access: a revocation whose object is that person, with the denial as its grant.
+pub(crate) fn record_ending(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    person: &Id,
+    denial: &Id,
+) -> Result<(), ContractError> {
+    let revocation = permitted(context, patient, Act::Revoke, person, Some(patient));
+    write(context, &Entry { grants: vec![denial.clone()], ..revocation }, Some(&patient.msp))
 }
 
 fn permitted(

@@ -79,12 +79,13 @@ fn end_access(context: &mut Context<'_>, subject: Id) -> Result<EndedAccess, Con
     grant::check_grantee(context, &Grantee::Subject { subject: subject.clone() }, &patient.id, "")
         .map_err(|error| error.at("/subjectId"))?;
     if limits::active(context, &patient.id, &subject)?.is_some() {
-        return Err(STATE.because("the person is the patient's guardian: end the guardianship"));
+        return Err(STATE.because("the person is the patient's guardian: a registrar of her hospital can end the guardianship"));
     }
     let revoked = revoke_permits(context, &patient, &subject)?;
     let hash = sha256(&[ID_DOMAIN, context.tx_id().as_bytes()]);
     let id = Id::new(hex::encode(&hash[..16])).expect("16 bytes are 32 hex digits");
     let denial = deny(context, &patient, &subject, &id)?;
+    audit::record_ending(context, &patient, &subject, &denial.id)?;
     let key = keys::access_end(&patient.id, &subject);
     context.put(&key, &AccessEnd { id, denial: denial.id.clone(), at: context.now() })?;
     policy::protect(context, &patient.msp, &[key])?;
@@ -150,7 +151,6 @@ fn deny(
         parent: None,
     };
     write(context, patient, &denial, "")?;
-    audit::record(context, patient, Act::Revoke, id, Some(patient))?;
     Ok(denial)
 }
 

@@ -164,6 +164,13 @@ pub(super) fn explain(
         return Err(absent());
     }
     let reader = person::find(context, &subject)?.ok_or_else(absent)?;
+    if !reader.active {
+        return Ok(Explanation {
+            decision: Decision::Deny,
+            reason: Reason::Default,
+            grants: vec![],
+        });
+    }
     let facts = Facts::from(&record);
     let (verdict, _) = lookup::ask(context, &reader, &patient.id, &facts, verb, purpose)?;
     Ok(Explanation { decision: verdict.decision, reason: verdict.reason, grants: verdict.grants })

@@ -11,7 +11,7 @@ use crate::{
         decision::is_grantee,
         functions::{reserve, write},
         grant::{self, Grant, Grantee, NewGrant, NewScope},
-        keys, lookup, passed,
+        keys, lookup, passed, resuming,
         within::is_within,
     },
     error,
@@ -137,7 +137,11 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<Grant, Contrac
     referral.grant.created = context.now();
     referral.status = ReferralStatus::Accepted;
     passed::note(context, &parent.id, &referral.grant.id)?;
-    write(context, &patient, &referral.grant, "/referral")?;
+    let earlier = write(context, &patient, &referral.grant, "/referral")?;
+    if resuming::voids_offer(context, (&patient.id, &caller.id), referral.at, &earlier)? {
+        return Err(error::STATE
+            .because("the patient has ended the caller's access, and this referral with it"));
+    }
     save(context, &referral)?;
     audit::record(context, &caller, Act::AcceptReferral, &id, Some(&patient))?;
     let epoch = lookup::epoch(context, &patient.id)?;

@@ -4,13 +4,14 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     consent::{
-        grant::{Grant, Grantee},
+        grant::{FOREVER, Grant, Grantee},
         inherited::{self, AccessEnd},
         keys, passed,
     },
+    error,
     ids::Id,
     model::Subject,
-    policy,
+    policy, status,
     vocabulary::Effect,
 };
 
@@ -32,9 +33,38 @@ pub(crate) fn resume(
         return Ok(());
     }
     match denial(context, &patient.id, subject)? {
-        Some(found) => passed::end(context, actor, patient, found),
+        Some(found) => {
+            check_may_lift(context, &found.1)?;
+            passed::end(context, actor, patient, found)
+        }
         None => Ok(()),
     }
+}
+
+/// A guardian's permit does not lift the patient's own ending. Only hers has no end: a guardian's lasts as long as the guardianship.
+fn check_may_lift(context: &Context<'_>, denial: &Grant) -> Result<(), ContractError> {
+    if context.proxy().is_none() || denial.until < FOREVER {
+        return Ok(());
+    }
+    let reason =
+        format!("the patient has ended this person's access herself, by denial {}", denial.id);
+    Err(error::GUARDIAN.because(reason))
+}
+
+/// Whether the patient's ending of a person's access keeps them from accepting a referral that was offered at this second.
+///
+/// `earlier` are the other grants to that person.
+pub(super) fn voids_offer(
+    context: &mut Context<'_>,
+    (patient, receiver): (&Id, &Id),
+    offered: i64,
+    earlier: &[Grant],
+) -> Result<bool, ContractError> {
+    if !earlier.iter().any(|it| it.effect == Effect::Deny) {
+        return Ok(false);
+    }
+    let end: Option<AccessEnd> = context.get(&keys::access_end(patient, receiver))?;
+    Ok(end.is_some_and(|end| offered <= end.at) || denial(context, patient, receiver)?.is_some())
 }
 
 /// The denial by which the patient ended a person's access on this channel, with its key, while it is in force.
@@ -65,6 +95,10 @@ fn carry_out_parents(
     earlier: &[Grant],
 ) -> Result<(), ContractError> {
     let Some(end) = inherited::pending_end(context, &patient.id, subject)? else { return Ok(()) };
+    let on_parent = status::of_parent(context, |parent| denial(parent, &patient.id, subject))?;
+    if let Some((_, denial)) = on_parent.flatten() {
+        check_may_lift(context, &denial)?;
+    }
     // While the ending is pending, every earlier permit is read as revoked.
     for grant in earlier.iter().filter(|it| it.effect == Effect::Permit) {
         context.put(&keys::grant(&patient.id, &grant.grantee.tag(), &grant.id), grant)?;

@@ -1,7 +1,7 @@
 //! Ending a person's access, and what ends with a guardianship.
 
 use carecord_chaincode::serde_json::{Value, json};
-use carecord_health::consent::EndedAccess;
+use carecord_health::{audit::Entry, consent::EndedAccess, page::Page};
 
 use crate::{
     people,
@@ -20,11 +20,16 @@ fn give(town: &mut Town, patient: &Person, grant: &Value) -> String {
     grant["id"].as_str().unwrap().to_owned()
 }
 
-fn refer(town: &mut Town, from: &Person, grant: &str, to: &Person) {
+fn offer(town: &mut Town, from: &Person, grant: &str, to: &Person) -> String {
     let id = random_id();
     let referral = json!({"id": id, "grant": grant, "to": to.id, "verbs": ["read"], "purposes": ["TREAT"],
                           "until": town.ledger.now + YEAR / 2});
     let _: Value = town.ok(&from.identity, &["consent:Refer", &referral.to_string()]);
+    id
+}
+
+fn refer(town: &mut Town, from: &Person, grant: &str, to: &Person) {
+    let id = offer(town, from, grant, to);
     let _: Value = town.ok(&to.identity, &["consent:AcceptReferral", &id]);
 }
 
@@ -106,10 +111,10 @@ fn a_new_permit_does_not_lift_a_denial_that_the_patient_wrote() {
 }
 
 #[test]
-fn what_the_person_passed_on_ends_too_and_a_referral_to_them_opens_nothing() {
+fn what_the_person_passed_on_ends_too() {
     for by_name in [true, false] {
         let mut town = Town::new();
-        people!(town: patient, author, doctor, other_doctor);
+        people!(town: patient, author, doctor);
         let record = add_record(&mut town, &patient, &patient.id);
         let grantee =
             if by_name { json!({"subject": author.id}) } else { json!({"org": "HospitalAMSP"}) };
@@ -119,12 +124,6 @@ fn what_the_person_passed_on_ends_too_and_a_referral_to_them_opens_nothing() {
         assert!(opens(&mut town, &doctor, &record, "TREAT"));
         end(&mut town, &patient, &author);
         assert!(!opens(&mut town, &doctor, &record, "TREAT"));
-
-        let colleagues =
-            terms(&town, &json!({"subject": other_doctor.id}), "TREAT", &forwardable());
-        let colleagues = give(&mut town, &patient, &colleagues);
-        refer(&mut town, &other_doctor, &colleagues, &author);
-        assert!(!opens(&mut town, &author, &record, "TREAT"));
     }
 }
 
@@ -198,5 +197,85 @@ fn a_removed_organisation_gets_no_key_share_of_a_new_record() {
             town.ok(&patient.identity, &["records:Add", &new_record(&patient.id).to_string()]);
         let keepers = record["keepers"].as_array().unwrap();
         assert!(keepers.len() == 3 && !keepers.contains(&json!("InsurerMSP")), "{keepers:?}");
+    }
+}
+
+#[test]
+fn no_referral_is_accepted_during_an_ending_and_none_from_before_it_afterwards() {
+    let mut town = Town::new();
+    people!(town: patient, author, doctor);
+    let origin = terms(&town, &json!({"subject": author.id}), "TREAT", &forwardable());
+    let origin = give(&mut town, &patient, &origin);
+    let before = offer(&mut town, &author, &origin, &doctor);
+    end(&mut town, &patient, &doctor);
+    town.ledger.now += 1;
+    let during = offer(&mut town, &author, &origin, &doctor);
+    for id in [&before, &during] {
+        town.refused(&doctor.identity, &["consent:AcceptReferral", id], "CR-CC-050");
+    }
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    town.refused(&doctor.identity, &["consent:AcceptReferral", &before], "CR-CC-050");
+    refer(&mut town, &author, &origin, &doctor);
+}
+
+#[test]
+fn a_guardians_permit_lifts_a_guardians_ending_and_not_the_patients_own() {
+    let mut town = Town::new();
+    people!(town: patient, other_patient, doctor);
+    let record = add_record(&mut town, &patient, &patient.id);
+    appoint(&mut town, &other_patient, &patient);
+    let permit =
+        |town: &Town| terms(town, &json!({"subject": doctor.id}), "TREAT", &json!({})).to_string();
+    act_for(&mut town, &other_patient, &patient, "consent:EndAccess", &doctor.id);
+    let first = permit(&town);
+    act_for(&mut town, &other_patient, &patient, "consent:Grant", &first);
+    assert!(opens(&mut town, &doctor, &record, "TREAT"));
+    end(&mut town, &patient, &doctor);
+    let call = json!({"function": "consent:Grant", "args": [permit(&town)]}).to_string();
+    town.refused(&other_patient.identity, &["identity:ActFor", &patient.id, &call], "CR-CC-029");
+}
+
+#[test]
+fn each_ending_is_in_the_audit_log_with_the_person_whom_it_concerns() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    end(&mut town, &patient, &doctor);
+    end(&mut town, &patient, &doctor);
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    let log: Page<Entry> = town.ok(&patient.identity, &["audit:ListMine", "", "100"]);
+    let endings = log.items.iter().filter(|entry| entry.is_ending());
+    assert_eq!(Vec::from_iter(endings.map(|entry| entry.object.as_str())), [doctor.id.as_str(); 2]);
+}
+
+#[test]
+fn a_running_emergency_ends_with_the_verdict_the_authorisation_or_the_patients_setting() {
+    for cause in ["verdict", "authorisation", "setting"] {
+        let mut town = Town::new();
+        people!(town: patient, doctor, auditor);
+        let (home, other) = (town.admin_b.clone(), town.admin_a.clone());
+        let record = add_record(&mut town, &patient, &patient.id);
+        let _: Value = town.ok(&home, &["identity:NameEmergency", &doctor.id]);
+        let _: Value = town.ok(&other, &["identity:ApproveEmergency", &doctor.id]);
+        let [reviewed, _] = [(); 2].map(|()| {
+            let id = random_id();
+            let new =
+                json!({"id": id, "patient": patient.id, "reason": "0".repeat(64), "full": true});
+            let _: Value = town.ok(&doctor.identity, &["consent:BreakGlass", &new.to_string()]);
+            id
+        });
+        assert!(opens(&mut town, &doctor, &record, "ETREAT"));
+        let recipients: Vec<Value> = town.ok(&patient.identity, &["consent:RecipientsOf", &record]);
+        assert_eq!(recipients.len(), 1, "only custodians give keys in an emergency");
+        let _: Value = match cause {
+            "verdict" => {
+                town.ok(&auditor.identity, &["consent:ReviewBreakGlass", &reviewed, "unjustified"])
+            }
+            "authorisation" => town.ok(&other, &["identity:EndEmergency", &doctor.id]),
+            _ => town.ok(
+                &patient.identity,
+                &["consent:SetEmergency", r#"{"mode": "forbid", "summary": []}"#],
+            ),
+        };
+        assert!(!opens(&mut town, &doctor, &record, "ETREAT"), "{cause}");
     }
 }

@@ -96,6 +96,8 @@ fn a_guardian_ends_a_grant_in_a_circle_and_the_hospital_withdraws_a_misfiled_rec
         network.run(line);
     }
     refused(&network, &open, "CR-VLT-031");
+    // Only the denial is in force, and revoking it would let the clerk in.
+    refused(&network, "guardian revoke alice --as parent", "CR-CLI-002");
     network.run("guardian grant alice --to insurer-clerk --as parent");
     let submitted = network.run(&submit(&network, "b", "alice", "doctor-a"));
     let open = format!(

@@ -45,6 +45,7 @@ fn the_network_of_145e6ad_keeps_records_claims_money_proofs_and_its_portal() {
 
     let files = format!("{}/files", network.dir());
     network.run(&format!("audit verify {files}/access.proof"));
+    assert_forgeries_fail(&network, &format!("{files}/access.proof"));
     let sync = format!("sync {files}/ehr --patients {files}/patients.csv --once --as doctor-a");
     let synced = &network.run(&sync)["round"];
     assert!(synced["read"] == 2 && synced["records"] == 0 && synced["emptied"] == 0, "{synced}");
@@ -56,6 +57,18 @@ fn the_network_of_145e6ad_keeps_records_claims_money_proofs_and_its_portal() {
         assert_eq!(&answer["balance"]["amount"], amount, "{person}");
     }
     assert_portal(&network, &portal, &expected_file);
+}
+
+/// A proof of the first form no longer verifies once a byte of its block or of a peer's signature is changed.
+fn assert_forgeries_fail(network: &Running, proof: &str) {
+    let genuine = std::fs::read(proof).unwrap();
+    for at in [genuine.len() / 4, genuine.len() / 2, genuine.len() - 1] {
+        let mut forged = genuine.clone();
+        forged[at] ^= 1;
+        std::fs::write(network.path("forged.proof"), forged).unwrap();
+        let said = network.attempt("audit verify forged.proof").unwrap_err();
+        assert!(said.contains("CR-AUD-"), "byte {at}: {said}");
+    }
 }
 
 #[test]

@@ -183,7 +183,11 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
                 [
                     moment(entry.at),
                     act(entry),
-                    entry.object.to_string(),
+                    if entry.is_ending() {
+                        names.of(&entry.object)
+                    } else {
+                        entry.object.to_string()
+                    },
                     names.of(&entry.actor),
                     entry.org.to_string(),
                     entry.purpose.map(|purpose| purpose.as_str().to_owned()).unwrap_or_default(),
@@ -203,6 +207,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
 fn act(entry: &Entry) -> String {
     match entry {
         _ if entry.is_of_list() => "list".to_owned(),
+        _ if entry.is_ending() => "endAccess".to_owned(),
         _ if entry.is_withdrawal() => "withdraw".to_owned(),
         _ => word(&entry.act),
     }

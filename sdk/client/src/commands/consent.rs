@@ -268,6 +268,9 @@ fn show(session: &Session, grants: &[Entry], output: Output) {
             let state = match grant.revoked {
                 Some(_) => "revoked",
                 None if grant.until <= now => "ended",
+                None if is_lifted_in_a_circle(grant, grants) => {
+                    "denies, except in a circle with a later grant"
+                }
                 None if grant.effect == Effect::Deny => "denies",
                 None if grant.verbs == [Verb::Submit] => "holds, to write only",
                 None => "holds",
@@ -282,6 +285,17 @@ fn show(session: &Session, grants: &[Entry], output: Output) {
         };
         table(["GRANT", "TO", "PURPOSES", "UNTIL", "STATE"], grants.iter().map(row))
     });
+}
+
+/// Whether a denial ended a person's access, and a permit to them holds all the same: only a later one in a circle can.
+fn is_lifted_in_a_circle(grant: &Entry, grants: &[Entry]) -> bool {
+    let is_later_permit = |it: &Entry| {
+        permits(it)
+            && it.grantee == grant.grantee
+            && it.purposes == [Purpose::Payment]
+            && it.created >= grant.created
+    };
+    grant.effect == Effect::Deny && grant.from == 0 && grants.iter().any(is_later_permit)
 }
 
 fn grantee(names: &Names, grantee: &Grantee) -> String {

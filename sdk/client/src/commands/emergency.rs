@@ -140,7 +140,7 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
     let (reason, full) = (&step.reason, !step.summary);
     let broken = me.change(async |person| person.break_glass(&of, reason, full).await).await?;
     me.show("emergency", &json!({"grant": broken.grant, "salt": broken.salt}));
-    me.note("the patient is told; an auditor will ask for the reason and the salt");
+    me.note("this is in the patient's audit log; an auditor will ask for the reason and the salt");
     Ok(())
 }
 

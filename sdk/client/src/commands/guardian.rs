@@ -227,14 +227,24 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
     Ok(())
 }
 
-/// Consent to payment goes into the circle of the insurer and the guardian's hospital, if they have one.
+/// Consent to payment goes into the circle of the insurer and the ward's hospital, if they have one.
 async fn place_of_grant(me: &Acting, ward: &Id, reader: &PublicSubject) -> Outcome<Acting> {
     let file = me.session.file();
-    let sides = [file.name_of(reader.msp.as_str())?, me.user.organisation.as_str()];
+    let home = file.name_of(me.at_home(ward).await?.msp.as_str())?;
+    let sides = [file.name_of(reader.msp.as_str())?, home];
     let Some(circle) = file.circle(me.parent(), sides).filter(|_| reader.role == Role::Insurer)
     else {
         return Ok(me.clone());
     };
+    if me.user.organisation != home {
+        let cause = format!(
+            "consent to payment is stored in a circle of {home}, which only its own users can reach"
+        );
+        let hint = format!(
+            "the guardian needs a registration at {home}, and a guardianship for it; or the ward consents"
+        );
+        return Err(Failure::new(Code::NotInCircle, cause).hint(hint));
+    }
     let there = me.on(&circle.name)?;
     for id in [me.own_id(), ward, &reader.id] {
         there.enter(id).await?;

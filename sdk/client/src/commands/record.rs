@@ -181,6 +181,12 @@ async fn open(
 
 async fn erase(caller: &Caller, records: &[String], output: Output) -> Outcome<()> {
     let session = caller.open()?;
+    if caller.role(&session)? == Some(Role::Admin) {
+        let cause = "a registrar can erase only a record that their hospital filed in error";
+        return Err(
+            Failure::new(Code::Argument, cause).hint("run `carecord record withdraw ID --erase`")
+        );
+    }
     let places = Places::of(caller, &session).await?;
     let ids = records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;
     if let [only] = ids.as_slice() {

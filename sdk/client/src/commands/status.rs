@@ -51,7 +51,7 @@ impl StatusChange {
                     circle.administer(async |admin| resume(admin, &id).await).await?;
                 }
             }
-            show(me, &id, true, &format!("{person} can act again"));
+            show(me, &id, true, &format!("{person} is not suspended any more"));
             Ok(())
         };
         self.by.administer(output, work).await

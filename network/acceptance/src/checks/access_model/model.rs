@@ -81,6 +81,8 @@ pub(super) struct Model {
     pub(super) recoveries: usize,
     /// Whose access has been ended, and the channels on which no permit has lifted that since.
     access_ended: BTreeSet<(Who, Channel)>,
+    /// Whose access the patient has ended herself, until a permit on the main channel lifts that.
+    ended_by_patient: BTreeSet<Who>,
     /// The readers who must have a record's key by now.
     keys: BTreeSet<Reading>,
     /// Keys that were delivered while a vault may have been unreachable. Only two of their three shares need exist.
@@ -117,6 +119,13 @@ impl Model {
     pub(super) fn allows(&self, operation: Operation) -> bool {
         let is_permitted = match operation {
             Operation::Add { by, channel } => self.may_write(by, channel),
+            Operation::Grant { by: Who::Parent, terms }
+                if terms.right != Right::Denied
+                    && self.ended_by_patient.contains(&terms.to)
+                    && self.has_ended_access(terms.to, terms.channel) =>
+            {
+                false
+            }
             Operation::Grant { by, .. }
             | Operation::Revoke { by, .. }
             | Operation::EndAccess { by, .. } => by == Who::Patient || self.is_guardian(by),
@@ -125,7 +134,9 @@ impl Model {
                 (terms.to, terms.right, state) == (by, Right::ReadAndRefer, GrantState::InForce)
             }
             Operation::AcceptReferral { by, grant } => {
-                (self.grants[grant].terms.to, self.grants[grant].state) == (by, GrantState::Offered)
+                let Grant { terms, state, .. } = self.grants[grant];
+                (terms.to, state) == (by, GrantState::Offered)
+                    && !self.has_ended_access(by, terms.channel)
             }
             Operation::RevokeFromMain { by, .. }
             | Operation::Hide { by, .. }
@@ -170,9 +181,14 @@ impl Model {
         records.flat_map(|(number, it)| self.people(it.channel).map(move |who| (number, who)))
     }
 
+    /// Whether somebody's access has been ended, and no permit has lifted that since.
+    pub(super) fn has_ended_access(&self, who: Who, channel: Channel) -> bool {
+        self.access_ended.contains(&(who, channel))
+    }
+
     /// Whether a denial, or the end of their access, stops somebody. A denial on the main channel holds in the circles too.
     pub(super) fn is_denied(&self, who: Who, channel: Channel, record: Option<usize>) -> bool {
-        self.access_ended.contains(&(who, channel))
+        self.has_ended_access(who, channel)
             || self.in_force(who).any(|terms| {
                 terms.right == Right::Denied
                     && [Channel::Main, channel].contains(&terms.channel)

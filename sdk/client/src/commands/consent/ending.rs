@@ -25,7 +25,7 @@ const SECOND_GUARDIAN: &str =
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Revoked {
-    /// Id of the one grant to revoke. It may be left out if only one grant is in force.
+    /// Id of the one grant to revoke. It may be left out if only one permit is in force.
     grant: Option<String>,
     /// End all access of this person (a user name or a ledger id): every grant, the right to add records, and messages.
     #[arg(long, value_name = "PERSON", conflicts_with = "grant")]
@@ -65,7 +65,8 @@ impl Patient<'_> {
     async fn revoke_one(&self, given: Option<&str>) -> Outcome<()> {
         let (grants, now) = (self.grants().await?, now_unix_s());
         // One that was revoked can be named again, to finish a command that was interrupted.
-        let may = |it: &Grant| it.until > now && (it.revoked.is_none() || given.is_some());
+        // Revoking a denial lets somebody in, so a denial is never chosen without its id.
+        let may = |it: &Grant| if given.is_some() { it.until > now } else { permits(it) };
         let candidates = grants.iter().filter(|(_, it)| may(it));
         let (there, grant) = meant("grant", candidates, |(_, it)| it.id.to_string(), given)?;
         if grant.revoked.is_none() && self.end_grant(there, grant).await?.is_none() {
@@ -84,7 +85,12 @@ impl Patient<'_> {
         let others = Vec::from_iter(others.map(|it| &it.id));
         let value =
             json!({"schema": "carecord.revocation/v1", "grant": grant.id, "stillInForce": others});
-        self.me.output.result(&value, || format!("grant {} has ended", grant.id));
+        self.me.output.result(&value, || match grant.effect {
+            Effect::Permit => format!("grant {} has ended", grant.id),
+            Effect::Deny => {
+                format!("denial {} is lifted: it no longer keeps anybody out", grant.id)
+            }
+        });
         for id in others {
             self.me.note(&format!(
                 "grant {id} to the same reader still holds; `--from PERSON` ends all their access"
@@ -126,13 +132,9 @@ impl Patient<'_> {
         let revoked = Vec::from_iter(held().filter(|(_, it)| permits(it)).map(|(_, it)| &it.id));
         let value =
             json!({"schema": "carecord.access-end/v1", "subject": reader.id, "revoked": revoked});
-        me.output.result(&value, || {
-            format!(
-                "{name} can no longer read, add records or send messages; grants revoked: {}",
-                revoked.len()
-            )
-        });
-        me.note("a new grant to this person lets them in again; break-glass access in an emergency stays possible");
+        me.output
+            .result(&value, || format!("{name} can no longer read, add records or send messages"));
+        me.note("a new grant to this person lets them in again; they can still declare a new emergency if they are authorised for break-glass access");
         Ok(())
     }
 

@@ -56,6 +56,8 @@ impl Model {
                     who == terms.to && [Channel::Main, channel].contains(&terms.channel)
                 };
                 self.access_ended.retain(|it| terms.right == Right::Denied || !is_lifted(it));
+                self.ended_by_patient
+                    .retain(|who| self.access_ended.contains(&(*who, Channel::Main)));
                 let origin = if by == Who::Parent { Origin::Guardian } else { Origin::Patient };
                 self.grants.push(Grant { terms, origin, state: GrantState::InForce });
             }
@@ -63,7 +65,8 @@ impl Model {
                 self.end_grants(|number, _| number == grant);
             }
             Operation::Keep { grant } => self.grants[grant].origin = Origin::Patient,
-            Operation::EndAccess { of, .. } => {
+            Operation::EndAccess { of, by, .. } => {
+                self.ended_by_patient.extend((by == Who::Patient).then_some(of));
                 self.access_ended.extend(Channel::ALL.map(|channel| (of, channel)));
                 self.end_grants(|_, it| it.terms.to == of && it.terms.right != Right::Denied);
             }
