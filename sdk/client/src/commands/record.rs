@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 
 use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Record as Entry;
+use carecord_health::vocabulary::Role;
 use carecord_sdk::health::{Erased, Person};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};

@@ -92,7 +92,7 @@ pub fn provenance(entry: &Entry) -> Option<Value> {
     Some(json!({
         "resourceType": "Provenance",
         "id": id(entry),
-        "target": [{"reference": format!("{}/{}", deed.resource, entry.object)}],
+        "target": [{"reference": format!("{}/{}", deed.resource, touched(entry))}],
         "recorded": instant(entry.at),
         "activity": {"coding": [coding("v3-DataOperation", operation)]},
         "agent": [{
@@ -131,7 +131,7 @@ fn agents(entry: &Entry, deed: &Deed, channel: &str) -> Value {
 /// What was touched, whose it is, the consents that decided, and the transaction.
 fn entities(entry: &Entry, deed: &Deed) -> Value {
     let mut entities = vec![json!({
-        "what": {"reference": format!("{}/{}", deed.resource, entry.object)},
+        "what": {"reference": format!("{}/{}", deed.resource, touched(entry))},
         "type": coding("audit-entity-type", "2"),
         "role": coding("object-role", "4"),
     })];
@@ -160,6 +160,11 @@ fn actor(entry: &Entry) -> Value {
         true => json!({"reference": format!("Patient/{}", entry.actor)}),
         false => json!({"identifier": {"value": entry.actor}}),
     }
+}
+
+/// The id of the resource that an entry is about. The ending of a person's access is about the denial that it wrote.
+fn touched(entry: &Entry) -> &carecord_health::ids::Id {
+    entry.grants.first().filter(|_| entry.is_ending()).unwrap_or(&entry.object)
 }
 
 fn id(entry: &Entry) -> String {
