@@ -128,8 +128,7 @@ fn refer(model: &Model, rng: &mut StdRng) -> Option<Operation> {
     let referred = Vec::from_iter(earlier.map(|it| it.terms.to));
     let is_fit = |who: &Who| *who != terms.to && model.is_active(*who) && !referred.contains(who);
     let to = Who::PRACTITIONERS.into_iter().filter(is_fit).choose(rng)?;
-    let is_unhindered =
-        [terms.to, to].iter().all(|it| !model.is_denied(*it, terms.channel, terms.only));
+    let is_unhindered = !model.is_denied(to, terms.channel, terms.only);
     (is_unhindered && referred.len() < REFERRALS_MAX).then_some(Operation::Refer {
         by: terms.to,
         grant,

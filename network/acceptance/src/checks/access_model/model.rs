@@ -79,6 +79,8 @@ pub(super) struct Model {
     pub(super) recovery: Option<(Recovery, bool)>,
     /// How many key recoveries have been finished.
     pub(super) recoveries: usize,
+    /// The value of `recoveries` when an organisation was removed, if the patient was active then.
+    key_at_removal: Option<usize>,
     /// Whose access has been ended, and the channels on which no permit has lifted that since.
     access_ended: BTreeSet<(Who, Channel)>,
     /// Whose access the patient has ended herself, until a permit on the main channel lifts that.
@@ -130,12 +132,12 @@ impl Model {
             | Operation::Revoke { by, .. }
             | Operation::EndAccess { by, .. } => by == Who::Patient || self.is_guardian(by),
             Operation::Refer { by, grant, .. } => {
-                let Grant { terms, state, .. } = self.grants[grant];
-                (terms.to, terms.right, state) == (by, Right::ReadAndRefer, GrantState::InForce)
+                self.grants[grant].terms.to == by && self.may_refer_under(grant)
             }
             Operation::AcceptReferral { by, grant } => {
-                let Grant { terms, state, .. } = self.grants[grant];
+                let Grant { terms, state, origin } = self.grants[grant];
                 (terms.to, state) == (by, GrantState::Offered)
+                    && matches!(origin, Origin::Referral(under) if self.may_refer_under(under))
                     && !self.has_ended_access(by, terms.channel)
             }
             Operation::RevokeFromMain { by, .. }
@@ -159,9 +161,16 @@ impl Model {
         who != Who::LostKey && !self.suspended.contains(&who) && self.removed != Some(who.org())
     }
 
-    /// Whether a channel has all the members that it needs. A circle that has lost one may fail any call.
+    /// Whether a channel has all the members that it needs.
     pub(super) fn is_intact(&self, channel: Channel) -> bool {
         channel.clerk().is_none_or(|clerk| self.removed != Some(clerk.org()))
+    }
+
+    /// Whether a channel must answer somebody's attempt to read. A circle that has lost a member still serves the patient, as long
+    /// as the removed member's last copy of the main channel has her active and with her current key.
+    pub(super) fn serves(&self, who: Who, channel: Channel) -> bool {
+        self.is_intact(channel)
+            || (who == Who::Patient && self.key_at_removal == Some(self.recoveries))
     }
 
     /// Everybody who can try something on a channel.
@@ -224,7 +233,19 @@ impl Model {
 
     /// Whether the manual leaves open if somebody who is entitled to read on a channel can do so.
     fn is_unspecified(&self, who: Who, channel: Channel) -> bool {
-        !self.is_intact(channel) || (who == Who::Parent && channel != Channel::Main)
+        !self.serves(who, channel) || (who == Who::Parent && channel != Channel::Main)
+    }
+
+    /// Whether a grant's holder may refer the patient. It is asked when a referral is offered, and again when it is accepted.
+    fn may_refer_under(&self, grant: usize) -> bool {
+        let Grant { terms, state, .. } = self.grants[grant];
+        let has_denial = self
+            .in_force(terms.to)
+            .any(|it| it.right == Right::Denied && it.channel == terms.channel);
+        (terms.right, state) == (Right::ReadAndRefer, GrantState::InForce)
+            && self.is_active(terms.to)
+            && self.is_active(Who::Patient)
+            && !has_denial
     }
 
     fn is_guardian(&self, who: Who) -> bool {

@@ -192,7 +192,7 @@ impl History {
     /// Sends a request until it succeeds or is refused.
     ///
     /// Any error is a refusal for the people of a removed organisation, whose peer no longer serves the main channel, and in a
-    /// circle that has lost a member.
+    /// circle that need not serve that person any more.
     pub(super) async fn decided(
         &self,
         clients: Clients<'_>,
@@ -202,7 +202,7 @@ impl History {
     ) -> Outcome<Answer> {
         let is_here = |it: &Channel| clients.network.channel(*it) == request.channel;
         let is_broken =
-            Channel::ALL.into_iter().filter(is_here).any(|it| !self.model.is_intact(it));
+            Channel::ALL.into_iter().filter(is_here).any(|it| !self.model.serves(who, it));
         let is_cut_off = is_broken || self.model.removed == Some(who.org());
         let deadline = Instant::now() + REPEATED_FOR;
         loop {

@@ -36,7 +36,8 @@ impl Model {
     /// The state after an organisation was removed from the main channel. Its vault's key shares are lost with it.
     pub(in super::super) fn without(&self, org: Org) -> Self {
         let keys = self.keys.difference(&self.fragile_keys).copied().collect();
-        Self { removed: Some(org), keys, ..self.clone() }.tidied()
+        let key_at_removal = self.is_active(Who::Patient).then_some(self.recoveries);
+        Self { removed: Some(org), keys, key_at_removal, ..self.clone() }.tidied()
     }
 
     /// Notes that the keys which were delivered since `before` may not have reached every vault.
