@@ -64,6 +64,11 @@ impl Model {
             }
             Operation::Revoke { grant, .. } | Operation::RevokeFromMain { grant, .. } => {
                 self.end_grants(|number, _| number == grant);
+                // The client deletes the keys that the reader may not use now. For a suspended reader these are all.
+                let reader = self.grants[grant].terms.to;
+                if !self.is_active(reader) {
+                    self.keys.retain(|(_, who)| *who != reader);
+                }
             }
             Operation::Keep { grant } => self.grants[grant].origin = Origin::Patient,
             Operation::EndAccess { of, by, .. } => {
