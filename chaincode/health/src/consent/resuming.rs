@@ -51,7 +51,7 @@ fn check_may_lift(context: &Context<'_>, denial: &Grant) -> Result<(), ContractE
     Err(error::GUARDIAN.because(reason))
 }
 
-/// Whether the patient's ending of a person's access keeps them from accepting a referral that was offered at this second.
+/// Whether a referral was offered before or while the patient had ended its receiver's access. It can then never be accepted.
 ///
 /// `earlier` are the other grants to that person.
 pub(super) fn voids_offer(
@@ -64,7 +64,10 @@ pub(super) fn voids_offer(
         return Ok(false);
     }
     let end: Option<AccessEnd> = context.get(&keys::access_end(patient, receiver))?;
-    Ok(end.is_some_and(|end| offered <= end.at) || denial(context, patient, receiver)?.is_some())
+    let Some(end) = end else { return Ok(false) };
+    let denial = earlier.iter().find(|it| it.id == end.denial);
+    let lifted = denial.map_or(end.at, |denial| denial.revoked.unwrap_or(denial.until));
+    Ok(offered <= end.at || offered < lifted)
 }
 
 /// The denial by which the patient ended a person's access on this channel, with its key, while it is in force.

@@ -201,7 +201,7 @@ fn a_removed_organisation_gets_no_key_share_of_a_new_record() {
 }
 
 #[test]
-fn no_referral_is_accepted_during_an_ending_and_none_from_before_it_afterwards() {
+fn a_referral_offered_before_or_during_an_ending_is_never_accepted() {
     let mut town = Town::new();
     people!(town: patient, author, doctor);
     let origin = terms(&town, &json!({"subject": author.id}), "TREAT", &forwardable());
@@ -213,8 +213,11 @@ fn no_referral_is_accepted_during_an_ending_and_none_from_before_it_afterwards()
     for id in [&before, &during] {
         town.refused(&doctor.identity, &["consent:AcceptReferral", id], "CR-CC-050");
     }
+    town.ledger.now += 1;
     grant_to(&mut town, &patient, &doctor.id, "TREAT");
-    town.refused(&doctor.identity, &["consent:AcceptReferral", &before], "CR-CC-050");
+    for id in [&before, &during] {
+        town.refused(&doctor.identity, &["consent:AcceptReferral", id], "CR-CC-050");
+    }
     refer(&mut town, &author, &origin, &doctor);
 }
 
