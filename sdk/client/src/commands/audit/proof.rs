@@ -11,7 +11,7 @@ use clap::Args;
 use prost::Message;
 use serde_json::json;
 
-use super::{InForce, Trail, moment, word};
+use super::{InForce, Trail, act, moment};
 use crate::codes::Code;
 use crate::commands::target::Chain;
 use crate::error::{Failure, Outcome};
@@ -138,7 +138,7 @@ fn show(output: Output, proven: &Proven, file: &Path) {
         let organisations: Vec<&str> = organisations.iter().map(String::as_str).collect();
         format!(
             "{} of {} by {} ({}), {}, {}: written in block {block}, as peers of {} sign",
-            word(&entry.act),
+            act(entry),
             entry.object,
             entry.actor,
             entry.org,

@@ -66,7 +66,12 @@ impl Patient<'_> {
         let (grants, now) = (self.grants().await?, now_unix_s());
         // One that was revoked can be named again, to finish a command that was interrupted.
         // Revoking a denial lets somebody in, so a denial is never chosen without its id.
-        let may = |it: &Grant| if given.is_some() { it.until > now } else { permits(it) };
+        // Nor is the grant that a guardian's own access rests on.
+        let own = Grantee::Subject { subject: self.me.own_id().clone() };
+        let may = |it: &Grant| match given {
+            Some(_) => it.until > now,
+            None => permits(it) && it.grantee != own,
+        };
         let candidates = grants.iter().filter(|(_, it)| may(it));
         let (there, grant) = meant("grant", candidates, |(_, it)| it.id.to_string(), given)?;
         if grant.revoked.is_none() && self.end_grant(there, grant).await?.is_none() {

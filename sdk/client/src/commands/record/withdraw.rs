@@ -2,12 +2,14 @@
 
 use carecord_health::error::HELD;
 use carecord_health::ids::Id;
+use carecord_health::vocabulary::Role;
 use clap::Args;
 use serde_json::json;
 
 use super::parse_id;
+use crate::codes::Code;
 use crate::commands::acting::Acting;
-use crate::error::Outcome;
+use crate::error::{Failure, Outcome};
 
 #[derive(Debug, Args)]
 pub(super) struct Misfiled {
@@ -20,6 +22,10 @@ pub(super) struct Misfiled {
 
 pub(super) async fn withdraw(me: &Acting, step: Misfiled) -> Outcome<()> {
     let id = parse_id(&step.record)?;
+    if step.erase && me.user.role.as_deref() != Some(Role::Admin.as_str()) {
+        let refusal = Failure::new(Code::Argument, "only a registrar can erase a misfiled record");
+        return Err(refusal.hint("withdraw it without --erase, and ask your registrar to erase it"));
+    }
     let there = withdraw_where_it_is(me, &id).await?;
     if step.erase {
         let erased =
