@@ -188,7 +188,7 @@ mod tests {
         let address = taken.local_addr().unwrap().to_string();
         let failure = check_free("orderer1", &address, || "or wait").unwrap_err().to_string();
         assert!(failure.starts_with(&format!(
-            "error CR-NET-010: {address}: the address of orderer1 is taken"
+            "error CR-NET-010: {address}: the address of orderer1 is in use"
         )));
         assert!(failure.contains("hint: stop the program that uses it"));
     }

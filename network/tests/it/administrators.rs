@@ -12,7 +12,7 @@ fn an_administrator_is_revoked_by_another_and_commands_act_as_the_other_from_the
     let (_, said) = failure(&revoke);
     assert!(said.starts_with("error CR-CFG-004: ") && said.contains("--as NAME"), "{said}");
     let (_, said) = failure(&[&revoke[..], &["--as", "client-a"]].concat());
-    assert!(said.contains("no administrator of HospitalA"), "{said}");
+    assert!(said.contains("not an administrator of HospitalA"), "{said}");
 
     let secret = network.path("second.secret");
     let at = ["--dir", dir, "--ca", "HospitalA"];
@@ -40,7 +40,7 @@ fn what_is_away_is_not_passed_over(dir: &str) {
     for whose in [["--node", "hospital-a"], ["--user", "client-a"]] {
         let (_, said) = failure(&[&["cert", "renew", "--dir", dir][..], &whose].concat());
         assert!(said.contains("error CR-CA-005: "), "{said}");
-        assert!(said.contains("ca-hospital-a does not run"), "{said}");
+        assert!(said.contains("ca-hospital-a is not running"), "{said}");
     }
     let (_, said) = failure(&["cert", "revoke", "--dir", dir, "--user", "client-a"]);
     assert!(said.starts_with("error CR-CA-005: "), "{said}");

@@ -163,7 +163,7 @@ fn a_claim_on_the_wrong_channel_at_a_hospital_without_a_circle_or_with_a_member_
     refused(
         &network,
         &submit(&network, "a", "alice", "doctor-b"),
-        "in no circle with HospitalBMSP",
+        "has no circle with HospitalBMSP",
     );
     let other = network.run("circle create HospitalB")["circles"][0]["channel"]
         .as_str()

@@ -74,7 +74,7 @@ async fn a_chart_is_shared_in_batches_and_what_is_done_is_not_done_again() {
     let said = network
         .attempt(&format!("record erase --as alice {} {unknown} {}", ids[0], ids[3]))
         .unwrap_err();
-    assert!(said.contains(&unknown) && said.contains("1 of 3 are erased"), "{said}");
+    assert!(said.contains(&unknown) && said.contains("1 of 3 records are erased"), "{said}");
     assert_eq!(patient.my_records().await.unwrap().len(), ids.len() - 3);
 }
 

@@ -118,7 +118,9 @@ fn a_full_disk_is_a_failure_and_a_revocation_names_the_grant_that_is_left() {
         let said = command(line).stdout(full).output().unwrap().stderr;
         assert!(String::from_utf8_lossy(&said).contains("CR-NET-013"), "{line}");
     }
-    let grants = [(); 2].map(|()| network.run("consent grant --to doctor-b --as alice"));
+    // The same terms twice would be one grant.
+    let grants = [30, 10]
+        .map(|days| network.run(&format!("consent grant --to doctor-b --days {days} --as alice")));
     let [left, ended] = grants.each_ref().map(|it| it["grant"]["id"].as_str().unwrap());
     let said = command(&format!("consent revoke {ended} --as alice")).output().unwrap().stderr;
     assert!(String::from_utf8_lossy(&said).contains(left));
