@@ -124,7 +124,7 @@ test("nothing goes for a mistyped date, a list that is half written or forgotten
   await by("");
   await sync();
   server.mischief = ({ pathname }) => (pathname.endsWith("Patient/1") ? [404, "<html>"] : undefined);
-  await fails(by(`${name},Patient/1`), /answers 404/);
+  await fails(by(`${name},Patient/1`), /responded with 404/);
   assert.deepEqual(await names(), ALL);
 });
 
@@ -147,11 +147,11 @@ test("a server that is slow, pages for ever or sends HTML is named, and nothing 
   const { server, sync, names } = await scene(t);
   await sync();
   const mischiefs = [
-    [() => setTimeout(1500), /no answer in 1 s/],
+    [() => setTimeout(1500), /no response within 1 s/],
     [(url) => [200, bundle([result("a", "1")], url.href)], /paging does not terminate/],
     [() => [200, "<html>Please log in</html>"], /HTML/],
     [() => [200, '{"resourceType": "Bundle", "entry": ['], /truncated/],
-    [() => [500], /answers 500/],
+    [() => [500], /responded with 500/],
     [() => [200, bundle([], "https://elsewhere.invalid/")], /another host/],
   ];
   for (const [mischief, cause] of mischiefs) {
