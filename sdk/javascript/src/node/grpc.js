@@ -3,7 +3,7 @@
 import { connect } from "node:http2";
 import { isIP } from "node:net";
 import { joined } from "../bytes.js";
-import { hasCode, unreachable } from "../error.js";
+import { CarecordError, hasCode, unreachable } from "../error.js";
 import { CALL_MS_MAX, checked, frames, inFrames, wholeFrames } from "../wire/grpc.js";
 
 /** @import { ClientHttp2Session } from "node:http2" */
@@ -34,6 +34,10 @@ export function direct(channel, peers, tls) {
     sessions.set(peer, session);
     return session;
   };
+  const gatewayOf = (/** @type {string} */ org) => {
+    if (!Object.hasOwn(gateways, org)) throw noPeer(org, channel);
+    return gateways[org][0];
+  };
   const passOver = (/** @type {string} */ org, /** @type {Peer} */ peer) => {
     gateways[org] = [...gateways[org].filter((it) => it !== peer), peer];
   };
@@ -42,7 +46,8 @@ export function direct(channel, peers, tls) {
     peers: Object.fromEntries(Object.entries(vaults).map(([org, { address }]) => [org, address])),
     now: Date.now,
     async call(org, method, messages) {
-      const peer = method.startsWith("/gateway.") ? gateways[org][0] : vaults[org];
+      const gateway = gatewayOf(org);
+      const peer = method.startsWith("/gateway.") ? gateway : vaults[org];
       try {
         return checked(await exchange(sessionOf(peer), method, messages));
       } catch (error) {
@@ -51,12 +56,19 @@ export function direct(channel, peers, tls) {
       }
     },
     async *stream(org, method, message, signal) {
-      const [peer] = gateways[org];
+      const peer = gatewayOf(org);
       passOver(org, peer);
       yield* messagesOf(dial(peer, tls), method, message, signal);
     },
   };
 }
+
+/** @param {string} org @param {string} channel */
+const noPeer = (org, channel) =>
+  new CarecordError("CR-NF-004", `${org} is not a member of channel ${channel}, or has no peer on it`, {
+    class: "NOT_FOUND",
+    hint: "`carecord org list` shows the members; the users of a removed organisation can no longer use the channel",
+  });
 
 /** @param {Peer} peer @param {{ cert: string, key: string }} [tls] */
 function dial({ address, dialled = address, serverName, ca }, tls) {
