@@ -315,6 +315,7 @@ fn a_missing_or_unreadable_certificate_or_key_stops_only_the_node_that_needs_it(
     let pid = pid.trim().parse().ok().and_then(rustix::process::Pid::from_raw);
     rustix::process::kill_process(pid.expect("a process id"), rustix::process::Signal::KILL)
         .expect("sent");
+    place.wait_for_end("hospital-a");
     for (file, content, place_named) in [
         ("tls/server.crt", None, "tls/server.crt"),
         ("tls/server.key", None, "tls/server.key"),
