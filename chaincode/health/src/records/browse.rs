@@ -10,7 +10,7 @@ use crate::{
     ids::{Id, KeyHash},
     model::Subject,
     person,
-    vocabulary::{Decision, Effect, Purpose, Verb},
+    vocabulary::{Decision, Effect, Purpose, Role, Verb},
 };
 
 json_object! {
@@ -44,7 +44,8 @@ pub(super) fn browse(
     purpose: Purpose,
 ) -> Result<ListAccess, ContractError> {
     let reader = person::caller(context)?;
-    let owner = person::patient(context, &patient)?;
+    // Grants stay in force while their patient is suspended, so the audit entry must reach that patient too.
+    let owner = person::find(context, &patient)?.filter(|owner| owner.role == Role::Patient);
     let evidence = evidence(context, &reader, patient, purpose)?;
     let permits = evidence.grants.iter().filter(|grant| permits(grant, purpose, evidence.at));
     let entry = Entry {

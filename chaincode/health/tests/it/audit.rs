@@ -53,6 +53,26 @@ fn each_act_and_each_attempt_is_on_the_patients_trail_in_order() {
 }
 
 #[test]
+fn what_is_read_while_a_patient_is_suspended_is_in_that_patients_audit_log() {
+    let mut town = Town::new();
+    people!(town: patient, author, doctor);
+    let record = add_record(&mut town, &author, &patient.id);
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    let admin = std::mem::replace(&mut town.admin_a, crate::town::nobody().identity);
+    let _: Value = town.ok(&admin, &["identity:Suspend", &patient.id]);
+    town.ledger.now += 1;
+    let _: Value = town.ok(&doctor.identity, &["records:Browse", &patient.id, "TREAT"]);
+    town.ledger.now += 1;
+    open(&mut town, &doctor, &record, "TREAT");
+    let _: Value = town.ok(&admin, &["identity:Reinstate", &patient.id]);
+    let entries = trail(&mut town, &patient, "audit:ListMine");
+    let reads = entries.iter().filter(|entry| entry.act == Act::Open);
+    let reads: Vec<_> = reads.map(|entry| (entry.object.as_str(), entry.decision)).collect();
+    let permit = Decision::Permit;
+    assert_eq!(reads, [(patient.id.as_str(), permit), (record.as_str(), permit)]);
+}
+
+#[test]
 fn a_patient_sees_their_own_trail_only() {
     let mut town = Town::new();
     people!(town: patient, other_patient, author);
