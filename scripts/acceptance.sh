@@ -8,6 +8,7 @@ with_node
 
 case ${GROUP:-} in
   access | manual) default_build=debug ;; # These groups measure no speed.
+  chart) [[ ,${ONLY:-chart-growth}, = *,chart-growth,* ]] && default_build=release || default_build=debug ;; # Only this check does.
   *) default_build=release ;;
 esac
 case ${BUILD:-$default_build} in

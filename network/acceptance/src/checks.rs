@@ -18,6 +18,7 @@ mod bringup;
 mod broken_off;
 mod catch_up;
 mod certificates;
+mod chart;
 mod clean_clone;
 mod configuration;
 mod discovery;
@@ -138,6 +139,7 @@ pub(super) fn all() -> Vec<Check> {
         systems::CHECKS,
         access_cases::CHECKS,
         access_model::CHECKS,
+        chart::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

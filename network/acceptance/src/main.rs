@@ -9,6 +9,7 @@ mod checkout;
 mod checks;
 mod disk;
 mod document;
+mod fault_cases;
 mod lab;
 mod ledgers;
 mod load;

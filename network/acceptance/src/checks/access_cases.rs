@@ -1,79 +1,10 @@
 //! Group `access`: the cases of the test data in which access outlived its end, or something acknowledged was lost.
-//!
-//! Each case is a script that exits with 0 if the product behaves correctly, and reports what it saw in its last line.
 
-use std::path::{Path, PathBuf};
-use std::time::Duration;
-
-use carecord::error::{Failure, Outcome};
-
-use crate::ledgers::data;
-use crate::program::Program;
-use crate::suite::sources;
-use crate::{Check, Context, Finding};
-
-const NAME: &str = "faults-access";
-const CASES: &str = "faults/access";
-const SCRIPT: &str = "run.sh";
-/// With fewer cases the test data is incomplete.
-const CASES_MIN: usize = 19;
-const TIMEOUT: Duration = Duration::from_secs(600);
+use crate::{Check, fault_cases};
 
 pub(super) const CHECKS: &[Check] = &[Check {
-    name: NAME,
+    name: "faults-access",
     group: "access",
     goal: "19 of 19 cases are right",
-    work: |context| Box::pin(run(context)),
+    work: |context| Box::pin(fault_cases::run(context, "access", 19)),
 }];
-
-async fn run(context: &Context) -> Outcome<Finding> {
-    let directory = match data(CASES) {
-        Ok(directory) => directory,
-        Err(missing) => {
-            let finding = Finding::new("no test data", false).remark(missing.in_one_line());
-            return Ok(Finding { left_out: true, ..finding });
-        }
-    };
-    let cases = cases_in(&directory).map_err(|error| Failure::file(&directory, &error))?;
-    let dir = context.work.join(NAME);
-    let network = |args: &[&str]| {
-        Program::new(&context.binary).args(["network"]).args(args).env("CARECORD_DIR", &dir)
-    };
-    // The cases need the portal, which only `--demo` starts and only `network down` stops.
-    let started = network(&["up", "--demo", "--detach", "--quiet"]).succeed(TIMEOUT).await;
-    let mut wrong = Vec::new();
-    if started.is_ok() {
-        for case in &cases {
-            wrong.extend(fault_of(context, &dir, case).await);
-        }
-    }
-    let stopped = network(&["down"]).succeed(TIMEOUT).await;
-    started.and(stopped)?;
-    let figure = format!("{} of {} cases are right", cases.len() - wrong.len(), cases.len());
-    let finding = Finding::new(figure, wrong.is_empty() && cases.len() >= CASES_MIN);
-    Ok(wrong.into_iter().fold(finding, Finding::remark))
-}
-
-fn cases_in(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let entries = std::fs::read_dir(directory.canonicalize()?)?;
-    let mut cases: Vec<PathBuf> =
-        entries.map(|entry| entry.map(|it| it.path())).collect::<Result<_, _>>()?;
-    cases.retain(|case| case.join(SCRIPT).exists());
-    cases.sort();
-    Ok(cases)
-}
-
-/// Runs one case against the network in `dir`, and returns what it reports if it fails.
-async fn fault_of(context: &Context, dir: &Path, case: &Path) -> Option<String> {
-    let script = Program::new("bash")
-        .args([case.join(SCRIPT)])
-        .env("CARECORD", &context.binary)
-        .env("CARECORD_DIR", dir)
-        .env("CARECORD_SOURCE", sources());
-    let report = match script.run(TIMEOUT).await {
-        Ok(said) if said.ok => return None,
-        Ok(said) => said.out.lines().last().map_or_else(|| said.last_words(), str::to_owned),
-        Err(failure) => failure.in_one_line(),
-    };
-    Some(format!("{}: {report}", case.file_name().unwrap_or_default().display()))
-}
