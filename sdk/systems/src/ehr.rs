@@ -3,11 +3,13 @@
 mod bulk;
 mod changes;
 mod files;
+mod gap;
 mod http;
 mod links;
 mod login;
 mod pages;
 mod patient;
+mod people;
 mod server;
 mod who;
 
@@ -22,8 +24,10 @@ use clap::{Args, ValueEnum};
 use serde::{Deserialize, Serialize};
 
 pub(crate) use changes::Change;
-pub(crate) use files::{Files, People, name_of};
+pub(crate) use files::Files;
+pub(crate) use gap::Gap;
 pub(crate) use links::Links;
+pub(crate) use people::{People, name_of};
 pub(crate) use server::Server;
 
 /// Which system, and how it is reached.

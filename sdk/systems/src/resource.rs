@@ -1,5 +1,6 @@
 //! One FHIR resource: what it refers to, and what a list calls it.
 
+pub(crate) mod flaws;
 pub(crate) mod structure;
 pub(crate) mod text;
 
@@ -68,7 +69,8 @@ pub(crate) fn target(reference: &str) -> Option<&str> {
     let plain = reference.split("/_history/").next()?;
     let (before, id) = plain.rsplit_once('/')?;
     let kind = before.rsplit('/').next()?;
-    (structure::is_kind(kind) && structure::is_id(id)).then(|| &plain[before.len() - kind.len()..])
+    (structure::is_kind(kind) && structure::is_source_id(id))
+        .then(|| &plain[before.len() - kind.len()..])
 }
 
 /// When it was, seconds since 1970.

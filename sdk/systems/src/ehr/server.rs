@@ -85,6 +85,19 @@ impl Server {
         })
     }
 
+    /// Reads resources by `Type/id`.
+    pub(super) async fn read_missing(
+        &self,
+        names: &BTreeSet<String>,
+        _gaps: &mut Vec<super::Gap>,
+    ) -> Outcome<Vec<Sent>> {
+        let mut found = Vec::new();
+        for name in names {
+            found.extend(self.read(name).await?);
+        }
+        Ok(found)
+    }
+
     /// `Type/id`; none if it is gone.
     pub(super) async fn read(&self, wanted: &str) -> Outcome<Option<Sent>> {
         let answer = self.http.ask(http::get, wanted).await?;

@@ -13,6 +13,7 @@ use serde_json::{Map, Value};
 const COMMON: &str = "id=string extension=Extension* modifierExtension=Extension*";
 const OF_RESOURCES: &str = "resourceType=string meta=Meta implicitRules=uri language=code text=Narrative contained=Resource*";
 const ID_BYTES_MAX: usize = 64;
+const SOURCE_ID_BYTES_MAX: usize = 1024;
 
 static TYPES: LazyLock<BTreeMap<&str, Vec<Element>>> = LazyLock::new(|| {
     let lines = include_str!("../../definitions/elements.txt")
@@ -59,6 +60,12 @@ pub(crate) fn is_kind(word: &str) -> bool {
 pub(crate) fn is_id(word: &str) -> bool {
     let is_plain = word.bytes().all(|it| it.is_ascii_alphanumeric() || b"-.".contains(&it));
     (1..=ID_BYTES_MAX).contains(&word.len()) && is_plain && !matches!(word, "." | "..")
+}
+
+/// Whether an id can name a resource in a URL. EHRs issue longer ids than FHIR allows, and use more characters.
+pub(crate) fn is_source_id(word: &str) -> bool {
+    let is_plain = word.bytes().all(|it| it.is_ascii_alphanumeric() || b"-._~:=+@".contains(&it));
+    (1..=SOURCE_ID_BYTES_MAX).contains(&word.len()) && is_plain && !matches!(word, "." | "..")
 }
 
 /// The first fault of a resource.

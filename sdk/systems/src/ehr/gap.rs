@@ -1,0 +1,77 @@
+//! What a source did not deliver. A gap is reported to the operator, and to everybody who reads the chart.
+
+use super::LeftOut;
+
+/// One thing that could not be read.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Gap {
+    pub(crate) extent: Extent,
+    pub(crate) cause: Cause,
+    /// The request and the reason, for the operator.
+    pub(crate) detail: LeftOut,
+}
+
+/// What a gap affects.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Extent {
+    /// Any resource. No absent resource counts as deleted.
+    Anything,
+    /// One resource, as `Type/id`. It does not count as deleted.
+    Resource(String),
+    /// Resources of this type that were never seen, or of any type if there is none.
+    Unseen(Option<String>),
+}
+
+/// Why something is missing, as far as the reader of a chart needs to know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Cause {
+    /// The server refused the request.
+    Refused,
+    /// The request failed, and is tried again soon.
+    Failed,
+    /// The server said that its answer is incomplete.
+    Withheld,
+    /// A file, a line or an entry cannot be read.
+    Unreadable,
+    /// A resource does not say clearly which patient it is about.
+    Unassigned,
+    /// The patient is linked to another Patient who may be somebody else.
+    Linked,
+    /// Resources have disappeared in a way that looks like a lost permission.
+    Vanished,
+    /// An attachment was not fetched.
+    Attachment,
+    /// A record could not be brought up to date.
+    Outdated,
+}
+
+impl Gap {
+    pub(crate) fn new(
+        extent: Extent,
+        cause: Cause,
+        what: impl ToString,
+        why: impl ToString,
+    ) -> Self {
+        Self { extent, cause, detail: LeftOut::new(what, why) }
+    }
+
+    /// The affected resource type, if it is known.
+    pub(crate) fn kind(&self) -> Option<&str> {
+        match &self.extent {
+            Extent::Anything => None,
+            Extent::Resource(name) => Some(kind_of(name)),
+            Extent::Unseen(kind) => kind.as_deref(),
+        }
+    }
+}
+
+impl Extent {
+    pub(crate) fn of_kind(kind: &str) -> Self {
+        Self::Unseen(Some(kind.to_owned()))
+    }
+}
+
+/// The resource type with which a resource's name begins.
+pub(crate) fn kind_of(name: &str) -> &str {
+    name.split(['/', ' ']).next().unwrap_or(name)
+}
