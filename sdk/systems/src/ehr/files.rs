@@ -1,6 +1,6 @@
 //! What was read. Servers' answers and folders take the same way from here.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use carecord_client::error::{Failure, Outcome};
@@ -19,8 +19,10 @@ pub(crate) struct Files {
     pub(super) is_whole: bool,
     /// Whether a patient who is not among them is gone, too.
     pub(super) says_who_is_gone: bool,
-    /// The requests that a server did not answer in full.
+    /// What could not be read.
     pub(crate) gaps: Vec<Gap>,
+    /// What the source says is deleted, as `Type/id`. It is gone even where there is a gap.
+    pub(super) deleted: BTreeSet<String>,
     /// The search that listed each resource, for the types that need several searches.
     pub(super) searches: BTreeMap<String, String>,
 }

@@ -16,6 +16,8 @@ pub(crate) struct Gap {
 pub(crate) enum Extent {
     /// Any resource. No absent resource counts as deleted.
     Anything,
+    /// Any resource of this type. No absent one counts as deleted.
+    Kind(String),
     /// One resource, as `Type/id`. It does not count as deleted.
     Resource(String),
     /// Resources of this type that were never seen, or of any type if there is none.
@@ -59,6 +61,7 @@ impl Gap {
     pub(crate) fn kind(&self) -> Option<&str> {
         match &self.extent {
             Extent::Anything => None,
+            Extent::Kind(kind) => Some(kind),
             Extent::Resource(name) => Some(kind_of(name)),
             Extent::Unseen(kind) => kind.as_deref(),
         }
@@ -66,7 +69,7 @@ impl Gap {
 }
 
 impl Extent {
-    pub(crate) fn of_kind(kind: &str) -> Self {
+    pub(crate) fn unseen(kind: &str) -> Self {
         Self::Unseen(Some(kind.to_owned()))
     }
 }
