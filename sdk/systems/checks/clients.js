@@ -6,9 +6,10 @@ import { promisify } from "node:util";
 import { MedplumClient } from "@medplum/core";
 import { Client } from "fhir-kit-client";
 import { result } from "../test/ehr.js";
+import { PYTHON } from "./python.js";
 import { configured } from "./sekmet.js";
 import { app, launched } from "./smart.js";
-import { allow, atTheEnd, check, each, expect, HERE, net, PYTHON, patients, SYNTHEA, synthea, WORK } from "./stage.js";
+import { allow, atTheEnd, check, each, expect, HERE, net, patients, SYNTHEA, synthea, WORK } from "./stage.js";
 
 const run = promisify(execFile);
 

@@ -5,7 +5,8 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";
-import { atTheEnd, PYTHON, WORK } from "./stage.js";
+import { PYTHON } from "./python.js";
+import { atTheEnd, WORK } from "./stage.js";
 
 /** Writes its settings; answers its address, and how its program is run. */
 export async function configured(peers = {}) {

@@ -1,6 +1,5 @@
 // The network that the acceptance has brought up, with patients `patient-0001` and so on. A check ends with one line of JSON.
 
-import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { fromFolder } from "../../javascript/src/node/index.js";
 import { DATA } from "../../javascript/test/data.js";
@@ -9,9 +8,6 @@ import { commands } from "../../javascript/test/network.js";
 export const net = commands(process.env.CARECORD_DIR);
 export const WORK = `${net.dir}/check`;
 export const HERE = new URL(".", import.meta.url).pathname;
-/** The folder of Python's programs. */
-export const PYTHON =
-  `${execFileSync("bash", ["-c", '. scripts/env.sh && python_with systems "$0"', `${HERE}requirements.txt`])}`.trim();
 export const SYNTHEA = `${DATA}/synthea-r4`;
 
 const wrong = [];

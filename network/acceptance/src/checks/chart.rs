@@ -1,10 +1,46 @@
 //! Group `chart`: a clinical fact that reached Carecord is shown, or the reader is told that it is missing.
 
-use crate::{Check, fault_cases};
+use carecord::error::Outcome;
 
-pub(super) const CHECKS: &[Check] = &[Check {
-    name: "faults-chart",
-    group: "chart",
-    goal: "41 of 41 cases are right",
-    work: |context| Box::pin(fault_cases::run(context, "chart", 41)),
-}];
+use super::systems::with_sizes;
+use crate::{Check, Context, Finding, fault_cases};
+
+const PAIRS: usize = 1_000;
+/// Enough for one pair of each field.
+const PAIRS_MIN: usize = 100;
+const SYNTHEA_PATIENTS: usize = 31;
+/// Enough for the patients of the other data sets, of the pairs and of the planted losses.
+const OTHER_PATIENTS: usize = 40;
+/// Two for each of three servers and two ways to read them.
+const VENDOR_PATIENTS: usize = 12;
+
+pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: "faults-chart",
+        group: "chart",
+        goal: "41 of 41 cases are right",
+        work: |context| Box::pin(fault_cases::run(context, "chart", 41)),
+    },
+    Check {
+        name: "chart-conservation",
+        group: "chart",
+        goal: "An independent judge finds each allergy, medication with its dose, problem and latest result of five data \
+               sets in `$chart` and `$summary`, and both versions of 1,000 pairs that differ in one clinical field. At most \
+               1% are listed as missing instead. It finds 5 of 5 planted losses",
+        work: |context| Box::pin(conservation(context)),
+    },
+    Check {
+        name: "sync-vendors",
+        group: "chart",
+        goal: "With test servers that behave like Epic, Oracle Health and athenahealth, the charts equal the source after a \
+               first load and after each of three rounds with changes and deletions, by search and by Bulk Data export",
+        work: |context| Box::pin(with_sizes(context, "vendors", VENDOR_PATIENTS, &[])),
+    },
+];
+
+async fn conservation(context: &Context) -> Outcome<Finding> {
+    let (pairs, synthea) = (context.scaled(PAIRS, PAIRS_MIN), context.scaled(SYNTHEA_PATIENTS, 2));
+    let sizes = [("PAIRS", pairs), ("SYNTHEA_PATIENTS", synthea)];
+    let finding = with_sizes(context, "conservation", synthea + OTHER_PATIENTS, &sizes).await?;
+    Ok(context.scale_remark(finding, &format!("{pairs} pairs and {synthea} Synthea patients")))
+}

@@ -49,9 +49,20 @@ pub(super) const CHECKS: &[Check] = &[
 
 /// A script of `sdk/systems/checks`, on a network that has so many patients.
 async fn with_patients(context: &Context, name: &str, count: usize) -> Outcome<Finding> {
+    with_sizes(context, name, count, &[]).await
+}
+
+/// The same, for a script that reads the sizes of its run from environment variables.
+pub(super) async fn with_sizes(
+    context: &Context,
+    name: &str,
+    count: usize,
+    sizes: &[(&str, usize)],
+) -> Outcome<Finding> {
     let mut trial = Trial::up(context, name, DEMO).await?;
     people(&mut trial, &[("HospitalA", "patient", count)]).await?;
     let check = script::check(context, "sdk/systems", name).env("CARECORD_DIR", trial.dir());
+    let check = sizes.iter().fold(check, |check, (name, size)| check.env(name, size.to_string()));
     script::verdict(check.env("CARECORD_TESTDATA", data(".")?)).await
 }
 
