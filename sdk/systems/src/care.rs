@@ -81,7 +81,8 @@ fn issue(
     implicated: &[&Item],
 ) -> Item {
     let names = Vec::from_iter(implicated.iter().map(|it| it.name()));
-    Item::made(json!({
+    let also = Vec::from_iter(implicated.iter().flat_map(|it| it.sheets()).cloned());
+    let made = Item::made(json!({
         "resourceType": "DetectedIssue",
         "id": crate::chart::id_of(&chart.patient, &chart.patient, &format!("{code} {}", names.join(" "))),
         "status": "preliminary",
@@ -90,7 +91,8 @@ fn issue(
         "patient": chart.reference(),
         "implicated": Vec::from_iter(names.iter().map(|name| json!({"reference": name}))),
         "detail": detail,
-    }))
+    }));
+    Item { also, ..made }
 }
 
 /// Text as it stands in a page.

@@ -7,6 +7,7 @@
 
 mod answer;
 mod capability;
+mod care;
 mod changing;
 mod door;
 mod export;

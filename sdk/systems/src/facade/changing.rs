@@ -98,7 +98,7 @@ impl Facade {
         newest: String,
         changed: Option<&Item>,
     ) -> Answer<()> {
-        let document = document.as_ref().ok_or_else(absent)?;
+        let document = document.as_ref().map_err(|_| absent())?;
         let name = |it: &Resource<'_>| format!("{}/{}", it.kind, it.id);
         let current = BTreeSet::from_iter(document.resources().map(|it| name(&it)));
         let deleted = BTreeSet::from_iter(

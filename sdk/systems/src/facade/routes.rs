@@ -8,8 +8,7 @@ use super::answer::{Answer, absent, etag, fhir, refuse, resource};
 use super::door::{Asked, Parameters};
 use super::scopes::Access;
 use super::shelf::Reading;
-use crate::care::warnings;
-use crate::chart::{Chart, Item, patient_of};
+use crate::chart::{Item, patient_of};
 use crate::resource::structure::is_kind;
 use crate::resource::text;
 
@@ -115,28 +114,7 @@ async fn versions(
     (kind, id): (&str, &str),
 ) -> Answer<(Option<Item>, Vec<Item>)> {
     reading.access.needs(kind, 'r')?;
-    let (mut chart, name) = (
-        with_warnings(reading.chart(patient_of(id), &[kind]).await?, kind),
-        format!("{kind}/{id}"),
-    );
+    let (mut chart, name) = (reading.chart(patient_of(id), &[kind]).await?, format!("{kind}/{id}"));
     chart.older.retain(|it| it.name() == name);
     Ok((chart.items.remove(&name), chart.older))
-}
-
-/// The warnings against open orders are DetectedIssues like those that somebody has written.
-pub(super) fn with_warnings(mut chart: Chart, kind: &str) -> Chart {
-    let warnings = if kind == "DetectedIssue" { warnings::standing(&chart) } else { Vec::new() };
-    chart.items.extend(warnings.into_iter().map(|it| (it.name(), it)));
-    chart
-}
-
-/// What stands behind those of some resources that are made here.
-pub(super) fn behind<'a>(
-    chart: &'a Chart,
-    shown: impl IntoIterator<Item = &'a Item>,
-) -> impl Iterator<Item = &'a Item> {
-    shown
-        .into_iter()
-        .flat_map(|it| crate::resource::references(&it.value["implicated"]))
-        .filter_map(|it| chart.at(it))
 }

@@ -11,7 +11,6 @@ use serde_json::{Value, json};
 use super::Facade;
 use super::answer::{Answer, refuse, searchset};
 use super::door::Parameters;
-use super::routes::{behind, with_warnings};
 use super::scopes::Access;
 use super::shelf::Reading;
 use crate::chart::{Chart, Item};
@@ -41,15 +40,9 @@ impl Facade {
         reading.access.needs(kind, 's')?;
         let (paging, includes, criteria) =
             (Paging::of(given, 50)?, includes(given)?, Criteria::read(kind, given)?);
-        let own_kind =
-            if includes.is_empty() && criteria.is_plain() { vec![kind] } else { Vec::new() };
-        let charts = Vec::from_iter(
-            reading
-                .charts(criteria.patients(), &own_kind)
-                .await?
-                .into_iter()
-                .map(|it| with_warnings(it, kind)),
-        );
+        let needs_others = kind == "Patient" && !(includes.is_empty() && criteria.is_plain());
+        let own_kind = if needs_others { Vec::new() } else { vec![kind] };
+        let charts = reading.charts(criteria.patients(), &own_kind).await?;
         let all = criteria.found(&charts);
         let page = paging.page(&all);
         let mut known = BTreeSet::from_iter(page.iter().map(|(_, it)| it.name()));
@@ -59,14 +52,7 @@ impl Facade {
         let missing = reading.missing();
         let mut entries = Vec::from_iter(page.iter().map(|(_, it)| (*it, "match")).chain(more));
         entries.extend(missing.iter().map(|it| (it, "outcome")));
-        reading
-            .tell(
-                entries
-                    .iter()
-                    .map(|(it, _)| *it)
-                    .chain(page.iter().flat_map(|(chart, it)| behind(chart, [*it]))),
-            )
-            .await?;
+        reading.tell(entries.iter().map(|(it, _)| *it)).await?;
         Ok(searchset(
             &self.base,
             all.len(),

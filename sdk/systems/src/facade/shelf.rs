@@ -1,6 +1,7 @@
 //! The records behind an answer. What was opened stays in memory for a while, but no answer leaves before the ledger has permitted it anew:
 //! an access to each record that it shows something of, or else a look through the patient's list.
 
+mod authors;
 mod cache;
 
 use std::cell::RefCell;
@@ -19,9 +20,11 @@ use serde_json::json;
 
 use super::answer::{Answer, Refusal, absent, refuse};
 use super::scopes::Access;
-use crate::chart::{Chart, Item, Sheet};
+use crate::care::warnings;
+use crate::chart::{Chart, Item, Sheet, Unread};
 use crate::ledger;
 use crate::resource::PATIENT_CARD;
+use authors::Authors;
 use cache::Cache;
 
 /// What one request may open.
@@ -41,6 +44,7 @@ pub(super) struct Shelf {
     pub(super) is_patient: bool,
     purpose: Purpose,
     open: RefCell<(Cache, Instant)>,
+    authors: Authors,
 }
 
 /// One request's way through records.
@@ -55,7 +59,13 @@ pub(super) struct Reading<'a> {
 
 impl Shelf {
     pub(super) fn new(me: Person, purpose: Purpose, is_patient: bool) -> Self {
-        Self { me, purpose, is_patient, open: RefCell::new((Cache::default(), Instant::now())) }
+        Self {
+            me,
+            purpose,
+            is_patient,
+            open: RefCell::new((Cache::default(), Instant::now())),
+            authors: Authors::default(),
+        }
     }
 
     pub(super) fn reading(&self, access: Access) -> Reading<'_> {
@@ -124,6 +134,11 @@ impl Reading<'_> {
         let chart = |(patient, records): (&Id, &Vec<Record>)| {
             let mut chart =
                 Chart::new(patient, &Vec::from_iter(sheets.by_ref().take(records.len())));
+            // Warnings are made from the whole chart, so that they do not depend on an app's scopes.
+            if kinds.contains(&"DetectedIssue") {
+                let found = warnings::standing(&chart);
+                chart.items.extend(found.into_iter().map(|it| (it.name(), it)));
+            }
             chart
                 .items
                 .retain(|_, it| self.access.may(it.kind(), 'r') || self.access.may(it.kind(), 's'));
@@ -136,7 +151,7 @@ impl Reading<'_> {
     /// Puts on the ledger that these are about to be shown.
     pub(super) async fn tell<'i>(&self, shown: impl IntoIterator<Item = &'i Item>) -> Answer<()> {
         let Shelf { me, purpose, .. } = self.shelf;
-        let records = shown.into_iter().filter_map(|it| it.sheet.as_ref()).map(|it| &it.record);
+        let records = shown.into_iter().flat_map(Item::sheets).map(|it| &it.record);
         let unnoted = Vec::from_iter(records.filter(|it| self.note(it)));
         let access =
             async |record: &Record| ledger(|| me.note_access(&record.id, *purpose)).await.map(drop);
@@ -217,11 +232,9 @@ impl Reading<'_> {
 
     async fn open(&self, record: &Record) -> Outcome<Arc<Sheet>> {
         let Shelf { me, purpose, open, .. } = self.shelf;
-        let unread =
-            || Arc::new(Sheet { record: record.clone(), document: None, stored: record.created });
-        if let Some(sheet) =
-            self.shelf.sheet(record).or_else(|| (record.size > RECORD_BYTES_MAX).then(unread))
-        {
+        let unread = |why| Arc::new(Sheet::unread(record, why));
+        let too_large = || (record.size > RECORD_BYTES_MAX).then(|| unread(Unread::TooLarge));
+        if let Some(sheet) = self.shelf.sheet(record).or_else(too_large) {
             return Ok(sheet);
         }
         match ledger(|| me.open_record(&record.id, *purpose)).await {
@@ -229,7 +242,8 @@ impl Reading<'_> {
                 self.note(record);
                 let stored = ledger(|| me.stored_at(&opened.record, *purpose)).await?;
                 let sheet = Arc::new(Sheet {
-                    document: Document::read(&opened.content).ok(),
+                    document: Document::read(&opened.content).map_err(|_| Unread::NotFhir),
+                    author: self.shelf.authors.of(me, &opened.record.author, &record.owner).await?,
                     record: opened.record,
                     stored,
                 });
@@ -238,11 +252,11 @@ impl Reading<'_> {
             }
             // The consent has just ended: the refusal is on the ledger.
             Err(failure) if failure.code() == "CR-VLT-031" && failure.tx_id().is_some() => {
-                Ok(unread())
+                Ok(unread(Unread::Unopened(failure.code().to_owned())))
             }
             Err(failure) if failure.is_of_record() => {
                 self.unopened.borrow_mut().insert(record.id.clone(), failure.code().to_owned());
-                Ok(unread())
+                Ok(unread(Unread::Unopened(failure.code().to_owned())))
             }
             Err(failure) => Err(failure),
         }

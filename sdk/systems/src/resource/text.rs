@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
-/// The resource with these fields in the place of its own.
+/// The resource with these fields in the place of its own. A null removes a field.
 pub(crate) fn with_fields(text: &str, fields: &[(&str, Value)]) -> String {
     let mut all: BTreeMap<String, &RawValue> = serde_json::from_str(text).unwrap_or_default();
     all.retain(|own, _| fields.iter().all(|(name, _)| name != own));
     let field = |name: &str, value: &dyn std::fmt::Display| format!("{}:{value}", json!(name));
     let kind = all.remove("resourceType").map(|kind| field("resourceType", &kind));
-    let new = fields.iter().map(|(name, value)| field(name, value));
+    let new = fields.iter().filter(|(_, it)| !it.is_null()).map(|(name, value)| field(name, value));
     let fields =
         kind.into_iter().chain(new).chain(all.iter().map(|(name, value)| field(name, value)));
     format!("{{{}}}", Vec::from_iter(fields).join(","))

@@ -59,7 +59,7 @@ mod tests {
         let records = [record(1, 10), record(1, 11), record(1, 12), record(2, 13)];
         let mut cache = Cache::default();
         for record in records.clone() {
-            cache.insert(Arc::new(Sheet { record, document: None, stored: 0 }));
+            cache.insert(Arc::new(Sheet::unread(&record, crate::chart::Unread::NotFhir)));
         }
         let retracted = Record { status: RecordStatus::Retracted, ..records[1].clone() };
         cache.keep_only(&records[0].owner, &[records[0].clone(), retracted]);

@@ -1,0 +1,101 @@
+//! What a chart is known to lack. No text here holds clinical content.
+
+use carecord_health::ids::Id;
+use carecord_sdk::fhir::read::Document;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::{Sheet, Unread};
+use crate::resource::{items, texts};
+
+/// One thing that a reader must be told is missing.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub(crate) struct Missing {
+    pub(crate) reason: Reason,
+    /// One or two sentences for the reader.
+    pub(crate) text: String,
+    /// The resource types that are affected. Empty if any type may be.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) types: Vec<String>,
+    pub(crate) record: Id,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Reason {
+    Unopened,
+    TooLarge,
+    NotFhir,
+    Malformed,
+    /// The record is one page of a longer list.
+    Partial,
+    /// Somebody other than the record's author has replaced its content.
+    Replaced,
+    /// The source says that it could not deliver something.
+    NotDelivered,
+    /// A resource depends on another one, or on an attachment, that the chart does not have.
+    Unresolved,
+}
+
+impl Missing {
+    pub(super) fn of_record(sheet: &Sheet) -> Vec<Self> {
+        let (id, from) = (&sheet.record.id, sheet.author.called());
+        let unread = sheet.document.as_ref().err().map(|why| match why {
+            Unread::Unopened(code) => (Reason::Unopened, format!("does not open ({code})")),
+            Unread::TooLarge => (Reason::TooLarge, "is too large to include".to_owned()),
+            Unread::NotFhir => (Reason::NotFhir, "is not FHIR. Open it to read it".to_owned()),
+        });
+        let part = sheet.document.as_ref().ok().and_then(Document::part);
+        let partial =
+            part.map(|_| (Reason::Partial, "is only one page of a longer list".to_owned()));
+        let is_replaced =
+            sheet.author.id != sheet.record.author && sheet.author.id == sheet.record.owner;
+        let replaced = is_replaced.then(|| {
+            let first = &sheet.record.org;
+            (Reason::Replaced, format!("replaces a version from {first}, which is not included"))
+        });
+        let missing = |(reason, what)| {
+            Self::new(sheet, reason, format!("Record {id} from {from} {what}."), &[])
+        };
+        [unread, partial, replaced].into_iter().flatten().map(missing).collect()
+    }
+
+    pub(super) fn malformed(sheet: &Sheet, kind: &str) -> Self {
+        let (id, from) = (&sheet.record.id, sheet.author.called());
+        let text = format!("Record {id} from {from} has a resource that cannot be read.");
+        Self::new(sheet, Reason::Malformed, text, &[kind])
+    }
+
+    /// The warnings and errors of a stored OperationOutcome. Sync writes one for all that it could not get.
+    pub(super) fn reported(sheet: &Sheet, outcome: &Value) -> Vec<Self> {
+        let missing = |issue: &Value| {
+            let said =
+                ["details.text", "diagnostics", "code"].map(|path| texts(issue, path)).concat();
+            let what = said.first().unwrap_or(&"an error without a description");
+            let text = format!("From {}: {what}", sheet.author.called());
+            let types = Vec::from_iter(
+                texts(issue, "expression").into_iter().filter_map(|it| it.split(['.', '[']).next()),
+            );
+            Self::new(sheet, Reason::NotDelivered, text, &types)
+        };
+        let issues = items(&outcome["issue"]).iter();
+        issues.filter(|it| it["severity"] != "information").map(missing).collect()
+    }
+
+    pub(crate) fn new(sheet: &Sheet, reason: Reason, text: String, types: &[&str]) -> Self {
+        let types = Vec::from_iter(types.iter().map(|it| (*it).to_owned()));
+        Self { reason, text, types, record: sheet.record.id.clone() }
+    }
+
+    /// Whether an answer about one of these types may be incomplete because of it. No types stand for all.
+    pub(crate) fn affects(&self, kinds: &[&str]) -> bool {
+        kinds.is_empty()
+            || self.types.is_empty()
+            || self.types.iter().any(|it| kinds.contains(&it.as_str()))
+    }
+
+    /// As an issue of an OperationOutcome.
+    pub(crate) fn issue(&self) -> Value {
+        json!({"severity": "warning", "code": "incomplete", "diagnostics": self.text})
+    }
+}
