@@ -1,86 +1,171 @@
-//! One request of HTTP/1.0 to an address that an operator has named: the hook for codes, or a portal that is verified.
+//! One request to an address that an operator has named: the hook for codes, or a portal that is verified.
 
-use std::io::{self, Read, Write};
-use std::net::{TcpStream, ToSocketAddrs};
+use std::io;
+use std::net::IpAddr;
 use std::path::Path;
 use std::time::Duration;
 
-use axum::http::Uri;
-use carecord_comm::HttpsClient;
+use reqwest::redirect::{Action, Attempt, Policy};
+use reqwest::{Certificate, Client, header};
 
+/// How long a connection, or the next bytes of a response, may take.
 const PATIENCE: Duration = Duration::from_secs(5);
-const ANSWER_BYTES_MAX: u64 = 4 << 20;
-const SYSTEM_ROOTS: &str = "/etc/ssl/certs/ca-certificates.crt";
+const REQUEST_TIME_MAX: Duration = Duration::from_secs(60);
+/// The limit applies after decompression.
+const ANSWER_BYTES_MAX: usize = 4 << 20;
+const REDIRECTS_MAX: usize = 5;
 
 /// An `http` or `https` address.
 #[derive(Debug)]
-pub struct Url(Uri);
+pub struct Url(reqwest::Url);
 
 impl Url {
     /// Reads one.
     pub fn parse(text: &str) -> io::Result<Self> {
-        let uri = text
-            .parse::<Uri>()
-            .ok()
-            .filter(|uri| matches!(uri.scheme_str(), Some("http" | "https")));
-        uri.map(Self).ok_or_else(|| io::Error::other("an address begins with http:// or https://"))
+        let url =
+            reqwest::Url::parse(text).ok().filter(|it| matches!(it.scheme(), "http" | "https"));
+        url.map(Self).ok_or_else(|| io::Error::other("an address begins with http:// or https://"))
     }
 
     /// The body of a success: of a GET, or of a POST of `json`. Servers show a certificate of `ca`, or of one of the system's.
+    ///
+    /// The call blocks. It follows redirects within the origin, and uses the proxy that the environment names.
     pub fn ask(&self, ca: Option<&Path>, json: Option<&str>) -> io::Result<Vec<u8>> {
-        let (host, is_tls) =
-            (self.0.host().unwrap_or_default(), self.0.scheme_str() == Some("https"));
-        let (host, port) = (
-            host.trim_matches(['[', ']']),
-            self.0.port_u16().unwrap_or(if is_tls { 443 } else { 80 }),
-        );
-        let mut reached = Err(io::ErrorKind::AddrNotAvailable.into());
-        for address in (host, port).to_socket_addrs()? {
-            reached =
-                reached.or_else(|_: io::Error| TcpStream::connect_timeout(&address, PATIENCE));
-        }
-        let stream = reached?;
-        stream.set_read_timeout(Some(PATIENCE))?;
-        stream.set_write_timeout(Some(PATIENCE))?;
-        if !is_tls {
-            return exchange(stream, &self.request(json));
-        }
-        let roots = [std::fs::read(ca.unwrap_or_else(|| Path::new(SYSTEM_ROOTS)))?];
-        let client = HttpsClient::new(&roots, None).map_err(io::Error::other)?;
-        exchange(client.connect(stream, host)?, &self.request(json))
+        // The caller's thread may belong to a runtime, and such a thread cannot run a second one.
+        std::thread::scope(|scope| {
+            let asking = std::thread::Builder::new().spawn_scoped(scope, || {
+                let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+                runtime.block_on(self.exchange(ca, json))
+            })?;
+            asking.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        })
     }
 
-    fn request(&self, json: Option<&str>) -> String {
-        let path = self.0.path_and_query().map_or("/", |it| it.as_str());
-        let head = format!(
-            "{path} HTTP/1.0\r\nHost: {}\r\n",
-            self.0.authority().map_or("", |it| it.as_str())
-        );
-        match json {
-            None => format!("GET {head}\r\n"),
-            Some(json) => format!(
-                "POST {head}Content-Type: application/json\r\nContent-Length: {}\r\n\r\n{json}",
-                json.len()
-            ),
+    async fn exchange(&self, ca: Option<&Path>, json: Option<&str>) -> io::Result<Vec<u8>> {
+        let (client, url) = (self.client(ca, json.is_some())?, self.0.clone());
+        let request = match json {
+            Some(json) => client
+                .post(url)
+                .header(header::CONTENT_TYPE, "application/json")
+                .body(json.to_owned()),
+            None => client.get(url),
+        };
+        let mut answer = request.send().await.map_err(first_cause)?;
+        if !answer.status().is_success() {
+            let status = answer.status().as_u16();
+            return Err(io::Error::other(format!("it answers with status {status}")));
         }
+        let mut body = Vec::new();
+        while let Some(chunk) = answer.chunk().await.map_err(first_cause)? {
+            if body.len() + chunk.len() > ANSWER_BYTES_MAX {
+                let limit = ANSWER_BYTES_MAX >> 20;
+                return Err(io::Error::other(format!("its response is larger than {limit} MiB")));
+            }
+            body.extend_from_slice(&chunk);
+        }
+        Ok(body)
+    }
+
+    fn client(&self, ca: Option<&Path>, is_post: bool) -> io::Result<Client> {
+        let builder = || {
+            let builder = Client::builder()
+                .redirect(Policy::custom(move |attempt| redirect(attempt, is_post)))
+                .connect_timeout(PATIENCE)
+                .read_timeout(PATIENCE)
+                .timeout(REQUEST_TIME_MAX);
+            if self.is_loopback() { builder.no_proxy() } else { builder }
+        };
+        let is_tls = self.0.scheme() == "https";
+        let roots = ca.filter(|_| is_tls).map(certificates).transpose()?.unwrap_or_default();
+        // The build with the system's roots fails on a machine that has no trust store.
+        match is_tls.then(|| builder().tls_certs_merge(roots.clone()).build()) {
+            Some(Ok(client)) => Ok(client),
+            _ => builder().tls_certs_only(roots).build().map_err(first_cause),
+        }
+    }
+
+    fn is_loopback(&self) -> bool {
+        let host = self.0.host_str().unwrap_or_default().trim_matches(['[', ']']);
+        host == "localhost" || host.parse().is_ok_and(|it: IpAddr| it.to_canonical().is_loopback())
     }
 }
 
-fn exchange(mut stream: impl Read + Write, request: &str) -> io::Result<Vec<u8>> {
-    stream.write_all(request.as_bytes())?;
-    let mut answer = Vec::new();
-    match stream.take(ANSWER_BYTES_MAX).read_to_end(&mut answer) {
-        // Many servers end TLS without a word.
-        Err(error) if error.kind() != io::ErrorKind::UnexpectedEof => return Err(error),
-        _ => {}
+/// A one-time code must not reach another origin. After a 301, 302 or 303 a POST would arrive without its body.
+fn redirect(attempt: Attempt<'_>, is_post: bool) -> Action {
+    let is_same_origin = attempt.previous().iter().all(|it| it.origin() == attempt.url().origin());
+    let keeps_body = !is_post || matches!(attempt.status().as_u16(), 307 | 308);
+    match is_same_origin && keeps_body && attempt.previous().len() <= REDIRECTS_MAX {
+        true => attempt.follow(),
+        false => attempt.stop(),
     }
-    let body =
-        answer.windows(4).position(|it| it == b"\r\n\r\n").map(|at| answer.split_off(at + 4));
-    match (String::from_utf8_lossy(&answer).split(' ').nth(1), body) {
-        (Some(status), Some(body)) if status.starts_with('2') => Ok(body),
-        (Some(status), Some(_)) => {
-            Err(io::Error::other(format!("it answers with status {status:.3}")))
-        }
-        _ => Err(io::Error::other("it answers no HTTP")),
+}
+
+fn certificates(file: &Path) -> io::Result<Vec<Certificate>> {
+    let found =
+        Certificate::from_pem_bundle(&std::fs::read(file)?).ok().filter(|it| !it.is_empty());
+    found.ok_or_else(|| io::Error::other(format!("{} has no PEM certificate", file.display())))
+}
+
+/// Without the URL, which may hold the hook's key.
+fn first_cause(error: reqwest::Error) -> io::Error {
+    let error: &(dyn std::error::Error + 'static) = &error.without_url();
+    let first = std::iter::successors(Some(error), |it| it.source()).last().unwrap_or(error);
+    io::Error::other(first.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Write;
+
+    use axum::Router;
+    use axum::http::StatusCode;
+    use axum::routing::any;
+
+    use super::*;
+
+    async fn serve(routes: Router) -> String {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let origin = format!("http://{}", listener.local_addr().unwrap());
+        tokio::spawn(axum::serve(listener, routes).into_future());
+        origin
+    }
+
+    fn moved(routes: Router, path: &str, status: StatusCode, to: &str) -> Router {
+        let headers = [(header::LOCATION, to.to_owned())];
+        routes.route(path, any(move || std::future::ready((status, headers.clone()))))
+    }
+
+    fn packed(size: usize) -> ([(header::HeaderName, &'static str); 1], Vec<u8>) {
+        let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+        encoder.write_all(&vec![b'a'; size]).unwrap();
+        ([(header::CONTENT_ENCODING, "gzip")], encoder.finish().unwrap())
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_code_arrives_whole_at_its_origin_or_the_request_fails() {
+        let echo = || Router::new().route("/echo", any(|body: String| async { body }));
+        let other = format!("{}/echo", serve(echo()).await);
+        let routes = moved(echo(), "/kept", StatusCode::TEMPORARY_REDIRECT, "/echo");
+        let routes = moved(routes, "/found", StatusCode::FOUND, "/echo");
+        let origin = serve(moved(routes, "/away", StatusCode::TEMPORARY_REDIRECT, &other)).await;
+        let ask = |path: &str, json| {
+            let answer = Url::parse(&format!("{origin}{path}")).unwrap().ask(None, json);
+            answer.map_or_else(|it| it.to_string(), |it| String::from_utf8(it).unwrap())
+        };
+        assert_eq!(ask("/kept", Some("{}")), "{}");
+        assert_eq!(ask("/found", None), "");
+        assert_eq!(ask("/found", Some("{}")), "it answers with status 302");
+        assert_eq!(ask("/away", Some("{}")), "it answers with status 307");
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn gzip_is_unpacked_up_to_the_limit() {
+        let routes = Router::new()
+            .route("/small", any(|| async { packed(3) }))
+            .route("/large", any(|| async { packed(ANSWER_BYTES_MAX + 1) }));
+        let origin = serve(routes).await;
+        let ask = |path: &str| Url::parse(&format!("{origin}{path}")).unwrap().ask(None, None);
+        assert_eq!(ask("/small").unwrap(), b"aaa");
+        assert!(ask("/large").unwrap_err().to_string().contains("larger than 4 MiB"));
     }
 }

@@ -1,29 +1,33 @@
 //! Requests to one server: with its token, within limits, and again where that may help.
 
+pub(super) mod gzip;
+mod refusal;
+#[cfg(test)]
+pub(super) mod test_server;
+#[cfg(test)]
+mod tests;
+mod transport;
+
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use clap::Args;
-use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
-use hyper::{Request, Response, StatusCode, Uri, header, http::request::Builder};
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::{Client, connect::HttpConnector};
-use hyper_util::rt::TokioExecutor;
-use rustls::pki_types::{CertificateDer, pem::PemObject};
+use hyper::header::{self, HeaderValue};
+use hyper::{Request, Response, StatusCode, http::request::Builder};
+use url::Url;
 
 use super::login::{Credentials, Login};
 use super::unusable;
+pub(super) use refusal::{Refusal, reason_of, request_of};
+use transport::{Arrival, Fault, Purpose, Transport};
 
-const ANSWER_BYTES_MAX: usize = carecord_sdk::fhir::read::FILE_BYTES_MAX;
 const TRIES: u32 = 5;
 /// A server that asks for a longer wait is left to the next round.
 const WAIT_MAX: Duration = Duration::from_secs(120);
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
-const SYSTEM_ROOTS: &str = "/etc/ssl/certs/ca-certificates.crt";
 
 /// How a server is reached.
 #[derive(Debug, Args)]
@@ -31,13 +35,16 @@ const SYSTEM_ROOTS: &str = "/etc/ssl/certs/ca-certificates.crt";
 pub(super) struct Access {
     #[command(flatten)]
     credentials: Credentials,
-    /// CA certificate that verifies the server's TLS certificate. Default: the system's trust store.
+    /// CA certificate that verifies the server's TLS certificate, in addition to the system's trust store.
     #[arg(long, value_name = "FILE")]
     ca: Option<PathBuf>,
     /// Allow plain http:// to another machine. Health data then travels unencrypted.
     #[arg(long)]
     allow_http: bool,
-    /// Seconds to wait for each response.
+    /// Another host that serves the status or the files of a bulk export, and may receive the access token. Repeatable.
+    #[arg(long = "file-host", value_name = "HOST[:PORT]", value_parser = file_host)]
+    file_hosts: Vec<Url>,
+    /// Seconds to wait for each response. For a file of a bulk export, seconds to wait for more of it.
     #[arg(long, default_value_t = 60, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=3600))]
     timeout: u64,
 }
@@ -45,65 +52,48 @@ pub(super) struct Access {
 pub(super) struct Http {
     /// Without a slash at its end.
     pub(super) base: String,
-    client: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    base_url: Url,
+    file_hosts: Vec<Url>,
+    transport: Transport,
     login: Login,
-    allows_http: bool,
-    patience: Duration,
 }
 
 impl Http {
     pub(super) fn new(base: &str, access: &Access) -> Outcome<Self> {
-        let connector = HttpsConnectorBuilder::new()
-            .with_tls_config(tls(access)?)
-            .https_or_http()
-            .enable_http1()
-            .build();
-        let http = Self {
-            base: base.to_owned(),
-            client: Client::builder(TokioExecutor::new()).build(connector),
-            login: Login::new(&access.credentials)?,
-            allows_http: access.allow_http,
-            patience: Duration::from_secs(access.timeout),
-        };
-        http.safe(base)
-            .map_err(|it| Failure::new(Code::Argument, it.cause()).hint(it.what_to_do()))
-            .map(|_| http)
+        let timeout = Duration::from_secs(access.timeout);
+        let transport = Transport::new(access.ca.as_deref(), access.allow_http, timeout)?;
+        let base_url = transport
+            .checked(base)
+            .map_err(|it| Failure::new(Code::Argument, it.cause()).hint(it.what_to_do()))?;
+        let (file_hosts, login) = (access.file_hosts.clone(), Login::new(&access.credentials)?);
+        Ok(Self { base: base.to_owned(), base_url, file_hosts, transport, login })
     }
 
-    /// Asks the server itself, at an address or a path below its base: no other host gets the token, or a patient's id.
+    /// Like [`Self::attempt`], but a 401 or 403 is a failure.
     pub(super) async fn ask(
         &self,
         request: impl Fn() -> Builder,
         address: &str,
     ) -> Outcome<Response<Bytes>> {
-        let (address, base) = (self.safe(&self.absolute(address))?, self.safe(&self.base)?);
-        if origin(&address) != origin(&base) {
+        let answer = self.attempt(request, address).await?;
+        match Refusal::of(&answer).filter(Refusal::is_denial) {
+            Some(denial) => Err(denial.failure()),
+            None => Ok(answer),
+        }
+    }
+
+    /// Asks the server itself, at an address or a path below its base: no other host gets the token, or a patient's id.
+    pub(super) async fn attempt(
+        &self,
+        request: impl Fn() -> Builder,
+        address: &str,
+    ) -> Outcome<Response<Bytes>> {
+        let url = self.resolve(address)?;
+        if url.origin() != self.base_url.origin() {
             return Err(unusable("the server links to another host")
                 .hint("give the server's base URL as it appears in its own links"));
         }
-        let mut refused = None;
-        loop {
-            let token = self.login.token(self, refused.as_deref()).await?;
-            let signed = || {
-                token.iter().fold(request(), |it, token| {
-                    it.header(header::AUTHORIZATION, format!("Bearer {token}"))
-                })
-            };
-            let answer = self.send(signed, &address.to_string(), Bytes::new()).await?;
-            match answer.status() {
-                StatusCode::UNAUTHORIZED if refused.is_none() && token.is_some() => refused = token,
-                StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN => {
-                    let failure = Failure::new(
-                        Code::EhrLogin,
-                        format!("the server responded with {}", answer.status()),
-                    );
-                    return Err(failure.hint(
-                        "give --client-id and --key, or --token-file, with read permission",
-                    ));
-                }
-                _ => return Ok(answer),
-            }
-        }
+        self.with_token(built(request(), Bytes::new())?, &url, Purpose::Api).await
     }
 
     /// Asks without a token; again while the server is busy or away.
@@ -113,88 +103,136 @@ impl Http {
         address: &str,
         body: Bytes,
     ) -> Outcome<Response<Bytes>> {
-        let address = self.safe(address)?;
+        let url = self.transport.checked(address)?;
+        self.with_retries(&built(request(), body)?, &url, Purpose::Api).await
+    }
+
+    /// Asks once at the status URL of an export. The caller decides when to ask again.
+    pub(super) async fn status(&self, request: Builder, address: &str) -> Outcome<Response<Bytes>> {
+        let url = self.resolve(address)?;
+        self.check_token_host(&url)?;
+        self.with_token(built(request, Bytes::new())?, &url, Purpose::Status).await
+    }
+
+    /// Fetches a file of an export. A host that gets no token may be any host.
+    pub(super) async fn download(
+        &self,
+        address: &str,
+        needs_token: bool,
+    ) -> Outcome<Response<Bytes>> {
+        let url = self.resolve(address)?;
+        let request = Request::get("/").header(header::ACCEPT, "application/fhir+ndjson");
+        let request = built(request, Bytes::new())?;
+        if !needs_token {
+            let answer = self.with_retries(&request, &url, Purpose::File).await?;
+            // Some servers say that their files need no token, and then ask for it.
+            if !is_denial(answer.status()) || self.check_token_host(&url).is_err() {
+                return Ok(answer);
+            }
+        }
+        self.check_token_host(&url)?;
+        self.with_token(request, &url, Purpose::File).await
+    }
+
+    async fn with_token(
+        &self,
+        mut request: Request<Bytes>,
+        url: &Url,
+        purpose: Purpose,
+    ) -> Outcome<Response<Bytes>> {
+        let mut refused = None;
+        loop {
+            let token = self.login.token(self, refused.as_deref()).await?;
+            if let Some(token) = &token {
+                request.headers_mut().insert(header::AUTHORIZATION, bearer(token)?);
+            }
+            let answer = self.with_retries(&request, url, purpose).await?;
+            if answer.status() != StatusCode::UNAUTHORIZED || token.is_none() {
+                return Ok(answer);
+            }
+            if refused.is_some() {
+                self.login.note_useless_renewal(refused.as_deref()).await;
+                return Ok(answer);
+            }
+            refused = token;
+        }
+    }
+
+    async fn with_retries(
+        &self,
+        request: &Request<Bytes>,
+        url: &Url,
+        purpose: Purpose,
+    ) -> Outcome<Response<Bytes>> {
+        let name = refusal::Name::new(request.method(), url, &self.base_url);
         let unreachable = |cause: String| {
-            Failure::new(Code::EhrUnreachable, cause).at(address.host().unwrap_or_default())
+            Failure::new(Code::EhrUnreachable, cause).at(url.host_str().unwrap_or_default())
         };
-        for tries in 1.. {
-            let request = request().uri(&address).body(Full::new(body.clone()));
-            let request = request.map_err(|_| {
-                Failure::new(Code::EhrLogin, "the token contains invalid characters")
-            })?;
-            let answer = tokio::time::timeout(self.patience, self.once(request)).await;
-            let slow = |_| {
-                unreachable(format!("no response within {} s", self.patience.as_secs()))
-                    .hint("allow more time with --timeout")
-            };
-            let (cause, wait) = match answer.map_err(slow)?? {
-                Ok(answer) if !matches!(answer.status().as_u16(), 429 | 502..=504) => {
-                    return Ok(answer);
+        let mut tries = 0;
+        loop {
+            tries += 1;
+            let (cause, wait) = match Box::pin(self.transport.exchange(request, url, purpose)).await
+            {
+                Ok(mut answer) => {
+                    answer.extensions_mut().insert(name.clone());
+                    let is_busy = matches!(answer.status().as_u16(), 429 | 502..=504)
+                        || (purpose == Purpose::File && answer.status().is_server_error());
+                    match Refusal::of(&answer).filter(|_| is_busy && purpose != Purpose::Status) {
+                        Some(busy) => (busy.to_string(), retry_after(&answer)),
+                        None => return Ok(answer),
+                    }
                 }
-                Ok(busy) => {
-                    (format!("the server responded with {}", busy.status()), retry_after(&busy))
+                Err(Fault::Connection(cause)) => (format!("{name}: {cause}"), None),
+                Err(Fault::Timeout(waited)) => {
+                    let cause = format!("{name}: no response within {} s", waited.as_secs());
+                    return Err(unreachable(cause).hint("allow more time with --timeout"));
                 }
-                Err(broken) => (broken, None),
+                Err(Fault::Unusable(cause)) => return Err(unusable(format!("{name}: {cause}"))),
             };
             match wait.unwrap_or(FIRST_PAUSE * (1 << tries)) {
                 wait if tries < TRIES && wait <= WAIT_MAX => tokio::time::sleep(wait).await,
                 _ => return Err(unreachable(cause)),
             }
         }
-        unreachable!("the tries are counted")
     }
 
-    /// The answer, or why the connection broke.
-    async fn once(
-        &self,
-        request: Request<Full<Bytes>>,
-    ) -> Outcome<Result<Response<Bytes>, String>> {
-        let (head, body) = match self.client.request(request).await {
-            Ok(answer) => answer.into_parts(),
-            Err(error) => return Ok(Err(first_cause(&error))),
-        };
-        match Limited::new(body, ANSWER_BYTES_MAX).collect().await {
-            Ok(body) => Ok(Ok(Response::from_parts(head, body.to_bytes()))),
-            Err(error) if error.is::<LengthLimitError>() => {
-                Err(unusable(format!("a response is larger than {} MiB", ANSWER_BYTES_MAX >> 20)))
-            }
-            Err(error) => Ok(Err(first_cause(&*error))),
-        }
-    }
-
-    fn absolute(&self, address: &str) -> String {
+    /// A URL from the server, which may be relative to its base or to its root.
+    fn resolve(&self, address: &str) -> Outcome<Url> {
         // Servers write these as they were meant, and not as addresses have them.
         let address = address.replace('|', "%7C").replace(' ', "%20");
-        let path = self.base.match_indices('/').nth(2).map_or(self.base.len(), |(at, _)| at);
-        match address.split('?').next().unwrap_or_default() {
+        let root = self.base_url.origin().ascii_serialization();
+        let url = self.transport.checked(&match address.split('?').next().unwrap_or_default() {
             whole if whole.contains("://") => address,
-            rooted if rooted.starts_with('/') => format!("{}{address}", &self.base[..path]),
+            rooted if rooted.starts_with('/') => format!("{root}{address}"),
             _ => format!("{}/{address}", self.base),
+        })?;
+        if transport::is_downgrade(&self.base_url, &url) && !self.transport.allows_http {
+            return Err(unusable("the server uses TLS, but links to a URL that does not"));
         }
+        Ok(url)
     }
 
-    /// An address to which health data may go.
-    fn safe(&self, address: &str) -> Outcome<Uri> {
-        let uri = address
-            .parse::<Uri>()
-            .ok()
-            .filter(|it| it.authority().is_some_and(|it| !it.as_str().contains('@')));
-        let uri = uri.ok_or_else(|| unusable("the URL is invalid, or contains a password"))?;
-        let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
-        let is_here =
-            host == "localhost" || host.parse().is_ok_and(|it: std::net::IpAddr| it.is_loopback());
-        match uri.scheme_str() {
-            Some("https") => Ok(uri),
-            Some("http") if is_here || self.allows_http => Ok(uri),
-            _ => Err(unusable("the URL does not use TLS")
-                .hint("use https://, or --allow-http on a network that you trust")),
+    fn check_token_host(&self, url: &Url) -> Outcome<()> {
+        if [&self.base_url].into_iter().chain(&self.file_hosts).any(|it| is_same_host(it, url)) {
+            return Ok(());
         }
+        let host = &url[url::Position::BeforeHost..url::Position::AfterPort];
+        let cause = format!(
+            "the export is on another host, which needs the access token: allow it with --file-host {host}"
+        );
+        Err(Failure::new(Code::EhrLogin, cause)
+            .hint("allow the host only if it belongs to the EHR's operator"))
     }
 }
 
 /// A GET of FHIR as JSON.
 pub(super) fn get() -> Builder {
     Request::get("/").header(header::ACCEPT, "application/fhir+json")
+}
+
+/// Whether a redirect led to another origin, whose status says nothing about the server's resources.
+pub(super) fn is_from_elsewhere(answer: &Response<Bytes>) -> bool {
+    answer.extensions().get::<Arrival>() == Some(&Arrival::OtherOrigin)
 }
 
 /// The server's clock, seconds since 1970; this machine's if it does not tell.
@@ -220,30 +258,29 @@ pub(super) fn text_of<'a>(answer: &'a Response<Bytes>, header: &str) -> Option<&
     answer.headers().get(header)?.to_str().ok()
 }
 
-fn origin(uri: &Uri) -> (Option<&str>, Option<String>, u16) {
-    let usual = if uri.scheme_str() == Some("https") { 443 } else { 80 };
-    (uri.scheme_str(), uri.host().map(str::to_lowercase), uri.port_u16().unwrap_or(usual))
+fn is_denial(status: StatusCode) -> bool {
+    matches!(status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN)
 }
 
-fn first_cause(error: &(dyn std::error::Error + 'static)) -> String {
-    std::iter::successors(Some(error), |it| it.source()).last().unwrap_or(error).to_string()
+/// Whether `url` has the host and port of `allowed`. No port stands for the default port of the scheme.
+fn is_same_host(allowed: &Url, url: &Url) -> bool {
+    allowed.host() == url.host() && allowed.port() == url.port()
 }
 
-fn tls(access: &Access) -> Outcome<rustls::ClientConfig> {
-    let pem = match &access.ca {
-        Some(file) => std::fs::read(file).map_err(|error| Failure::file(file, &error))?,
-        None => std::fs::read(SYSTEM_ROOTS).unwrap_or_default(),
-    };
-    let mut roots = rustls::RootCertStore::empty();
-    roots.add_parsable_certificates(CertificateDer::pem_slice_iter(&pem).flatten());
-    if let Some(file) = access.ca.as_ref().filter(|_| roots.is_empty()) {
-        return Err(Failure::new(Code::Certificate, "this file contains no PEM certificate")
-            .at(file.display()));
-    }
-    let builder = rustls::ClientConfig::builder_with_provider(Arc::new(
-        rustls::crypto::aws_lc_rs::default_provider(),
-    ));
-    let builder =
-        builder.with_safe_default_protocol_versions().expect("the provider has the usual versions");
-    Ok(builder.with_root_certificates(roots).with_no_client_auth())
+fn file_host(text: &str) -> Result<Url, &'static str> {
+    let scheme = if text.contains("://") { "" } else { "https://" };
+    let url = Url::parse(&format!("{scheme}{text}")).ok();
+    url.filter(|it| it.path() == "/" && it.username().is_empty() && !text.contains('*'))
+        .ok_or("expected one host name without a path, such as files.example.org")
+}
+
+fn bearer(token: &str) -> Outcome<HeaderValue> {
+    let mut value = HeaderValue::try_from(format!("Bearer {token}"))
+        .map_err(|_| Failure::new(Code::EhrLogin, "the token contains invalid characters"))?;
+    value.set_sensitive(true);
+    Ok(value)
+}
+
+fn built(request: Builder, body: Bytes) -> Outcome<Request<Bytes>> {
+    request.body(body).map_err(|_| unusable("a header of the request contains invalid characters"))
 }
