@@ -1,9 +1,13 @@
 //! Keywords and codes in what a record holds.
 
+mod content;
+
 use serde::Serialize;
 use serde_json::Value;
 
-use super::read::Document;
+use super::{attachment, markup};
+
+pub use content::{Searched, Skipped};
 
 /// Letters of what is shown of a find.
 const SHOWN_MAX: usize = 100;
@@ -53,28 +57,19 @@ impl Words {
 
     /// What a record has of them; none if it is neither FHIR nor text.
     pub fn in_content(&self, content: &[u8]) -> Option<Vec<Find>> {
-        let Ok(document) = Document::read(content) else {
-            return Some(self.in_text(&super::read::text(content)?));
-        };
-        let resources = document.resources().filter_map(|resource| resource.parse::<Value>().ok());
-        let find = |it: Value| Find {
-            kind: it["resourceType"].as_str().map(str::to_owned),
-            date: moment(&it).map(line),
-            what: line(label(&it).unwrap_or_default()),
-        };
-        Some(resources.filter(|it| self.are_in(it)).map(find).collect())
+        Some(self.search(content)?.finds)
     }
 
-    /// Whether a resource has them all.
+    /// Whether a resource has them all, in its fields or in the text of its attachments.
     pub fn are_in(&self, resource: &Value) -> bool {
-        self.0.iter().all(|word| has(resource, word))
+        let texts =
+            attachment::all(resource).into_iter().filter_map(|it| attachment::text(it).ok());
+        self.are_in_any(resource, &Vec::from_iter(texts.map(|it| it.to_lowercase())))
     }
 
-    fn in_text(&self, text: &str) -> Vec<Find> {
-        let lower = text.to_lowercase();
-        let first = text.lines().find(|line| line.to_lowercase().contains(&self.0[0]));
-        let first = first.filter(|_| self.0.iter().all(|word| lower.contains(word)));
-        Vec::from_iter(first.map(|it| Find { kind: None, date: None, what: line(it) }))
+    /// `texts` are in lower case.
+    fn are_in_any(&self, resource: &Value, texts: &[String]) -> bool {
+        self.0.iter().all(|word| has(resource, word) || texts.iter().any(|it| it.contains(word)))
     }
 }
 
@@ -122,7 +117,10 @@ fn has(value: &Value, word: &str) -> bool {
             });
             let is_read =
                 |name: &str| !UNREAD.contains(&name) && (name != "code" || code.is_none());
-            is_code || fields.iter().any(|(name, field)| is_read(name) && has(field, word))
+            let narrative = value["div"].as_str().map(markup::text);
+            is_code
+                || narrative.is_some_and(|text| text.to_lowercase().contains(word))
+                || fields.iter().any(|(name, field)| is_read(name) && has(field, word))
         }
         _ => false,
     }
@@ -163,5 +161,31 @@ mod tests {
             Some(vec!["the knee".to_owned()])
         );
         assert_eq!(finds("knee", "%PDF-1.7 knee"), None);
+    }
+
+    #[test]
+    fn attachments_are_searched_or_listed_as_skipped() {
+        let letter = |name: &str, attachment: Value| serde_json::json!({"resourceType": "DocumentReference", "type": {"text": name}, "content": [{"attachment": attachment}]});
+        let data = data_encoding::BASE64.encode(b"<p>hyper<b>thermia</b></p>");
+        let resources = serde_json::json!([
+            letter("inline", serde_json::json!({"contentType": "text/html", "data": data})),
+            letter("linked", serde_json::json!({"url": "Binary/1"})),
+            letter("scan", serde_json::json!({"contentType": "image/png", "data": data})),
+            letter("elsewhere", serde_json::json!({"url": "https://ehr.example/Binary/2"})),
+            {"resourceType": "Binary", "id": "1", "contentType": "text/html", "data": data},
+        ]);
+        let words = Words::new("Hyperthermia").unwrap();
+        let Searched { finds, skipped, binaries } =
+            words.search(resources.to_string().as_bytes()).unwrap();
+        assert_eq!(
+            Vec::from_iter(finds.iter().map(|it| &it.what)),
+            ["inline", "linked", "hyperthermia"]
+        );
+        assert_eq!(
+            Vec::from_iter(skipped.iter().map(|it| (&*it.resource.what, it.binary.as_deref()))),
+            [("scan", None), ("elsewhere", Some("2"))]
+        );
+        assert_eq!(binaries, ["1"]);
+        assert!(words.are_in(&resources[0]));
     }
 }

@@ -3,6 +3,7 @@
 //! Decimals are read digit by digit, never as floating point: `112.41600000000001` stays what it is.
 
 pub mod amount;
+pub mod attachment;
 pub mod audit;
 pub mod charts;
 pub mod claim;
@@ -10,6 +11,7 @@ pub mod consent;
 pub mod date;
 pub mod find;
 pub mod folder;
+pub mod markup;
 pub mod read;
 
 /// Why a resource cannot be read.

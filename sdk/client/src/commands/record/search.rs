@@ -1,12 +1,14 @@
 //! `carecord record search`: records are opened here and searched here; no node learns the words.
 
+use std::collections::BTreeSet;
+
 use carecord_health::ids::Id;
 use carecord_health::model::{Record, RecordStatus};
-use carecord_sdk::fhir::find::{Find, Words};
+use carecord_sdk::fhir::find::{Find, Searched, Skipped, Words};
 use clap::Args;
 use futures::{StreamExt, stream};
 use serde::Serialize;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::codes::Code;
 use crate::commands::target::{Caller, Purposeful};
@@ -19,6 +21,8 @@ use crate::wallet::Wallet;
 const RECORDS_MAX: usize = 5_000;
 const BYTES_MAX: u64 = 16 << 20;
 const AT_ONCE: usize = 16;
+/// Most skipped records, and most skipped attachments, that are named outside the JSON output.
+const NAMED_MAX: usize = 20;
 
 #[derive(Debug, Args)]
 pub(super) struct Search {
@@ -45,6 +49,28 @@ struct Found<'a> {
     find: Find,
 }
 
+#[derive(Serialize)]
+struct SkippedAttachment<'a> {
+    record: &'a Id,
+    patient: &'a Id,
+    #[serde(skip)]
+    author: &'a Id,
+    #[serde(flatten)]
+    attachment: Skipped,
+}
+
+/// What a search found, and what it could not search.
+#[derive(Default)]
+struct Report<'a> {
+    found: Vec<Found<'a>>,
+    /// Records, each with the reason.
+    unread: Vec<(&'a Id, String)>,
+    unopened: Vec<Value>,
+    attachments: Vec<SkippedAttachment<'a>>,
+    /// The Binary resources that were seen, by patient and author.
+    binaries: BTreeSet<(&'a Id, &'a Id, String)>,
+}
+
 pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
     let words = Words::new(&step.words.join(" "))
         .ok_or_else(|| Failure::new(Code::Argument, "no search term is given"))?;
@@ -68,32 +94,15 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
     let search = async |record: &Record| match record.size <= BYTES_MAX {
         true => retry(|| me.open_record(&record.id, purpose))
             .await
-            .map(|opened| words.in_content(&opened.content)),
+            .map(|opened| words.search(&opened.content)),
         false => Ok(None),
     };
-    let (mut found, mut unread, mut unopened) = (Vec::new(), Vec::new(), Vec::new());
-    for (record, finds) in records
-        .iter()
-        .zip(stream::iter(&records).map(search).buffered(AT_ONCE).collect::<Vec<_>>().await)
-    {
-        match finds.map_err(|error| from_sdk(&error)) {
-            Ok(Some(finds)) => found.extend(finds.into_iter().map(|find| Found {
-                record: &record.id,
-                patient: &record.owner,
-                find,
-            })),
-            Ok(None) => unread.push(&record.id),
-            Err(failure) if failure.is_of_network() && !failure.is_of_record() => {
-                return Err(failure);
-            }
-            Err(failure) => {
-                output.note(&format!("record {} does not open: {}", record.id, failure.cause()));
-                unread.push(&record.id);
-                unopened.push(json!({"record": record.id, "code": failure.code()}));
-            }
-        }
+    let results = stream::iter(&records).map(search).buffered(AT_ONCE).collect::<Vec<_>>().await;
+    let mut report = Report::default();
+    for (record, result) in records.iter().zip(results) {
+        report.add(record, result.map_err(|error| from_sdk(&error)))?;
     }
-    found.sort_by(|one, other| other.find.date.cmp(&one.find.date));
+    report.finish();
     let names = session.names();
     let row = |Found { record, patient, find }: &Found<'_>| {
         let day = find.date.iter().flat_map(|date| date.chars().take(10)).collect();
@@ -105,16 +114,81 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
             find.what.clone(),
         ]
     };
-    let value = json!({"schema": "carecord.finds/v1", "finds": found, "records": records.len(), "notSearched": unread, "notOpened": unopened});
-    output.result(&value, || {
-        table(["RECORD", "PATIENT", "WHEN", "KIND", "WHAT"], found.iter().map(row))
+    let value = json!({
+        "schema": "carecord.finds/v1", "finds": report.found, "records": records.len(),
+        "notSearched": Vec::from_iter(report.unread.iter().map(|(record, _)| record)),
+        "notOpened": report.unopened, "attachmentsNotSearched": report.attachments,
     });
-    output.note(&format!(
-        "{} of the {} records that you may read were searched; pictures, PDFs and what does not open are not",
-        records.len() - unread.len(),
-        records.len()
-    ));
+    output.result(&value, || {
+        table(["RECORD", "PATIENT", "WHEN", "KIND", "WHAT"], report.found.iter().map(row))
+    });
+    output.note(&report.notes(records.len()));
     Ok(())
+}
+
+impl<'a> Report<'a> {
+    fn add(&mut self, record: &'a Record, result: Outcome<Option<Searched>>) -> Outcome<()> {
+        let Record { id, owner: patient, author, size, .. } = record;
+        match result {
+            Ok(Some(Searched { finds, skipped, binaries, .. })) => {
+                self.found.extend(finds.into_iter().map(|find| Found {
+                    record: id,
+                    patient,
+                    find,
+                }));
+                let skip =
+                    |attachment| SkippedAttachment { record: id, patient, author, attachment };
+                self.attachments.extend(skipped.into_iter().map(skip));
+                self.binaries.extend(binaries.into_iter().map(|it| (patient, author, it)));
+            }
+            Ok(None) if *size > BYTES_MAX => {
+                self.unread.push((id, format!("is larger than {} MiB", BYTES_MAX >> 20)));
+            }
+            Ok(None) => self.unread.push((id, "is neither FHIR nor text".to_owned())),
+            Err(failure) if failure.is_of_network() && !failure.is_of_record() => {
+                return Err(failure);
+            }
+            Err(failure) => {
+                self.unread.push((id, format!("does not open: {}", failure.cause())));
+                self.unopened.push(json!({"record": id, "code": failure.code()}));
+            }
+        }
+        Ok(())
+    }
+
+    /// Sorts the finds. An attachment is not reported as skipped if its Binary was in another record.
+    fn finish(&mut self) {
+        self.found.sort_by(|one, other| other.find.date.cmp(&one.find.date));
+        self.attachments.retain(|it| {
+            let binary = it.attachment.binary.clone();
+            binary.is_none_or(|id| !self.binaries.contains(&(it.patient, it.author, id)))
+        });
+    }
+
+    fn notes(&self, records: usize) -> String {
+        let unread = self.unread.iter().map(|(record, reason)| format!("record {record} {reason}"));
+        let attachments =
+            self.attachments.iter().map(|SkippedAttachment { record, attachment, .. }| {
+                let Skipped { resource: Find { kind, what, .. }, reason, .. } = attachment;
+                let name = format!("{} {what}", kind.as_deref().unwrap_or_default());
+                format!(
+                    "record {record}: an attachment of {} was not searched: {reason}",
+                    name.trim()
+                )
+            });
+        let mut lines = Vec::from_iter(unread.take(NAMED_MAX).chain(attachments.take(NAMED_MAX)));
+        lines.push(format!(
+            "{} of the {records} records that you may read were searched",
+            records - self.unread.len()
+        ));
+        if !self.attachments.is_empty() {
+            lines.push(format!("attachments that were not searched: {}", self.attachments.len()));
+        }
+        if self.unread.len().max(self.attachments.len()) > NAMED_MAX {
+            lines.push("-o json lists everything that was not searched".to_owned());
+        }
+        lines.join("\n")
+    }
 }
 
 fn limited(mut records: Vec<Record>) -> Outcome<Vec<Record>> {

@@ -109,6 +109,11 @@ impl Document {
         }
     }
 
+    /// The file's JSON.
+    pub fn json(&self) -> &str {
+        &self.text
+    }
+
     /// What the file says that it leaves out: it is one page of several.
     pub fn part(&self) -> Option<&Part> {
         self.part.as_ref()
