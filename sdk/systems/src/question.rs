@@ -2,6 +2,7 @@
 
 mod answering;
 mod asking;
+mod journal;
 mod pools;
 
 use carecord_client::codes::Code;

@@ -107,14 +107,17 @@ pub(super) fn answer(
     let (caller, question) = (person::caller(context)?, find(context, &id)?);
     let place = question.parties.iter().rposition(|it| it.subject == caller.id);
     let place = place.filter(|place| *place > 0).ok_or_else(absent)?;
-    let (wanted, key) = (question.numbers_of(place), part_key(&id, &caller.msp));
-    if numbers.as_str().len() != 16 * wanted {
-        return Err(codes::VALUE.because(format!("this part has {wanted} numbers")).at("/numbers"));
+    let (first, second) = (question.numbers_of(place), question.numbers_with_nonce_of(place));
+    if ![first, second].contains(&(numbers.as_str().len() / 16)) {
+        let reason = format!("this part has {first} numbers, or {second} with a nonce");
+        return Err(codes::VALUE.because(reason).at("/numbers"));
     }
+    let (key, part) = (part_key(&id, &caller.msp), Part { org: caller.msp.clone(), numbers });
     if context.bytes(&key)?.is_some() {
         return Err(TAKEN.because("the hospital has answered already"));
     }
-    context.put(&key, &Part { org: caller.msp.clone(), numbers })?;
+    check_format(context, &question, &part)?;
+    context.put(&key, &part)?;
     policy::protect(context, &caller.msp, &[key])?;
     if question.parties[0].subject != caller.id {
         context.delete(&key_of(&caller.id, &id))?;
@@ -122,15 +125,33 @@ pub(super) fn answer(
     context.event(QUESTION_CHANGED, &QuestionChange { question: id })
 }
 
+/// Exact parts of different formats cannot be summed, and an exact question cannot be asked again.
+fn check_format(
+    context: &mut Context<'_>,
+    question: &Question,
+    part: &Part,
+) -> Result<(), ContractError> {
+    let differs = |other: &Part| question.has_nonce(other) != question.has_nonce(part);
+    if question.epsilon.is_none() && parts(context, question)?.iter().any(differs) {
+        let reason = "another hospital has answered in another format: answer again with the current version of carecord";
+        return Err(codes::VALUE.because(reason).at("/numbers"));
+    }
+    Ok(())
+}
+
 /// `Get(questionId)`.
 pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Answered, ContractError> {
     let (caller, question) = (person::caller(context)?, find(context, &id)?);
     question.parties.iter().find(|it| it.subject == caller.id).ok_or_else(absent)?;
+    Ok(Answered { parts: parts(context, &question)?, question })
+}
+
+fn parts(context: &mut Context<'_>, question: &Question) -> Result<Vec<Part>, ContractError> {
     let mut parts = Vec::new();
     for party in &question.parties[1..] {
-        parts.extend(context.get::<Part>(&part_key(&id, &party.org))?);
+        parts.extend(context.get::<Part>(&part_key(&question.id, &party.org))?);
     }
-    Ok(Answered { question, parts })
+    Ok(parts)
 }
 
 /// `Mine(after, limit)`.

@@ -18,6 +18,8 @@ pub const BUDGET_MAX: u32 = 10_000;
 pub const CELLS_MAX: u32 = 100;
 /// The longest sealed question.
 pub const SEALED_BYTES_MAX: usize = 4096;
+/// How many numbers the nonce at the end of a part has.
+pub const NONCE_NUMBERS: usize = 2;
 
 word! {
     /// Bytes that are sealed or masked.
@@ -165,7 +167,8 @@ json_object! {
 }
 
 impl Question {
-    /// How many numbers the part of the party at `place` has. An exact one has a key to each cell too, and the first a lock for each hospital.
+    /// How many numbers the part of the party at `place` has in the first format, which has no nonce.
+    /// An exact one has a key to each cell too, and the first a lock for each hospital.
     pub fn numbers_of(&self, place: usize) -> usize {
         let rows = match (self.epsilon, place) {
             (Some(_), _) => 1,
@@ -173,5 +176,17 @@ impl Question {
             (None, _) => 2,
         };
         rows * self.cells as usize
+    }
+
+    /// How many numbers that part has in the second format: a nonce more, and in an exact answer three rows at least.
+    pub fn numbers_with_nonce_of(&self, place: usize) -> usize {
+        let rows_min = if self.epsilon.is_some() { 1 } else { 3 };
+        self.numbers_of(place).max(rows_min * self.cells as usize) + NONCE_NUMBERS
+    }
+
+    /// Whether a hospital's part has the second format.
+    pub fn has_nonce(&self, part: &Part) -> bool {
+        let place = self.parties.iter().rposition(|it| it.org == part.org);
+        place.is_some_and(|it| part.numbers.as_str().len() == 16 * self.numbers_with_nonce_of(it))
     }
 }

@@ -80,6 +80,25 @@ fn a_hospital_answers_once_since_a_second_part_could_be_subtracted_from_the_firs
 }
 
 #[test]
+fn the_parts_of_an_exact_answer_have_one_format_and_noisy_ones_may_differ() {
+    // The numbers of the first hospital's part, of a refused part of the second, and of an accepted one.
+    for (epsilon, first, refused, accepted) in
+        [(None, 4, 5, 2), (None, 6, 2, 5), (Some(1), 3, 2, 1)]
+    {
+        let mut town = Town::new();
+        let pool = agreed(&mut town, true);
+        people!(town: researcher, author, doctor);
+        let asked: Value =
+            town.ok(&researcher.identity, &["questions:Ask", &question(&pool, epsilon)]);
+        let id = asked["id"].as_str().unwrap();
+        let [first, refused, accepted] = [first, refused, accepted].map(|it| "0".repeat(16 * it));
+        let () = town.ok(&author.identity, &["questions:Answer", id, &first]);
+        town.refused(&doctor.identity, &["questions:Answer", id, &refused], "CR-CC-010");
+        let () = town.ok(&doctor.identity, &["questions:Answer", id, &accepted]);
+    }
+}
+
+#[test]
 fn nobody_is_ever_in_two_pools_with_exact_answers_and_who_leaves_is_not_counted() {
     let mut town = Town::new();
     let (one, other) = (agreed(&mut town, true), agreed(&mut town, true));

@@ -7,6 +7,9 @@ use super::{Person, json, parse, random_id};
 use crate::questions::{Query, Seat, Tally};
 use crate::{Contract, Error};
 
+/// Follows the JSON of a question whose asker can read parts with a nonce. Released programs take it for white space.
+const READS_NONCES: u8 = b'\n';
+
 /// Agrees to a pool for the caller's hospital, and says who answers; an administrator's act.
 pub async fn name_answerer(admin: &Contract, pool: &Id, answerer: &Id) -> Result<Pool, Error> {
     parse(&admin.submit("questions:NameAnswerer", [pool.to_string(), answerer.to_string()]).await?)
@@ -56,7 +59,7 @@ impl Person {
             keys.extend(key.map(|key| self.verified_key(answerer, &key)).transpose()?);
         }
         let seat = Seat::new(&self.encryption, 0, &keys, &self.context_of(&id))?;
-        let sealed = seat.seal(json(query).as_bytes());
+        let sealed = seat.seal(&[json(query).as_bytes(), &[READS_NONCES]].concat());
         let new =
             NewQuestion { id, pool: pool.id.clone(), epsilon, cells: query.cells() as u32, sealed };
         self.submit("questions:Ask", [json(&new)]).await
@@ -83,9 +86,23 @@ impl Person {
     }
 
     /// Gives the part of the caller's hospital.
+    ///
+    /// A part can be seen by others even if this call fails. Store the tally before the first attempt, and repeat the call only with
+    /// that tally: an asker who sees the parts of two tallies has two answers.
     pub async fn answer_question(&self, question: &Question, tally: &Tally) -> Result<(), Error> {
         let place = question.parties.iter().rposition(|it| it.subject == self.id);
-        let numbers = self.seat(question, place)?.part(tally, question.into());
+        let seat = self.seat(question, place)?;
+        // The asker has no say in the format of an exact answer, because the first format tells the asker more.
+        let has_nonce = match question.epsilon {
+            Some(_) => seat.open(&question.sealed)?.contains(&READS_NONCES),
+            None => {
+                self.question(&question.id).await?.parts.iter().all(|it| question.has_nonce(it))
+            }
+        };
+        let numbers = match has_nonce {
+            true => seat.part(tally, question.into()),
+            false => seat.part_without_nonce(tally, question.into()),
+        };
         self.done("questions:Answer", [question.id.to_string(), numbers.to_string()]).await
     }
 

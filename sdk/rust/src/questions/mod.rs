@@ -4,7 +4,8 @@
 //! chart ─▶ Facts ─▶ Query::tally ─▶ Seat::part (noise or locks, masks) ─▶ ledger ─▶ Seat::totals
 //! ```
 //!
-//! Nothing here reads a clock or a random source: masks and noise come of keys, so a part that is sent again is the same.
+//! Nothing here reads a clock or a random source: masks and noise are derived from keys and from the tally. The same tally
+//! gives the same part, and another tally gives an unrelated one (decision 50).
 
 mod facts;
 mod noise;

@@ -1,12 +1,15 @@
 //! One party of a question: the asker at place 0, then each hospital.
 //!
 //! Each two parties have a secret, of which one adds a mask and the other takes it off: only the asker can read the sum, and only that.
-//! In an exact answer the first hospital also blinds each cell, and locks the blind once for each hospital. A hospital hands its key to
-//! the asker only if it alone has enough people in the cell, and enough who are in no cell at all.
+//! A part also carries a nonce, from which a second mask and the noise are derived. In an exact answer the first hospital blinds each cell
+//! (`gate`). Parts of the first format, which has no nonce, are still written and read where released programs need it (`first_format`).
+
+mod first_format;
+mod gate;
 
 use aws_lc_rs::hmac;
 use carecord_health::ids::Commitment;
-use carecord_health::questions::{Masked, Question, SealedQuestion};
+use carecord_health::questions::{Masked, NONCE_NUMBERS, Question, SealedQuestion};
 use carecord_proto::hash::sha256;
 
 use super::stream::{Stream, numbers};
@@ -103,55 +106,63 @@ impl Seat {
     }
 
     /// As a hospital, its part. Each adds the whole noise, so that the others together cannot take it off.
+    ///
+    /// The same tally always gives the same part, so repeated parts cannot be averaged. Another tally gives a part with another
+    /// nonce, mask and noise. An asker who gets to see both has two answers for the price of one, so send only one tally for a question.
     pub fn part(&self, tally: &Tally, terms: Terms) -> Masked {
-        let sums = self.with_masks(&tally.cells);
-        let Some(epsilon) = terms.epsilon else { return masked(&self.locked(sums, tally, terms)) };
-        let (mut chance, rate) =
-            (self.stream(self.place, "noise"), (epsilon.into(), 1000 * terms.sensitivity()));
-        masked(&added(&sums, std::iter::repeat_with(|| noise::laplace(&mut chance, rate) as u64)))
-    }
-
-    /// Rows of cells: the sums, this hospital's keys, and the blinder's locks.
-    fn locked(&self, mut sums: Vec<u64>, tally: &Tally, terms: Terms) -> Vec<u64> {
-        let is_many = |people: u64| people >= terms.smallest.into();
-        let choices = self.stream(BLINDER, "lock").zip(self.stream(self.place, "no key"));
-        let key = |(count, (key, none)): (&u64, _)| {
-            if is_many(*count) && is_many(tally.outside) { key } else { none }
+        let (nonce, numbers) = match terms.epsilon {
+            Some(epsilon) => (self.nonce(&tally.cells), self.noisy(tally, epsilon, terms)),
+            None => {
+                let opens = opens(tally, terms);
+                let told = tally.cells.iter().copied().chain(opens.iter().map(|it| u64::from(*it)));
+                (self.nonce(&Vec::from_iter(told)), self.gated(&tally.cells, &opens))
+            }
         };
-        let mut rest =
-            added(&Vec::from_iter(tally.cells.iter().zip(choices).map(key)), self.stream(0, "key"));
-        if self.place == BLINDER {
-            let blinds = Vec::from_iter(self.stream(BLINDER, "blind").take(terms.cells));
-            rest.extend(
-                (1..self.links.len())
-                    .flat_map(|hospital| added(&blinds, self.stream(hospital, "lock"))),
-            );
-            sums = added(&sums, blinds);
-        }
-        [sums, rest].concat()
+        masked(&[added(&numbers, self.nonce_mask(0, &nonce)), nonce].concat())
     }
 
     /// As the asker, each cell's sum over the parts of all hospitals; none where it stays locked.
     pub fn totals(&self, parts: &[Masked], terms: Terms) -> Result<Vec<Option<i64>>, Error> {
-        let (parts, cells) = (Vec::from_iter(parts.iter().map(read)), terms.cells);
+        let (mut parts, cells) = (Vec::from_iter(parts.iter().map(read)), terms.cells);
         if parts.len() + 1 != self.links.len() || parts.iter().any(|part| part.len() < cells) {
             return Err(Error::Untrusted("not all hospitals have answered"));
+        }
+        let mut with_nonce = 0;
+        for (hospital, part) in (1..).zip(&mut parts) {
+            let rows = if terms.epsilon.is_some() { 1 } else { self.gate_rows(hospital) };
+            if part.len() == rows * cells + NONCE_NUMBERS {
+                let (numbers, nonce) = part.split_at(rows * cells);
+                *part = added(numbers, self.nonce_mask(hospital, nonce).map(u64::wrapping_neg));
+                with_nonce += 1;
+            }
         }
         let sums = parts.iter().fold(self.with_masks(&vec![0; cells]), |sums, part| {
             added(&sums, part.iter().copied())
         });
-        if terms.epsilon.is_some() {
-            return Ok(sums.into_iter().map(|sum| Some(sum as i64)).collect());
+        match terms.epsilon {
+            Some(_) => Ok(sums.into_iter().map(|sum| Some(sum as i64)).collect()),
+            None if with_nonce == parts.len() => Ok(gate::opened(&sums, &parts)),
+            None if with_nonce == 0 => Ok(self.unlocked(&sums, &parts)),
+            None => Err(Error::Untrusted("the hospitals have answered in different formats")),
         }
-        let mut totals = vec![None; cells];
-        for (at, part) in parts.iter().enumerate() {
-            let keys = added(&part[cells..], self.stream(at + 1, "key").map(u64::wrapping_neg));
-            let locks = parts[0].iter().skip((2 + at) * cells).map(|lock| lock.wrapping_neg());
-            for (total, opened) in totals.iter_mut().zip(added(&added(&sums, keys), locks)) {
-                *total = total.or_else(|| (opened < PEOPLE_MAX).then_some(opened as i64));
-            }
-        }
-        Ok(totals)
+    }
+
+    /// The masked counts with their noise, which depends on all counts.
+    fn noisy(&self, tally: &Tally, epsilon: u32, terms: Terms) -> Vec<u64> {
+        let mut chance = self.stream(self.place, &label("noise", &tally.cells));
+        let rate = (epsilon.into(), 1000 * terms.sensitivity());
+        let noise = std::iter::repeat_with(|| noise::laplace(&mut chance, rate) as u64);
+        added(&self.with_masks(&tally.cells), noise)
+    }
+
+    /// Derived from all that a part depends on, with a key that only this hospital has.
+    fn nonce(&self, content: &[u64]) -> Vec<u64> {
+        self.stream(self.place, &label("nonce", content)).take(NONCE_NUMBERS).collect()
+    }
+
+    /// The mask between the asker and a hospital for the part with this nonce.
+    fn nonce_mask(&self, with: usize, nonce: &[u64]) -> Stream<'_> {
+        self.stream(with, &label("part", nonce))
     }
 
     fn with_masks(&self, counts: &[u64]) -> Vec<u64> {
@@ -165,6 +176,21 @@ impl Seat {
     fn stream(&self, with: usize, label: &str) -> Stream<'_> {
         Stream::new(&self.links[with], label.to_owned())
     }
+}
+
+/// For each cell, whether this hospital alone has enough people in it, and enough who are in no cell at all.
+fn opens(tally: &Tally, terms: Terms) -> Vec<bool> {
+    let is_many = |people: u64| people >= terms.smallest.into();
+    tally.cells.iter().map(|count| is_many(*count) && is_many(tally.outside)).collect()
+}
+
+/// A sum from which the blind was taken off, if it is a count now.
+fn count(sum: u64) -> Option<i64> {
+    (sum < PEOPLE_MAX).then_some(sum as i64)
+}
+
+fn label(purpose: &str, numbers: &[u64]) -> String {
+    format!("{purpose}/{}", hex::encode(sha256(&[&bytes(numbers)])))
 }
 
 /// Number by number, modulo 2^64.

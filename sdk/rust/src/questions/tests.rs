@@ -47,6 +47,75 @@ fn an_exact_question_that_fits_nearly_everybody_is_not_answered() {
     assert_eq!(totals(None, &[(&[300], 1), (&[300], 10)]), [None]);
 }
 
+fn numbers(part: &Masked) -> Vec<u64> {
+    stream::numbers(&hex::decode(part.as_str()).unwrap())
+}
+
+#[test]
+fn a_cell_opens_for_each_set_of_hospitals_but_the_empty_one() {
+    // Cell `n` has enough people at the hospitals whose bits are set in `n`.
+    let at = |hospital: u64| Vec::from_iter((0..16_u64).map(|n| 10 + ((n >> hospital) & 1)));
+    let tallies = [0, 1, 2, 3].map(at);
+    let expected = (0..16_u64).map(|n| (n > 0).then(|| 40 + i64::from(n.count_ones())));
+    let told = totals(None, &tallies.each_ref().map(|it| (&it[..], 11)));
+    assert_eq!(told, Vec::from_iter(expected));
+}
+
+#[test]
+fn the_asker_cannot_tell_which_hospital_opens_a_cell_by_leaving_out_its_key() {
+    // Each cell has 24 people. Its opener is the first, the second, the third, or two of the hospitals.
+    let (seats, parts, terms) =
+        asked(None, &[(&[20, 2, 2, 12], 11), (&[2, 20, 2, 12], 11), (&[2, 2, 20, 0], 11)]);
+    assert_eq!(seats[0].totals(&parts, terms).unwrap(), [Some(24); 4]);
+    for hospital in 0..parts.len() {
+        for row in 1..numbers(&parts[hospital]).len() / 4 {
+            let (mut tried, mut text) = (parts.clone(), parts[hospital].to_string());
+            text.replace_range(row * 64..(row + 1) * 64, &"0".repeat(64));
+            tried[hospital] = Masked::new(text).unwrap();
+            assert_eq!(seats[0].totals(&tried, terms).unwrap(), [None; 4], "{hospital}, {row}");
+        }
+    }
+}
+
+#[test]
+fn a_part_for_changed_data_shares_no_mask_with_the_first() {
+    let seats = seats(2);
+    for (epsilon, hospital) in [(None, 1), (None, 2), (Some(1000), 1)] {
+        let part = |cells: [u64; 2]| {
+            let terms = Terms { epsilon, smallest: 11, cells: 2 };
+            numbers(&seats[hospital].part(&Tally { cells: cells.to_vec(), outside: 20 }, terms))
+        };
+        for (first, second) in part([30, 5]).into_iter().zip(part([31, 5])) {
+            assert!(first.abs_diff(second) > 1 << 20, "{epsilon:?}");
+        }
+    }
+}
+
+#[test]
+fn changed_counts_get_new_noise_and_unchanged_counts_never_do() {
+    let (seats, parts, terms) = asked(Some(100), &[(&[50; 20], 7), (&[50; 20], 7)]);
+    for write in [Seat::part, Seat::part_without_nonce] {
+        let told = |last: u64, outside: u64| {
+            let tally = Tally { cells: [&[50; 19][..], &[last]].concat(), outside };
+            let parts = [write(&seats[1], &tally, terms), parts[1].clone()];
+            seats[0].totals(&parts, terms).unwrap()
+        };
+        assert_ne!(told(50, 7)[..19], told(51, 7)[..19]);
+        assert_eq!(told(50, 7), told(50, 8));
+        assert_eq!(told(50, 7), seats[0].totals(&parts, terms).unwrap());
+    }
+}
+
+#[test]
+fn an_exact_answer_of_the_first_format_is_still_read_and_a_mixed_one_is_refused() {
+    let (seats, new, terms) = asked(None, &[(&[11, 3], 11), (&[2, 4], 11)]);
+    let old = [(1, [11, 3]), (2, [2, 4])].map(|(hospital, cells)| {
+        seats[hospital].part_without_nonce(&Tally { cells: cells.to_vec(), outside: 11 }, terms)
+    });
+    assert_eq!(seats[0].totals(&old, terms).unwrap(), [Some(13), None]);
+    assert!(seats[0].totals(&[old[0].clone(), new[1].clone()], terms).is_err());
+}
+
 #[test]
 fn a_hospital_that_sums_all_parts_learns_nothing() {
     let (seats, parts, terms) = asked(Some(10_000), &[(&[5, 5], 0), (&[7, 7], 0)]);

@@ -1,6 +1,7 @@
 //! A hospital's side: it counts in its own system those who have joined, and hands in its part under masks.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 use carecord_client::codes::Code;
 use carecord_client::commands::target::Caller;
@@ -14,6 +15,7 @@ use carecord_sdk::questions::{Facts, Query};
 use clap::Args;
 use serde_json::json;
 
+use super::journal::Journal;
 use super::pools::settled;
 use crate::ehr::{Ehr, Finding, Known, Links, People, Source};
 use crate::ledger;
@@ -25,6 +27,10 @@ pub(super) struct Answer {
     /// Answer even if the source has data for fewer than half of the patients who opted in.
     #[arg(long)]
     few: bool,
+    /// Directory that keeps the counts of each answer, so that a repeated attempt sends the same ones. Default: questions
+    /// in the network directory.
+    #[arg(long, value_name = "DIR")]
+    journal: Option<PathBuf>,
     #[command(flatten)]
     ehr: Ehr,
 }
@@ -33,6 +39,8 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
     let session = step.caller.open()?;
     let (me, links) = (step.caller.person(&session).await?, step.ehr.links(&session)?);
     let (source, mut answered) = (step.ehr.open().await?, Vec::new());
+    let folder = step.journal.clone().unwrap_or_else(|| session.dir().root().join("questions"));
+    let journal = Journal::new(&folder, me.id());
     for (pool, questions) in waiting(&me, output).await? {
         let members = ledger(|| me.pool_members(&pool)).await?;
         let people = facts(&source, &members, &links).await?;
@@ -51,7 +59,14 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
             members.len()
         ));
         for (question, query) in questions {
-            let tally = query.tally(&people);
+            let counted = query.tally(&people);
+            let tally = journal.first(&question.id, &counted)?;
+            if tally != counted {
+                let id = &question.id;
+                output.note(&format!(
+                    "question {id}: the data has changed since an earlier attempt, whose counts are sent again"
+                ));
+            }
             ledger(|| me.answer_question(&question, &tally)).await?;
             answered.push(json!({"question": question.id, "wording": query.wording()}));
         }
