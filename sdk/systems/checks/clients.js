@@ -70,7 +70,7 @@ await check(async () => {
     await patients(1, 31),
     synthea().charts.map((it) => JSON.parse(it).entry.map(({ resource }) => resource)),
   ];
-  const facade = await served(people, charts, "--app", await app());
+  const facade = await served(people, charts, ...(await app()));
   const get = async (path) =>
     (await fetch(`${facade.url}/${path}`, { headers: { authorization: `Bearer ${facade.token}` } })).text();
   const judged = [await get("metadata")];

@@ -9,7 +9,7 @@ import { atTheEnd, HERE } from "./stage.js";
 const LIBRARY = readFileSync(`${HERE}../node_modules/fhirclient/build/fhir-client.js`);
 const ASKING = {
   clientId: "check",
-  scope: "launch patient/*.read patient/Observation.write",
+  scope: "launch openid fhirUser patient/*.read patient/Observation.write",
   redirectUri: "/app",
   pkceMode: "required",
 };
@@ -18,7 +18,7 @@ const SCRIPTS = {
   "/app": "window.ready = FHIR.oauth2.ready()",
 };
 
-/** Answers its launch address. */
+/** Returns the options that register it with the FHIR API. */
 export async function app() {
   const server = createServer(({ url }, response) => {
     const script = SCRIPTS[url.split("?")[0]];
@@ -27,7 +27,8 @@ export async function app() {
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   atTheEnd(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${server.address().port}/launch`;
+  const origin = `http://127.0.0.1:${server.address().port}`;
+  return ["--app", `${origin}/launch`, "--redirect-uri", origin + ASKING.redirectUri];
 }
 
 export async function launched({ apps, token }, id, body) {
@@ -43,6 +44,7 @@ export async function launched({ apps, token }, id, body) {
   await page.waitForFunction(() => "ready" in window);
   return page.evaluate(async (body) => {
     const client = await window.ready;
+    await client.user.read();
     const results = await client.patient.request("Observation?_count=20", { pageLimit: 0, flat: true });
     return [(await client.patient.read()).name[0].family, results.length, (await client.create(body)).id];
   }, body);

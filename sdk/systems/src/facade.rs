@@ -9,15 +9,20 @@ mod answer;
 mod capability;
 mod care;
 mod changing;
+mod deletions;
 mod door;
 mod export;
+mod narrative;
+mod omissions;
 mod operations;
 mod pages;
 mod routes;
 mod scopes;
 mod search;
+mod selection;
 mod shelf;
 mod smart;
+mod versions;
 mod writing;
 
 use std::net::Ipv4Addr;
@@ -43,8 +48,10 @@ use tokio::net::TcpListener;
 use tokio::sync::Mutex;
 use tokio_stream::wrappers::TcpListenerStream;
 
+use export::Cancelled;
+use search::Snapshots;
 use shelf::Shelf;
-use smart::Smart;
+use smart::{Apps, Identity, Smart};
 
 /// More wait until one has ended.
 const CONNECTIONS_MAX: usize = 256;
@@ -84,6 +91,9 @@ struct Serve {
     /// Launch URL of a SMART app that may be started. Repeatable.
     #[arg(long = "app", value_name = "URL")]
     apps: Vec<String>,
+    /// Redirect URI of a SMART app, if it differs from the app's launch URL. It must match exactly. Repeatable.
+    #[arg(long = "redirect-uri", value_name = "URL")]
+    redirect_uris: Vec<String>,
     /// Allow clients to create a Patient. The patient's keys stay in the network directory, and you get read access for
     /// 30 days.
     #[arg(long)]
@@ -98,6 +108,8 @@ struct Facade {
     base: String,
     shelf: Shelf,
     smart: Smart,
+    snapshots: Snapshots,
+    cancelled: Cancelled,
     admitting: Option<(Admit, Session, UserEntry)>,
     /// One write at a time: each looks first at what is there.
     writing: Mutex<()>,
@@ -113,6 +125,7 @@ impl Fhir {
 
 impl Serve {
     async fn run(&self, output: Output, admit: Admit) -> Outcome<()> {
+        let apps = Apps::new(&self.apps, &self.redirect_uris)?;
         let session = self.caller.open()?;
         let (user, role) = (self.caller.user(&session)?.clone(), self.caller.role(&session)?);
         if self.admit {
@@ -134,9 +147,10 @@ impl Serve {
         };
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, self.port)).await.map_err(taken)?;
         let origin = format!("http://{}", listener.local_addr().map_err(taken)?);
+        let identity = Identity::new(shelf.me.id(), &user.name, shelf.is_patient);
         let (base, smart, admitting) = (
             format!("{origin}/fhir"),
-            Smart::new(&token, &self.apps)?,
+            Smart::new(&token, apps, identity),
             self.admit.then_some((admit, session, user)),
         );
         let shown = self.token_file.is_none().then_some(token);
@@ -148,7 +162,8 @@ impl Serve {
                 format!("FHIR   {base}\ntoken  {}{apps}", shown.as_deref().unwrap_or("in its file"))
             },
         );
-        Facade { origin, base, shelf, smart, admitting, writing: Mutex::default() }
+        let (snapshots, cancelled, writing) = Default::default();
+        Facade { origin, base, shelf, smart, snapshots, cancelled, admitting, writing }
             .serve(listener)
             .await;
         Ok(())

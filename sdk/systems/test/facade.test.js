@@ -132,7 +132,7 @@ test("what is written is a record of its patient, and only its writer changes it
   assert.equal((await put((await found("Observation?code=glucose"))[0])).status, 403);
   assert.equal((await call("Observation", { body: { ...body, status: 1 } })).status, 422);
   assert.equal((await call(`Observation/${made.id}`, { method: "DELETE" })).status, 204);
-  assert.equal((await call(`Observation/${made.id}`)).status, 404);
+  assert.equal((await call(`Observation/${made.id}`)).status, 410);
 });
 
 test("an export has a file for each type", async () => {

@@ -8,6 +8,7 @@ use hyper::header::{CONTENT_TYPE, HeaderValue};
 use hyper::{Response, StatusCode};
 use serde_json::{Value, json};
 
+use super::narrative;
 use crate::chart::Item;
 use crate::resource::text;
 
@@ -25,6 +26,10 @@ pub(super) fn refuse(status: u16, cause: impl std::fmt::Display) -> Refusal {
 /// What is not there and what may not be read look the same.
 pub(super) fn absent() -> Refusal {
     refuse(404, "there is no such resource, or no consent to it")
+}
+
+pub(super) fn gone() -> Refusal {
+    refuse(410, "this resource is deleted")
 }
 
 impl From<Failure> for Refusal {
@@ -70,8 +75,14 @@ pub(super) fn reply(status: u16, kind: &'static str, body: String) -> Reply {
     reply
 }
 
+/// Every resource leaves through this function or [`ndjson`], so no narrative reaches an app unsanitised.
 pub(super) fn fhir(status: u16, body: String) -> Reply {
-    reply(status, "application/fhir+json; charset=utf-8", body)
+    reply(status, "application/fhir+json; charset=utf-8", narrative::sanitised_in(&body))
+}
+
+pub(super) fn ndjson(resources: impl Iterator<Item = impl AsRef<str>>) -> Reply {
+    let lines = resources.map(|it| narrative::sanitised_in(it.as_ref()) + "\n");
+    reply(200, "application/fhir+ndjson", lines.collect())
 }
 
 pub(super) fn plain_json(status: u16, body: &Value) -> Reply {

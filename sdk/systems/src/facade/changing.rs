@@ -4,15 +4,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use carecord_health::ids::Id;
+use carecord_sdk::card::Card;
 use carecord_sdk::fhir::read::Resource;
 use serde_json::json;
 
-use super::Facade;
-use super::answer::{Answer, absent, fhir, refuse};
+use super::answer::{Answer, absent, fhir, gone, refuse};
 use super::door::Asked;
 use super::scopes::Access;
 use super::shelf::Reading;
-use super::writing::{card_of, of_kind, patients, stamped};
+use super::writing::{SOURCE, card_of, of_kind, patients, stamped};
+use super::{Facade, deletions};
 use crate::chart::{Item, Sheet, patient_of};
 use crate::ledger;
 use crate::resource::text;
@@ -26,7 +27,8 @@ impl Facade {
     ) -> Answer {
         reading.access.needs(kind, 'u')?;
         let (_alone, value) = (self.writing.lock().await, of_kind(kind, &asked.body)?);
-        let (before, sheet, _) = self.own(reading, (kind, id)).await?;
+        reading.access.needs_for(&value, 'u')?;
+        let (before, sheet, _) = self.own(reading, (kind, id), "u").await?.ok_or_else(gone)?;
         if value["id"] != id
             || patients([&value])
                 .iter()
@@ -53,31 +55,35 @@ impl Facade {
     pub(super) async fn delete(&self, reading: &Reading<'_>, (kind, id): (&str, &str)) -> Answer {
         reading.access.needs(kind, 'd')?;
         let _alone = self.writing.lock().await;
-        let (gone, sheet, others) = self.own(reading, (kind, id)).await?;
-        match sheet.document.iter().flat_map(|it| it.resources()).count() {
-            _ if kind == "Patient" && others > 0 => {
-                return Err(refuse(409, "other resources are about this patient"));
-            }
-            1 => ledger(|| self.shelf.me.retract(&sheet.record.id)).await?,
-            _ => self.rewrite(&sheet, version(&gone.name(), None), None).await?,
+        let Some((item, sheet, others)) = self.own(reading, (kind, id), "d").await? else {
+            return Ok(fhir(204, String::new()));
+        };
+        if kind == "Patient" && others > 0 {
+            return Err(refuse(409, "other resources are about this patient"));
         }
+        self.rewrite(&sheet, version(&item.name(), None), None).await?;
         Ok(fhir(204, String::new()))
     }
 
-    /// A resource that the user has written through a facade, its record, and how much else the chart has.
+    /// A resource that the user has written through a facade, its record, and how much else the chart has. None if it is deleted.
     async fn own(
         &self,
         reading: &Reading<'_>,
         (kind, id): (&str, &str),
-    ) -> Answer<(Item, Arc<Sheet>, usize)> {
+        letter: &str,
+    ) -> Answer<Option<(Item, Arc<Sheet>, usize)>> {
         if reading.access.patient().is_some_and(|own| Some(own) != patient_of(id).as_ref()) {
             return Err(absent());
         }
         let whole = self.shelf.reading(Access::User);
         let mut chart = whole.chart(patient_of(id), &[]).await?;
-        let item = chart.items.remove(&format!("{kind}/{id}"));
+        deletions::remove_deleted_patient(&mut chart);
+        let (name, is_covered) =
+            (format!("{kind}/{id}"), |it: &Item| reading.access.covers(&it.value, letter));
+        let is_deleted = deletions::of(&whole, &chart).get(&name).is_some_and(is_covered);
+        let item = chart.items.remove(&name).filter(is_covered);
         whole.tell(&item).await?;
-        let item = item.ok_or_else(absent)?;
+        let Some(item) = item else { return if is_deleted { Ok(None) } else { Err(absent()) } };
         let sheet = item
             .sheet
             .clone()
@@ -88,7 +94,7 @@ impl Facade {
                 "this resource was written by another user or system, and can be changed only there",
             )
         })?;
-        Ok((item, sheet, chart.items.len() + chart.unread))
+        Ok(Some((item, sheet, chart.items.len() + chart.unread)))
     }
 
     /// The record's next version: this entry, then all that it had.
@@ -116,7 +122,10 @@ impl Facade {
             Some(changed) => changed.value.clone(),
             None => it.parse().unwrap_or_default(),
         };
-        let card = card_of(&Vec::from_iter(document.resources().map(now)));
+        let card = match (changed, current.len()) {
+            (None, 1) => card_of_deleted(),
+            _ => card_of(&Vec::from_iter(document.resources().map(now))),
+        };
         Ok(ledger(|| {
             self.shelf.me.put_record(
                 (&record.id, &record.owner),
@@ -128,6 +137,12 @@ impl Facade {
         .await
         .map(drop)?)
     }
+}
+
+/// The metadata of a record whose resources are all deleted.
+fn card_of_deleted() -> Card {
+    Card::new("Deleted entry".to_owned(), None, None, Some(SOURCE.to_owned()))
+        .expect("both texts are short lines")
 }
 
 /// An entry of a history; without a text, a deletion.

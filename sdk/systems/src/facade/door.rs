@@ -7,9 +7,11 @@ use hyper::body::{Body, Incoming};
 use hyper::http::request::Parts;
 use hyper::{Method, Request};
 use percent_encoding::percent_decode_str;
+use serde_json::Value;
 
 use super::answer::{Answer, Reply, fhir, plain_json, refuse, reply, with};
 use super::{Facade, capability};
+use crate::resource::items;
 
 const BODY_BYTES_MAX: usize = 8 << 20;
 /// Of who has no token.
@@ -52,7 +54,7 @@ impl Facade {
             .headers()
             .get("origin")
             .and_then(|it| it.to_str().ok())
-            .filter(|it| self.smart.is_app(it))
+            .filter(|it| self.smart.apps.has_origin(it))
             .map(str::to_owned);
         let reply = Box::pin(self.let_in(request)).await.unwrap_or_else(Reply::from);
         let for_app = app.iter().flat_map(|origin| {
@@ -84,7 +86,10 @@ impl Facade {
                 Ok(fhir(200, capability::statement(self).to_string()))
             }
             (Method::GET, ["fhir", ".well-known", "smart-configuration"], _) => {
-                Ok(plain_json(200, &capability::smart(&self.origin)))
+                Ok(plain_json(200, &capability::smart(self)))
+            }
+            (Method::GET, ["fhir", ".well-known", "openid-configuration"], _) => {
+                Ok(plain_json(200, &capability::openid(self)))
             }
             (_, ["fhir", ..], None) => {
                 Err(refuse(401, "the request has no token, or its token has expired"))
@@ -120,24 +125,58 @@ impl Asked {
             body: body.trim_start_matches('\u{feff}').to_owned(),
             head,
         };
-        if asked
-            .header("content-type")
-            .is_some_and(|it| it.starts_with("application/x-www-form-urlencoded"))
-            && !asked.body.starts_with('{')
-        {
+        if asked.is_form() {
             asked.parameters.0.extend(Parameters::of(&asked.body).0);
         }
-        match asked.parameters.0.len() <= PARAMETERS_MAX {
-            true => Ok(asked),
-            false => {
-                Err(refuse(400, format!("a request can have at most {PARAMETERS_MAX} parameters")))
-            }
+        asked.parameters = asked.parameters.limited()?;
+        Ok(asked)
+    }
+
+    /// The parameters of a search. A body that is no form is refused, because its criteria would be lost.
+    pub(super) fn search_parameters(&self) -> Answer<&Parameters> {
+        (self.is_form() || self.is_empty()).then_some(&self.parameters).ok_or_else(|| {
+            refuse(415, "the body of a search must be application/x-www-form-urlencoded")
+        })
+    }
+
+    /// The parameters of an operation: those of the URL, then those of a Parameters resource in the body.
+    pub(super) fn operation_parameters(&self) -> Answer<Parameters> {
+        let mut all = self.parameters.clone();
+        if self.is_form() || self.is_empty() {
+            return Ok(all);
         }
+        let body = serde_json::from_str::<Value>(&self.body).unwrap_or_default();
+        let posted = items(&body["parameter"]).iter().map(simple).collect::<Option<Vec<_>>>();
+        all.0.extend(posted.filter(|_| body["resourceType"] == "Parameters").ok_or_else(|| {
+            refuse(400, "the body must be a Parameters resource with simple values or references")
+        })?);
+        all.limited()
+    }
+
+    fn is_form(&self) -> bool {
+        let kind = self.header("content-type").unwrap_or_default().to_ascii_lowercase();
+        kind.starts_with("application/x-www-form-urlencoded")
+            && !self.body.trim_start().starts_with('{')
+    }
+
+    fn is_empty(&self) -> bool {
+        matches!(self.body.trim(), "" | "{}")
     }
 
     pub(super) fn header(&self, name: &str) -> Option<&str> {
         self.head.headers.get(name)?.to_str().ok()
     }
+}
+
+/// The name and the value of an entry of a Parameters resource, as a URL would have them.
+fn simple(parameter: &Value) -> Option<(String, String)> {
+    let (_, value) = parameter.as_object()?.iter().find(|(name, _)| name.starts_with("value"))?;
+    let value = match value.get("reference").unwrap_or(value) {
+        Value::String(text) => text.clone(),
+        value @ (Value::Number(_) | Value::Bool(_)) => value.to_string(),
+        _ => return None,
+    };
+    Some((parameter["name"].as_str()?.to_owned(), value))
 }
 
 impl Parameters {
@@ -151,6 +190,20 @@ impl Parameters {
 
     pub(super) fn get<'a>(&'a self, name: &'a str) -> Option<&'a str> {
         self.all(name).next()
+    }
+
+    /// Refuses any parameter but these.
+    pub(super) fn only(&self, known: &[&str]) -> Answer<()> {
+        let are_known = self.0.iter().all(|(name, _)| known.contains(&name.as_str()));
+        are_known.then_some(()).ok_or_else(|| {
+            refuse(400, format!("this request takes only the parameters {}", known.join(", ")))
+        })
+    }
+
+    fn limited(self) -> Answer<Self> {
+        (self.0.len() <= PARAMETERS_MAX).then_some(self).ok_or_else(|| {
+            refuse(400, format!("a request can have at most {PARAMETERS_MAX} parameters"))
+        })
     }
 
     /// The same with `name` set to this.

@@ -1,76 +1,133 @@
-//! Bulk Data's `$export`. Nothing is kept between its steps: each file is made when it is fetched, of what may be read then.
+//! Bulk Data's `$export`. No data is kept between its steps: each file is made when it is fetched, of what may be read then.
 
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, VecDeque};
 
 use carecord_client::clock::{moment, now_unix_s};
-use serde_json::json;
+use carecord_health::ids::Id;
+use serde_json::{Value, json};
 
-use super::Facade;
-use super::answer::{Answer, fhir, plain_json, refuse, reply, with};
-use super::door::{Asked, Parameters};
-use super::operations::wanted;
+use super::answer::{Answer, fhir, ndjson, plain_json, refuse, with};
+use super::door::Parameters;
+use super::selection::{Selected, Selection};
 use super::shelf::Reading;
+use super::{Facade, deletions};
+use crate::chart::{Chart, Item};
 
-const FORMAT: &str = "_outputFormat";
-/// The type of the file that names the records which did not open.
+const KICK_OFF: [&str; 6] =
+    ["_type", "_since", "_typeFilter", "patient", "_outputFormat", "_format"];
+/// In the URLs that the server hands out: the export's id, which file is meant, and a digest of what the manifest lists as missing.
+const JOB: &str = "_job";
+const FILE: &str = "_file";
+const MISSING: &str = "_missing";
+/// The type of the file that lists what is missing.
 const OUTCOME: &str = "OperationOutcome";
+const CANCELLED_MAX: usize = 1_000;
+
+/// The ids of the exports that were cancelled last.
+#[derive(Default)]
+pub(super) struct Cancelled(RefCell<VecDeque<String>>);
 
 impl Facade {
-    pub(super) fn begin_export(&self, asked: &Asked) -> Answer {
-        let given = &asked.parameters;
-        wanted(given, &[FORMAT]).map(drop)?;
-        if given.get(FORMAT).is_some_and(|it| !it.ends_with("ndjson"))
-            || asked.body.contains("\"parameter\"")
-        {
-            return Err(refuse(
-                400,
-                "an export is always NDJSON, and takes its parameters in the URL",
-            ));
+    pub(super) fn begin_export(&self, given: &Parameters) -> Answer {
+        given.only(&KICK_OFF)?;
+        Selection::read(given).and_then(|_| patients(given))?;
+        if given.get("_outputFormat").is_some_and(|it| !it.ends_with("ndjson")) {
+            return Err(refuse(400, "an export is always NDJSON"));
         }
-        Ok(with(
-            fhir(202, String::new()),
-            "content-location",
-            &format!("{}/$export/status?{given}", self.base),
-        ))
+        let status = format!("{}/$export/status?{}", self.base, given.with(JOB, crate::random()?));
+        Ok(with(fhir(202, String::new()), "content-location", &status))
+    }
+
+    pub(super) fn cancel_export(&self, given: &Parameters) -> Answer {
+        self.check_export(given)?;
+        let mut cancelled = self.cancelled.0.borrow_mut();
+        cancelled.truncate(CANCELLED_MAX - 1);
+        if let Some(job) = given.get(JOB) {
+            cancelled.push_front(crate::digest(&[job]));
+        }
+        Ok(fhir(202, String::new()))
     }
 
     pub(super) async fn manifest(&self, reading: &Reading<'_>, given: &Parameters) -> Answer {
-        let (is_wanted, time) = (wanted(given, &[FORMAT])?, moment(now_unix_s()));
-        let (charts, mut counts) =
-            (reading.charts(None, &[]).await?, BTreeMap::<&str, usize>::new());
-        charts
-            .iter()
-            .flat_map(|it| it.items.values())
-            .filter(|it| is_wanted(it))
-            .for_each(|it| *counts.entry(it.kind()).or_default() += 1);
+        let (selection, time) = (self.check_export(given)?, moment(now_unix_s()));
+        let charts = reading.charts(patients(given)?, &[]).await?;
+        let Selected { items, omissions } = selection.of(&charts, &reading.access);
+        let (outcome, deleted) = (omissions.outcome(), deleted(reading, &charts, &selection));
         reading.tell([]).await?;
-        let file = |(kind, count)| json!({"type": kind, "count": count, "url": format!("{}/$export/file?{}", self.base, given.with("_type", kind))});
-        let (request, output) = (
-            format!("{}/Patient/$export?{given}", self.base),
-            Vec::from_iter(counts.into_iter().map(file)),
-        );
-        let error = Vec::from_iter(reading.missing().map(|_| file((OUTCOME, 1))));
-        Ok(plain_json(
-            200,
-            &json!({"transactionTime": time, "request": request, "requiresAccessToken": true, "output": output, "error": error}),
-        ))
+        let mut counts = BTreeMap::<&str, usize>::new();
+        items.iter().for_each(|it| *counts.entry(it.kind()).or_default() += 1);
+        let files = given.with(MISSING, digest_of(outcome.as_ref()));
+        let file = |kind: &str, count: usize, name: &str| {
+            let url = format!("{}/$export/file?{}", self.base, files.with(FILE, name));
+            json!({"type": kind, "count": count, "url": url})
+        };
+        let mut request = given.clone();
+        request.0.retain(|(name, _)| name != JOB);
+        let manifest = json!({
+            "transactionTime": time, "request": format!("{}/Patient/$export?{request}", self.base), "requiresAccessToken": true,
+            "output": Vec::from_iter(counts.into_iter().map(|(kind, count)| file(kind, count, kind))),
+            "deleted": Vec::from_iter((!deleted.is_empty()).then(|| file("Bundle", deleted.len(), "deleted"))),
+            "error": Vec::from_iter(outcome.map(|_| file(OUTCOME, 1, "error"))),
+        });
+        Ok(plain_json(200, &manifest))
     }
 
     pub(super) async fn exported(&self, reading: &Reading<'_>, given: &Parameters) -> Answer {
-        let (is_wanted, charts) = (wanted(given, &[FORMAT])?, reading.charts(None, &[]).await?);
-        let missing = reading.missing().filter(|_| given.get("_type") == Some(OUTCOME));
-        let all = Vec::from_iter(
-            charts
-                .iter()
-                .flat_map(|it| it.items.values())
-                .filter(|it| is_wanted(it))
-                .chain(&missing),
-        );
-        reading.tell(all.iter().copied()).await?;
-        Ok(reply(
-            200,
-            "application/fhir+ndjson",
-            all.iter().flat_map(|it| [it.text.as_str(), "\n"]).collect(),
-        ))
+        let selection = self.check_export(given)?;
+        let charts = reading.charts(patients(given)?, &[]).await?;
+        let Selected { mut items, omissions } = selection.of(&charts, &reading.access);
+        let outcome = omissions.outcome();
+        // A URL of an earlier release names its file with `_type`.
+        let file = given.get(FILE).or_else(|| (given.get("_type")? == OUTCOME).then_some("error"));
+        let is_stale = given.get(MISSING).is_some_and(|it| it != digest_of(outcome.as_ref()));
+        if is_stale && outcome.is_some() && file != Some("error") {
+            let cause =
+                "data is missing now that the manifest does not list as missing: repeat the export";
+            return reading.refused(refuse(409, cause)).await;
+        }
+        match file {
+            Some("deleted") => {
+                let deleted = deleted(reading, &charts, &selection);
+                reading.tell(&deleted).await?;
+                return Ok(ndjson(deleted.iter().map(|it| transaction(it).to_string())));
+            }
+            Some("error") => items = Vec::from_iter(&outcome),
+            _ => items.retain(|it| file.is_none_or(|kind| it.kind() == kind)),
+        }
+        reading.tell(items.iter().copied()).await?;
+        Ok(ndjson(items.iter().map(|it| &it.text)))
     }
+
+    fn check_export<'a>(&self, given: &'a Parameters) -> Answer<Selection<'a>> {
+        given.only(&[&KICK_OFF[..], &[JOB, FILE, MISSING]].concat())?;
+        let job = given.get(JOB).map(|it| crate::digest(&[it]));
+        if job.is_some_and(|it| self.cancelled.0.borrow().contains(&it)) {
+            return Err(refuse(404, "this export was cancelled"));
+        }
+        Selection::read(given)
+    }
+}
+
+/// The patients that an export names. None stands for all.
+fn patients(given: &Parameters) -> Answer<Option<Vec<Id>>> {
+    let named = given.all("patient").flat_map(|it| it.split(','));
+    let ids = named.map(|it| Id::new(it.rsplit("Patient/").next()?)).collect::<Option<Vec<_>>>();
+    let ids = ids.ok_or_else(|| refuse(400, "patient must be a reference such as Patient/ID"))?;
+    Ok((!ids.is_empty()).then_some(ids))
+}
+
+/// A deletion is as recent as its record's last change, so a later export may list it again.
+fn deleted(reading: &Reading<'_>, charts: &[Chart], selection: &Selection<'_>) -> Vec<Item> {
+    let all = charts.iter().flat_map(|chart| deletions::of(reading, chart).into_values());
+    all.filter(|it| selection.has_type_and_age(it)).collect()
+}
+
+fn transaction(deleted: &Item) -> Value {
+    let entry = json!({"request": {"method": "DELETE", "url": deleted.name()}});
+    json!({"resourceType": "Bundle", "type": "transaction", "entry": [entry]})
+}
+
+fn digest_of(outcome: Option<&Item>) -> String {
+    crate::digest(&[outcome.map_or("", |it| &it.text)]).split_off(48)
 }

@@ -16,9 +16,9 @@ use carecord_health::vocabulary::Purpose;
 use carecord_sdk::fhir::read::Document;
 use carecord_sdk::health::Person;
 use futures::{StreamExt, TryStreamExt, stream};
-use serde_json::json;
 
 use super::answer::{Answer, Refusal, absent, refuse};
+use super::deletions::remove_deleted_patient;
 use super::scopes::Access;
 use crate::care::warnings;
 use crate::chart::{Chart, Item, Sheet, Unread};
@@ -53,8 +53,8 @@ pub(super) struct Reading<'a> {
     pub(super) access: Access,
     /// The patients whose records it has looked at, and the records of which the ledger has its access.
     noted: RefCell<BTreeMap<Id, BTreeSet<Id>>>,
-    /// The records that it may read and could not open, each with the error's code.
-    unopened: RefCell<BTreeMap<Id, String>>,
+    /// The records behind each chart that it has built.
+    sheets: RefCell<BTreeMap<Id, Vec<Arc<Sheet>>>>,
 }
 
 impl Shelf {
@@ -70,7 +70,7 @@ impl Shelf {
 
     pub(super) fn reading(&self, access: Access) -> Reading<'_> {
         self.expire();
-        Reading { shelf: self, access, noted: RefCell::default(), unopened: RefCell::default() }
+        Reading { shelf: self, access, noted: RefCell::default(), sheets: RefCell::default() }
     }
 
     /// Drops records from memory once they are hidden, retracted, erased or no longer granted, also while no request comes. Never returns.
@@ -132,17 +132,18 @@ impl Reading<'_> {
             stream::iter(all()).map(|it| self.open(it)).buffered(AT_ONCE).try_collect().await?;
         let mut sheets = sheets.into_iter();
         let chart = |(patient, records): (&Id, &Vec<Record>)| {
-            let mut chart =
-                Chart::new(patient, &Vec::from_iter(sheets.by_ref().take(records.len())));
+            let own = Vec::from_iter(sheets.by_ref().take(records.len()));
+            let mut chart = Chart::new(patient, &own);
+            self.sheets.borrow_mut().insert(patient.clone(), own);
+            if kinds.contains(&"Patient") && patient != self.shelf.me.id() {
+                remove_deleted_patient(&mut chart);
+            }
             // Warnings are made from the whole chart, so that they do not depend on an app's scopes.
             if kinds.contains(&"DetectedIssue") {
                 let found = warnings::standing(&chart);
                 chart.items.extend(found.into_iter().map(|it| (it.name(), it)));
             }
-            chart
-                .items
-                .retain(|_, it| self.access.may(it.kind(), 'r') || self.access.may(it.kind(), 's'));
-            chart.registrations.retain(|_| self.access.may("Patient", 'r'));
+            self.access.restrict(&mut chart);
             chart
         };
         Ok(lists.iter().map(chart).collect())
@@ -166,18 +167,9 @@ impl Reading<'_> {
             .await?)
     }
 
-    /// An OperationOutcome that names the records which are missing from the answer because they did not open.
-    pub(super) fn missing(&self) -> Option<Item> {
-        let issue = |(record, code): (&Id, &String)| {
-            let text = format!(
-                "record {record} does not open ({code}), so its resources are missing from this answer"
-            );
-            json!({"severity": "warning", "code": "incomplete", "diagnostics": text})
-        };
-        let issues = Vec::from_iter(self.unopened.borrow().iter().map(issue));
-        let outcome =
-            json!({"resourceType": "OperationOutcome", "id": "unopened", "issue": issues});
-        (!issues.is_empty()).then(|| Item::made(outcome))
+    /// The records behind a chart that this request has built.
+    pub(super) fn sheets_of(&self, patient: &Id) -> Vec<Arc<Sheet>> {
+        self.sheets.borrow().get(patient).cloned().unwrap_or_default()
     }
 
     /// A refusal is a look, too.
@@ -250,12 +242,11 @@ impl Reading<'_> {
                 open.borrow_mut().0.insert(Arc::clone(&sheet));
                 Ok(sheet)
             }
-            // The consent has just ended: the refusal is on the ledger.
-            Err(failure) if failure.code() == "CR-VLT-031" && failure.tx_id().is_some() => {
-                Ok(unread(Unread::Unopened(failure.code().to_owned())))
-            }
-            Err(failure) if failure.is_of_record() => {
-                self.unopened.borrow_mut().insert(record.id.clone(), failure.code().to_owned());
+            // With CR-VLT-031 and a transaction, the consent has just ended: the refusal is on the ledger.
+            Err(failure)
+                if failure.is_of_record()
+                    || (failure.code() == "CR-VLT-031" && failure.tx_id().is_some()) =>
+            {
                 Ok(unread(Unread::Unopened(failure.code().to_owned())))
             }
             Err(failure) => Err(failure),

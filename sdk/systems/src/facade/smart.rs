@@ -2,23 +2,28 @@
 //!
 //! There are no cookies, since every port of this machine would get them.
 
+mod apps;
+mod openid;
+
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use carecord_client::codes::Code;
-use carecord_client::error::{Failure, Outcome};
 use carecord_health::ids::Id;
 use data_encoding::BASE64URL_NOPAD;
-use hyper::{Method, Uri};
+use hyper::Method;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use super::answer::{Answer, plain_json, refuse, reply, with};
+use super::answer::{Answer, Reply, plain_json, refuse, reply, with};
 use super::door::{Asked, Parameters};
-use super::scopes::Access;
+use super::scopes::{Access, Grant};
 use super::{Facade, pages};
 use crate::digest;
+
+pub(super) use apps::{Apps, origin};
+pub(super) use openid::Identity;
 
 /// Launches, codes and tokens that hold at one time.
 const TICKETS_MAX: usize = 1_000;
@@ -30,7 +35,8 @@ const TOKEN_IDLE: Duration = Duration::from_secs(15 * 60);
 pub(super) struct Smart {
     /// Secrets are compared by their digests, whose bytes tell nothing.
     token: String,
-    pub(super) apps: Vec<String>,
+    pub(super) apps: Apps,
+    pub(super) identity: Identity,
     tickets: RefCell<BTreeMap<String, Held>>,
 }
 
@@ -42,24 +48,13 @@ struct Held {
 
 enum Ticket {
     Launch { patient: Id, app: String },
-    Code { access: Access, request: Parameters },
+    Code { patient: Id, request: Parameters },
     Token(Access),
 }
 
 impl Smart {
-    pub(super) fn new(token: &str, apps: &[String]) -> Outcome<Self> {
-        if let Some(app) = apps.iter().find(|app| origin(app).is_none()) {
-            return Err(Failure::new(
-                Code::Argument,
-                "an app's URL must begin with https://, or with http:// on this machine",
-            )
-            .at(app));
-        }
-        Ok(Self { token: digest(&[token]), apps: apps.to_vec(), tickets: RefCell::default() })
-    }
-
-    pub(super) fn is_app(&self, address: &str) -> bool {
-        self.apps.iter().any(|app| origin(app) == origin(address))
+    pub(super) fn new(token: &str, apps: Apps, identity: Identity) -> Self {
+        Self { token: digest(&[token]), apps, identity, tickets: RefCell::default() }
     }
 
     pub(super) fn access(&self, token: &str) -> Option<Access> {
@@ -109,6 +104,9 @@ impl Facade {
             (&Method::POST, ["choose"]) => self.choose(given).await,
             (&Method::GET | &Method::POST, ["authorize"]) => self.authorize(given),
             (&Method::POST, ["token"]) => self.token(given),
+            (&Method::GET, ["jwks"]) => {
+                Ok(plain_json(200, &json!({"keys": [self.smart.identity.public_key()?]})))
+            }
             _ => Err(refuse(404, format!("FHIR is at {}", self.base))),
         }
     }
@@ -126,26 +124,31 @@ impl Facade {
             return Ok(pages::choose(
                 token,
                 request.as_ref(),
-                &self.smart.apps,
+                &self.smart.apps.launch_urls,
                 &self.patients().await?,
             ));
         };
         if let Some(request) = request {
-            return self.check(&request).and_then(|_| self.code(patient, &request));
+            return self.check(&request)?.map_or_else(|| self.code(patient, &request), Ok);
         }
         let app = given
             .get("app")
-            .filter(|app| self.smart.apps.iter().any(|it| it == app))
+            .filter(|app| self.smart.apps.launch_urls.iter().any(|it| it == app))
             .ok_or_else(|| refuse(400, "no such app"))?;
         let launch = self.smart.give(Ticket::Launch { patient, app: app.to_owned() }, STEP_LIFE)?;
         Ok(redirect(app, &Parameters::default().with("iss", &self.base).with("launch", launch)))
     }
 
     fn authorize(&self, request: &Parameters) -> Answer {
-        let back = self.check(request)?;
+        if let Some(error) = self.check(request)? {
+            return Ok(error);
+        }
+        let back = request.get("redirect_uri").unwrap_or_default();
         match request.get("launch").map(|launch| self.smart.take(launch)) {
             None => Ok(pages::sign_in(Some(request), 200)),
-            Some(Some(Ticket::Launch { patient, app })) if origin(&app) == origin(back) => {
+            Some(Some(Ticket::Launch { patient, app }))
+                if self.smart.apps.is_redirect_of(&app, back) =>
+            {
                 self.code(patient, request)
             }
             Some(_) => Err(refuse(
@@ -155,76 +158,87 @@ impl Facade {
         }
     }
 
-    /// Answers where the app wants the browser back.
-    fn check<'a>(&self, request: &'a Parameters) -> Answer<&'a str> {
-        let back =
-            request.get("redirect_uri").filter(|it| self.smart.is_app(it) && !it.contains('#'));
-        let back = back.ok_or_else(|| {
-            refuse(400, "redirect_uri does not belong to an app that was named with --app")
-        })?;
+    /// Refuses a request that is not for this server, or not from a registered app. Any other fault is a reply that tells the app.
+    fn check(&self, request: &Parameters) -> Answer<Option<Reply>> {
+        if !request.get("redirect_uri").is_some_and(|it| self.smart.apps.is_redirect(it)) {
+            return Err(refuse(
+                400,
+                "redirect_uri must be exactly a URL that was given with --app or --redirect-uri",
+            ));
+        }
         let audience = request
             .get("aud")
             .map(|it| it.trim_end_matches('/').replace("//localhost:", "//127.0.0.1:"));
-        let is_plain = request.get("code_challenge").is_some()
-            && request.get("code_challenge_method") != Some("S256");
-        match request.get("response_type") == Some("code")
-            && audience.as_ref() == Some(&self.base)
-            && !is_plain
-        {
-            true => Ok(back),
-            false => Err(refuse(
-                400,
-                format!(
-                    "an app must ask with response_type=code, aud={} and PKCE with S256",
-                    self.base
-                ),
-            )),
+        if request.get("response_type") != Some("code") || audience.as_ref() != Some(&self.base) {
+            let cause = format!("an app must ask with response_type=code and aud={}", self.base);
+            return Err(refuse(400, cause));
         }
+        let error = |text: &str| {
+            let error = Parameters::of("error=invalid_request").with("error_description", text);
+            back_to_app(request, &error)
+        };
+        Ok(fault(request).map(error))
     }
 
     fn code(&self, patient: Id, request: &Parameters) -> Answer {
-        let access = Access::of_app(patient, request.get("scope").unwrap_or_default());
-        let code = self.smart.give(Ticket::Code { access, request: request.clone() }, STEP_LIFE)?;
-        let answer = Parameters::default()
-            .with("code", code)
-            .with("state", request.get("state").unwrap_or_default());
-        Ok(redirect(request.get("redirect_uri").unwrap_or_default(), &answer))
+        let code =
+            self.smart.give(Ticket::Code { patient, request: request.clone() }, STEP_LIFE)?;
+        Ok(back_to_app(request, &Parameters::default().with("code", code)))
     }
 
     fn token(&self, given: &Parameters) -> Answer {
-        let proof =
-            given.get("code_verifier").map(|it| BASE64URL_NOPAD.encode(&Sha256::digest(it)));
-        let fits = |request: &Parameters| {
-            request.get("redirect_uri") == given.get("redirect_uri")
-                && request.get("code_challenge") == proof.as_deref()
-        };
-        match given.get("code").and_then(|code| self.smart.take(code)) {
-            Some(Ticket::Code { access: Access::App { patient, scopes }, request })
-                if fits(&request) =>
-            {
-                let mut answer = json!({"token_type": "Bearer", "expires_in": TOKEN_LIFE.as_secs(), "scope": scopes.join(" "), "patient": patient});
-                answer["access_token"] = self
-                    .smart
-                    .give(Ticket::Token(Access::App { patient, scopes }), TOKEN_LIFE)?
-                    .into();
-                Ok(plain_json(200, &answer))
-            }
-            _ => Ok(plain_json(400, &json!({"error": "invalid_grant"}))),
+        let error = |code: &str| Ok(plain_json(400, &json!({"error": code})));
+        if given.get("grant_type").is_some_and(|it| it != "authorization_code") {
+            return error("unsupported_grant_type");
         }
+        let ticket = given.get("code").and_then(|code| self.smart.take(code));
+        let Some(Ticket::Code { patient, request }) = ticket else { return error("invalid_grant") };
+        if !is_from_same_app(&request, given) {
+            return error("invalid_grant");
+        }
+        let grant = Grant::new(patient, request.get("scope").unwrap_or_default());
+        let mut answer = json!({"token_type": "Bearer", "expires_in": TOKEN_LIFE.as_secs(), "scope": grant.names.join(" "), "patient": grant.patient});
+        if grant.has("openid") {
+            answer["id_token"] = self.smart.identity.token(&self.base, &grant, &request)?.into();
+        }
+        let access = Access::App(Rc::new(grant));
+        answer["access_token"] = self.smart.give(Ticket::Token(access), TOKEN_LIFE)?.into();
+        Ok(with(plain_json(200, &answer), "pragma", "no-cache"))
     }
 }
 
-/// None of an address to which health data may not go.
-pub(super) fn origin(address: &str) -> Option<String> {
-    let uri: Uri = address.parse().ok()?;
-    let (scheme, authority) =
-        (uri.scheme_str()?, uri.authority().filter(|it| !it.as_str().contains(['@', '\\']))?);
-    let is_safe = scheme == "https"
-        || (scheme == "http" && matches!(authority.host(), "localhost" | "127.0.0.1" | "[::1]"));
-    is_safe.then(|| format!("{scheme}://{authority}").to_lowercase())
+/// What is wrong with an authorization request.
+fn fault(request: &Parameters) -> Option<&'static str> {
+    let challenge = request.get("code_challenge").unwrap_or_default();
+    let is_digest = BASE64URL_NOPAD
+        .decode(challenge.as_bytes())
+        .is_ok_and(|it| it.len() == Sha256::output_size());
+    let wants_identity =
+        request.get("scope").is_some_and(|it| it.split(' ').any(|it| it == "openid"));
+    if !is_digest || request.get("code_challenge_method") != Some("S256") {
+        Some("PKCE is required: send code_challenge, with code_challenge_method=S256")
+    } else if wants_identity && request.get("client_id").is_none_or(str::is_empty) {
+        Some("the scope openid requires a client_id")
+    } else {
+        None
+    }
 }
 
-fn redirect(address: &str, parameters: &Parameters) -> super::answer::Reply {
+/// Whether a token request comes from the app that made the authorization request.
+fn is_from_same_app(request: &Parameters, given: &Parameters) -> bool {
+    let proof = given.get("code_verifier").map(|it| BASE64URL_NOPAD.encode(&Sha256::digest(it)));
+    let clients = request.get("client_id").zip(given.get("client_id"));
+    proof.is_some_and(|it| request.get("code_challenge") == Some(&it))
+        && request.get("redirect_uri") == given.get("redirect_uri")
+        && clients.is_none_or(|(asked, given)| asked == given)
+}
+
+fn back_to_app(request: &Parameters, answer: &Parameters) -> Reply {
+    let answer = answer.with("state", request.get("state").unwrap_or_default());
+    redirect(request.get("redirect_uri").unwrap_or_default(), &answer)
+}
+
+fn redirect(address: &str, parameters: &Parameters) -> Reply {
     let joint = if address.contains('?') { '&' } else { '?' };
     with(
         reply(303, "text/plain", String::new()),

@@ -21,7 +21,7 @@ use crate::{ledger, random};
 const ENTRIES_MAX: usize = 5_000;
 /// For so long a patient who is admitted here lets the practitioner read.
 const ADMITTED_S: i64 = 30 * 86_400;
-const SOURCE: &str = "FHIR";
+pub(super) const SOURCE: &str = "FHIR";
 
 #[derive(Deserialize)]
 struct Transaction<'a> {
@@ -102,7 +102,7 @@ impl Facade {
     async fn store_new(&self, reading: &Reading<'_>, entries: &[New<'_>]) -> Answer<Vec<Item>> {
         let values =
             entries.iter().map(|it| sound(it.resource.get())).collect::<Answer<Vec<_>>>()?;
-        values.iter().try_for_each(|it| reading.access.needs(word(it, "resourceType"), 'c'))?;
+        values.iter().try_for_each(|it| reading.access.needs_for(it, 'c'))?;
         let (patient, me) = (self.whose(reading, entries, &values).await?, &self.shelf.me);
         let id = |value: &Value| {
             Ok(if value["resourceType"] == "Patient" {

@@ -34,7 +34,7 @@ pub(crate) fn with_references(text: &str, change: impl Fn(&str) -> Option<String
 }
 
 /// Of the JSON string with which a text begins.
-fn string_length(text: &str) -> usize {
+pub(crate) fn string_length(text: &str) -> usize {
     let mut bytes = text.bytes().enumerate().skip(1);
     while let Some((at, byte)) = bytes.next() {
         match byte {

@@ -1,5 +1,7 @@
 //! What a search asks for: criteria that must all hold, and an order.
 
+use std::cmp::Reverse;
+
 use carecord_health::ids::Id;
 use carecord_sdk::fhir::date::date_time;
 use serde_json::Value;
@@ -9,14 +11,13 @@ use super::values::{Sought, sort_key};
 use crate::chart::{Chart, Item, patient_of};
 use crate::facade::answer::{Answer, refuse};
 use crate::facade::door::Parameters;
+use crate::resource::{items, target, word};
 
 /// They say how the answer looks. `_elements` and `_summary` ask for less, which a server may exceed.
-const NO_CRITERIA: [&str; 11] = [
+pub(super) const PRESENTATION: [&str; 9] = [
     "_count",
     "_offset",
-    "_sort",
-    "_include",
-    "_revinclude",
+    "_snapshot",
     "_summary",
     "_elements",
     "_format",
@@ -24,20 +25,21 @@ const NO_CRITERIA: [&str; 11] = [
     "_total",
     "_totalMethod",
 ];
+/// Types whose resources can be in a chart without being about its patient, such as a laboratory's analyser.
+const SHARED: [&str; 2] = ["Device", "Provenance"];
 
-pub(super) struct Criteria<'a> {
-    kind: &'a str,
-    all: Vec<Criterion<'a>>,
+pub(in crate::facade) struct Criteria {
+    all: Vec<Criterion>,
     /// Each with whether it descends.
     order: Vec<(&'static Parameter, bool)>,
 }
 
-struct Criterion<'a> {
+struct Criterion {
     parameter: &'static Parameter,
-    test: Test<'a>,
+    test: Test,
 }
 
-enum Test<'a> {
+enum Test {
     Missing(bool),
     /// One of them, or none of them.
     Any {
@@ -45,11 +47,27 @@ enum Test<'a> {
         is_negated: bool,
     },
     /// Of what it refers to, by that one's type.
-    Chain(Vec<(&'a str, Criterion<'a>)>),
+    Chain(Vec<(&'static str, Criterion)>),
 }
 
-impl<'a> Criteria<'a> {
-    pub(super) fn read(kind: &'a str, given: &'a Parameters) -> Answer<Self> {
+/// Whether a resource matches. "And" is the minimum, and "or" the maximum.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::facade) enum Verdict {
+    No,
+    /// Its date cannot be read, or a chain leads to a resource that is not available.
+    Unknown,
+    Yes,
+}
+
+/// A resource that is compared. A contained one, or one that is about to be written, has no place in a chart.
+#[derive(Clone, Copy)]
+struct Candidate<'c> {
+    value: &'c Value,
+    place: Option<(&'c Chart, &'c Item)>,
+}
+
+impl Criteria {
+    pub(in crate::facade) fn read(kind: &str, given: &Parameters) -> Answer<Self> {
         let unknown = |name: &str| {
             let name = String::from_iter(name.chars().filter(char::is_ascii_graphic).take(64));
             refuse(
@@ -59,16 +77,26 @@ impl<'a> Criteria<'a> {
                 ),
             )
         };
-        let named = given.0.iter().filter(|(name, _)| !NO_CRITERIA.contains(&name.as_str()));
-        let all = named
+        let is_criterion = |name: &str| {
+            name != "_sort" && !PRESENTATION.contains(&name) && !super::includes::is_one(name)
+        };
+        let all = (given.0.iter().filter(|(name, _)| is_criterion(name)))
             .map(|(name, value)| Criterion::read(kind, name, value).ok_or_else(|| unknown(name)))
             .collect::<Answer<_>>()?;
         let order = given.all("_sort").flat_map(|it| it.split(',')).map(|name| {
-            let parameter = find(kind, name.trim_start_matches('-'))
-                .filter(|it| matches!(it.kind, "date" | "string" | "token"));
+            let parameter =
+                find(kind, name.trim_start_matches('-')).filter(|it| it.kind != "special");
             Ok((parameter.ok_or_else(|| unknown(name))?, name.starts_with('-')))
         });
-        Ok(Self { kind, all, order: order.collect::<Answer<_>>()? })
+        Ok(Self { all, order: order.collect::<Answer<_>>()? })
+    }
+
+    /// The condition of a SMART scope. It must be decided by the resource alone.
+    pub(in crate::facade) fn of_scope(kind: &str, query: &str) -> Option<Self> {
+        let given = Parameters::of(query);
+        let all = given.0.iter().map(|(name, value)| Criterion::read(kind, name, value));
+        let criteria = Self { all: all.collect::<Option<_>>()?, order: Vec::new() };
+        (criteria.is_plain() && !criteria.all.is_empty()).then_some(criteria)
     }
 
     /// Whether it looks at no other type.
@@ -78,53 +106,77 @@ impl<'a> Criteria<'a> {
 
     /// Whose records are enough to look at, if an id says so.
     pub(super) fn patients(&self) -> Option<Vec<Id>> {
-        self.all.iter().find_map(|Criterion { parameter, test }| match test {
-            Test::Any { sought, is_negated: false }
-                if parameter.name == "_id" || parameter.kind == "reference" =>
-            {
-                let named = Vec::from_iter(sought.iter().map(|it| it.id().and_then(patient_of)));
-                (named.iter().all(Option::is_some) || ["_id", "patient"].contains(&parameter.name))
-                    .then(|| named.into_iter().flatten().collect())
+        self.all.iter().find_map(|Criterion { parameter, test }| {
+            let Test::Any { sought, is_negated: false } = test else { return None };
+            let ids = sought.iter().map(Sought::id).collect::<Option<Vec<_>>>()?;
+            // An EHR's id in a reference that leads nowhere can look like a patient's.
+            let is_served =
+                |id: &&str| id.split_once('-').is_some_and(|(it, _)| Id::new(it).is_some());
+            match parameter.name {
+                "_id" | "patient" => Some(ids.into_iter().filter_map(patient_of).collect()),
+                "subject" | "beneficiary" => ids.into_iter().map(patient_of).collect(),
+                _ if parameter.kind == "reference" && ids.iter().all(is_served) => {
+                    ids.into_iter().map(patient_of).collect()
+                }
+                _ => None,
             }
-            _ => None,
         })
     }
 
-    pub(super) fn found<'c>(&self, charts: &'c [Chart]) -> Vec<(&'c Chart, &'c Item)> {
-        let all =
-            charts.iter().flat_map(|chart| chart.of_kind(self.kind).map(move |item| (chart, item)));
-        let mut found = Vec::from_iter(
-            all.filter(|(chart, item)| self.all.iter().all(|it| it.holds(chart, item))),
-        );
+    /// Whether a resource matches by itself.
+    pub(in crate::facade) fn matches(&self, value: &Value) -> bool {
+        self.decide(Candidate { value, place: None }) == Verdict::Yes
+    }
+
+    /// Whether a resource of a chart matches.
+    pub(in crate::facade) fn verdict(&self, chart: &Chart, item: &Item) -> Verdict {
+        self.decide(Candidate { value: &item.value, place: Some((chart, item)) })
+    }
+
+    /// Sorts by the least value, or descending by the greatest. Resources without a value come last.
+    pub(super) fn sort(&self, found: &mut [(&Chart, &Item)]) {
         for (parameter, descends) in self.order.iter().rev() {
-            let key = |(_, item): &(_, &Item)| {
-                with_values(parameter, item, |values| sort_key(parameter.kind, values))
+            let keys = |item: &Item| {
+                let changed = Value::from(date_time(item.changed()));
+                let mut values = parameter.values(&item.value);
+                if parameter.name == "_lastUpdated" && values.is_empty() {
+                    values.push(&changed);
+                }
+                Vec::from_iter(values.iter().filter_map(|it| sort_key(parameter.kind, it)))
+                    .into_iter()
             };
             if *descends {
-                found.sort_by_cached_key(|it| std::cmp::Reverse(key(it)))
+                found.sort_by_cached_key(|(_, it)| Reverse(keys(it).max()));
             } else {
-                found.sort_by_cached_key(key)
+                found.sort_by_cached_key(|(_, it)| Reverse(keys(it).min().map(Reverse)));
             }
         }
-        found
+    }
+
+    fn decide(&self, candidate: Candidate<'_>) -> Verdict {
+        let mut verdict = Verdict::Yes;
+        for criterion in &self.all {
+            verdict = verdict.min(criterion.decide(candidate));
+            if verdict == Verdict::No {
+                break;
+            }
+        }
+        verdict
     }
 }
 
-impl<'a> Criterion<'a> {
-    fn read(kind: &str, name: &'a str, value: &str) -> Option<Self> {
+impl Criterion {
+    fn read(kind: &str, name: &str, value: &str) -> Option<Self> {
         let (own, chained) =
             name.split_once('.').map_or((name, None), |(own, chained)| (own, Some(chained)));
         let (own, modifier) = own.split_once(':').unwrap_or((own, ""));
         let parameter = find(kind, own)?;
         let test = match (chained, modifier) {
             (Some(chained), _) if parameter.kind == "reference" && !chained.contains('.') => {
-                let kinds = ALL.keys().filter(|it| modifier.is_empty() || **it == modifier);
-                Test::Chain(
-                    Some(Vec::from_iter(
-                        kinds.filter_map(|it| Some((*it, Self::read(it, chained, value)?))),
-                    ))
-                    .filter(|it| !it.is_empty())?,
-                )
+                let only = if own == "patient" { "Patient" } else { modifier };
+                let kinds = ALL.keys().filter(|it| only.is_empty() || **it == only);
+                let inner = kinds.filter_map(|it| Some((*it, Self::read(it, chained, value)?)));
+                Test::Chain(Some(Vec::from_iter(inner)).filter(|it| !it.is_empty())?)
             }
             (Some(_), _) => return None,
             (None, "missing") => Test::Missing(value.parse().ok()?),
@@ -139,27 +191,67 @@ impl<'a> Criterion<'a> {
         Some(Self { parameter, test })
     }
 
-    fn holds(&self, chart: &Chart, item: &Item) -> bool {
-        with_values(self.parameter, item, |values| match &self.test {
-            Test::Missing(is_missing) => values.is_empty() == *is_missing,
-            Test::Any { sought, is_negated } => {
-                sought.iter().any(|it| values.iter().any(|value| it.fits(value))) != *is_negated
+    fn decide(&self, candidate: Candidate<'_>) -> Verdict {
+        let implied = self.implied(candidate);
+        let own = self.parameter.values(candidate.value);
+        let values = || own.iter().copied().chain(&implied);
+        let any = match &self.test {
+            Test::Missing(is_missing) => Some((own.is_empty() == *is_missing).into()),
+            Test::Any { sought, is_negated: true } => {
+                Some(sought.iter().all(|it| values().all(|own| it.fits(own) != Some(true))).into())
             }
-            Test::Chain(inner) => {
-                self.parameter.targets(chart, item).iter().any(|to| {
-                    inner.iter().any(|(kind, it)| to.kind() == *kind && it.holds(chart, to))
-                })
-            }
-        })
+            Test::Any { sought, .. } => (sought.iter())
+                .flat_map(|it| values().map(|own| it.fits(own)))
+                .map(|fits| fits.map_or(Verdict::Unknown, Verdict::from))
+                .max(),
+            Test::Chain(inner) => values()
+                .filter_map(|it| it["reference"].as_str())
+                .map(|reference| candidate.follow(reference, inner))
+                .max(),
+        };
+        any.unwrap_or(Verdict::No)
+    }
+
+    /// Values that the ledger adds to those of the resource.
+    fn implied(&self, Candidate { value, place }: Candidate<'_>) -> Option<Value> {
+        let (chart, item) = place?;
+        match self.parameter.name {
+            // A client that asks for what is new must not miss an old result that arrived late.
+            "_lastUpdated" => Some(date_time(item.stored()).into()),
+            // A flawed resource that does not name its patient is about the owner of its record.
+            "patient" | "subject" => (self.parameter.references(value).is_empty()
+                && ALL.contains_key(item.kind())
+                && !SHARED.contains(&item.kind()))
+            .then(|| chart.reference()),
+            _ => None,
+        }
     }
 }
 
-/// A resource was last updated when it says so, and also when it came here: who asks for what is new must not miss an old result.
-fn with_values<T>(parameter: &Parameter, item: &Item, look: impl FnOnce(&[&Value]) -> T) -> T {
-    match parameter.name {
-        "_lastUpdated" => {
-            look(&[&date_time(item.changed()).into(), &date_time(item.stored()).into()])
+impl Candidate<'_> {
+    /// Applies the criterion for its type to the resource behind a reference, which may be a contained one.
+    fn follow(self, reference: &str, inner: &[(&str, Criterion)]) -> Verdict {
+        let found = match reference.strip_prefix('#') {
+            Some(id) => (items(&self.value["contained"]).iter().find(|it| it["id"] == id))
+                .map(|value| Self { value, place: None }),
+            None => self.place.and_then(|(chart, _)| {
+                let item = chart.at(reference)?;
+                Some(Self { value: &item.value, place: Some((chart, item)) })
+            }),
+        };
+        let kind = found
+            .map(|it| word(it.value, "resourceType"))
+            .or_else(|| target(reference)?.split('/').next());
+        match (found, inner.iter().find(|(own, _)| kind.is_none_or(|it| it == *own))) {
+            (Some(found), Some((_, criterion))) => criterion.decide(found),
+            (None, Some(_)) => Verdict::Unknown,
+            (_, None) => Verdict::No,
         }
-        _ => look(&parameter.values(&item.value)),
+    }
+}
+
+impl From<bool> for Verdict {
+    fn from(is_match: bool) -> Self {
+        if is_match { Self::Yes } else { Self::No }
     }
 }

@@ -1,16 +1,28 @@
 //! One value of a search, and whether an element fits it.
 
-use carecord_sdk::fhir::date::moments;
+use carecord_client::clock::now_unix_s;
 use carecord_sdk::fhir::find::Words;
 use serde_json::Value;
 use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
+use super::dates::{self, Moment};
+use super::quantities::{self, Amount};
 use crate::resource::structure::is_kind;
 use crate::resource::{items, target, word};
 
-const PREFIXES: [&str; 8] = ["eq", "ne", "gt", "lt", "ge", "le", "sa", "eb"];
+const PREFIXES: [(&str, Prefix); 9] = [
+    ("eq", Prefix::Eq),
+    ("ne", Prefix::Ne),
+    ("gt", Prefix::Gt),
+    ("lt", Prefix::Lt),
+    ("ge", Prefix::Ge),
+    ("le", Prefix::Le),
+    ("sa", Prefix::Sa),
+    ("eb", Prefix::Eb),
+    ("ap", Prefix::Ap),
+];
 const VALUES_MAX: usize = 200;
-/// The parts of names, addresses and concepts that people read.
+/// The parts of names, addresses, concepts and identifiers that people read.
 const READ: [&str; 13] = [
     "text",
     "family",
@@ -27,77 +39,83 @@ const READ: [&str; 13] = [
     "coding",
 ];
 
+/// FHIR's prefixes for ordered values.
+#[derive(Clone, Copy)]
+pub(super) enum Prefix {
+    Eq,
+    Ne,
+    Gt,
+    Lt,
+    Ge,
+    Le,
+    Sa,
+    Eb,
+    Ap,
+}
+
 pub(super) enum Sought {
-    /// No system is any. A plain code has the system of its element, which is not looked at.
-    Token {
-        system: Option<String>,
-        code: String,
-    },
+    Token(Token),
+    /// An identifier's type and value.
+    OfType(Token, String),
     Beginning(String),
     Part(String),
     Exact(String),
-    /// `Type/id`, or an id.
+    Uri(String),
+    Below(String),
+    Above(String),
+    /// `Type/id`, an id, or a canonical URL.
     Reference(String),
-    /// With its first second, and the first after it.
-    Time(&'static str, (i64, i64)),
-    Number {
-        prefix: &'static str,
-        /// With how far off a value may be and still be equal: half of its last digit.
-        value: (f64, f64),
-        system: String,
-        unit: String,
-    },
+    /// The identifier in a reference.
+    Identifier(Token),
+    Time(Prefix, Moment),
+    Number(Prefix, Amount),
     Words(Words),
+}
+
+/// No system is any. A plain code has the system of its element, which is not looked at.
+pub(super) struct Token {
+    system: Option<String>,
+    code: String,
 }
 
 impl Sought {
     /// The alternatives between commas; none if one cannot be read.
     pub(super) fn all(kind: &str, modifier: &str, text: &str) -> Option<Vec<Self>> {
-        let marked = text.replace("\\,", "\0");
-        let all = marked.split(',').map(|it| Self::read(kind, modifier, &it.replace('\0', ",")));
-        all.take(VALUES_MAX + 1).collect::<Option<Vec<_>>>().filter(|it| it.len() <= VALUES_MAX)
+        let all = alternatives(text);
+        (all.len() <= VALUES_MAX).then_some(())?;
+        all.iter().map(|parts| Self::read(kind, modifier, parts)).collect()
     }
 
-    fn read(kind: &str, modifier: &str, text: &str) -> Option<Self> {
-        let prefixed =
-            PREFIXES.into_iter().find_map(|prefix| Some((prefix, text.strip_prefix(prefix)?)));
-        let (prefix, rest) = prefixed.unwrap_or(("eq", text));
-        Some(match (kind, modifier) {
+    fn read(kind: &str, modifier: &str, parts: &[String]) -> Option<Self> {
+        let text = parts.join("|");
+        let prefixed = PREFIXES.iter().find(|(name, _)| text.starts_with(name));
+        let (length, prefix) = prefixed.map_or((0, Prefix::Eq), |(name, it)| (name.len(), *it));
+        Some(match (kind, modifier, parts) {
             _ if text.is_empty() => return None,
-            ("token", "") => {
-                let (system, code) = text.split_once('|').unzip();
-                Self::Token {
-                    system: system.map(str::to_owned),
-                    code: code.unwrap_or(text).to_owned(),
-                }
+            ("token", "", _) => Self::Token(Token::new(parts)),
+            ("token", "of-type", [_, _, value]) => {
+                Self::OfType(Token::new(&parts[..2]), value.clone())
             }
-            ("string", "") => Self::Beginning(plain(text)),
-            ("string", "contains") | ("token", "text") => Self::Part(plain(text)),
-            ("string", "exact") | ("uri", "") => Self::Exact(text.to_owned()),
-            ("reference", "") => Self::Reference(target(text).unwrap_or(text).to_owned()),
-            ("reference", kind) if is_kind(kind) => Self::Reference(
-                target(text).map_or_else(|| format!("{kind}/{text}"), str::to_owned),
+            ("string", "", _) => Self::Beginning(plain(&text)),
+            ("string", "contains", _) | ("token", "text", _) => Self::Part(plain(&text)),
+            ("string", "exact", _) => Self::Exact(text.nfc().collect()),
+            ("uri", "", _) => Self::Uri(text),
+            ("uri", "below", _) => Self::Below(text),
+            ("uri", "above", _) => Self::Above(text),
+            ("reference", "", _) => Self::Reference(target(&text).unwrap_or(&text).to_owned()),
+            ("reference", "identifier", _) => Self::Identifier(Token::new(parts)),
+            ("reference", kind, _) if is_kind(kind) => Self::Reference(
+                target(&text).map_or_else(|| format!("{kind}/{text}"), str::to_owned),
             ),
-            // A plus that was not escaped arrives as a blank; a time without a zone is UTC.
-            ("date", "") => Self::Time(
-                prefix,
-                ["", "Z", ":00Z"]
-                    .iter()
-                    .find_map(|end| moments(&(rest.replace(' ', "+") + end)).ok())?,
-            ),
-            ("quantity" | "number", "") => {
-                let (number, unit) = rest.split_once('|').unwrap_or((rest, ""));
-                let (system, unit) = unit.split_once('|').unwrap_or(("", unit));
-                let (digits, exponent) = number.split_once(['e', 'E']).unwrap_or((number, "0"));
-                let last = i32::from(exponent.parse::<i16>().ok()?)
-                    - digits.split_once('.').map_or(0, |(_, it)| it.len().min(99) as i32);
-                let value = (
-                    number.parse().ok().filter(|it: &f64| it.is_finite())?,
-                    10_f64.powi(last) / 2.0,
-                );
-                Self::Number { prefix, value, system: system.to_owned(), unit: unit.to_owned() }
+            ("date", "", _) => match (prefix, Moment::read(&text[length..])?) {
+                (Prefix::Ap, moment) => Self::Time(prefix, moment.approximate(now_unix_s())),
+                (_, moment) => Self::Time(prefix, moment),
+            },
+            ("quantity" | "number", "", [number, unit @ ..]) => {
+                let parts = [&[number[length..].to_owned()], unit].concat();
+                Self::Number(prefix, Amount::read(&parts)?)
             }
-            ("special", "") => Self::Words(Words::new(text)?),
+            ("special", "", _) => Self::Words(Words::new(&text)?),
             _ => return None,
         })
     }
@@ -105,62 +123,106 @@ impl Sought {
     /// The id that it names, if it names one.
     pub(super) fn id(&self) -> Option<&str> {
         match self {
-            Self::Reference(name) | Self::Token { code: name, .. } => name.rsplit('/').next(),
+            Self::Reference(name) | Self::Token(Token { code: name, .. }) => {
+                name.rsplit('/').next()
+            }
             _ => None,
         }
     }
 
-    pub(super) fn fits(&self, value: &Value) -> bool {
-        match self {
-            Self::Token { system, code } => tokens(value).any(|(own, it)| {
-                (value.is_string() || system.as_ref().is_none_or(|it| it == own))
-                    && (code.is_empty() || *code == it)
-            }),
+    /// None if the element is a date that cannot be read.
+    pub(super) fn fits(&self, value: &Value) -> Option<bool> {
+        let uri = value.as_str().unwrap_or_default();
+        Some(match self {
+            Self::Token(token) => token.fits(value),
+            Self::OfType(kind, own) => kind.fits(&value["type"]) && value["value"] == *own,
             Self::Beginning(text) => strings(value).iter().any(|it| plain(it).starts_with(text)),
-            Self::Part(text) => strings(value).iter().any(|it| plain(it).contains(text)),
-            Self::Exact(text) => strings(value).contains(&text.as_str()),
+            Self::Part(text) => {
+                let all = strings(value).into_iter().chain(strings(&value["type"]));
+                all.map(plain).any(|it| it.contains(text))
+            }
+            Self::Exact(text) => strings(value).iter().any(|it| it.nfc().eq(text.chars())),
+            Self::Uri(text) => uri == text || without_version(uri) == text,
+            Self::Below(text) => uri.starts_with(text),
+            Self::Above(text) => !uri.is_empty() && text.starts_with(uri),
             Self::Reference(name) => {
                 let own = value.as_str().unwrap_or_else(|| word(value, "reference"));
                 own == name
-                    || target(own)
-                        .is_some_and(|it| it == name || it.rsplit('/').next() == Some(name))
+                    || target(without_version(own))
+                        .map_or_else(|| without_version(own) == name, |it| is_named(it, name))
             }
-            Self::Time(prefix, sought) => {
-                span(value).is_some_and(|own| compare(prefix, own, *sought))
-            }
-            Self::Number { prefix, value: sought, system, unit } => {
-                let is_in_unit = unit.is_empty()
-                    || ["code", "unit", "currency"].iter().any(|it| word(value, it) == unit);
-                let number = value
-                    .get("value")
-                    .unwrap_or(value)
-                    .as_f64()
-                    .filter(|_| system.is_empty() || word(value, "system") == system);
-                is_in_unit && number.is_some_and(|it| is_near(prefix, it, *sought))
-            }
+            Self::Identifier(token) => token.fits(&value["identifier"]),
+            Self::Time(prefix, moment) => moment.fits(*prefix, value)?,
+            Self::Number(prefix, amount) => amount.fits(*prefix, value),
             Self::Words(words) => words.are_in(value),
+        })
+    }
+}
+
+impl Token {
+    fn new(parts: &[String]) -> Self {
+        match parts {
+            [system, code @ ..] if !code.is_empty() => {
+                Self { system: Some(system.clone()), code: code.join("|") }
+            }
+            _ => Self { system: None, code: parts.concat() },
         }
     }
-}
 
-/// By what resources are put in order.
-pub(super) fn sort_key(kind: &str, values: &[&Value]) -> Option<(i64, String)> {
-    let key = |value: &&Value| match kind {
-        "date" => Some((span(value)?.0, String::new())),
-        "token" => Some((0, tokens(value).next()?.1)),
-        _ => Some((0, strings(value).first()?.to_lowercase())),
-    };
-    values.iter().filter_map(key).min()
-}
-
-fn is_near(prefix: &str, own: f64, (sought, margin): (f64, f64)) -> bool {
-    match prefix {
-        "gt" | "sa" => own > sought,
-        "lt" | "eb" => own < sought,
-        "ge" => own >= sought,
-        "le" => own <= sought,
-        _ => (sought - margin..sought + margin).contains(&own) == (prefix == "eq"),
+    fn fits(&self, value: &Value) -> bool {
+        tokens(value).any(|(system, code)| {
+            (!value.is_object() || self.system.as_ref().is_none_or(|it| it == system))
+                && (self.code.is_empty() || self.code == code)
+        })
     }
+}
+
+/// What resources are sorted by. None if the element has no such value.
+pub(super) fn sort_key(kind: &str, value: &Value) -> Option<(i64, String)> {
+    match kind {
+        "date" => {
+            let (begin, end) = dates::range(value, Some(0))?;
+            Some((if begin == i64::MIN { end } else { begin }, String::new()))
+        }
+        "token" => Some((0, tokens(value).next()?.1)),
+        "quantity" | "number" => {
+            let (low, high) = quantities::limits(value)?;
+            let number = if low > f64::MIN { low } else { high };
+            // The bits of a float are in the order of its magnitude.
+            let magnitude = number.abs().to_bits() as i64;
+            Some((if number < 0.0 { -magnitude } else { magnitude }, String::new()))
+        }
+        "reference" => Some((0, value["reference"].as_str()?.to_owned())),
+        _ => Some((0, plain(&strings(value).join(" ")))).filter(|(_, it)| !it.is_empty()),
+    }
+}
+
+/// Splits at commas, and each alternative at bars. A backslash escapes `,`, `|`, `$` and itself.
+fn alternatives(text: &str) -> Vec<Vec<String>> {
+    let (mut all, mut parts, mut part) = (Vec::new(), Vec::new(), String::new());
+    let mut letters = text.chars().peekable();
+    while let Some(letter) = letters.next() {
+        match letter {
+            '\\' => part.push(letters.next_if(|it| "\\,|$".contains(*it)).unwrap_or(letter)),
+            '|' | ',' => parts.push(std::mem::take(&mut part)),
+            _ => part.push(letter),
+        }
+        if letter == ',' {
+            all.push(std::mem::take(&mut parts));
+        }
+    }
+    parts.push(part);
+    all.push(parts);
+    all
+}
+
+/// Whether `name` is this `Type/id`, or its id.
+fn is_named(own: &str, name: &str) -> bool {
+    own == name || own.rsplit('/').next() == Some(name)
+}
+
+fn without_version(canonical: &str) -> &str {
+    canonical.split('|').next().unwrap_or(canonical)
 }
 
 /// Without case and accents.
@@ -168,38 +230,15 @@ fn plain(text: &str) -> String {
     text.nfd().filter(|it| !is_combining_mark(*it)).flat_map(char::to_lowercase).collect()
 }
 
-/// Two spans, each with its first and the one behind its last.
-fn compare(prefix: &str, own: (i64, i64), sought: (i64, i64)) -> bool {
-    let is_within = sought.0 <= own.0 && own.1 <= sought.1;
-    match prefix {
-        "ne" => !is_within,
-        "gt" => own.1 > sought.1,
-        "lt" => own.0 < sought.0,
-        "ge" => own.1 > sought.1 || is_within,
-        "le" => own.0 < sought.0 || is_within,
-        "sa" => own.0 >= sought.1,
-        "eb" => own.1 <= sought.0,
-        _ => is_within,
-    }
-}
-
-/// Of a date or a period.
-fn span(value: &Value) -> Option<(i64, i64)> {
-    let read = |it: &Value| moments(it.as_str()?).ok();
-    let (start, end) = (read(&value["start"]), read(&value["end"]));
-    read(value).or_else(|| {
-        start.or(end).map(|_| (start.map_or(i64::MIN, |it| it.0), end.map_or(i64::MAX, |it| it.1)))
-    })
-}
-
-/// System and code of a concept, a coding, an identifier, or a plain word.
+/// System and code of a concept, a coding, an identifier, or a plain word. Some EHRs send a code as a number.
 fn tokens(value: &Value) -> impl Iterator<Item = (&str, String)> {
     items(value.get("coding").unwrap_or(value)).iter().filter_map(|it| {
-        let code = it.get("code").or_else(|| it.get("value")).unwrap_or(it);
-        Some((
-            word(it, "system"),
-            code.as_str().map(str::to_owned).or_else(|| code.as_bool().map(|it| it.to_string()))?,
-        ))
+        let code = match it.get("code").or_else(|| it.get("value")).unwrap_or(it) {
+            Value::String(code) => code.clone(),
+            code @ (Value::Bool(_) | Value::Number(_)) => code.to_string(),
+            _ => return None,
+        };
+        Some((word(it, "system"), code))
     })
 }
 
