@@ -24,7 +24,7 @@ const CLOSED: [(&str, &str, &[&str]); 6] = [
 ];
 
 /// What must be pure: no clock, no randomness of its own, no I/O, no tokio, no floats.
-const PURE: [&str; 9] = [
+const PURE: [&str; 13] = [
     "proto/src",
     "msp/src",
     "msp/channel/src",
@@ -34,11 +34,19 @@ const PURE: [&str; 9] = [
     "peer/ledger/src/validator",
     "peer/ledger/src/mvcc.rs",
     "chaincode/health/src",
+    "sdk/systems/src/care.rs",
+    "sdk/systems/src/care",
+    "sdk/systems/src/chart.rs",
+    "sdk/systems/src/chart",
 ];
 
 /// Files in pure folders that touch files on purpose: they load what the pure parts are given.
-const READS_FILES: [&str; 3] =
-    ["proto/src/testdata.rs", "proto/src/fabric_file.rs", "msp/src/keystore"];
+const READS_FILES: [&str; 4] = [
+    "sdk/systems/src/care/vectors.rs",
+    "proto/src/testdata.rs",
+    "proto/src/fabric_file.rs",
+    "msp/src/keystore",
+];
 
 const IMPURE_WORDS: [&str; 13] = [
     "tokio",

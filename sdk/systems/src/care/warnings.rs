@@ -1,169 +1,102 @@
-//! Warnings before an order: the same test was done lately, or the patient is allergic to the drug.
+//! Warnings before an order: the patient is allergic to the drug, or the test was done recently.
 //!
-//! A drug fits an allergy by its code, by its name, or by one of a few families. That is no drug database: silence proves nothing.
+//! A drug matches by code, name, ingredient or class. This is no drug database, so the absence of a warning proves nothing.
 
-use std::collections::BTreeSet;
-
-use carecord_sdk::fhir::find;
-use serde_json::Value;
-
-use super::{codes, day, issue, label, state, subject};
+use super::alert::Alert;
+use super::allergens::{Allergens, Substance};
+use super::entry::Entry;
+use super::names::Contents;
+use super::repetitions::Done;
+use super::text::Writer;
+use super::topic::Topic;
+use super::when::When;
+use super::{gaps, merging};
 use crate::chart::{Chart, Item};
-use crate::resource::{at, moment, references, texts};
 
-/// A test is a repetition within so many days.
-const LATELY_DAYS: i64 = 14;
-const DAY_S: i64 = 86_400;
-const NAME_LETTERS_MIN: usize = 4;
-/// Words in the names of drugs and allergies that name no substance.
-const FILLERS: &str = "acetate acid adverse allergic allergy calcium capsule chloride citrate containing cream disorder dose drug extended \
-    finding hydrochloride injectable injection intolerance known magnesium medication medicinal oral phosphate potassium product reaction \
-    release sodium solution substance sulfate sulphate suspension tablet topical with";
-/// Drugs that an allergy to one of them speaks against, by a part of their names.
-const FAMILIES: [&[&str]; 5] = [
-    &["cillin"],
-    &[
-        "cephalosporin",
-        "cephalexin",
-        "cefa",
-        "cefu",
-        "ceft",
-        "cefd",
-        "cefe",
-        "cefi",
-        "cefo",
-        "cefp",
-    ],
-    &["sulfonamide", "sulphonamide", "sulfa", "sulpha"],
-    &[
-        "nsaid",
-        "aspirin",
-        "ibuprofen",
-        "naproxen",
-        "diclofenac",
-        "ketorolac",
-        "indomethacin",
-        "meloxicam",
-    ],
-    &["floxacin", "quinolone"],
-];
+const DRUG_TYPES: [&str; 5] =
+    ["AllergyIntolerance", "Condition", "Flag", "MedicationRequest", "Medication"];
+const TEST_TYPES: [&str; 3] = ["Observation", "DiagnosticReport", "Procedure"];
 
-/// Against an order that is about to be given `now`.
-pub(crate) fn against(chart: &Chart, order: &Item, now: i64) -> Vec<Item> {
-    match order.kind() {
-        "MedicationRequest"
-        | "MedicationStatement"
-        | "MedicationDispense"
-        | "MedicationAdministration" => allergies(chart, order),
-        "ServiceRequest" => repetitions(chart, order, now, |_| true),
-        _ => Vec::new(),
-    }
+/// The result of checking an order.
+pub(crate) struct Checked {
+    /// DetectedIssues.
+    pub(crate) warnings: Vec<Item>,
+    /// Why the check may have missed something, for the reader.
+    pub(crate) caveats: Vec<String>,
 }
 
-/// Whether an order says what is ordered, in a way that can be compared.
-pub(crate) fn is_comparable(chart: &Chart, order: &Item) -> bool {
-    match order.kind() {
-        "ServiceRequest" => !codes(&order.value["code"]).is_empty(),
-        kind => label(chart, &order.value) != kind,
-    }
-}
-
-/// Against the orders of a chart that are still open; a hospital that repeats its own test knows of it.
-pub(crate) fn standing(chart: &Chart) -> Vec<Item> {
-    let open = |kind| {
-        chart.of_kind(kind).filter(|it| matches!(state(&it.value), "active" | "draft" | "on-hold"))
+/// Checks an order that is about to be placed `now`. None if it does not say what is ordered.
+pub(crate) fn against(chart: &Chart, order: &Item, now: i64) -> Option<Checked> {
+    let is_drug = order.kind() != "ServiceRequest";
+    let topic = if is_drug { Topic::Medication } else { Topic::Other };
+    let entry = Entry::new(Writer { chart, container: &order.value }, order, &order.value, topic);
+    let entries = merging::entries(chart, is_relevant);
+    let (alerts, mut caveats) = match is_drug {
+        true if entry.is_unnamed() => return None,
+        true => check_drug(&entry, &Allergens::of(&entries)),
+        false if entry.codes.is_empty() => return None,
+        false => (Vec::from_iter(Done::of(&entries).against(&entry, now)), Vec::new()),
     };
-    let repeated = |order: &Item| {
-        repetitions(chart, order, moment(&order.value).unwrap_or_else(|| order.changed()), |done| {
-            done.org() != order.org()
-        })
-    };
-    open("MedicationRequest")
-        .flat_map(|order| allergies(chart, order))
-        .chain(open("ServiceRequest").flat_map(repeated))
-        .collect()
-}
-
-fn repetitions(
-    chart: &Chart,
-    order: &Item,
-    ordered: i64,
-    counts: impl Fn(&Item) -> bool,
-) -> Vec<Item> {
-    let (wanted, own) = (codes(&order.value["code"]), order.name());
-    let done = ["Observation", "DiagnosticReport", "Procedure"]
-        .into_iter()
-        .flat_map(|kind| chart.of_kind(kind));
-    let is_repeated = |done: &&Item| {
-        let is_lately = moment(&done.value)
-            .is_some_and(|at| (0..=LATELY_DAYS * DAY_S).contains(&(ordered - at)));
-        let is_done = matches!(
-            state(&done.value),
-            "final" | "amended" | "corrected" | "preliminary" | "completed"
-        );
-        let is_vital = texts(&done.value, "category.coding.code").contains(&"vital-signs");
-        let is_same = !codes(&done.value["code"]).is_disjoint(&wanted)
-            && !references(&done.value["basedOn"]).contains(&own.as_str());
-        is_lately && is_done && !is_vital && is_same && counts(done)
-    };
-    let warn = |done: &Item| {
-        let detail = format!(
-            "{} was done on {} at {}",
-            label(chart, &done.value),
-            day(&done.value),
-            done.org()
-        );
-        issue(chart, ("DUPTHPY", "moderate"), detail, &[order, done])
-    };
-    done.filter(is_repeated).max_by_key(|it| moment(&it.value)).map(warn).into_iter().collect()
-}
-
-fn allergies(chart: &Chart, order: &Item) -> Vec<Item> {
-    let (drug, called) = (subject(chart, &order.value), label(chart, &order.value).to_lowercase());
-    let concepts = Vec::from_iter(
-        find::concept(drug).into_iter().chain(at(drug, "ingredient.itemCodeableConcept")),
+    let (kinds, gaps) = (if is_drug { &DRUG_TYPES[..] } else { &TEST_TYPES }, gaps::gaps(&entries));
+    caveats.extend(
+        chart
+            .missing()
+            .iter()
+            .chain(&gaps)
+            .filter(|it| it.affects(kinds))
+            .map(|it| it.text.clone()),
     );
-    let names = BTreeSet::from_iter(concepts.iter().flat_map(|it| names(it)).chain(words(&called)));
-    let fits = |substance: &Value| {
-        let others = self::names(substance);
-        let has = |names: &BTreeSet<String>, family: &[&str]| {
-            names.iter().any(|name| family.iter().any(|part| name.contains(part)))
-        };
-        concepts.iter().any(|it| !codes(it).is_disjoint(&codes(substance)))
-            || !names.is_disjoint(&others)
-            || phrases(substance)
-                .any(|it| it.len() >= NAME_LETTERS_MIN && called.contains(&it.to_lowercase()))
-            || FAMILIES.iter().any(|family| has(&names, family) && has(&others, family))
+    let warnings = alerts.into_iter().map(|it| it.about(order).issue(chart)).collect();
+    Some(Checked { warnings, caveats })
+}
+
+/// The DetectedIssues for the orders of a chart that are still open.
+pub(crate) fn standing(chart: &Chart) -> Vec<Item> {
+    of_open_orders(&merging::entries(chart, is_relevant)).iter().map(|it| it.issue(chart)).collect()
+}
+
+pub(super) fn of_open_orders<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
+    let (allergens, done) = (Allergens::of(entries), Done::of(entries));
+    let warnings = |order: &Entry<'a>| match order.kind {
+        "MedicationRequest" | "MedicationStatement" => allergens.against(order),
+        "ServiceRequest" if order.resource["doNotPerform"] != true => {
+            let recorded =
+                order.sources.iter().filter_map(|it| When::parse(it.date)).map(|it| it.start).max();
+            let ordered = recorded.or_else(|| order.items().map(Item::changed).max());
+            Vec::from_iter(ordered.and_then(|it| done.against(order, it)))
+        }
+        _ => Vec::new(),
     };
-    let holding = chart.of_kind("AllergyIntolerance").filter(|it| super::things::holds(&it.value));
-    let against = holding.filter(|it| {
-        at(&it.value, "code").into_iter().chain(at(&it.value, "reaction.substance")).any(fits)
-    });
-    let warn = |allergy: &Item| {
-        let detail = format!(
-            "{} is ordered, and {} has noted: {}",
-            label(chart, &order.value),
-            allergy.org(),
-            label(chart, &allergy.value)
-        );
-        issue(chart, ("ALGY", "high"), detail, &[order, allergy])
-    };
-    against.map(warn).collect()
+    entries.iter().filter(|it| it.status.may_apply()).flat_map(warnings).collect()
 }
 
-fn names(concept: &Value) -> BTreeSet<String> {
-    phrases(concept).flat_map(words).collect()
+fn check_drug<'a>(
+    drug: &Entry<'a>,
+    allergens: &Allergens<'_, 'a>,
+) -> (Vec<Alert<'a>>, Vec<String>) {
+    let caveats = [
+        (!Substance::of(drug).is_known())
+            .then(|| "The order has no drug name, so only its code was compared.".to_owned()),
+        Contents::of(&drug.writer, drug.resource)
+            .is_incomplete
+            .then(|| "An ingredient of the drug is unknown.".to_owned()),
+        (allergens.unknown > 0).then(|| {
+            format!(
+                "{} of the allergies name no substance, so only their codes were compared.",
+                allergens.unknown
+            )
+        }),
+    ];
+    (allergens.against(drug), caveats.into_iter().flatten().collect())
 }
 
-fn phrases(concept: &Value) -> impl Iterator<Item = &str> {
-    texts(concept, "text").into_iter().chain(texts(concept, "coding.display"))
-}
-
-fn words(text: &str) -> impl Iterator<Item = String> {
-    let all = text.split(|it: char| !it.is_alphabetic()).map(str::to_lowercase);
-    let named = all.filter(|word| {
-        word.len() >= NAME_LETTERS_MIN
-            && FILLERS.split(' ').all(|filler| filler != word.trim_end_matches('s'))
-    });
-    named.map(|word| word.trim_end_matches('s').to_owned())
+fn is_relevant(topic: Topic) -> bool {
+    !matches!(
+        topic,
+        Topic::VitalSign
+            | Topic::Immunization
+            | Topic::Device
+            | Topic::Directive
+            | Topic::Encounter
+    )
 }

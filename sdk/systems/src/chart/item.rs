@@ -69,11 +69,6 @@ impl Item {
         self.sheet.as_ref().map_or(0, |it| it.stored)
     }
 
-    /// The organisation whose people wrote it.
-    pub(crate) fn org(&self) -> &str {
-        self.sheet.as_ref().map_or("", |it| it.author.org.as_str())
-    }
-
     pub(crate) fn is_by_practitioner(&self) -> bool {
         self.sheet.as_ref().is_some_and(|it| it.author.role == Role::Practitioner)
     }

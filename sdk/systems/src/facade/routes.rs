@@ -38,6 +38,9 @@ impl Facade {
             (&Method::GET | &Method::POST, ["Patient", id, "$summary"]) => {
                 self.summary(reading, id).await
             }
+            (&Method::GET | &Method::POST, ["Patient", id, "$chart"]) => {
+                self.chart(reading, id).await
+            }
             (&Method::POST, ["Patient", id, "$warnings"]) => {
                 self.warnings(reading, id, asked).await
             }

@@ -1,0 +1,146 @@
+//! What a drug is checked against: allergies, allergies on the problem list, and orders not to give a drug.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use super::alert::{Alert, Kind, Severity};
+use super::conflicts::is_denial;
+use super::drugs::{Mark, allergen_marks, drug_marks, words};
+use super::entry::{Entry, Source};
+use super::names::Contents;
+use super::status::FORBIDDEN;
+use super::text::{Code, codes, concept_name, joined};
+use super::topic::Topic;
+use crate::resource::at;
+
+/// A problem whose name has one of these words is an allergy.
+const ALLERGY_WORDS: [&str; 6] =
+    ["allergy", "allergies", "allergie", "hypersensitivity", "anaphylaxis", "intolerance"];
+/// ICD-10's "allergy status to drugs".
+const ALLERGY_STATUS: &str = "Z88";
+
+/// The most warnings that one drug gets for one code, word or class.
+const MATCHES_MAX: usize = 20;
+
+/// Indexed by their marks, so that checking a drug does not go through all of them.
+pub(super) struct Allergens<'e, 'a> {
+    entries: Vec<&'e Entry<'a>>,
+    by_mark: BTreeMap<Mark, Vec<usize>>,
+    /// Allergies that have neither a name nor a code of a known class.
+    pub(super) unknown: usize,
+}
+
+/// The codes and names of a drug or an allergen.
+#[derive(Default)]
+pub(super) struct Substance {
+    pub(super) codes: Vec<Code>,
+    names: Vec<String>,
+}
+
+impl<'e, 'a> Allergens<'e, 'a> {
+    pub(super) fn of(all: &'e [Entry<'a>]) -> Self {
+        let entries = Vec::from_iter(
+            all.iter().filter(|it| it.status.may_apply() && speaks_against_drugs(it)),
+        );
+        let (mut by_mark, mut unknown) = (BTreeMap::<Mark, Vec<usize>>::new(), 0);
+        for (place, entry) in entries.iter().enumerate() {
+            let substance = Substance::of(entry);
+            unknown += usize::from(entry.topic == Topic::Allergy && !substance.is_known());
+            for mark in allergen_marks(&substance.codes, &substance.names) {
+                by_mark.entry(mark).or_default().push(place);
+            }
+        }
+        Self { entries, by_mark, unknown }
+    }
+
+    /// One alert for each entry that speaks against the drug.
+    pub(super) fn against(&self, drug: &Entry<'a>) -> Vec<Alert<'a>> {
+        if drug.status.text.starts_with(FORBIDDEN) || self.entries.is_empty() {
+            return Vec::new();
+        }
+        let substance = Substance::of(drug);
+        let marks = drug_marks(&substance.codes, &substance.names);
+        let lists = marks.iter().filter_map(|it| self.by_mark.get(it));
+        let places = BTreeSet::from_iter(lists.flat_map(|it| it.iter().take(MATCHES_MAX)));
+        places.into_iter().map(|place| alert(drug, self.entries[*place])).collect()
+    }
+}
+
+impl Substance {
+    pub(super) fn of(entry: &Entry<'_>) -> Self {
+        let contents = Contents::of(&entry.writer, entry.resource);
+        let others = ["code", "reaction.substance", "extension.extension.valueCodeableConcept"];
+        let others = others
+            .iter()
+            .filter(|_| entry.topic != Topic::Medication)
+            .flat_map(|it| at(entry.resource, it));
+        let mut substance = Self {
+            names: contents.displays.iter().map(|it| (*it).to_owned()).collect(),
+            ..Self::default()
+        };
+        contents.concepts.iter().copied().chain(others).for_each(|it| substance.add(it));
+        if substance.names.is_empty() {
+            substance.names.push(entry.detail("text"));
+        }
+        substance
+    }
+
+    /// Whether more than its code can be compared.
+    pub(super) fn is_known(&self) -> bool {
+        allergen_marks(&self.codes, &self.names).iter().any(|it| !matches!(it, Mark::Code(_)))
+    }
+
+    fn add(&mut self, concept: &Value) {
+        let codes = codes(concept);
+        let is_bare_code = concept.get("text").is_none()
+            && !codes.is_empty()
+            && codes.iter().all(|it| it.code.contains(|it: char| it.is_ascii_digit()));
+        let name = (!is_bare_code).then(|| concept_name(concept));
+        self.names.extend(
+            name.into_iter()
+                .chain(codes.iter().map(|it| it.display.clone()))
+                .filter(|it| !it.is_empty()),
+        );
+        self.codes.extend(codes);
+    }
+}
+
+fn speaks_against_drugs(entry: &Entry<'_>) -> bool {
+    match entry.topic {
+        Topic::Allergy => !is_denial(entry),
+        Topic::Medication => entry.status.text.starts_with(FORBIDDEN),
+        Topic::Problem | Topic::Flag => {
+            let is_coded = entry
+                .codes
+                .iter()
+                .any(|it| it.system.contains("icd-10") && it.code.starts_with(ALLERGY_STATUS));
+            (is_coded || words(&entry.name).any(|it| ALLERGY_WORDS.contains(&it.as_str())))
+                && !is_denial(entry)
+        }
+        _ => false,
+    }
+}
+
+fn alert<'a>(drug: &Entry<'a>, against: &Entry<'a>) -> Alert<'a> {
+    let verb = if drug.kind == "MedicationStatement" { "is taken" } else { "is ordered" };
+    let who = Source::listed(&against.sources, " and ", |_, who| who.to_owned());
+    let (kind, remarks) = match against.topic {
+        Topic::Medication => (Kind::Prohibition, against.status.text.clone()),
+        _ => (
+            Kind::Allergy,
+            joined(
+                [against.status.certainty.clone()]
+                    .into_iter()
+                    .chain(against.reactions.iter().cloned()),
+                "; ",
+            ),
+        ),
+    };
+    let text = format!(
+        "{} {verb}, and {who} noted: {}",
+        drug.name,
+        joined([against.name.clone(), remarks], ", ")
+    );
+    Alert::new(kind, Severity::High, text, drug.items().chain(against.items()))
+}

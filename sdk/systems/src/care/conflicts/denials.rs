@@ -1,0 +1,141 @@
+//! Entries such as "no known allergy", beside entries that name one.
+
+use std::collections::BTreeMap;
+
+use super::{alert, stance};
+use crate::care::alert::{Alert, Severity};
+use crate::care::drugs::words;
+use crate::care::entry::Entry;
+use crate::care::topic::Topic;
+use crate::resource::texts;
+
+/// What a denial covers.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Scope {
+    Everything,
+    /// One of AllergyIntolerance's categories.
+    Category(&'static str),
+    /// One substance.
+    Substance(&'static str),
+    /// "No information" contradicts nothing.
+    Nothing,
+}
+
+/// From SNOMED CT and from the International Patient Summary.
+const CODES: [(&[&str], Scope); 6] = [
+    (
+        &[
+            "716186003",
+            "160244002",
+            "160245001",
+            "787481004",
+            "no-known-allergies",
+            "no-known-problems",
+            "no-known-medications",
+        ],
+        Scope::Everything,
+    ),
+    (&["409137002", "no-known-medication-allergies"], Scope::Category("medication")),
+    (&["429625007", "no-known-food-allergies"], Scope::Category("food")),
+    (&["428607008", "no-known-environmental-allergies"], Scope::Category("environment")),
+    (&["1003774007", "716184000"], Scope::Substance("latex")),
+    (
+        &[
+            "1287211007",
+            "1631000175102",
+            "no-allergy-info",
+            "no-problem-info",
+            "no-medication-info",
+        ],
+        Scope::Nothing,
+    ),
+];
+const WORDS: [(&[&str], Scope); 5] = [
+    (&["nkda", "drug", "drugs", "medication", "medications"], Scope::Category("medication")),
+    (&["nkfa", "food"], Scope::Category("food")),
+    (&["environmental"], Scope::Category("environment")),
+    (&["latex"], Scope::Substance("latex")),
+    (&["information"], Scope::Nothing),
+];
+/// A name that has only these words, those of [`WORDS`], and begins with one of the first five, is a denial.
+const DENIAL_WORDS: [&str; 19] = [
+    "no",
+    "none",
+    "nka",
+    "nkda",
+    "nkfa",
+    "known",
+    "active",
+    "current",
+    "about",
+    "or",
+    "and",
+    "allergy",
+    "allergies",
+    "problem",
+    "problems",
+    "situation",
+    "on",
+    "file",
+    "history",
+];
+
+/// Whether an entry says that there is nothing, rather than naming something.
+pub(in crate::care) fn is_denial(entry: &Entry<'_>) -> bool {
+    scope(entry).is_some()
+}
+
+/// One alert for each kind of denial that current entries contradict.
+pub(in crate::care) fn denials<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
+    let mut by_scope = BTreeMap::<Option<Scope>, Vec<&Entry<'a>>>::new();
+    for entry in entries.iter().filter(|it| it.status.may_apply()) {
+        by_scope.entry(scope(entry)).or_default().push(entry);
+    }
+    let named = by_scope.remove(&None).unwrap_or_default();
+    let conflict = |(scope, denials): (Option<Scope>, Vec<&Entry<'a>>)| {
+        let against = Vec::from_iter(
+            named.iter().copied().filter(|it| scope.is_some_and(|scope| covers(scope, it))),
+        );
+        let severity = if against.first()?.topic == Topic::Allergy {
+            Severity::High
+        } else {
+            Severity::Moderate
+        };
+        Some(alert(severity, &[&denials[..1], &against, &denials[1..]].concat(), stance))
+    };
+    by_scope.into_iter().filter_map(conflict).collect()
+}
+
+fn scope(entry: &Entry<'_>) -> Option<Scope> {
+    let coded = CODES
+        .iter()
+        .find(|(codes, _)| entry.codes.iter().any(|it| codes.contains(&it.code.as_str())));
+    let name = Vec::from_iter(words(&entry.name));
+    let specific = |word: &String| {
+        WORDS.iter().find(|(words, _)| words.contains(&word.as_str())).map(|(_, scope)| *scope)
+    };
+    let is_denial = name.first().is_some_and(|it| DENIAL_WORDS[..5].contains(&it.as_str()))
+        && name.iter().all(|it| DENIAL_WORDS.contains(&it.as_str()) || specific(it).is_some());
+    let worded = is_denial.then(|| name.iter().find_map(specific).unwrap_or(Scope::Everything));
+    let scope = coded.map(|(_, scope)| *scope).or(worded)?;
+    let is_allergy = entry.topic == Topic::Allergy;
+    match scope {
+        // A denial with a reaction to a named substance is a real allergy with a wrong code.
+        _ if !texts(entry.resource, "reaction.substance.text").is_empty() => None,
+        Scope::Category(_) if !is_allergy => {
+            Some(if entry.topic == Topic::Medication { Scope::Everything } else { Scope::Nothing })
+        }
+        scope => Some(scope),
+    }
+}
+
+/// An allergy without a category may be of any.
+fn covers(scope: Scope, entry: &Entry<'_>) -> bool {
+    let categories = texts(entry.resource, "category");
+    match scope {
+        Scope::Everything => true,
+        Scope::Category(category) => categories.is_empty() || categories.contains(&category),
+        Scope::Substance(name) => words(&entry.name).any(|it| it == name),
+        Scope::Nothing => false,
+    }
+}

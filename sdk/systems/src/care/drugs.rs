@@ -1,0 +1,179 @@
+//! What a drug or an allergen is, as far as its codes and its name say. The classes are in `definitions/drug-classes.json`.
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::char::is_combining_mark;
+
+use super::text::{Code, joined};
+
+/// A shorter word, such as a unit or the letter of a vitamin, does not identify a substance by itself.
+const NAME_LETTERS_MIN: usize = 4;
+
+static TABLE: LazyLock<Table> = LazyLock::new(|| {
+    serde_json::from_str(include_str!("../../definitions/drug-classes.json"))
+        .expect("a test reads this table")
+});
+
+#[derive(Deserialize)]
+struct Table {
+    /// Salts, forms and units. They name a substance only if the name has nothing else, as in "potassium chloride".
+    fillers: Words,
+    /// Words such as "allergy" and "drug", which never tell one allergen from another.
+    generic: Words,
+    classes: Vec<Class>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Class {
+    name: String,
+    /// Names of the class and of its members, as whole words.
+    #[serde(default)]
+    names: Vec<String>,
+    /// The beginnings and ends of its members' generic names.
+    #[serde(default)]
+    prefixes: Words,
+    #[serde(default)]
+    suffixes: Words,
+    /// Words with such a beginning or end that are no members.
+    #[serde(default)]
+    except: Words,
+    #[serde(default)]
+    snomed: Words,
+    #[serde(default)]
+    rxnorm: Words,
+    #[serde(default)]
+    icd10: Words,
+    /// The beginnings of ATC codes.
+    #[serde(default)]
+    atc: Words,
+    /// Classes whose members all belong to this one. An allergy to one of them says nothing about the others.
+    #[serde(default)]
+    includes: Vec<String>,
+}
+
+/// Written as one text with spaces.
+#[derive(Default, Deserialize)]
+#[serde(from = "String")]
+struct Words(BTreeSet<String>);
+
+impl From<String> for Words {
+    fn from(text: String) -> Self {
+        Self(text.split_whitespace().map(str::to_owned).collect())
+    }
+}
+
+/// One way in which a drug can match an allergen.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Mark {
+    Code(String),
+    Word(String),
+    Class(&'static str),
+}
+
+/// The words and numbers of a text, in lower case and without accents.
+pub(super) fn words(text: &str) -> impl Iterator<Item = String> + use<> {
+    let plain = String::from_iter(text.nfd().filter(|it| !is_combining_mark(*it))).to_lowercase();
+    let words = plain.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty());
+    Vec::from_iter(words.map(str::to_owned)).into_iter()
+}
+
+/// Equal for two names of one substance that differ in strength, form, salt or brand in brackets.
+pub(super) fn substance_key(name: &str) -> String {
+    let generic = name.split(['[', ']']).step_by(2).flat_map(words);
+    let all =
+        BTreeSet::from_iter(generic.filter(|it| !it.starts_with(|it: char| it.is_ascii_digit())));
+    let named = joined(all.iter().filter(|it| !is_filler(it)).cloned(), " ");
+    if named.is_empty() { joined(words(name), " ") } else { named }
+}
+
+/// Those of an allergen with these codes and names.
+pub(super) fn allergen_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
+    let mut marks = BTreeSet::from_iter(
+        codes.iter().filter(|it| !it.is_general()).map(|it| Mark::Code(it.token())),
+    );
+    for name in names {
+        let (name, before) = (letters(name), marks.len());
+        let classes = TABLE.classes.iter().filter(|it| it.is_named(&name));
+        marks.extend(classes.map(|it| Mark::Class(&it.name)).chain(substances(&name)));
+        // "Potassium chloride" and "egg" have no word that names a substance by itself.
+        if marks.len() == before && substances(&name).next().is_none() {
+            let specific = Vec::from_iter(
+                name.iter().filter(|it| !TABLE.generic.0.contains(*it)).map(|it| singular(it)),
+            );
+            marks.extend((!specific.is_empty()).then(|| Mark::Word(specific.join(" "))));
+        }
+    }
+    marks.extend(
+        TABLE
+            .classes
+            .iter()
+            .filter(|it| codes.iter().any(|code| it.has(code)))
+            .map(|it| Mark::Class(&it.name)),
+    );
+    marks
+}
+
+/// Those of a drug: the same, every word and pair of words in its names, and the wider classes that it belongs to.
+pub(super) fn drug_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
+    let mut marks = allergen_marks(codes, names);
+    for name in names {
+        let name = Vec::from_iter(letters(name).iter().map(|it| singular(it).to_owned()));
+        marks.extend(name.windows(1).chain(name.windows(2)).map(|it| Mark::Word(it.join(" "))));
+    }
+    let is_wider = |class: &&Class| {
+        class
+            .includes
+            .iter()
+            .any(|it| marks.iter().any(|mark| matches!(mark, Mark::Class(name) if name == it)))
+    };
+    let wider =
+        Vec::from_iter(TABLE.classes.iter().filter(is_wider).map(|it| Mark::Class(&it.name)));
+    marks.extend(wider);
+    marks
+}
+
+/// The words without digits: `Amoxicillin500mg` has `amoxicillin`.
+fn letters(name: &str) -> Vec<String> {
+    words(&name.replace(|it: char| it.is_ascii_digit(), " ")).collect()
+}
+
+fn substances(name: &[String]) -> impl Iterator<Item = Mark> {
+    let named = name.iter().filter(|it| it.len() >= NAME_LETTERS_MIN && !is_filler(it));
+    named.map(|it| Mark::Word(singular(it).to_owned()))
+}
+
+fn singular(word: &str) -> &str {
+    word.strip_suffix('s').unwrap_or(word)
+}
+
+fn is_filler(word: &str) -> bool {
+    [word, singular(word)]
+        .iter()
+        .any(|it| TABLE.fillers.0.contains(*it) || TABLE.generic.0.contains(*it))
+}
+
+impl Class {
+    fn is_named(&self, name: &[String]) -> bool {
+        let text = format!(" {} ", Vec::from_iter(name.iter().map(|it| singular(it))).join(" "));
+        let is_member = |word: &str| {
+            let has_stem = self.prefixes.0.iter().any(|it| word.starts_with(it))
+                || self.suffixes.0.iter().any(|it| word.ends_with(it));
+            has_stem && !self.except.0.iter().any(|it| word.starts_with(it))
+        };
+        self.names.iter().any(|it| text.contains(&format!(" {} ", singular(it))))
+            || name.iter().any(|it| is_member(singular(it)))
+    }
+
+    fn has(&self, Code { system, code, .. }: &Code) -> bool {
+        match system.as_str() {
+            Code::SNOMED => self.snomed.0.contains(code),
+            Code::RXNORM => self.rxnorm.0.contains(code),
+            Code::ATC => self.atc.0.iter().any(|it| code.starts_with(it)),
+            system => system.contains("icd-10") && self.icd10.0.contains(code),
+        }
+    }
+}

@@ -1,0 +1,229 @@
+//! One clinical fact, read from one resource.
+
+mod parts;
+mod source;
+
+use serde::Serialize;
+use serde_json::Value;
+
+use super::measurement::{Component, Measurement};
+use super::names::{self, Contents};
+use super::status::Status;
+use super::text::{Code, Detail, Writer, codes, in_words, joined, other_name, stem};
+use super::topic::Topic;
+use super::when::When;
+use crate::chart::{Item, Role};
+use crate::resource::{at, items, texts, word};
+use parts::Attachment;
+pub(super) use source::Source;
+
+/// Fields that say who recorded a fact, where and when, and nothing about the patient's health.
+/// **Every other field is clinical:** it is shown, and entries that differ in it are never merged.
+const ADMINISTRATIVE: &str = "resourceType meta language text contained identifier masterIdentifier groupIdentifier subject \
+    patient encounter context recorder asserter requester performer resultsInterpreter informationSource author authenticator \
+    attester custodian recordedDate authoredOn dateAsserted recorded recordedOn issued basedOn insurance account \
+    serviceProvider participant eventHistory primarySource instantiatesCanonical instantiatesUri";
+/// The label of the codes' own names, where they differ from the entry's.
+pub(super) const CODED_AS: &str = "coded as";
+/// When the fact itself happened.
+const EVENT_DATES: [&str; 14] = [
+    "effectiveDateTime",
+    "effectiveInstant",
+    "effectivePeriod.start",
+    "effectivePeriod.end",
+    "occurrenceDateTime",
+    "performedDateTime",
+    "performedPeriod.start",
+    "onsetDateTime",
+    "onsetPeriod.start",
+    "period.start",
+    "whenHandedOver",
+    "timingDateTime",
+    "dateTime",
+    "date",
+];
+
+#[derive(Clone, Serialize)]
+pub(super) struct Entry<'a> {
+    #[serde(rename = "type")]
+    pub(super) kind: &'a str,
+    pub(super) name: String,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) codes: Vec<Code>,
+    #[serde(flatten)]
+    pub(super) status: Status,
+    /// When it happened, as the source writes it. Each source says when it was recorded.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub(super) date: &'a str,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) dose: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) reactions: Vec<String>,
+    #[serde(flatten)]
+    pub(super) measurement: Measurement,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) components: Vec<Component>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) attachments: Vec<Attachment>,
+    /// All other clinical fields.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) details: Vec<Detail>,
+    /// The formal flaws that sync found in the resource.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) flaws: Vec<String>,
+    /// Practitioners come first, and the newest of them first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) sources: Vec<Source<'a>>,
+    #[serde(skip)]
+    pub(super) topic: Topic,
+    #[serde(skip)]
+    pub(super) resource: &'a Value,
+    #[serde(skip)]
+    pub(super) writer: Writer<'a>,
+}
+
+impl<'a> Entry<'a> {
+    /// `resource` is the item's own, or one that it contains.
+    pub(super) fn new(
+        writer: Writer<'a>,
+        item: &'a Item,
+        resource: &'a Value,
+        topic: Topic,
+    ) -> Self {
+        let kind = word(resource, "resourceType");
+        let product = names::product_reference(resource).and_then(|(_, it)| writer.resolve(it));
+        let concept = product.and_then(names::own_concept).or_else(|| names::own_concept(resource));
+        let name = match name(&writer, resource) {
+            code if topic == Topic::Directive && code.starts_with("code ") => {
+                format!("Advance directive, {code}")
+            }
+            name => name,
+        };
+        let alias = concept.map(|(_, it)| other_name(it, &name)).filter(|it| !it.is_empty());
+        let mut details =
+            Vec::from_iter(alias.map(|text| Detail { label: CODED_AS.to_owned(), text }));
+        details.extend(parts::product(&writer, resource));
+        details.extend(writer.details(resource, |field| is_covered(resource, field)));
+        details.extend(parts::narrative(&writer, resource, name.is_empty()));
+        let dosages = [at(resource, "dosageInstruction"), at(resource, "dosage")].concat();
+        let dose = dosages.iter().map(|it| writer.dosage(it, dosages.len() > 1));
+        Self {
+            kind,
+            name: if name.is_empty() { unnamed(kind) } else { name },
+            codes: concept.map(|(_, it)| codes(it)).unwrap_or_default(),
+            status: Status::of(resource),
+            date: EVENT_DATES
+                .iter()
+                .find_map(|it| texts(resource, it).first().copied())
+                .unwrap_or_default(),
+            dose: dose.filter(|it| !it.is_empty()).collect(),
+            reactions: parts::reactions(&writer, resource),
+            measurement: Measurement::of(&writer, resource),
+            components: items(&resource["component"])
+                .iter()
+                .map(|it| Component::of(&writer, it))
+                .collect(),
+            attachments: Attachment::all(&writer, resource),
+            details,
+            flaws: parts::flaws(&item.value),
+            sources: Source::of(&writer, item, resource).into_iter().collect(),
+            topic,
+            resource,
+            writer,
+        }
+    }
+
+    /// When it happened, or else when it was last recorded.
+    pub(super) fn best_date(&self) -> &'a str {
+        let recorded = || self.sources.iter().map(|it| it.date).max_by_key(|it| When::parse(it));
+        Some(self.date).filter(|it| !it.is_empty()).or_else(recorded).unwrap_or_default()
+    }
+
+    pub(super) fn when(&self) -> Option<When> {
+        When::parse(self.best_date())
+    }
+
+    pub(super) fn items(&self) -> impl Iterator<Item = &'a Item> + use<'a, '_> {
+        self.sources.iter().map(|it| it.item)
+    }
+
+    pub(super) fn is_by_practitioner(&self) -> bool {
+        self.sources.iter().any(|it| it.role == Role::Practitioner)
+    }
+
+    pub(super) fn is_unnamed(&self) -> bool {
+        self.name == unnamed(self.kind)
+    }
+
+    pub(super) fn is_critical(&self) -> bool {
+        self.measurement.critical || self.components.iter().any(|it| it.measurement.critical)
+    }
+
+    /// The text of all details with this label.
+    pub(super) fn detail(&self, label: &str) -> String {
+        joined(self.details.iter().filter(|it| it.label == label).map(|it| it.text.clone()), ", ")
+    }
+
+    /// The value with its flag and range, and those of the components.
+    pub(super) fn values(&self) -> String {
+        joined(
+            [self.measurement.text()]
+                .into_iter()
+                .chain(self.components.iter().map(Component::text)),
+            "; ",
+        )
+    }
+}
+
+fn unnamed(kind: &str) -> String {
+    format!("Unnamed {}", in_words(kind))
+}
+
+pub(super) fn is_administrative(field: &str) -> bool {
+    ADMINISTRATIVE.split(' ').any(|it| it == field.trim_start_matches('_'))
+}
+
+/// Whether a field is left out of the details: it is administrative, or has a place of its own in the entry.
+fn is_covered(resource: &Value, field: &str) -> bool {
+    let (kind, value) = (word(resource, "resourceType"), &resource[field]);
+    let is_only_name = || {
+        names::own_concept(resource).is_some_and(|(it, _)| it == field) && items(value).len() == 1
+    };
+    match field {
+        _ if is_administrative(field)
+            || Status::FIELDS.contains(&field)
+            || Measurement::covers(field) =>
+        {
+            true
+        }
+        "dosageInstruction" | "dosage" | "component" | "presentedForm" => true,
+        "reaction" => kind == "AllergyIntolerance",
+        "content" => matches!(kind, "DocumentReference" | "Media"),
+        "category" if matches!(kind, "Observation" | "DiagnosticReport" | "Condition") => true,
+        "intent" => value == "order" || value == "original-order",
+        "doNotPerform" | "reportedBoolean" | "isSubpotent" if *value == false => true,
+        "doNotPerform" | "medicationReference" => true,
+        "device" => kind == "DeviceUseStatement",
+        // An onset is labelled, because a reader would take a bare date for the day of the diagnosis.
+        _ => (EVENT_DATES.contains(&field) && stem(field) != "onset") || is_only_name(),
+    }
+}
+
+/// Empty if the resource names nothing.
+fn name(writer: &Writer<'_>, resource: &Value) -> String {
+    let own = names::own_name(resource);
+    if let Some((_, reference)) = names::product_reference(resource) {
+        let product = writer.resolve(reference).map(names::own_name);
+        let display = reference["display"].as_str().map(super::text::clean);
+        let known = [Some(own), product, display].into_iter().flatten().find(|it| !it.is_empty());
+        return known.unwrap_or_else(|| Contents::of(writer, resource).name());
+    }
+    // An allergy's code may be as general as "drug allergy", and only its reactions name the substance.
+    let mut all = vec![own];
+    for substance in parts::substances(resource) {
+        if !all.iter().any(|it| it.eq_ignore_ascii_case(&substance)) {
+            all.push(substance);
+        }
+    }
+    joined(all, ", ")
+}

@@ -1,0 +1,82 @@
+//! Facts that an entry points to and that the chart does not have.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use super::entry::Entry;
+use super::names::Contents;
+use super::topic::Topic;
+use crate::chart::{Missing, Reason};
+use crate::resource::{at, items, texts};
+
+/// The LOINC codes of a document's sections, what they list, and the topic and type of their entries.
+const SECTIONS: [(&str, &str, Topic, &str); 3] = [
+    ("48765-2", "allergies", Topic::Allergy, "AllergyIntolerance"),
+    ("10160-0", "medications", Topic::Medication, "MedicationStatement"),
+    ("11450-4", "problems", Topic::Problem, "Condition"),
+];
+
+/// Each record's gaps once.
+pub(super) fn gaps(entries: &[Entry<'_>]) -> Vec<Missing> {
+    let coded = BTreeSet::from_iter(
+        entries.iter().flat_map(|it| it.sources.iter().map(|source| (source.record, it.topic))),
+    );
+    let mut gaps = BTreeMap::<String, Missing>::new();
+    for entry in entries {
+        for sheet in entry.items().filter_map(|it| it.sheet.as_ref()) {
+            let is_coded = |topic| coded.contains(&(&sheet.record.id, topic));
+            for (what, kind) in lacking(entry).into_iter().chain(uncoded(entry, is_coded)) {
+                let text =
+                    format!("Record {} from {} {what}.", sheet.record.id, sheet.author.called());
+                let gap = gaps
+                    .entry(text.clone())
+                    .or_insert_with(|| Missing::new(sheet, Reason::Unresolved, text, &[]));
+                if !gap.types.iter().any(|it| it == kind) {
+                    gap.types.push(kind.to_owned());
+                }
+            }
+        }
+    }
+    gaps.into_values().collect()
+}
+
+fn lacking<'a>(entry: &Entry<'a>) -> Vec<(String, &'a str)> {
+    let leads_nowhere = |it: &Value| entry.writer.resolve(it).is_none();
+    let is_drug_unknown = entry.topic == Topic::Medication
+        && Contents::of(&entry.writer, entry.resource).is_incomplete;
+    let lacks_results =
+        ["result", "hasMember"].iter().flat_map(|it| at(entry.resource, it)).any(leads_nowhere);
+    let lacks_content =
+        !entry.attachments.is_empty() && entry.attachments.iter().all(|it| it.absent);
+    let own = [
+        (is_drug_unknown, "refers to a drug or an ingredient that is not in the chart", entry.kind),
+        (
+            lacks_results,
+            "has a report or panel with results that are not in the chart",
+            "Observation",
+        ),
+        (lacks_content, "has a document whose content is not in the chart", entry.kind),
+    ];
+    own.into_iter()
+        .filter(|(is_so, ..)| *is_so)
+        .map(|(_, what, kind)| (what.to_owned(), kind))
+        .collect()
+}
+
+/// The sections of a document whose entries are not in the chart. `is_coded` says whether its record has entries of a topic.
+fn uncoded(entry: &Entry<'_>, is_coded: impl Fn(Topic) -> bool) -> Vec<(String, &'static str)> {
+    let gap = |section: &Value| {
+        let codes = texts(section, "code.coding.code");
+        let (_, what, topic, kind) = SECTIONS.iter().find(|(code, ..)| codes.contains(code))?;
+        let is_only_text = section.get("text").is_some()
+            && section.get("emptyReason").is_none()
+            && !is_coded(*topic);
+        let lacks_entry =
+            items(&section["entry"]).iter().any(|it| entry.writer.resolve(it).is_none());
+        let text =
+            format!("has a document that gives {what} only as text. Read it among the notes");
+        (is_only_text || lacks_entry).then_some((text, *kind))
+    };
+    items(&entry.resource["section"]).iter().filter_map(gap).collect()
+}

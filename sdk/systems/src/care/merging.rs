@@ -1,0 +1,92 @@
+//! All entries of a chart. Two are merged only if every clinical field is equal: a duplicate is better than a loss.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use super::entry::{Entry, is_administrative};
+use super::text::Writer;
+use super::topic::Topic;
+use super::when::When;
+use crate::chart::Chart;
+use crate::digest;
+use crate::resource::{items, word};
+
+/// The entries of the `wanted` topics, the newest first.
+pub(super) fn entries(chart: &Chart, wanted: impl Fn(Topic) -> bool) -> Vec<Entry<'_>> {
+    let used = used_devices(chart);
+    let mut merged = BTreeMap::<String, Entry<'_>>::new();
+    for item in chart.items.values() {
+        let writer = Writer { chart, container: &item.value };
+        // A contained Device is an instrument, or is described by the statement that contains it.
+        let contained =
+            items(&item.value["contained"]).iter().filter(|it| it["resourceType"] != "Device");
+        for resource in [&item.value].into_iter().chain(contained) {
+            let topic = Topic::of(resource).filter(|it| wanted(*it));
+            let Some(topic) = topic.filter(|_| !used.contains(&std::ptr::from_ref(resource)))
+            else {
+                continue;
+            };
+            let mut entry = Entry::new(writer, item, resource, topic);
+            let (sources, flaws) =
+                (std::mem::take(&mut entry.sources), std::mem::take(&mut entry.flaws));
+            let kept = merged.entry(identity(&entry)).or_insert(entry);
+            kept.sources.extend(sources);
+            kept.flaws.extend(flaws);
+        }
+    }
+    let mut entries = Vec::from_iter(merged.into_values());
+    for entry in &mut entries {
+        entry.sources.sort_by_cached_key(|it| (it.role, Reverse(When::parse(it.date)), it.record));
+        entry.flaws.sort();
+        entry.flaws.dedup();
+    }
+    entries.sort_by_cached_key(|it| Reverse(it.when()));
+    entries
+}
+
+/// Everything that the entry shows, with all codes and attached bytes behind it.
+fn identity(entry: &Entry<'_>) -> String {
+    let mut hidden = Vec::new();
+    let fields = entry.resource.as_object().into_iter().flatten();
+    for (_, field) in fields.filter(|(name, _)| !is_administrative(name) && *name != "category") {
+        collect_hidden(field, &mut hidden);
+    }
+    hidden.sort();
+    // Without a date of its own, a result or an event is told from its repetition only by when it was recorded.
+    let is_standing = matches!(
+        entry.topic,
+        Topic::Allergy | Topic::Problem | Topic::Medication | Topic::Device | Topic::Flag
+    );
+    let recorded =
+        if is_standing || !entry.date.is_empty() { "" } else { word(entry.resource, "issued") };
+    // Nothing shows that two entries without a name are about one thing.
+    let unnamed = if entry.is_unnamed() { entry.resource.to_string() } else { String::new() };
+    serde_json::to_string(&(entry, entry.topic as u8, hidden, recorded, unnamed))
+        .unwrap_or_default()
+}
+
+fn collect_hidden(value: &Value, found: &mut Vec<String>) {
+    match value {
+        Value::Array(all) => all.iter().for_each(|it| collect_hidden(it, found)),
+        Value::Object(fields) => {
+            found.extend(value["code"].as_str().map(str::to_owned));
+            found.extend(
+                ["data", "url"].iter().filter_map(|it| value[it].as_str()).map(|it| digest(&[it])),
+            );
+            fields.values().for_each(|it| collect_hidden(it, found));
+        }
+        _ => {}
+    }
+}
+
+/// The Devices that a DeviceUseStatement describes. They are not listed a second time.
+fn used_devices(chart: &Chart) -> BTreeSet<*const Value> {
+    let statements =
+        chart.of_kind("DeviceUseStatement").filter(|it| it.value["status"] != "entered-in-error");
+    let used = statements
+        .filter_map(|it| Some((chart.at(it.value["device"]["reference"].as_str()?)?, it)));
+    let alike = used.filter(|(device, statement)| device.source == statement.source);
+    alike.map(|(device, _)| std::ptr::from_ref(&device.value)).collect()
+}

@@ -1,0 +1,86 @@
+//! The chart by topic. Its JSON is the answer of `$chart` and the expected output of the test vectors.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Serialize;
+
+use super::alert::Alert;
+use super::entry::Entry;
+use super::person::Person;
+use super::series::{Series, series};
+use super::status::ENTERED_IN_ERROR;
+use super::topic::Topic;
+use super::{conflicts, gaps, merging, warnings};
+use crate::chart::{Chart, Missing};
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Model<'a> {
+    pub(super) patient: Person<'a>,
+    pub(super) alerts: Vec<Alert<'a>>,
+    pub(super) missing: Vec<Missing>,
+    pub(super) allergies: Vec<Entry<'a>>,
+    pub(super) problems: Vec<Entry<'a>>,
+    pub(super) medications: Vec<Entry<'a>>,
+    pub(super) results: Vec<Series<'a>>,
+    pub(super) vital_signs: Vec<Series<'a>>,
+    pub(super) immunizations: Vec<Entry<'a>>,
+    pub(super) procedures: Vec<Entry<'a>>,
+    pub(super) devices: Vec<Entry<'a>>,
+    pub(super) directives: Vec<Entry<'a>>,
+    pub(super) flags: Vec<Entry<'a>>,
+    pub(super) encounters: Vec<Entry<'a>>,
+    pub(super) notes: Vec<Entry<'a>>,
+    /// Care plans, goals, family history, orders for tests, and any type that has no topic.
+    pub(super) other: Vec<Entry<'a>>,
+    pub(super) entered_in_error: Vec<Entry<'a>>,
+}
+
+impl<'a> Model<'a> {
+    pub(crate) fn of(chart: &'a Chart) -> Self {
+        let (entered_in_error, entries): (Vec<_>, Vec<_>) = merging::entries(chart, |_| true)
+            .into_iter()
+            .partition(|it| it.status.text == ENTERED_IN_ERROR);
+        let mut alerts = warnings::of_open_orders(&entries);
+        let missing =
+            BTreeSet::from_iter(chart.missing().iter().cloned().chain(gaps::gaps(&entries)));
+        let mut by_topic = BTreeMap::<Topic, Vec<Entry<'a>>>::new();
+        for entry in entries {
+            by_topic.entry(entry.topic).or_default().push(entry);
+        }
+        let mut take = |topic| by_topic.remove(&topic).unwrap_or_default();
+        let [allergies, problems, medications] =
+            [Topic::Allergy, Topic::Problem, Topic::Medication].map(&mut take);
+        let [results, vital_signs] = [Topic::Result, Topic::VitalSign].map(|it| series(take(it)));
+        let patient = Person::of(chart);
+        alerts.extend(patient.alerts());
+        for entries in [&allergies, &problems, &medications] {
+            alerts.extend(
+                conflicts::standing(entries).into_iter().chain(conflicts::denials(entries)),
+            );
+        }
+        alerts.extend(results.iter().chain(&vital_signs).flat_map(conflicts::of_results));
+        alerts.sort_by(|one, other| {
+            (one.severity, one.kind, &one.text).cmp(&(other.severity, other.kind, &other.text))
+        });
+        Self {
+            patient,
+            alerts,
+            missing: missing.into_iter().collect(),
+            allergies,
+            problems,
+            medications,
+            results,
+            vital_signs,
+            immunizations: take(Topic::Immunization),
+            procedures: take(Topic::Procedure),
+            devices: take(Topic::Device),
+            directives: take(Topic::Directive),
+            flags: take(Topic::Flag),
+            encounters: take(Topic::Encounter),
+            notes: take(Topic::Note),
+            other: take(Topic::Other),
+            entered_in_error,
+        }
+    }
+}

@@ -1,0 +1,148 @@
+//! Who the patient is, and where the hospitals disagree about that.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+use serde_json::Value;
+
+use super::alert::{Alert, Kind, Severity};
+use super::entry::Source;
+use super::text::{Writer, clean, human_name, joined};
+use crate::chart::{Chart, Item};
+use crate::resource::{items, word};
+
+#[derive(Serialize)]
+pub(super) struct Person<'a> {
+    /// From the hospitals' registrations. The patient's own entry counts only if there is no other.
+    #[serde(flatten)]
+    pub(super) combined: Demographics,
+    /// The most authoritative first.
+    registrations: Vec<Registration<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Demographics {
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) name: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) birth_date: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    gender: String,
+    /// The date of death, or `true` if it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    deceased: Option<Value>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    identifiers: Vec<Identifier>,
+}
+
+#[derive(Serialize)]
+struct Identifier {
+    #[serde(skip_serializing_if = "String::is_empty")]
+    system: String,
+    value: String,
+}
+
+#[derive(Serialize)]
+struct Registration<'a> {
+    #[serde(flatten)]
+    said: Demographics,
+    source: Source<'a>,
+}
+
+impl<'a> Person<'a> {
+    pub(super) fn of(chart: &'a Chart) -> Self {
+        let registration = |item: &'a Item| {
+            let source = Source::of(&Writer { chart, container: &item.value }, item, &item.value)?;
+            Some(Registration { said: Demographics::of(&item.value), source })
+        };
+        let combined = chart.of_kind("Patient").next().map_or(&Value::Null, |it| &it.value);
+        let registrations = chart.registrations.iter().rev().filter_map(registration).collect();
+        Self { combined: Demographics::of(combined), registrations }
+    }
+
+    pub(super) fn alerts(&self) -> Vec<Alert<'a>> {
+        let born = self.difference("date of birth", |it| &it.birth_date);
+        let gender =
+            self.difference("gender", |it| if it.gender == "unknown" { "" } else { &it.gender });
+        [self.death(), born, gender].into_iter().flatten().collect()
+    }
+
+    fn death(&self) -> Option<Alert<'a>> {
+        let (know, others): (Vec<_>, Vec<_>) =
+            self.registrations.iter().partition(|it| it.said.deceased.is_some());
+        let report = |it: &&Registration<'a>| {
+            let date = it.said.deceased.as_ref().and_then(Value::as_str);
+            format!(
+                "{} {}",
+                date.map_or_else(|| "has died".to_owned(), |it| format!("died on {it}")),
+                it.whence("according to")
+            )
+        };
+        let reports = BTreeSet::from_iter(know.iter().map(report));
+        let informed = BTreeSet::from_iter(know.iter().map(|it| it.source.organisation));
+        let unaware = others
+            .iter()
+            .filter(|it| it.source.item.is_by_practitioner())
+            .map(|it| it.source.organisation);
+        let unaware = joined(
+            BTreeSet::from_iter(unaware).difference(&informed).map(|it| (*it).to_owned()),
+            ", ",
+        );
+        let rest = if unaware.is_empty() {
+            unaware
+        } else {
+            format!(" The death is not recorded at {unaware}.")
+        };
+        let text = format!("The patient {}.{rest}", joined(reports, ", and "));
+        (!know.is_empty()).then(|| {
+            Alert::new(Kind::Death, Severity::High, text, know.iter().map(|it| it.source.item))
+        })
+    }
+
+    /// Two registrations that differ in this may be of two people. `1960` and `1960-02-03` do not differ.
+    fn difference(&self, label: &str, field: impl Fn(&Demographics) -> &str) -> Option<Alert<'a>> {
+        let given =
+            Vec::from_iter(self.registrations.iter().filter(|it| !field(&it.said).is_empty()));
+        let longest = given.iter().map(|it| field(&it.said)).max_by_key(|it| it.len())?;
+        let differs = given.iter().any(|it| !longest.starts_with(field(&it.said)));
+        let said = BTreeSet::from_iter(
+            given.iter().map(|it| format!("{} {}", field(&it.said), it.whence("at"))),
+        );
+        let text = format!(
+            "The patient's {label} is {}. Check that all records are of one person.",
+            joined(said, ", but ")
+        );
+        differs.then(|| {
+            Alert::new(Kind::Identity, Severity::High, text, given.iter().map(|it| it.source.item))
+        })
+    }
+}
+
+impl Registration<'_> {
+    /// `before_hospital` is the word before a hospital's name.
+    fn whence(&self, before_hospital: &str) -> String {
+        let before =
+            if self.source.item.is_by_practitioner() { before_hospital } else { "according to" };
+        format!("{before} {}", self.source.role.called(self.source.organisation))
+    }
+}
+
+impl Demographics {
+    fn of(patient: &Value) -> Self {
+        let identifier = |it: &Value| {
+            Some(Identifier {
+                system: clean(word(it, "system")),
+                value: clean(it["value"].as_str()?),
+            })
+        };
+        let is_dead = (patient["deceasedBoolean"] == true).then_some(Value::Bool(true));
+        Self {
+            name: human_name(patient),
+            birth_date: clean(word(patient, "birthDate")),
+            gender: clean(word(patient, "gender")),
+            deceased: patient["deceasedDateTime"].as_str().map(|it| clean(it).into()).or(is_dead),
+            identifiers: items(&patient["identifier"]).iter().filter_map(identifier).collect(),
+        }
+    }
+}

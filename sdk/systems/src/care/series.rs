@@ -1,0 +1,171 @@
+//! The results of one test over time and over all hospitals: which are the latest, and what the trend is.
+
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Serialize;
+
+use super::drugs::words;
+use super::entry::Entry;
+use super::measurement::Component;
+use super::text::Code;
+use super::when::When;
+
+/// Words in a test's name that do not tell it from another test with the same LOINC code.
+const NEUTRAL_WORDS: &str = "and blood by count in level levels mass measurement moles of or plasma result serum test the volume";
+/// A result that is dated later than this after it was stored has a wrong date.
+const FUTURE_MAX_S: i64 = 2 * 86_400;
+const UNSETTLED: [&str; 3] = ["registered", "preliminary", "partial"];
+
+#[derive(Serialize)]
+pub(super) struct Series<'a> {
+    pub(super) name: String,
+    /// The last valid result, and everything that is not certainly older: a failed repeat, a preliminary result, an undated one.
+    pub(super) latest: Vec<Entry<'a>>,
+    /// The newest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) earlier: Vec<Entry<'a>>,
+    /// `rising`, `falling` or `unchanged`: the one latest value against the one before it, in the same unit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) trend: Option<&'static str>,
+}
+
+/// What the chart as a whole says about one set of LOINC codes.
+#[derive(Default)]
+struct Usage {
+    /// The words of the codes' display names.
+    words: BTreeSet<String>,
+    /// The codes that each other code system puts beside them.
+    beside: BTreeMap<String, BTreeSet<Vec<String>>>,
+}
+
+/// Groups entries that are sorted with the newest first.
+pub(super) fn series(entries: Vec<Entry<'_>>) -> Vec<Series<'_>> {
+    let mut usages = BTreeMap::<Vec<String>, Usage>::new();
+    for entry in &entries {
+        let usage = usages.entry(loinc(entry)).or_default();
+        usage.words.extend(
+            entry.codes.iter().filter(|it| is_standard(it)).flat_map(|it| words(&it.display)),
+        );
+        for (system, codes) in other_codes(entry) {
+            usage.beside.entry(system).or_default().insert(codes);
+        }
+    }
+    let mut groups = BTreeMap::<Vec<String>, Vec<Entry<'_>>>::new();
+    for entry in entries {
+        groups.entry(test_of(&entry, &usages)).or_default().push(entry);
+    }
+    let mut all = Vec::from_iter(groups.into_values().filter_map(Series::new));
+    all.sort_by_cached_key(|it| {
+        (!it.latest.iter().any(Entry::is_critical), it.name.to_lowercase())
+    });
+    all
+}
+
+/// Equal for two results only if they are certainly of one test. A patient's own results are a series of their own.
+fn test_of(entry: &Entry<'_>, usages: &BTreeMap<Vec<String>, Usage>) -> Vec<String> {
+    let standard = loinc(entry);
+    let usage = usages.get(&standard).filter(|_| !standard.is_empty());
+    // A code system that has two codes for one LOINC code knows two tests.
+    let separates = |system: &String| {
+        usage.is_none_or(|it| it.beside.get(system).is_some_and(|codes| codes.len() > 1))
+    };
+    let own_codes = other_codes(entry).into_iter().filter(|(system, _)| separates(system));
+    let adds = |word: &String| {
+        usage.is_none_or(|it| {
+            !it.words.contains(word) && NEUTRAL_WORDS.split(' ').all(|it| it != word)
+        })
+    };
+    let name = BTreeSet::from_iter(words(&entry.name).filter(adds));
+    let parts = BTreeSet::from_iter(
+        entry.components.iter().filter(|it| !it.measurement.value.is_empty()).map(component_key),
+    );
+    let unnamed = if entry.is_unnamed() { entry.resource.to_string() } else { String::new() };
+    let context = ["site", "specimen", "focus"].map(|label| entry.detail(label).to_lowercase());
+    let key = format!(
+        "{:?}",
+        (entry.kind, entry.is_by_practitioner(), Vec::from_iter(own_codes), name, parts)
+    );
+    [standard, vec![key, unnamed], context.to_vec()].concat()
+}
+
+fn component_key(component: &Component) -> String {
+    let standard = component.codes.iter().find(|it| is_standard(it));
+    standard.map_or_else(|| component.name.to_lowercase(), Code::token)
+}
+
+fn is_standard(code: &Code) -> bool {
+    code.system == Code::LOINC && !code.is_general()
+}
+
+fn loinc(entry: &Entry<'_>) -> Vec<String> {
+    BTreeSet::from_iter(entry.codes.iter().filter(|it| is_standard(it)).map(|it| it.code.clone()))
+        .into_iter()
+        .collect()
+}
+
+fn other_codes(entry: &Entry<'_>) -> BTreeMap<String, Vec<String>> {
+    let mut by_system = BTreeMap::<String, Vec<String>>::new();
+    for code in BTreeSet::from_iter(
+        entry.codes.iter().filter(|it| it.system != Code::LOINC && !it.is_general()),
+    ) {
+        by_system.entry(code.system.clone()).or_default().push(code.code.clone());
+    }
+    by_system
+}
+
+impl<'a> Series<'a> {
+    fn new(entries: Vec<Entry<'a>>) -> Option<Self> {
+        let name = entries.first()?.name.clone();
+        // Where a test gives numbers, a text such as "haemolysed" does not take the place of the last one.
+        let is_numeric = entries.iter().any(|it| it.measurement.quantity.is_some() && is_valid(it));
+        let valid = || {
+            entries
+                .iter()
+                .filter(|it| is_valid(it) && (!is_numeric || it.measurement.quantity.is_some()))
+        };
+        let settled = valid().find(|it| !UNSETTLED.contains(&it.status.text.as_str()));
+        let last =
+            settled.or_else(|| valid().next()).or_else(|| entries.first()).and_then(Entry::when);
+        let is_latest = |entry: &Entry<'_>| {
+            entry.when().zip(last).is_none_or(|(own, last)| !own.is_before(&last))
+        };
+        let (latest, earlier): (Vec<_>, Vec<_>) = entries.into_iter().partition(is_latest);
+        let trend = trend(&latest, &earlier);
+        Some(Self { name, latest, earlier, trend })
+    }
+}
+
+/// Whether a result can take the place of an older one.
+fn is_valid(entry: &Entry<'_>) -> bool {
+    let stored = entry.items().map(|it| it.stored()).max().unwrap_or_default();
+    let is_dated = entry.when().is_some_and(|it| it.start <= stored + FUTURE_MAX_S);
+    is_dated
+        && has_value(entry)
+        && !matches!(entry.status.text.as_str(), "cancelled" | "registered")
+}
+
+pub(super) fn has_value(entry: &Entry<'_>) -> bool {
+    let has_parts = entry.components.iter().any(|it| !it.measurement.value.is_empty());
+    let has_content =
+        !entry.detail("includes").is_empty() || entry.attachments.iter().any(|it| !it.absent);
+    let says_absent = entry.resource.get("dataAbsentReason").is_some();
+    !says_absent && (!entry.measurement.value.is_empty() || has_parts || has_content)
+}
+
+fn trend(latest: &[Entry<'_>], earlier: &[Entry<'_>]) -> Option<&'static str> {
+    let mut valid = latest.iter().chain(earlier).filter(|it| is_valid(it));
+    let (last, before, third) = (valid.next()?, valid.next()?, valid.next());
+    let is_before = |one: &Entry<'_>, other: &Entry<'_>| {
+        one.when().zip(other.when()).is_some_and(|(one, other)| When::is_before(&one, &other))
+    };
+    let (new, old) = (last.measurement.quantity.as_ref()?, before.measurement.quantity.as_ref()?);
+    let is_ordered = is_before(before, last) && third.is_none_or(|it| is_before(it, before));
+    let is_comparable =
+        new.unit == old.unit && new.comparator.is_empty() && old.comparator.is_empty();
+    (is_ordered && is_comparable).then(|| match new.value.cmp(&old.value) {
+        Ordering::Greater => "rising",
+        Ordering::Less => "falling",
+        Ordering::Equal => "unchanged",
+    })
+}

@@ -1,0 +1,78 @@
+//! Which part of the chart a resource belongs to.
+
+use serde_json::Value;
+
+use crate::resource::{texts, word};
+
+/// Types that are administrative, or that other resources describe when they refer to them. Every other type is in the chart.
+const NOT_CLINICAL: &str = "Account AuditEvent Binary BodyStructure Bundle ChargeItem Claim ClaimResponse CodeSystem Coverage \
+    CoverageEligibilityRequest CoverageEligibilityResponse Endpoint ExplanationOfBenefit Group HealthcareService Invoice \
+    Location Medication MessageHeader OperationOutcome Organization Parameters Patient PaymentNotice PaymentReconciliation \
+    Person Practitioner PractitionerRole Provenance Questionnaire Schedule Slot Specimen Substance SupplyDelivery ValueSet";
+/// The Consent scope, Consent categories, and LOINC codes of advance directives and resuscitation orders.
+const DIRECTIVE_CODES: [&str; 12] = [
+    "adr",
+    "acd",
+    "dnr",
+    "hcd",
+    "polst",
+    "42348-3",
+    "45473-6",
+    "75320-2",
+    "75773-2",
+    "81334-5",
+    "86533-7",
+    "304253006",
+];
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Topic {
+    Allergy,
+    Problem,
+    Medication,
+    Result,
+    VitalSign,
+    Immunization,
+    Procedure,
+    Device,
+    Directive,
+    Flag,
+    Encounter,
+    Note,
+    #[default]
+    Other,
+}
+
+impl Topic {
+    /// None if the resource is no entry of a chart.
+    pub(super) fn of(resource: &Value) -> Option<Self> {
+        let has_code = |paths: &[&str], codes: &[&str]| {
+            paths.iter().flat_map(|path| texts(resource, path)).any(|it| codes.contains(&it))
+        };
+        let places =
+            ["scope.coding.code", "category.coding.code", "type.coding.code", "code.coding.code"];
+        Some(match word(resource, "resourceType") {
+            "AllergyIntolerance" => Self::Allergy,
+            "Condition" => Self::Problem,
+            "Medication" => return None,
+            kind if kind.starts_with("Medication") => Self::Medication,
+            "Consent" | "DocumentReference" | "Observation" | "ServiceRequest"
+                if has_code(&places, &DIRECTIVE_CODES) =>
+            {
+                Self::Directive
+            }
+            "Observation" if has_code(&["category.coding.code"], &["vital-signs"]) => {
+                Self::VitalSign
+            }
+            "Observation" | "DiagnosticReport" => Self::Result,
+            "Immunization" => Self::Immunization,
+            "Procedure" => Self::Procedure,
+            "Device" | "DeviceUseStatement" => Self::Device,
+            "Flag" => Self::Flag,
+            "Encounter" => Self::Encounter,
+            "DocumentReference" | "Composition" | "Media" | "ClinicalImpression" => Self::Note,
+            kind if kind.is_empty() || NOT_CLINICAL.split(' ').any(|it| it == kind) => return None,
+            _ => Self::Other,
+        })
+    }
+}
