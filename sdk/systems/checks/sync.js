@@ -64,7 +64,9 @@ async function throughKills(ehr, line, people) {
 async function compared(ehr, person, names) {
   const texts = await contents(person);
   const held = namesIn(texts);
-  expect(new Set(held).size === held.length, `${person.name} has a resource twice`);
+  // Each record has its own copy of the practitioners, places and medications that it refers to.
+  const own = held.filter((it) => !/^(Organization|Practitioner|PractitionerRole|Location|Medication)\//.test(it));
+  expect(new Set(own).size === own.length, `${person.name} has a resource twice`);
   expect(
     held.every((it) => names.includes(it) || /^(Organization|Practitioner)\//.test(it)),
     `${person.name} has what is not theirs`,

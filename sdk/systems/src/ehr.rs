@@ -1,5 +1,8 @@
 //! Where a hospital's FHIR comes from: a server that is asked patient by patient, its bulk export, or a folder.
 
+mod absences;
+mod addresses;
+mod attachments;
 mod bulk;
 mod changes;
 mod files;
@@ -10,10 +13,14 @@ mod login;
 mod pages;
 mod patient;
 mod people;
+mod redact;
+mod searches;
 mod server;
+mod trouble;
+pub(crate) mod versions;
 mod who;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -23,11 +30,13 @@ use carecord_sdk::fhir::charts::Charted;
 use clap::{Args, ValueEnum};
 use serde::{Deserialize, Serialize};
 
-pub(crate) use changes::Change;
+pub(crate) use absences::Absences;
+pub(crate) use attachments::{Content, Fetcher, Unfetched};
+pub(crate) use changes::{Change, Feed, Lists};
 pub(crate) use files::Files;
-pub(crate) use gap::Gap;
+pub(crate) use gap::{Cause, Extent, Gap, kind_of};
 pub(crate) use links::Links;
-pub(crate) use people::{People, name_of};
+pub(crate) use people::{NOBODY, People, hashed_name, name_of};
 pub(crate) use server::Server;
 
 /// Which system, and how it is reached.
@@ -75,6 +84,9 @@ pub(crate) struct Known {
     pub(crate) names: BTreeSet<String>,
     /// Whether a list was given.
     pub(crate) by_list: bool,
+    /// The narrower search that listed a resource, by the resource's name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) searches: BTreeMap<String, String>,
 }
 
 /// What a source has of somebody.

@@ -4,10 +4,16 @@
 //! who allows it ─▶ who is due ─▶ their chart ─▶ parts ─▶ those that differ are sealed ─▶ journal
 //! ```
 
+mod copy;
+mod inlining;
 mod journal;
+mod notice;
 mod parts;
+mod placing;
 mod report;
+mod resources;
 mod round;
+mod update;
 mod writing;
 
 use std::path::PathBuf;
@@ -22,8 +28,9 @@ use clap::Args;
 
 use crate::ehr::{Ehr, Source};
 use crate::resource::structure::is_id;
+use copy::CopyKey;
 use journal::Journal;
-use round::Rounds;
+use round::{Options, Rounds};
 use writing::Writer;
 
 const EVERY_S: u64 = 3;
@@ -40,12 +47,15 @@ pub struct Sync {
     /// Run one round and exit.
     #[arg(long)]
     once: bool,
-    /// Seconds between two rounds. Default: 3, or 3600 for a bulk export.
+    /// Seconds between two rounds. Default: 3; 900 for a server that lists no changes; 3600 for a bulk export.
     #[arg(long, value_name = "SECONDS", conflicts_with = "once", value_parser = clap::value_parser!(u64).range(1..=86_400))]
     every: Option<u64>,
     /// Read all patients again now. This also happens once a day.
     #[arg(long)]
     all: bool,
+    /// Treat every 404 as a deletion, also for a patient or for all resources of a type.
+    #[arg(long)]
+    accept_deletions: bool,
     /// Confirm that the source system has moved to a new address.
     #[arg(long)]
     moved: bool,
@@ -71,20 +81,30 @@ impl Sync {
         }
         let session = self.caller.open()?;
         let (me, source) = (self.caller.person(&session).await?, self.ehr.open().await?);
-        let writer =
-            Writer::new(me, &self.name, &Wallet::sync_secret(self.caller.user(&session)?)?);
+        let secret = Wallet::sync_secret(self.caller.user(&session)?)?;
+        let writer = Writer::new(me, &self.name, &secret);
         let folder = self
             .journal
             .clone()
             .unwrap_or_else(|| session.dir().root().join("sync").join(&self.name));
-        let journal = Journal::open(&folder, (&self.ehr.address(), &writer.mark()), self.moved)?;
+        let journal = Journal::open(
+            &folder,
+            (&self.ehr.address(), &writer.mark()),
+            CopyKey::new(&secret),
+            self.moved,
+        )?;
         let every = self.every.unwrap_or(if matches!(source, Source::Export(..)) {
             EXPORT_EVERY_S
         } else {
             EVERY_S
         });
-        let (mut rounds, mut last) =
-            (Rounds::new(source, writer, journal, self.all), String::new());
+        let options = Options {
+            is_once: self.once,
+            is_all_due: self.all,
+            accepts_deletions: self.accept_deletions,
+            every_s: self.every,
+        };
+        let (mut rounds, mut last) = (Rounds::new(source, writer, journal, options), String::new());
         for number in 0_u64.. {
             let round = async { rounds.next(self.ehr.links(&session)?).await }.await;
             match round {

@@ -30,13 +30,20 @@ export const bundle = (resources, next) => ({
   entry: resources.map((resource) => ({ resource })),
 });
 
+export const outcome = (severity, code, diagnostics) => ({
+  resourceType: "OperationOutcome",
+  issue: [{ severity, code, diagnostics }],
+});
+
 /** `mischief(url, request)` may answer in its place, as `[status, body, headers]`. */
 export async function ehr(t, resources) {
-  const it = { resources, mischief: () => undefined };
+  const it = { resources, absent: 410, mischief: () => undefined };
   const server = createServer(async (request, response) => {
     const url = new URL(request.url, it.url);
     const [status, body = "", headers = {}] = (await it.mischief(url, request)) ?? honest(url, it);
-    response.writeHead(status, headers).end(typeof body === "string" ? body : JSON.stringify(body));
+    response
+      .writeHead(status, headers)
+      .end(typeof body === "string" || Buffer.isBuffer(body) ? body : JSON.stringify(body));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => server.close().closeAllConnections());
@@ -44,9 +51,11 @@ export async function ehr(t, resources) {
 }
 
 /** It passes over all parameters but the patient, and has two resources on a page. */
-function honest(url, { resources }) {
+function honest(url, { resources, absent }) {
   const [kind, id, operation] = decodeURIComponent(url.pathname).split("/").slice(2);
-  const kinds = ["Patient", "Encounter", "Observation", "Condition"];
+  const kinds = [
+    ...new Set(["Patient", "Encounter", "Observation", "Condition", ...resources.map((it) => it.resourceType)]),
+  ];
   if (kind === "metadata")
     return [
       200,
@@ -58,7 +67,7 @@ function honest(url, { resources }) {
     ];
   if (id && !operation) {
     const found = resources.find((it) => it.resourceType === kind && it.id === id);
-    return found ? [200, found] : [410];
+    return found ? [200, found] : [absent];
   }
   const [whose, from] = [id ?? url.searchParams.get("patient"), Number(url.searchParams.get("from"))];
   const all = resources.filter(

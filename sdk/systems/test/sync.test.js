@@ -6,43 +6,18 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { after, before, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { textOf } from "../../javascript/src/index.js";
-import { fromFolder } from "../../javascript/src/node/index.js";
 import { network } from "../../javascript/test/network.js";
-import { about, bundle, ehr, patient, result } from "./ehr.js";
+import { bundle, patient, result } from "./ehr.js";
+import { ALL, fails, sceneOn } from "./scene.js";
 
-const VISIT = about("Encounter", "e", "1", { status: "finished", class: { code: "AMB" } });
-const ALL = ["Encounter/e", "Observation/a", "Observation/b", "Observation/c", "Patient/1"];
 let net;
-let count = 0;
 
 before(async () => {
   net = await network("doctor-a");
 });
 after(() => net.down());
 
-async function scene(t) {
-  const name = `patient-${++count}`;
-  await net.run("identity", "register", name, "--organisation", "HospitalA", "--role", "patient");
-  const { grant } = await net.run("consent", "allow-writing", "HospitalA", "--as", name);
-  const person = await fromFolder(net.dir, name);
-  const withdraw = () => net.run("consent", "revoke", grant.id, "--as", name);
-  t.after(() => withdraw().catch(() => {}));
-  const results = [result("a", "1", { encounter: { reference: "Encounter/e" } }), result("b", "1"), result("c", "1")];
-  const server = await ehr(t, [patient("1", person), VISIT, ...results]);
-  const line = (source = server.url) => ["sync", source, "--name", name, "--as", "doctor-a"];
-  const sync = async (...more) => (await net.run(...line(), "--once", "--all", ...more)).round;
-  const contents = async () => {
-    const records = (await person.records.mine()).filter((it) => it.status === "active");
-    return Promise.all(records.map(async (it) => textOf((await person.records.open(it.id, "PATRQT")).content)));
-  };
-  const chart = async () =>
-    (await contents()).flatMap((it) => (JSON.parse(it).entry ?? []).map(({ resource }) => resource));
-  const names = async () => (await chart()).map((it) => `${it.resourceType}/${it.id}`).sort();
-  return { name, person, server, line, sync, contents, chart, names, withdraw };
-}
-
-const fails = (call, cause) => assert.rejects(call, ({ stderr }) => cause.test(stderr) || assert.fail(stderr));
+const scene = (t) => sceneOn(net, t);
 
 test("what is new is written once, and corrections, deletions and returns follow", async (t) => {
   const { server, sync, names, chart } = await scene(t);
@@ -120,26 +95,11 @@ test("nothing goes for a mistyped date, a list that is half written or forgotten
   const by = (lines) => sync("--patients", net.file(`${name}.csv`, lines));
   await by(`${name},Patient/1`);
   server.resources[3].effectiveDateTime = "26.12.2026";
-  assert.match((await by(`${name},Patient/1`)).leftOut[0].reason, /written all the same/);
+  assert.match((await by(`${name},Patient/1`)).flawed[0].reason, /effectiveDateTime/);
   await by("");
   await sync();
   server.mischief = ({ pathname }) => (pathname.endsWith("Patient/1") ? [404, "<html>"] : undefined);
   await fails(by(`${name},Patient/1`), /responded with 404/);
-  assert.deepEqual(await names(), ALL);
-});
-
-test("invalid resources are listed with their reasons, and the rest goes on", async (t) => {
-  const { server, sync, names } = await scene(t);
-  server.resources.splice(
-    3,
-    0,
-    result("x", "1", { status: undefined }),
-    result("y", "1", { effectiveDateTime: "yesterday" }),
-  );
-  assert.deepEqual(
-    (await sync()).leftOut.map((it) => `${it.what} ${it.reason}`),
-    ["Observation/x /status is missing", "Observation/y /effectiveDateTime is not of type dateTime"],
-  );
   assert.deepEqual(await names(), ALL);
 });
 

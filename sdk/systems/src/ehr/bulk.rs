@@ -11,8 +11,8 @@ use serde_json::Value;
 use super::files::Heap;
 use super::links::is_patient;
 use super::server::{Server, body, encoded};
-use super::{Files, LeftOut, http, unusable};
-use crate::resource::{name, target, texts};
+use super::{Files, Gap, LeftOut, http, unusable};
+use crate::resource::{name, texts};
 
 /// An export is held in memory.
 const EXPORT_BYTES_MAX: usize = 1 << 30;
@@ -102,11 +102,15 @@ async fn fetch(server: &Server, manifest: &Value, mut wanted: BTreeSet<String>) 
         }
         heap.onto(&mut files)?;
     }
-    rest(server, &wanted - &there).await?.onto(&mut files).map(|()| files)
+    rest(server, &wanted - &there, &mut files.gaps).await?.onto(&mut files).map(|()| files)
 }
 
 /// What an export refers to, or has had before, and leaves out: many leave out medications and practitioners.
-async fn rest(server: &Server, missing: BTreeSet<String>) -> Outcome<Heap<'_>> {
+async fn rest<'a>(
+    server: &'a Server,
+    missing: BTreeSet<String>,
+    gaps: &mut Vec<Gap>,
+) -> Outcome<Heap<'a>> {
     if missing.len() > MISSING_MAX {
         return Err(unusable(format!(
             "the export lacks more than {MISSING_MAX} resources that it refers to, or had"
@@ -114,8 +118,8 @@ async fn rest(server: &Server, missing: BTreeSet<String>) -> Outcome<Heap<'_>> {
         .hint("omit --via"));
     }
     let mut heap = Heap::new(&server.http.base);
-    for name in missing.iter().filter(|it| target(it) == Some(it)) {
-        server.read(name).await?.iter().for_each(|it| heap.add(&it.text, &it.value, name));
+    for sent in server.read_missing(&missing, gaps).await? {
+        heap.add(&sent.text, &sent.value, "a resource");
     }
     Ok(heap)
 }

@@ -9,7 +9,8 @@ use carecord_sdk::fhir::read::Document;
 use serde_json::{Value, json};
 
 use super::{Gap, LeftOut, unusable};
-use crate::resource::{name, target, text};
+use crate::resource::structure::{is_kind, is_source_id};
+use crate::resource::{name, target, text, word};
 
 #[derive(Default)]
 pub(crate) struct Files {
@@ -45,14 +46,11 @@ impl Files {
 
     /// Itself, unless something in it could not be read.
     pub(crate) fn whole(&self) -> Outcome<&Self> {
-        let unread = Vec::from_iter(
-            self.left_out.iter().take(3).map(|it| format!("{}: {}", it.what, it.reason)),
-        )
-        .join("; ");
-        if self.is_whole {
-            Ok(self)
-        } else {
-            Err(unusable(format!("some files cannot be read: {unread}")))
+        let faults = self.gaps.iter().filter(|it| it.is_fault()).map(|it| &it.detail);
+        let unread = faults.chain(self.left_out.iter().filter(|_| !self.is_whole)).take(3);
+        match Vec::from_iter(unread.map(|it| format!("{}: {}", it.what, it.reason))).join("; ") {
+            unread if unread.is_empty() && self.is_whole => Ok(self),
+            unread => Err(unusable(format!("some data cannot be read: {unread}"))),
         }
     }
 }
@@ -64,11 +62,16 @@ impl<'a> Heap<'a> {
 
     /// `place` names one that does not name itself.
     pub(super) fn add(&mut self, text: &str, value: &Value, place: &str) {
-        let name = name(value);
-        let is_named = target(&name) == Some(&name);
+        let kind = word(value, "resourceType");
+        // One without a usable id still needs an address, against which its references are resolved.
+        let name = match word(value, "id") {
+            id if is_source_id(id) => name(value),
+            "" => format!("{kind}/{}", crate::digest(&[text])),
+            id => format!("{kind}/{}", crate::digest(&[id])),
+        };
         match Document::read(text.as_bytes()) {
             _ if !value.is_object() => self.left_out.push(LeftOut::new(place, "is no JSON object")),
-            _ if !is_named => self.left_out.push(LeftOut::new(place, "has no type, or no id")),
+            _ if !is_kind(kind) => self.left_out.push(LeftOut::new(place, "has no resource type")),
             _ if value["resourceType"] == "Bundle" => {
                 self.left_out.push(LeftOut::new(name, "is a bundle"))
             }

@@ -43,6 +43,8 @@ pub(crate) enum Cause {
     Vanished,
     /// An attachment was not fetched.
     Attachment,
+    /// The request for an attachment failed, and is tried again soon.
+    AttachmentFailed,
     /// A record could not be brought up to date.
     Outdated,
 }
@@ -55,6 +57,44 @@ impl Gap {
         why: impl ToString,
     ) -> Self {
         Self { extent, cause, detail: LeftOut::new(what, why) }
+    }
+
+    /// A resource that the server answers with 404.
+    pub(crate) fn vanished(name: &str) -> Self {
+        let why = "the server no longer finds any that it had, which can mean a lost permission; \
+            if they were deleted, run once with --accept-deletions";
+        Self::new(Extent::Resource(name.to_owned()), Cause::Vanished, kind_of(name), why)
+    }
+
+    /// A resource that does not say whose it is: the gap of its type, and its own.
+    pub(super) fn unassigned(kind: &str, name: &str) -> [Self; 2] {
+        let why = "some resources do not say clearly which patient they are about";
+        [Extent::unseen(kind), Extent::Resource(name.to_owned())]
+            .map(|extent| Self::new(extent, Cause::Unassigned, kind, why))
+    }
+
+    /// Whether the absence of this resource may be due to the gap.
+    pub(crate) fn covers(&self, name: &str) -> bool {
+        match &self.extent {
+            Extent::Anything => true,
+            Extent::Kind(kind) => kind == kind_of(name),
+            Extent::Resource(own) => own == name,
+            Extent::Unseen(_) => false,
+        }
+    }
+
+    /// Whether it is a fault that somebody should repair or wait out, as opposed to a lasting refusal.
+    pub(crate) fn is_fault(&self) -> bool {
+        matches!(self.cause, Cause::Failed | Cause::AttachmentFailed)
+            || (self.cause == Cause::Unreadable && !matches!(self.extent, Extent::Unseen(_)))
+    }
+
+    /// The one affected resource, if there is one.
+    pub(crate) fn resource(&self) -> Option<&str> {
+        match &self.extent {
+            Extent::Resource(name) => Some(name),
+            _ => None,
+        }
     }
 
     /// The affected resource type, if it is known.

@@ -7,103 +7,117 @@ use carecord_health::ids::Id;
 use serde_json::Value;
 
 use super::files::Heap;
+use super::gap::{Cause, Extent, Gap, kind_of};
 use super::links::is_patient;
-use super::server::{Sent, Server, encoded};
-use super::who::{MERGES_MAX, is_own, linked};
-use super::{Files, Known, Links, unusable};
-use crate::resource::{about, name, references, target, word};
+use super::searches::{Fetched, KINDS};
+use super::server::{Lookup, Sent, Server, encoded};
+use super::who::{MERGES_MAX, Register, linked, related};
+use super::{Files, Known, Links};
+use crate::resource::{about, word};
 
 /// References are followed so far to what no search for the patient has listed, as a practitioner or a medication.
-const STEPS: usize = 2;
-const CHART_BYTES_MAX: usize = 128 << 20;
-
-/// Resources by `Type/id`; of two versions the later page's counts.
-#[derive(Default)]
-struct Fetched {
-    all: BTreeMap<String, Sent>,
-    bytes: usize,
-}
+const STEPS_MAX: usize = 5;
 
 impl Server {
-    /// All that may be this person's. What they had before is gone only if the server says so when asked for it.
+    /// All that may be this person's, and what could not be read. What they had before is gone only if the server says so.
     pub(crate) async fn patient(
         &self,
         person: &Id,
         known: &Known,
         links: &Links,
     ) -> Outcome<Files> {
-        let mut fetched = self.registrations(person, known, links).await?;
-        let patients = fetched.patients();
-        let register = super::who::Register::new(&patients, links);
+        let mut fetched = Box::pin(self.registrations(person, known, links)).await?;
+        let patients = patients(&fetched);
+        let register = Register::new(&patients, links);
         let family = register.family(person).and_then(Result::ok).unwrap_or_default();
         for id in &family {
-            self.chart(id, &mut fetched).await?;
+            Box::pin(self.chart(id, known, &mut fetched)).await?;
         }
-        if !family.is_empty() {
-            self.complete(known.names.iter().cloned().collect(), &mut fetched).await?;
-            for _ in 0..STEPS {
-                let named = self
-                    .theirs(&fetched, &family)
-                    .into_iter()
-                    .flat_map(|it| self.named(&fetched.all[it].value));
-                let wanted = named.filter(|it| !is_patient(it)).map(str::to_owned).collect();
-                self.complete(wanted, &mut fetched).await?;
+        if let Some(id) = family.first() {
+            Box::pin(self.complete(known, &family, &mut fetched)).await?;
+            if fetched.doubts_token {
+                self.read(&format!("Patient/{id}")).await.map_err(|it| it.failure)?;
             }
         }
         let mut heap = Heap::new(&self.http.base);
         let theirs = self.theirs(&fetched, &family);
+        let mut unassigned = Vec::new();
         for (name, Sent { text, value }) in &fetched.all {
-            match is_patient(name) || theirs.contains(name.as_str()) {
-                true => heap.add(text, value, "a resource"),
-                false if self.named(value).any(is_patient) => {}
-                false => heap.leave(value, "does not say whose it is"),
+            let kind = word(value, "resourceType");
+            if is_patient(name) || theirs.contains(name.as_str()) {
+                heap.add(&self.addresses.with_public_references(text), value, "a resource");
+            } else if KINDS.contains(&kind) && !self.named(value).any(is_patient) {
+                heap.leave(value, "does not say whose it is");
+                unassigned.extend(Gap::unassigned(kind, name));
             }
         }
-        let mut files = Files { is_whole: true, says_who_is_gone: true, ..Files::default() };
+        let Fetched { mut gaps, searches, .. } = fetched;
+        gaps.append(&mut unassigned);
+        let mut files =
+            Files { is_whole: true, says_who_is_gone: true, gaps, searches, ..Files::default() };
         heap.onto(&mut files).map(|()| files)
     }
 
-    /// The Patients who are said to be this person or were, and those with whom they are merged.
+    /// The Patients who are said to be this person or were, and those with whom they are merged or linked.
     async fn registrations(&self, person: &Id, known: &Known, links: &Links) -> Outcome<Fetched> {
-        let (mut fetched, mut wanted) = (
-            Fetched::default(),
-            BTreeSet::from_iter(known.patients.iter().map(|id| format!("Patient/{id}"))),
-        );
+        let mut fetched = Fetched::default();
+        let mut wanted = BTreeSet::from_iter(known.patients.iter().map(|id| named(id)));
         for mark in links.marks(person) {
             if is_patient(&mark) {
                 wanted.insert(mark);
                 continue;
             }
             let mut pages = self.pages(format!("Patient?identifier={}", encoded(&mark)));
-            while let Some(entries) = pages.next().await? {
-                let found = entries
-                    .into_iter()
-                    .filter(|it| is_patient(&it.name))
-                    .filter_map(|it| it.resource);
+            while let Some(entries) = pages.next().await.map_err(|it| it.failure)? {
+                let found = entries.into_iter().filter(|it| is_patient(&it.name));
+                let found = found.filter_map(|it| it.resource);
                 fetched.extend(found.filter(|it| links.people(&it.value).contains(person)))?;
             }
+            if let Some(error) = pages.remarks.into_iter().find(|it| it.cause() != Cause::Withheld)
+            {
+                return Err(error.failure);
+            }
         }
+        let (mut asked, mut optional) = (BTreeSet::new(), BTreeSet::new());
         for _ in 0..MERGES_MAX {
-            self.complete(wanted, &mut fetched).await?;
-            let merged = fetched.all.values().flat_map(|it| {
-                linked(&it.value, "replaced-by").chain(linked(&it.value, "replaces"))
-            });
-            wanted = merged
-                .map(|id| format!("Patient/{id}"))
-                .filter(|it| !fetched.all.contains_key(it))
-                .collect();
+            for name in wanted.union(&optional).filter(|it| asked.insert((*it).clone())) {
+                self.registration(name, wanted.contains(name), &mut fetched).await?;
+            }
+            let patients = || fetched.all.values().map(|it| &it.value);
+            wanted = patients().flat_map(|it| linked(it, "replaced-by")).map(named).collect();
+            optional = patients().flat_map(related).map(named).collect();
         }
-        for id in fetched.patients().keys() {
+        for id in patients(&fetched).keys() {
             fetched.extend(self.replaced_by(id).await?)?;
         }
         Ok(fetched)
     }
 
+    /// Reads a Patient. Without one that `is_needed`, it is not known whose chart this is.
+    async fn registration(&self, name: &str, is_needed: bool, to: &mut Fetched) -> Outcome<()> {
+        if to.all.contains_key(name) {
+            return Ok(());
+        }
+        match self.read(name).await {
+            Ok(Lookup::Found(sent)) => to.extend([sent])?,
+            Ok(Lookup::Deleted) => {}
+            Ok(Lookup::NotFound) => to.gaps.push(Gap::vanished(name)),
+            Err(trouble) if is_needed || trouble.cause() == Cause::Failed => {
+                return Err(trouble.failure);
+            }
+            Err(trouble) => to
+                .gaps
+                .push(Gap { cause: Cause::Linked, ..trouble.gap(Extent::Unseen(None), name) }),
+        }
+        Ok(())
+    }
+
     /// Those who were merged into a patient that does not say so itself, if the server can search for them.
     async fn replaced_by(&self, id: &str) -> Outcome<Vec<Sent>> {
-        let entries = match self.pages(format!("Patient?link=Patient/{id}")).next().await {
-            Err(failure) if !failure.is_of_network() => None,
-            page => page?,
+        let search = format!("Patient?link={}", encoded(&named(id)));
+        let entries = match self.pages(search).next().await {
+            Err(trouble) if !trouble.failure.is_of_network() => None,
+            page => page.map_err(|it| it.failure)?,
         };
         let found = entries
             .into_iter()
@@ -113,34 +127,25 @@ impl Server {
         Ok(found.filter(|it| linked(&it.value, "replaced-by").any(|other| other == id)).collect())
     }
 
-    async fn chart(&self, id: &str, fetched: &mut Fetched) -> Outcome<()> {
-        let searches = match self.has_everything {
-            true => vec![format!("Patient/{id}/$everything?_count=1000")],
-            false => {
-                self.kinds.iter().map(|kind| format!("{kind}?patient={id}&_count=1000")).collect()
+    /// Reads by id what the person had before and no search has listed, and then what their resources refer to.
+    async fn complete(&self, known: &Known, family: &[&str], to: &mut Fetched) -> Outcome<()> {
+        let is_unsettled = |name: &&String| !to.gaps.iter().any(|gap| gap.covers(name));
+        let mut wanted = BTreeSet::from_iter(known.names.iter().filter(is_unsettled).cloned());
+        let mut asked = BTreeSet::new();
+        for step in 0..=STEPS_MAX {
+            wanted.retain(|it| {
+                !is_patient(it) && !to.all.contains_key(it) && asked.insert(it.clone())
+            });
+            if wanted.is_empty() && step > 0 {
+                break;
             }
-        };
-        for search in searches {
-            let mut pages = self.pages(search);
-            while let Some(entries) = pages.next().await? {
-                fetched.extend(
-                    entries
-                        .into_iter()
-                        .filter(|it| !it.name.starts_with("Patient/"))
-                        .filter_map(|it| it.resource),
-                )?;
-            }
+            let found = self.read_missing(&wanted, &mut to.gaps).await?;
+            to.extend(found)?;
+            let theirs = self.theirs(to, family).into_iter();
+            wanted =
+                theirs.flat_map(|it| self.named(&to.all[it].value)).map(str::to_owned).collect();
         }
-        Ok(())
-    }
-
-    /// Reads those that are not there yet.
-    async fn complete(&self, names: BTreeSet<String>, fetched: &mut Fetched) -> Outcome<()> {
-        for name in names {
-            if !fetched.all.contains_key(&name) && target(&name) == Some(&name) {
-                fetched.extend(self.read(&name).await?)?;
-            }
-        }
+        judge_absences(known, to);
         Ok(())
     }
 
@@ -148,20 +153,23 @@ impl Server {
     fn theirs<'a>(&self, fetched: &'a Fetched, family: &[&str]) -> BTreeSet<&'a str> {
         let is_them =
             |name: &str| name.strip_prefix("Patient/").is_some_and(|id| family.contains(&id));
-        let verdict = |it: &Value| {
-            let subjects =
-                Vec::from_iter(about(it).into_iter().map(|it| self.own(it).is_some_and(is_them)));
+        let own = |reference| self.addresses.own(reference);
+        let verdict = |name: &str, it: &'a Value| {
+            if is_patient(name) {
+                return Some(is_them(name));
+            }
+            let is_subject = about(it).into_iter().any(|it| own(it).is_some_and(is_them));
             let named = Vec::from_iter(self.named(it).filter(|it| is_patient(it)).map(is_them));
-            let is_theirs =
-                subjects.contains(&true) || (!named.is_empty() && !named.contains(&false));
+            let is_theirs = is_subject || (!named.is_empty() && !named.contains(&false));
             (is_theirs || !named.is_empty() || it.get("subject").is_some()).then_some(is_theirs)
         };
         let (mut theirs, mut unsaid) = (BTreeSet::new(), BTreeMap::new());
         for (name, it) in &fetched.all {
-            match verdict(&it.value) {
+            match verdict(name, &it.value) {
                 Some(is_theirs) => theirs.extend(is_theirs.then_some(name.as_str())),
-                None => unsaid
-                    .extend([(name.as_str(), self.own(word(&it.value["encounter"], "reference")))]),
+                None => {
+                    unsaid.insert(name.as_str(), own(word(&it.value["encounter"], "reference")));
+                }
             }
         }
         let of_visits = Vec::from_iter(
@@ -179,41 +187,31 @@ impl Server {
         }
         theirs
     }
+}
 
-    /// What a resource refers to at this server, as `Type/id`.
-    pub(super) fn named<'a>(&self, resource: &'a Value) -> impl Iterator<Item = &'a str> {
-        references(resource).into_iter().filter_map(|it| self.own(it))
-    }
-
-    fn own<'a>(&self, reference: &'a str) -> Option<&'a str> {
-        target(reference).filter(|_| is_own(reference, Some(&self.http.base)))
+/// A 404 is no deletion if the search that would list the resource was denied: servers hide what a client may not see.
+fn judge_absences(known: &Known, fetched: &mut Fetched) {
+    let Fetched { gaps, denied, .. } = fetched;
+    for gap in gaps.iter_mut().filter(|it| it.cause == Cause::Vanished) {
+        let Extent::Resource(name) = &gap.extent else { continue };
+        let denial = denied.iter().find(|((kind, narrower), _)| {
+            let was_its_search = known.searches.get(name).is_none_or(|it| it == narrower);
+            kind.is_empty() || (kind == kind_of(name) && (narrower.is_empty() || was_its_search))
+        });
+        if let Some((_, trouble)) = denial.filter(|_| known.names.contains(name)) {
+            *gap = trouble.gap(gap.extent.clone(), kind_of(name));
+        }
     }
 }
 
-impl Fetched {
-    fn extend(&mut self, more: impl IntoIterator<Item = Sent>) -> Outcome<()> {
-        for sent in more {
-            self.bytes += sent.text.len();
-            let name = if word(&sent.value, "id").is_empty() {
-                crate::digest(&[&sent.text])
-            } else {
-                name(&sent.value)
-            };
-            self.all.insert(name, sent);
-        }
-        if self.bytes > CHART_BYTES_MAX {
-            Err(unusable(format!("a chart has more than {} MiB", CHART_BYTES_MAX >> 20)))
-        } else {
-            Ok(())
-        }
-    }
+fn named(id: &str) -> String {
+    format!("Patient/{id}")
+}
 
-    fn patients(&self) -> BTreeMap<String, Value> {
-        self.all
-            .iter()
-            .filter_map(|(name, it)| {
-                Some((name.strip_prefix("Patient/")?.to_owned(), it.value.clone()))
-            })
-            .collect()
-    }
+/// By their ids.
+fn patients(fetched: &Fetched) -> BTreeMap<String, Value> {
+    let patient = |(name, it): (&String, &Sent)| {
+        Some((name.strip_prefix("Patient/")?.to_owned(), it.value.clone()))
+    };
+    fetched.all.iter().filter_map(patient).collect()
 }

@@ -7,9 +7,14 @@ use carecord_sdk::fhir::charts::{Chart, Charted, Charts};
 use carecord_sdk::fhir::read::Resource;
 use serde_json::Value;
 
+use super::absences::Absences;
+use super::gap::{Cause, Extent, Gap};
 use super::who::{Register, drop_foreign_links};
-use super::{Files, Finding, Known, LeftOut, Links};
+use super::{Files, Finding, Known, LeftOut, Links, versions};
 use crate::resource::structure;
+
+/// Why there is no chart for somebody whom the source does not have.
+pub(crate) const NOBODY: &str = "no patient of the system is said to be them";
 
 /// The charts of some files.
 pub(crate) struct Sorted<'a> {
@@ -17,18 +22,20 @@ pub(crate) struct Sorted<'a> {
     /// By the ids of their patients.
     charts: BTreeMap<String, Chart<'a>>,
     patients: BTreeMap<String, Value>,
+    pub(crate) absences: Absences<'a>,
     pub(crate) left_out: Vec<LeftOut>,
 }
 
 /// Who is who in them.
 pub(crate) struct People<'s, 'a> {
-    sorted: &'s Sorted<'a>,
+    pub(crate) sorted: &'s Sorted<'a>,
     register: Register<'s>,
 }
 
 impl Files {
     pub(crate) fn sorted(&self) -> Sorted<'_> {
         let Charts { charts, left_out } = Charts::sort(&self.files);
+        let absences = Absences::new(self, &charts, &left_out);
         let left_out = left_out
             .into_iter()
             .map(|it| LeftOut::new(it.file, it.reason))
@@ -37,29 +44,28 @@ impl Files {
             files: self,
             charts: BTreeMap::new(),
             patients: BTreeMap::new(),
+            absences,
             left_out: left_out.collect(),
         };
         for (place, chart) in charts.into_iter().enumerate() {
-            let id = chart
-                .patient
-                .full_url
-                .and_then(|it| it.strip_prefix("urn:uuid:"))
-                .filter(|_| chart.patient.id.is_empty());
-            let id = id.unwrap_or(chart.patient.id);
+            let id = patient_id(&chart.patient);
             // Two files may each have a patient `1`.
             let id = if sorted.charts.contains_key(id) {
                 format!("{id} {place}")
             } else {
                 id.to_owned()
             };
-            let (mut patient, address) = (
-                chart.patient.parse().unwrap_or_default(),
-                chart.patient.full_url.unwrap_or_default(),
-            );
-            drop_foreign_links(
-                &mut patient,
-                address.rsplit_once("/Patient/").map(|(base, _)| base),
-            );
+            let versions = chart.resources.iter().map(|it| &it.resource);
+            let versions = versions.filter(|it| it.kind == "Patient" && it.id == chart.patient.id);
+            let parsed = versions.map(|it| it.parse::<Value>().unwrap_or_default());
+            let newest =
+                parsed.reduce(|newest, it| match versions::compare(&it, &newest).is_gt() {
+                    true => it,
+                    false => newest,
+                });
+            let mut patient = newest.unwrap_or_default();
+            let address = chart.patient.full_url.unwrap_or_default();
+            drop_foreign_links(&mut patient, server_of(address));
             sorted.patients.insert(id.clone(), patient);
             sorted.charts.insert(id, chart);
         }
@@ -74,7 +80,9 @@ impl<'a> Sorted<'a> {
 }
 
 impl<'a> People<'_, 'a> {
-    /// Somebody's chart, each resource once; `known` becomes what is there now.
+    /// Somebody's chart, with the newest version of each resource; `known` becomes what is there now.
+    ///
+    /// Different resources with one id are all in it, unless they say which is the newer.
     pub(crate) fn find(
         &self,
         person: &Id,
@@ -85,48 +93,111 @@ impl<'a> People<'_, 'a> {
         let family = match self.register.family(person) {
             Some(Ok(family)) => family,
             Some(Err(finding)) => return finding,
-            None if known.patients.iter().any(|id| self.register.has_let_go(id, known.by_list)) => {
-                return Finding::Gone("their Patient in the EHR is no longer mapped to them");
-            }
-            None if files.says_who_is_gone
-                && !known.patients.is_empty()
-                && known.patients.iter().all(|id| !charts.contains_key(id)) =>
-            {
-                return Finding::Gone("their patient is deleted in the system");
-            }
-            None => return Finding::Unclear("no patient of the system is said to be them"),
+            None => return self.absent(known),
         };
-        let (mut names, mut chart) = (BTreeSet::new(), Vec::<Charted<'a>>::new());
+        let mut by_name = BTreeMap::<String, Vec<Charted<'a>>>::new();
         for charted in family.iter().flat_map(|id| &charts[*id].resources) {
             let name = name_of(&charted.resource);
-            if names.insert(name.clone()) {
-                chart.push(*charted);
-            } else if chart.iter().all(|it| it.resource.text != charted.resource.text) {
-                left_out.push(LeftOut::new(name, "another resource has this id, and is taken"));
+            // An OperationOutcome is a remark on a search or an export.
+            if charted.resource.kind != "OperationOutcome"
+                && add_version(by_name.entry(name.clone()).or_default(), charted)
+            {
+                left_out.push(LeftOut::new(name, "an older version; the newer one is taken"));
             }
         }
-        if !files.is_whole && !known.names.is_subset(&names) {
-            return Finding::Unclear(
-                "some of their resources are missing, and a file cannot be read",
-            );
-        }
+        let earlier = known.searches.iter().filter(|(name, _)| known.names.contains(*name));
+        let searches = earlier.chain(&files.searches).map(|(name, it)| (name.clone(), it.clone()));
         *known = Known {
             patients: family.into_iter().map(str::to_owned).collect(),
-            names,
+            names: by_name.keys().cloned().collect(),
             by_list: self.register.links.is_list,
+            searches: searches.collect(),
         };
-        Finding::Chart(chart)
+        Finding::Chart(by_name.into_values().flatten().collect())
+    }
+
+    /// The gaps of one person's chart, apart from those that affect every chart of the source.
+    pub(crate) fn gaps(&self, before: &Known, now: &Known, referred: &BTreeSet<&str>) -> Vec<Gap> {
+        let strangers = self.register.strangers(&now.patients);
+        let mut gaps = self.sorted.absences.of_chart(before, now, referred, &strangers);
+        let present = strangers.iter().filter(|id| self.sorted.patients.contains_key(**id));
+        gaps.extend(present.map(|id| {
+            let why =
+                "is linked to this patient, but may be somebody else, so its data is not taken";
+            Gap::new(Extent::Unseen(None), Cause::Linked, format!("Patient/{id}"), why)
+        }));
+        gaps
+    }
+
+    /// Whether the server answers 404 for the person's Patients, which it may also do for a patient it hides.
+    pub(crate) fn has_vanished(&self, known: &Known) -> bool {
+        known.patients.iter().any(|id| self.sorted.absences.has_vanished(&format!("Patient/{id}")))
+    }
+
+    /// For somebody to whom no Patient is mapped.
+    fn absent(&self, known: &Known) -> Finding<'static> {
+        let Sorted { files, charts, .. } = self.sorted;
+        if known.patients.iter().any(|id| self.register.has_let_go(id, known.by_list)) {
+            Finding::Gone("their Patient in the EHR is no longer mapped to them")
+        } else if files.says_who_is_gone
+            && !known.patients.is_empty()
+            && known.patients.iter().all(|id| !charts.contains_key(id))
+        {
+            Finding::Gone("their patient is deleted in the system")
+        } else {
+            Finding::Unclear(NOBODY)
+        }
     }
 }
 
-/// `Type/id`; one without an id goes by its address, or by what it says.
-pub(crate) fn name_of(resource: &Resource<'_>) -> String {
-    match structure::is_id(resource.id) {
-        true => format!("{}/{}", resource.kind, resource.id),
-        false => format!(
-            "{} {}",
-            resource.kind,
-            &crate::digest(&[resource.full_url.unwrap_or(resource.text)])[..16]
-        ),
+/// Adds a resource to those with its name, and answers whether an older version was dropped.
+fn add_version<'a>(alike: &mut Vec<Charted<'a>>, new: &Charted<'a>) -> bool {
+    /// Beyond this many resources with one id, they are no longer compared.
+    const COMPARED_MAX: usize = 16;
+    let parsed = |it: &Charted<'_>| it.resource.parse::<Value>().unwrap_or_default();
+    let server = |it: &Charted<'a>| it.resource.full_url.and_then(server_of);
+    for other in alike.iter_mut().take(COMPARED_MAX) {
+        if server(other).zip(server(new)).is_some_and(|(one, other)| one != other) {
+            continue;
+        }
+        let (mut old_value, mut new_value) = (parsed(other), parsed(new));
+        let order = versions::compare(&new_value, &old_value);
+        if order.is_gt() {
+            *other = *new;
+        }
+        for value in [&mut old_value, &mut new_value] {
+            value.as_object_mut().map(|it| it.remove("meta"));
+        }
+        if order.is_ne() || old_value == new_value {
+            return old_value != new_value;
+        }
     }
+    alike.push(*new);
+    false
+}
+
+/// The base URL in a resource's address.
+fn server_of(address: &str) -> Option<&str> {
+    let name = crate::resource::target(address).filter(|_| address.contains("://"))?;
+    address.rsplit_once(name).map(|(base, _)| base.trim_end_matches('/'))
+}
+
+/// The id of a Patient, or the UUID of its entry if it has none.
+pub(super) fn patient_id<'a>(patient: &Resource<'a>) -> &'a str {
+    let uuid = patient.full_url.and_then(|it| it.strip_prefix("urn:uuid:"));
+    uuid.filter(|_| patient.id.is_empty()).unwrap_or(patient.id)
+}
+
+/// `Type/id`; one without a usable id goes by its address, or by what it says.
+pub(crate) fn name_of(resource: &Resource<'_>) -> String {
+    match structure::is_source_id(resource.id) {
+        true => format!("{}/{}", resource.kind, resource.id),
+        false => hashed_name(resource),
+    }
+}
+
+/// The name of a resource without a usable id. Release 0.2.0 also used it for long ids.
+pub(crate) fn hashed_name(resource: &Resource<'_>) -> String {
+    let hash = crate::digest(&[resource.full_url.unwrap_or(resource.text)]);
+    format!("{} {}", resource.kind, &hash[..16])
 }

@@ -18,12 +18,15 @@ pub(super) struct Register<'a> {
     /// Who stands for somebody after all merges, and for whom else.
     families: BTreeMap<&'a str, BTreeSet<&'a str>>,
     survivors: BTreeMap<Id, BTreeSet<&'a str>>,
+    /// For each survivor, those to whom their family has a link that is no merge, in either direction.
+    neighbours: BTreeMap<&'a str, BTreeSet<&'a str>>,
 }
 
 impl<'a> Register<'a> {
     pub(super) fn new(patients: &'a BTreeMap<String, Value>, links: &'a Links) -> Self {
-        let mut register =
-            Self { patients, links, families: BTreeMap::new(), survivors: BTreeMap::new() };
+        let (families, survivors, neighbours) = Default::default();
+        let mut register = Self { patients, links, families, survivors, neighbours };
+        let mut survivor_of = BTreeMap::new();
         for (id, patient) in patients {
             let next = |id: &&str| {
                 linked(&patients[*id], "replaced-by")
@@ -33,9 +36,17 @@ impl<'a> Register<'a> {
                 .take(MERGES_MAX)
                 .last()
                 .unwrap_or(id);
+            survivor_of.insert(id.as_str(), survivor);
             register.families.entry(survivor).or_default().insert(id);
             for person in links.people(patient) {
                 register.survivors.entry(person).or_default().insert(survivor);
+            }
+        }
+        for (id, patient) in patients {
+            let one = survivor_of[id.as_str()];
+            for other in related(patient).filter_map(|it| survivor_of.get(it).copied()) {
+                register.neighbours.entry(one).or_default().insert(other);
+                register.neighbours.entry(other).or_default().insert(one);
             }
         }
         register
@@ -54,7 +65,8 @@ impl<'a> Register<'a> {
         let said = BTreeSet::from_iter(
             family.iter().flat_map(|it| self.links.people(&self.patients[*it])),
         );
-        Some(if survivors.len() > 1 {
+        let circle = self.circle(survivor, person);
+        Some(if !survivors.is_subset(&circle) {
             Err(Finding::Unclear(
                 "several patients in the EHR are mapped to them, and are not merged",
             ))
@@ -63,12 +75,40 @@ impl<'a> Register<'a> {
         } else if own.first().is_some_and(|other| other != person) {
             Err(Finding::Gone("they were merged into a patient who has a different Carecord id"))
         } else {
-            Ok([*survivor]
-                .into_iter()
-                .chain(family.iter().copied().filter(|it| it != survivor))
-                .collect())
+            let all = circle.iter().flat_map(|it| &self.families[it]).copied();
+            Ok([*survivor].into_iter().chain(all.filter(|it| it != survivor)).collect())
         })
     }
+
+    /// The ids of the Patients to whom a family has links, and who are not taken for the same person.
+    pub(super) fn strangers(&self, family: &BTreeSet<String>) -> BTreeSet<&'a str> {
+        let own = family.iter().filter_map(|id| self.patients.get(id)).flat_map(related);
+        let others = family.iter().filter_map(|id| self.neighbours.get(id.as_str())).flatten();
+        own.chain(others.copied()).filter(|id| !family.contains(*id)).collect()
+    }
+
+    /// A survivor and all who are linked to them, if nothing speaks against their being one person. Otherwise the survivor alone.
+    fn circle(&self, survivor: &'a str, person: &Id) -> BTreeSet<&'a str> {
+        let (mut circle, mut open) = (BTreeSet::from([survivor]), vec![survivor]);
+        while let Some(id) = open.pop().filter(|_| circle.len() <= MERGES_MAX) {
+            let next = self.neighbours.get(id).into_iter().flatten().copied();
+            open.extend(next.filter(|it| circle.insert(it)));
+        }
+        let patients = || circle.iter().map(|id| &self.patients[*id]);
+        let agree = |field: &&str| {
+            let values = patients().filter_map(|it| it[*field].as_str());
+            BTreeSet::from_iter(values.filter(|it| *it != "unknown")).len() <= 1
+        };
+        let is_one_person = circle.len() <= MERGES_MAX
+            && patients().flat_map(|it| self.links.people(it)).all(|it| it == *person)
+            && ["birthDate", "gender"].iter().all(agree);
+        if is_one_person { circle } else { BTreeSet::from([survivor]) }
+    }
+}
+
+/// The ids of the Patients that, as one says, are the same person, but that have not replaced it.
+pub(super) fn related(patient: &Value) -> impl Iterator<Item = &str> {
+    ["seealso", "refer", "replaces"].into_iter().flat_map(|kind| linked(patient, kind))
 }
 
 /// The ids of the Patients to which one has a link of this type.

@@ -114,7 +114,7 @@ async fn facts(source: &Source, members: &[Id], links: &Links) -> Outcome<Vec<Fa
     if let Source::Patients(server) = source {
         for member in members {
             let files = server.patient(member, &Known::default(), links).await?;
-            all.extend(of(&files.sorted().people(links), member));
+            all.extend(of(&files.whole()?.sorted().people(links), member));
         }
     } else if let Some(files) = source.files(BTreeSet::new()).await? {
         let sorted = files.whole()?.sorted();

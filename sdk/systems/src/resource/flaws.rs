@@ -6,10 +6,91 @@ use std::collections::BTreeMap;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
+use super::structure::{Fault, Rule, faults};
 use super::{items, text};
 
 /// The system of the tag that marks a flawed resource.
 const SYSTEM: &str = "urn:carecord:flaw";
+/// Most tags for one resource.
+const FLAWS_MAX: usize = 8;
+/// Most lists that are repaired in one resource.
+const REPAIRS_MAX: usize = 64;
+
+/// How a resource breaks FHIR's rules. It holds nothing of the resource's values.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Flaw {
+    pub(crate) code: &'static str,
+    /// One sentence.
+    pub(crate) display: String,
+}
+
+/// The resource with a tag for each of its flaws, and those flaws. A sound resource stays as it is, byte for byte.
+///
+/// A single value in the place of a list becomes a list, and the reverse, because nothing is lost by that. No value changes.
+pub(crate) fn marked<'a>(
+    resource: &'a str,
+    value: &Value,
+    known: &[Flaw],
+) -> (Cow<'a, str>, Vec<Flaw>) {
+    let (mut resource, mut found) = (Cow::Borrowed(resource), faults(value));
+    let mut flaws = known.to_vec();
+    for _ in 0..REPAIRS_MAX {
+        for flaw in found.iter().map(Flaw::of) {
+            if flaws.len() < FLAWS_MAX && !flaws.contains(&flaw) {
+                flaws.push(flaw);
+            }
+        }
+        let Some(repaired) = found.iter().find_map(|it| repaired(&resource, it)) else { break };
+        found = faults(&serde_json::from_str(&repaired).unwrap_or_default());
+        resource = Cow::Owned(repaired);
+    }
+    if !flaws.is_empty() {
+        let tag = |meta, flaw: &Flaw| tagged(meta, flaw.code, &flaw.display);
+        let meta = flaws.iter().fold(value["meta"].clone(), tag);
+        resource = Cow::Owned(text::with_fields(&resource, &[("meta", meta)]));
+    }
+    (resource, flaws)
+}
+
+fn repaired(resource: &str, fault: &Fault) -> Option<String> {
+    let change = |value: &str| match fault.rule {
+        Rule::List if value != "null" => Some(format!("[{value}]")),
+        Rule::Single => {
+            serde_json::from_str::<[&RawValue; 1]>(value).ok().map(|[it]| it.get().to_owned())
+        }
+        _ => None,
+    };
+    let path = Vec::from_iter(fault.pointer.split('/').skip(1));
+    matches!(fault.rule, Rule::List | Rule::Single)
+        .then(|| text::with_change(resource, &path, &change))?
+}
+
+impl Flaw {
+    pub(crate) fn new(code: &'static str, display: &str) -> Self {
+        Self { code, display: display.to_owned() }
+    }
+
+    fn of(fault: &Fault) -> Self {
+        let names = fault.pointer.split('/').skip(1).filter(|it| it.parse::<usize>().is_err());
+        let path = Vec::from_iter(names).join(".");
+        let (code, display) = match fault.rule {
+            Rule::Id => {
+                ("invalid-id", format!("The {path} in the source system is not a valid FHIR id."))
+            }
+            Rule::Zone => ("no-time-zone", format!("The time in {path} has no time zone.")),
+            Rule::Required => {
+                ("missing-element", format!("The required element {path} is missing."))
+            }
+            Rule::List => ("cardinality", format!("The element {path} was not sent as a list.")),
+            Rule::Single => ("cardinality", format!("The element {path} was sent as a list.")),
+            Rule::Known => {
+                ("unknown-element", format!("The element {path} is not part of FHIR R4."))
+            }
+            Rule::Type => ("wrong-type", format!("The value of {path} {}.", fault.why)),
+        };
+        Self { code, display }
+    }
+}
 
 /// The resource, changed only if its `id` or `meta` has a form that would make a whole file or record unreadable.
 pub(crate) fn readable(resource: &str) -> Cow<'_, str> {
@@ -38,4 +119,50 @@ fn tagged(meta: Value, code: &str, display: &str) -> Value {
     let others = items(&meta["tag"]).iter().filter(|it| **it != tag).cloned();
     meta["tag"] = Vec::from_iter(others.chain([tag.clone()])).into();
     meta
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn mark(fields: &str) -> (String, Vec<&'static str>) {
+        let resource = format!(r#"{{"resourceType": "Observation", {fields}}}"#);
+        let (text, flaws) = marked(&resource, &serde_json::from_str(&resource).unwrap(), &[]);
+        (text.into_owned(), flaws.into_iter().map(|it| it.code).collect())
+    }
+
+    #[test]
+    fn each_kind_of_flaw_gets_its_own_tag() {
+        let (text, mut codes) = mark(&format!(
+            r#""id": "{}", "code": {{"text": "x"}}, "issued": "2026-03-05T21:30:00", "ward": 4, "valueInteger": "7""#,
+            "e".repeat(88)
+        ));
+        codes.sort_unstable();
+        assert_eq!(
+            codes,
+            ["invalid-id", "missing-element", "no-time-zone", "unknown-element", "wrong-type"]
+        );
+        assert_eq!(text.matches(SYSTEM).count(), 5);
+    }
+
+    #[test]
+    fn lists_are_repaired_and_numbers_keep_their_digits() {
+        let (text, codes) = mark(
+            r#""status": "final", "code": [{"coding": {"code": "k"}}], "valueQuantity": [{"value": 1.10}]"#,
+        );
+        assert_eq!(codes, ["cardinality"; 3]);
+        assert!(
+            text.contains(r#""code":{"coding":[{"code": "k"}]}"#) && text.contains("1.10"),
+            "{text}"
+        );
+        assert_eq!(faults(&serde_json::from_str(&text).unwrap()), []);
+    }
+
+    #[test]
+    fn a_numeric_id_or_version_no_longer_makes_a_file_unreadable() {
+        let text = readable(r#"{"resourceType": "Flag", "id": 7, "meta": {"versionId": 2}}"#);
+        let document = carecord_sdk::fhir::read::Document::read(text.as_bytes()).unwrap();
+        assert_eq!(document.resources().next().unwrap().id, "7");
+        assert!(text.contains(SYSTEM));
+    }
 }

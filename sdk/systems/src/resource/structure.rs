@@ -48,6 +48,26 @@ struct Element {
 pub(crate) struct Fault {
     pub(crate) pointer: String,
     pub(crate) why: String,
+    pub(crate) rule: Rule,
+}
+
+/// The rule that a fault breaks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rule {
+    /// An id has at most 64 letters, digits, dots and dashes.
+    Id,
+    /// A time has a time zone.
+    Zone,
+    /// A required element is there.
+    Required,
+    /// An element that may repeat is a list.
+    List,
+    /// An element that may not repeat is no list.
+    Single,
+    /// Each element is one that FHIR R4 defines.
+    Known,
+    /// A value has its element's type.
+    Type,
 }
 
 pub(crate) fn is_kind(word: &str) -> bool {
@@ -70,19 +90,29 @@ pub(crate) fn is_source_id(word: &str) -> bool {
 
 /// The first fault of a resource.
 pub(crate) fn check(resource: &Value) -> Result<(), Fault> {
-    let kind = resource["resourceType"].as_str().filter(|it| is_kind(it));
-    let kind = kind.ok_or_else(|| fault("is not a resource type").within("resourceType"))?;
-    if resource.get("id").is_some_and(|id| !id.as_str().is_some_and(is_id)) {
-        return Err(fault("is not an id").within("id"));
-    }
-    if TYPES.contains_key(kind) { value(kind, resource) } else { Ok(()) }
+    faults(resource).into_iter().next().map_or(Ok(()), Err)
 }
 
-fn value(kind: &str, value: &Value) -> Result<(), Fault> {
+/// All faults of a resource. What lies within a faulty element is not looked at.
+pub(crate) fn faults(resource: &Value) -> Vec<Fault> {
+    let Some(kind) = resource["resourceType"].as_str().filter(|it| is_kind(it)) else {
+        return within("resourceType", fault(Rule::Type, "is not a resource type"));
+    };
+    let mut all = Vec::new();
+    if resource.get("id").is_some_and(|id| !id.as_str().is_some_and(is_id)) {
+        all = within("id", fault(Rule::Id, "is not an id"));
+    }
+    if TYPES.contains_key(kind) {
+        all.extend(value(kind, resource));
+    }
+    all
+}
+
+fn value(kind: &str, value: &Value) -> Vec<Fault> {
     let fits = match (kind, value) {
-        ("Resource", _) => return check(value),
+        ("Resource", _) => return faults(value),
         (_, Value::Object(fields)) if kind.starts_with(char::is_uppercase) => {
-            return TYPES.get(kind).map_or(Ok(()), |elements| object(elements, fields));
+            return TYPES.get(kind).map(|elements| object(elements, fields)).unwrap_or_default();
         }
         ("boolean", _) => value.is_boolean(),
         ("integer" | "positiveInt" | "unsignedInt", _) => value.is_i64(),
@@ -91,7 +121,14 @@ fn value(kind: &str, value: &Value) -> Result<(), Fault> {
         (_, Value::String(_)) => kind.starts_with(char::is_lowercase),
         _ => false,
     };
-    if fits { Ok(()) } else { Err(fault(&format!("is not of type {kind}"))) }
+    let lacks_zone = |text: &str| ["Z", ":00Z"].iter().any(|end| is_date(&format!("{text}{end}")));
+    let rule = match value {
+        _ if fits => return Vec::new(),
+        Value::Array(_) => Rule::Single,
+        Value::String(text) if lacks_zone(text) => Rule::Zone,
+        _ => Rule::Type,
+    };
+    fault(rule, &format!("is not of type {kind}"))
 }
 
 /// FHIR has years before 1900, which the ledger's calendar has not.
@@ -101,22 +138,27 @@ fn is_date(text: &str) -> bool {
     in_a_leap_year.is_some_and(|(_, rest)| moments(&format!("2000{rest}")).is_ok())
 }
 
-fn object(elements: &[Element], fields: &Map<String, Value>) -> Result<(), Fault> {
+fn object(elements: &[Element], fields: &Map<String, Value>) -> Vec<Fault> {
+    let mut all = Vec::new();
     for (name, field) in fields {
         let plain = name.strip_prefix('_').unwrap_or(name);
         let found = elements
             .iter()
             .find_map(|it| Some((it, it.spellings.iter().find(|(spelt, _)| spelt == plain)?.1)));
-        let (element, kind) = found.ok_or_else(|| fault("is not an element here").within(name))?;
-        if plain == name {
-            element.check(kind, field).map_err(|fault| fault.within(name))?;
+        match found {
+            None => all.extend(within(name, fault(Rule::Known, "is not an element here"))),
+            Some((element, kind)) if plain == name => {
+                all.extend(within(name, element.check(kind, field)));
+            }
+            Some(_) => {}
         }
     }
     let has = |(name, _): &(String, _)| {
         fields.contains_key(name) || fields.contains_key(&format!("_{name}"))
     };
-    let missing = elements.iter().find(|it| it.is_required && !it.spellings.iter().any(has));
-    missing.map_or(Ok(()), |it| Err(fault("is missing").within(it.name)))
+    let missing = elements.iter().filter(|it| it.is_required && !it.spellings.iter().any(has));
+    all.extend(missing.flat_map(|it| within(it.name, fault(Rule::Required, "is missing"))));
+    all
 }
 
 impl Element {
@@ -136,28 +178,29 @@ impl Element {
         })
     }
 
-    fn check(&self, kind: &str, field: &Value) -> Result<(), Fault> {
+    fn check(&self, kind: &str, field: &Value) -> Vec<Fault> {
         match (self.is_list, field.as_array()) {
             // A null holds the place of a text that has extensions only.
             (true, Some(items)) => {
-                items.iter().enumerate().filter(|(_, item)| !item.is_null()).try_for_each(
-                    |(at, item)| value(kind, item).map_err(|fault| fault.within(&at.to_string())),
-                )
+                let items = items.iter().enumerate().filter(|(_, item)| !item.is_null());
+                items.flat_map(|(at, item)| within(&at.to_string(), value(kind, item))).collect()
             }
-            (true, None) => Err(fault("is not a list")),
+            (true, None) => fault(Rule::List, "is not a list"),
             (false, _) => value(kind, field),
         }
     }
 }
 
-impl Fault {
-    /// A name that is no word may be somebody's text.
-    fn within(mut self, name: &str) -> Self {
-        let is_word = name.len() <= ID_BYTES_MAX
-            && name.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'_');
-        self.pointer = format!("/{}{}", if is_word { name } else { "?" }, self.pointer);
-        self
+/// A name that is no word may be somebody's text.
+fn within(name: &str, mut faults: Vec<Fault>) -> Vec<Fault> {
+    let is_word = || {
+        name.len() <= ID_BYTES_MAX
+            && name.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'_')
+    };
+    for fault in &mut faults {
+        fault.pointer = format!("/{}{}", if is_word() { name } else { "?" }, fault.pointer);
     }
+    faults
 }
 
 impl std::fmt::Display for Fault {
@@ -166,8 +209,8 @@ impl std::fmt::Display for Fault {
     }
 }
 
-fn fault(why: &str) -> Fault {
-    Fault { pointer: String::new(), why: why.to_owned() }
+fn fault(rule: Rule, why: &str) -> Vec<Fault> {
+    vec![Fault { pointer: String::new(), why: why.to_owned(), rule }]
 }
 
 #[cfg(test)]

@@ -17,6 +17,27 @@ pub(crate) fn with_fields(text: &str, fields: &[(&str, Value)]) -> String {
     format!("{{{}}}", Vec::from_iter(fields).join(","))
 }
 
+/// The JSON text with `change` applied to the value at a path of field names and list positions. None if there is no such value.
+pub(crate) fn with_change(
+    text: &str,
+    path: &[&str],
+    change: &dyn Fn(&str) -> Option<String>,
+) -> Option<String> {
+    let Some((step, rest)) = path.split_first() else { return change(text) };
+    if let Ok(items) = serde_json::from_str::<Vec<&RawValue>>(text) {
+        let (mut items, at) =
+            (Vec::from_iter(items.iter().map(|it| it.get())), step.parse::<usize>().ok()?);
+        let changed = with_change(items.get(at)?, rest, change)?;
+        items[at] = &changed;
+        return Some(format!("[{}]", items.join(",")));
+    }
+    let mut fields: BTreeMap<String, &RawValue> = serde_json::from_str(text).ok()?;
+    let changed =
+        RawValue::from_string(with_change(fields.get(*step)?.get(), rest, change)?).ok()?;
+    fields.insert((*step).to_owned(), &changed);
+    serde_json::to_string(&fields).ok()
+}
+
 /// The resource in one line, with each reference that `change` has another for.
 pub(crate) fn with_references(text: &str, change: impl Fn(&str) -> Option<String>) -> String {
     let (mut written, mut rest) = (String::with_capacity(text.len()), text);

@@ -13,15 +13,19 @@ use carecord_health::ids::Id;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::copy::{CopyKey, LastCopy};
 use crate::ehr::Known;
 
 const SCHEMA: &str = "carecord.sync/v1";
 const HEAD: &str = "sync.json";
+/// How charts are split into records. A patient whose records have an older layout is read again.
+pub(super) const LAYOUT: u32 = 1;
 
 pub(super) struct Journal {
     folder: PathBuf,
     head: Head,
     pub(super) pages: BTreeMap<Id, Page>,
+    key: CopyKey,
     _alone: File,
 }
 
@@ -40,6 +44,9 @@ struct Head {
 pub(super) struct Page {
     /// When they were read, by the source's clock; none if they are to be read again.
     pub(super) read: Option<i64>,
+    /// See [`LAYOUT`].
+    #[serde(default)]
+    pub(super) layout: u32,
     /// By what they were looked for.
     pub(super) marks: Vec<String>,
     pub(super) known: Known,
@@ -54,12 +61,16 @@ pub(super) struct Written {
     pub(super) digest: Option<String>,
     /// What the record holds.
     pub(super) resources: Vec<String>,
+    /// The addresses of the resources that it held until the source deleted them, by their names.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) deleted: BTreeMap<String, String>,
 }
 
 impl Journal {
     pub(super) fn open(
         folder: &Path,
         (source, writer): (&str, &str),
+        key: CopyKey,
         is_moved: bool,
     ) -> Outcome<Self> {
         let failed = |error| Failure::file(folder, &error);
@@ -95,12 +106,13 @@ impl Journal {
                 path.file_name().and_then(|it| Id::new(it.to_str()?.strip_suffix(".json")?))
             {
                 pages.extend(read(&path)?.map(|page: Page| {
-                    (id, Page { read: page.read.filter(|_| head.since.is_some()), ..page })
+                    let is_current = head.since.is_some() && page.layout == LAYOUT;
+                    (id, Page { read: page.read.filter(|_| is_current), ..page })
                 }));
             }
         }
         write(&folder.join(HEAD), &head)?;
-        Ok(Self { folder: folder.to_owned(), head, pages, _alone: alone })
+        Ok(Self { folder: folder.to_owned(), head, pages, key, _alone: alone })
     }
 
     pub(super) fn since(&self) -> Option<i64> {
@@ -115,6 +127,32 @@ impl Journal {
     /// Writes a page; it counts in [`Self::pages`] when the caller has put it there.
     pub(super) fn keep(&self, patient: &Id, page: &Page) -> Outcome<()> {
         write(&self.folder.join(format!("{patient}.json")), page)
+    }
+
+    /// Empty if there is none that can be read. The records then keep what the source cannot deliver.
+    pub(super) fn copy(&self, patient: &Id) -> LastCopy {
+        let file = std::fs::read(self.copy_file(patient)).ok();
+        file.and_then(|mut it| self.key.decrypt(patient, &mut it)).unwrap_or_default()
+    }
+
+    pub(super) fn keep_copy(&self, patient: &Id, copy: &LastCopy) -> Outcome<()> {
+        let file = self.copy_file(patient);
+        let failed = || Failure::new(Code::File, "the copy cannot be encrypted").at(file.display());
+        replace_secret(&file, &self.key.encrypt(patient, copy).ok_or_else(failed)?)
+    }
+
+    pub(super) fn remove_copy(&self, patient: &Id) -> Outcome<()> {
+        let file = self.copy_file(patient);
+        match std::fs::remove_file(&file) {
+            Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
+                Err(Failure::file(&file, &error))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn copy_file(&self, patient: &Id) -> PathBuf {
+        self.folder.join(format!("{patient}.copy"))
     }
 }
 

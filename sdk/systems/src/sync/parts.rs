@@ -5,17 +5,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_sdk::card::Card;
-use carecord_sdk::fhir::charts::Charted;
-use carecord_sdk::fhir::read::Resource;
 use serde_json::{Value, json};
 
-use super::journal::Page;
-use crate::ehr::{LeftOut, name_of};
-use crate::resource::{card, structure, text};
+use super::placing::{is_supporting, is_visit};
+use crate::ehr::kind_of;
+use crate::resource::{card, text, texts, word};
+
+/// A link of a bundle with this relation, followed by a type, has the address of a resource that the source has deleted.
+const DELETED: &str = "urn:carecord:deleted:";
+/// Statuses with which a resource means something other than its name says.
+const NEGATING: [&str; 4] = ["entered-in-error", "refuted", "cancelled", "not-done"];
 
 /// What a record is to hold.
 pub(super) struct Part {
-    /// A bundle, with each resource as it was received.
+    /// A bundle.
     pub(super) content: String,
     pub(super) digest: String,
     pub(super) card: Card,
@@ -23,87 +26,97 @@ pub(super) struct Part {
     pub(super) resources: Vec<String>,
 }
 
+/// A resource as a record holds it.
+#[derive(Clone, Copy)]
+pub(super) struct Member<'a> {
+    pub(super) name: &'a str,
+    pub(super) url: &'a str,
+    pub(super) text: &'a str,
+    pub(super) value: &'a Value,
+}
+
 impl Part {
-    /// In the place of one that is gone. A retraction would be for good, and would leave the content to be opened.
-    pub(super) fn empty(system: &str) -> Self {
-        let card =
-            Card::new("Removed in the system".to_owned(), None, None, Some(system.to_owned()));
-        Self::of(&BTreeMap::new(), card.expect("a system's name is one short word"), system)
+    /// `members` are in the order of their names, and `deleted` has the addresses of former ones by their names.
+    ///
+    /// A part that is gone is emptied. A retraction would be for good, and would leave the content to be opened.
+    pub(super) fn new(
+        name: &str,
+        members: &[Member<'_>],
+        deleted: &BTreeMap<String, String>,
+        system: &str,
+    ) -> Self {
+        let entries = members.iter().map(|it| text::entry(&json!({"fullUrl": it.url}), it.text));
+        let link = |(name, url): (&String, &String)| json!({"relation": format!("{DELETED}{}", kind_of(name)), "url": url});
+        let mut head = json!({"type": "collection"});
+        if !deleted.is_empty() {
+            head["link"] = deleted.iter().map(link).collect();
+        }
+        let content = text::bundle(head, &Vec::from_iter(entries));
+        let (card, is_retitled) = card_of(name, members, system);
+        // Release 0.2.0 hashed the content alone. A record whose title is the same as then needs no new version.
+        let hashed = [content.as_str()].into_iter().chain(is_retitled.then(|| card.title()));
+        Self {
+            digest: crate::digest(&Vec::from_iter(hashed)),
+            resources: members.iter().map(|it| it.name.to_owned()).collect(),
+            content,
+            card,
+        }
     }
 
-    fn of(resources: &BTreeMap<String, Resource<'_>>, card: Card, system: &str) -> Self {
-        let entry =
-            |it: &Resource<'_>| text::entry(&json!({"fullUrl": address(it, system)}), it.text);
-        let content = text::bundle(
-            json!({"type": "collection"}),
-            &Vec::from_iter(resources.values().map(entry)),
-        );
+    /// The record of what is missing; empty if nothing is.
+    pub(super) fn of_notice(outcome: Option<&Value>, system: &str) -> Self {
+        let url = format!("https://{}.invalid/OperationOutcome/missing", system.to_lowercase());
+        let entry = |it: &Value| text::entry(&json!({"fullUrl": url}), &it.to_string());
+        let content =
+            text::bundle(json!({"type": "collection"}), &Vec::from_iter(outcome.map(entry)));
+        let title = match outcome {
+            Some(_) => "Some data could not be synchronised",
+            None => "Synchronisation is complete again",
+        };
         Self {
             digest: crate::digest(&[&content]),
             content,
-            card,
-            resources: resources.keys().cloned().collect(),
+            card: titled(title, system),
+            resources: Vec::from_iter(outcome.map(|_| "OperationOutcome/missing".to_owned())),
         }
     }
 }
 
-/// By their names, which stay while a chart changes; some resources are `bound` to a part.
-pub(super) fn parts(
-    chart: &[Charted<'_>],
-    bound: &BTreeMap<String, String>,
-    system: &str,
-) -> BTreeMap<String, Part> {
-    let mut groups = BTreeMap::<String, (Resource<'_>, BTreeMap<String, Resource<'_>>)>::new();
-    for Charted { resource, encounter, .. } in chart {
-        let own = || encounter.as_ref().map_or_else(|| resource.kind.to_owned(), name_of);
-        let group = groups.entry(bound.get(&name_of(resource)).cloned().unwrap_or_else(own));
-        group
-            .or_insert_with(|| (encounter.unwrap_or(*resource), BTreeMap::new()))
-            .1
-            .insert(name_of(resource), *resource);
+/// The card, and whether its title is another than the plain name of the resource or the type.
+fn card_of(part: &str, members: &[Member<'_>], system: &str) -> (Card, bool) {
+    let kind = kind_of(part);
+    let heads = Vec::from_iter(members.iter().filter(|it| kind_of(it.name) == kind));
+    let Some(head) = heads.first() else {
+        let title = if members.is_empty() { "Removed in the system" } else { "Visit" };
+        return (titled(title, system), !members.is_empty());
+    };
+    let plain = card(head.value, is_visit(part) || heads.len() == 1, system);
+    let of_type = card(&json!({"resourceType": kind}), false, system);
+    let mut statuses = BTreeSet::from_iter(texts(head.value, "verificationStatus.coding.code"));
+    statuses.insert(word(head.value, "status"));
+    let title = match NEGATING.iter().find(|it| statuses.contains(**it)) {
+        _ if kind == "Patient" || is_supporting(part) => None,
+        // The visits' records have more of this type, so the type alone would promise a complete list.
+        _ if !is_visit(part) && plain.title() == of_type.title() => {
+            Some(format!("{} not linked to a visit", plural(of_type.title())))
+        }
+        status => status.map(|it| format!("{} ({})", plain.title(), it.replace('-', " "))),
+    };
+    match title {
+        Some(title) => (titled(&title, system).over(plain), true),
+        None => (plain, false),
     }
-    let part = |(name, (head, resources)): (String, (Resource<'_>, BTreeMap<_, _>))| {
-        let is_alone = head.kind == "Encounter" || resources.len() == 1;
-        (
-            name,
-            Part::of(
-                &resources,
-                card(&head.parse::<Value>().unwrap_or_default(), is_alone, system),
-                system,
-            ),
-        )
-    };
-    groups.into_iter().map(part).collect()
 }
 
-/// Takes out what has not FHIR's structure, unless it is in a record already: an allergy must not vanish for a date that is mistyped.
-pub(super) fn sift(chart: &mut Vec<Charted<'_>>, page: &Page, left_out: &mut Vec<LeftOut>) {
-    let written = BTreeSet::from_iter(page.parts.values().flat_map(|it| &it.resources));
-    chart.retain(|Charted { resource, .. }| {
-        let fault = match resource.whole() {
-            Ok(value) => structure::check(&value).err().map(|fault| fault.to_string()),
-            Err(_) => Some("has a duplicate field or an invalid number".to_owned()),
-        };
-        let Some(fault) = fault else { return true };
-        let is_kept = written.contains(&name_of(resource));
-        left_out.push(LeftOut::new(
-            name_of(resource),
-            fault
-                + if is_kept {
-                    "; it is written all the same, since it was there before"
-                } else {
-                    ""
-                },
-        ));
-        is_kept
-    });
+fn plural(kind: &str) -> String {
+    match kind {
+        "Allergy intolerance" => "Allergies".to_owned(),
+        "Media" | "Provenance" | "Coverage" => kind.to_owned(),
+        _ => kind.strip_suffix('y').map_or_else(|| format!("{kind}s"), |stem| format!("{stem}ies")),
+    }
 }
 
-/// A file's resource may have no address, and references from other records need one.
-fn address(resource: &Resource<'_>, system: &str) -> Option<String> {
-    let made = || {
-        (!resource.id.is_empty())
-            .then(|| format!("https://{}.invalid/{}", system.to_lowercase(), name_of(resource)))
-    };
-    resource.full_url.map(str::to_owned).or_else(made)
+fn titled(title: &str, system: &str) -> Card {
+    let title = title.chars().take(carecord_sdk::card::LETTERS_MAX).collect();
+    Card::new(title, None, None, Some(system.to_owned())).expect("each text is one short line")
 }

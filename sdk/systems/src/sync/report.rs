@@ -1,5 +1,7 @@
 //! What came of a round.
 
+use std::collections::BTreeSet;
+
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::output::Output;
@@ -8,7 +10,8 @@ use carecord_health::ids::Id;
 use serde::Serialize;
 use serde_json::json;
 
-use crate::ehr::LeftOut;
+use crate::ehr::{Gap, LeftOut};
+use crate::resource::flaws::Flaw;
 
 /// Lines that people are shown of each list.
 const LINES_MAX: usize = 50;
@@ -28,6 +31,10 @@ pub(super) struct Report {
     /// Records of which nothing is left in the system.
     pub(super) emptied: usize,
     pub(super) left_out: Vec<Listed>,
+    /// What the source did not deliver. The chart's readers are told, too.
+    pub(super) missing: Vec<Listed>,
+    /// Resources that are stored with the mark of a flaw.
+    pub(super) flawed: Vec<Listed>,
     /// Patients who are tried again.
     pub(super) failed: Vec<Listed>,
 }
@@ -64,13 +71,44 @@ impl Report {
             .extend(left_out.into_iter().map(|item| Listed { patient: patient.cloned(), item }));
     }
 
+    /// Lists gaps, each request once. Those that are faults make the round fail.
+    pub(super) fn miss(&mut self, patient: Option<&Id>, gaps: &[Gap]) {
+        for (is_fault, item) in
+            BTreeSet::from_iter(gaps.iter().map(|it| (it.is_fault(), &it.detail)))
+        {
+            let list = if is_fault { &mut self.failed } else { &mut self.missing };
+            list.push(Listed { patient: patient.cloned(), item: item.clone() });
+        }
+    }
+
+    pub(super) fn mark(&mut self, patient: &Id, resource: &str, flaws: &[Flaw]) {
+        if !flaws.is_empty() {
+            let reason = Vec::from_iter(flaws.iter().map(|it| it.display.as_str())).join(" ");
+            self.flawed.push(Listed {
+                patient: Some(patient.clone()),
+                item: LeftOut::new(resource, reason),
+            });
+        }
+    }
+
+    pub(super) fn absorb(&mut self, other: Self) {
+        self.read += other.read;
+        self.records += other.records;
+        self.resources += other.resources;
+        self.emptied += other.emptied;
+        self.left_out.extend(other.left_out);
+        self.missing.extend(other.missing);
+        self.flawed.extend(other.flawed);
+        self.failed.extend(other.failed);
+    }
+
     pub(super) fn has_news(&self) -> bool {
-        self.records + self.emptied + self.left_out.len() + self.failed.len() > 0
+        self.records + self.emptied + self.left_out.len() + self.missing.len() + self.failed.len()
+            > 0
     }
 
     pub(super) fn show(&self, session: &Session, output: Output) -> &Self {
-        let Self { patients, read, records, resources, emptied, left_out, failed, not_allowing } =
-            self;
+        let Self { patients, read, records, resources, emptied, not_allowing, .. } = self;
         output.result(&json!({"schema": "carecord.sync-round/v1", "round": self}), || {
             let names = session.names();
             let lines = |word: &str, all: &[Listed]| {
@@ -82,7 +120,8 @@ impl Report {
                 String::from_iter(all.iter().take(LINES_MAX).map(line).chain(more))
             };
             let sums = format!("{read} of {patients} patients read; {records} records written with {resources} resources, {emptied} emptied");
-            sums + &lines("left out", left_out) + &lines("waits", failed)
+            let lists = [("flawed", &self.flawed), ("left out", &self.left_out), ("missing", &self.missing), ("waits", &self.failed)];
+            lists.iter().fold(sums, |text, (word, list)| text + &lines(word, list))
         });
         if !not_allowing.is_empty() {
             output.note(&format!(
@@ -110,12 +149,7 @@ impl Report {
 impl std::iter::Sum for Report {
     fn sum<I: Iterator<Item = Self>>(reports: I) -> Self {
         reports.fold(Self::default(), |mut all, one| {
-            all.read += one.read;
-            all.records += one.records;
-            all.resources += one.resources;
-            all.emptied += one.emptied;
-            all.left_out.extend(one.left_out);
-            all.failed.extend(one.failed);
+            all.absorb(one);
             all
         })
     }

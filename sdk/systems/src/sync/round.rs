@@ -9,30 +9,48 @@ use carecord_client::error::Outcome;
 use carecord_health::ids::Id;
 use futures::{StreamExt, stream};
 
-use super::journal::{Journal, Page};
-use super::parts::{parts, sift};
+use super::journal::{Journal, LAYOUT, Page};
 use super::report::Report;
+use super::update::Update;
 use super::writing::Writer;
-use crate::ehr::{Change, Finding, LeftOut, Links, People, Server, Source};
+use crate::ehr::{Cause, Change, Extent, Feed, Gap, Links, Lists, People, Server, Source};
 use crate::ledger;
 
 const PATIENTS_AT_ONCE: usize = 4;
 /// A server may show a change so many seconds after the time that it gives it.
 const OVERLAP_S: i64 = 30;
-/// After so long a patient is read again unasked: not every server tells of deletions.
+/// After so long a patient is read again unasked, and their attachments are fetched again.
 const AGAIN_S: i64 = 86_400;
-/// Who has failed is left alone for so long.
+/// The same for a server that lists changes, but no deletions.
+const AGAIN_FOR_DELETIONS_S: i64 = 3600;
+/// The same for a server that lists no changes, unless `--every` is given. It is asked for its changes again after as long.
+const POLL_S: i64 = 900;
+/// Who has failed is left alone for so long, and twice as long after each further failure.
 const REST: Duration = Duration::from_secs(15);
+const REST_MAX: Duration = Duration::from_secs(900);
 /// After so many in a row for whom nobody answers, the others wait too.
 const UNREACHED_MAX: usize = 8;
+
+/// What the command line says about the rounds.
+#[derive(Clone, Copy)]
+pub(super) struct Options {
+    pub(super) is_once: bool,
+    pub(super) is_all_due: bool,
+    pub(super) accepts_deletions: bool,
+    pub(super) every_s: Option<u64>,
+}
 
 pub(super) struct Rounds {
     source: Source,
     writer: Writer,
     journal: Journal,
+    options: Options,
     /// The changes of the last round, which the next lists again; for a folder, its files' sizes and times.
     seen: BTreeSet<String>,
-    resting: BTreeMap<Id, Instant>,
+    /// Which changes the server listed when it was last asked, and when that was.
+    lists: (Lists, i64),
+    /// Since when and for how long.
+    resting: BTreeMap<Id, (Instant, Duration)>,
 }
 
 impl Rounds {
@@ -40,20 +58,22 @@ impl Rounds {
         source: Source,
         writer: Writer,
         mut journal: Journal,
-        is_all_due: bool,
+        options: Options,
     ) -> Self {
+        let is_all_due = options.is_all_due || options.accepts_deletions;
         journal.pages.values_mut().filter(|_| is_all_due).for_each(|page| page.read = None);
-        Self { source, writer, journal, seen: BTreeSet::new(), resting: BTreeMap::new() }
+        let (seen, lists, resting) = (BTreeSet::new(), (Lists::All, 0), BTreeMap::new());
+        Self { source, writer, journal, options, seen, lists, resting }
     }
 
     pub(super) async fn next(&mut self, links: Links) -> Outcome<Report> {
         let allowing = ledger(|| self.writer.me.writable_patients()).await?;
         let now = self.note_changes(&links).await?;
-        self.resting.retain(|_, since| since.elapsed() < REST);
         let is_due = |person: &&Id| {
             let page = self.journal.pages.get(*person).filter(|it| it.marks == links.marks(person));
-            page.and_then(|it| it.read).is_none_or(|read| now - read >= AGAIN_S)
-                && !self.resting.contains_key(*person)
+            page.and_then(|it| it.read)
+                .is_none_or(|read| now.saturating_sub(read) >= self.again_s())
+                && self.resting.get(*person).is_none_or(|(since, rest)| since.elapsed() >= *rest)
         };
         let due = Vec::from_iter(allowing.iter().filter(is_due));
         let known = due.iter().filter_map(|it| self.journal.pages.get(*it));
@@ -65,31 +85,55 @@ impl Rounds {
         let sorted = files.as_ref().map(|files| files.sorted());
         let people = sorted.as_ref().map(|sorted| sorted.people(&links));
         let (mut report, pages) = self.each(&due, people.as_ref(), (&links, now)).await;
-        report.leave(None, sorted.iter().flat_map(|it| it.left_out.iter().cloned()));
-        self.resting.extend(
-            pages
-                .iter()
-                .filter(|(_, page)| page.read.is_none())
-                .map(|(id, _)| (id.clone(), Instant::now())),
-        );
-        self.journal.pages.extend(pages);
-        report.fail(None, files.iter().filter_map(|it| it.whole().err()));
+        if let Some(sorted) = &sorted {
+            report.leave(None, sorted.left_out.iter().cloned());
+            report.miss(None, &sorted.absences.common);
+        }
+        for (person, page) in pages {
+            let rest = self.resting.remove(&person).map_or(REST, |(_, it)| REST_MAX.min(it * 2));
+            self.resting
+                .extend(page.read.is_none().then(|| (person.clone(), (Instant::now(), rest))));
+            self.journal.pages.insert(person, page);
+        }
+        self.options.is_all_due = false;
         let allowing = BTreeSet::from_iter(&allowing);
+        for person in self.journal.pages.keys().filter(|it| !allowing.contains(it)) {
+            self.journal.remove_copy(person)?;
+        }
         let not_allowing = links.listed().filter(|it| !allowing.contains(it)).cloned().collect();
         Ok(Report { patients: allowing.len(), not_allowing, ..report })
+    }
+
+    /// After how many seconds a patient is read again without a listed change.
+    fn again_s(&self) -> i64 {
+        match self.lists.0 {
+            Lists::All => AGAIN_S,
+            _ if self.options.is_once => i64::MIN,
+            Lists::AllButDeletions => AGAIN_FOR_DELETIONS_S,
+            Lists::Some | Lists::Nothing => self.options.every_s.map_or(POLL_S, |it| it as i64),
+        }
     }
 
     /// Marks the pages of whom a change concerns, before the journal goes past it; answers the source's clock.
     async fn note_changes(&mut self, links: &Links) -> Outcome<i64> {
         let (seen, concerned, now) = match (&self.source, self.journal.since()) {
-            (Source::Patients(server), None) => {
-                (BTreeSet::new(), Vec::new(), server.clock().await?)
+            (Source::Patients(server), None) => (BTreeSet::new(), Vec::new(), server.clock()),
+            (Source::Patients(server), Some(_))
+                if self.lists.0 == Lists::Nothing && server.clock() - self.lists.1 < POLL_S =>
+            {
+                return Ok(server.clock());
             }
             (Source::Patients(server), Some(since)) => {
-                let (changes, now) = server.changes(since - OVERLAP_S, links).await?;
+                // A single round reads everybody unless a history lists the deletions too.
+                let feed = server.changes(since - OVERLAP_S, links, self.options.is_once);
+                let Feed { changes, clock, lists } = Box::pin(feed).await?;
+                self.lists = (lists, clock);
+                if lists == Lists::Nothing {
+                    return Ok(clock);
+                }
                 let concerned =
                     self.concerned(changes.iter().filter(|it| !self.seen.contains(&it.mark)));
-                (changes.into_iter().map(|it| it.mark).collect(), concerned, now)
+                (changes.into_iter().map(|it| it.mark).collect(), concerned, clock)
             }
             (Source::Folder(folder), _) if listing(folder) == self.seen => return Ok(now_unix_s()),
             (Source::Folder(folder), _) => {
@@ -150,19 +194,21 @@ impl Rounds {
                 marks: links.marks(person),
                 ..self.journal.pages.get(*person).cloned().unwrap_or_default()
             };
+            let update = self.update(person, now);
             let done = match (&self.source, people) {
                 (Source::Patients(server), _) => {
-                    self.of_server(server, (person, links), &mut page).await
+                    of_server(&update, (server, links), &mut page).await
                 }
-                (_, Some(people)) => self.take(people, person, &mut page).await,
+                (_, Some(people)) => Box::pin(update.take(people, &mut page)).await,
                 _ => Ok(Report::default()),
             };
             let kept = done.and_then(|report| {
-                self.journal
-                    .keep(person, &Page { read: Some(now), ..page.clone() })
-                    .map(|()| report)
+                let read = report.failed.is_empty().then_some(now);
+                let next = Page { read, layout: LAYOUT, ..page.clone() };
+                self.journal.keep(person, &next)?;
+                page = next;
+                Ok(report)
             });
-            page.read = kept.is_ok().then_some(now);
             unreached.set(if kept.as_ref().is_err_and(|it| it.is_of_network()) {
                 unreached.get() + 1
             } else {
@@ -186,43 +232,46 @@ impl Rounds {
         (reports.into_iter().sum(), pages)
     }
 
-    async fn of_server(
-        &self,
-        server: &Server,
-        (person, links): (&Id, &Links),
-        page: &mut Page,
-    ) -> Outcome<Report> {
-        let files = server.patient(person, &page.known, links).await?;
-        let sorted = files.sorted();
-        let mut report = self.take(&sorted.people(links), person, page).await?;
-        report.leave(Some(person), sorted.left_out.iter().cloned());
-        Ok(report)
+    fn update<'a>(&'a self, person: &'a Id, now: i64) -> Update<'a> {
+        let Options { is_once, is_all_due, accepts_deletions, .. } = self.options;
+        let server = match &self.source {
+            Source::Patients(server) | Source::Export(server, ..) => Some(server),
+            Source::Folder(_) => None,
+        };
+        let times = (now, if is_once || is_all_due { i64::MAX } else { now - AGAIN_S });
+        Update {
+            writer: &self.writer,
+            journal: &self.journal,
+            person,
+            server,
+            times,
+            accepts_deletions,
+        }
     }
+}
 
-    async fn take(&self, people: &People<'_, '_>, person: &Id, page: &mut Page) -> Outcome<Report> {
-        let mut left_out = Vec::new();
-        let parts = match people.find(person, &mut page.known, &mut left_out) {
-            Finding::Chart(mut chart) => {
-                sift(&mut chart, page, &mut left_out);
-                Some(parts(&chart, &self.writer.withheld(person, page).await?, &self.writer.system))
-            }
-            Finding::Gone(why) => {
-                page.known.names.clear();
-                left_out.push(LeftOut::new("everything", why));
-                Some(BTreeMap::new())
-            }
-            Finding::Unclear(why) => {
-                left_out.push(LeftOut::new("everything new", why));
-                None
-            }
-        };
-        let mut report = match parts {
-            Some(parts) => self.writer.write((&self.journal, person), page, parts).await?,
-            None => Report::default(),
-        };
-        report.leave(Some(person), left_out);
-        Ok(report)
-    }
+async fn of_server(
+    update: &Update<'_>,
+    (server, links): (&Server, &Links),
+    page: &mut Page,
+) -> Outcome<Report> {
+    let files = match Box::pin(server.patient(update.person, &page.known, links)).await {
+        Ok(files) => files,
+        // An outage is not written into every chart. It ends, and the records are as current as their dates say.
+        Err(failure) if failure.is_of_network() || page.known.patients.is_empty() => {
+            return Err(failure);
+        }
+        Err(failure) => {
+            let gap = Gap::new(Extent::Anything, Cause::Failed, failure.code(), failure.cause());
+            Box::pin(update.tell_only(&gap, page)).await?;
+            return Err(failure);
+        }
+    };
+    let sorted = files.sorted();
+    let mut report = Box::pin(update.take(&sorted.people(links), page)).await?;
+    report.leave(Some(update.person), sorted.left_out.iter().cloned());
+    report.miss(Some(update.person), &sorted.absences.common);
+    Ok(report)
 }
 
 /// What changes when a folder's files do.

@@ -9,13 +9,21 @@ use carecord_health::ids::Id;
 use carecord_sdk::health::Person;
 use futures::{StreamExt, stream};
 
-use super::journal::{Journal, Page, Written};
+use super::journal::{Journal, Page};
+use super::notice;
 use super::parts::Part;
+use super::placing::is_supporting;
 use super::report::Report;
-use crate::ehr::LeftOut;
+use crate::ehr::{Cause, Extent, Gap, LeftOut, kind_of};
 use crate::ledger;
 
 const RECORDS_AT_ONCE: usize = 4;
+
+// Why a record is not written.
+const HIDDEN: &str = "its patient has hidden, retracted or erased the record";
+const NOTHING: &str = "there is nothing to empty";
+const FROZEN: &str = "its record is not updated while some of its resources cannot be read";
+const WAITING: &str = "its record is not updated until another record can take over its resources";
 
 pub(super) struct Writer {
     pub(super) me: Person,
@@ -33,49 +41,77 @@ impl Writer {
         self.id(self.me.id(), self.me.contract().network().name()).to_string()
     }
 
-    /// The resources of records that the patient has hidden or erased, each with its part: they must not come back in another.
-    pub(super) async fn withheld(
-        &self,
-        patient: &Id,
-        page: &Page,
-    ) -> Outcome<BTreeMap<String, String>> {
-        let ids = Vec::from_iter(page.parts.keys().map(|name| self.id(patient, name)));
-        let open = BTreeSet::from_iter(
-            ledger(|| self.me.written(patient, &ids)).await?.into_iter().map(|it| it.id),
-        );
-        let closed = page.parts.iter().zip(&ids).filter(|(_, id)| !open.contains(id));
-        Ok(closed
-            .flat_map(|((name, it), _)| {
-                it.resources.iter().map(|resource| (resource.clone(), name.clone()))
-            })
-            .collect())
+    /// The parts whose records exist, and are neither hidden nor erased.
+    pub(super) async fn open_parts(&self, patient: &Id, page: &Page) -> Outcome<BTreeSet<String>> {
+        // A notice may be there although the journal was lost.
+        let names =
+            BTreeSet::from_iter(page.parts.keys().map(String::as_str).chain([notice::PART]));
+        let ids = Vec::from_iter(names.iter().map(|name| self.id(patient, name)));
+        let open = ledger(|| self.me.written(patient, &ids)).await?;
+        let open = BTreeSet::from_iter(open.into_iter().map(|it| it.id));
+        let named = names.into_iter().zip(&ids).filter(|(_, id)| open.contains(id));
+        Ok(named.map(|(name, _)| name.to_owned()).collect())
     }
 
+    /// Writes the parts that differ, except the `frozen` ones. Answers a gap for each record that stays out of date.
     pub(super) async fn write(
         &self,
         (journal, patient): (&Journal, &Id),
         page: &mut Page,
         mut parts: BTreeMap<String, Part>,
-    ) -> Outcome<Report> {
-        for name in page.parts.keys() {
-            parts.entry(name.clone()).or_insert_with(|| Part::empty(&self.system));
-        }
+        frozen: BTreeSet<String>,
+    ) -> Outcome<(Report, Vec<Gap>)> {
         parts.retain(|name, part| {
             page.parts.entry(name.clone()).or_default().digest.as_ref() != Some(&part.digest)
         });
-        let (mut report, mut failed) = (Report::default(), None);
         if !parts.is_empty() {
-            page.parts
-                .iter_mut()
-                .filter(|(name, _)| parts.contains_key(*name))
-                .for_each(|(_, it)| it.digest = None);
+            let changing = page.parts.iter_mut().filter(|(name, _)| parts.contains_key(*name));
+            changing.for_each(|(_, it)| it.digest = None);
             journal.keep(patient, page)?;
         }
-        let put = async |(name, part): (String, Part)| {
-            (self.put((&self.id(patient, &name), patient), &part).await, name, part)
+        let recipients = recipients(&parts, page);
+        let mut stuck = BTreeMap::from_iter(frozen.into_iter().map(|name| (name, FROZEN)));
+        let mut report = Report::default();
+        // A resource that moves is written to its new record before it leaves the old one.
+        for is_giving in [false, true] {
+            for (name, to) in recipients.iter().filter(|_| is_giving) {
+                if to.iter().any(|it| stuck.contains_key(it)) {
+                    stuck.entry(name.clone()).or_insert(WAITING);
+                }
+            }
+            let is_due = |name: &String| {
+                recipients.contains_key(name) == is_giving && !stuck.contains_key(name)
+            };
+            let due = parts.iter().filter(|(name, _)| is_due(name)).collect();
+            stuck.extend(self.put_all((journal, patient), page, due, &mut report).await?);
+        }
+        let gaps = stuck.iter().flat_map(|(name, why)| {
+            let new = parts.get(name).into_iter().flat_map(|it| &it.resources);
+            let all = new.chain(page.parts.get(name).into_iter().flat_map(|it| &it.resources));
+            let kinds = BTreeSet::from_iter(all.map(|it| kind_of(it)));
+            kinds
+                .into_iter()
+                .map(move |kind| Gap::new(Extent::unseen(kind), Cause::Outdated, name, why))
+        });
+        Ok((report, gaps.collect()))
+    }
+
+    /// Answers the parts whose records can be read and cannot be changed, with the reason.
+    async fn put_all(
+        &self,
+        (journal, patient): (&Journal, &Id),
+        page: &mut Page,
+        parts: Vec<(&String, &Part)>,
+        report: &mut Report,
+    ) -> Outcome<Vec<(String, &'static str)>> {
+        let (mut stuck, mut failed) = (Vec::new(), None);
+        let put = async |(name, part): (&String, &Part)| {
+            let outcome = self.put((&self.id(patient, name), patient), part).await;
+            (outcome, name.clone(), part.digest.clone(), part.resources.clone())
         };
         let mut written = stream::iter(parts).map(put).buffer_unordered(RECORDS_AT_ONCE);
-        while let Some((outcome, name, Part { digest, resources, .. })) = written.next().await {
+        while let Some((outcome, name, digest, resources)) = written.next().await {
+            let entry = page.parts.entry(name.clone()).or_default();
             match outcome {
                 Ok(None) => {
                     *if resources.is_empty() {
@@ -84,17 +120,28 @@ impl Writer {
                         &mut report.records
                     } += 1;
                     report.resources += resources.len();
-                    page.parts.insert(name, Written { digest: Some(digest), resources });
+                    (entry.digest, entry.resources) = (Some(digest), resources);
                     journal.keep(patient, page)?;
                 }
-                Ok(Some(closed)) => report.leave(
-                    Some(patient),
-                    (!resources.is_empty()).then(|| LeftOut::new(name, closed)),
-                ),
+                Ok(Some(why)) => {
+                    if why == HIDDEN {
+                        // What has joined a hidden visit must not surface when nothing refers to it any more.
+                        let is_new =
+                            |it: &&String| is_supporting(it) && !entry.resources.contains(it);
+                        let joined = Vec::from_iter(resources.iter().filter(is_new).cloned());
+                        entry.resources.extend(joined);
+                    } else if why != NOTHING {
+                        stuck.push((name.clone(), why));
+                    }
+                    report.leave(
+                        Some(patient),
+                        (!resources.is_empty()).then(|| LeftOut::new(name, why)),
+                    );
+                }
                 Err(failure) => failed = Some(failure),
             }
         }
-        failed.map_or(Ok(report), Err)
+        failed.map_or(Ok(stuck), Err)
     }
 
     /// Answers why the record is closed to the hospital, if it is. A killed run's transaction may still come between two calls.
@@ -102,7 +149,7 @@ impl Writer {
         let once = || async {
             let before = self.me.written(patient, std::slice::from_ref(id)).await?;
             if before.is_empty() && part.resources.is_empty() {
-                return Ok(Some("there is nothing to empty"));
+                return Ok(Some(NOTHING));
             }
             self.me
                 .put_record((id, patient), before.first(), part.content.as_bytes(), &part.card)
@@ -114,9 +161,7 @@ impl Writer {
             written => written,
         };
         match written {
-            Err(failure) if failure.is(TAKEN) => {
-                Ok(Some("its patient has hidden, retracted or erased the record"))
-            }
+            Err(failure) if failure.is(TAKEN) => Ok(Some(HIDDEN)),
             Err(failure) if failure.is(HELD) => Ok(Some("its record is under a legal hold")),
             Err(failure) if failure.is(LIMIT) => {
                 Ok(Some("its record has reached the maximum number of versions"))
@@ -130,4 +175,23 @@ impl Writer {
         Id::new(hex::encode(&hmac::sign(&self.key, named.as_bytes()).as_ref()[..16]))
             .expect("16 bytes are 32 hex digits")
     }
+}
+
+/// For each part that loses resources, the parts that are about to gain them.
+fn recipients(parts: &BTreeMap<String, Part>, page: &Page) -> BTreeMap<String, BTreeSet<String>> {
+    let differences = parts.iter().map(|(name, part)| {
+        let old =
+            BTreeSet::from_iter(page.parts.get(name).into_iter().flat_map(|it| &it.resources));
+        (name, old, BTreeSet::from_iter(&part.resources))
+    });
+    let differences = Vec::from_iter(differences);
+    let mut gaining = BTreeMap::<&String, Vec<&String>>::new();
+    for (name, old, new) in &differences {
+        new.difference(old).for_each(|resource| gaining.entry(resource).or_default().push(name));
+    }
+    let giving = differences.iter().map(|(name, old, new)| {
+        let to = old.difference(new).filter_map(|resource| gaining.get(resource)).flatten();
+        ((*name).clone(), BTreeSet::from_iter(to.map(|it| (*it).clone())))
+    });
+    giving.filter(|(_, to)| !to.is_empty()).collect()
 }

@@ -9,6 +9,7 @@ use hyper::{Method, Response, StatusCode};
 use serde_json::Value;
 use url::{Position, Url};
 
+use crate::ehr::redact::technical;
 use crate::resource::items;
 
 /// Parameters whose values may appear in a message. Others can hold a signature or a patient's identifier.
@@ -101,8 +102,8 @@ pub(in crate::ehr) fn request_of(answer: &Response<Bytes>) -> &str {
 /// What an OperationOutcome or an OAuth error says, errors first.
 pub(in crate::ehr) fn reason_of(body: &Value) -> Option<String> {
     let sentence = |code: &Value, texts: &[&Value]| {
-        let text = texts.iter().find_map(|it| it.as_str());
-        line(&Vec::from_iter(code.as_str().into_iter().chain(text)).join(": "))
+        let text = texts.iter().find_map(|it| it.as_str()).map(|it| technical(&line(it)));
+        line(&Vec::from_iter(code.as_str().into_iter().chain(text.as_deref())).join(": "))
     };
     let mut issues = Vec::from_iter(items(&body["issue"]));
     issues.sort_by_key(|it| it["severity"] != "error" && it["severity"] != "fatal");

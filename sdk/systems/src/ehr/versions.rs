@@ -1,0 +1,64 @@
+//! Which of two versions of one resource is the newer.
+
+use std::cmp::Ordering;
+
+use carecord_sdk::fhir::date::moments;
+use serde_json::Value;
+
+/// Statuses that a result or a document has before it is final.
+const EARLY: [&str; 3] = ["registered", "partial", "preliminary"];
+/// In the order in which they follow.
+const LATE: [&str; 6] =
+    ["final", "appended", "amended", "corrected", "cancelled", "entered-in-error"];
+
+/// `Equal` if the two do not say.
+pub(crate) fn compare(one: &Value, other: &Value) -> Ordering {
+    let by = |key: &dyn Fn(&Value) -> Option<i64>| {
+        key(one).zip(key(other)).map_or(Ordering::Equal, |(one, other)| one.cmp(&other))
+    };
+    let moment = |it: &Value| Some(moments(it.as_str()?).ok()?.0);
+    // An export can stamp `lastUpdated` anew, so it does not make a preliminary result the newer one.
+    by(&|it| it["meta"]["versionId"].as_str()?.parse().ok())
+        .then_with(|| by(&|it| stage(it).map(|_| i64::from(!is_preliminary(it)))))
+        .then_with(|| by(&|it| moment(&it["meta"]["lastUpdated"])))
+        .then_with(|| by(&stage))
+        .then_with(|| by(&|it| moment(&it["issued"])))
+}
+
+pub(crate) fn is_preliminary(resource: &Value) -> bool {
+    status(resource).is_some_and(|it| EARLY.contains(&it))
+}
+
+fn status(resource: &Value) -> Option<&str> {
+    let status = resource["status"].as_str();
+    resource["docStatus"].as_str().filter(|_| status != Some("entered-in-error")).or(status)
+}
+
+fn stage(resource: &Value) -> Option<i64> {
+    let status = status(resource)?;
+    (0..).zip(EARLY.iter().chain(&LATE)).find(|(_, it)| **it == status).map(|(stage, _)| stage)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_newer_version_wins_in_either_order() {
+        let at = |status, time| json!({"status": status, "meta": {"lastUpdated": time}});
+        let version = |status, id| json!({"status": status, "meta": {"versionId": id}});
+        for (older, newer) in [
+            (json!({"status": "preliminary"}), json!({"status": "corrected"})),
+            (json!({"status": "final"}), json!({"status": "entered-in-error"})),
+            (json!({"docStatus": "final"}), json!({"docStatus": "amended"})),
+            (version("corrected", "9"), version("final", "10")),
+            (at("active", "2026-03-06T12:00:00+09:00"), at("stopped", "2026-03-06T05:00:00Z")),
+            (at("preliminary", "2026-03-07T00:00:00Z"), at("final", "2026-03-06T00:00:00Z")),
+        ] {
+            assert!(compare(&older, &newer).is_lt() && compare(&newer, &older).is_gt(), "{newer}");
+        }
+        assert!(compare(&json!({"status": "active"}), &json!({"status": "stopped"})).is_eq());
+    }
+}

@@ -1,0 +1,67 @@
+//! The record that tells a chart's readers what synchronisation could not get. It outlives hidden visits, so it names only types.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value, json};
+
+use crate::ehr::{Cause, Gap};
+
+/// The name of its part.
+pub(super) const PART: &str = "missing data";
+
+/// An OperationOutcome with one issue for each cause; none if there is no gap.
+pub(super) fn outcome<'a>(gaps: impl Iterator<Item = &'a Gap>, system: &str) -> Option<Value> {
+    let mut by_cause = BTreeMap::<_, BTreeSet<&str>>::new();
+    for gap in gaps {
+        let cause =
+            if gap.cause == Cause::AttachmentFailed { Cause::Attachment } else { gap.cause };
+        by_cause.entry((cause, gap.kind().is_some())).or_default().extend(gap.kind());
+    }
+    let issue = |((cause, _), kinds): ((Cause, bool), BTreeSet<&str>)| {
+        let kinds = Vec::from_iter(kinds);
+        let text = sentence(cause, &kinds, system);
+        let mut issue =
+            json!({"severity": "warning", "code": "incomplete", "details": {"text": text}});
+        if !kinds.is_empty() {
+            issue["expression"] = json!(kinds);
+        }
+        issue
+    };
+    let issues = Vec::from_iter(by_cause.into_iter().map(issue));
+    (!issues.is_empty())
+        .then(|| json!({"resourceType": "OperationOutcome", "id": "missing", "issue": issues}))
+}
+
+fn sentence(cause: Cause, kinds: &[&str], system: &str) -> String {
+    let data = match kinds {
+        [] => "data".to_owned(),
+        [one] => format!("data of the type {one}"),
+        [first @ .., last] => format!("data of the types {} and {last}", first.join(", ")),
+    };
+    let source = format!("the source system {system}");
+    let so = "so entries may be missing or out of date";
+    match cause {
+        Cause::Refused => format!("Access to {data} was refused by {source}, {so}."),
+        Cause::Failed | Cause::Unreadable => {
+            format!("Some {data} could not be read from {source}, {so}.")
+        }
+        Cause::Withheld => format!("Some {data} was left out by {source}, {so}."),
+        Cause::Unassigned => {
+            format!("Some {data} in {source} does not say clearly which patient it is about, {so}.")
+        }
+        Cause::Linked => {
+            format!(
+                "In {source}, the patient is linked to another registration whose data is not included."
+            )
+        }
+        Cause::Vanished => {
+            format!(
+                "Some {data} is no longer found in {source} and is still shown, although it may have been deleted."
+            )
+        }
+        Cause::Attachment | Cause::AttachmentFailed => {
+            format!("Some attachments to {data} could not be fetched from {source}.")
+        }
+        Cause::Outdated => format!("Some {data} from {source} could not be updated, {so}."),
+    }
+}

@@ -1,0 +1,271 @@
+//! Brings one patient's records up to date with what a source has delivered.
+//!
+//! ```text
+//! their chart ─▶ with what could not be read, from the last copy ─▶ places ─▶ attachments, flaws ─▶ parts ─▶ notice
+//! ```
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use carecord_client::error::Outcome;
+use carecord_health::ids::Id;
+use carecord_sdk::fhir::charts::Charted;
+
+use super::copy::LastCopy;
+use super::inlining::{Inliner, take_binaries};
+use super::journal::{Journal, Page};
+use super::notice;
+use super::parts::{Member, Part};
+use super::placing::{Places, place};
+use super::report::Report;
+use super::resources::Resources;
+use super::writing::Writer;
+use crate::ehr::{
+    Cause, Extent, Fetcher, Finding, Gap, Known, LeftOut, NOBODY, People, Server, kind_of,
+};
+use crate::resource::flaws;
+
+/// Most deletions that one record lists.
+const DELETIONS_MAX: usize = 1000;
+
+/// One patient's turn in a round.
+pub(super) struct Update<'a> {
+    pub(super) writer: &'a Writer,
+    pub(super) journal: &'a Journal,
+    pub(super) person: &'a Id,
+    /// Where attachments are fetched.
+    pub(super) server: Option<&'a Server>,
+    /// The time now, and from when on a fetched attachment counts as current. Seconds since 1970.
+    pub(super) times: (i64, i64),
+    /// Whether a 404 always counts as a deletion.
+    pub(super) accepts_deletions: bool,
+}
+
+/// A chart on its way into records.
+struct Draft {
+    resources: Resources,
+    /// What the source had before and could not deliver now.
+    unread: BTreeSet<String>,
+    /// The gaps of this chart alone.
+    gaps: Vec<Gap>,
+    report: Report,
+}
+
+impl Update<'_> {
+    /// Answers the report, with the gaps that only this chart has.
+    pub(super) async fn take(&self, people: &People<'_, '_>, page: &mut Page) -> Outcome<Report> {
+        let (before, mut left_out) = (page.known.clone(), Vec::new());
+        let mut known = before.clone();
+        let (chart, is_gone) = match people.find(self.person, &mut known, &mut left_out) {
+            Finding::Chart(chart) => (chart, false),
+            Finding::Gone(_) if people.has_vanished(&before) && !self.accepts_deletions => {
+                let gap = Gap { extent: Extent::Anything, ..Gap::vanished("Patient") };
+                let mut report = self.tell_only(&gap, page).await?;
+                report.miss(Some(self.person), &[gap]);
+                return Ok(report);
+            }
+            Finding::Gone(why) => {
+                known.names.clear();
+                left_out.push(LeftOut::new("everything", why));
+                (Vec::new(), true)
+            }
+            Finding::Unclear(why) => {
+                let gap = Gap::new(Extent::Anything, Cause::Outdated, "everything new", why);
+                let mut report = match why == NOBODY && before.names.is_empty() {
+                    true => Report::default(),
+                    false => self.tell_only(&gap, page).await?,
+                };
+                report.leave(Some(self.person), [gap.detail]);
+                return Ok(report);
+            }
+        };
+        let common = if is_gone { &[][..] } else { &people.sorted.absences.common };
+        let copy = self.journal.copy(self.person);
+        let mut draft =
+            self.draft(&chart, (people, &copy, page), (!is_gone).then_some((&before, &known)));
+        known.names.extend(draft.unread.iter().chain(draft.resources.all.keys()).cloned());
+        page.known = known;
+        let open = self.writer.open_parts(self.person, page).await?;
+        Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await?;
+        let Draft { gaps, mut report, .. } = draft;
+        report.absorb(self.tell(gaps.iter().chain(common), &open, page).await?);
+        report.miss(Some(self.person), &gaps);
+        report.leave(Some(self.person), left_out);
+        Ok(report)
+    }
+
+    /// Leaves the records as they are, and tells their readers that they may be out of date.
+    pub(super) async fn tell_only(&self, gap: &Gap, page: &mut Page) -> Outcome<Report> {
+        let open = self.writer.open_parts(self.person, page).await?;
+        self.tell([gap].into_iter(), &open, page).await
+    }
+
+    /// `known` is what the source had before and has now; none if the chart is withdrawn.
+    fn draft(
+        &self,
+        chart: &[Charted<'_>],
+        (people, copy, page): (&People<'_, '_>, &LastCopy, &Page),
+        known: Option<(&Known, &Known)>,
+    ) -> Draft {
+        let mut resources = Resources::new(chart, page, &self.writer.system);
+        let (mut unread, mut gaps, mut report) = (BTreeSet::new(), Vec::new(), Report::default());
+        if let Some((before, now)) = known {
+            let absences = &people.sorted.absences;
+            gaps = people.gaps(before, now, &resources.targets());
+            gaps.retain(|it| it.cause != Cause::Vanished || !self.accepts_deletions);
+            let named = BTreeSet::from_iter(gaps.iter().filter_map(Gap::resource));
+            let is_unread = |name: &&String| {
+                !resources.all.contains_key(*name)
+                    && !absences.is_deleted(name)
+                    && (named.contains(name.as_str())
+                        || absences.common.iter().any(|it| it.covers(name)))
+            };
+            unread = before.names.iter().filter(is_unread).cloned().collect();
+            report
+                .leave(Some(self.person), resources.keep_newer(&copy.resources, &absences.common));
+            resources.restore(&unread, &copy.resources);
+            resources.rejoin_visits(page);
+        }
+        Draft { resources, unread, gaps, report }
+    }
+
+    async fn write(
+        &self,
+        draft: &mut Draft,
+        (people, copy, open): (&People<'_, '_>, &LastCopy, &BTreeSet<String>),
+        page: &mut Page,
+    ) -> Outcome<()> {
+        let binaries = take_binaries(&mut draft.resources);
+        let Draft { resources, unread, gaps, report } = draft;
+        note_deletions(page, resources, unread, copy);
+        let stored = page.parts.clone();
+        let mut withheld = Places::new();
+        for (part, written) in stored.iter().filter(|(part, _)| !open.contains(*part)) {
+            for name in &written.resources {
+                withheld.entry(name).or_default().insert(part);
+            }
+        }
+        let closed = BTreeSet::from_iter(withheld.values().flatten().copied());
+        let places = place(resources, &withheld);
+        let is_shown = |name: &str| !places[name].is_subset(&closed);
+        let mut inliner = Inliner {
+            fetcher: self.server.map(Fetcher::new),
+            absences: &people.sorted.absences,
+            copy,
+            binaries,
+            times: self.times,
+            attached: BTreeMap::new(),
+            gaps: Vec::new(),
+            bytes: 0,
+        };
+        let texts = self.texts(resources, (&places, &is_shown), &mut inliner, report).await;
+        gaps.append(&mut inliner.gaps);
+        let shown = resources.all.iter().filter(|(name, _)| is_shown(name));
+        let shown = shown.map(|(name, (held, _))| (name.clone(), held.clone())).collect();
+        let next = LastCopy { resources: shown, attachments: inliner.attached };
+        if next != *copy {
+            self.journal.keep_copy(self.person, &next)?;
+        }
+        // Without a copy of what could not be read, a record cannot be written without losing that.
+        let is_lost = |name: &String| unread.contains(name) && !resources.all.contains_key(name);
+        let frozen = stored
+            .iter()
+            .filter(|(part, it)| open.contains(*part) && it.resources.iter().any(is_lost));
+        let frozen = frozen.map(|(part, _)| part.clone()).collect();
+        let parts = self.parts(resources, (&places, &texts), page);
+        let (written, stuck) =
+            self.writer.write((self.journal, self.person), page, parts, frozen).await?;
+        report.absorb(written);
+        gaps.extend(stuck);
+        Ok(())
+    }
+
+    /// The texts of the resources that change on their way: by an attachment, or by the mark of a flaw.
+    async fn texts<'r>(
+        &self,
+        resources: &'r Resources,
+        (places, is_shown): (&Places<'_>, &impl Fn(&str) -> bool),
+        inliner: &mut Inliner<'_>,
+        report: &mut Report,
+    ) -> BTreeMap<&'r str, String> {
+        let (mut texts, mut sizes) = (BTreeMap::new(), BTreeMap::<&str, usize>::new());
+        for (name, parts) in places {
+            let bytes = resources.all[*name].0.text.len();
+            parts.iter().for_each(|part| *sizes.entry(part).or_default() += bytes);
+        }
+        for (name, (held, value)) in resources.all.iter().filter(|(name, _)| is_shown(name)) {
+            let part = places[name.as_str()].first().copied().unwrap_or_default();
+            let size = sizes.entry(part).or_default();
+            let inlined = inliner.inlined((name, &held.text, value), size).await;
+            let (text, found) =
+                flaws::marked(inlined.as_deref().unwrap_or(&held.text), value, &held.flaws());
+            if inlined.is_some() || !found.is_empty() {
+                texts.insert(name.as_str(), text.into_owned());
+            }
+            report.mark(self.person, name, &found);
+        }
+        texts
+    }
+
+    /// All parts that the chart has or had, by their names, which stay while a chart changes.
+    fn parts(
+        &self,
+        resources: &Resources,
+        (places, texts): (&Places<'_>, &BTreeMap<&str, String>),
+        page: &Page,
+    ) -> BTreeMap<String, Part> {
+        let earlier = page.parts.keys().map(String::as_str).filter(|it| *it != notice::PART);
+        let mut groups = BTreeMap::from_iter(earlier.map(|part| (part, Vec::new())));
+        for (name, (held, value)) in &resources.all {
+            let text = texts.get(name.as_str()).unwrap_or(&held.text);
+            for part in &places[name.as_str()] {
+                groups.entry(part).or_default().push(Member { name, url: &held.url, text, value });
+            }
+        }
+        let none = BTreeMap::new();
+        let part = |(name, members): (&str, Vec<Member<'_>>)| {
+            let deleted = page.parts.get(name).map_or(&none, |it| &it.deleted);
+            (name.to_owned(), Part::new(name, &members, deleted, &self.writer.system))
+        };
+        groups.into_iter().map(part).collect()
+    }
+
+    /// Writes the notice of what is missing, or empties it. It does not count among the report's records.
+    async fn tell(
+        &self,
+        gaps: impl Iterator<Item = &Gap>,
+        open: &BTreeSet<String>,
+        page: &mut Page,
+    ) -> Outcome<Report> {
+        let outcome = notice::outcome(gaps, &self.writer.system);
+        if outcome.is_none() && !open.contains(notice::PART) {
+            return Ok(Report::default());
+        }
+        let part = Part::of_notice(outcome.as_ref(), &self.writer.system);
+        let parts = BTreeMap::from([(notice::PART.to_owned(), part)]);
+        let (report, _) =
+            self.writer.write((self.journal, self.person), page, parts, BTreeSet::new()).await?;
+        Ok(Report { left_out: report.left_out, ..Report::default() })
+    }
+}
+
+/// Remembers the address of each resource that has left the chart, so that the FHIR API can report its deletion.
+fn note_deletions(
+    page: &mut Page,
+    resources: &Resources,
+    unread: &BTreeSet<String>,
+    copy: &LastCopy,
+) {
+    for written in page.parts.values_mut() {
+        written.deleted.retain(|name, _| !resources.all.contains_key(name));
+        let is_gone = |name: &&String| {
+            !resources.all.contains_key(*name)
+                && !unread.contains(*name)
+                && kind_of(name) != "Patient"
+        };
+        let address = |name: &String| Some((name.clone(), copy.resources.get(name)?.url.clone()));
+        let room = DELETIONS_MAX.saturating_sub(written.deleted.len());
+        written
+            .deleted
+            .extend(written.resources.iter().filter(is_gone).filter_map(address).take(room));
+    }
+}
