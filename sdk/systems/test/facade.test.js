@@ -224,7 +224,7 @@ test("a summary loses nothing that has a general code, and calls nothing active 
   const { id } = await alice.records.add(chartOf(patient("1"), ...chart));
   const told = JSON.stringify((await found(`Patient/${alice.id}/$summary`))[0]);
   const lines =
-    "Morphine: active|Codeine: active|Sulfa drugs: active|Insulin: active|Warfarin: must not|: MRSA|: Coli|smoker: false|mumps: resolved";
+    "Morphine: status not recorded|Codeine: status not recorded|Sulfa drugs: active|Insulin: active|Warfarin: must not|: MRSA|: Coli|smoker: false|mumps: ended";
   for (const line of [...lines.split("|"), "Codeine is ordered", "Sulfamethoxazole is ordered"])
     assert.ok(told.includes(line), line);
   assert.equal((await found(`MedicationRequest?_lastUpdated=ge${begun}`)).length, 4);

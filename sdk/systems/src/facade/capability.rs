@@ -12,7 +12,8 @@ const WRITES: [(&str, &str); 3] = [
     ("update", "Only for resources that the user wrote through this API."),
     ("delete", "Only for resources that the user wrote through this API."),
 ];
-const OPERATIONS: [(&str, &str); 4] = [
+const OPERATIONS: [(&str, &str); 5] = [
+    ("chart", "urn:carecord:operation:chart"),
     ("everything", "http://hl7.org/fhir/OperationDefinition/Patient-everything"),
     ("summary", "http://hl7.org/fhir/uv/ips/OperationDefinition/summary"),
     ("export", "http://hl7.org/fhir/uv/bulkdata/OperationDefinition/patient-export"),

@@ -53,7 +53,7 @@ pub(super) fn sections(model: &Model<'_>, issues: &[Item]) -> Vec<Section> {
         ips("Immunizations", "11369-6", &["Immunization"]).with(model.immunizations.iter()),
         ips("Procedures", "47519-4", &["Procedure"]).with(model.procedures.iter()),
         ips("Results", "30954-2", &["Observation", "DiagnosticReport"]).with_latest(&model.results),
-        ips("Vital signs", "8716-3", &[]).with_latest(&model.vital_signs),
+        ips("Vital signs", "8716-3", &["Observation"]).with_latest(&model.vital_signs),
     ]
 }
 
