@@ -127,10 +127,10 @@ fn as_xhtml(clean: &str) -> String {
             None => xhtml.push_str(piece),
         }
     }
-    let is_no_xml = |it: char| {
-        (it < ' ' && !matches!(it, '\t' | '\n' | '\r')) || matches!(it, '\u{fffe}' | '\u{ffff}')
-    };
-    xhtml.replace("&nbsp;", "&#160;").replace(is_no_xml, " ")
+    // Browsers skip a space at the start of a URL, so only what the cleaner skips there too may become one.
+    let is_control = |it: char| it < ' ' && !matches!(it, '\t' | '\n' | '\r');
+    let xhtml = xhtml.replace(is_control, " ").replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
+    xhtml.replace("&nbsp;", "&#160;")
 }
 
 fn has_one_root(clean: &str) -> bool {
@@ -186,6 +186,8 @@ mod tests {
                 "K &lt; 3 &lt;script&gt;<a name=\"n\"></a>b",
             ),
             ("2<br></br>5&nbsp;&micro;g\u{b}R&D<b>x", "2<br/>5&#160;µg R&amp;D<b>x</b>"),
+            ("<a href='&#xfffe;javascript:b()'>a</a>", "<a href=\"\u{fffd}javascript:b()\">a</a>"),
+            ("<a href='&#1;javascript:b()'>a</a>", "<a>a</a>"),
             ("<script>b()</script>", EMPTY),
         ] {
             let narrative = format!("{ROOT}>{inner}</div>");

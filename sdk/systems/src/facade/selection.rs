@@ -37,7 +37,8 @@ pub(super) struct Selected<'c> {
 
 impl<'a> Selection<'a> {
     pub(super) fn read(given: &'a Parameters) -> Answer<Self> {
-        let kinds = Vec::from_iter(given.all("_type").flat_map(|it| it.split(',')).map(str::trim));
+        let kinds = given.all("_type").flat_map(|it| it.split(',')).map(str::trim);
+        let kinds = Vec::from_iter(kinds.filter(|it| !it.is_empty()));
         if !kinds.iter().all(|it| is_kind(it)) {
             return Err(refuse(400, "_type must list resource types, separated by commas"));
         }

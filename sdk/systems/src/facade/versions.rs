@@ -12,9 +12,6 @@ use super::{Facade, deletions};
 use crate::chart::{Item, patient_of};
 use crate::resource::text;
 
-const HISTORY_PARAMETERS: [&str; 6] =
-    ["_since", "_count", "_offset", "_snapshot", "_format", "_pretty"];
-
 /// What a chart has under one name.
 struct Versions {
     /// The newest first.
@@ -30,7 +27,9 @@ impl Facade {
         (kind, id): (&str, &str),
         given: &Parameters,
     ) -> Answer {
-        given.only(&HISTORY_PARAMETERS)?;
+        if given.get("_at").or_else(|| given.get("_list")).is_some() {
+            return Err(refuse(400, "a history can be filtered only with _since"));
+        }
         let (name, since) = (format!("{kind}/{id}"), since(given)?);
         let paging = Paging::of(format!("{}/{name}/_history", self.base), given, COUNT_MAX)?;
         let versions = Versions::of(reading, (kind, id)).await?;
