@@ -81,6 +81,25 @@ pub fn chart_granted(
     all.into_iter().map(each).collect()
 }
 
+/// [`access_granted`] and [`still_granted`] for each record of a committed `ChartAccess` event, so that one record which is
+/// refused does not affect the others. Attempts that the ledger denied are left out.
+pub fn each_granted(
+    state: &dyn Committed,
+    event: &[u8],
+    (by, recipient): (&KeyHash, &Kid),
+    now: i64,
+) -> Result<Vec<(Id, Result<RecordAccess, NotGranted>)>, NotGranted> {
+    let all: Vec<RecordAccess> =
+        serde_json::from_slice(event).map_err(|_| NotGranted::Malformed)?;
+    let reader = subject(state, by)?;
+    let each = |evidence: RecordAccess| {
+        let record = evidence.record.clone();
+        let verdict = granted(evidence, &Request { record: &record, reader: by, recipient, now });
+        (record, verdict.and_then(|it| still_granted_to(state, &reader, &it).map(|()| it)))
+    };
+    Ok(all.into_iter().filter(|it| it.decision == Decision::Permit).map(each).collect())
+}
+
 fn granted(evidence: RecordAccess, request: &Request<'_>) -> Result<RecordAccess, NotGranted> {
     if evidence.form != EVIDENCE_FORM {
         return Err(NotGranted::Malformed);
@@ -105,8 +124,15 @@ fn granted(evidence: RecordAccess, request: &Request<'_>) -> Result<RecordAccess
 
 /// Whether evidence that [`access_granted`] accepted still holds in the committed state of this moment.
 pub fn still_granted(state: &dyn Committed, evidence: &RecordAccess) -> Result<(), NotGranted> {
+    still_granted_to(state, &subject(state, &evidence.reader)?, evidence)
+}
+
+fn still_granted_to(
+    state: &dyn Committed,
+    reader: &Subject,
+    evidence: &RecordAccess,
+) -> Result<(), NotGranted> {
     let record: Record = read(state, &records::keys::record(&evidence.record))?;
-    let reader = subject(state, &evidence.reader)?;
     let unchanged = evidence.data_key.as_ref() == Some(&record.data_key)
         && epoch(state, &record.owner, reader.role)? == evidence.epoch;
     let key = reader.encryption_key.as_ref().ok_or(NotGranted::Withdrawn)?;

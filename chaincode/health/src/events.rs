@@ -17,7 +17,7 @@ pub use crate::telemetry::events::*;
 
 /// An attempt to open a record, permitted or denied: [`RecordAccess`].
 pub const RECORD_ACCESS: &str = "RecordAccess";
-/// A patient opened several of their own records: a list of [`RecordAccess`].
+/// Attempts to open several records of one patient, each permitted or denied: a list of [`RecordAccess`].
 pub const CHART_ACCESS: &str = "ChartAccess";
 /// Somebody looked through the cards of a patient's records, or tried to: [`crate::records::ListAccess`].
 pub const LIST_ACCESS: &str = "ListAccess";

@@ -145,7 +145,7 @@ fn transients() -> Vec<(&'static str, Value)> {
 fn limits() -> Vec<(&'static str, i64)> {
     let mut all = limits! {
         identity: MINOR_DAYS_MAX, GUARDIANS_MAX, ATTESTING_MAX, CONTACTS_MAX;
-        records: SIZE_MAX, TAGS_MAX, VERSIONS_MAX, OPENED_MAX, HOLDS_MAX;
+        records: SIZE_MAX, TAGS_MAX, VERSIONS_MAX, OPENED_MAX, OPEN_MANY_MAX, HOLDS_MAX;
         consent: LIST_MAX, DELEGATE_MAX, PERIOD_SECONDS_MAX, GRANTS_PER_GRANTEE_MAX, GROUPS_MAX, MEMBERS_MAX, PASSED_ON_MAX, PER_DAY_MAX,
             OPEN_REQUESTS_MAX;
         token: FOLD_MAX, WAITING_MAX;

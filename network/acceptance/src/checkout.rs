@@ -33,7 +33,12 @@ pub(super) async fn clone(context: &Context, commit: &str) -> Outcome<PathBuf> {
 
 /// The cache of the released commit. It outlives the run: that commit does not change.
 pub(super) fn released_cache() -> PathBuf {
-    crate::run::cache().join(RELEASED)
+    cache_of(RELEASED)
+}
+
+/// The cache of any released commit.
+pub(super) fn cache_of(commit: &str) -> PathBuf {
+    crate::run::cache().join(commit)
 }
 
 /// `program` with all that it builds going to `cache`.

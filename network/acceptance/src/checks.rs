@@ -19,6 +19,7 @@ mod broken_off;
 mod catch_up;
 mod certificates;
 mod chart;
+mod chart_growth;
 mod clean_clone;
 mod configuration;
 mod discovery;
@@ -140,6 +141,7 @@ pub(super) fn all() -> Vec<Check> {
         access_cases::CHECKS,
         access_model::CHECKS,
         chart::CHECKS,
+        chart_growth::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

@@ -1,7 +1,8 @@
-//! A patient's requests about many of their records at once: one signature, one sync, one rewriting of files (decision 27).
+//! Requests about many records at once: one signature, one sync, one rewriting of files (decisions 27 and 48).
 
 use std::collections::BTreeMap;
 
+use bytes::Bytes;
 use carecord_health::access;
 use carecord_health::events::CHART_ACCESS;
 use carecord_health::ids::{Id, KeyHash, Kid};
@@ -12,7 +13,9 @@ use carecord_proto::carecord::vault::{
 
 use crate::Error;
 use crate::caller::Verified;
-use crate::limits::{RECORDS_PER_REQUEST, WRAPS_PER_REQUEST};
+use crate::limits::{
+    CONTENT_BYTES_PER_ANSWER, CONTENTS_PER_REQUEST, RECORDS_PER_REQUEST, WRAPS_PER_REQUEST,
+};
 use crate::receipts::hash;
 use crate::refusals::{MORE, Reason};
 use crate::requests::{Asked, id, kid, unless_empty};
@@ -35,6 +38,13 @@ impl Inner {
                 let asked = Asked { channel, record, recipient, tx_id, by, now: now() };
                 answer.released = self.release(&asked).map_err(|why| self.refuse(&asked, why))?;
             }
+            Step::ReleaseEach(ref tx_id) => {
+                let (record, recipient) = (&id(MORE.to_owned())?, &kid(recipient_kid)?);
+                let asked = Asked { channel, record, recipient, tx_id, by, now: now() };
+                answer.released =
+                    self.release_each(&asked).map_err(|why| self.refuse(&asked, why))?;
+            }
+            Step::Fetch(contents) => answer.contents = self.fetch(&contents.ids, by)?,
             Step::Store(offered) => {
                 self.store_wraps(channel, by_record(offered.wraps)?, None, &once)?
             }
@@ -87,6 +97,44 @@ impl Inner {
             }
         }
         self.use_up(asked).map(|()| released)
+    }
+
+    /// Leaves out the records that are refused. The first of them is counted for auditors, since each count is a synced write.
+    fn release_each(&self, asked: &Asked<'_>) -> Result<Vec<ChartWrap>, Reason> {
+        let (event, state) = (self.event(asked, CHART_ACCESS)?, self.state(asked.channel));
+        let (mut released, mut refused) = (Vec::new(), None);
+        let reader = (asked.by, asked.recipient);
+        for (record, verdict) in access::each_granted(&state, &event, reader, asked.now)? {
+            match verdict {
+                // The client opens a record with a damaged row separately, and gets the error then.
+                Ok(evidence) => match self.permitted_wrap(asked, &evidence) {
+                    Ok(wrap) => released.push(ChartWrap { record_id: record.to_string(), wrap }),
+                    Err(error) => tracing::error!(%error, "a key share cannot be read"),
+                },
+                Err(why) => refused = refused.or(Some((record, why))),
+            }
+        }
+        self.use_up(asked)?;
+        if let Some((ref record, why)) = refused {
+            self.count_refusal(&Asked { record, ..*asked }, &why.into())?;
+        }
+        Ok(released)
+    }
+
+    /// A ciphertext that cannot be sent is empty in the answer. `Get` tells the reason.
+    fn fetch(&self, cids: &[String], by: &KeyHash) -> Result<Vec<Bytes>, Error> {
+        if cids.len() > CONTENTS_PER_REQUEST {
+            return Err(Error::Malformed("too many content ids"));
+        }
+        let _place = self.transfers.enter(by)?;
+        let mut room = CONTENT_BYTES_PER_ANSWER;
+        let mut read = |cid: &String| {
+            let stored = self.contents.stored(cid).ok()?;
+            room = room.checked_sub(stored.tree().size)?;
+            let chunks = stored.all().ok()?.collect::<Result<Vec<_>, _>>().ok()?;
+            Some(Bytes::from(chunks.concat()))
+        };
+        Ok(cids.iter().map(|cid| read(cid).unwrap_or_default()).collect())
     }
 }
 

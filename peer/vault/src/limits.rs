@@ -35,6 +35,10 @@ pub const PENDING_WRAPS_MAX: usize = 32;
 pub const HOLDERS_PER_ANSWER: usize = 20_000;
 /// Records whose wraps one request finds or deletes.
 pub const RECORDS_PER_REQUEST: usize = 10_000;
+/// Ciphertexts that one request fetches.
+pub const CONTENTS_PER_REQUEST: usize = 64;
+/// Bytes of all ciphertexts in the answer to such a request.
+pub const CONTENT_BYTES_PER_ANSWER: u64 = 1 << 20;
 /// Lengths of `enc` and `ciphertext` of each suite: X25519 with a 32-byte key under AES-256-GCM.
 pub const WRAP_LENGTHS: &[(u32, usize, usize)] = &[(SUITE_X25519_AES256GCM, 32, 32 + 16)];
 /// A sealed card: three texts of 200 letters, a date, and what fills it up.

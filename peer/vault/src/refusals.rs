@@ -67,10 +67,7 @@ impl Reason {
 impl Inner {
     /// Counts a refusal; the caller is told no more than that it is one.
     pub(crate) fn refuse(&self, asked: &Asked<'_>, reason: Reason) -> Error {
-        tracing::info!(%reason, "key not released");
-        if let Some(word) = reason.word()
-            && let Err(error) = self.store.note_refusal(asked, word)
-        {
+        if let Err(error) = self.count_refusal(asked, &reason) {
             return error;
         }
         match reason {
@@ -78,6 +75,11 @@ impl Inner {
             Reason::Failed(error) => error,
             _ => Error::Denied,
         }
+    }
+
+    pub(crate) fn count_refusal(&self, asked: &Asked<'_>, reason: &Reason) -> Result<(), Error> {
+        tracing::info!(%reason, "key not released");
+        reason.word().map_or(Ok(()), |word| self.store.note_refusal(asked, word))
     }
 
     /// What was refused, to auditors and regulators.

@@ -11,7 +11,6 @@ import { Mistake } from "./trouble.js";
 
 const RECORDS_MAX = 500;
 const BYTES_MAX = 4 << 20;
-const AT_ONCE = 6;
 
 /** Without case and accents. @param {string} text */
 export const plain = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
@@ -20,27 +19,20 @@ export const plain = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLo
 export async function inside(me, records, typed) {
   if (records.length > RECORDS_MAX)
     throw new Mistake(t("At most {count} records are searched inside.", { count: RECORDS_MAX }));
-  const [words, waiting] = [
+  const [words, searched] = [
     plain(typed).split(/[\s|]+/),
     records.filter((it) => it.status === "active" && it.size <= BYTES_MAX),
   ];
   const [found, read] = [new Set(), new Set()];
   let unopened = 0;
-  const search = async () => {
-    for (let record = waiting.pop(); record; record = waiting.pop()) {
-      // A record that does not open must not keep the others from being searched.
-      const opened = await me.person.records
-        .open(record.id, me.purpose)
-        .catch((error) => (error.code?.startsWith("CR-VLT-") ? undefined : Promise.reject(error)));
-      if (!opened) unopened++;
-      const text = opened && textIn(opened.content);
-      if (text === undefined || text.startsWith("%PDF")) continue;
-      read.add(record);
-      if (passages(text).some((it) => words.every((word) => it.includes(word)))) found.add(record);
-    }
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, search));
-  return { found: records.filter((it) => found.has(it)), unread: records.length - read.size - unopened, unopened };
+  for await (const opened of me.person.records.openMany(searched, me.purpose)) {
+    if (opened.error) unopened++;
+    const text = opened.error ? undefined : textIn(opened.content);
+    if (text === undefined || text.startsWith("%PDF")) continue;
+    read.add(opened.id);
+    if (passages(text).some((it) => words.every((word) => it.includes(word)))) found.add(opened.id);
+  }
+  return { found: records.filter((it) => found.has(it.id)), unread: records.length - read.size - unopened, unopened };
 }
 
 /** @param {string} text */

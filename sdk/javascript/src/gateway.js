@@ -23,7 +23,7 @@ const VALID = 0;
 /** MVCC_READ_CONFLICT and PHANTOM_READ_CONFLICT. */
 const CONFLICTS = [11, 12];
 /** Transactions that only add an entry to the audit log. */
-const ACCESSES = ["records:Open", "records:OpenAndGet", "records:OpenMine", "records:Browse"];
+const ACCESSES = ["records:Open", "records:OpenAndGet", "records:OpenMine", "records:OpenMany", "records:Browse"];
 
 export class Gateway {
   /**

@@ -19,6 +19,9 @@ const NONCE_BYTES = 16;
 const WRAPS_PER_REQUEST = 1000;
 const CARDS_PER_REQUEST = 1000;
 const RECORDS_PER_REQUEST = 10_000;
+/** Ciphertexts that a vault sends in one answer, and their bytes in all. */
+export const CONTENTS_PER_REQUEST = 64;
+export const CONTENT_BYTES_PER_ANSWER = 1 << 20;
 /** How a vault of an older release refuses a step that it does not know. */
 const UNKNOWN_STEP = "no step is named";
 /** What a vault answers before it has changed anything. */
@@ -58,6 +61,14 @@ export class Vault {
     const sealed = joined((await this.#send("Get", [await this.#signed("Get", { 3: cid })])).map((it) => it.bytes(1)));
     if ((await contentId(sealed)) !== cid) throw untrusted("the vault sent bytes with another content id");
     return sealed;
+  }
+
+  /** Up to 64 ciphertexts of 1 MiB in all, in their order. One that did not arrive intact is `undefined`; `get` tells why. @param {string[]} cids */
+  async getMany(cids) {
+    const sent = (await this.#ask("Chart", { 16: encode({ 1: cids }) })).all(5);
+    return Promise.all(
+      cids.map(async (cid, at) => (sent[at] && (await contentId(sent[at])) === cid ? sent[at] : undefined)),
+    );
   }
 
   /** @param {string} record @param {Wrap[]} wraps this vault's shares @param {string} [referral] under which they are passed on */
@@ -117,6 +128,16 @@ export class Vault {
     (await this.#ask("Chart", { 3: kid, 6: txId }))
       .messages(2)
       .map((it) => ({ record: it.text(1), wrap: read(it.at(2)) }));
+
+  /**
+   * The shares of the records that one's committed `records:OpenMany` permits, by record id. A record of which the vault has
+   * no share maps to `undefined`. One whose permit no longer holds is left out.
+   * @param {string} txId @param {string} kid @returns {Promise<Map<string, Wrap | undefined>>}
+   */
+  async releaseEach(txId, kid) {
+    const released = (await this.#ask("Chart", { 3: kid, 11: txId })).messages(2);
+    return new Map(released.map((it) => [it.text(1), it.all(2).length ? read(it.at(2)) : undefined]));
+  }
 
   /** Up to 1,000, all or none. @param {ChartWrap[]} wraps */
   async storeMany(wraps) {

@@ -9,8 +9,7 @@ import { promisify } from "node:util";
 import { connect, encryptionKey, makeWords, secretsOf, signingKey } from "../src/index.js";
 
 /** The program at a network's folder. */
-export function commands(dir, cwd = dir) {
-  const program = process.env.CARECORD_BIN ?? "carecord";
+export function commands(dir, cwd = dir, program = process.env.CARECORD_BIN ?? "carecord") {
   const options = { cwd, maxBuffer: 1 << 28 };
   options.env = { ...process.env, CARECORD_DIR: dir, CARECORD_OUTPUT: "json", CARECORD_QUIET: "true" };
   const text = async (...args) => (await promisify(execFile)(program, args, options)).stdout;
@@ -23,7 +22,7 @@ export function commands(dir, cwd = dir) {
       if (done) throw new Error(`carecord ${args[0]} has ended`);
       return value === "}" ? JSON.parse(`${said}}`) : next(said + value);
     };
-    return { next, kill: () => Promise.all([child.kill("SIGKILL"), ended]) };
+    return { next, pid: child.pid, kill: () => Promise.all([child.kill("SIGKILL"), ended]) };
   };
   return { dir, text, run: async (...args) => JSON.parse(await text(...args)), start };
 }

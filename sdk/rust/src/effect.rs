@@ -13,8 +13,13 @@ use serde::Serialize;
 use crate::Error;
 
 /// Transactions that only add an entry to the audit log.
-const ACCESSES: [&str; 4] =
-    ["records:Open", "records:OpenAndGet", "records:OpenMine", "records:Browse"];
+const ACCESSES: [&str; 5] = [
+    "records:Open",
+    "records:OpenAndGet",
+    "records:OpenMine",
+    "records:OpenMany",
+    "records:Browse",
+];
 /// How often an idempotent step is tried while its failure is transient, and the pause between two tries.
 const STEP_TRIES: u32 = 8;
 const STEP_PAUSE: Duration = Duration::from_millis(100);

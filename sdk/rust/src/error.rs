@@ -12,6 +12,8 @@ use crate::{Effect, Refused};
 pub(crate) const ANSWERS_DIFFER: &str = "peers of two organisations answer differently; try again";
 /// What Fabric's protocol has a gateway say of the same; it has no code of its own.
 const ENDORSERS_DIFFER: &str = "ProposalResponsePayloads do not match";
+/// What an orderer says of a transaction that is larger than the channel allows.
+const TOO_LARGE: &str = "exceeds maximum allowed";
 const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 /// The step of an error that stands for another one, which has no room for an effect.
 const OPERATION: &str = "operation";
@@ -186,6 +188,11 @@ impl Error {
     pub(crate) fn is_of_older_peer(&self) -> bool {
         matches!(self, Self::Gateway { status, .. } if status.code() == tonic::Code::Unimplemented)
             || self.is_refused(NO_SUCH_FUNCTION)
+    }
+
+    /// Whether the orderers refused a transaction for its size.
+    pub(crate) fn is_too_large(&self) -> bool {
+        self.messages().any(|message| message.contains(TOO_LARGE))
     }
 
     /// When to come again, if a crowded peer turned the call away.

@@ -26,6 +26,7 @@ use crate::effect::Write;
 use crate::{Effect, Error, operation};
 
 pub use chart::RECORDS_PER_REQUEST;
+pub(crate) use chart::{CONTENT_BYTES_PER_ANSWER, CONTENTS_PER_REQUEST};
 pub(crate) use keys::PENDING_WRAPS_MAX;
 pub use large::Sent;
 pub use proof::Shown;

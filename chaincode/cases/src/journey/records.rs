@@ -42,6 +42,8 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     let record = |c: &mut Cast| args![c.id("record"), "TREAT"];
     play.by("specialist").denies().call("records:Open", record)?;
     play.by("specialist").denies().call("records:OpenAndGet", record)?;
+    let many = |c: &mut Cast| args![c.id("patient"), json!([c.id("record")]), "TREAT"];
+    play.by("specialist").denies().call("records:OpenMany", many)?;
     let list = |c: &mut Cast| args![c.id("patient"), "TREAT"];
     play.by("specialist").denies().call("records:Browse", list)?;
     play.by("patient").call("records:OpenMine", |c| args![json!([c.id("record")])])?;

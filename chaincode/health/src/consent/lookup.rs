@@ -148,7 +148,7 @@ pub(crate) fn grants_to(
     Ok(grants)
 }
 
-/// Decides whether a person may act on a record, from the committed state. A record that its hospital withdrew is closed to everybody.
+/// Decides whether a person may act on a record, from the committed state.
 pub(crate) fn ask(
     context: &mut Context<'_>,
     person: &Subject,
@@ -157,24 +157,61 @@ pub(crate) fn ask(
     verb: Verb,
     purpose: Purpose,
 ) -> Result<(Verdict, u64), ContractError> {
-    let reader = reader(context, person, owner)?;
-    let epoch = epoch(context, owner)?;
-    if record.withdrawn && is_withdrawn(context, &record.id)? {
-        let (decision, reason) = (Decision::Deny, Reason::Hidden);
-        return Ok((Verdict { decision, reason, grants: vec![], from: 0, until: 0 }, epoch));
+    Consents::of(context, person, owner)?.ask(context, record, verb, purpose)
+}
+
+/// What decides about one reader and one patient's records. Each part is read once, when a decision first needs it.
+pub(crate) struct Consents {
+    reader: Reader,
+    owner: Id,
+    epoch: u64,
+    grants: Option<Vec<Grant>>,
+    claimed: Option<Claimed>,
+}
+
+impl Consents {
+    pub(crate) fn of(
+        context: &mut Context<'_>,
+        person: &Subject,
+        owner: &Id,
+    ) -> Result<Self, ContractError> {
+        let (reader, epoch) = (reader(context, person, owner)?, epoch(context, owner)?);
+        let grants = (reader.id == *owner).then(Vec::new);
+        Ok(Self { reader, owner: owner.clone(), epoch, grants, claimed: None })
     }
-    let grants =
-        if reader.id == *owner { Vec::new() } else { grants_for(context, owner, &reader)? };
-    let now = context.now();
-    let verdict =
-        |record| decide(&Question { reader: &reader, owner, record, verb, purpose, now }, &grants);
-    let found = verdict(record);
-    if purpose != Purpose::Payment || found.reason != Reason::Default || grants.is_empty() {
-        return Ok((found, epoch));
+
+    /// The verdict on one of the patient's records, and the consent epoch. A record that its hospital withdrew is closed to everybody.
+    pub(crate) fn ask(
+        &mut self,
+        context: &mut Context<'_>,
+        record: &Facts,
+        verb: Verb,
+        purpose: Purpose,
+    ) -> Result<(Verdict, u64), ContractError> {
+        let (reader, owner, epoch) = (&self.reader, &self.owner, self.epoch);
+        if record.withdrawn && is_withdrawn(context, &record.id)? {
+            let (decision, reason) = (Decision::Deny, Reason::Hidden);
+            return Ok((Verdict { decision, reason, grants: vec![], from: 0, until: 0 }, epoch));
+        }
+        let grants = match &mut self.grants {
+            Some(grants) => grants,
+            unread => unread.insert(grants_for(context, owner, reader)?),
+        };
+        let now = context.now();
+        let verdict =
+            |record| decide(&Question { reader, owner, record, verb, purpose, now }, grants);
+        let found = verdict(record);
+        if purpose != Purpose::Payment || found.reason != Reason::Default || grants.is_empty() {
+            return Ok((found, epoch));
+        }
+        // Claims may name records that were not sealed as claims.
+        let claimed = match &mut self.claimed {
+            Some(claimed) => claimed,
+            unread => unread.insert(Claimed::of(context, owner)?),
+        };
+        let record = claimed.mark(record.clone());
+        Ok((verdict(&record), epoch))
     }
-    // Claims may name records that were not sealed as claims.
-    let record = Claimed::of(context, owner)?.mark(record.clone());
-    Ok((verdict(&record), epoch))
 }
 
 /// Whether its hospital withdrew a record. Only a retracted one can be.

@@ -284,6 +284,17 @@ fn opening(contract: Contract) -> Contract {
         )
         .function(
             Function::submit(
+                "OpenMany",
+                "logs an attempt to open each of up to 500 records of one patient, and returns the entries of those that are permitted",
+                &["patientId", "recordIds", "purpose"],
+                open::open_many,
+            )
+            .roles(READERS)
+            .errors(&[PERSON, LIMIT, codes::VALUE])
+            .events(&[CHART_ACCESS]),
+        )
+        .function(
+            Function::submit(
                 "Browse",
                 "logs an attempt to read the titles and other metadata of a patient's records",
                 &["patientId", "purpose"],

@@ -1,19 +1,24 @@
 //! Opening a record: the attempt, the decision, the trace of both, and the evidence for the vault.
 
+use std::collections::BTreeSet;
+
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     audit::{self, Act, Entry},
     consent::{
         decision::{Facts, Verdict},
-        lookup,
+        lookup::{self, Consents},
     },
     error,
     events::{ACCESS_SECONDS_MAX, CHART_ACCESS, EVIDENCE_FORM, RECORD_ACCESS, RecordAccess},
     ids::{Id, Kid},
     model::{Record, Subject, Version},
     person,
-    records::{keys, limits::OPENED_MAX},
+    records::{
+        keys,
+        limits::{OPEN_MANY_MAX, OPENED_MAX},
+    },
     vocabulary::{Decision, Purpose, Verb},
 };
 
@@ -26,6 +31,21 @@ json_object! {
         pub record: Option<Record>,
     }
 }
+
+json_object! {
+    /// The result for one record of `OpenMany`.
+    pub struct OpenResult {
+        /// Permit or deny.
+        pub decision: Decision,
+        /// The record's entry; absent on a denial.
+        pub record: Option<Record>,
+        /// When its current version was stored, seconds since 1970; 0 on a denial.
+        pub stored: i64,
+    }
+}
+
+/// A record that exists, with the verdict on it and the consent epoch that the verdict saw.
+type Found = (Record, Verdict, u64);
 
 /// `Open(recordId, purpose)`: never an error for want of consent, always a trace.
 pub(super) fn open(
@@ -64,7 +84,49 @@ pub(super) fn open_mine(context: &mut Context<'_>, ids: Vec<Id>) -> Result<(), C
     context.event(CHART_ACCESS, &evidence)
 }
 
-/// Decides, and writes the trail. A reader without a usable encryption key is denied: nothing could be released to them.
+/// `OpenMany(patientId, recordIds, purpose)`: each record is decided and logged as `Open` would do it.
+///
+/// Another patient's record counts as one that does not exist. Each patient receives the events of the transactions that
+/// name them, so one transaction must not describe two charts.
+pub(super) fn open_many(
+    context: &mut Context<'_>,
+    patient: Id,
+    ids: Vec<Id>,
+    purpose: Purpose,
+) -> Result<Vec<OpenResult>, ContractError> {
+    let reader = person::caller(context)?;
+    if !(1..=OPEN_MANY_MAX).contains(&ids.len()) || BTreeSet::from_iter(&ids).len() < ids.len() {
+        let reason = format!("name 1 to {OPEN_MANY_MAX} records, each of them once");
+        return Err(codes::VALUE.because(reason).at("/recordIds"));
+    }
+    let mut consents = Consents::of(context, &reader, &patient)?;
+    let (mut evidence, mut results) = (Vec::new(), Vec::new());
+    for id in ids {
+        let record = context.get::<Record>(&keys::record(&id))?.filter(|it| it.owner == patient);
+        let decide = |record: Record| -> Result<Found, ContractError> {
+            let (verdict, epoch) =
+                consents.ask(context, &Facts::from(&record), Verb::Read, purpose)?;
+            Ok((record, verdict, epoch))
+        };
+        let found = record.map(decide).transpose()?;
+        let Attempt { access, record } = logged(context, &reader, (id, found), purpose)?;
+        let stored = record.as_ref().map_or(Ok(0), |record| stored_at(context, record))?;
+        results.push(OpenResult { decision: access.decision, record, stored });
+        evidence.push(access);
+    }
+    context.event(CHART_ACCESS, &evidence)?;
+    Ok(results)
+}
+
+fn stored_at(context: &mut Context<'_>, record: &Record) -> Result<i64, ContractError> {
+    if record.version == 1 {
+        return Ok(record.created);
+    }
+    let version = context.get::<Version>(&keys::version(&record.id, record.version))?;
+    Ok(version.map_or(record.created, |it| it.at))
+}
+
+/// Decides, and writes the audit log entry.
 fn attempt(
     context: &mut Context<'_>,
     reader: &Subject,
@@ -72,6 +134,17 @@ fn attempt(
     purpose: Purpose,
 ) -> Result<Attempt, ContractError> {
     let found = find(context, reader, &id, purpose)?;
+    logged(context, reader, (id, found), purpose)
+}
+
+/// Turns a verdict into evidence and an audit log entry. A reader without a usable encryption key is denied: nothing could be
+/// released to them.
+fn logged(
+    context: &mut Context<'_>,
+    reader: &Subject,
+    (id, found): (Id, Option<Found>),
+    purpose: Purpose,
+) -> Result<Attempt, ContractError> {
     let key = usable_key(reader);
     let at = context.now();
     let (patient, home, grants) = match &found {
@@ -158,7 +231,7 @@ fn find(
     reader: &Subject,
     id: &Id,
     purpose: Purpose,
-) -> Result<Option<(Record, Verdict, u64)>, ContractError> {
+) -> Result<Option<Found>, ContractError> {
     let Some(record) = context.get::<Record>(&keys::record(id))? else { return Ok(None) };
     let facts = Facts::from(&record);
     let (verdict, epoch) =

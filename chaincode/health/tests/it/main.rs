@@ -35,6 +35,7 @@ mod metadata;
 mod mirror;
 mod money;
 mod money_leak;
+mod open_many;
 mod passport;
 mod payments;
 mod purposes;

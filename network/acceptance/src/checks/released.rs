@@ -69,10 +69,15 @@ pub(super) async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outco
 
 /// The released commit's program for servers, built once.
 pub(super) async fn released_program(context: &Context) -> Outcome<PathBuf> {
-    let cache = checkout::released_cache();
+    program_of(context, RELEASED).await
+}
+
+/// A release's program for servers, built once.
+pub(super) async fn program_of(context: &Context, commit: &str) -> Outcome<PathBuf> {
+    let cache = checkout::cache_of(commit);
     let program = cache.join("dist/carecord");
     if !program.exists() {
-        let clone = checkout::clone(context, RELEASED).await?;
+        let clone = checkout::clone(context, commit).await?;
         let make = Program::new("make").args(["release"]).within(&clone);
         checkout::cached_in(make, &cache).succeed(BUILD_PATIENCE).await?;
     }

@@ -1,11 +1,12 @@
-//! Many records at once: their patient may, and nobody else.
+//! Requests about many records at once.
 
 use carecord_proto::carecord::vault::ChartWrap;
-use carecord_sdk::vault::Vault;
+use carecord_sdk::vault::{NamedBy, Vault};
+use carecord_vault::limits::CONTENTS_PER_REQUEST;
 use serde_json::json;
 
 use crate::shares::{Scene, on_disk, refused};
-use crate::world::{Person, cid};
+use crate::world::{Person, cid, content, random_id};
 
 const DENIED: &str = "CR-VLT-031";
 
@@ -71,4 +72,46 @@ async fn many_records_lose_their_wraps_with_a_receipt_each_unless_one_is_somebod
     assert!(on_disk(folder, &bytes));
     assert_eq!(patient.delete_many(own, None).await.unwrap().len(), 2);
     assert!(!on_disk(folder, &bytes));
+}
+
+#[tokio::test]
+async fn each_record_of_a_batch_is_released_or_refused_separately_to_its_signer_and_once() {
+    let scene = Scene::new().await;
+    scene.store().await;
+    let Scene { ward, patient, author, .. } = &scene;
+    let [keyless, changed] =
+        ["keyless", "changed"].map(|it| ward.record(author, patient, &cid(it)));
+    let foreign = ward.record(author, &ward.person("patient"), &cid("foreign"));
+    let ids = json!([foreign.id, changed.id, scene.record.id, keyless.id]).to_string();
+    let open = |by| ward.act(by, &["records:OpenMany", &patient.id, &ids, "PATRQT"]);
+    let (own, tx_id) = (vault(&scene, patient).await, open(patient));
+    let version = json!({"id": changed.id, "version": 2, "cid": cid("second"), "size": 9, "suite": 1,
+                         "dataKey": random_id(), "commitment": "0".repeat(64)});
+    ward.act(patient, &["records:AddVersion", &version.to_string()]);
+
+    refused(vault(&scene, author).await.release_each(&tx_id, &patient.kid).await, DENIED);
+    let without_share = ChartWrap { record_id: keyless.id.clone(), wrap: None };
+    let released = own.release_each(&tx_id, &patient.kid).await.unwrap();
+    assert_eq!(released, [share(&scene), without_share]);
+    refused(own.release_each(&tx_id, &patient.kid).await, DENIED);
+    assert_eq!(own.release_each(&open(patient), &author.kid).await.unwrap(), []);
+    let denied = vault(&scene, author).await.release_each(&open(author), &author.kid).await;
+    assert_eq!(denied.unwrap(), []);
+}
+
+#[tokio::test]
+async fn many_ciphertexts_come_in_one_answer_without_those_that_are_absent_or_do_not_fit() {
+    let scene = Scene::new().await;
+    let (vault, mut cids) = (vault(&scene, &scene.author).await, vec![cid("absent")]);
+    let contents = [600 << 10, (600 << 10) + 1, 100].map(content);
+    for bytes in &contents {
+        let named_by = NamedBy { record_id: &random_id(), version: 1 };
+        cids.push(vault.put(bytes, named_by).await.unwrap());
+    }
+    let sent = vault.get_many(&Vec::from_iter(cids.iter().map(String::as_str))).await.unwrap();
+    let sent = Vec::from_iter(sent.iter().map(Option::as_deref));
+    assert!(sent == [None, Some(&contents[0][..]), None, Some(&contents[2][..])]);
+    let too_many = vec![cids[3].as_str(); CONTENTS_PER_REQUEST + 1];
+    assert!(vault.get_many(&too_many[1..]).await.unwrap().iter().all(Option::is_some));
+    refused(vault.get_many(&too_many).await, "too many content ids");
 }

@@ -179,6 +179,10 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
         &json!({"schema": "carecord.audit/v1", "entries": entries, "notice": notice}),
         || {
             let names = session.names();
+            let mut sharing = BTreeMap::<&str, usize>::new();
+            for entry in &entries {
+                *sharing.entry(&entry.tx).or_default() += 1;
+            }
             let row = |entry: &Entry| {
                 [
                     moment(entry.at),
@@ -192,7 +196,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
                     entry.org.to_string(),
                     entry.purpose.map(|purpose| purpose.as_str().to_owned()).unwrap_or_default(),
                     entry.decision.as_str().to_owned(),
-                    entry.tx.get(..ENTRY_SHOWN).unwrap_or_default().to_owned(),
+                    short_name(entry, sharing[entry.tx.as_str()] > 1),
                 ]
             };
             let heading =
@@ -202,6 +206,15 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
     );
     notice.iter().for_each(|notice| output.note(notice));
     Ok(())
+}
+
+/// The name that `audit prove` takes: the start of the transaction id, and of the object's id if the transaction has several entries.
+fn short_name(entry: &Entry, is_shared: bool) -> String {
+    let start = |id: &str| id.get(..ENTRY_SHOWN).unwrap_or_default().to_owned();
+    match is_shared {
+        true => format!("{}:{}", start(&entry.tx), start(entry.object.as_str())),
+        false => start(&entry.tx),
+    }
 }
 
 fn act(entry: &Entry) -> String {

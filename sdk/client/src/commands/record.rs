@@ -3,6 +3,7 @@
 mod adding;
 mod cards;
 mod files;
+mod opened;
 mod places;
 mod search;
 mod withdraw;

@@ -42,7 +42,7 @@ export const FUNCTIONS = {
     evaluate: "Pools Joined Members Get Mine",
   },
   records: {
-    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine Browse Erase Withdraw Derive SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
+    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse Erase Withdraw Derive SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
     evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written Authored ProveCustody",
   },
   research: {

@@ -25,10 +25,21 @@ export async function permitted(me, id, purpose) {
   /** @type {Record | null} */
   const record = committed.answer.record;
   if (record?.id === id) return { record, committed };
+  throw denied(committed.txId);
+}
+
+/** The ledger denied an access. @param {string} txId */
+export function denied(txId) {
   const hint = "ask the patient for consent; this attempt is on the ledger";
-  throw new CarecordError("CR-VLT-031", "no access to this record", {
-    class: "PERMISSION_DENIED",
-    txId: committed.txId,
+  return new CarecordError("CR-VLT-031", "no access to this record", { class: "PERMISSION_DENIED", txId, hint });
+}
+
+/** The ledger permits an access, and the vaults have no key for it. */
+export function noKey() {
+  const hint =
+    "a keeper may be away; else the key is delivered when the record's patient or author next lists their records";
+  return new CarecordError("CR-VLT-031", "too few vaults have a key to this record for this reader", {
+    class: "NOT_FOUND",
     hint,
   });
 }
@@ -39,12 +50,7 @@ export async function access(me, id, purpose) {
   let isLacking = false;
   const lacking = () => {
     isLacking = true;
-    const hint =
-      "a keeper may be away; else the key is delivered when the record's patient or author next lists their records";
-    throw new CarecordError("CR-VLT-031", "too few vaults have a key to this record for this reader", {
-      class: "NOT_FOUND",
-      hint,
-    });
+    throw noKey();
   };
   // After a key recovery the vaults release what was wrapped to the lost key.
   const kids = await Promise.all(me.keys.map((key) => kidOf(key.public)));

@@ -18,6 +18,8 @@ export interface Contracts {
     openAndGet(recordId: string, purpose: Purpose): Promise<Attempt>;
     /** Opens up to 100 of the calling patient's records at once. For patient. */
     openMine(recordIds: string[]): Promise<void>;
+    /** Logs an attempt to open each of up to 500 records of one patient, and returns the entries of those that are permitted. For patient, practitioner, insurer, researcher. */
+    openMany(patientId: string, recordIds: string[], purpose: Purpose): Promise<OpenResult[]>;
     /** Logs an attempt to read the titles and other metadata of a patient's records. For patient, practitioner, insurer, researcher. */
     browse(patientId: string, purpose: Purpose): Promise<ListAccess>;
     /** Returns a record's entry to a caller who could open it. For patient, practitioner, insurer, researcher. */
@@ -1514,6 +1516,11 @@ export type Object = {
   owner: string;
   placed: NewObject;
   replicas: Replica[];
+};
+export type OpenResult = {
+  decision: ("permit" | "deny");
+  record?: Record | null;
+  stored: number;
 };
 export type Org = {
   kind: ("hospital" | "insurer" | "research");

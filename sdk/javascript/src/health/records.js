@@ -3,10 +3,11 @@
 import { checkCard } from "../card.js";
 import { joinReleased } from "../custody.js";
 import { hasCode, invalid, untrusted } from "../error.js";
-import { commitment, open } from "../seal.js";
-import { attempt, patiently } from "../wire/patience.js";
+import { attempt } from "../wire/patience.js";
+import { openMany } from "./batches.js";
 import { mendCard, storeCard, withCards } from "./cards.js";
 import { deleteWraps, sealChart } from "./chart.js";
+import { decrypted, sealedOf } from "./contents.js";
 import { all } from "./contracts.js";
 import { deliver, deliverAside } from "./delivery.js";
 import { access, accessToShare, handOut, needed, pairs, permitted } from "./keepers.js";
@@ -87,10 +88,18 @@ export class Records {
     const { record, dataKey, committed } = await (purpose === "ETREAT"
       ? this.#inEmergency(id)
       : this.#mended(id, purpose));
-    const content = await open(dataKey, record, await this.#sealed(record));
-    if ((await commitment(dataKey, content)) !== record.commitment)
-      throw untrusted("the content is not the one committed on the ledger");
+    const content = await decrypted(dataKey, record, await sealedOf(this.#me, record));
     return { record, content, txId: committed.txId };
+  }
+
+  /**
+   * Opens listed records with one transaction for up to 500 of a patient, and yields a result for each, patient by patient.
+   * Each record is decided as by `open`, and has its own entry in the audit log. One that is denied, has no key or is damaged
+   * yields `{ id, error }` and does not affect the others.
+   * @param {Record[]} records @param {Purpose} purpose
+   */
+  openMany(records, purpose) {
+    return openMany(this.#me, records, purpose, (id) => this.open(id, purpose));
   }
 
   /** From now on only its patient opens it, whatever was granted. @param {Record} record */
@@ -149,23 +158,6 @@ export class Records {
       if (dataKey) return { record, dataKey, committed };
     }
     throw untrusted("the custodians' shares do not belong together");
-  }
-
-  /** From the vault of who wrote it, or from one that has a copy. @param {Record} record */
-  #sealed({ org, cid }) {
-    const me = this.#me;
-    return patiently(me.gateway.patienceMs, () =>
-      me
-        .vault(org)
-        .get(cid)
-        .catch(async (error) => {
-          for (const other of Object.keys(me.gateway.transport.peers).filter((it) => it !== org)) {
-            const copy = await attempt(() => me.vault(other).get(cid));
-            if (copy) return copy;
-          }
-          throw error;
-        }),
-    );
   }
 }
 

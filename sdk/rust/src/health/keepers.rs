@@ -112,14 +112,48 @@ impl Person {
             }
             return Ok(key);
         }
-        let removed = record.keepers.iter().filter(|it| !self.peers.contains_key(it.as_str()));
-        if answers.rule_out_a_key(record.keepers.len(), removed.count()) {
-            return Err(Error::NoKey { record: record.id.clone() });
-        }
+        self.check_key_is_possible(record, &answers)?;
         let apart = Error::Untrusted(
             "what the vaults released does not fit together; let the owner open it",
         );
         Err(answers.failure.unwrap_or(apart))
+    }
+
+    /// The data key from what the keepers released for a batch: a share from each that has one, `None` from each that has none.
+    ///
+    /// `Ok(None)` if that neither makes a key nor rules one out. An owner repairs missing and wrong shares, as in [`Self::released`].
+    pub(super) async fn key_from(
+        &self,
+        record: &Record,
+        released: Vec<(&MspId, Option<Wrap>)>,
+        tx_id: &str,
+    ) -> Result<Option<DataKey>, Error> {
+        let (mut answers, mut key) = (Answers::default(), None);
+        for (keeper, share) in released {
+            match share.filter(|share| self.holds_key_of(share)) {
+                Some(share) => {
+                    answers.shares.push((keeper, share));
+                    key = key.or_else(|| self.joined(record, &answers));
+                }
+                None => answers.without.push(keeper),
+            }
+        }
+        match &key {
+            Some(key) if self.id == record.owner => {
+                Box::pin(self.mend((record, key), &answers, tx_id)).await;
+            }
+            Some(_) => {}
+            None => self.check_key_is_possible(record, &answers)?,
+        }
+        Ok(key)
+    }
+
+    fn check_key_is_possible(&self, record: &Record, answers: &Answers<'_>) -> Result<(), Error> {
+        let removed = record.keepers.iter().filter(|it| !self.peers.contains_key(it.as_str()));
+        match answers.rule_out_a_key(record.keepers.len(), removed.count()) {
+            true => Err(Error::NoKey { record: record.id.clone() }),
+            false => Ok(()),
+        }
     }
 
     /// The data key, if the newest answer makes it with one of the others, or is the whole.

@@ -5,6 +5,7 @@
 
 mod appointments;
 mod audit;
+mod batches;
 mod cards;
 mod channels;
 mod chart;
@@ -54,6 +55,7 @@ use crate::wrap::EncryptionKey;
 use crate::{Contract, Error, Gateway, Network};
 
 pub use appointments::{freeze_batch, qualify, run_batch, verify_batch, verify_batch_at_peer};
+pub use batches::{Batch, OpenedVersion};
 pub use carecord_health as model;
 pub use directory::{attest_provider, contact_index, dispute_attestation, locate, set_contact};
 pub use emergency::{Broken, approve_emergency, name_emergency};

@@ -186,7 +186,10 @@ fn wraps_for(
 }
 
 /// Decrypts a content and holds it against the ledger.
-fn opened(Access { record, key, tx_id }: Access, sealed: &[u8]) -> Result<Opened, Error> {
+pub(super) fn opened(
+    Access { record, key, tx_id }: Access,
+    sealed: &[u8],
+) -> Result<Opened, Error> {
     let content = seal::open(&key, binding(&record), sealed)?;
     if commitment(&key, &content) != record.commitment {
         return Err(OTHER_CONTENT);

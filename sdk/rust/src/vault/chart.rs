@@ -1,15 +1,21 @@
-//! What a patient asks of a vault about many of their records at once.
+//! Requests to a vault about many records at once.
 
+use bytes::Bytes;
 use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_proto::carecord::vault::{
-    ChartHeader, ChartResponse, ChartWrap, ChartWraps, RecordIds, SignedReceipt, chart_header::Step,
+    ChartHeader, ChartResponse, ChartWrap, ChartWraps, ContentIds, RecordIds, SignedReceipt,
+    chart_header::Step,
 };
+use carecord_proto::content;
 
 use super::{Fresh, Vault, failed, fresh, written};
 use crate::{Error, operation};
 
 /// Records whose wraps a vault finds or deletes in one request.
 pub const RECORDS_PER_REQUEST: usize = 10_000;
+/// Ciphertexts that a vault sends in one answer, and their bytes in all.
+pub(crate) const CONTENTS_PER_REQUEST: usize = 64;
+pub(crate) const CONTENT_BYTES_PER_ANSWER: u64 = 1 << 20;
 
 impl Vault {
     /// Those of the caller's records whose current data key the caller has wrapped to this key.
@@ -20,6 +26,22 @@ impl Vault {
     /// The wraps to one's own key, against one's committed `records:OpenMine`.
     pub async fn release_many(&self, tx_id: &str, kid: &str) -> Result<Vec<ChartWrap>, Error> {
         Ok(self.chart(kid, Step::Release(tx_id.to_owned())).await?.released)
+    }
+
+    /// The shares of the records that the caller's committed `records:OpenMany` permits.
+    ///
+    /// A record of which the vault has no share is listed without a wrap. One whose permit no longer holds is left out.
+    pub async fn release_each(&self, tx_id: &str, kid: &str) -> Result<Vec<ChartWrap>, Error> {
+        Ok(self.chart(kid, Step::ReleaseEach(tx_id.to_owned())).await?.released)
+    }
+
+    /// Fetches up to 64 ciphertexts of 1 MiB in all, in their order, and checks their content ids.
+    ///
+    /// `None` stands for one that did not arrive intact. [`Vault::get`] fetches it, or tells why not.
+    pub async fn get_many(&self, cids: &[&str]) -> Result<Vec<Option<Bytes>>, Error> {
+        let ids = cids.iter().map(|cid| (*cid).to_owned()).collect();
+        let mut sent = self.chart("", Step::Fetch(ContentIds { ids })).await?.contents.into_iter();
+        Ok(cids.iter().map(|cid| sent.next().filter(|it| content::id(it) == *cid)).collect())
     }
 
     /// Stores up to 1,000 wraps, all or none.

@@ -10,11 +10,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use carecord_client::error::Outcome;
+use carecord_client::session::from_sdk;
 use carecord_health::ids::Id;
 use carecord_health::model::{Record, RecordStatus};
 use carecord_health::vocabulary::Purpose;
 use carecord_sdk::fhir::read::Document;
-use carecord_sdk::health::Person;
+use carecord_sdk::health::{Batch, OpenedVersion, Person};
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::answer::{Answer, Refusal, absent, refuse};
@@ -128,11 +129,9 @@ impl Reading<'_> {
             );
             return Err(refuse(413, format!("a request opens at most {limits}: name a patient")));
         }
-        let sheets: Vec<_> =
-            stream::iter(all()).map(|it| self.open(it)).buffered(AT_ONCE).try_collect().await?;
-        let mut sheets = sheets.into_iter();
+        let sheets = self.sheets(all()).await?;
         let chart = |(patient, records): (&Id, &Vec<Record>)| {
-            let own = Vec::from_iter(sheets.by_ref().take(records.len()));
+            let own = Vec::from_iter(records.iter().filter_map(|it| sheets.get(&it.id).cloned()));
             let mut chart = Chart::new(patient, &own);
             self.sheets.borrow_mut().insert(patient.clone(), own);
             if kinds.contains(&"Patient") && patient != self.shelf.me.id() {
@@ -153,10 +152,9 @@ impl Reading<'_> {
     pub(super) async fn tell<'i>(&self, shown: impl IntoIterator<Item = &'i Item>) -> Answer<()> {
         let Shelf { me, purpose, .. } = self.shelf;
         let records = shown.into_iter().flat_map(Item::sheets).map(|it| &it.record);
-        let unnoted = Vec::from_iter(records.filter(|it| self.note(it)));
-        let access =
-            async |record: &Record| ledger(|| me.note_access(&record.id, *purpose)).await.map(drop);
-        stream::iter(unnoted).map(access).buffer_unordered(AT_ONCE).try_collect::<()>().await?;
+        let unnoted = Batch::all(records.filter(|it| self.note(it)));
+        let access = async |batch: &Batch<'_>| ledger(|| me.note_batch(batch, *purpose)).await;
+        stream::iter(&unnoted).map(access).buffer_unordered(AT_ONCE).try_collect::<()>().await?;
         let untold =
             Vec::from_iter(self.noted.take().into_iter().filter(|(_, records)| records.is_empty()));
         let look = async |patient: Id| ledger(|| me.note_look(&patient, *purpose)).await.map(drop);
@@ -222,34 +220,56 @@ impl Reading<'_> {
         Ok(())
     }
 
-    async fn open(&self, record: &Record) -> Outcome<Arc<Sheet>> {
-        let Shelf { me, purpose, open, .. } = self.shelf;
-        let unread = |why| Arc::new(Sheet::unread(record, why));
-        let too_large = || (record.size > RECORD_BYTES_MAX).then(|| unread(Unread::TooLarge));
-        if let Some(sheet) = self.shelf.sheet(record).or_else(too_large) {
-            return Ok(sheet);
+    /// A sheet for each record, by its id. What is not in memory is opened, with one transaction for many records.
+    async fn sheets<'r>(
+        &self,
+        records: impl Iterator<Item = &'r Record>,
+    ) -> Outcome<BTreeMap<&'r Id, Arc<Sheet>>> {
+        let (mut sheets, mut closed) = (BTreeMap::new(), Vec::new());
+        for record in records {
+            let too_large = || Arc::new(Sheet::unread(record, Unread::TooLarge));
+            let too_large = || (record.size > RECORD_BYTES_MAX).then(too_large);
+            match self.shelf.sheet(record).or_else(too_large) {
+                Some(sheet) => drop(sheets.insert(&record.id, sheet)),
+                None => closed.push(record),
+            }
         }
-        match ledger(|| me.open_record(&record.id, *purpose)).await {
-            Ok(opened) => {
+        let (Shelf { me, purpose, .. }, batches) = (self.shelf, Batch::all(closed));
+        let open = async |batch: &Batch<'r>| -> Outcome<Vec<(&'r Id, Arc<Sheet>)>> {
+            let (results, mut made) =
+                (ledger(|| me.open_batch(batch, *purpose)).await?, Vec::new());
+            for (&record, result) in batch.records().iter().zip(results) {
+                made.push((&record.id, self.sheet_of(record, result).await?));
+            }
+            Ok(made)
+        };
+        sheets
+            .extend(stream::iter(&batches).map(open).buffer_unordered(AT_ONCE).try_concat().await?);
+        Ok(sheets)
+    }
+
+    async fn sheet_of(
+        &self,
+        record: &Record,
+        result: Result<OpenedVersion, carecord_sdk::Error>,
+    ) -> Outcome<Arc<Sheet>> {
+        let Shelf { me, open, authors, .. } = self.shelf;
+        match result {
+            Ok(OpenedVersion { opened, stored, .. }) => {
                 self.note(record);
-                let stored = ledger(|| me.stored_at(&opened.record, *purpose)).await?;
                 let sheet = Arc::new(Sheet {
                     document: Document::read(&opened.content).map_err(|_| Unread::NotFhir),
-                    author: self.shelf.authors.of(me, &opened.record.author, &record.owner).await?,
+                    author: authors.of(me, &opened.record.author, &record.owner).await?,
                     record: opened.record,
                     stored,
                 });
                 open.borrow_mut().0.insert(Arc::clone(&sheet));
                 Ok(sheet)
             }
-            // With CR-VLT-031 and a transaction, the consent has just ended: the refusal is on the ledger.
-            Err(failure)
-                if failure.is_of_record()
-                    || (failure.code() == "CR-VLT-031" && failure.tx_id().is_some()) =>
-            {
-                Ok(unread(Unread::Unopened(failure.code().to_owned())))
+            Err(error) => {
+                let why = Unread::Unopened(from_sdk(&error).code().to_owned());
+                Ok(Arc::new(Sheet::unread(record, why)))
             }
-            Err(failure) => Err(failure),
         }
     }
 

@@ -19,13 +19,15 @@ use crate::output::Output;
 use crate::session::from_sdk;
 use crate::state::{ChannelEntry, replace_file};
 
+/// Entries that a hint lists when a name fits several.
+const NAMED_MAX: usize = 5;
 const WITHOUT_NETWORK: &str = "without a network directory, give a configuration block of the channel with --config, such as channels/NAME.block from a member";
 
 #[derive(Debug, Args)]
 pub(in crate::commands) struct Prove {
     #[command(flatten)]
     trail: Trail,
-    /// Transaction id of the entry, or a prefix of it, as `audit list` shows it. Default: the newest entry.
+    /// The entry as `audit list` shows it: TRANSACTION or TRANSACTION:OBJECT, each an id or a prefix of one. Default: the newest entry.
     entry: Option<String>,
     /// File to write the proof to.
     #[arg(long, value_name = "FILE")]
@@ -97,7 +99,7 @@ impl Verify {
     }
 }
 
-/// The one entry whose transaction, or transaction and object joined by a colon, begins like this.
+/// The one entry whose transaction id begins like this, and whose object's id begins like what follows a colon.
 fn meant<'a>(entries: &'a [Entry], beginning: Option<&str>) -> Outcome<&'a Entry> {
     let none = |cause: String| {
         Failure::new(Code::NoEntry, cause).hint("`carecord audit list` shows the entries")
@@ -106,17 +108,23 @@ fn meant<'a>(entries: &'a [Entry], beginning: Option<&str>) -> Outcome<&'a Entry
         return entries.last().ok_or_else(|| none("your audit log is empty".to_owned()));
     };
     let name = |entry: &Entry| format!("{}:{}", entry.tx, entry.object);
-    let found: Vec<&Entry> =
-        entries.iter().filter(|entry| name(entry).starts_with(beginning)).collect();
+    let (tx, object) = beginning.split_once(':').unwrap_or((beginning, ""));
+    let fits = |it: &&Entry| it.tx.starts_with(tx) && it.object.as_str().starts_with(object);
+    let found: Vec<&Entry> = entries.iter().filter(fits).collect();
     match found[..] {
         [entry] => Ok(entry),
         [] => Err(none(format!("your audit log has no entry {beginning:?}"))),
         _ => {
-            let names: Vec<String> = found.iter().map(|entry| name(entry)).collect();
-            let cause = format!("{} entries begin with {beginning:?}", names.len());
+            let names: Vec<String> = found.iter().take(NAMED_MAX).map(|it| name(it)).collect();
+            let more = if found.len() > NAMED_MAX {
+                " and others; `carecord audit list` shows all"
+            } else {
+                ""
+            };
+            let cause = format!("{} entries begin with {beginning:?}", found.len());
             Err(Failure::new(Code::NoEntry, cause)
                 .exit(crate::error::Exit::Usage)
-                .hint(format!("it is one of {}", names.join(", "))))
+                .hint(format!("it is one of {}{more}", names.join(", "))))
         }
     }
 }

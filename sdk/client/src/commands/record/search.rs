@@ -6,21 +6,20 @@ use carecord_health::ids::Id;
 use carecord_health::model::{Record, RecordStatus};
 use carecord_sdk::fhir::find::{Find, Searched, Skipped, Words};
 use clap::Args;
-use futures::{StreamExt, stream};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::opened;
 use crate::codes::Code;
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
-use crate::session::{from_sdk, retry};
+use crate::session::from_sdk;
 use crate::wallet::Wallet;
 
 /// Most records that one search opens, and the largest.
 const RECORDS_MAX: usize = 5_000;
 const BYTES_MAX: u64 = 16 << 20;
-const AT_ONCE: usize = 16;
 /// Most skipped records, and most skipped attachments, that are named outside the JSON output.
 const NAMED_MAX: usize = 20;
 
@@ -91,16 +90,11 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
         }
     };
     let records = limited(records.map_err(|error| from_sdk(&error))?)?;
-    let search = async |record: &Record| match record.size <= BYTES_MAX {
-        true => retry(|| me.open_record(&record.id, purpose))
-            .await
-            .map(|opened| words.search(&opened.content)),
-        false => Ok(None),
-    };
-    let results = stream::iter(&records).map(search).buffered(AT_ONCE).collect::<Vec<_>>().await;
+    let small = records.iter().filter(|record| record.size <= BYTES_MAX);
+    let mut searched = opened::each(me, small, purpose, |content| words.search(content)).await?;
     let mut report = Report::default();
-    for (record, result) in records.iter().zip(results) {
-        report.add(record, result.map_err(|error| from_sdk(&error)))?;
+    for record in &records {
+        report.add(record, searched.remove(&record.id).unwrap_or(Ok(None)));
     }
     report.finish();
     let names = session.names();
@@ -127,7 +121,7 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
 }
 
 impl<'a> Report<'a> {
-    fn add(&mut self, record: &'a Record, result: Outcome<Option<Searched>>) -> Outcome<()> {
+    fn add(&mut self, record: &'a Record, result: Outcome<Option<Searched>>) {
         let Record { id, owner: patient, author, size, .. } = record;
         match result {
             Ok(Some(Searched { finds, skipped, binaries, .. })) => {
@@ -145,15 +139,11 @@ impl<'a> Report<'a> {
                 self.unread.push((id, format!("is larger than {} MiB", BYTES_MAX >> 20)));
             }
             Ok(None) => self.unread.push((id, "is neither FHIR nor text".to_owned())),
-            Err(failure) if failure.is_of_network() && !failure.is_of_record() => {
-                return Err(failure);
-            }
             Err(failure) => {
                 self.unread.push((id, format!("does not open: {}", failure.cause())));
                 self.unopened.push(json!({"record": id, "code": failure.code()}));
             }
         }
-        Ok(())
     }
 
     /// Sorts the finds. An attachment is not reported as skipped if its Binary was in another record.

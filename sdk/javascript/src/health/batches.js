@@ -1,0 +1,189 @@
+// Opens many records of one patient with one transaction (decision 48).
+// What a batch cannot settle is left to the calls for single records, which also serve peers of an older release.
+
+import { CarecordError, untrusted } from "../error.js";
+import { CONTENT_BYTES_PER_ANSWER, CONTENTS_PER_REQUEST } from "../vault.js";
+import { attempt, enough } from "../wire/patience.js";
+import { kidOf, unwrap } from "../wrap.js";
+import { grouped, idsOf } from "./chart.js";
+import { decrypted, sealedOf } from "./contents.js";
+import { denied, fromShares, needed, noKey } from "./keepers.js";
+import { unlessOlderPeer } from "./refusals.js";
+
+/** @import { Bytes } from "../bytes.js" */
+/** @import { Committed } from "../gateway.js" */
+/** @import { Wrap } from "../wrap.js" */
+/** @import { Caller } from "./caller.js" */
+/** @import { OpenResult, Purpose, Record } from "./model.js" */
+/** @typedef {{ record: Record, content: Bytes, txId: string }} Opened */
+/**
+ * The result for one record. `stored` is when its version was stored, in seconds since 1970.
+ * @typedef {{ id: string } & (Opened & { stored: number, error?: undefined } | { error: CarecordError })} Result
+ */
+/** @typedef {(id: string, purpose: Purpose) => Promise<Opened>} OpenOne */
+/** @typedef {Map<string, Map<string, Wrap | undefined>>} Shares by vault and record; `undefined` where a vault has none for the reader */
+
+/** Records that one `records:OpenMany` opens. */
+const OPEN_MANY_MAX = 500;
+/** Bytes of the records of one batch, which are in memory together. */
+const BATCH_BYTES_MAX = 16 << 20;
+const BATCHES_AT_ONCE = 4;
+/** Calls for the records of one batch that run at the same time. A browser opens six connections to a host. */
+const CALLS_AT_ONCE = 6;
+/** What an orderer says of a transaction that is larger than the channel allows. */
+const TOO_LARGE = "exceeds maximum allowed";
+
+/** @param {Caller} me @param {Record[]} records @param {Purpose} purpose @param {OpenOne} openOne @returns {AsyncGenerator<Result>} */
+export async function* openMany(me, records, purpose, openOne) {
+  const distinct = [...new Map(records.map((it) => [it.id, it])).values()];
+  const charts = [...grouped(distinct, (it) => it.owner).values()];
+  /** @type {Promise<Result[]>[]} */
+  const running = [];
+  for (const batch of charts.flatMap((chart) => inParts(chart, OPEN_MANY_MAX, BATCH_BYTES_MAX))) {
+    const results = openBatch(me, batch, purpose, openOne);
+    // A failure is thrown when its batch's turn comes, and is of no interest if the caller stops before that.
+    results.catch(() => {});
+    if (running.push(results) === BATCHES_AT_ONCE) yield* (await running.shift()) ?? [];
+  }
+  for (const results of running) yield* await results;
+}
+
+/** @param {Caller} me @param {Record[]} batch @param {Purpose} purpose @param {OpenOne} openOne @returns {Promise<Result[]>} */
+async function openBatch(me, batch, purpose, openOne) {
+  const alone = async (/** @type {string} */ id) => {
+    const opened = await openOne(id, purpose);
+    return { ...opened, stored: await storedAt(me, opened.record, purpose) };
+  };
+  // Custodians release their shares for one record per transaction.
+  const committed = batch.length > 1 && purpose !== "ETREAT" ? await decided(me, batch, purpose) : undefined;
+  if (!committed) return limited(batch, ({ id }) => settled(id, alone(id), isOfVault));
+  /** @type {OpenResult[]} */
+  const results = committed.answer;
+  if (results.length !== batch.length || results.some((it, at) => it.record && it.record.id !== batch[at].id))
+    throw untrusted("the peer answers about other records than were asked for");
+  const permitted = results.flatMap((it) => it.record ?? []);
+  const [shares, contents, kids] = await Promise.all([
+    sharesOf(me, permitted, committed),
+    smallContents(me, permitted),
+    Promise.all(me.keys.map((key) => kidOf(key.public))),
+  ]);
+  const open = async (/** @type {OpenResult} */ { record, stored }) => {
+    if (!record) throw denied(committed.txId);
+    const dataKey = await keyOf(me, record, shares, kids);
+    if (!dataKey) return alone(record.id);
+    const sealed = contents.get(record.id) ?? (await sealedOf(me, record));
+    return { record, content: await decrypted(dataKey, record, sealed), txId: committed.txId, stored };
+  };
+  // The ledger has answered, so whatever fails from here on concerns one record's vaults.
+  return limited(results, (result, at) => settled(batch[at].id, open(result), () => true));
+}
+
+/**
+ * Nothing if an endorser does not have the function, or the channel does not take a transaction of that size.
+ * @param {Caller} me @param {Record[]} batch @param {Purpose} purpose
+ */
+const decided = (me, batch, purpose) =>
+  me
+    .noted("records:OpenMany", batch[0].owner, idsOf(batch), purpose)
+    .catch((error) => (`${error.message}`.includes(TOO_LARGE) ? undefined : unlessOlderPeer(error)));
+
+/** @param {CarecordError} error */
+const isOfVault = (error) => error.code.startsWith("CR-VLT-");
+
+/**
+ * An error that concerns only this record becomes its result. Any other is thrown.
+ * @param {string} id @param {Promise<Opened & { stored: number }>} opening @param {(error: CarecordError) => boolean} isOfRecord
+ * @returns {Promise<Result>}
+ */
+async function settled(id, opening, isOfRecord) {
+  try {
+    return { id, ...(await opening) };
+  } catch (error) {
+    if (error instanceof CarecordError && isOfRecord(error)) return { id, error };
+    throw error;
+  }
+}
+
+/** Asks each key-share holder once; one of three or more may stay silent. @param {Caller} me @param {Record[]} records @param {Committed} committed */
+async function sharesOf(me, records, committed) {
+  /** @type {Shares} */
+  const shares = new Map();
+  const asking = [...new Set(records.flatMap((it) => it.keepers))].map(async (org) => {
+    await committed.knownAt(org);
+    shares.set(org, await me.vault(org).releaseEach(committed.txId, me.kid));
+  });
+  await attempt(() => enough(asking, asking.length > 2 ? asking.length - 1 : asking.length));
+  return shares;
+}
+
+/**
+ * Nothing if the record is to be opened alone: too few vaults answered, or its patient can repair a missing share that way.
+ * @param {Caller} me @param {Record} record @param {Shares} shares @param {string[]} kids of the caller's keys
+ */
+async function keyOf(me, record, shares, kids) {
+  const answers = record.keepers.filter((org) => shares.get(org)?.has(record.id));
+  // After a key recovery the vaults release what was wrapped to the lost key.
+  const usable = answers
+    .flatMap((org) => shares.get(org)?.get(record.id) ?? [])
+    .filter((it) => kids.includes(it.recipientKid));
+  const lacking = answers.length - usable.length;
+  if (record.keepers.length - lacking < needed(record)) throw noKey();
+  if (lacking && record.owner === me.id) return undefined;
+  return fromShares(me, usable, (whole, key) => unwrap(whole, record, key));
+}
+
+/** The ciphertexts that their authors' vaults send many at a time, by record id. @param {Caller} me @param {Record[]} records */
+async function smallContents(me, records) {
+  const small = records.filter((it) => it.size <= CONTENT_BYTES_PER_ANSWER);
+  const byVault = [...grouped(small, (it) => it.org).values()];
+  const parts = byVault.flatMap((some) => inParts(some, CONTENTS_PER_REQUEST, CONTENT_BYTES_PER_ANSWER));
+  const fetched = await limited(parts, async (part) => {
+    const sent = await attempt(() => me.vault(part[0].org).getMany(part.map((it) => it.cid)));
+    return part.map(({ id }, at) => /** @type {const} */ ([id, sent?.[at]]));
+  });
+  return new Map(fetched.flat());
+}
+
+/** @param {Caller} me @param {Record} record @param {Purpose} purpose */
+async function storedAt(me, { id, version, created }, purpose) {
+  if (version === 1) return created;
+  return (await me.contracts.records.history(id, purpose)).find((it) => it.version === version)?.at ?? created;
+}
+
+/** Parts of at most `countMax` records and `bytesMax` bytes. A larger record is a part of its own.
+ * @param {Record[]} records @param {number} countMax @param {number} bytesMax */
+function inParts(records, countMax, bytesMax) {
+  /** @type {Record[][]} */
+  const parts = [];
+  let bytes = 0;
+  for (const record of records) {
+    const part = parts.at(-1);
+    bytes += record.size;
+    if (part && part.length < countMax && bytes <= bytesMax) {
+      part.push(record);
+    } else {
+      parts.push([record]);
+      bytes = record.size;
+    }
+  }
+  return parts;
+}
+
+/**
+ * The results of `work` for all items, in their order. No further item is started after a failure.
+ * @template T, R @param {T[]} items @param {(item: T, at: number) => Promise<R>} work @returns {Promise<R[]>}
+ */
+async function limited(items, work) {
+  /** @type {R[]} */
+  const results = [];
+  let next = 0;
+  const worker = async () => {
+    for (let at = next++; at < items.length; at = next++) results[at] = await work(items[at], at);
+  };
+  try {
+    await Promise.all(Array.from({ length: CALLS_AT_ONCE }, worker));
+  } finally {
+    next = items.length;
+  }
+  return results;
+}
