@@ -169,6 +169,34 @@ test("404 deletes a resource, but not a whole type or a patient without confirma
   assert.deepEqual([await names(), await missing()], [[], []]);
 });
 
+test("an empty search and a 404 delete nothing if the token has lost its scope for the type", async (t) => {
+  const { server, sync, names, missing } = await scene(t);
+  const login = [
+    "--client-id",
+    "ward",
+    "--client-secret-file",
+    net.file("secret", "s"),
+    "--token-url",
+    `${server.url}/token`,
+  ];
+  let scope = "system/*.read";
+  server.mischief = ({ pathname }) => (pathname.endsWith("/token") ? [200, { access_token: "t", scope }] : undefined);
+  server.resources.push(condition("only"));
+  await sync(...login);
+  scope = "system/Patient.read system/Encounter.read system/Observation.rs";
+  server.resources.pop();
+  server.absent = 404;
+  assert.match((await sync(...login)).missing[0].reason, /no scope/);
+  assert.deepEqual([await names(), await missing()], [["Condition/only", ...ALL], ["Condition"]]);
+});
+
+test("searches take over when $everything fails", async (t) => {
+  const { server, sync, names, missing } = await scene(t);
+  server.mischief = ({ pathname }) => (pathname.endsWith("everything") ? [500] : undefined);
+  await sync("--via", "everything");
+  assert.deepEqual([await names(), await missing()], [ALL, []]);
+});
+
 test("a server that needs a patient, a category and an intent brings changes and deletions in later rounds", async (t) => {
   const { server, line, names, missing, contents } = await scene(t);
   const kinds = { a: "laboratory", b: "laboratory", c: "vital-signs" };

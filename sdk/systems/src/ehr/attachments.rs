@@ -99,6 +99,7 @@ fn content(answer: &Response<Bytes>, declared: &str) -> Result<Option<Content>, 
         Err(_) if served.contains("fhir+json") && json.trim_ascii_start().starts_with(b"{\"") => {
             return Err(malformed(answer, "the server's response is truncated").into());
         }
+        _ if served.contains("fhir+xml") && !declared.contains("xml") => return Ok(None),
         _ if served.starts_with("text/html")
             && !declared.is_empty()
             && !declared.contains("html") =>

@@ -55,7 +55,7 @@ pub(super) struct Http {
     base_url: Url,
     file_hosts: Vec<Url>,
     transport: Transport,
-    login: Login,
+    pub(super) login: Login,
 }
 
 impl Http {

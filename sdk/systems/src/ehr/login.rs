@@ -85,6 +85,8 @@ struct Token {
     renew_at: Option<SystemTime>,
     /// Until then a 401 is not taken as a sign that the token has expired.
     trusted_until: Option<SystemTime>,
+    /// The scopes that the server says it has granted.
+    scopes: Option<String>,
 }
 
 impl Login {
@@ -115,6 +117,18 @@ impl Login {
             };
         }
         Ok(token.as_ref().map(|it| it.text.clone()))
+    }
+
+    /// Whether the server has granted scopes for resources, and none of them names this type.
+    pub(super) async fn lacks_scope(&self, kind: &str) -> bool {
+        let token = self.token.lock().await;
+        let scopes = token.iter().flat_map(|it| &it.scopes).flat_map(|it| it.split_whitespace());
+        let of_resources = scopes.filter_map(|it| {
+            let (context, rest) = it.split_once('/')?;
+            rest.split_once('.').filter(|_| matches!(context, "system" | "user" | "patient"))
+        });
+        let kinds = Vec::from_iter(of_resources.map(|(kind, _)| kind));
+        !kinds.is_empty() && !kinds.contains(&"*") && !kinds.contains(&kind)
     }
 
     /// The successor of the token `refused` was refused too. Some servers answer 401 for a resource type that they do not
@@ -152,7 +166,8 @@ impl Login {
         let expires_in = &body["expires_in"];
         let seconds = expires_in.as_u64().or_else(|| expires_in.as_str()?.parse().ok());
         let life = seconds.map(Duration::from_secs).map(|it| it - RENEWAL_MARGIN.min(it / 2));
-        Ok(Token::new(text.to_owned(), life))
+        let scopes = body["scope"].as_str().map(str::to_owned);
+        Ok(Token { scopes, ..Token::new(text.to_owned(), life) })
     }
 
     /// The body of the request, and its `Authorization` header.
@@ -195,7 +210,7 @@ impl Login {
 impl Token {
     fn new(text: String, life: Option<Duration>) -> Self {
         let renew_at = life.and_then(|it| SystemTime::now().checked_add(it));
-        Self { text, renew_at, trusted_until: None }
+        Self { text, renew_at, trusted_until: None, scopes: None }
     }
 
     fn is_usable(&self, refused: Option<&str>) -> bool {

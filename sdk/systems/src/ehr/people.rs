@@ -131,7 +131,9 @@ impl<'a> People<'_, 'a> {
 
     /// Whether the server answers 404 for the person's Patients, which it may also do for a patient it hides.
     pub(crate) fn has_vanished(&self, known: &Known) -> bool {
-        known.patients.iter().any(|id| self.sorted.absences.has_vanished(&format!("Patient/{id}")))
+        let Sorted { absences, charts, .. } = self.sorted;
+        known.patients.iter().all(|id| !charts.contains_key(id))
+            && known.patients.iter().any(|id| absences.has_vanished(&format!("Patient/{id}")))
     }
 
     /// For somebody to whom no Patient is mapped.

@@ -88,7 +88,10 @@ impl Server {
     pub(super) async fn chart(&self, id: &str, known: &Known, to: &mut Fetched) -> Outcome<()> {
         if self.has_everything {
             let listing = self.list(format!("Patient/{id}/$everything?_count=1000"), to).await?;
-            if listing.refusal().is_none() || self.kinds.is_empty() {
+            let is_unusable =
+                |it: &Trouble| it.cause() != Cause::Withheld && !it.failure.is_of_network();
+            let is_useless = listing.names.is_empty() && listing.troubles.iter().any(is_unusable);
+            if !is_useless || self.kinds.is_empty() {
                 to.note(None, "", &listing);
                 return Ok(());
             }

@@ -123,6 +123,10 @@ impl Server {
             match lookup {
                 Ok(Lookup::Found(sent)) => found.push(sent),
                 Ok(Lookup::Deleted) => {}
+                Ok(Lookup::NotFound) if self.http.login.lacks_scope(kind).await => {
+                    let why = "the access token has no scope for this type";
+                    gaps.push(Gap::new(extent, Cause::Refused, kind, why));
+                }
                 Ok(Lookup::NotFound) => gaps.push(Gap::vanished(name)),
                 Err(trouble) => gaps.push(trouble.gap(extent, kind)),
             }

@@ -3,6 +3,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
@@ -22,6 +24,17 @@ pub(crate) struct Flaw {
     pub(crate) code: &'static str,
     /// One sentence.
     pub(crate) display: String,
+}
+
+/// Reading it fails if one of these fields appears twice.
+#[derive(Deserialize)]
+struct Head {
+    #[serde(rename = "resourceType")]
+    _kind: Option<IgnoredAny>,
+    #[serde(rename = "id")]
+    _id: Option<IgnoredAny>,
+    #[serde(rename = "meta")]
+    _meta: Option<IgnoredAny>,
 }
 
 /// The resource with a tag for each of its flaws, and those flaws. A sound resource stays as it is, byte for byte.
@@ -70,6 +83,13 @@ impl Flaw {
         Self { code, display: display.to_owned() }
     }
 
+    pub(crate) fn repeated_field() -> Self {
+        Self::new(
+            "duplicate-field",
+            "A field appears twice in it, and only the last value is used.",
+        )
+    }
+
     fn of(fault: &Fault) -> Self {
         let names = fault.pointer.split('/').skip(1).filter(|it| it.parse::<usize>().is_err());
         let path = Vec::from_iter(names).join(".");
@@ -101,7 +121,11 @@ pub(crate) fn readable(resource: &str) -> Cow<'_, str> {
     let is_text = |it: &Value| it.is_string() || it.is_null();
     let (id, meta) = (field("id"), field("meta"));
     if is_text(&id) && (meta.is_object() || meta.is_null()) && is_text(&meta["versionId"]) {
-        return Cow::Borrowed(resource);
+        if fields.is_empty() || serde_json::from_str::<Head>(resource).is_ok() {
+            return Cow::Borrowed(resource);
+        }
+        let Flaw { code, display } = Flaw::repeated_field();
+        return Cow::Owned(text::with_fields(resource, &[("meta", tagged(meta, code, &display))]));
     }
     let as_text = |it: &Value| it.as_str().map_or_else(|| it.to_string(), str::to_owned).into();
     let mut meta = items(&meta).iter().find(|it| it.is_object()).cloned().unwrap_or_default();
@@ -159,10 +183,13 @@ mod tests {
     }
 
     #[test]
-    fn a_numeric_id_or_version_no_longer_makes_a_file_unreadable() {
-        let text = readable(r#"{"resourceType": "Flag", "id": 7, "meta": {"versionId": 2}}"#);
-        let document = carecord_sdk::fhir::read::Document::read(text.as_bytes()).unwrap();
-        assert_eq!(document.resources().next().unwrap().id, "7");
-        assert!(text.contains(SYSTEM));
+    fn a_numeric_or_repeated_id_does_not_make_a_file_unreadable() {
+        for fields in [r#""id": 7, "meta": {"versionId": 2}"#, r#""id": "6", "id": "7""#] {
+            let resource = format!(r#"{{"resourceType": "Flag", {fields}}}"#);
+            let text = readable(&resource);
+            let document = carecord_sdk::fhir::read::Document::read(text.as_bytes()).unwrap();
+            assert_eq!(document.resources().next().unwrap().id, "7");
+            assert!(text.contains(SYSTEM));
+        }
     }
 }

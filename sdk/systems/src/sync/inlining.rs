@@ -70,7 +70,10 @@ impl Inliner<'_> {
             };
             let Some(found) = found else { continue };
             let Content { content_type, data } = &found.content;
-            let content_type = content_type.iter().map(|it| ("contentType", it.as_str().into()));
+            // The attachment's own type stays if it says more, such as the character set.
+            let is_news = |it: &&String| !word(attachment, "contentType").starts_with(it.as_str());
+            let content_type =
+                content_type.iter().filter(is_news).map(|it| ("contentType", it.as_str().into()));
             let fields = Vec::from_iter(content_type.chain([("data", data.as_str().into())]));
             let path = Vec::from_iter(pointer.split('/').skip(1));
             let fill = |it: &str| Some(text::with_fields(it, &fields));

@@ -36,10 +36,9 @@ pub(super) struct Resources {
 impl Held {
     /// The flaws that its value does not show.
     pub(super) fn flaws(&self) -> Vec<Flaw> {
-        let repeated = "A field appears twice in it, and only the last value is used.";
         let shared =
             "The source has different resources with this id. One of them may be outdated.";
-        let repeated = self.has_repeated_field.then(|| Flaw::new("duplicate-field", repeated));
+        let repeated = self.has_repeated_field.then(Flaw::repeated_field);
         repeated
             .into_iter()
             .chain(self.shares_id.then(|| Flaw::new("duplicate-id", shared)))

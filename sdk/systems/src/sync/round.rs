@@ -71,8 +71,7 @@ impl Rounds {
         let now = self.note_changes(&links).await?;
         let is_due = |person: &&Id| {
             let page = self.journal.pages.get(*person).filter(|it| it.marks == links.marks(person));
-            page.and_then(|it| it.read)
-                .is_none_or(|read| now.saturating_sub(read) >= self.again_s())
+            page.and_then(|it| Some(now.saturating_sub(it.read?) < self.again_s(it))) != Some(true)
                 && self.resting.get(*person).is_none_or(|(since, rest)| since.elapsed() >= *rest)
         };
         let due = Vec::from_iter(allowing.iter().filter(is_due));
@@ -105,11 +104,15 @@ impl Rounds {
     }
 
     /// After how many seconds a patient is read again without a listed change.
-    fn again_s(&self) -> i64 {
+    fn again_s(&self, page: &Page) -> i64 {
+        // A record that could not be written may have been shown again, or released from a hold.
+        let is_behind =
+            page.parts.values().any(|it| it.digest.is_none() && !it.resources.is_empty());
         match self.lists.0 {
-            Lists::All => AGAIN_S,
+            Lists::All if !is_behind => AGAIN_S,
             _ if self.options.is_once => i64::MIN,
-            Lists::AllButDeletions => AGAIN_FOR_DELETIONS_S,
+            Lists::AllButDeletions if !is_behind => AGAIN_FOR_DELETIONS_S,
+            Lists::All | Lists::AllButDeletions => POLL_S,
             Lists::Some | Lists::Nothing => self.options.every_s.map_or(POLL_S, |it| it as i64),
         }
     }
