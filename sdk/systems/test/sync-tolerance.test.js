@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { network } from "../../javascript/test/network.js";
+import { api } from "./api.js";
 import { about, bundle, concept, ehr, outcome, patient, result } from "./ehr.js";
 import { ALL, fails, sceneOn, VISIT } from "./scene.js";
 
@@ -70,6 +71,30 @@ test("flawed resources are stored and marked, and references to long ids are fol
   );
   assert.deepEqual([stored.y.category, stored.x.effectiveDateTime], [[concept("laboratory")], "2026-03-05T21:30:00"]);
   assert.deepEqual([flawed.length, leftOut, await missing()], [3, [], []]);
+});
+
+test("the FHIR API serves flawed resources, their references, fetched notes, deletions and what is missing", async (t) => {
+  const { name, server, sync } = await scene(t);
+  const long = "e_".repeat(44);
+  const note = { resourceType: "Binary", id: long, contentType: "text/plain", data: btoa("malignant hyperthermia") };
+  server.resources.push(
+    order(long, long, { ...AT_VISIT, intent: undefined }),
+    drug(long),
+    letter("n", `Binary/${long}`),
+    note,
+  );
+  await sync();
+  server.resources.splice(3, 1);
+  server.mischief = ({ pathname }) => (pathname.includes("/Condition") ? [403] : undefined);
+  await sync();
+  const fhir = await api(net, name);
+  t.after(fhir.kill);
+  const [served] = await fhir.found("MedicationRequest");
+  assert.deepEqual(flawsOf(served), ["invalid-id", "missing-element"]);
+  assert.equal((await fhir.call(served.medicationReference.reference)).json.code.text, long);
+  assert.match(JSON.stringify(await fhir.found("Condition", {}, "outcome")), /Condition was refused/);
+  assert.equal((await fhir.exported("Patient/$export?_since=2000-01-01T00:00:00Z")).deleted.length, 1);
+  assert.match(await net.text("record", "search", "hyperthermia", "--as", name), /DocumentReference/);
 });
 
 test("a corrected result wins in any order of files and rounds, and two resources with one id both stay", async (t) => {

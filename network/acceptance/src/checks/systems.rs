@@ -27,8 +27,8 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "sync",
         group: "systems",
-        goal: "31 Synthea patients are synchronised from the FHIR server sekmet through 20 kills, each resource once and byte for \
-               byte. A change arrives within 10 s. 1,000 patients take at most 15 times as long as 100",
+        goal: "31 Synthea patients are synchronised from the FHIR server sekmet through 20 kills, each of their own resources once and \
+               byte for byte. A change arrives within 10 s. 1,000 patients take at most 15 times as long as 100",
         work: |it| Box::pin(with_patients(it, "sync", SYNCED)),
     },
     Check {
