@@ -22,6 +22,7 @@ mod merging;
 pub(crate) mod model;
 mod names;
 mod person;
+mod prohibitions;
 mod repetitions;
 mod series;
 mod status;

@@ -9,14 +9,21 @@ use super::conflicts::is_denial;
 use super::drugs::{Mark, allergen_marks, drug_marks, words};
 use super::entry::{Entry, Source};
 use super::names::Contents;
-use super::status::FORBIDDEN;
+use super::status::{ENTERED_IN_ERROR, FORBIDDEN, Phase};
 use super::text::{Code, codes, concept_name, joined};
 use super::topic::Topic;
-use crate::resource::at;
+use crate::resource::{at, texts};
 
 /// A problem whose name has one of these words is an allergy.
-const ALLERGY_WORDS: [&str; 6] =
-    ["allergy", "allergies", "allergie", "hypersensitivity", "anaphylaxis", "intolerance"];
+const ALLERGY_WORDS: [&str; 7] = [
+    "allergy",
+    "allergies",
+    "allergie",
+    "hypersensitivity",
+    "anaphylaxis",
+    "anaphylactic",
+    "intolerance",
+];
 /// ICD-10's "allergy status to drugs".
 const ALLERGY_STATUS: &str = "Z88";
 
@@ -40,13 +47,26 @@ pub(super) struct Substance {
 
 impl<'e, 'a> Allergens<'e, 'a> {
     pub(super) fn of(all: &'e [Entry<'a>]) -> Self {
-        let entries = Vec::from_iter(
-            all.iter().filter(|it| it.status.may_apply() && speaks_against_drugs(it)),
-        );
+        Self::among(all.iter().filter(|it| it.status.may_apply() || is_past_anaphylaxis(it)))
+    }
+
+    /// Inactive and resolved allergies. Converted documents give these statuses to allergies that still apply.
+    pub(super) fn ended(all: &'e [Entry<'a>]) -> Self {
+        Self::among(all.iter().filter(|it| it.topic == Topic::Allergy && has_ended(it)))
+    }
+
+    fn among(candidates: impl Iterator<Item = &'e Entry<'a>>) -> Self {
+        let entries = Vec::from_iter(candidates.filter(|it| speaks_against_drugs(it)));
         let (mut by_mark, mut unknown) = (BTreeMap::<Mark, Vec<usize>>::new(), 0);
         for (place, entry) in entries.iter().enumerate() {
-            let substance = Substance::of(entry);
-            unknown += usize::from(entry.topic == Topic::Allergy && !substance.is_known());
+            let mut substance = Substance::of(entry);
+            if entry.topic != Topic::Medication && !substance.is_known() {
+                unknown += 1;
+                substance.names.push(entry.detail("note"));
+                substance.names.extend(
+                    texts(entry.resource, "reaction.description").into_iter().map(str::to_owned),
+                );
+            }
             for mark in allergen_marks(&substance.codes, &substance.names) {
                 by_mark.entry(mark).or_default().push(place);
             }
@@ -106,6 +126,17 @@ impl Substance {
     }
 }
 
+fn has_ended(entry: &Entry<'_>) -> bool {
+    entry.status.phase == Phase::Past && entry.status.text != ENTERED_IN_ERROR
+}
+
+/// The episode resolves, and the allergy that caused it stays.
+fn is_past_anaphylaxis(entry: &Entry<'_>) -> bool {
+    entry.topic == Topic::Problem
+        && has_ended(entry)
+        && words(&entry.name).any(|it| it.starts_with("anaphyla"))
+}
+
 fn speaks_against_drugs(entry: &Entry<'_>) -> bool {
     match entry.topic {
         Topic::Allergy => !is_denial(entry),
@@ -125,12 +156,15 @@ fn speaks_against_drugs(entry: &Entry<'_>) -> bool {
 fn alert<'a>(drug: &Entry<'a>, against: &Entry<'a>) -> Alert<'a> {
     let verb = if drug.kind == "MedicationStatement" { "is taken" } else { "is ordered" };
     let who = Source::listed(&against.sources, " and ", |_, who| who.to_owned());
+    let ended = if has_ended(against) { against.status.text.clone() } else { String::new() };
+    let note =
+        if Substance::of(against).is_known() { String::new() } else { against.detail("note") };
     let (kind, remarks) = match against.topic {
         Topic::Medication => (Kind::Prohibition, against.status.text.clone()),
         _ => (
             Kind::Allergy,
             joined(
-                [against.status.certainty.clone()]
+                [ended, against.status.certainty.clone(), note]
                     .into_iter()
                     .chain(against.reactions.iter().cloned()),
                 "; ",

@@ -1,6 +1,7 @@
 //! Where entries contradict each other. All of them stay in the chart, and an alert names them.
 
 mod denials;
+mod retractions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,6 +15,7 @@ use super::topic::Topic;
 use super::when::{When, day};
 use crate::resource::{at, word};
 pub(super) use denials::{denials, is_denial};
+pub(super) use retractions::retractions;
 
 /// The most entries that one alert quotes. It implicates all of them.
 const QUOTED_MAX: usize = 10;

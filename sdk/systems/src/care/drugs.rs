@@ -83,7 +83,10 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = String> + use<> {
 
 /// Equal for two names of one substance that differ in strength, form, salt or brand in brackets.
 pub(super) fn substance_key(name: &str) -> String {
-    let generic = name.split(['[', ']']).step_by(2).flat_map(words);
+    // RxNorm writes `warfarin [Coumadin]`, and EHRs write `warfarin (COUMADIN)`.
+    let is_brand = |place: usize, part: &str| place % 2 == 1 && !part.contains(char::is_lowercase);
+    let parts = name.split(['[', ']']).step_by(2).flat_map(|it| it.split(['(', ')']).enumerate());
+    let generic = parts.filter(|(place, it)| !is_brand(*place, it)).flat_map(|(_, it)| words(it));
     let all =
         BTreeSet::from_iter(generic.filter(|it| !it.starts_with(|it: char| it.is_ascii_digit())));
     let named = joined(all.iter().filter(|it| !is_filler(it)).cloned(), " ");

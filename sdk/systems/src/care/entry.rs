@@ -105,7 +105,8 @@ impl<'a> Entry<'a> {
         details.extend(parts::product(&writer, resource));
         details.extend(writer.details(resource, |field| is_covered(resource, field)));
         details.extend(parts::narrative(&writer, resource, name.is_empty()));
-        let dosages = [at(resource, "dosageInstruction"), at(resource, "dosage")].concat();
+        let mut dosages = [at(resource, "dosageInstruction"), at(resource, "dosage")].concat();
+        dosages.sort_by_key(|it| it["sequence"].as_i64());
         let dose = dosages.iter().map(|it| writer.dosage(it, dosages.len() > 1));
         Self {
             kind,

@@ -83,6 +83,7 @@ impl Measurement {
     pub(super) fn of(writer: &Writer<'_>, part: &Value) -> Self {
         let values = part.as_object().into_iter().flatten();
         let values = values.filter(|(field, _)| matches!(stem(field), "value" | "conclusion"));
+        let values = values.filter(|(field, it)| *field != "valueQuantity" || !is_only_unit(it));
         let quantity = choice(part, "value").and_then(|(_, it)| Quantity::of(it));
         let flag = joined(items(&part["interpretation"]).iter().map(flag), ", ");
         let ranges = items(&part["referenceRange"]);
@@ -117,15 +118,21 @@ impl Quantity {
 
     fn outside(&self, ranges: &[Value]) -> Option<&'static str> {
         let [range] = ranges else { return None };
-        let is_normal = texts(range, "type.coding.code").iter().all(|it| *it == "normal");
-        let bound = |name: &str| {
+        let is_normal = range.get("type").is_none_or(|it| {
+            texts(it, "coding.code").contains(&"normal")
+                || concept_name(it).to_lowercase().starts_with("normal")
+        });
+        let bound = |name: &str, away: char| {
             let has_same_unit =
                 |it: &Self| it.unit == self.unit || quantity(&range[name]) == it.value.to_string();
-            Self::of(&range[name])
-                .filter(|it| is_normal && self.comparator.is_empty() && has_same_unit(it))
+            Self::of(&range[name]).filter(|it| {
+                is_normal
+                    && (self.comparator.is_empty() || self.comparator.starts_with(away))
+                    && has_same_unit(it)
+            })
         };
-        let above = bound("high").filter(|it| self.value > it.value).map(|_| "above");
-        above.or_else(|| bound("low").filter(|it| self.value < it.value).map(|_| "below"))
+        let above = bound("high", '>').filter(|it| self.value > it.value).map(|_| "above");
+        above.or_else(|| bound("low", '<').filter(|it| self.value < it.value).map(|_| "below"))
     }
 }
 
@@ -161,6 +168,12 @@ fn flag(concept: &Value) -> String {
         || FLAGS.iter().any(|(code, _)| *code == own)
         || lower.split(' ').all(|word| meaning.contains(word));
     if adds_nothing { meaning.to_owned() } else { format!("{meaning} ({own})") }
+}
+
+fn is_only_unit(quantity: &Value) -> bool {
+    quantity
+        .as_object()
+        .is_some_and(|it| it.keys().all(|it| matches!(it.as_str(), "unit" | "system" | "code")))
 }
 
 fn is_critical(flag: &str) -> bool {

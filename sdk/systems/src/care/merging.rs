@@ -15,7 +15,8 @@ use crate::resource::{items, word};
 
 /// The entries of the `wanted` topics, the newest first.
 pub(super) fn entries(chart: &Chart, wanted: impl Fn(Topic) -> bool) -> Vec<Entry<'_>> {
-    let used = used_devices(chart);
+    let mut used = used_devices(chart);
+    used.extend(authoring_devices(chart));
     let mut merged = BTreeMap::<String, Entry<'_>>::new();
     for item in chart.items.values() {
         let writer = Writer { chart, container: &item.value };
@@ -79,6 +80,16 @@ fn collect_hidden(value: &Value, found: &mut Vec<String>) {
         }
         _ => {}
     }
+}
+
+/// The software that wrote a document is no device of the patient.
+fn authoring_devices(chart: &Chart) -> impl Iterator<Item = *const Value> {
+    let documents = chart.of_kind("Composition").chain(chart.of_kind("DocumentReference"));
+    let authors = documents.flat_map(|it| items(&it.value["author"]));
+    authors
+        .filter_map(|it| chart.at(word(it, "reference")))
+        .filter(|it| it.kind() == "Device" && it.value.get("patient").is_none())
+        .map(|it| std::ptr::from_ref(&it.value))
 }
 
 /// The Devices that a DeviceUseStatement describes. They are not listed a second time.

@@ -42,6 +42,7 @@ impl<'a> Model<'a> {
             .into_iter()
             .partition(|it| it.status.text == ENTERED_IN_ERROR);
         let mut alerts = warnings::of_open_orders(&entries);
+        alerts.extend(conflicts::retractions(&entries, &entered_in_error));
         let missing =
             BTreeSet::from_iter(chart.missing().iter().cloned().chain(gaps::gaps(&entries)));
         let mut by_topic = BTreeMap::<Topic, Vec<Entry<'a>>>::new();

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::alert::{Alert, Kind, Severity};
 use super::entry::{Entry, Source};
-use super::series::has_value;
+use super::series::{has_value, says_failure};
 use super::topic::Topic;
 use super::when::day;
 use crate::resource::references;
@@ -74,5 +74,6 @@ impl<'e, 'a> Done<'e, 'a> {
 
 /// A test that gave no value is a reason to repeat it.
 fn has_failed(result: &Entry<'_>) -> bool {
-    result.resource.get("dataAbsentReason").is_some() && !has_value(result)
+    says_failure(result)
+        || (result.resource.get("dataAbsentReason").is_some() && !has_value(result))
 }

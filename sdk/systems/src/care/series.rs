@@ -8,13 +8,17 @@ use serde::Serialize;
 use super::drugs::words;
 use super::entry::Entry;
 use super::measurement::Component;
-use super::text::Code;
+use super::text::{Code, joined};
 use super::when::When;
 
 /// Words in a test's name that do not tell it from another test with the same LOINC code.
 const NEUTRAL_WORDS: &str = "and blood by count in level levels mass measurement moles of or plasma result serum test the volume";
 /// A result that is dated later than this after it was stored has a wrong date.
 const FUTURE_MAX_S: i64 = 2 * 86_400;
+/// Laboratories write these in the place of a result.
+const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,\
+    indeterminate,inconclusive,hemolyzed,haemolysed,clotted,contaminated,qns,tnp,unable,not done,not performed,\
+    not sufficient,see note,see comment";
 const UNSETTLED: [&str; 3] = ["registered", "preliminary", "partial"];
 
 #[derive(Serialize)]
@@ -124,15 +128,36 @@ impl<'a> Series<'a> {
                 .iter()
                 .filter(|it| is_valid(it) && (!is_numeric || it.measurement.quantity.is_some()))
         };
+        // A result that only says when it was issued may be of an older specimen.
+        let is_dated = valid().any(|it| !it.date.is_empty());
+        let valid = || valid().filter(|it| !is_dated || !it.date.is_empty());
         let settled = valid().find(|it| !UNSETTLED.contains(&it.status.text.as_str()));
         let last =
             settled.or_else(|| valid().next()).or_else(|| entries.first()).and_then(Entry::when);
+        // Reports with one code can be about different organs, so each conclusion stays.
+        let mut conclusions = BTreeSet::new();
         let is_latest = |entry: &Entry<'_>| {
-            entry.when().zip(last).is_none_or(|(own, last)| !own.is_before(&last))
+            conclusion(entry).is_some_and(|it| conclusions.insert(it))
+                || entry.when().zip(last).is_none_or(|(own, last)| !own.is_before(&last))
         };
         let (latest, earlier): (Vec<_>, Vec<_>) = entries.into_iter().partition(is_latest);
         let trend = trend(&latest, &earlier);
         Some(Self { name, latest, earlier, trend })
+    }
+}
+
+fn conclusion(entry: &Entry<'_>) -> Option<String> {
+    let is_report = entry.kind == "DiagnosticReport" && entry.status.text != "cancelled";
+    let text =
+        is_report.then(|| entry.measurement.value.clone() + &entry.detail("conclusion code"));
+    text.filter(|it| !it.is_empty())
+}
+
+/// Whether the value only says that the test gave no answer.
+pub(super) fn says_failure(entry: &Entry<'_>) -> bool {
+    entry.kind == "Observation" && entry.measurement.quantity.is_none() && {
+        let text = format!(" {} ", joined(words(&entry.measurement.value), " "));
+        FAILURES.split(',').any(|it| text.contains(&format!(" {it} ")))
     }
 }
 
@@ -142,6 +167,7 @@ fn is_valid(entry: &Entry<'_>) -> bool {
     let is_dated = entry.when().is_some_and(|it| it.start <= stored + FUTURE_MAX_S);
     is_dated
         && has_value(entry)
+        && !says_failure(entry)
         && !matches!(entry.status.text.as_str(), "cancelled" | "registered")
 }
 
@@ -160,7 +186,9 @@ fn trend(latest: &[Entry<'_>], earlier: &[Entry<'_>]) -> Option<&'static str> {
         one.when().zip(other.when()).is_some_and(|(one, other)| When::is_before(&one, &other))
     };
     let (new, old) = (last.measurement.quantity.as_ref()?, before.measurement.quantity.as_ref()?);
-    let is_ordered = is_before(before, last) && third.is_none_or(|it| is_before(it, before));
+    let is_ordered = (before.date.is_empty() || !last.date.is_empty())
+        && is_before(before, last)
+        && third.is_none_or(|it| is_before(it, before));
     let is_comparable =
         new.unit == old.unit && new.comparator.is_empty() && old.comparator.is_empty();
     (is_ordered && is_comparable).then(|| match new.value.cmp(&old.value) {

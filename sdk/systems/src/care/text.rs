@@ -20,7 +20,7 @@ const CHOICE_TYPES: &str = "CodeableConcept SampledData Attachment Annotation Re
 const CHOICES: &str = "abatement age answer asNeeded born bounds deceased detail dose doseNumber due effective item \
     medication occurrence onset performed product quantity rate reason reported scheduled seriesDoses source start timing value";
 /// Labels that are not just the field's name in words.
-const LABELS: [(&str, &str); 9] = [
+const LABELS: [(&str, &str); 10] = [
     ("abatement", "ended"),
     ("bodySite", "site"),
     ("bounds", "period"),
@@ -29,6 +29,7 @@ const LABELS: [(&str, &str); 9] = [
     ("hasMember", "includes"),
     ("modifierExtension", "IMPORTANT"),
     ("numberOfRepeatsAllowed", "refills"),
+    ("offset", "offset in minutes"),
     ("result", "includes"),
 ];
 

@@ -68,6 +68,7 @@ impl Topic {
             "Immunization" => Self::Immunization,
             "Procedure" => Self::Procedure,
             "Device" | "DeviceUseStatement" => Self::Device,
+            "ServiceRequest" if resource["doNotPerform"] == true => Self::Flag,
             "Flag" => Self::Flag,
             "Encounter" => Self::Encounter,
             "DocumentReference" | "Composition" | "Media" | "ClinicalImpression" => Self::Note,

@@ -6,6 +6,7 @@ use super::alert::Alert;
 use super::allergens::{Allergens, Substance};
 use super::entry::Entry;
 use super::names::Contents;
+use super::prohibitions::Prohibitions;
 use super::repetitions::Done;
 use super::text::Writer;
 use super::topic::Topic;
@@ -15,7 +16,7 @@ use crate::chart::{Chart, Item};
 
 const DRUG_TYPES: [&str; 5] =
     ["AllergyIntolerance", "Condition", "Flag", "MedicationRequest", "Medication"];
-const TEST_TYPES: [&str; 3] = ["Observation", "DiagnosticReport", "Procedure"];
+const TEST_TYPES: [&str; 4] = ["Observation", "DiagnosticReport", "Procedure", "ServiceRequest"];
 
 /// The result of checking an order.
 pub(crate) struct Checked {
@@ -33,9 +34,13 @@ pub(crate) fn against(chart: &Chart, order: &Item, now: i64) -> Option<Checked> 
     let entries = merging::entries(chart, is_relevant);
     let (alerts, mut caveats) = match is_drug {
         true if entry.is_unnamed() => return None,
-        true => check_drug(&entry, &Allergens::of(&entries)),
+        true => check_drug(&entry, &entries),
         false if entry.codes.is_empty() => return None,
-        false => (Vec::from_iter(Done::of(&entries).against(&entry, now)), Vec::new()),
+        false => {
+            let repeated = Done::of(&entries).against(&entry, now);
+            let forbidden = Prohibitions::of(&entries).against(&entry);
+            (forbidden.into_iter().chain(repeated).collect(), Vec::new())
+        }
     };
     let (kinds, gaps) = (if is_drug { &DRUG_TYPES[..] } else { &TEST_TYPES }, gaps::gaps(&entries));
     caveats.extend(
@@ -57,24 +62,26 @@ pub(crate) fn standing(chart: &Chart) -> Vec<Item> {
 
 pub(super) fn of_open_orders<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
     let (allergens, done) = (Allergens::of(entries), Done::of(entries));
+    let prohibitions = Prohibitions::of(entries);
     let warnings = |order: &Entry<'a>| match order.kind {
         "MedicationRequest" | "MedicationStatement" => allergens.against(order),
         "ServiceRequest" if order.resource["doNotPerform"] != true => {
             let recorded =
                 order.sources.iter().filter_map(|it| When::parse(it.date)).map(|it| it.start).max();
             let ordered = recorded.or_else(|| order.items().map(Item::changed).max());
-            Vec::from_iter(ordered.and_then(|it| done.against(order, it)))
+            let repeated = ordered.and_then(|it| done.against(order, it));
+            prohibitions.against(order).into_iter().chain(repeated).collect()
         }
         _ => Vec::new(),
     };
     entries.iter().filter(|it| it.status.may_apply()).flat_map(warnings).collect()
 }
 
-fn check_drug<'a>(
-    drug: &Entry<'a>,
-    allergens: &Allergens<'_, 'a>,
-) -> (Vec<Alert<'a>>, Vec<String>) {
+fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, Vec<String>) {
+    let allergens = Allergens::of(entries);
+    let has_ended_match = !Allergens::ended(entries).against(drug).is_empty();
     let caveats = [
+has_ended_match.then(|| "The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies.".to_owned()),
         (!Substance::of(drug).is_known())
             .then(|| "The order has no drug name, so only its code was compared.".to_owned()),
         Contents::of(&drug.writer, drug.resource)

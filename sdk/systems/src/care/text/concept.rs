@@ -81,7 +81,15 @@ impl Code {
         }
     }
 
+    /// Whether it can stand on different things. That includes a placeholder in a system whose codes are numbers.
     pub(crate) fn is_general(&self) -> bool {
+        let is_placeholder = [Self::LOINC, Self::SNOMED, Self::RXNORM]
+            .contains(&self.system.as_str())
+            && !self.code.contains(|it| matches!(it, '1'..='9'));
+        is_placeholder || self.is_broad()
+    }
+
+    fn is_broad(&self) -> bool {
         GENERAL.iter().any(|(system, codes)| self.system == *system && codes.contains(&&*self.code))
     }
 }
@@ -116,7 +124,7 @@ pub(crate) fn other_name(concept: &Value, name: &str) -> String {
         said.push_str(&display);
         is_new
     };
-    let displays = codes(concept).into_iter().filter(|it| !it.is_general()).map(|it| it.display);
+    let displays = codes(concept).into_iter().filter(|it| !it.is_broad()).map(|it| it.display);
     joined(displays.filter(|it| is_new(it)), ", ")
 }
 
