@@ -29,7 +29,7 @@ impl Omissions {
     pub(super) fn add_undecided(&mut self, count: usize) {
         if count > 0 {
             self.add(&format!(
-                "Resources that may match are left out: {count}. Each has a date that cannot be read, or refers to a resource that is not available."
+                "Resources that may match are left out: {count}. Each has a date that cannot be read, has no clinical status, or refers to a resource that is not available."
             ));
         }
     }

@@ -11,7 +11,7 @@ use super::values::{Sought, sort_key};
 use crate::chart::{Chart, Item, patient_of};
 use crate::facade::answer::{Answer, refuse};
 use crate::facade::door::Parameters;
-use crate::resource::{items, target, word};
+use crate::resource::{items, target, texts, word};
 
 /// They say how the answer looks. `_elements` and `_summary` ask for less, which a server may exceed.
 pub(super) const PRESENTATION: [&str; 9] = [
@@ -54,7 +54,7 @@ enum Test {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::facade) enum Verdict {
     No,
-    /// Its date cannot be read, or a chain leads to a resource that is not available.
+    /// Its date cannot be read, it has no clinical status, or a chain leads to a resource that is not available.
     Unknown,
     Yes,
 }
@@ -200,6 +200,9 @@ impl Criterion {
             Test::Any { sought, is_negated: true } => {
                 Some(sought.iter().all(|it| values().all(|own| it.fits(own) != Some(true))).into())
             }
+            Test::Any { .. } if own.is_empty() && self.needs_status(candidate.value) => {
+                Some(Verdict::Unknown)
+            }
             Test::Any { sought, .. } => (sought.iter())
                 .flat_map(|it| values().map(|own| it.fits(own)))
                 .map(|fits| fits.map_or(Verdict::Unknown, Verdict::from))
@@ -210,6 +213,13 @@ impl Criterion {
                 .max(),
         };
         any.unwrap_or(Verdict::No)
+    }
+
+    /// An allergy or a problem without a clinical status may be active, unless it is ruled out.
+    fn needs_status(&self, resource: &Value) -> bool {
+        let is_ruled_out = |code: &&str| matches!(*code, "refuted" | "entered-in-error");
+        self.parameter.name == "clinical-status"
+            && !texts(resource, "verificationStatus.coding.code").iter().any(is_ruled_out)
     }
 
     /// Values that the ledger adds to those of the resource.

@@ -112,6 +112,26 @@ fn tokens_references_and_uris_take_their_modifiers_and_escapes() {
 }
 
 #[test]
+fn names_are_found_without_their_special_letters() {
+    check(
+        json!({"resourceType": "Patient", "name": [{"family": "Weiß", "given": ["Łukasz", "Søren"]}]}),
+        "family=WEISS given=lukasz given=soren",
+        "family:exact=Weiss",
+    );
+}
+
+#[test]
+fn an_allergy_without_a_status_may_be_active() {
+    let chart = Chart::new(&carecord_health::ids::Id::new(&"1".repeat(32)).unwrap(), &[]);
+    let active =
+        Criteria::read("AllergyIntolerance", &Parameters::of("clinical-status=active")).unwrap();
+    for (code, expected) in [("confirmed", Verdict::Unknown), ("refuted", Verdict::No)] {
+        let allergy = json!({"verificationStatus": {"coding": [{"code": code}]}});
+        assert_eq!(active.verdict(&chart, &crate::chart::Item::made(allergy)), expected);
+    }
+}
+
+#[test]
 fn a_chain_reaches_contained_resources() {
     let drug = |id: &str, code: &str| json!({"resourceType": "Medication", "id": id, "code": {"coding": [{"code": code}]}});
     check(

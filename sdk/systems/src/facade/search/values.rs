@@ -227,7 +227,18 @@ fn without_version(canonical: &str) -> &str {
 
 /// Without case and accents.
 fn plain(text: &str) -> String {
-    text.nfd().filter(|it| !is_combining_mark(*it)).flat_map(char::to_lowercase).collect()
+    let letters = text.nfd().filter(|it| !is_combining_mark(*it)).flat_map(char::to_lowercase);
+    // Unicode does not decompose these letters.
+    let base = |letter| match letter {
+        'ł' => 'l',
+        'ø' => 'o',
+        'đ' => 'd',
+        'ħ' => 'h',
+        'ı' => 'i',
+        'ς' => 'σ',
+        other => other,
+    };
+    String::from_iter(letters.map(base)).replace('ß', "ss")
 }
 
 /// System and code of a concept, a coding, an identifier, or a plain word. Some EHRs send a code as a number.
