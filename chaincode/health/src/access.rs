@@ -147,7 +147,20 @@ fn still_granted_to(
 }
 
 /// Whether this identity may store wraps of this data key: the record's owner, a guardian of theirs, or who made that version.
+///
+/// This ignores the end date of a guardianship. [`may_put_wraps_at`] does not.
 pub fn may_put_wraps(state: &dyn Committed, record: &Id, data_key: &Id, by: &KeyHash) -> bool {
+    may_put_wraps_at(state, record, data_key, by, i64::MIN)
+}
+
+/// [`may_put_wraps`] at the vault's time, in seconds since 1970.
+pub fn may_put_wraps_at(
+    state: &dyn Committed,
+    record: &Id,
+    data_key: &Id,
+    by: &KeyHash,
+    now: i64,
+) -> bool {
     let (Ok(subject), Ok(owner), Ok(key)) = (
         subject(state, by),
         read::<Record>(state, &records::keys::record(record)).map(|r| r.owner),
@@ -156,13 +169,14 @@ pub fn may_put_wraps(state: &dyn Committed, record: &Id, data_key: &Id, by: &Key
         return false;
     };
     let theirs = subject.id == owner || subject.id == key.author;
-    subject.active && key.record == *record && (theirs || is_guardian(state, &owner, &subject.id))
+    subject.active
+        && key.record == *record
+        && (theirs || is_guardian(state, &owner, &subject.id, now))
 }
 
-/// Whether somebody took on a guardianship that nobody ended; its period counts where a data key is released.
-fn is_guardian(state: &dyn Committed, patient: &Id, guardian: &Id) -> bool {
+fn is_guardian(state: &dyn Committed, patient: &Id, guardian: &Id, now: i64) -> bool {
     read::<Guardian>(state, &identity::keys::guardian(patient, guardian))
-        .is_ok_and(|found| found.accepted.is_some() && found.ended.is_none())
+        .is_ok_and(|found| found.holds(now))
 }
 
 /// Whether this identity may delete wraps of this record: its owner, after erasing it too, for the receipts.

@@ -83,7 +83,7 @@ impl Inner {
         let (record, data_key) = (&id(card.record_id)?, id(card.data_key_id)?);
         let state = self.state(channel);
         let is_keeper = access::share_kept(&state, record, &self.organisation()?).is_some();
-        if !is_keeper || !access::may_put_wraps(&state, record, &data_key, &once.caller) {
+        if !is_keeper || !access::may_put_wraps_at(&state, record, &data_key, &once.caller, now()) {
             return Err(Error::Denied);
         }
         let by_owner = access::may_delete_wraps(&state, record, &once.caller);

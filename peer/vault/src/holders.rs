@@ -9,7 +9,7 @@ use prost::Message;
 
 use crate::Error;
 use crate::limits::HOLDERS_PER_ANSWER;
-use crate::service::Inner;
+use crate::service::{Inner, now};
 use crate::wraps::range;
 
 impl Inner {
@@ -41,7 +41,7 @@ impl Inner {
     ) -> Result<Vec<KeyHolder>, Error> {
         let state = self.state(channel);
         let data_key = access::current_data_key(&state, record)
-            .filter(|data_key| access::may_put_wraps(&state, record, data_key, by));
+            .filter(|data_key| access::may_put_wraps_at(&state, record, data_key, by, now()));
         let Some(data_key) = data_key else { return Ok(Vec::new()) };
         let mut holders = Vec::new();
         self.store.each(&format!("{}{data_key}/", range(channel, record)), |_, value| {

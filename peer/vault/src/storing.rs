@@ -72,7 +72,9 @@ impl Inner {
             }
             // The author replaces what somebody else stored under the data key before it was committed.
             let note = self.store.note(channel, record, data_key)?.filter(|_| referral.is_none());
-            Ok(note.is_some_and(|it| !access::may_put_wraps(&state, record, data_key, &it.caller)))
+            Ok(note.is_some_and(|it| {
+                !access::may_put_wraps_at(&state, record, data_key, &it.caller, now())
+            }))
         };
         let all =
             checked.iter().map(|(record, (wraps, mark))| Storing { record, wraps, mark: *mark });
@@ -133,7 +135,7 @@ impl Offer<'_> {
             });
         }
         let data_keys: BTreeSet<&Id> = wraps.iter().map(|(_, (data_key, ..))| data_key).collect();
-        data_keys.into_iter().all(|id| access::may_put_wraps(*state, record, id, by))
+        data_keys.into_iter().all(|id| access::may_put_wraps_at(*state, record, id, by, now()))
     }
 }
 

@@ -5,7 +5,7 @@ use carecord_chaincode::{
     test_util::{KeyKind, TestIdentity},
 };
 use carecord_health::{
-    access::{NotGranted, Request, access_granted},
+    access::{NotGranted, Request, access_granted, may_put_wraps_at},
     audit::Entry,
     consent::Recipient,
     events::RecordAccess,
@@ -161,6 +161,19 @@ fn on_the_eighteenth_birthday_a_guardian_is_a_stranger() {
     };
     assert_eq!(asked(guardian.until - 1), Ok(()));
     assert_eq!(asked(guardian.until), Err(NotGranted::Expired));
+    let may_put = |now| {
+        let state = |key: &str| {
+            family
+                .town
+                .ledger
+                .state()
+                .get(&("health".to_owned(), key.to_owned()))
+                .map(|it| it.value.to_vec())
+        };
+        let data_key = permitted.data_key.as_ref().unwrap();
+        may_put_wraps_at(&state, &permitted.record, data_key, &reader, now)
+    };
+    assert_eq!([guardian.until - 1, guardian.until].map(may_put), [true, false]);
     let wards: Vec<Guardian> = family.town.ok(&parent.identity, &["identity:Wards"]);
     assert!(wards.is_empty());
 }
