@@ -86,3 +86,12 @@ test("an order can be posted in Parameters, and a code without a name is said to
   assert.match((await checked(concept("1", "Amoxicillin")))[0].detail, /Penicillin/);
   assert.match((await checked({ coding: [{ code: "308182" }] }, "outcome"))[0].issue[0].diagnostics, /only its code/);
 });
+
+test("a conditional create stores nothing if a resource that may match cannot be compared", async () => {
+  const undated = about("Observation", "o", "1", { status: "final", code: concept("k"), effectiveDateTime: "5.3.26" });
+  await doctor.records.add(record([undated]), { patient: alice.id });
+  const body = about("Observation", undefined, alice.id, { status: "final", code: concept("k") });
+  const create = async (query) =>
+    (await server.call("Observation", { body, headers: { "if-none-exist": query } })).status;
+  assert.deepEqual([await create("code=k&date=2026-03-05"), await create("code=other")], [412, 201]);
+});

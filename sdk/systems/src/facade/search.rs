@@ -14,7 +14,7 @@ use super::door::Parameters;
 use super::omissions::Omissions;
 use super::scopes::Access;
 use super::shelf::Reading;
-use crate::chart::{Chart, Item};
+use crate::chart::{Chart, Item, Reason};
 
 pub(super) use criteria::{Criteria, Verdict};
 pub(super) use dates::Moment;
@@ -29,6 +29,13 @@ struct Matches<'c> {
     all: Vec<(&'c Chart, &'c Item)>,
     /// How many resources could not be compared.
     undecided: usize,
+}
+
+/// All that a search finds, as shown.
+pub(super) struct Found {
+    pub(super) items: Vec<Item>,
+    /// False if a resource could not be compared, or a record did not open.
+    pub(super) is_complete: bool,
 }
 
 impl Facade {
@@ -65,23 +72,25 @@ impl Facade {
         Ok(searchset(&self.base, page.total, page.links, &entries))
     }
 
-    /// All that a search finds, as shown.
     pub(super) async fn found(
         reading: &Reading<'_>,
         kind: &str,
         given: &Parameters,
-    ) -> Answer<Vec<Item>> {
+    ) -> Answer<Found> {
         let criteria = Criteria::read(kind, given)?;
         let kinds = kinds(kind, criteria.is_plain(), given);
         let charts = reading.charts(criteria.patients(), &kinds).await?;
-        let Matches { all, .. } = Matches::of(&charts, kind, &criteria, &reading.access);
-        let found = Vec::from_iter(all.into_iter().map(|(_, it)| it.clone()));
-        reading.tell(&found).await.map(|()| found)
+        let Matches { all, undecided } = Matches::of(&charts, kind, &criteria, &reading.access);
+        let mut missing = charts.iter().flat_map(Chart::missing);
+        let is_complete = undecided == 0 && !missing.any(|it| it.reason == Reason::Unopened);
+        let items = Vec::from_iter(all.into_iter().map(|(_, it)| it.clone()));
+        reading.tell(&items).await.map(|()| Found { items, is_complete })
     }
 
     pub(super) async fn patients(&self) -> Answer<Vec<Item>> {
         Self::found(&self.shelf.reading(Access::User), "Patient", &Parameters::of("_sort=family"))
             .await
+            .map(|it| it.items)
     }
 }
 

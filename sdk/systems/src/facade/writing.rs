@@ -54,8 +54,14 @@ impl Facade {
                     .filter(|it| it.starts_with("Patient/"))
                     .map(|it| ("patient".to_owned(), (*it).to_owned())),
             );
-            match Self::found(reading, kind, &given).await?.as_slice() {
-                [] => {}
+            let found = Self::found(reading, kind, &given).await?;
+            match found.items.as_slice() {
+                [] if found.is_complete => {}
+                [] => {
+                    let why =
+                        "If-None-Exist cannot be decided; the same search says what is missing";
+                    return Err(refuse(412, why));
+                }
                 [only] => return Ok(self.written(200, only)),
                 _ => return Err(refuse(412, "several resources match If-None-Exist")),
             }
