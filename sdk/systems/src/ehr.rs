@@ -5,6 +5,8 @@ mod addresses;
 mod attachments;
 mod bulk;
 mod changes;
+mod contents;
+mod directory;
 mod files;
 mod gap;
 mod http;
@@ -22,7 +24,6 @@ mod who;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
 
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
@@ -33,6 +34,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use absences::Absences;
 pub(crate) use attachments::{Content, Fetcher, Unfetched};
 pub(crate) use changes::{Change, Feed, Lists};
+pub(crate) use directory::fingerprint;
 pub(crate) use files::Files;
 pub(crate) use gap::{Cause, Extent, Gap, kind_of};
 pub(crate) use links::Links;
@@ -151,14 +153,22 @@ impl Ehr {
 
 impl Source {
     /// All at once, unless it is asked patient by patient; `known` resources are gone from a server only if it says so.
-    pub(crate) async fn files(&self, known: BTreeSet<String>) -> Outcome<Option<Files>> {
+    ///
+    /// A running export is saved in `job_file`, so that it can be resumed.
+    pub(crate) async fn files(
+        &self,
+        known: BTreeSet<String>,
+        job_file: Option<&Path>,
+    ) -> Outcome<Option<Files>> {
+        // An export that is resumed after another way of reading would bring older data back.
+        job_file.filter(|_| !matches!(self, Self::Export(..))).map_or(Ok(()), bulk::forget)?;
         match self {
             Self::Patients(_) => Ok(None),
             Self::Export(server, group) => {
-                bulk::export(server, group.as_deref(), known).await.map(Some)
+                Box::pin(bulk::export(server, group.as_deref(), known, job_file)).await.map(Some)
             }
             Self::Folder(folder) => {
-                at_rest(folder).await.and_then(|()| Files::of_folder(folder)).map(Some)
+                directory::at_rest(folder).await.and_then(|()| directory::read(folder)).map(Some)
             }
         }
     }
@@ -168,34 +178,6 @@ impl LeftOut {
     pub(crate) fn new(what: impl ToString, reason: impl ToString) -> Self {
         Self { what: what.to_string(), reason: reason.to_string() }
     }
-}
-
-/// Waits until no file is being written: NDJSON that ends early looks whole.
-async fn at_rest(folder: &Path) -> Outcome<()> {
-    const QUIET: Duration = Duration::from_secs(2);
-    const TRIES: usize = 15;
-    for _ in 0..TRIES {
-        let ages =
-            listing(folder).into_iter().filter_map(|(_, _, changed)| changed?.elapsed().ok());
-        let Some(wait) = ages.min().and_then(|age| QUIET.checked_sub(age)) else { return Ok(()) };
-        tokio::time::sleep(wait).await;
-    }
-    let busy = Failure::new(Code::EhrUnreachable, "the source files are still being written")
-        .at(folder.display());
-    Err(busy.hint("write each file elsewhere, and move it here when it is complete"))
-}
-
-/// Each file of a folder, or the one file that it is, with its size and time.
-pub(crate) fn listing(folder: &Path) -> Vec<(PathBuf, u64, Option<SystemTime>)> {
-    let paths = std::fs::read_dir(folder)
-        .into_iter()
-        .flatten()
-        .flatten()
-        .map(|it| it.path())
-        .chain([folder.to_owned()]);
-    let files = paths
-        .filter_map(|path| Some((path.metadata().ok().filter(std::fs::Metadata::is_file)?, path)));
-    files.map(|(about, path)| (path, about.len(), about.modified().ok())).collect()
 }
 
 /// A server's answer that cannot be used.

@@ -73,11 +73,6 @@ pub(crate) fn target(reference: &str) -> Option<&str> {
         .then(|| &plain[before.len() - kind.len()..])
 }
 
-/// When it was, seconds since 1970.
-pub(crate) fn moment(resource: &Value) -> Option<i64> {
-    Some(date::moments(find::moment(resource)?).ok()?.0)
-}
-
 /// The card of a record that is about this resource, and maybe more of its type.
 pub(crate) fn card(resource: &Value, is_alone: bool, source: &str) -> Card {
     let kind = word(resource, "resourceType");

@@ -1,7 +1,7 @@
 // `carecord sync` against the servers and data that hospitals have: it keeps what is flawed, and says what it could not get.
 
 import assert from "node:assert/strict";
-import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { network } from "../../javascript/test/network.js";
 import { api } from "./api.js";
@@ -32,18 +32,6 @@ const letter = (id, url, more) =>
     status: "current",
     content: [{ attachment: { contentType: "text/plain", url, ...more } }],
   });
-
-/** Synchronises a directory that has these files, each a list of resources. */
-async function fromFiles({ name, line }, files) {
-  const folder = `${net.root}/${name}`;
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder);
-  for (const [file, resources] of Object.entries(files)) {
-    writeFileSync(`${folder}/${file}`, resources.map((it) => (it.resourceType ? JSON.stringify(it) : it)).join("\n"));
-    utimesSync(`${folder}/${file}`, 1, 1);
-  }
-  return (await net.run(...line(folder), "--once")).round;
-}
 
 /** Makes a journal what release 0.2.0 wrote, which had no layout and no copy. */
 function asReleased({ name, person }) {
@@ -109,7 +97,7 @@ test("a corrected result wins in any order of files and rounds, and two resource
     [late, early],
     [early, early],
   ]) {
-    await fromFiles(it, { "1.ndjson": [own, first, ...twins], "2.ndjson": [second] });
+    await it.fromFiles({ "1.ndjson": [own, first, ...twins], "2.ndjson": [second] });
     assert.deepEqual(
       (await it.chart()).filter(({ id }) => id === "k"),
       [late],
@@ -124,13 +112,13 @@ test("a corrected result wins in any order of files and rounds, and two resource
 test("an unreadable file deletes nothing, and a resource without a patient is reported in the chart", async (t) => {
   const it = await scene(t);
   const [own, ...rest] = it.server.resources;
-  await fromFiles(it, { "own.ndjson": [own], "rest.ndjson": rest });
+  await it.fromFiles({ "own.ndjson": [own], "rest.ndjson": rest });
   await fails(
-    fromFiles(it, { "own.ndjson": [own, condition("new", AT_VISIT)], "rest.ndjson": ['{"resourceType'] }),
+    it.fromFiles({ "own.ndjson": [own, condition("new", AT_VISIT)], "rest.ndjson": ['{"resourceType'] }),
     /CR-EHR-005/,
   );
   assert.deepEqual([await it.names(), await it.missing()], [["Condition/new", ...ALL], ["*"]]);
-  await fromFiles(it, { "own.ndjson": [own], "rest.ndjson": [...rest, condition("x", { subject: undefined })] });
+  await it.fromFiles({ "own.ndjson": [own], "rest.ndjson": [...rest, condition("x", { subject: undefined })] });
   assert.deepEqual([await it.names(), await it.missing()], [ALL, ["Condition"]]);
 });
 
@@ -333,7 +321,7 @@ test("a hidden visit takes along what only it refers to, and no title promises a
   const it = await scene(t);
   const second = { ...VISIT, id: "f", type: [{ text: "Second" }] };
   const report = { status: "final", code: concept("panel"), result: [{ reference: "Observation/member" }] };
-  await fromFiles(it, {
+  await it.fromFiles({
     "all.ndjson": [
       ...it.server.resources,
       ...[second, drug("secret"), drug("shared"), result("member", "1", { code: concept("secret") })],
@@ -367,12 +355,12 @@ test("a hidden visit takes along what only it refers to, and no title promises a
 test("a drug in a record of its own moves into its hidden visit, and does not come back", async (t) => {
   const it = await scene(t);
   const whole = [...it.server.resources, drug("secret")];
-  await fromFiles(it, { "all.ndjson": whole });
+  await it.fromFiles({ "all.ndjson": whole });
   await it.person.records.hide((await it.records()).find(({ card }) => card.kind === "visit"));
   assert.ok((await it.records()).some(({ card }) => card.title === "secret"));
   asReleased(it);
   for (const resources of [[...whole, order("m", "secret", AT_VISIT)], whole]) {
-    await fromFiles(it, { "all.ndjson": resources });
+    await it.fromFiles({ "all.ndjson": resources });
     assert.ok((await it.records()).every(({ card, text }) => !`${card.title}${text}`.includes('secret"')));
     assert.ok((await it.records()).every(({ card }) => card.title !== "secret"));
   }

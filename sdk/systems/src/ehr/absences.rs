@@ -38,10 +38,6 @@ impl<'a> Absences<'a> {
                 _ => absences.common.push(gap.clone()),
             }
         }
-        if !files.is_whole {
-            let why = "some files cannot be read";
-            absences.common.push(Gap::new(Extent::Anything, Cause::Unreadable, "the source", why));
-        }
         // Only a file that is one page of a longer list is left out without a line number.
         let pages = left_out.iter().filter(|it| it.line.is_none());
         absences.common.extend(pages.map(|it| {

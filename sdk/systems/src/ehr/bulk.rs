@@ -1,125 +1,170 @@
-//! Bulk Data: an export is asked for, waited for, fetched and deleted.
+//! Bulk Data: the files of a finished export, and the resources that it leaves out.
+
+mod job;
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::path::Path;
 
 use carecord_client::codes::Code;
-use carecord_client::error::{Failure, Outcome};
-use hyper::{Request, StatusCode, header};
+use carecord_client::error::Outcome;
 use serde_json::Value;
 
+use super::contents::{Contents, Format};
 use super::files::Heap;
 use super::links::is_patient;
-use super::server::{Server, body, encoded};
-use super::{Files, Gap, LeftOut, http, unusable};
-use crate::resource::{name, texts};
+use super::searches::KINDS;
+use super::server::Server;
+use super::trouble::Trouble;
+use super::{Cause, Extent, Files, Gap, unusable, who};
+use crate::resource::structure::is_kind;
+use crate::resource::{items, name, target, word};
+use job::Job;
+pub(super) use job::forget;
 
 /// An export is held in memory.
 const EXPORT_BYTES_MAX: usize = 1 << 30;
+/// Most resources that are read one by one because the export lacks them.
 const MISSING_MAX: usize = 100_000;
-const PATIENCE: Duration = Duration::from_secs(6 * 3600);
-const PAUSES: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(120));
 
+/// An export while its files are being fetched.
+struct Download<'a> {
+    server: &'a Server,
+    files: Files,
+    bytes: usize,
+    /// The resources in its files, as `Type/id`.
+    present: BTreeSet<String>,
+    /// What the charts had before, and what the files refer to.
+    wanted: BTreeSet<String>,
+}
+
+/// Runs an export, or resumes the one that `job_file` names. The `known` resources are read by id if the export lacks them.
 pub(super) async fn export(
     server: &Server,
     group: Option<&str>,
     known: BTreeSet<String>,
+    job_file: Option<&Path>,
 ) -> Outcome<Files> {
-    let path = group.map_or_else(
-        || "Patient/$export".to_owned(),
-        |id| format!("Group/{}/$export", encoded(id)),
-    );
-    let begun = server.http.ask(|| http::get().header("Prefer", "respond-async"), &path).await?;
-    let status = http::text_of(&begun, "content-location")
-        .filter(|_| begun.status() == StatusCode::ACCEPTED);
-    let status = status.ok_or_else(|| {
-        unusable(format!(
-            "the server responded with {} and did not start an export",
-            begun.status()
-        ))
-    })?;
-    let files = async { fetch(server, &manifest(server, status).await?, known).await }.await;
-    // A server that is not told removes the files when they expire.
-    let _ = server.http.ask(|| Request::delete("/"), status).await;
+    let (job, manifests) = Job::run(&server.http, group, job_file).await?;
+    let (files, present) = Default::default();
+    let download = Download { server, files, bytes: 0, present, wanted: known };
+    let files = Box::pin(download.fetch(&manifests)).await;
+    // After an outage, or with the right --file-host, the same export can still be fetched.
+    if !files.as_ref().is_err_and(|it| it.is_of_network() || it.code() == Code::EhrLogin.text()) {
+        job.end(&server.http, job_file).await?;
+    }
     files
 }
 
-async fn manifest(server: &Server, status: &str) -> Outcome<Value> {
-    let begun = Instant::now();
-    while begun.elapsed() < PATIENCE {
-        let answer = server
-            .http
-            .ask(|| Request::get("/").header(header::ACCEPT, "application/json"), status)
-            .await?;
-        if answer.status() != StatusCode::ACCEPTED {
-            let manifest = serde_json::from_str::<Value>(body(&answer)?)
-                .ok()
-                .filter(|it| it["output"].is_array());
-            return manifest.ok_or_else(|| unusable("the export finished without a list of files"));
+impl Download<'_> {
+    async fn fetch(mut self, manifests: &[Value]) -> Outcome<Files> {
+        for (place, entry, needs_token) in listed(manifests, "output") {
+            let contents = self.file(entry, needs_token).await?;
+            self.add_output(&place, entry, &contents)?;
         }
-        tokio::time::sleep(
-            http::retry_after(&answer).unwrap_or_default().clamp(PAUSES.0, PAUSES.1),
-        )
-        .await;
+        // What was in an unreadable file stays as it is stored. Reading it by id could take a request per resource.
+        let unread = &self.files.gaps;
+        self.wanted.retain(|name| is_patient(name) || !unread.iter().any(|it| it.covers(name)));
+        // Version 3 of the specification calls `error` `outcome`.
+        for list in ["error", "outcome", "deleted"] {
+            for (place, entry, needs_token) in listed(manifests, list) {
+                let contents = self.file(entry, needs_token).await?;
+                self.add_outcomes(&place, &contents);
+                self.files.deleted.extend(&contents.deletions() - &self.present);
+                let gap = |fault| Gap::new(Extent::Anything, Cause::Unreadable, &place, fault);
+                self.files.gaps.extend(contents.fault.map(gap));
+            }
+        }
+        self.add_missing().await.map(|()| self.files)
     }
-    Err(Failure::new(
-        Code::EhrUnreachable,
-        format!("the export is not done after {} hours", PATIENCE.as_secs() / 3600),
-    ))
+
+    /// A file that cannot be fetched has a fault in place of its contents.
+    async fn file(&mut self, entry: &Value, needs_token: bool) -> Outcome<Contents> {
+        let Some(url) = entry["url"].as_str() else {
+            return Ok(Contents::unreadable("the manifest gives no URL for it"));
+        };
+        let contents = match self.server.http.download(url, needs_token).await {
+            Ok(answer) => match Trouble::of(&answer) {
+                Some(trouble) => Contents::unreadable(trouble.failure.cause()),
+                None => Contents::read(answer.body(), Format::Ndjson),
+            },
+            Err(failure) if failure.code() == Code::EhrLogin.text() => return Err(failure),
+            Err(failure) => Contents::unreadable(failure.placed_cause()),
+        };
+        self.bytes += contents.document.as_ref().map_or(0, |it| it.json().len());
+        if self.bytes > EXPORT_BYTES_MAX {
+            let cause = format!("the export has more than {} MiB", EXPORT_BYTES_MAX >> 20);
+            return Err(unusable(cause).hint("export one --group, or omit --via"));
+        }
+        Ok(contents)
+    }
+
+    fn add_output(&mut self, place: &str, entry: &Value, contents: &Contents) -> Outcome<()> {
+        let mut heap = Heap::new(&self.server.http.base);
+        for resource in contents.resources().filter(|it| it.kind != "OperationOutcome") {
+            let value: Value = resource.parse().unwrap_or_default();
+            let referred = self.server.named(&value).filter(|it| !is_patient(it));
+            self.wanted.extend(referred.map(str::to_owned));
+            self.present.insert(name(&value));
+            heap.add(resource.text, &value, &format!("{place}, line {}", resource.line));
+        }
+        self.add_outcomes(place, contents);
+        let count = contents.resources().count() as u64;
+        let shortfall = entry["count"].as_u64().filter(|listed| *listed > count);
+        let shortfall = shortfall
+            .map(|listed| format!("has {count} of the {listed} resources in the manifest"));
+        if let Some(fault) = contents.fault.clone().or(shortfall) {
+            let kind = Some(word(entry, "type")).filter(|it| is_kind(it));
+            self.files.gaps.push(Gap::new(Extent::of(kind), Cause::Unreadable, place, fault));
+        }
+        heap.onto(&mut self.files)
+    }
+
+    /// An OperationOutcome has no element for the affected type, but its text usually names it.
+    fn add_outcomes(&mut self, place: &str, contents: &Contents) {
+        for outcome in contents.outcomes() {
+            let Some(gap) = Trouble::gap_in_export(&outcome, place) else { continue };
+            let text = outcome["issue"].to_string();
+            let words = BTreeSet::from_iter(text.split(|it: char| !it.is_ascii_alphabetic()));
+            let mut kinds = KINDS.into_iter().filter(|it| words.contains(it));
+            let only = kinds.next().filter(|_| kinds.next().is_none());
+            let only = only.filter(|_| items(&outcome["issue"]).len() == 1);
+            self.files.add_gap(Gap { extent: Extent::of(only), ..gap });
+        }
+    }
+
+    /// Many exports leave out medications and practitioners. A resource that one had before is deleted only if the server says so.
+    async fn add_missing(&mut self) -> Outcome<()> {
+        let mut missing = &(&self.wanted - &self.present) - &self.files.deleted;
+        missing.retain(|it| target(it) == Some(it));
+        if missing.len() > MISSING_MAX {
+            let cause = format!(
+                "the export lacks more than {MISSING_MAX} resources that it refers to, or had"
+            );
+            return Err(unusable(cause).hint("omit --via"));
+        }
+        let mut heap = Heap::new(&self.server.http.base);
+        for sent in self.server.read_missing(&missing, &mut self.files.gaps).await? {
+            let name = name(&sent.value);
+            if is_patient(&name) && who::linked(&sent.value, "replaced-by").next().is_none() {
+                self.files.not_exported.insert(word(&sent.value, "id").to_owned());
+            }
+            missing.remove(&name);
+            heap.add(&sent.text, &sent.value, "a resource");
+        }
+        for name in self.files.gaps.iter().filter_map(Gap::resource) {
+            missing.remove(name);
+        }
+        self.files.deleted.append(&mut missing);
+        heap.onto(&mut self.files)
+    }
 }
 
-async fn fetch(server: &Server, manifest: &Value, mut wanted: BTreeSet<String>) -> Outcome<Files> {
-    let mut there = BTreeSet::new();
-    let (mut files, mut bytes) =
-        (Files { is_whole: texts(manifest, "error.url").is_empty(), ..Files::default() }, 0);
-    files.left_out.extend((!files.is_whole).then(|| {
-        LeftOut::new("the export", "the server lists errors, so nothing is taken for deleted")
-    }));
-    let get = || Request::get("/").header(header::ACCEPT, "application/fhir+ndjson");
-    for (number, address) in (1..).zip(texts(manifest, "output.url")) {
-        let answer =
-            match manifest["requiresAccessToken"] == false && address.starts_with("https://") {
-                true => server.http.send(get, address, "".into()).await?,
-                false => server.http.ask(get, address).await?,
-            };
-        bytes += answer.body().len();
-        if bytes > EXPORT_BYTES_MAX {
-            return Err(unusable(format!(
-                "the export has more than {} MiB",
-                EXPORT_BYTES_MAX >> 20
-            ))
-            .hint("export one --group, or omit --via"));
-        }
-        let mut heap = Heap::new(&server.http.base);
-        for (line, text) in
-            (1..).zip(body(&answer)?.lines()).filter(|(_, text)| !text.trim().is_empty())
-        {
-            let value: Value = serde_json::from_str(text).unwrap_or_default();
-            files.is_whole &= value.is_object();
-            there.insert(name(&value));
-            wanted.extend(server.named(&value).filter(|it| !is_patient(it)).map(str::to_owned));
-            heap.add(text.trim(), &value, &format!("file {number}, line {line}"));
-        }
-        heap.onto(&mut files)?;
-    }
-    rest(server, &wanted - &there, &mut files.gaps).await?.onto(&mut files).map(|()| files)
-}
-
-/// What an export refers to, or has had before, and leaves out: many leave out medications and practitioners.
-async fn rest<'a>(
-    server: &'a Server,
-    missing: BTreeSet<String>,
-    gaps: &mut Vec<Gap>,
-) -> Outcome<Heap<'a>> {
-    if missing.len() > MISSING_MAX {
-        return Err(unusable(format!(
-            "the export lacks more than {MISSING_MAX} resources that it refers to, or had"
-        ))
-        .hint("omit --via"));
-    }
-    let mut heap = Heap::new(&server.http.base);
-    for sent in server.read_missing(&missing, gaps).await? {
-        heap.add(&sent.text, &sent.value, "a resource");
-    }
-    Ok(heap)
+/// The entries of one list over all pages of a manifest, each with its name in messages and whether it needs the token.
+fn listed<'a>(manifests: &'a [Value], list: &str) -> Vec<(String, &'a Value, bool)> {
+    let entries = manifests.iter().flat_map(|page| {
+        items(&page[list]).iter().map(|entry| (entry, page["requiresAccessToken"] != false))
+    });
+    let named =
+        |(number, (entry, needs_token))| (format!("{list} file {number}"), entry, needs_token);
+    (1..).zip(entries).map(named).collect()
 }

@@ -1,14 +1,13 @@
 //! What was read. Servers' answers and folders take the same way from here.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
-use carecord_client::error::{Failure, Outcome};
-use carecord_sdk::fhir::folder::{self, File, Folder};
+use carecord_client::error::Outcome;
+use carecord_sdk::fhir::folder::File;
 use carecord_sdk::fhir::read::Document;
 use serde_json::{Value, json};
 
-use super::{Gap, LeftOut, unusable};
+use super::{Cause, Extent, Gap, LeftOut, unusable};
 use crate::resource::structure::{is_kind, is_source_id};
 use crate::resource::{name, target, text, word};
 
@@ -16,14 +15,14 @@ use crate::resource::{name, target, text, word};
 pub(crate) struct Files {
     pub(super) files: Vec<File>,
     pub(super) left_out: Vec<LeftOut>,
-    /// Whether all could be read, so that what is missing is gone.
-    pub(super) is_whole: bool,
-    /// Whether a patient who is not among them is gone, too.
+    /// Whether a patient who is not among them is gone.
     pub(super) says_who_is_gone: bool,
     /// What could not be read.
     pub(crate) gaps: Vec<Gap>,
     /// What the source says is deleted, as `Type/id`. It is gone even where there is a gap.
     pub(super) deleted: BTreeSet<String>,
+    /// The ids of Patients that an export left out, and that were read by id. Their new resources are unknown.
+    pub(super) not_exported: BTreeSet<String>,
     /// The search that listed each resource, for the types that need several searches.
     pub(super) searches: BTreeMap<String, String>,
 }
@@ -36,20 +35,21 @@ pub(super) struct Heap<'a> {
 }
 
 impl Files {
-    pub(super) fn of_folder(path: &Path) -> Outcome<Self> {
-        let Folder { files, left_out } =
-            Folder::read(path).map_err(|error| Failure::file(path, &error))?;
-        let is_whole = !left_out.iter().any(|it| folder::is_named_fhir(Path::new(&it.file)));
-        let left_out = left_out.into_iter().map(|it| LeftOut::new(it.file, it.reason)).collect();
-        Ok(Self { files, left_out, is_whole, ..Self::default() })
+    /// Adds a gap, unless one with the same extent and cause is there. An export can have an error for each of its patients.
+    pub(super) fn add_gap(&mut self, gap: Gap) {
+        if !self.gaps.iter().any(|it| it.extent == gap.extent && it.cause == gap.cause) {
+            self.gaps.push(gap);
+        }
     }
 
     /// Itself, unless something in it could not be read.
     pub(crate) fn whole(&self) -> Outcome<&Self> {
-        let faults = self.gaps.iter().filter(|it| it.is_fault()).map(|it| &it.detail);
-        let unread = faults.chain(self.left_out.iter().filter(|_| !self.is_whole)).take(3);
+        let is_unread = |gap: &&Gap| {
+            gap.is_fault() || gap.cause == Cause::Skipped || gap.extent == Extent::Anything
+        };
+        let unread = self.gaps.iter().filter(is_unread).map(|it| &it.detail).take(3);
         match Vec::from_iter(unread.map(|it| format!("{}: {}", it.what, it.reason))).join("; ") {
-            unread if unread.is_empty() && self.is_whole => Ok(self),
+            unread if unread.is_empty() => Ok(self),
             unread => Err(unusable(format!("some data cannot be read: {unread}"))),
         }
     }

@@ -35,6 +35,8 @@ pub(crate) enum Cause {
     Withheld,
     /// A file, a line or an entry cannot be read.
     Unreadable,
+    /// A directory has something that may hold resources and is not read, or it has only a part of the data.
+    Skipped,
     /// A resource does not say clearly which patient it is about.
     Unassigned,
     /// The patient is linked to another Patient who may be somebody else.
@@ -109,6 +111,11 @@ impl Gap {
 }
 
 impl Extent {
+    /// Any resource of a type, or any at all if the type is unknown.
+    pub(super) fn of(kind: Option<&str>) -> Self {
+        kind.map_or(Self::Anything, |it| Self::Kind(it.to_owned()))
+    }
+
     pub(crate) fn unseen(kind: &str) -> Self {
         Self::Unseen(Some(kind.to_owned()))
     }

@@ -53,8 +53,7 @@ impl Server {
         }
         let Fetched { mut gaps, searches, .. } = fetched;
         gaps.append(&mut unassigned);
-        let mut files =
-            Files { is_whole: true, says_who_is_gone: true, gaps, searches, ..Files::default() };
+        let mut files = Files { says_who_is_gone: true, gaps, searches, ..Files::default() };
         heap.onto(&mut files).map(|()| files)
     }
 

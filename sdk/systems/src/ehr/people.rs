@@ -98,6 +98,10 @@ impl<'a> People<'_, 'a> {
         let mut by_name = BTreeMap::<String, Vec<Charted<'a>>>::new();
         for charted in family.iter().flat_map(|id| &charts[*id].resources) {
             let name = name_of(&charted.resource);
+            if charted.resource.kind != "Patient" && files.deleted.contains(&name) {
+                left_out.push(LeftOut::new(name, "is among the export's deletions"));
+                continue;
+            }
             // An OperationOutcome is a remark on a search or an export.
             if charted.resource.kind != "OperationOutcome"
                 && add_version(by_name.entry(name.clone()).or_default(), charted)
@@ -126,6 +130,11 @@ impl<'a> People<'_, 'a> {
                 "is linked to this patient, but may be somebody else, so its data is not taken";
             Gap::new(Extent::Unseen(None), Cause::Linked, format!("Patient/{id}"), why)
         }));
+        gaps.extend(now.patients.intersection(&self.sorted.files.not_exported).map(|id| {
+            let why =
+                "is not in the export, so new data does not arrive; check the Group's members";
+            Gap::new(Extent::Unseen(None), Cause::Withheld, format!("Patient/{id}"), why)
+        }));
         gaps
     }
 
@@ -139,12 +148,13 @@ impl<'a> People<'_, 'a> {
     /// For somebody to whom no Patient is mapped.
     fn absent(&self, known: &Known) -> Finding<'static> {
         let Sorted { files, charts, .. } = self.sorted;
+        let is_gone = |id: &String| {
+            !charts.contains_key(id)
+                && (files.says_who_is_gone || files.deleted.contains(&format!("Patient/{id}")))
+        };
         if known.patients.iter().any(|id| self.register.has_let_go(id, known.by_list)) {
             Finding::Gone("their Patient in the EHR is no longer mapped to them")
-        } else if files.says_who_is_gone
-            && !known.patients.is_empty()
-            && known.patients.iter().all(|id| !charts.contains_key(id))
-        {
+        } else if !known.patients.is_empty() && known.patients.iter().all(is_gone) {
             Finding::Gone("their patient is deleted in the system")
         } else {
             Finding::Unclear(NOBODY)

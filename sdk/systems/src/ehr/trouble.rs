@@ -54,6 +54,22 @@ impl Trouble {
 
     /// What an OperationOutcome in a successful response says is missing, if anything. Most only remark on the request.
     pub(super) fn of_outcome(outcome: &Value, answer: &Response<Bytes>) -> Option<Self> {
+        Self::of_issues(outcome, http::request_of(answer))
+    }
+
+    /// The same for an OperationOutcome in a file of an export, as a gap of any type.
+    pub(super) fn gap_in_export(outcome: &Value, file: &str) -> Option<Gap> {
+        let trouble = Self::of_issues(outcome, "the export")?;
+        let cause = match trouble.cause() {
+            Cause::Refused if !trouble.is_denial() && !trouble.has_code(&["not-supported"]) => {
+                Cause::Failed
+            }
+            cause => cause,
+        };
+        Some(Gap { cause, ..trouble.gap(Extent::Anything, file) })
+    }
+
+    fn of_issues(outcome: &Value, request: &str) -> Option<Self> {
         let is_error = |issue: &Value| matches!(word(issue, "severity"), "error" | "fatal");
         let tells_of_loss = |issue: &&Value| {
             let known = DENIAL_CODES.iter().chain(&FAILURE_CODES).chain(&TRUNCATION_CODES);
@@ -62,8 +78,7 @@ impl Trouble {
         let issues = Vec::from_iter(items(&outcome["issue"]).iter().filter(tells_of_loss));
         let reason = http::reason_of(&serde_json::json!({"issue": issues}));
         let cause = format!(
-            "{}: the server says that its answer is incomplete ({})",
-            http::request_of(answer),
+            "{request}: the server says that its answer is incomplete ({})",
             reason.as_deref().unwrap_or("no reason given")
         );
         (!issues.is_empty()).then(|| Self {

@@ -116,7 +116,7 @@ async fn facts(source: &Source, members: &[Id], links: &Links) -> Outcome<Vec<Fa
             let files = server.patient(member, &Known::default(), links).await?;
             all.extend(of(&files.whole()?.sorted().people(links), member));
         }
-    } else if let Some(files) = source.files(BTreeSet::new()).await? {
+    } else if let Some(files) = source.files(BTreeSet::new(), None).await? {
         let sorted = files.whole()?.sorted();
         let people = sorted.people(links);
         all.extend(members.iter().filter_map(|member| of(&people, member)));

@@ -151,6 +151,11 @@ impl Journal {
         }
     }
 
+    /// Where a running bulk export is saved.
+    pub(super) fn export_file(&self) -> PathBuf {
+        self.folder.join("export.json")
+    }
+
     fn copy_file(&self, patient: &Id) -> PathBuf {
         self.folder.join(format!("{patient}.copy"))
     }

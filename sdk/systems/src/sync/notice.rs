@@ -42,7 +42,7 @@ fn sentence(cause: Cause, kinds: &[&str], system: &str) -> String {
     let so = "so entries may be missing or out of date";
     match cause {
         Cause::Refused => format!("Access to {data} was refused by {source}, {so}."),
-        Cause::Failed | Cause::Unreadable => {
+        Cause::Failed | Cause::Unreadable | Cause::Skipped => {
             format!("Some {data} could not be read from {source}, {so}.")
         }
         Cause::Withheld => format!("Some {data} was left out by {source}, {so}."),

@@ -1,7 +1,6 @@
 //! One round: who is due, and each of them in turn. One who fails keeps nobody else from it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 use std::time::{Duration, Instant};
 
 use carecord_client::clock::now_unix_s;
@@ -13,7 +12,9 @@ use super::journal::{Journal, LAYOUT, Page};
 use super::report::Report;
 use super::update::Update;
 use super::writing::Writer;
-use crate::ehr::{Cause, Change, Extent, Feed, Gap, Links, Lists, People, Server, Source};
+use crate::ehr::{
+    Cause, Change, Extent, Feed, Gap, Links, Lists, People, Server, Source, fingerprint,
+};
 use crate::ledger;
 
 const PATIENTS_AT_ONCE: usize = 4;
@@ -79,7 +80,8 @@ impl Rounds {
         let files = if due.is_empty() {
             None
         } else {
-            self.source.files(known.flat_map(|it| it.known.names.iter().cloned()).collect()).await?
+            let names = known.flat_map(|it| it.known.names.iter().cloned()).collect();
+            self.source.files(names, Some(&self.journal.export_file())).await?
         };
         let sorted = files.as_ref().map(|files| files.sorted());
         let people = sorted.as_ref().map(|sorted| sorted.people(&links));
@@ -138,9 +140,11 @@ impl Rounds {
                     self.concerned(changes.iter().filter(|it| !self.seen.contains(&it.mark)));
                 (changes.into_iter().map(|it| it.mark).collect(), concerned, clock)
             }
-            (Source::Folder(folder), _) if listing(folder) == self.seen => return Ok(now_unix_s()),
+            (Source::Folder(folder), _) if fingerprint(folder) == self.seen => {
+                return Ok(now_unix_s());
+            }
             (Source::Folder(folder), _) => {
-                (listing(folder), self.journal.pages.keys().cloned().collect(), now_unix_s())
+                (fingerprint(folder), self.journal.pages.keys().cloned().collect(), now_unix_s())
             }
             (Source::Export(..), _) => {
                 (BTreeSet::new(), self.journal.pages.keys().cloned().collect(), now_unix_s())
@@ -275,9 +279,4 @@ async fn of_server(
     report.leave(Some(update.person), sorted.left_out.iter().cloned());
     report.miss(Some(update.person), &sorted.absences.common);
     Ok(report)
-}
-
-/// What changes when a folder's files do.
-fn listing(folder: &Path) -> BTreeSet<String> {
-    crate::ehr::listing(folder).iter().map(|it| format!("{it:?}")).collect()
 }

@@ -1,0 +1,110 @@
+//! A directory of FHIR files, such as a Bulk Data client writes.
+//!
+//! A resource that is absent from it counts as deleted. So each file that may hold resources, and is not read, becomes a gap.
+
+mod listing;
+mod logs;
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use carecord_client::error::{Failure, Outcome};
+use carecord_sdk::fhir::folder::File;
+use carecord_sdk::fhir::read::{Error, FILE_BYTES_MAX};
+
+use super::contents::{Contents, Format};
+use super::trouble::Trouble;
+use super::{Cause, Extent, Files, Gap, LeftOut};
+pub(super) use listing::at_rest;
+pub(crate) use listing::fingerprint;
+use listing::{Entry, Role};
+use logs::Log;
+
+#[derive(Default)]
+struct Reading {
+    files: Files,
+    /// Each with the name of its file.
+    logs: Vec<(String, Log)>,
+}
+
+/// Reads a directory, or a single file.
+pub(super) fn read(path: &Path) -> Outcome<Files> {
+    let mut reading = Reading::default();
+    for entry in listing::entries(path).map_err(|error| Failure::file(path, &error))? {
+        match entry.role() {
+            Role::Fhir(format) => reading.add(&entry, format),
+            Role::Unsupported(why) => reading.skip(&entry, Extent::Anything, why),
+            Role::Unrelated => reading.leave(&entry, "is not a FHIR file"),
+        }
+    }
+    let Reading { mut files, logs } = reading;
+    let mut counts = BTreeMap::<&str, u64>::new();
+    for resource in files.files.iter().flat_map(|it| it.document.resources()) {
+        *counts.entry(resource.kind).or_default() += 1;
+    }
+    files.gaps.extend(logs.iter().flat_map(|(name, log)| log.gaps(name, &counts)));
+    Ok(files)
+}
+
+impl Reading {
+    fn add(&mut self, entry: &Entry, format: Format) {
+        let bytes = match bytes_of(&entry.path) {
+            Ok(bytes) => bytes,
+            Err(fault) => return self.add_contents(entry, Contents::unreadable(fault)),
+        };
+        let contents = Contents::read(&bytes, format);
+        if contents.document.is_some() {
+            self.add_contents(entry, contents);
+        } else if let Some(log) = Log::read(&bytes, entry.is_named_as_log()) {
+            self.leave(entry, "is a log or a manifest");
+            self.logs.push((entry.name.clone(), log));
+        } else if contents.fault.is_some() {
+            self.add_contents(entry, contents);
+        } else {
+            let why =
+                "is empty, which can mean a failed download; remove it if there is no such data";
+            self.skip(entry, Extent::of(entry.named_kind()), why);
+        }
+    }
+
+    fn add_contents(&mut self, entry: &Entry, contents: Contents) {
+        let kinds = contents.resources().map(|it| it.kind).filter(|it| *it != "OperationOutcome");
+        let kinds = BTreeSet::from_iter(kinds);
+        // A file is taken to hold a single type only if its name and its contents agree on that.
+        let extent =
+            Extent::of(entry.named_kind().filter(|it| kinds.iter().all(|kind| kind == it)));
+        for gap in contents.outcomes().filter_map(|it| Trouble::gap_in_export(&it, &entry.name)) {
+            self.files.add_gap(Gap { extent: extent.clone(), ..gap });
+        }
+        if let Some(fault) = &contents.fault {
+            let extent = if kinds.is_empty() { Extent::Anything } else { extent };
+            self.files.gaps.push(Gap::new(extent, Cause::Unreadable, &entry.name, fault));
+        }
+        if kinds.is_empty() {
+            self.files.deleted.append(&mut contents.deletions());
+        }
+        let has_data = !kinds.is_empty();
+        let document = contents.document.filter(|it| has_data || it.part().is_some());
+        self.files
+            .files
+            .extend(document.map(|document| File { name: entry.name.clone(), document }));
+    }
+
+    fn skip(&mut self, entry: &Entry, extent: Extent, why: &str) {
+        self.files.gaps.push(Gap::new(extent, Cause::Skipped, &entry.name, why));
+    }
+
+    fn leave(&mut self, entry: &Entry, why: &str) {
+        self.files.left_out.push(LeftOut::new(&entry.name, why));
+    }
+}
+
+fn bytes_of(path: &Path) -> std::io::Result<Vec<u8>> {
+    match path.metadata()? {
+        about if !about.is_file() => Err(std::io::Error::other("this is not a regular file")),
+        about if about.len() > FILE_BYTES_MAX as u64 => Err(std::io::Error::other(Error::Large)),
+        _ => std::fs::read(path),
+    }
+}

@@ -1,0 +1,151 @@
+//! The entries of a source directory, and which of them may hold resources.
+
+use std::collections::BTreeSet;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
+use carecord_sdk::fhir::folder::FILES_MAX;
+
+use crate::ehr::contents::Format;
+use crate::ehr::searches::KINDS;
+
+/// The subdirectories in which Bulk Data clients put an export's deletions and errors.
+const READ_DIRECTORIES: [&str; 3] = ["deleted", "error", "errors"];
+const UNRELATED_DIRECTORIES: [&str; 5] = ["attachments", "log", "logs", "lost+found", "__macosx"];
+const UNRELATED_ENDINGS: [&str; 22] = [
+    "log", "md", "md5", "sha1", "sha256", "sha512", "sig", "pdf", "png", "jpg", "jpeg", "tif",
+    "tiff", "dcm", "docx", "xls", "xlsx", "ods", "db", "sh", "py", "js",
+];
+/// Words in the names of files that describe an export.
+const LOG_WORDS: [&str; 9] =
+    ["log", "logs", "manifest", "metadata", "status", "package", "error", "errors", "deleted"];
+/// What the beginning of a text has if it is FHIR in JSON or XML, or encrypted.
+const DATA_MARKERS: [&str; 3] =
+    ["\"resourceType\"", "=\"http://hl7.org/fhir\"", "BEGIN PGP MESSAGE"];
+const SNIFFED_BYTES: u64 = 64 << 10;
+
+pub(super) struct Entry {
+    pub(super) path: PathBuf,
+    /// Relative to the source directory.
+    pub(super) name: String,
+}
+
+pub(super) enum Role {
+    Fhir(Format),
+    /// It may hold resources, but is not read, for this reason.
+    Unsupported(&'static str),
+    Unrelated,
+}
+
+impl Entry {
+    pub(super) fn role(&self) -> Role {
+        let name = self.name.to_lowercase();
+        if self.path.is_dir() {
+            let is_empty = children(&self.path, "").is_ok_and(|it| it.is_empty());
+            return match is_empty || UNRELATED_DIRECTORIES.contains(&name.as_str()) {
+                true => Role::Unrelated,
+                false => Role::Unsupported(
+                    "subdirectories are not read; move its files up, or begin its name with a dot to ignore it",
+                ),
+            };
+        }
+        match name.trim_end_matches(".gz").rsplit_once('.').map_or("", |(_, ending)| ending) {
+            "json" => Role::Fhir(Format::Json),
+            "ndjson" | "jsonl" => Role::Fhir(Format::Ndjson),
+            ending if UNRELATED_ENDINGS.contains(&ending) => Role::Unrelated,
+            _ if self.named_kind().is_none() && self.is_other_text() => Role::Unrelated,
+            _ => Role::Unsupported(
+                "only .json, .ndjson and .jsonl files are read, plain or as .gz; convert, rename or remove it",
+            ),
+        }
+    }
+
+    /// The one resource type that the name mentions, as in `1.Condition.ndjson`.
+    pub(super) fn named_kind(&self) -> Option<&'static str> {
+        let mut kinds = KINDS.into_iter().filter(|kind| self.has_word(kind));
+        kinds.next().filter(|_| kinds.next().is_none())
+    }
+
+    pub(super) fn is_named_as_log(&self) -> bool {
+        LOG_WORDS.iter().any(|it| self.has_word(it)) && self.named_kind().is_none()
+    }
+
+    fn has_word(&self, word: &str) -> bool {
+        self.name
+            .split(|it: char| !it.is_ascii_alphabetic())
+            .any(|it| it.eq_ignore_ascii_case(word))
+    }
+
+    /// Whether it begins as plain text that is not FHIR.
+    fn is_other_text(&self) -> bool {
+        let mut head = Vec::new();
+        let read = |file: std::fs::File| file.take(SNIFFED_BYTES).read_to_end(&mut head);
+        if !self.path.is_file() || std::fs::File::open(&self.path).and_then(read).is_err() {
+            return false;
+        }
+        let (text, ..) = encoding_rs::UTF_8.decode(&head);
+        !text.contains(|it| it < '\u{7}') && !DATA_MARKERS.iter().any(|it| text.contains(it))
+    }
+}
+
+/// In the order of their names, without hidden files. A single file is its own only entry.
+pub(super) fn entries(path: &Path) -> io::Result<Vec<Entry>> {
+    if path.is_file() {
+        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        return Ok(vec![Entry { path: path.to_owned(), name }]);
+    }
+    let mut entries = Vec::new();
+    for entry in children(path, "")? {
+        if READ_DIRECTORIES.contains(&entry.name.as_str()) && entry.path.is_dir() {
+            entries.extend(children(&entry.path, &format!("{}/", entry.name))?);
+        } else {
+            entries.push(entry);
+        }
+    }
+    Ok(entries)
+}
+
+/// Changes when the name, size or modification time of a file does.
+pub(crate) fn fingerprint(path: &Path) -> BTreeSet<String> {
+    let describe = |entry: Entry| {
+        let about = entry.path.metadata().ok().map(|it| (it.len(), it.modified().ok()));
+        format!("{} {about:?}", entry.name)
+    };
+    entries(path).into_iter().flatten().map(describe).collect()
+}
+
+/// Waits until no file is being written, because NDJSON that ends early looks complete.
+pub(in crate::ehr) async fn at_rest(path: &Path) -> Outcome<()> {
+    const QUIET: Duration = Duration::from_secs(2);
+    const TRIES: usize = 15;
+    for _ in 0..TRIES {
+        let files = entries(path).into_iter().flatten();
+        let ages = files
+            .filter(|it| it.path.is_file() && !matches!(it.role(), Role::Unrelated))
+            .filter_map(|it| it.path.metadata().ok()?.modified().ok()?.elapsed().ok());
+        let Some(wait) = ages.min().and_then(|age| QUIET.checked_sub(age)) else { return Ok(()) };
+        tokio::time::sleep(wait).await;
+    }
+    Err(Failure::new(Code::EhrUnreachable, "the source files are still being written")
+        .at(path.display())
+        .hint("write each file elsewhere, and move it here when it is complete"))
+}
+
+fn children(directory: &Path, prefix: &str) -> io::Result<Vec<Entry>> {
+    let mut entries = Vec::new();
+    for entry in std::fs::read_dir(directory)? {
+        let entry = entry?;
+        if !entry.file_name().as_encoded_bytes().starts_with(b".") {
+            let name = format!("{prefix}{}", entry.file_name().display());
+            entries.push(Entry { path: entry.path(), name });
+        }
+        if entries.len() > FILES_MAX {
+            return Err(io::Error::other(format!("the directory has more than {FILES_MAX} files")));
+        }
+    }
+    entries.sort_by(|one, other| one.path.cmp(&other.path));
+    Ok(entries)
+}

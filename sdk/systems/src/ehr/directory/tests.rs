@@ -1,0 +1,69 @@
+use super::*;
+
+const ALLERGY: &str = r#"{"resourceType": "AllergyIntolerance", "id": "1"}"#;
+const KICKOFF: &str = r#"{"eventId": "kickoff", "eventDetail": {}}"#;
+const REQUEST: &str =
+    r#"{"eventId": "download_request", "eventDetail": {"fileUrl": "a", "resourceType": "Flag"}}"#;
+const COMPLETE: &str = r#"{"eventId": "download_complete", "eventDetail": {"fileUrl": "a"}}"#;
+
+fn directory_with(name: &str, text: &str) -> Files {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join(name);
+    std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+    std::fs::write(file, text).unwrap();
+    read(directory.path()).unwrap()
+}
+
+fn outcome(severity: &str, code: &str) -> String {
+    format!(
+        r#"{{"resourceType": "OperationOutcome", "issue": [{{"severity": "{severity}", "code": "{code}"}}]}}"#
+    )
+}
+
+#[test]
+fn a_file_that_may_hold_resources_and_is_not_read_prevents_deletions() {
+    for (name, text) in [
+        ("night.zip", "PK\u{3}\u{4}"),
+        ("night.ndjson.part", ALLERGY),
+        ("night.xml", r#"<Bundle xmlns="http://hl7.org/fhir">"#),
+        ("night/AllergyIntolerance.ndjson", ALLERGY),
+        ("AllergyIntolerance.csv", "id,code"),
+        ("AllergyIntolerance.ndjson", ""),
+        ("7.ndjson", r#"{"error": "expired"}"#),
+        ("7.ndjson", "<html>"),
+        ("status.json", &ALLERGY[..40]),
+        ("error/1.ndjson", &outcome("error", "exception")),
+        ("log.ndjson", &format!("{KICKOFF}\n{REQUEST}")),
+        ("manifest.json", r#"{"output": [{"type": "AllergyIntolerance"}]}"#),
+        ("manifest.json", r#"{"output": [], "request": "$export?_since=2026"}"#),
+    ] {
+        let files = directory_with(name, text);
+        assert!(files.gaps.iter().any(|it| it.covers("AllergyIntolerance/1")), "{name}: {text}");
+        assert!(files.whole().is_err(), "{name}: {text}");
+    }
+}
+
+#[test]
+fn logs_and_unrelated_files_are_no_gap() {
+    for (name, text) in [
+        ("log.ndjson", format!("{REQUEST}\n{KICKOFF}\n{REQUEST}\n{COMPLETE}").as_str()),
+        ("export-log.json", r#"{"level": "info"}"#),
+        ("errors.ndjson", ""),
+        ("error/1.ndjson", &outcome("information", "informational")),
+        ("job.json", r#"{"output": [{"type": "Flag", "count": 0}]}"#),
+        ("patients.csv", "alice,Patient/1"),
+        ("Flag.ndjson.sha256", "00"),
+        ("_SUCCESS", ""),
+        (".old/Flag.ndjson", "{"),
+        ("attachments/1", "\0"),
+    ] {
+        assert_eq!(directory_with(name, text).gaps, [], "{name}");
+    }
+}
+
+#[test]
+fn a_bad_line_in_a_file_of_one_type_affects_only_that_type() {
+    let extent = |name| directory_with(name, &format!("{ALLERGY}\n{{")).gaps.remove(0).extent;
+    assert_eq!(extent("1.AllergyIntolerance.ndjson"), Extent::of(Some("AllergyIntolerance")));
+    assert_eq!(extent("Condition.ndjson"), Extent::Anything);
+}
