@@ -20,6 +20,7 @@ use crate::{
     vocabulary::{Decision, Purpose},
 };
 
+pub(crate) use mandate::end_all as end_mandates;
 pub use mandate::{Mandate, NewMandate, SECONDS_MAX as MANDATE_SECONDS_MAX};
 
 /// Who acts on what is not their own.
@@ -251,7 +252,7 @@ fn mandates(contract: Contract) -> Contract {
                 mandate::give,
             )
             .roles(&["patient", "regulator"])
-            .errors(&[PERSON, ABSENT, TAKEN, codes::VALUE]),
+            .errors(&[PERSON, ABSENT, STATE, TAKEN, codes::VALUE]),
         )
         .function(
             Function::submit(
@@ -311,11 +312,12 @@ pub(crate) fn record_withdrawal(
 /// Writes the entry of the ending of a person's access: a revocation whose object is that person, with the denial as its grant.
 pub(crate) fn record_ending(
     context: &mut Context<'_>,
+    actor: &Subject,
     patient: &Subject,
     person: &Id,
     denial: &Id,
 ) -> Result<(), ContractError> {
-    let revocation = permitted(context, patient, Act::Revoke, person, Some(patient));
+    let revocation = permitted(context, actor, Act::Revoke, person, Some(patient));
     write(context, &Entry { grants: vec![denial.clone()], ..revocation }, Some(&patient.msp))
 }
 

@@ -94,5 +94,12 @@ pub(super) fn take_back(play: &mut Play<'_>) -> Result<(), String> {
         .own()
         .free(&["researcher"])
         .call("consent:EndAccess", |c| args![c.id("researcher")])?;
+    // The guardian is a patient too, and has no key recovery that a suspension would end.
+    play.by("hospital-admin").org().call("identity:Suspend", |c| args![c.id("guardian")])?;
+    play.by("hospital-admin")
+        .org()
+        .free(&["researcher"])
+        .call("consent:EndAccessFor", |c| args![c.id("guardian"), c.id("researcher")])?;
+    play.by("hospital-admin").org().call("identity:Reinstate", |c| args![c.id("guardian")])?;
     Ok(())
 }

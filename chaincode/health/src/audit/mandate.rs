@@ -12,7 +12,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use super::{Act, Entry};
 use crate::{
     audit::keys,
-    error, identity,
+    consent, error, identity,
     ids::{Id, MspId},
     model::{Org, Subject},
     page::{self, Page},
@@ -113,6 +113,10 @@ pub(super) fn give(context: &mut Context<'_>, new: NewMandate) -> Result<Mandate
         approved_by: None,
         ended: None,
     };
+    if is_ended_by_parent(context, &mandate)? {
+        let reason = "this auditor's access was ended on the main channel: give the mandate there";
+        return Err(error::STATE.because(reason));
+    }
     context.put(&key, &mandate)?;
     context.put_bytes(&keys::mandated(&mandate.auditor, &mandate.id), store::MARK)?;
     match is_patient {
@@ -157,6 +161,25 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<Mandate, Contract
     Ok(mandate)
 }
 
+/// Ends the mandates that a patient gave an auditor. A regulator's mandate is not hers to end.
+pub(crate) fn end_all(
+    context: &mut Context<'_>,
+    actor: &Subject,
+    patient: &Id,
+    auditor: &Id,
+) -> Result<(), ContractError> {
+    let (listed, now) = (page::whole(context, "mandated", &[auditor.as_str()])?, context.now());
+    let is_hers = |it: &Mandate| it.patient.as_ref() == Some(patient) && it.holds(now);
+    for id in listed.into_iter().flatten().filter_map(Id::new) {
+        if let Some(mut mandate) = find(context, &id)?.filter(is_hers) {
+            mandate.ended = Some(now);
+            context.put(&keys::mandate(&id), &mandate)?;
+            trace(context, actor, &mandate)?;
+        }
+    }
+    Ok(())
+}
+
 /// `ListMandates(after, limit)`: the calling auditor's, ended ones too.
 pub(super) fn list(
     context: &mut Context<'_>,
@@ -182,9 +205,19 @@ pub(super) fn held(
     let now = context.now();
     let mandate = match status::parent_value(context, &keys::mandate(id))? {
         Some(on_parent) => Some(on_parent),
-        None => find(context, id)?,
+        None => match find(context, id)? {
+            Some(here) if is_ended_by_parent(context, &here)? => None,
+            here => here,
+        },
     };
     mandate.filter(|it| it.auditor == auditor.id && it.holds(now)).ok_or_else(absent)
+}
+
+/// Whether a mandate lies in a circle, and its patient has ever ended the auditor's access on the main channel.
+fn is_ended_by_parent(context: &mut Context<'_>, mandate: &Mandate) -> Result<bool, ContractError> {
+    let Some(patient) = &mandate.patient else { return Ok(false) };
+    let key = consent::keys::access_end(patient, &mandate.auditor);
+    Ok(status::of_parent(context, |parent| parent.bytes(&key))?.flatten().is_some())
 }
 
 /// Lets the patient, or the organisation, see who may read their trail.

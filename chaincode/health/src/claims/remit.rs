@@ -14,7 +14,7 @@ use crate::{
     error,
     ids::{Commitment, Id, MspId},
     model::Subject,
-    person, policy,
+    person, policy, records,
     token::{
         Account, Amount,
         book::{Book, Money},
@@ -126,7 +126,7 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Remittance, Contr
     found.ok_or_else(|| error::ABSENT.because("no such remittance of the caller"))
 }
 
-/// Claims on the caller's insurer that are decided, not flagged, and not paid as they are decided now.
+/// Claims on the caller's insurer that are decided, not flagged, not misfiled, and not paid as they are decided now.
 fn payable(
     context: &mut Context<'_>,
     clerk: &Subject,
@@ -134,7 +134,7 @@ fn payable(
 ) -> Result<Vec<Claim>, ContractError> {
     check_list(ids, "/remittance/claims")?;
     let mut claims = Vec::with_capacity(ids.len());
-    for id in ids {
+    for (index, id) in ids.iter().enumerate() {
         let (_, claim) = claim_of(context, id, clerk)?;
         let refuse = |reason: &str| Err(error::STATE.because(reason).at("/remittance/claims"));
         if claim.status != ClaimStatus::Adjudicated {
@@ -145,6 +145,11 @@ fn payable(
         }
         if claim.remitted == claim.outcome {
             return refuse("a claim is paid already");
+        }
+        if context.bytes(&records::keys::withdrawn(&claim.record))?.is_some() {
+            // Clients leave out the claim that the pointer names, and pay the others.
+            let reason = "the claim's record was withdrawn as misfiled";
+            return Err(error::STATE.because(reason).at(format!("/remittance/claims/{index}")));
         }
         claims.push(claim);
     }

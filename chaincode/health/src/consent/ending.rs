@@ -13,13 +13,13 @@ use crate::{
         inherited::{self, AccessEnd},
         keys, lookup, passed, resuming,
     },
-    error::{ABSENT, GUARDIAN, LIMIT, PERSON, STATE, TAKEN},
+    error::{ABSENT, GUARDIAN, LIMIT, ORG, PERSON, STATE, TAKEN},
     events::{CONSENT_AMENDED, CONSENT_REVOKED, ConsentChange},
     identity::guardian::limits,
     ids::Id,
     model::Subject,
     person, policy,
-    vocabulary::{Effect, Purpose},
+    vocabulary::{Effect, Purpose, Role},
 };
 
 const PATIENT: &[&str] = &["patient"];
@@ -51,6 +51,17 @@ pub(super) fn declare(contract: Contract) -> Contract {
         )
         .function(
             Function::submit(
+                "EndAccessFor",
+                "ends a person's access for a suspended patient, as an administrator of the patient's hospital",
+                &["patientId", "subjectId"],
+                end_access_for,
+            )
+            .roles(&["hospital-admin"])
+            .errors(&[ORG, ABSENT, STATE, TAKEN, LIMIT, codes::VALUE])
+            .events(&[CONSENT_REVOKED]),
+        )
+        .function(
+            Function::submit(
                 "RevokeInCircles",
                 "revokes, on the main channel, a permit that the caller gave in a circle, even while the insurer's peer is down",
                 &["grantId"],
@@ -76,17 +87,39 @@ pub(super) fn declare(contract: Contract) -> Contract {
 /// `EndAccess(subjectId)`: idempotent.
 fn end_access(context: &mut Context<'_>, subject: Id) -> Result<EndedAccess, ContractError> {
     let patient = person::caller(context)?;
+    shut_out(context, &patient, &patient, &subject)
+}
+
+/// `EndAccessFor(patientId, subjectId)`: a suspended patient's key may be stolen, so her hospital acts in her place.
+fn end_access_for(
+    context: &mut Context<'_>,
+    patient: Id,
+    subject: Id,
+) -> Result<EndedAccess, ContractError> {
+    let registrar = person::actor(context)?;
+    let patient = person::find(context, &patient)?
+        .filter(|it| it.role == Role::Patient && it.msp == registrar.msp && !it.active)
+        .ok_or_else(|| ABSENT.because("the caller's organisation has no such suspended patient"))?;
+    shut_out(context, &registrar, &patient, &subject)
+}
+
+fn shut_out(
+    context: &mut Context<'_>,
+    actor: &Subject,
+    patient: &Subject,
+    subject: &Id,
+) -> Result<EndedAccess, ContractError> {
     grant::check_grantee(context, &Grantee::Subject { subject: subject.clone() }, &patient.id, "")
         .map_err(|error| error.at("/subjectId"))?;
-    if limits::active(context, &patient.id, &subject)?.is_some() {
+    if limits::active(context, &patient.id, subject)?.is_some() {
         return Err(STATE.because("the person is the patient's guardian: a registrar of her hospital can end the guardianship"));
     }
-    let revoked = revoke_permits(context, &patient, &subject)?;
+    let revoked = revoke_permits(context, actor, patient, subject)?;
     let hash = sha256(&[ID_DOMAIN, context.tx_id().as_bytes()]);
     let id = Id::new(hex::encode(&hash[..16])).expect("16 bytes are 32 hex digits");
-    let denial = deny(context, &patient, &subject, &id)?;
-    audit::record_ending(context, &patient, &subject, &denial.id)?;
-    let key = keys::access_end(&patient.id, &subject);
+    let denial = deny(context, actor, patient, subject, &id)?;
+    audit::record_ending(context, actor, patient, subject, &denial.id)?;
+    let key = keys::access_end(&patient.id, subject);
     context.put(&key, &AccessEnd { id, denial: denial.id.clone(), at: context.now() })?;
     policy::protect(context, &patient.msp, &[key])?;
     let epoch = lookup::bump_epoch(context, &patient.id)?;
@@ -94,18 +127,22 @@ fn end_access(context: &mut Context<'_>, subject: Id) -> Result<EndedAccess, Con
     Ok(EndedAccess { revoked, denial })
 }
 
-/// Revokes the permits to a person, and the referrals that they made under a permit to their organisation or group.
+/// Revokes the permits and mandates to a person, and the referrals that they made under a permit to their organisation or group.
 fn revoke_permits(
     context: &mut Context<'_>,
+    actor: &Subject,
     patient: &Subject,
     subject: &Id,
 ) -> Result<Vec<Id>, ContractError> {
     let person = person::find(context, subject)?.ok_or_else(|| ABSENT.because("no such person"))?;
+    if person.role == Role::Auditor {
+        audit::end_mandates(context, actor, &patient.id, subject)?;
+    }
     let (reader, now, mut revoked) =
         (lookup::reader(context, &person, &patient.id)?, context.now(), Vec::new());
     for grantee in lookup::grantees_of(&reader) {
         if !matches!(grantee, Grantee::Subject { .. }) {
-            groups::end_referrals(context, patient, &grantee, subject)?;
+            groups::end_referrals(context, actor, patient, &grantee, subject)?;
             continue;
         }
         let tag = grantee.tag();
@@ -113,7 +150,7 @@ fn revoke_permits(
             if grant.effect == Effect::Permit && grant.revoked.is_none() && now < grant.until {
                 revoked.push(grant.id.clone());
                 let key = keys::grant(&patient.id, &tag, &grant.id);
-                passed::end(context, patient, patient, (key, grant))?;
+                passed::end(context, actor, patient, (key, grant))?;
             }
         }
     }
@@ -123,6 +160,7 @@ fn revoke_permits(
 /// The denial that keeps a person out: that of an earlier ending if it lasts long enough, or else a new one with this id.
 fn deny(
     context: &mut Context<'_>,
+    actor: &Subject,
     patient: &Subject,
     subject: &Id,
     id: &Id,
@@ -130,7 +168,7 @@ fn deny(
     let until = limits::acting(context)?.map_or(FOREVER, |guardian| guardian.until);
     match resuming::denial(context, &patient.id, subject)? {
         Some((_, earlier)) if earlier.until >= until => return Ok(earlier),
-        Some(shorter) => passed::end(context, patient, patient, shorter)?,
+        Some(shorter) => passed::end(context, actor, patient, shorter)?,
         None => {}
     }
     let is_usual = |purpose: &Purpose| *purpose != Purpose::EmergencyTreatment;

@@ -73,13 +73,14 @@ pub(super) fn unlink(
     }
     context.delete(&of_group)?;
     context.delete(&of_person)?;
-    end_referrals(context, &patient, &Grantee::Group { group: group.clone() }, &subject)?;
+    end_referrals(context, &patient, &patient, &Grantee::Group { group: group.clone() }, &subject)?;
     finish(context, &patient, &group, Act::Unlink, CONSENT_UNLINKED)
 }
 
 /// Ends what somebody passed on of the grants to a group or an organisation, once these no longer count for them.
 pub(super) fn end_referrals(
     context: &mut Context<'_>,
+    actor: &Subject,
     patient: &Subject,
     grantee: &Grantee,
     sender: &Id,
@@ -90,7 +91,7 @@ pub(super) fn end_referrals(
             if referral.is_some_and(|referral| referral.from == *sender)
                 && let Some(found) = passed::find(context, &child)?
             {
-                passed::end(context, patient, patient, found)?;
+                passed::end(context, actor, patient, found)?;
             }
         }
     }

@@ -51,6 +51,10 @@ pub(super) fn request(context: &mut Context<'_>, new: NewRequest) -> Result<Gran
     if patient.id == caller.id {
         return Err(absent());
     }
+    if resuming::is_shut_out(context, &patient.id, &caller.id)? {
+        let reason = "the patient takes no requests from the caller";
+        return Err(error::ABSENT.because(reason).at("/request/patient"));
+    }
     let grant = wanted(&caller, new).accept(patient.id.clone(), context.now(), "/request")?;
     let taken = context.bytes(&keys::request_ref(&grant.id))?.is_some()
         || context.bytes(&keys::grant_ref(&grant.id))?.is_some();

@@ -6,7 +6,7 @@ use crate::{
     consent::{
         grant::{FOREVER, Grant, Grantee},
         inherited::{self, AccessEnd},
-        keys, passed,
+        keys, lookup, passed,
     },
     error,
     ids::Id,
@@ -47,7 +47,7 @@ fn check_may_lift(context: &Context<'_>, denial: &Grant) -> Result<(), ContractE
         return Ok(());
     }
     let reason =
-        format!("the patient has ended this person's access herself, by denial {}", denial.id);
+        format!("only the patient can let this person in again, because of denial {}", denial.id);
     Err(error::GUARDIAN.because(reason))
 }
 
@@ -80,6 +80,22 @@ pub(super) fn denial(
     let Some(end) = end else { return Ok(None) };
     let (found, now) = (passed::find(context, &end.denial)?, context.now());
     Ok(found.filter(|(_, denial)| denial.revoked.is_none() && now < denial.until))
+}
+
+/// Whether an ending keeps a person out now, on this channel or from the main channel.
+pub(super) fn is_shut_out(
+    context: &mut Context<'_>,
+    patient: &Id,
+    subject: &Id,
+) -> Result<bool, ContractError> {
+    // Every ending raises the epoch. Until then nothing more is read than on a peer of version 0.2.0.
+    if lookup::epoch(context, patient)? > 0 && denial(context, patient, subject)?.is_some() {
+        return Ok(true);
+    }
+    if inherited::pending_end(context, patient, subject)?.is_none() {
+        return Ok(false);
+    }
+    Ok(status::of_parent(context, |parent| denial(parent, patient, subject))?.flatten().is_some())
 }
 
 /// Whether a grant is the denial of an ending.

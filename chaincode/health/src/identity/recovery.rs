@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `SetRecovery` | the patient, beforehand: whom they trust, and how many of them it takes |
 //! | `StartRecovery` | an administrator of the patient's home, who has seen the patient |
-//! | `VoteRecovery` | the contacts; without any named, the patient's guardians, past ones included |
+//! | `VoteRecovery` | the contacts; without any named, the patient's guardians, expired ones included, removed ones not |
 //! | `ApproveRecovery` | an administrator of another organisation |
 //! | `VetoRecovery` | the old key, until the end |
 //! | `FinishRecovery` | the new key, [`WAIT_SECONDS`] after the start |
@@ -246,6 +246,25 @@ pub(super) fn abandon(context: &mut Context<'_>, subject: &Subject) -> Result<()
         true => context.delete(&key),
         false => Ok(()),
     }
+}
+
+/// Takes a removed guardian and their vote out of a recovery under way, unless the patient named them as a contact.
+///
+/// As many votes are needed as before: removing a guardian must not complete a recovery.
+pub(super) fn remove_voter(
+    context: &mut Context<'_>,
+    patient: &Id,
+    guardian: &Id,
+) -> Result<(), ContractError> {
+    let key = keys::recovery(patient);
+    let Some(mut recovery) = context.get::<Recovery>(&key)? else { return Ok(()) };
+    let named: Option<RecoveryContacts> = context.get(&keys::recovery_contacts(patient))?;
+    if named.is_some_and(|named| named.contacts.contains(guardian)) {
+        return Ok(());
+    }
+    recovery.contacts.contacts.retain(|id| id != guardian);
+    recovery.votes.retain(|id| id != guardian);
+    context.put(&key, &recovery)
 }
 
 fn under_way(

@@ -83,14 +83,14 @@ fn refuse_while_kept(context: &mut Context<'_>, record: &Record) -> Result<(), C
     }
 }
 
+/// The mark of a withdrawal stays, so that a claim on the record is never paid.
 fn remove(context: &mut Context<'_>, record: &Record) -> Result<(), ContractError> {
     let id = &record.id;
     let versions = (1..=record.version).map(|number| keys::version(id, number));
     let single = [keys::record(id), keys::owned(&record.owner, id), keys::retention(id)];
-    // Only where they can exist: an ordinary erasure must write the same keys as on a peer of the previous release.
-    let withdrawn = (record.status == RecordStatus::Retracted).then(|| keys::withdrawn(id));
+    // Only where it can exist: an ordinary erasure must write the same keys as on a peer of the previous release.
     let derived = derived::is_source(record).then(|| keys::derived(id));
-    for key in versions.chain(single).chain(withdrawn).chain(derived) {
+    for key in versions.chain(single).chain(derived) {
         context.delete(&key)?;
     }
     Ok(())

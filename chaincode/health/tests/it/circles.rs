@@ -301,3 +301,34 @@ fn a_patients_own_calls_do_not_depend_on_her_revocations_on_the_main_channel() {
     assert_eq!(open(&mut circle.town, &circle.patient, &circle.record, "PATRQT"), before);
     assert!(circle.vault_releases(&before));
 }
+
+#[test]
+fn an_ending_on_the_main_channel_stops_mandates_and_requests_in_the_circle() {
+    let mut circle = Circle::new();
+    let (auditor, registrar) = (circle.town.auditor.clone(), circle.town.admin_a.clone());
+    let (key, until) = (auditor.identity.caller().key_hash.clone(), circle.town.ledger.now + YEAR);
+    let _: Value =
+        circle.town.ok(&registrar, &["identity:RegisterMember", &auditor.id, &key, "auditor"]);
+    let mandate = |id: &str| {
+        json!({"id": id, "auditor": auditor.id, "purpose": "HOPERAT", "since": 0, "until": until})
+            .to_string()
+    };
+    let (on_main, here, patient) = (random_id(), random_id(), circle.patient.clone());
+    circle.patient_calls_main("audit:Mandate", &mandate(&on_main));
+    let _: Value = circle.town.ok(&patient.identity, &["audit:Mandate", &mandate(&here)]);
+    circle.patient_calls_main("consent:EndAccess", &auditor.id);
+    for id in [on_main, here] {
+        circle.town.refused(
+            &auditor.identity,
+            &["audit:ListForAuditor", &id, "", "10"],
+            "CR-CC-030",
+        );
+    }
+    circle.town.refused(&patient.identity, &["audit:Mandate", &mandate(&random_id())], "CR-CC-050");
+
+    let clerk = circle.clerk.clone();
+    circle.patient_calls_main("consent:EndAccess", &clerk.id);
+    let request = json!({"id": random_id(), "patient": patient.id, "verbs": ["read"],
+                         "purposes": ["HPAYMT"], "until": until});
+    circle.town.refused(&clerk.identity, &["consent:Request", &request.to_string()], "CR-CC-030");
+}

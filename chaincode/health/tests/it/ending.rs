@@ -282,3 +282,57 @@ fn a_running_emergency_ends_with_the_verdict_the_authorisation_or_the_patients_s
         assert!(!opens(&mut town, &doctor, &record, "ETREAT"), "{cause}");
     }
 }
+
+#[test]
+fn an_ending_ends_this_patients_mandates_to_an_auditor_and_no_others() {
+    let mut town = Town::new();
+    people!(town: patient, other_patient, auditor);
+    let allow = |town: &mut Town, giver: &Person| {
+        let (id, until) = (random_id(), town.ledger.now + YEAR);
+        let new = json!({"id": id, "auditor": auditor.id, "purpose": "HOPERAT", "since": 0, "until": until});
+        let _: Value = town.ok(&giver.identity, &["audit:Mandate", &new.to_string()]);
+        id
+    };
+    let [ended, other] = [&patient, &other_patient].map(|giver| allow(&mut town, giver));
+    end(&mut town, &patient, &auditor);
+    for id in [other, allow(&mut town, &patient)] {
+        let _: Value = town.ok(&auditor.identity, &["audit:ListForAuditor", &id, "", "10"]);
+    }
+    town.refused(&auditor.identity, &["audit:ListForAuditor", &ended, "", "10"], "CR-CC-030");
+}
+
+#[test]
+fn only_the_home_registrar_ends_access_for_a_patient_and_only_during_a_suspension() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    let (home, other) = (town.admin_a.clone(), town.admin_b.clone());
+    let record = add_record(&mut town, &patient, &patient.id);
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    let call = ["consent:EndAccessFor", &patient.id, &doctor.id];
+    town.refused(&home, &call, "CR-CC-030");
+    let _: Value = town.ok(&home, &["identity:Suspend", &patient.id]);
+    town.refused(&other, &call, "CR-CC-030");
+    assert_eq!(town.ok::<EndedAccess>(&home, &call).revoked.len(), 1);
+    assert!(!opens(&mut town, &doctor, &record, "TREAT"));
+    let _: Value = town.ok(&home, &["identity:Reinstate", &patient.id]);
+    let log: Page<Entry> = town.ok(&patient.identity, &["audit:ListMine", "", "100"]);
+    let ending = log.items.iter().find(|entry| entry.is_ending()).unwrap();
+    assert_eq!(ending.actor, carecord_health::keys::custodian_id(&ending.org));
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    assert!(opens(&mut town, &doctor, &record, "TREAT"));
+}
+
+#[test]
+fn a_shut_out_author_still_withdraws_but_sends_no_request_until_a_new_permit() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let record = add_record(&mut town, &author, &patient.id);
+    end(&mut town, &patient, &author);
+    let _: Value = town.ok(&author.identity, &["records:Withdraw", &record]);
+    let request = json!({"id": random_id(), "patient": patient.id, "verbs": ["read"],
+                         "purposes": ["TREAT"], "until": town.ledger.now + YEAR});
+    let call = ["consent:Request", &request.to_string()];
+    town.refused(&author.identity, &call, "CR-CC-030");
+    grant_to(&mut town, &patient, &author.id, "TREAT");
+    let _: Value = town.ok(&author.identity, &call);
+}

@@ -98,8 +98,8 @@ fn each_record_gets_the_decision_the_evidence_and_the_entry_of_opening_it_alone(
 #[test]
 fn a_record_of_another_patient_counts_as_absent_and_that_patient_is_not_named() {
     let mut town = Town::new();
-    people!(town: patient, other_patient, author, doctor);
-    let records = [&patient, &other_patient].map(|it| add_record(&mut town, &author, &it.id));
+    people!(town: patient, other_patient, doctor);
+    let records = [&patient, &other_patient].map(|it| add_record(&mut town, it, &it.id));
     for owner in [&patient, &other_patient] {
         grant_to(&mut town, owner, &doctor.id, "TREAT");
     }

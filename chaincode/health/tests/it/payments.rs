@@ -337,3 +337,23 @@ fn fiat_money_counts_with_a_receipt_of_both_sides_and_once() {
     let transient = outcomes_field("outcomes", &[&b_outcome]);
     desk.bank.town.refused_with(&insurer.identity, &args, &transient, "CR-CC-050");
 }
+
+#[test]
+fn a_claim_whose_record_was_withdrawn_is_named_and_not_paid_even_after_the_erasure() {
+    let mut desk = Desk::new(Currency::Care);
+    let (good, due) = desk.decided(1_000);
+    let (misfiled, void) = desk.decided(500);
+    let registrar = desk.bank.admin_a.clone();
+    let claim: Claim =
+        desk.bank.town.ok(&desk.author.identity, &["claims:Get", misfiled.id.as_str()]);
+    for function in ["records:Withdraw", "records:Erase"] {
+        let _: Value = desk.bank.town.ok(&registrar, &[function, claim.record.as_str()]);
+        desk.bank.town.refused_with(
+            &desk.bank.insurer.identity,
+            &["claims:Remit", &remittance(&[&good, &misfiled], None)],
+            &outcomes_field("outcomes", &[&due, &void]),
+            "CR-CC-050 FAILED_PRECONDITION at /remittance/claims/1",
+        );
+    }
+    assert_eq!(desk.remitted(&[&good], &outcomes_field("outcomes", &[&due])).total.0, 800);
+}

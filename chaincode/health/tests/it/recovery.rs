@@ -15,7 +15,7 @@ use carecord_health::{
 
 use crate::{
     people,
-    town::{Person, Town, add_record, key_registration, open, random_bytes, random_id},
+    town::{Person, Town, add_record, appoint, key_registration, open, random_bytes, random_id},
 };
 
 /// A patient who named three contacts, two of whom have to agree, and a certificate with a new key.
@@ -189,4 +189,31 @@ fn votes_of_strangers_and_for_other_keys_do_not_count() {
         town.refused(&patient.identity, &["identity:SetRecovery", &bad.to_string()], "CR-CC-010");
     }
     town.refused(admin_b, &["identity:SetRecovery", "{}"], "CR-CC-020");
+}
+
+#[test]
+fn a_removed_guardian_loses_their_vote_and_cannot_vote_again() {
+    let mut lost = Lost { town: Town::new(), ..lost() };
+    (lost.admin_a, lost.admin_b) = (lost.town.admin_a.clone(), lost.town.admin_b.clone());
+    lost.patient = lost.town.patient.clone();
+    let (home, guardian) = (lost.admin_a.clone(), lost.town.other_patient.clone());
+    appoint(&mut lost.town, &guardian, &lost.patient);
+    lost.call(&home, "identity:StartRecovery");
+    lost.call(&guardian.identity, "identity:VoteRecovery");
+    lost.call(&lost.admin_b.clone(), "identity:ApproveRecovery");
+    let _: Value = lost.town.ok(&home, &["identity:EndGuardian", &lost.patient.id, &guardian.id]);
+    lost.refused(&guardian.identity, "identity:VoteRecovery", "CR-CC-030");
+    lost.town.ledger.now += WAIT_SECONDS;
+    lost.cannot_finish("CR-CC-055");
+}
+
+#[test]
+fn a_contact_whom_the_patient_named_still_votes_after_their_guardianship() {
+    let mut lost = lost();
+    let guardian = lost.contacts[2].clone();
+    appoint(&mut lost.town, &guardian, &lost.patient);
+    lost.agreed();
+    let _: Value =
+        lost.town.ok(&lost.admin_a, &["identity:EndGuardian", &lost.patient.id, &guardian.id]);
+    lost.call(&guardian.identity, "identity:VoteRecovery");
 }

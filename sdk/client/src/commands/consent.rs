@@ -48,6 +48,8 @@ enum Command {
     Complete(By<Thing>),
     /// Revoke one grant, or with --from end all of a person's access: grants, writing and messages (patient).
     Revoke(By<ending::Revoked>),
+    /// End all of a person's access for a suspended patient (registrar of the patient's hospital).
+    RevokeFor(By<ending::RevokedFor>),
     /// Keep a grant that your guardian gave, so that it outlasts the guardianship (patient).
     Keep(By<Thing>),
     /// List the grants that you have given.
@@ -89,6 +91,7 @@ impl Consent {
             Command::Revoke(by) => {
                 by.act(output, async |me, what| ending::revoke(me, None, what).await).await
             }
+            Command::RevokeFor(by) => by.administer(output, ending::revoke_for).await,
             Command::Keep(by) => by.act(output, ending::keep).await,
             Command::Complete(by) => by.act(output, complete).await,
             Command::List(by) => by.act(output, list).await,
@@ -168,6 +171,7 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
         format!("grant {id} lets {to} read for {days} days, for {}", purposes.join(", "))
     });
     keyless.iter().for_each(|record| output.note(&left_out(record)));
+    ending::note_if_lifted(&there, None, &grant).await;
     Ok(())
 }
 

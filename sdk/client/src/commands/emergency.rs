@@ -146,11 +146,18 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
 
 async fn open(me: &Acting, step: Opened) -> Outcome<()> {
     let purpose = Purpose::EmergencyTreatment;
-    let records = me.ask(async |person| person.records_for_me(purpose).await).await?;
-    let record = meant("record", records, |it| it.id.to_string(), step.record.id.as_deref())?;
-    let opened = me.change(async |person| person.open_in_emergency(&record.id).await).await?;
+    // A full id goes straight to the ledger, which logs a refusal too.
+    let given = step.record.id.as_deref();
+    let record = match given.and_then(Id::new) {
+        Some(id) => id,
+        None => {
+            let records = me.ask(async |person| person.records_for_me(purpose).await).await?;
+            meant("record", records, |it| it.id.to_string(), given)?.id
+        }
+    };
+    let opened = me.change(async |person| person.open_in_emergency(&record).await).await?;
     std::fs::write(&step.out, &opened.content).map_err(|error| Failure::file(&step.out, &error))?;
-    me.show("access", &json!({"record": record.id, "txId": opened.tx_id, "out": step.out}));
+    me.show("access", &json!({"record": record, "txId": opened.tx_id, "out": step.out}));
     Ok(())
 }
 

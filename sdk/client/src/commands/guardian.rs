@@ -1,6 +1,7 @@
 //! `carecord guardian`: who acts for a patient who cannot, or does not want to, act alone.
 
 use carecord_health::consent::{Grantee, NewGrant};
+use carecord_health::error::ABSENT;
 use carecord_health::identity::{Basis, Guardian as Entry, NewGuardian, Power, PublicSubject};
 use carecord_health::ids::{Commitment, Id};
 use carecord_health::vocabulary::{Purpose, Role, Verb};
@@ -216,7 +217,10 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
     };
     let NewGrant { id, until, .. } = &new;
     match me.change(async |person| person.grant_for(&ward, &new).await).await? {
-        Some(grant) => me.show("grant", &grant),
+        Some(grant) => {
+            me.show("grant", &grant);
+            ending::note_if_lifted(me, Some(&ward), &grant).await;
+        }
         None => {
             me.show("agreement", &new);
             me.note(&format!(
@@ -258,7 +262,18 @@ async fn revoke(me: &Acting, step: Revoked) -> Outcome<()> {
 
 async fn end(me: &Acting, step: Pair) -> Outcome<()> {
     let (patient, guardian) = step.ids(me)?;
-    let ended = me.administer(async |it| end_guardian(it, &patient, &guardian).await).await?;
+    let ended = me.administer(async |it| end_guardian(it, &patient, &guardian).await).await;
+    let ended = match ended {
+        Err(failure) if failure.is(ABSENT) => {
+            let all = me.ask(async |person| person.guardians(&patient).await).await?;
+            let earlier = all.into_iter().find(|it| it.guardian == guardian && it.ended.is_some());
+            let hint = "only the two organisations that appointed a guardian can end the guardianship, and only before it expires";
+            me.show("guardian", &earlier.ok_or_else(|| failure.hint(hint))?);
+            me.note("this guardianship had already been ended");
+            return Ok(());
+        }
+        ended => ended?,
+    };
     me.show("guardian", &ended);
     me.note(
         "the permits that this guardian gave are revoked, except those that the patient has kept",

@@ -6,6 +6,7 @@ use carecord_health::identity::RecoveryContacts;
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Purpose, Role};
+use carecord_sdk::Effect;
 use carecord_sdk::health::{approve_recovery, recovery, start_recovery};
 use carecord_sdk::wrap::EncryptionKey;
 use clap::{Args, Subcommand};
@@ -205,22 +206,28 @@ async fn trust(me: &Acting, step: Trusted) -> Outcome<()> {
 
 async fn recover(me: &Acting, step: Lost, enrol: Enrol) -> Outcome<()> {
     let patient = me.id_of(&step.of.patient)?;
-    let key = match KeyHash::new(step.successor.as_str()) {
-        Some(key) => key,
-        None => successor(me, &step.successor, &patient, enrol)?,
+    let known = me.session.file().user(&step.successor).ok();
+    let known = known.filter(|user| known_id(user).as_ref() == Some(&patient));
+    let (key, is_new) = match (KeyHash::new(step.successor.as_str()), known) {
+        (Some(key), _) => (key, false),
+        (None, Some(user)) => (key_hash(user)?, false),
+        (None, None) => (new_successor(me, &step.successor, &patient, enrol).await?, true),
     };
-    let started = me.administer(async |it| start_recovery(it, &patient, &key).await).await?;
-    me.show("recovery", &started);
+    match me.administer(async |it| start_recovery(it, &patient, &key).await).await {
+        Err(failure) if is_new && failure.effect() == Effect::None => {
+            let hint = "the new user was created; run the same command to start the recovery";
+            return Err(failure.after(Effect::Partial).hint(hint));
+        }
+        started => me.show("recovery", &started?),
+    }
     Ok(())
 }
 
-/// The key of a user who is to take a patient's place; made with a certificate if there is none of this name.
-fn successor(me: &Acting, name: &str, patient: &Id, enrol: Enrol) -> Outcome<KeyHash> {
-    if let Ok(user) = me.session.file().user(name)
-        && known_id(user).as_ref() == Some(patient)
-    {
-        return key_hash(user);
-    }
+/// Creates the user who is to take a patient's place, if the ledger would start a recovery. Returns their key.
+async fn new_successor(me: &Acting, name: &str, patient: &Id, enrol: Enrol) -> Outcome<KeyHash> {
+    // A dry run, with a key hash that nobody has.
+    let args = [patient.to_string(), "0".repeat(64)];
+    me.ask(async |it| it.contract().evaluate("identity:StartRecovery", args.clone()).await).await?;
     let user = &enrol(me.session.dir(), &me.user.organisation, name)?;
     Wallet::succeed(user, patient)?;
     key_hash(user)

@@ -52,6 +52,7 @@ impl StatusChange {
                 }
             }
             show(me, &id, true, &format!("{person} is not suspended any more"));
+            me.note("this lifts only a suspension: a certificate that was revoked stays revoked, and is still refused");
             Ok(())
         };
         self.by.administer(output, work).await

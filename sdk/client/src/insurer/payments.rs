@@ -75,7 +75,7 @@ async fn pay(desk: &mut Desk, id: &Id, claims: &[&Claim]) -> Outcome<Option<Remi
             Err(failure)
                 if (failure.is(STATE) || failure.is(TAKEN))
                     && tried.replace(due.len()) != Some(due.len()) => {}
-            sent => return sent.map(Some),
+            sent => return sent,
         }
     }
 }

@@ -80,6 +80,8 @@ export interface Contracts {
     mayMessage(patientId: string): Promise<Answer>;
     /** Revokes all of the caller's permits to a person, and their right to write. On the main channel it also applies to the circles. For patient. */
     endAccess(subjectId: string): Promise<EndedAccess>;
+    /** Ends a person's access for a suspended patient, as an administrator of the patient's hospital. For hospital-admin. */
+    endAccessFor(patientId: string, subjectId: string): Promise<EndedAccess>;
     /** Revokes, on the main channel, a permit that the caller gave in a circle, even while the insurer's peer is down. For patient. */
     revokeInCircles(grantId: string): Promise<void>;
     /** Makes a guardian's permit the caller's own, so that it outlasts the guardianship. For patient. */

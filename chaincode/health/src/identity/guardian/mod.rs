@@ -24,7 +24,7 @@ use crate::{
     events::{GUARDIAN_CHANGED, GuardianChange},
     identity::{
         guardian::limits::{absent, active, all},
-        keys,
+        keys, recovery,
     },
     ids::Id,
     page, person, policy, store,
@@ -188,6 +188,7 @@ pub(super) fn end(
     }
     if found.accepted.is_some() {
         grants::end_all(context, &found)?;
+        recovery::remove_voter(context, &patient, &guardian)?;
     }
     if let Some(caller) = person {
         let ward = person::find(context, &patient)?;

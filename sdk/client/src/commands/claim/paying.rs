@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use carecord_health::claims::outcome::Outcome as Decision;
 use carecord_health::claims::{Claim, Remittance};
+use carecord_health::error::STATE;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::ClaimStatus;
 use carecord_sdk::health::claims::Decided;
@@ -75,7 +76,7 @@ async fn pay(desk: &mut Desk, claims: &[Claim]) -> Outcome<Paid> {
         }
         let failure = match send(desk, random_id().map_err(|error| from_sdk(&error))?, due).await {
             Ok(payment) => {
-                paid.payments.push(payment);
+                paid.payments.extend(payment);
                 continue;
             }
             Err(failure) => failure,
@@ -89,14 +90,34 @@ async fn pay(desk: &mut Desk, claims: &[Claim]) -> Outcome<Paid> {
     Ok(paid)
 }
 
-/// One payment to one practitioner.
-pub(crate) async fn send(desk: &Desk, id: Id, due: &[Due]) -> Outcome<Remittance> {
-    let (decided, before): (Vec<Decided>, Vec<Option<Decision>>) = due.iter().cloned().unzip();
-    let before: Vec<Decision> = before.into_iter().flatten().collect();
-    if desk.insurance.plan.terms.currency.is_on_ledger() {
-        desk.me.cover(owed(due)).await?;
+/// One payment to one practitioner. It leaves out claims whose record was withdrawn, and is `None` if all were.
+pub(crate) async fn send(desk: &Desk, id: Id, due: &[Due]) -> Outcome<Option<Remittance>> {
+    let (me, mut due) = (&desk.me, due.to_vec());
+    while !due.is_empty() {
+        let (decided, before): (Vec<Decided>, Vec<Option<Decision>>) = due.iter().cloned().unzip();
+        let before: Vec<Decision> = before.into_iter().flatten().collect();
+        if desk.insurance.plan.terms.currency.is_on_ledger() {
+            me.cover(owed(&due)).await?;
+        }
+        let sent =
+            me.change(async |it| it.remit_as(id.clone(), &decided, &before, None).await).await;
+        let Err(failure) = sent else { return sent.map(Some) };
+        let Some(index) = refused_claim(&failure).filter(|index| *index < due.len()) else {
+            return Err(failure);
+        };
+        me.note(&format!(
+            "claim {} is not paid: {}",
+            due.remove(index).0.claim.id,
+            failure.cause()
+        ));
     }
-    desk.me.change(async |it| it.remit_as(id.clone(), &decided, &before, None).await).await
+    Ok(None)
+}
+
+/// The position of the one claim for which the ledger refused a payment.
+fn refused_claim(failure: &Failure) -> Option<usize> {
+    let pointer = failure.pointer().filter(|_| failure.is(STATE))?;
+    pointer.strip_prefix("/remittance/claims/")?.parse().ok()
 }
 
 // === impl Paid ===

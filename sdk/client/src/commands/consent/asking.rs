@@ -81,7 +81,9 @@ pub(super) async fn requests(me: &Acting, _: Nothing) -> Outcome<()> {
 pub(super) async fn approve(me: &Acting, thing: Thing) -> Outcome<()> {
     let (me, asked) = asked(me, &thing).await?;
     me.enter(me.own_id()).await?;
-    me.show("grant", &me.change(async |person| person.approve_request(&asked.id).await).await?);
+    let grant = me.change(async |person| person.approve_request(&asked.id).await).await?;
+    me.show("grant", &grant);
+    super::ending::note_if_lifted(&me, None, &grant).await;
     Ok(())
 }
 

@@ -1,4 +1,4 @@
-//! `consent revoke`, `guardian revoke` and `consent keep`.
+//! `consent revoke`, `consent revoke-for`, `guardian revoke` and `consent keep`.
 //!
 //! A circle cannot endorse while its insurer's peer is down. Access that lies there is then ended on the main channel (decision 39).
 
@@ -17,9 +17,13 @@ use serde_json::json;
 use super::permits;
 use crate::circles::known_here;
 use crate::clock::now_unix_s;
+use crate::codes::Code;
 use crate::commands::acting::{Acting, Thing, meant};
 use crate::error::{Failure, Missing, Outcome};
 
+const LIFTED: &str = "this person's access had been ended, and this grant lifts that. Grants to their organisation or group \
+    apply to them again. A practitioner of the patient's hospital can add and retract records again. \
+    This outlasts the grant: to undo it, revoke with `--from PERSON`";
 const SECOND_GUARDIAN: &str =
     "nothing has ended yet: a second guardian has to run the same command within a week";
 
@@ -30,6 +34,15 @@ pub(in crate::commands) struct Revoked {
     /// End all access of this person (a user name or a ledger id): every grant, the right to add records, and messages.
     #[arg(long, value_name = "PERSON", conflicts_with = "grant")]
     from: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::commands) struct RevokedFor {
+    /// The suspended patient: a user name or a ledger id.
+    patient: String,
+    /// The person whose access ends: a user name or a ledger id.
+    #[arg(long, value_name = "PERSON")]
+    from: String,
 }
 
 /// Whose grants are ended: the caller's own, or a ward's.
@@ -50,6 +63,39 @@ pub(in crate::commands) async fn revoke(
     match what.from {
         Some(name) => patient.end_access(&name).await,
         None => patient.revoke_one(what.grant.as_deref()).await,
+    }
+}
+
+pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
+    let (patient, reader) = (me.id_of(&step.patient)?, me.id_of(&step.from)?);
+    let args = [patient.to_string(), reader.to_string()];
+    let answer =
+        me.administer(async |it| it.submit("consent:EndAccessFor", args.clone()).await).await?;
+    let EndedAccess { revoked, .. } =
+        serde_json::from_slice(&answer).map_err(|error| Failure::new(Code::Endorse, error))?;
+    let value = json!({"schema": "carecord.access-end/v1", "subject": reader, "revoked": revoked});
+    me.output.result(&value, || {
+        format!("{} can no longer read, add records or send messages", step.from)
+    });
+    me.note("only the patient can let them in again; a new emergency can be declared after the suspension, and a regulator's mandate stays");
+    Ok(())
+}
+
+/// Says what comes back, if a new permit has lifted the ending of its grantee's access.
+pub(in crate::commands) async fn note_if_lifted(me: &Acting, ward: Option<&Id>, permit: &Grant) {
+    let grants = match ward {
+        Some(ward) => me.ask(async |person| person.ward_grants(ward).await).await,
+        None => me.ask(async |person| person.my_grants().await).await,
+    };
+    let is_lifted = |it: &Grant| {
+        it.effect == Effect::Deny
+            && it.from == 0
+            && it.grantee == permit.grantee
+            && it.revoked == Some(permit.created)
+    };
+    // The permit is in force, so a list that cannot be read does not fail the command.
+    if grants.is_ok_and(|grants| grants.iter().any(is_lifted)) {
+        me.note(LIFTED);
     }
 }
 
@@ -139,6 +185,10 @@ impl Patient<'_> {
             json!({"schema": "carecord.access-end/v1", "subject": reader.id, "revoked": revoked});
         me.output
             .result(&value, || format!("{name} can no longer read, add records or send messages"));
+        if reader.role == Role::Auditor {
+            me.note("the patient's mandates to this auditor have ended; a regulator's mandate for an organisation's audit log stays");
+            return Ok(());
+        }
         me.note("a new grant to this person lets them in again; they can still declare a new emergency if they are authorised for break-glass access");
         Ok(())
     }
