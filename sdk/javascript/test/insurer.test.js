@@ -80,6 +80,19 @@ test("a key that is used again pays what has become due since", async (t) => {
   await assert.rejects(payments.remit([waiting[0].id], { idempotencyKey: "one" }), { code: "CR-CLI-001" });
 });
 
+test("a claim whose record was withdrawn is not paid, and the others are", async (t) => {
+  const net = await sample(t);
+  const { claims, payments } = await connect(net);
+  const waiting = await claims.waiting();
+  for (const claim of waiting) await claims.decide(claim).then(() => claims.clear(claim));
+  await net.run("record", "withdraw", waiting[1].record, "--as", "doctor-a");
+  await payments.remit(waiting, { idempotencyKey: "one" });
+  assert.deepEqual(
+    (await claims.unpaid()).map((it) => it.id),
+    [waiting[1].id],
+  );
+});
+
 test("claims are listed by state and time", async (t) => {
   const { claims } = await connect(await sample(t));
   const [first] = await claims.waiting();

@@ -90,8 +90,9 @@ export class Desk {
     return this.#home.operation(async (clerk) => {
       const payments = [];
       for (const theirs of grouped(now.filter(isDue), (it) => it.practitioner).values())
-        for (const some of pieces(theirs, CLAIMS_AT_ONCE)) payments.push(await this.pay(randomId(), some, clerk));
-      return payments;
+        for (const some of pieces(theirs, CLAIMS_AT_ONCE))
+          payments.push(await this.payExceptWithdrawn(randomId(), some, clerk));
+      return payments.filter((it) => it !== null);
     });
   }
 
@@ -125,6 +126,25 @@ export class Desk {
       if (this.paper.circle && this.paper.plan.terms.currency === "CARE") await this.#cover(home, owed - given);
       return atPlan(home, this.paper).contracts.claims.remit({ id, claims: claims.map((it) => it.id) }, options);
     });
+  }
+
+  /**
+   * The same, without the claims that the ledger refuses because their records were withdrawn. Null if it refuses all.
+   * @param {string} id @param {Claim[]} claims @param {Person} [clerk]
+   */
+  async payExceptWithdrawn(id, claims, clerk) {
+    const due = [...claims];
+    while (due.length) {
+      try {
+        return await this.pay(id, due, clerk);
+      } catch (error) {
+        const { pointer } = /** @type {import("../error.js").CarecordError} */ (error);
+        const refused = due.findIndex((_, at) => pointer === `/remittance/claims/${at}`);
+        if (refused < 0 || !hasCode(error, "CR-CC-050")) throw error;
+        due.splice(refused, 1);
+      }
+    }
+    return null;
   }
 
   /** Brings money into the circle, if it has too little and there is enough outside. @param {Person} home @param {bigint} due */

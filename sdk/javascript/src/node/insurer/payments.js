@@ -61,7 +61,7 @@ async function pay(clerk, desk, id, ids, tried) {
   const found = await desk.contract.remittance(id).catch((it) => (hasCode(it, ABSENT) ? null : Promise.reject(it)));
   if (found || !due.length) return found;
   try {
-    return await desk.pay(id, due, clerk);
+    return await desk.payExceptWithdrawn(id, due, clerk);
   } catch (error) {
     // Another worker was faster, if fewer claims are due next time.
     if ((hasCode(error, STATE) || hasCode(error, TAKEN)) && tried !== due.length)
