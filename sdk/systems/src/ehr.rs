@@ -89,6 +89,9 @@ pub(crate) struct Known {
     /// The narrower search that listed a resource, by the resource's name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) searches: BTreeMap<String, String>,
+    /// When the export in the directory was made, if it said so. Seconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) exported: Option<i64>,
 }
 
 /// What a source has of somebody.

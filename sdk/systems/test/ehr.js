@@ -25,7 +25,7 @@ export const result = (id, whom, more) =>
 export const bundle = (resources, next) => ({
   resourceType: "Bundle",
   type: "searchset",
-  total: 1,
+  total: Math.min(resources.length, 1),
   link: next ? [{ relation: "next", url: next }] : [],
   entry: resources.map((resource) => ({ resource })),
 });

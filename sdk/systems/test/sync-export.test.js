@@ -5,7 +5,7 @@ import { after, before, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { network } from "../../javascript/test/network.js";
-import { about, concept, ehr, outcome } from "./ehr.js";
+import { about, concept, ehr, outcome, result } from "./ehr.js";
 import { ALL, fails, ndjson, sceneOn } from "./scene.js";
 
 const CONDITION = about("Condition", "d", "1", { code: concept("quinsy") });
@@ -150,4 +150,31 @@ test("in a directory, gzip is read, an archive keeps what is stored, and listed 
   assert.deepEqual([await names(), await missing()], [ALL, []]);
   const report = await fromFiles({ ...base, "rest.zip": Buffer.from("PK\x03\x04"), "deleted/1.ndjson": [DELETION] });
   assert.deepEqual([report.missing[0].what, await names(), await missing()], ["rest.zip", WITHOUT_C, ["*"]]);
+  await fromFiles({ "all.ndjson": server.resources, "deleted/1.ndjson": [DELETION] });
+  assert.deepEqual([await names(), await missing()], [ALL, ["Observation"]]);
+});
+
+test("an increment adds to the chart without its Patient, and an older export changes nothing", async (t) => {
+  const { server, fromFiles, names } = await sceneOn(net, t);
+  const manifest = (day, request) => [
+    JSON.stringify({ output: [], transactionTime: `2026-03-${day}T02:00:00Z`, request }),
+  ];
+  const full = { "all.ndjson": server.resources, "manifest.json": manifest(10) };
+  await fromFiles(full);
+  await fromFiles({ "new.ndjson": [CONDITION], "manifest.json": manifest(11, "$export?_since=2026-03-10") });
+  assert.match(JSON.stringify((await fromFiles(full)).leftOut), /older than the last/);
+  assert.deepEqual(await names(), ["Condition/d", ...ALL]);
+});
+
+test("neither an older version nor a subset replaces a corrected result", async (t) => {
+  const { server, fromFiles, chart, missing } = await sceneOn(net, t);
+  for (const version of [
+    { status: "corrected", meta: { lastUpdated: "2026-03-11T00:00:00Z" } },
+    { meta: { lastUpdated: "2026-03-10T00:00:00Z" } },
+    { meta: { tag: [{ code: "SUBSETTED" }] } },
+  ]) {
+    await fromFiles({ "all.ndjson": [server.resources[0], result("k", "1", version)] });
+    assert.equal((await chart()).find((it) => it.id === "k").status, "corrected");
+  }
+  assert.deepEqual(await missing(), ["Observation"]);
 });

@@ -379,3 +379,28 @@ test("without a copy, a record whose resources cannot be read is left as it is",
   assert.deepEqual(await it.names(), [...ALL, "Flag/f"].sort());
   assert.deepEqual(await it.missing(), ["Condition", "Encounter", "Observation"]);
 });
+
+test("a hidden visit stays hidden if the journal is lost and its Encounter cannot be read", async (t) => {
+  const { name, person, server, fromFiles, records } = await scene(t);
+  await fromFiles({ "all.ndjson": server.resources });
+  await person.records.hide((await records()).find((it) => it.card.kind === "visit"));
+  rmSync(`${net.dir}/sync/${name}`, { recursive: true });
+  await fails(fromFiles({ "all.ndjson": server.resources.with(1, "{") }), /line 2/);
+  assert.deepEqual(
+    (await records()).filter((it) => it.text.includes('"id":"a"')).map((it) => it.hidden),
+    [true],
+  );
+});
+
+test("too few results, a warning in words and a gateway's JSON in place of a note are reported", async (t) => {
+  const { server, sync, missing } = await scene(t);
+  server.resources.push(letter("l", "Binary/l"));
+  server.mischief = ({ pathname }) =>
+    ({
+      "/fhir/Encounter": [200, { ...bundle([VISIT]), total: 2 }],
+      "/fhir/Condition": [200, bundle([outcome("warning", "processing", "Some results have not been included.")])],
+      "/fhir/Binary/l": [200, { error: "expired" }, { "content-type": "application/json" }],
+    })[pathname];
+  await fails(sync(), /JSON in place of the document/);
+  assert.deepEqual(await missing(), ["Condition", "DocumentReference", "Encounter"]);
+});

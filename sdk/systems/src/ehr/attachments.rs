@@ -96,6 +96,15 @@ fn content(answer: &Response<Bytes>, declared: &str) -> Result<Option<Content>, 
         Ok(it) if it["resourceType"].is_string() => {
             return Trouble::of_outcome(it, answer).map_or_else(|| Ok(Content::of_binary(it)), Err);
         }
+        Ok(Value::Object(_))
+            if served.contains("json") && !declared.is_empty() && !declared.contains("json") =>
+        {
+            return Err(malformed(
+                answer,
+                "the server responded with JSON in place of the document",
+            )
+            .into());
+        }
         Err(_) if served.contains("fhir+json") && json.trim_ascii_start().starts_with(b"{\"") => {
             return Err(malformed(answer, "the server's response is truncated").into());
         }

@@ -112,9 +112,12 @@ impl Download<'_> {
         let shortfall = entry["count"].as_u64().filter(|listed| *listed > count);
         let shortfall = shortfall
             .map(|listed| format!("has {count} of the {listed} resources in the manifest"));
+        let kind = Some(word(entry, "type")).filter(|it| is_kind(it));
         if let Some(fault) = contents.fault.clone().or(shortfall) {
-            let kind = Some(word(entry, "type")).filter(|it| is_kind(it));
             self.files.gaps.push(Gap::new(Extent::of(kind), Cause::Unreadable, place, fault));
+        } else if count == 0 && entry["count"] != 0 {
+            let extent = Extent::Unseen(kind.map(str::to_owned));
+            self.files.gaps.push(Gap::new(extent, Cause::Withheld, place, "is listed, but empty"));
         }
         heap.onto(&mut self.files)
     }

@@ -20,13 +20,15 @@ use super::{Cause, Extent, Files, Gap, LeftOut};
 pub(super) use listing::at_rest;
 pub(crate) use listing::fingerprint;
 use listing::{Entry, Role};
-use logs::Log;
+use logs::{Amount, Log};
 
 #[derive(Default)]
 struct Reading {
     files: Files,
     /// Each with the name of its file.
     logs: Vec<(String, Log)>,
+    /// What has been read, by resource type.
+    amounts: BTreeMap<String, Amount>,
 }
 
 /// Reads a directory, or a single file.
@@ -39,12 +41,12 @@ pub(super) fn read(path: &Path) -> Outcome<Files> {
             Role::Unrelated => reading.leave(&entry, "is not a FHIR file"),
         }
     }
-    let Reading { mut files, logs } = reading;
-    let mut counts = BTreeMap::<&str, u64>::new();
-    for resource in files.files.iter().flat_map(|it| it.document.resources()) {
-        *counts.entry(resource.kind).or_default() += 1;
+    let Reading { mut files, logs, amounts } = reading;
+    for (name, log) in &logs {
+        files.gaps.extend(log.gaps(name, &amounts));
+        files.exported = files.exported.max(log.exported);
+        files.is_incremental |= log.is_incremental();
     }
-    files.gaps.extend(logs.iter().flat_map(|(name, log)| log.gaps(name, &counts)));
     Ok(files)
 }
 
@@ -70,6 +72,7 @@ impl Reading {
     }
 
     fn add_contents(&mut self, entry: &Entry, contents: Contents) {
+        self.count(&contents);
         let kinds = contents.resources().map(|it| it.kind).filter(|it| *it != "OperationOutcome");
         let kinds = BTreeSet::from_iter(kinds);
         // A file is taken to hold a single type only if its name and its contents agree on that.
@@ -90,6 +93,15 @@ impl Reading {
         self.files
             .files
             .extend(document.map(|document| File { name: entry.name.clone(), document }));
+    }
+
+    fn count(&mut self, contents: &Contents) {
+        let mut kinds = BTreeSet::new();
+        for resource in contents.resources() {
+            let amount = self.amounts.entry(resource.kind.to_owned()).or_default();
+            amount.resources += 1;
+            amount.files += u64::from(kinds.insert(resource.kind));
+        }
     }
 
     fn skip(&mut self, entry: &Entry, extent: Extent, why: &str) {

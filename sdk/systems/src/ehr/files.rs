@@ -23,6 +23,10 @@ pub(crate) struct Files {
     pub(super) deleted: BTreeSet<String>,
     /// The ids of Patients that an export left out, and that were read by id. Their new resources are unknown.
     pub(super) not_exported: BTreeSet<String>,
+    /// When the export in a directory was made, if it says so. Seconds since 1970.
+    pub(super) exported: Option<i64>,
+    /// Whether that export has only what changed since some time.
+    pub(super) is_incremental: bool,
     /// The search that listed each resource, for the types that need several searches.
     pub(super) searches: BTreeMap<String, String>,
 }
@@ -40,6 +44,26 @@ impl Files {
         if !self.gaps.iter().any(|it| it.extent == gap.extent && it.cause == gap.cause) {
             self.gaps.push(gap);
         }
+    }
+
+    /// An incremental export lacks the Patients that have not changed. This adds them from the `stored` texts.
+    pub(crate) fn with_unchanged_patients(mut self, stored: impl Iterator<Item = String>) -> Self {
+        if !self.is_incremental {
+            return self;
+        }
+        let resources = self.files.iter().flat_map(|it| it.document.resources());
+        let mut ids = BTreeSet::from_iter(
+            resources.filter(|it| it.kind == "Patient").map(|it| it.id.to_owned()),
+        );
+        ids.extend(
+            self.deleted.iter().filter_map(|it| it.strip_prefix("Patient/")).map(str::to_owned),
+        );
+        for document in stored.filter_map(|text| Document::read(text.as_bytes()).ok()) {
+            if document.resources().all(|it| ids.insert(it.id.to_owned())) {
+                self.files.push(File { name: "a stored Patient".to_owned(), document });
+            }
+        }
+        self
     }
 
     /// Itself, unless something in it could not be read.

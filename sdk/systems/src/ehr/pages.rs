@@ -1,4 +1,4 @@
-//! The pages of a search. `total` is never read: they go on while there is a `next`, and while they bring something new.
+//! The pages of a search. They go on while there is a `next`, and while they bring something new.
 
 use std::collections::BTreeSet;
 
@@ -28,6 +28,8 @@ pub(super) struct Pages<'a> {
     /// What the server has said is missing from them.
     pub(super) remarks: Vec<Trouble>,
     idle: usize,
+    /// The last `total` that a page has given.
+    total: u64,
     /// The server's clock at the first page, seconds since 1970.
     pub(super) clock: Option<i64>,
 }
@@ -47,6 +49,8 @@ struct Page<'a> {
     resource_type: String,
     #[serde(default)]
     link: Value,
+    #[serde(default)]
+    total: Value,
     #[serde(borrow)]
     entry: Option<Vec<&'a RawValue>>,
 }
@@ -70,6 +74,7 @@ impl Server {
             seen: BTreeSet::new(),
             count: 0,
             idle: 0,
+            total: 0,
             clock: None,
         }
     }
@@ -100,11 +105,21 @@ impl Pages<'_> {
             .partition(|it| it.name.starts_with("OperationOutcome/"));
         let outcomes = outcomes.iter().filter_map(|it| it.resource.as_ref());
         self.remarks.extend(outcomes.filter_map(|it| Trouble::of_outcome(&it.value, &answer)));
+        self.total = page.total.as_u64().unwrap_or(self.total);
+        self.remarks.extend(self.shortfall());
         self.remarks.truncate(REMARKS_MAX);
         (self.count, self.idle) =
             (self.count + 1, if entries.is_empty() { self.idle + 1 } else { 0 });
         self.clock.get_or_insert_with(|| http::clock(&answer));
         Ok(Some(entries))
+    }
+
+    /// After the last page, whether there were fewer entries than `total`. Some servers lose a `next` link, or skip entries.
+    fn shortfall(&self) -> Option<Trouble> {
+        let Self { path, total, .. } = self;
+        let count = self.seen.len() as u64;
+        let cause = || format!("GET {path}: the server announced {total} results and sent {count}");
+        (self.next.is_none() && count < *total).then(|| Trouble::withheld(cause()))
     }
 
     /// The address of the next page.

@@ -90,6 +90,11 @@ impl<'a> People<'_, 'a> {
         left_out: &mut Vec<LeftOut>,
     ) -> Finding<'a> {
         let Sorted { files, charts, .. } = self.sorted;
+        if files.exported.is_some() && files.exported < known.exported {
+            return Finding::Unclear(
+                "the export is older than the last one; to apply it anyway, remove its manifest and log",
+            );
+        }
         let family = match self.register.family(person) {
             Some(Ok(family)) => family,
             Some(Err(finding)) => return finding,
@@ -98,10 +103,6 @@ impl<'a> People<'_, 'a> {
         let mut by_name = BTreeMap::<String, Vec<Charted<'a>>>::new();
         for charted in family.iter().flat_map(|id| &charts[*id].resources) {
             let name = name_of(&charted.resource);
-            if charted.resource.kind != "Patient" && files.deleted.contains(&name) {
-                left_out.push(LeftOut::new(name, "is among the export's deletions"));
-                continue;
-            }
             // An OperationOutcome is a remark on a search or an export.
             if charted.resource.kind != "OperationOutcome"
                 && add_version(by_name.entry(name.clone()).or_default(), charted)
@@ -116,6 +117,7 @@ impl<'a> People<'_, 'a> {
             names: by_name.keys().cloned().collect(),
             by_list: self.register.links.is_list,
             searches: searches.collect(),
+            exported: files.exported,
         };
         Finding::Chart(by_name.into_values().flatten().collect())
     }
@@ -134,6 +136,10 @@ impl<'a> People<'_, 'a> {
             let why =
                 "is not in the export, so new data does not arrive; check the Group's members";
             Gap::new(Extent::Unseen(None), Cause::Withheld, format!("Patient/{id}"), why)
+        }));
+        gaps.extend(now.names.intersection(&self.sorted.files.deleted).map(|name| {
+            let why = "is both in the files and among the deletions; remove the outdated file";
+            Gap::new(Extent::Resource(name.clone()), Cause::Vanished, name, why)
         }));
         gaps
     }

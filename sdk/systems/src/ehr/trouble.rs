@@ -16,6 +16,9 @@ const DENIAL_CODES: [&str; 8] =
 /// Issue codes with which a server says that it gave up. 4127 is Epic's code for too many results.
 const FAILURE_CODES: [&str; 5] = ["timeout", "transient", "throttled", "exception", "no-store"];
 const TRUNCATION_CODES: [&str; 3] = ["incomplete", "too-costly", "4127"];
+/// Words with which a warning under a general code says that results are missing.
+const LOSS_PHRASES: [&str; 5] =
+    ["not authorized", "not authorised", "not been included", "withheld", "truncated"];
 
 /// After this many refusals or failures in a row, similar requests are not sent.
 const REFUSALS_IN_A_ROW_MAX: usize = 25;
@@ -73,7 +76,9 @@ impl Trouble {
         let is_error = |issue: &Value| matches!(word(issue, "severity"), "error" | "fatal");
         let tells_of_loss = |issue: &&Value| {
             let known = DENIAL_CODES.iter().chain(&FAILURE_CODES).chain(&TRUNCATION_CODES);
-            is_error(issue) || known.into_iter().any(|it| codes(issue).iter().any(|own| own == it))
+            is_error(issue)
+                || warns_of_loss(issue)
+                || known.into_iter().any(|it| codes(issue).iter().any(|own| own == it))
         };
         let issues = Vec::from_iter(items(&outcome["issue"]).iter().filter(tells_of_loss));
         let reason = http::reason_of(&serde_json::json!({"issue": issues}));
@@ -89,6 +94,11 @@ impl Trouble {
             }),
             codes: issues.into_iter().flat_map(codes).collect(),
         })
+    }
+
+    /// A successful response that lacks something.
+    pub(super) fn withheld(cause: String) -> Self {
+        Self { failure: unusable(cause), status: Some(StatusCode::OK), codes: Vec::new() }
     }
 
     pub(super) fn has_status(&self, statuses: &[u16]) -> bool {
@@ -139,6 +149,11 @@ impl Streak {
             false => self.count >= REFUSALS_IN_A_ROW_MAX,
         })
     }
+}
+
+fn warns_of_loss(issue: &Value) -> bool {
+    let text = issue.to_string().to_lowercase();
+    issue["severity"] == "warning" && LOSS_PHRASES.iter().any(|it| text.contains(it))
 }
 
 fn codes(issue: &Value) -> Vec<String> {

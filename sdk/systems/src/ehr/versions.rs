@@ -5,6 +5,8 @@ use std::cmp::Ordering;
 use carecord_sdk::fhir::date::moments;
 use serde_json::Value;
 
+use crate::resource::texts;
+
 /// Statuses that a result or a document has before it is final.
 const EARLY: [&str; 3] = ["registered", "partial", "preliminary"];
 /// In the order in which they follow.
@@ -16,13 +18,30 @@ pub(crate) fn compare(one: &Value, other: &Value) -> Ordering {
     let by = |key: &dyn Fn(&Value) -> Option<i64>| {
         key(one).zip(key(other)).map_or(Ordering::Equal, |(one, other)| one.cmp(&other))
     };
-    let moment = |it: &Value| Some(moments(it.as_str()?).ok()?.0);
     // An export can stamp `lastUpdated` anew, so it does not make a preliminary result the newer one.
     by(&|it| it["meta"]["versionId"].as_str()?.parse().ok())
         .then_with(|| by(&|it| stage(it).map(|_| i64::from(!is_preliminary(it)))))
         .then_with(|| by(&|it| moment(&it["meta"]["lastUpdated"])))
         .then_with(|| by(&stage))
         .then_with(|| by(&|it| moment(&it["issued"])))
+}
+
+/// Whether `one` says that it was changed before `other`, as a lagging replica's copy does.
+pub(crate) fn is_earlier(one: &Value, other: &Value) -> bool {
+    let changed = |it: &Value| moment(&it["meta"]["lastUpdated"]);
+    changed(one).zip(changed(other)).is_some_and(|(one, other)| one < other)
+}
+
+/// Whether the server says that it has left out some of the resource's elements.
+pub(crate) fn is_subset(resource: &Value) -> bool {
+    ["meta.tag.code", "meta.security.code"]
+        .iter()
+        .any(|path| texts(resource, path).contains(&"SUBSETTED"))
+}
+
+/// An instant as seconds since 1970.
+pub(super) fn moment(instant: &Value) -> Option<i64> {
+    Some(moments(instant.as_str()?).ok()?.0)
 }
 
 pub(crate) fn is_preliminary(resource: &Value) -> bool {

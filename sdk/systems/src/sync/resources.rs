@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::journal::Page;
-use crate::ehr::{Gap, LeftOut, hashed_name, kind_of, name_of, versions};
+use crate::ehr::{Cause, Extent, Gap, LeftOut, hashed_name, kind_of, name_of, versions};
 use crate::resource::flaws::Flaw;
 use crate::resource::{references, target, texts};
 
@@ -113,7 +113,7 @@ impl Resources {
         }
     }
 
-    /// Keeps the copy of a result that the source now has only as a preliminary one, or whose newer version may be in a gap.
+    /// Keeps the copy of a resource that the source now has only in an older version, or only in part.
     pub(super) fn keep_newer(
         &mut self,
         copy: &BTreeMap<String, Held>,
@@ -122,26 +122,43 @@ impl Resources {
         let mut left_out = Vec::new();
         for (name, (held, value)) in &mut self.all {
             let Some(kept) = copy.get(name).filter(|it| it.text != held.text) else { continue };
-            if !versions::is_preliminary(value) && !gaps.iter().any(|it| it.covers(name)) {
-                continue;
-            }
             let kept_value = serde_json::from_str(&kept.text).unwrap_or_default();
-            if versions::compare(&kept_value, value).is_gt() {
+            // A lower version number alone proves nothing, because a resource that is created again starts at 1.
+            let may_be_older = versions::is_preliminary(value)
+                || versions::is_earlier(value, &kept_value)
+                || gaps.iter().any(|it| it.covers(name));
+            let is_part = versions::is_subset(value) && !versions::is_subset(&kept_value);
+            if is_part || (may_be_older && versions::compare(&kept_value, value).is_gt()) {
                 (*held, *value) = (kept.clone(), kept_value);
-                left_out
-                    .push(LeftOut::new(name, "an older version than the stored one, which stays"));
+                left_out.push(LeftOut::new(
+                    name,
+                    "an older version or a part of the stored one, which stays",
+                ));
             }
         }
         left_out
     }
 
+    /// A gap for each type of which the source has sent a resource only in part.
+    pub(super) fn subsets(&self) -> BTreeSet<Gap> {
+        let partial = self.all.iter().filter(|(_, (_, value))| versions::is_subset(value));
+        let why = "some resources are tagged SUBSETTED, so they lack elements";
+        partial
+            .map(|(name, _)| kind_of(name))
+            .map(|kind| Gap::new(Extent::unseen(kind), Cause::Withheld, kind, why))
+            .collect()
+    }
+
     /// A resource stays with its visit's record when the Encounter itself is missing.
-    pub(super) fn rejoin_visits(&mut self, page: &Page) {
+    ///
+    /// A visit that `is_unread` counts even if the journal does not know it, because the patient may have hidden its record.
+    pub(super) fn rejoin_visits(&mut self, page: &Page, is_unread: impl Fn(&str) -> bool) {
         for (held, value) in self.all.values_mut().filter(|(held, _)| held.visit.is_none()) {
             let paths = ["encounter.reference", "context.reference", "context.encounter.reference"];
             let mut visits = paths.iter().flat_map(|path| texts(value, path)).filter_map(target);
-            let visit =
-                visits.find(|it| kind_of(it) == "Encounter" && page.parts.contains_key(*it));
+            let visit = visits.find(|it| {
+                kind_of(it) == "Encounter" && (page.parts.contains_key(*it) || is_unread(it))
+            });
             held.visit = visit.map(str::to_owned);
         }
     }

@@ -83,6 +83,10 @@ impl Rounds {
             let names = known.flat_map(|it| it.known.names.iter().cloned()).collect();
             self.source.files(names, Some(&self.journal.export_file())).await?
         };
+        let stored = due.iter().flat_map(|person| self.journal.copy(person).resources);
+        let patients =
+            stored.filter(|(name, _)| name.starts_with("Patient/")).map(|(_, it)| it.text);
+        let files = files.map(|it| it.with_unchanged_patients(patients));
         let sorted = files.as_ref().map(|files| files.sorted());
         let people = sorted.as_ref().map(|sorted| sorted.people(&links));
         let (mut report, pages) = self.each(&due, people.as_ref(), (&links, now)).await;

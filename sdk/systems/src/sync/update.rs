@@ -113,17 +113,19 @@ impl Update<'_> {
             gaps = people.gaps(before, now, &resources.targets());
             gaps.retain(|it| it.cause != Cause::Vanished || !self.accepts_deletions);
             let named = BTreeSet::from_iter(gaps.iter().filter_map(Gap::resource));
-            let is_unread = |name: &&String| {
-                !resources.all.contains_key(*name)
-                    && !absences.is_deleted(name)
-                    && (named.contains(name.as_str())
-                        || absences.common.iter().any(|it| it.covers(name)))
+            let is_in_gap = |name: &str| {
+                named.contains(name) || absences.common.iter().any(|it| it.covers(name))
             };
+            let is_unread = |name: &&String| {
+                !resources.all.contains_key(*name) && !absences.is_deleted(name) && is_in_gap(name)
+            };
+            let subsets = resources.subsets();
             unread = before.names.iter().filter(is_unread).cloned().collect();
             report
                 .leave(Some(self.person), resources.keep_newer(&copy.resources, &absences.common));
             resources.restore(&unread, &copy.resources);
-            resources.rejoin_visits(page);
+            resources.rejoin_visits(page, is_in_gap);
+            gaps.extend(subsets);
         }
         Draft { resources, unread, gaps, report }
     }

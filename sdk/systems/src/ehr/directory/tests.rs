@@ -35,6 +35,8 @@ fn a_file_that_may_hold_resources_and_is_not_read_prevents_deletions() {
         ("error/1.ndjson", &outcome("error", "exception")),
         ("log.ndjson", &format!("{KICKOFF}\n{REQUEST}")),
         ("manifest.json", r#"{"output": [{"type": "AllergyIntolerance"}]}"#),
+        ("log.ndjson", r#"{"eventId": "status_complete", "eventDetail": {"outputFileCount": 2}}"#),
+        ("manifest.json", r#"{"output": [], "error": [{"url": "a"}]}"#),
         ("manifest.json", r#"{"output": [], "request": "$export?_since=2026"}"#),
     ] {
         let files = directory_with(name, text);
@@ -66,4 +68,12 @@ fn a_bad_line_in_a_file_of_one_type_affects_only_that_type() {
     let extent = |name| directory_with(name, &format!("{ALLERGY}\n{{")).gaps.remove(0).extent;
     assert_eq!(extent("1.AllergyIntolerance.ndjson"), Extent::of(Some("AllergyIntolerance")));
     assert_eq!(extent("Condition.ndjson"), Extent::Anything);
+}
+
+#[test]
+fn an_export_of_some_types_deletes_only_within_those_types() {
+    let manifest = r#"{"output": [], "request": "$export?_type=Patient%2CFlag"}"#;
+    let gaps = directory_with("manifest.json", manifest).gaps;
+    let is_kept = |name| gaps.iter().any(|it| it.covers(name));
+    assert_eq!(["AllergyIntolerance/1", "Flag/1"].map(is_kept), [true, false]);
 }

@@ -71,7 +71,7 @@ fn link(
         None => (cell(0), mark(cell(1))),
     };
     match (person(name), mark) {
-        (None, _) => Err("this is not a known id or user name"),
+        (None, _) => Err("the first two columns have no known id or user name"),
         (_, None) => Err("this does not identify a patient in the EHR"),
         (_, Some(mark)) if mark.contains(char::REPLACEMENT_CHARACTER) => {
             Err("this identifier is not in UTF-8: save the file as CSV in UTF-8")
