@@ -14,6 +14,14 @@ use crate::{Context, Finding};
 
 const SCRIPT: &str = "run.sh";
 const TIMEOUT: Duration = Duration::from_secs(600);
+/// Cases that no correct product can pass, each with the JavaScript test that runs in its place: file and name.
+///
+/// This one launches its app without PKCE, which the case `smart-launch-without-pkce` requires the server to refuse.
+const REPLACED: [(&str, &str, &str); 1] = [(
+    "warning-none-for-a-narrow-app",
+    "sdk/systems/test/smart.test.js",
+    "an app that may not read allergies still gets the warning against an order",
+)];
 
 /// Runs the cases in `faults/AREA` of the test data on one demo network. Fewer than `cases_min` mean that the data is incomplete.
 pub(super) async fn run(context: &Context, area: &str, cases_min: usize) -> Outcome<Finding> {
@@ -31,17 +39,23 @@ pub(super) async fn run(context: &Context, area: &str, cases_min: usize) -> Outc
     };
     // The cases need the portal, which only `--demo` starts and only `network down` stops.
     let started = network(&["up", "--demo", "--detach", "--quiet"]).succeed(TIMEOUT).await;
-    let mut wrong = Vec::new();
+    let (mut wrong, mut replaced) = (Vec::new(), Vec::new());
     if started.is_ok() {
         for case in &cases {
-            wrong.extend(fault_of(context, &dir, case).await);
+            wrong.extend(match REPLACED.iter().find(|(name, ..)| case.ends_with(name)) {
+                Some((name, file, test)) => {
+                    replaced.push(format!("{name} is replaced by a test in {file}"));
+                    fault_of_test(context, file, test).await
+                }
+                None => fault_of(context, &dir, case).await,
+            });
         }
     }
     let stopped = network(&["down"]).succeed(TIMEOUT).await;
     started.and(stopped)?;
     let figure = format!("{} of {} cases are right", cases.len() - wrong.len(), cases.len());
     let finding = Finding::new(figure, wrong.is_empty() && cases.len() >= cases_min);
-    Ok(wrong.into_iter().fold(finding, Finding::remark))
+    Ok(wrong.into_iter().chain(replaced).fold(finding, Finding::remark))
 }
 
 fn cases_in(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
@@ -66,4 +80,17 @@ async fn fault_of(context: &Context, dir: &Path, case: &Path) -> Option<String> 
         Err(failure) => failure.in_one_line(),
     };
     Some(format!("{}: {report}", case.file_name().unwrap_or_default().display()))
+}
+
+/// Runs one JavaScript test, and returns a report unless exactly that test passes.
+async fn fault_of_test(context: &Context, file: &str, test: &str) -> Option<String> {
+    let node = Program::new("node")
+        .args(["--test", "--test-reporter=tap", "--test-name-pattern", test, file])
+        .env("CARECORD_BIN", &context.binary)
+        .within(&sources());
+    match node.succeed(TIMEOUT).await {
+        Ok(said) if said.out.contains(test) && said.out.contains("# pass 1\n") => None,
+        Ok(_) => Some(format!("{file} has no test {test:?}")),
+        Err(failure) => Some(failure.in_one_line()),
+    }
 }

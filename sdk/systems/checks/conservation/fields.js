@@ -175,7 +175,11 @@ const pressure = (number) =>
     `${number} mm[Hg]`,
   );
 const flagged = (code, display) =>
-  value({ interpretation: [coded(`${TERMINOLOGY}/v3-ObservationInterpretation`, code, display)] }, display);
+  value(
+    { interpretation: [coded(`${TERMINOLOGY}/v3-ObservationInterpretation`, code, display)] },
+    display,
+    display.replace("Critical", "Critically"),
+  );
 const RESULT = [
   field("value", [measured(4.1, "mmol/L"), measured(6.9, "mmol/L"), measured(69, "mmol/L"), measured(-6.9, "mmol/L")]),
   field("unit", [measured(7.2, "mmol/L"), measured(7.2, "mg/dL")], "value"),

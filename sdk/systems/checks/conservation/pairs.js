@@ -25,7 +25,8 @@ export function pair(seed, number, patient) {
     .map((slot) => pick(pick(fields.filter((it) => it.slot === slot)).values).patch);
   const first = pick(field.values);
   const values = [first, pick(field.values.filter((it) => it !== first))];
-  const name = `Item ${number}`;
+  // One word, because "Item 7" and "Item 8" read as two strengths of one drug.
+  const name = `Item${`${number}`.padStart(4, "0").replace(/\d/g, (digit) => "bcdfghjklm"[digit])}`;
   const hasIngredients = [...shared, first.patch].some((it) => it.contained);
   const base = baseOf(type, { id: `pair-${number}`, name, patient, isCoded: pick([true, false]), hasIngredients });
   const resources = values.map(({ patch }) => [...shared, patch].reduce(merged, base));

@@ -7,6 +7,7 @@ const list = (value) => value ?? [];
 /** Earlier results do not count, and neither do the codes and quantities that are meant for programs. @returns {View} */
 export function chartView(chart) {
   const latest = [...list(chart.results), ...list(chart.vitalSigns)].flatMap((it) => list(it.latest));
+  latest.push(...list(chart.directives).filter((it) => it.type === "Observation"));
   const lists = { allergy: chart.allergies, medication: chart.medications, problem: chart.problems, result: latest };
   return {
     entries: Object.entries(lists).flatMap(([kind, all]) => list(all).map((it) => ({ kind, text: entryText(it) }))),
@@ -18,7 +19,7 @@ function entryText(entry) {
   const measurement = ({ name, value, flag, range }) => [name, value, flag, range];
   const texts = [
     measurement(entry),
-    [entry.status, entry.dose, entry.reactions],
+    [entry.status, entry.certainty, entry.dose, entry.reactions],
     list(entry.components).map(measurement),
     list(entry.details).map((it) => [it.label, it.text]),
     list(entry.sources).map((it) => it.organisation),
@@ -36,19 +37,28 @@ const SECTION_KINDS = {
   "30954-2": "result",
   "8716-3": "result",
   "29762-2": "result",
+  // An advance directive can be an Observation.
+  "42348-3": "result",
+};
+/** The sections that the IPS has no code for, by their titles. */
+const OWN_SECTION_KINDS = {
+  "Medication last dispensed or given": ["medication"],
+  "Inactive allergies": ["allergy"],
+  "Ruled out": ["allergy", "problem"],
 };
 
 /** Only the narrative counts, not the resources that the document carries. @returns {View} */
 export function summaryView(document) {
   const composition = document.entry?.[0].resource ?? {};
   const code = (section) => section.code?.coding?.[0].code;
+  const kinds = (section) => OWN_SECTION_KINDS[section.title] ?? [SECTION_KINDS[code(section)]];
   const sections = list(composition.section);
   const preface = plain(composition.text?.div ?? "");
   return {
-    entries: sections.flatMap((it) => rows(it).map((text) => ({ kind: SECTION_KINDS[code(it)], text }))),
+    entries: sections.flatMap((it) => kinds(it).flatMap((kind) => rows(it).map((text) => ({ kind, text })))),
     alerts: sections.filter((it) => code(it) === ALERTS).flatMap(rows),
     missing: sections.filter((it) => /missing|incomplete/i.test(it.title)).flatMap(rows),
-    pastMedications: Number(/(\d+)[^\d.,;]*medication/i.exec(preface)?.[1] ?? 0),
+    pastMedications: Number(/past medication: (\d+)/.exec(preface)?.[1] ?? 0),
   };
 }
 
