@@ -22,6 +22,7 @@ mod search;
 mod selection;
 mod shelf;
 mod smart;
+mod types;
 mod versions;
 mod writing;
 

@@ -67,6 +67,20 @@ test("flawed resources are found, and a date that cannot be compared is reported
   assert.deepEqual(await notices("Observation"), []);
 });
 
+test("a misspelt type is rejected, and a type without data is not", async () => {
+  for (const [path, status] of [
+    [`Patient/${alice.id}/$everything?_type=Condition,Allergy`, 400],
+    [`Patient/${alice.id}/$everything?_type=VisionPrescription`, 200],
+    ["$export?_type=Allergy", 400],
+    ["$export?_typeFilter=Allergy%3F_id=1", 400],
+    ["Patient?_revinclude=Allergy:patient", 400],
+    [`Condition?subject:Patients=${alice.id}`, 400],
+    [`Allergy?patient=${alice.id}`, 404],
+    [`VisionPrescription?patient=${alice.id}`, 200],
+  ])
+    assert.equal((await server.call(path)).status, status, path);
+});
+
 test("includes follow references in both directions", async () => {
   const included = async (search) => kinds(await server.found(search, {}, "include")).sort();
   assert.deepEqual(await included("Observation?_revinclude=Provenance:target"), ["Provenance"]);

@@ -6,26 +6,14 @@ use serde_json::Value;
 
 use super::alert::{Alert, Kind, Severity};
 use super::conflicts::is_denial;
-use super::drugs::{Mark, allergen_marks, drug_marks, words};
+use super::drugs::{Mark, allergen_marks, drug_marks, is_non_drug};
 use super::entry::{Entry, Source};
 use super::names::Contents;
+use super::reactions::{is_reaction, is_severe};
 use super::status::{ENTERED_IN_ERROR, FORBIDDEN, Phase};
 use super::text::{Code, codes, concept_name, joined};
 use super::topic::Topic;
 use crate::resource::{at, texts};
-
-/// A problem whose name has one of these words is an allergy.
-const ALLERGY_WORDS: [&str; 7] = [
-    "allergy",
-    "allergies",
-    "allergie",
-    "hypersensitivity",
-    "anaphylaxis",
-    "anaphylactic",
-    "intolerance",
-];
-/// ICD-10's "allergy status to drugs".
-const ALLERGY_STATUS: &str = "Z88";
 
 /// The most warnings that one drug gets for one code, word or class.
 const MATCHES_MAX: usize = 20;
@@ -47,7 +35,7 @@ pub(super) struct Substance {
 
 impl<'e, 'a> Allergens<'e, 'a> {
     pub(super) fn of(all: &'e [Entry<'a>]) -> Self {
-        Self::among(all.iter().filter(|it| it.status.may_apply() || is_past_anaphylaxis(it)))
+        Self::among(all.iter().filter(|it| it.status.may_apply() || is_past_severe_reaction(it)))
     }
 
     /// Inactive and resolved allergies. Converted documents give these statuses to allergies that still apply.
@@ -111,6 +99,11 @@ impl Substance {
         allergen_marks(&self.codes, &self.names).iter().any(|it| !matches!(it, Mark::Code(_)))
     }
 
+    /// Whether all its names are those of foods or materials.
+    pub(super) fn is_non_drug(&self) -> bool {
+        self.names.iter().all(|it| is_non_drug(it))
+    }
+
     fn add(&mut self, concept: &Value) {
         let codes = codes(concept);
         let is_bare_code = concept.get("text").is_none()
@@ -131,24 +124,15 @@ fn has_ended(entry: &Entry<'_>) -> bool {
 }
 
 /// The episode resolves, and the allergy that caused it stays.
-fn is_past_anaphylaxis(entry: &Entry<'_>) -> bool {
-    entry.topic == Topic::Problem
-        && has_ended(entry)
-        && words(&entry.name).any(|it| it.starts_with("anaphyla"))
+fn is_past_severe_reaction(entry: &Entry<'_>) -> bool {
+    entry.topic == Topic::Problem && has_ended(entry) && is_severe(entry)
 }
 
 fn speaks_against_drugs(entry: &Entry<'_>) -> bool {
     match entry.topic {
         Topic::Allergy => !is_denial(entry),
         Topic::Medication => entry.status.text.starts_with(FORBIDDEN),
-        Topic::Problem | Topic::Flag => {
-            let is_coded = entry
-                .codes
-                .iter()
-                .any(|it| it.system.contains("icd-10") && it.code.starts_with(ALLERGY_STATUS));
-            (is_coded || words(&entry.name).any(|it| ALLERGY_WORDS.contains(&it.as_str())))
-                && !is_denial(entry)
-        }
+        Topic::Problem | Topic::Flag => is_reaction(entry) && !is_denial(entry),
         _ => false,
     }
 }

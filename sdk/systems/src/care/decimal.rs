@@ -8,6 +8,10 @@ use serde_json::Value;
 
 /// A number with more leading or trailing zeros than this is written with an exponent.
 const ZEROS_MAX: usize = 20;
+/// The JSON parser keeps this many digits of a fraction. In a longer one it can change the last digits.
+const EXACT_DIGITS_MAX: usize = 15;
+/// What is shown of such a number.
+const ROUNDED_DIGITS: usize = 10;
 
 /// The value is `0.DIGITS × 10^point`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +26,10 @@ impl Decimal {
     /// A JSON number, or a text that holds one.
     pub(super) fn of(value: &Value) -> Option<Self> {
         match value {
-            Value::Number(number) => Self::parse(&number.to_string()),
+            Value::Number(whole) if whole.is_i64() || whole.is_u64() => {
+                Self::parse(&whole.to_string())
+            }
+            Value::Number(number) => Self::parse(&number.to_string())?.rounded_if_inexact(),
             Value::String(text) => Self::parse(text.trim()),
             _ => None,
         }
@@ -45,6 +52,18 @@ impl Decimal {
             is_negative: mantissa.starts_with('-'),
             digits: significant.trim_end_matches('0').to_owned(),
             point: point + i64::from(exponent.parse::<i32>().ok()?),
+        })
+    }
+
+    fn rounded_if_inexact(self) -> Option<Self> {
+        if self.digits.len() <= EXACT_DIGITS_MAX {
+            return Some(self);
+        }
+        let rounded = (self.digits[..=ROUNDED_DIGITS].parse::<u64>().ok()? + 5) / 10;
+        let exponent = self.point - ROUNDED_DIGITS as i64;
+        Some(Self {
+            is_negative: self.is_negative,
+            ..Self::parse(&format!("{rounded}e{exponent}"))?
         })
     }
 
@@ -97,6 +116,18 @@ impl Serialize for Decimal {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn digits_that_the_parser_may_have_changed_are_not_shown() {
+        for (json, shown) in [
+            ("9.801243743075577", "9.801243743"),
+            ("-0.9999999999999998", "-1"),
+            ("1.23456789012345", "1.23456789012345"),
+            ("12345678901234567", "12345678901234567"),
+        ] {
+            assert_eq!(Decimal::of(&json.parse().unwrap()).unwrap().to_string(), shown);
+        }
+    }
 
     #[test]
     fn numbers_are_written_plainly_and_ordered_by_value() {

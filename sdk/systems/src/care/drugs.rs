@@ -1,6 +1,6 @@
 //! What a drug or an allergen is, as far as its codes and its name say. The classes are in `definitions/drug-classes.json`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use serde::Deserialize;
@@ -23,6 +23,10 @@ struct Table {
     fillers: Words,
     /// Words such as "allergy" and "drug", which never tell one allergen from another.
     generic: Words,
+    /// The words of common allergens that are not drugs.
+    nondrugs: Words,
+    /// Abbreviations and regional names, each with the name that is compared.
+    synonyms: BTreeMap<String, String>,
     classes: Vec<Class>,
 }
 
@@ -79,6 +83,21 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = String> + use<> {
     let plain = String::from_iter(text.nfd().filter(|it| !is_combining_mark(*it))).to_lowercase();
     let words = plain.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty());
     Vec::from_iter(words.map(str::to_owned)).into_iter()
+}
+
+/// Whether a text has one of these comma-separated phrases, as whole words.
+pub(super) fn has_phrase(text: &str, phrases: &str) -> bool {
+    let text = format!(" {} ", Vec::from_iter(words(text)).join(" "));
+    phrases.split(',').any(|it| text.contains(&format!(" {it} ")))
+}
+
+/// Whether an allergen's name has foods or materials, and nothing else.
+pub(super) fn is_non_drug(name: &str) -> bool {
+    let is_listed =
+        |it: &str| TABLE.nondrugs.0.contains(it) || TABLE.nondrugs.0.contains(singular(it));
+    words(name).any(|it| is_listed(&it))
+        && words(name).all(|it| is_listed(&it) || TABLE.generic.0.contains(&it))
+        && !has_phrase(name, "drug,medication,medicine,antibiotic,antibacterial")
 }
 
 /// Equal for two names of one substance that differ in strength, form, salt or brand in brackets.
@@ -139,9 +158,10 @@ pub(super) fn drug_marks(codes: &[Code], names: &[String]) -> BTreeSet<Mark> {
     marks
 }
 
-/// The words without digits: `Amoxicillin500mg` has `amoxicillin`.
+/// The words without digits, and with synonyms replaced: `Amoxicillin500mg` has `amoxicillin`.
 fn letters(name: &str) -> Vec<String> {
-    words(&name.replace(|it: char| it.is_ascii_digit(), " ")).collect()
+    let all = words(&name.replace(|it: char| it.is_ascii_digit(), " "));
+    all.map(|it| TABLE.synonyms.get(&it).cloned().unwrap_or(it)).collect()
 }
 
 fn substances(name: &[String]) -> impl Iterator<Item = Mark> {

@@ -4,6 +4,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::decimal::Decimal;
+use super::drugs::words;
 use super::text::{
     Code, Writer, choice, clean, codes, concept_name, joined, other_name, quantity, stem,
 };
@@ -118,10 +119,13 @@ impl Quantity {
 
     fn outside(&self, ranges: &[Value]) -> Option<&'static str> {
         let [range] = ranges else { return None };
-        let is_normal = range.get("type").is_none_or(|it| {
-            texts(it, "coding.code").contains(&"normal")
-                || concept_name(it).to_lowercase().starts_with("normal")
-        });
+        // Only the first word counts, because "0.6 to 1.2, toxic above 1.5" describes a normal range.
+        let label = words(word(range, "text")).next().unwrap_or_default();
+        let is_normal = !matches!(label.as_str(), "toxic" | "critical" | "panic" | "abnormal")
+            && range.get("type").is_none_or(|it| {
+                texts(it, "coding.code").contains(&"normal")
+                    || concept_name(it).to_lowercase().starts_with("normal")
+            });
         let bound = |name: &str, away: char| {
             let has_same_unit =
                 |it: &Self| it.unit == self.unit || quantity(&range[name]) == it.value.to_string();

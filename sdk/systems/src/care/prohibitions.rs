@@ -3,8 +3,12 @@
 use std::collections::BTreeMap;
 
 use super::alert::{Alert, Kind, Severity};
+use super::drugs::words;
 use super::entry::{Entry, Source};
 use super::topic::Topic;
+
+/// Keeps the cost linear in the length of a name.
+const BEGINNING_WORDS_MAX: usize = 8;
 
 /// The newest one for each code and each name.
 pub(super) struct Prohibitions<'e, 'a>(BTreeMap<String, &'e Entry<'a>>);
@@ -20,7 +24,8 @@ impl<'e, 'a> Prohibitions<'e, 'a> {
     }
 
     pub(super) fn against(&self, order: &Entry<'a>) -> Option<Alert<'a>> {
-        let found = keys(order).iter().find_map(|it| self.0.get(it)).filter(|_| !forbids(order))?;
+        let found =
+            order_keys(order).iter().find_map(|it| self.0.get(it)).filter(|_| !forbids(order))?;
         let who = Source::listed(&found.sources, " and ", |_, who| who.to_owned());
         let text = format!(
             "{} is ordered, and {who} noted: {}, {}",
@@ -39,7 +44,20 @@ fn forbids(entry: &Entry<'_>) -> bool {
     entry.resource["doNotPerform"] == true
 }
 
+/// A prohibition's codes, and its name without a leading "no".
 fn keys(entry: &Entry<'_>) -> Vec<String> {
-    let codes = entry.codes.iter().filter(|it| !it.is_general()).map(|it| it.token());
-    codes.chain((!entry.is_unnamed()).then(|| entry.name.to_lowercase())).collect()
+    let name = Vec::from_iter(words(&entry.name).skip_while(|it| it == "no")).join(" ");
+    tokens(entry).into_iter().chain((!entry.is_unnamed()).then_some(name)).collect()
+}
+
+/// An order's codes, its name and the beginnings of its name, so that "MRI" forbids "MRI brain".
+fn order_keys(order: &Entry<'_>) -> Vec<String> {
+    let name = Vec::from_iter(words(&order.name));
+    let lengths =
+        (1..=name.len()).rev().filter(|it| *it <= BEGINNING_WORDS_MAX || *it == name.len());
+    tokens(order).into_iter().chain(lengths.map(|it| name[..it].join(" "))).collect()
+}
+
+fn tokens(entry: &Entry<'_>) -> Vec<String> {
+    entry.codes.iter().filter(|it| !it.is_general()).map(|it| it.token()).collect()
 }

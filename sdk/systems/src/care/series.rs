@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use super::drugs::words;
+use super::drugs::{has_phrase, words};
 use super::entry::Entry;
 use super::measurement::Component;
-use super::text::{Code, joined};
+use super::text::Code;
 use super::when::When;
 
 /// Words in a test's name that do not tell it from another test with the same LOINC code.
@@ -18,7 +18,8 @@ const FUTURE_MAX_S: i64 = 2 * 86_400;
 /// Laboratories write these in the place of a result.
 const FAILURES: &str = "unknown,rejected,cancelled,canceled,pending,insufficient,inadequate,unsatisfactory,invalid,\
     indeterminate,inconclusive,hemolyzed,haemolysed,clotted,contaminated,qns,tnp,unable,not done,not performed,\
-    not sufficient,see note,see comment";
+    not sufficient,see note,see notes,see comment,see comments,see below,see report,specimen lost,sample lost,\
+    in process,in progress,to follow,n a,not available,not applicable,not tested,not received,no result";
 const UNSETTLED: [&str; 3] = ["registered", "preliminary", "partial"];
 
 #[derive(Serialize)]
@@ -155,10 +156,12 @@ fn conclusion(entry: &Entry<'_>) -> Option<String> {
 
 /// Whether the value only says that the test gave no answer.
 pub(super) fn says_failure(entry: &Entry<'_>) -> bool {
-    entry.kind == "Observation" && entry.measurement.quantity.is_none() && {
-        let text = format!(" {} ", joined(words(&entry.measurement.value), " "));
-        FAILURES.split(',').any(|it| text.contains(&format!(" {it} ")))
-    }
+    let value = &entry.measurement.value;
+    // A single dash can mean "negative".
+    let is_blank = value.len() > 1 && value.chars().all(|it| it == '-');
+    entry.kind == "Observation"
+        && entry.measurement.quantity.is_none()
+        && (is_blank || has_phrase(value, FAILURES))
 }
 
 /// Whether a result can take the place of an older one.

@@ -89,7 +89,12 @@ impl Status {
                 Self { text: verification, phase: Phase::Past, certainty: String::new() }
             }
             "refuted" => {
-                Self { text: verification, phase: Phase::Refuted, certainty: String::new() }
+                // "Active" is often only a default, and would contradict the refutation.
+                let text = match text.as_str() {
+                    "" | "active" => verification,
+                    other => format!("{verification} ({other})"),
+                };
+                Self { text, phase: Phase::Refuted, certainty: String::new() }
             }
             _ => Self {
                 phase: phase(resource, &text),
@@ -133,5 +138,18 @@ fn forbidding(resource: &Value, status: String) -> String {
         (false, _) => status,
         (true, "active" | "") => what.to_owned(),
         (true, _) => format!("{what} ({status})"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refuted_entry_keeps_a_clinical_status_other_than_active() {
+        let text = |status| {
+            Status::of(&serde_json::json!({"verificationStatus": {"text": "refuted"}, "clinicalStatus": {"text": status}})).text
+        };
+        assert_eq!(["active", "resolved"].map(text), ["refuted", "refuted (resolved)"]);
     }
 }

@@ -8,7 +8,7 @@ use super::entry::Entry;
 use super::names::Contents;
 use super::prohibitions::Prohibitions;
 use super::repetitions::Done;
-use super::text::Writer;
+use super::text::{Writer, concept_name};
 use super::topic::Topic;
 use super::when::When;
 use super::{gaps, merging};
@@ -35,12 +35,10 @@ pub(crate) fn against(chart: &Chart, order: &Item, now: i64) -> Option<Checked> 
     let (alerts, mut caveats) = match is_drug {
         true if entry.is_unnamed() => return None,
         true => check_drug(&entry, &entries),
-        false if entry.codes.is_empty() => return None,
-        false => {
-            let repeated = Done::of(&entries).against(&entry, now);
-            let forbidden = Prohibitions::of(&entries).against(&entry);
-            (forbidden.into_iter().chain(repeated).collect(), Vec::new())
+        false if concept_name(&order.value["code"]).is_empty() && entry.codes.is_empty() => {
+            return None;
         }
+        false => check_service(&entry, &entries, now),
     };
     let (kinds, gaps) = (if is_drug { &DRUG_TYPES[..] } else { &TEST_TYPES }, gaps::gaps(&entries));
     caveats.extend(
@@ -77,11 +75,25 @@ pub(super) fn of_open_orders<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
     entries.iter().filter(|it| it.status.may_apply()).flat_map(warnings).collect()
 }
 
+fn check_service<'a>(
+    order: &Entry<'a>,
+    entries: &[Entry<'a>],
+    now: i64,
+) -> (Vec<Alert<'a>>, Vec<String>) {
+    let repeated = Done::of(entries).against(order, now);
+    let forbidden = Prohibitions::of(entries).against(order);
+    let caveat = order
+        .codes
+        .is_empty()
+        .then(|| "The order has no code, so it was not compared with recent tests.".to_owned());
+    (forbidden.into_iter().chain(repeated).collect(), Vec::from_iter(caveat))
+}
+
 fn check_drug<'a>(drug: &Entry<'a>, entries: &[Entry<'a>]) -> (Vec<Alert<'a>>, Vec<String>) {
     let allergens = Allergens::of(entries);
     let has_ended_match = !Allergens::ended(entries).against(drug).is_empty();
     let caveats = [
-has_ended_match.then(|| "The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies.".to_owned()),
+        has_ended_match.then(|| "The drug matches an allergy that is marked inactive or resolved. Check that it no longer applies.".to_owned()),
         (!Substance::of(drug).is_known())
             .then(|| "The order has no drug name, so only its code was compared.".to_owned()),
         Contents::of(&drug.writer, drug.resource)

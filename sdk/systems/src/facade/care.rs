@@ -39,7 +39,7 @@ impl Facade {
             return reading.refused(refuse(400, "the order is for another patient")).await;
         }
         let Some(checked) = warnings::against(&chart, &order, now_unix_s()) else {
-            let refusal = refuse(422, "the order has no test code, and no drug code or name");
+            let refusal = refuse(422, "the order has no code or name of a drug, test or procedure");
             return reading.refused(refusal).await;
         };
         reading.tell(&checked.warnings).await?;

@@ -9,6 +9,7 @@ use ammonia::Builder;
 use carecord_sdk::fhir::markup::{self, Token};
 use serde_json::json;
 
+use crate::care::narrative::spelt_out;
 use crate::resource::text::string_length;
 
 const ROOT: &str = "<div xmlns=\"http://www.w3.org/1999/xhtml\"";
@@ -73,7 +74,7 @@ pub(super) fn sanitised_in(json: &str) -> String {
 
 /// One well-formed XHTML `div`, with the narrative's text and its harmless markup.
 fn sanitised(narrative: &str) -> String {
-    let clean = CLEANER.clean(&as_html(narrative)).to_string();
+    let clean = CLEANER.clean(&as_html(&spelt_out(narrative))).to_string();
     let xhtml = as_xhtml(&clean);
     match (is_blank(&clean), xhtml.strip_prefix("<div").filter(|_| has_one_root(&clean))) {
         (true, _) => format!("{ROOT}>{EMPTY}</div>"),
@@ -188,6 +189,9 @@ mod tests {
             ("2<br></br>5&nbsp;&micro;g\u{b}R&D<b>x", "2<br/>5&#160;µg R&amp;D<b>x</b>"),
             ("<a href='&#xfffe;javascript:b()'>a</a>", "<a href=\"\u{fffd}javascript:b()\">a</a>"),
             ("<a href='&#1;javascript:b()'>a</a>", "<a>a</a>"),
+            ("<b hidden=''>1</b>5 mg", "<b> [hidden: 1] </b>5 mg"),
+            ("<input type='checkbox'/>Latex", " [ ] Latex"),
+            ("<input value='&lt;script>'/>", " [&lt;script&gt;] "),
             ("<script>b()</script>", EMPTY),
         ] {
             let narrative = format!("{ROOT}>{inner}</div>");

@@ -9,11 +9,12 @@ mod quantities;
 mod values;
 
 use super::Facade;
-use super::answer::{Answer, searchset};
+use super::answer::{Answer, refuse, searchset};
 use super::door::Parameters;
 use super::omissions::Omissions;
 use super::scopes::Access;
 use super::shelf::Reading;
+use super::types::is_fhir_type;
 use crate::chart::{Chart, Item, Reason};
 
 pub(super) use criteria::{Criteria, Verdict};
@@ -50,6 +51,9 @@ impl Facade {
         let (includes, criteria) = (includes::read(kind, given)?, Criteria::read(kind, given)?);
         let is_alone = includes.is_empty() && criteria.is_plain();
         let charts = reading.charts(criteria.patients(), &kinds(kind, is_alone, given)).await?;
+        if !is_fhir_type(kind) && charts.iter().all(|it| it.of_kind(kind).next().is_none()) {
+            return reading.refused(refuse(404, "this is not a resource type")).await;
+        }
         let Matches { all, undecided } = Matches::of(&charts, kind, &criteria, &reading.access);
         let page = match paging.page(&self.snapshots, &all, |(_, it)| it.name()) {
             Ok(page) => page,

@@ -5,6 +5,7 @@ use super::door::Parameters;
 use super::omissions::Omissions;
 use super::scopes::Access;
 use super::search::{Criteria, Moment, Verdict};
+use super::types::is_fhir_type;
 use crate::chart::{Chart, Item};
 use crate::resource::structure::is_kind;
 
@@ -39,13 +40,13 @@ impl<'a> Selection<'a> {
     pub(super) fn read(given: &'a Parameters) -> Answer<Self> {
         let kinds = given.all("_type").flat_map(|it| it.split(',')).map(str::trim);
         let kinds = Vec::from_iter(kinds.filter(|it| !it.is_empty()));
-        if !kinds.iter().all(|it| is_kind(it)) {
+        if !kinds.iter().all(|it| is_fhir_type(it)) {
             return Err(refuse(400, "_type must list resource types, separated by commas"));
         }
         let mut filters = care_dates(given)?;
         for filter in given.all("_typeFilter").flat_map(type_filters) {
             let (kind, query) =
-                filter.split_once('?').filter(|(it, _)| is_kind(it)).ok_or_else(|| {
+                filter.split_once('?').filter(|(it, _)| is_fhir_type(it)).ok_or_else(|| {
                     refuse(400, "a _typeFilter must be a search, as in Observation?status=final")
                 })?;
             filters.push((kind, Criteria::read(kind, &Parameters::of(query))?));

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{alert, stance};
 use crate::care::alert::{Alert, Severity};
+use crate::care::allergens::Substance;
 use crate::care::drugs::words;
 use crate::care::entry::Entry;
 use crate::care::topic::Topic;
@@ -129,11 +130,14 @@ fn scope(entry: &Entry<'_>) -> Option<Scope> {
     }
 }
 
-/// An allergy without a category may be of any.
+/// An allergy without a category may be of any, unless its name shows that it is not a drug.
 fn covers(scope: Scope, entry: &Entry<'_>) -> bool {
     let categories = texts(entry.resource, "category");
     match scope {
         Scope::Everything => true,
+        Scope::Category("medication") if categories.is_empty() => {
+            !Substance::of(entry).is_non_drug()
+        }
         Scope::Category(category) => categories.is_empty() || categories.contains(&category),
         Scope::Substance(name) => words(&entry.name).any(|it| it == name),
         Scope::Nothing => false,

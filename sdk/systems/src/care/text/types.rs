@@ -7,6 +7,7 @@ use super::concept::{concept_name, other_name};
 use super::{Writer, clean, dosage, joined};
 use crate::care::decimal::Decimal;
 use crate::care::names;
+use crate::care::narrative::spelt_out;
 use crate::resource::{items, texts, word};
 
 const QUANTITY: [&str; 5] = ["value", "comparator", "unit", "system", "code"];
@@ -38,7 +39,7 @@ pub(super) fn known(
     } else if has("numerator") || has("denominator") {
         (ratio(value), &["numerator", "denominator"])
     } else if has("div") {
-        (clean(&markup::text(word(value, "div"))), &["div", "status"])
+        (clean(&markup::text(&spelt_out(word(value, "div")))), &["div", "status"])
     } else if has("itemCodeableConcept") || has("itemReference") {
         let name = part("itemCodeableConcept") + &part("itemReference");
         let role = if value["isActive"] == false { "(inactive)" } else { "" };

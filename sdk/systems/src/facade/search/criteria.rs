@@ -6,7 +6,7 @@ use carecord_health::ids::Id;
 use carecord_sdk::fhir::date::date_time;
 use serde_json::Value;
 
-use super::parameters::{ALL, Parameter, find};
+use super::parameters::{ALL, Parameter, code_systems, find};
 use super::values::{Sought, sort_key};
 use crate::chart::{Chart, Item, patient_of};
 use crate::facade::answer::{Answer, refuse};
@@ -171,6 +171,11 @@ impl Criterion {
             name.split_once('.').map_or((name, None), |(own, chained)| (own, Some(chained)));
         let (own, modifier) = own.split_once(':').unwrap_or((own, ""));
         let parameter = find(kind, own)?;
+        let sought = |modifier: &str| {
+            let (all, systems) =
+                (Sought::all(parameter.kind, modifier, value)?, code_systems(kind, own));
+            Some(Vec::from_iter(all.into_iter().filter(|it| it.allows(&systems))))
+        };
         let test = match (chained, modifier) {
             (Some(chained), _) if parameter.kind == "reference" && !chained.contains('.') => {
                 let only = if own == "patient" { "Patient" } else { modifier };
@@ -181,12 +186,9 @@ impl Criterion {
             (Some(_), _) => return None,
             (None, "missing") => Test::Missing(value.parse().ok()?),
             (None, "not") if parameter.kind == "token" => {
-                Test::Any { sought: Sought::all(parameter.kind, "", value)?, is_negated: true }
+                Test::Any { sought: sought("")?, is_negated: true }
             }
-            (None, _) => Test::Any {
-                sought: Sought::all(parameter.kind, modifier, value)?,
-                is_negated: false,
-            },
+            (None, _) => Test::Any { sought: sought(modifier)?, is_negated: false },
         };
         Some(Self { parameter, test })
     }

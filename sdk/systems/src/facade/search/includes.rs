@@ -6,7 +6,7 @@ use super::parameters::{self, Parameter};
 use crate::chart::{Chart, Item};
 use crate::facade::answer::{Answer, refuse};
 use crate::facade::door::Parameters;
-use crate::resource::structure::is_kind;
+use crate::facade::types::is_fhir_type;
 
 /// How many references in a row `:iterate` follows.
 const ROUNDS_MAX: usize = 8;
@@ -62,13 +62,13 @@ impl<'a> Include<'a> {
         let (kind, wanted, target) = match Vec::from_iter(value.split(':'))[..] {
             ["*"] if !is_reverse => (searched, "*", None),
             [kind, wanted] => (kind, wanted, None),
-            [kind, wanted, target] if is_kind(target) => (kind, wanted, Some(target)),
+            [kind, wanted, target] if is_fhir_type(target) => (kind, wanted, Some(target)),
             _ => return None,
         };
         let references = parameters::of(kind).iter().filter(|it| it.kind == "reference");
         let parameters = Vec::from_iter(references.filter(|it| ["*", it.name].contains(&wanted)));
         let iterates = name.ends_with(":iterate");
-        (is_kind(kind) && !parameters.is_empty()).then_some(Self {
+        (is_fhir_type(kind) && !parameters.is_empty()).then_some(Self {
             kind,
             parameters,
             target,

@@ -11,6 +11,7 @@ const TABLES: [&str; 2] = [
     include_str!("../../../definitions/search.txt"),
     include_str!("../../../definitions/search-extra.txt"),
 ];
+const CODE_SYSTEMS: &str = include_str!("../../../definitions/code-systems.txt");
 /// Of all types; the kind `special` is a keyword anywhere.
 const COMMON: &str = "_id:token:id _lastUpdated:date:meta.lastUpdated _tag:token:meta.tag _security:token:meta.security \
     _profile:uri:meta.profile _source:uri:meta.source _content:special: _text:special:";
@@ -41,6 +42,13 @@ pub(super) fn of(kind: &str) -> &'static [Parameter] {
 
 pub(in crate::facade) fn find(kind: &str, name: &str) -> Option<&'static Parameter> {
     of(kind).iter().find(|it| it.name == name)
+}
+
+/// The systems that a parameter's plain codes belong to. Empty if its element is not a plain code.
+pub(super) fn code_systems(kind: &str, name: &str) -> Vec<&'static str> {
+    let lines = CODE_SYSTEMS.lines().filter_map(|it| it.split_once(' '));
+    let is_own = |parameter: &str| parameter.split_once('.') == Some((kind, name));
+    lines.filter(|(_, all)| all.split(' ').any(is_own)).map(|(system, _)| system).collect()
 }
 
 fn read(words: &'static str) -> Vec<Parameter> {

@@ -122,7 +122,7 @@ fn names_are_found_without_their_special_letters() {
 
 #[test]
 fn an_allergy_without_a_status_may_be_active() {
-    let chart = Chart::new(&carecord_health::ids::Id::new(&"1".repeat(32)).unwrap(), &[]);
+    let chart = Chart::new(&carecord_health::ids::Id::new("1".repeat(32)).unwrap(), &[]);
     let active =
         Criteria::read("AllergyIntolerance", &Parameters::of("clinical-status=active")).unwrap();
     for (code, expected) in [("confirmed", Verdict::Unknown), ("refuted", Verdict::No)] {
@@ -197,4 +197,14 @@ fn pages_lose_and_repeat_nothing_while_the_result_changes() {
     let restarted = Snapshots::default();
     assert_eq!(page(&restarted, &next, "bcdefg").unwrap_err().0, 410);
     assert_eq!(page(&restarted, &next, "abcdefg").unwrap().0, "cd");
+}
+
+#[test]
+fn a_plain_code_has_the_system_of_its_element() {
+    check(
+        json!({"status": "final"}),
+        "status=final status=http://hl7.org/fhir/observation-status|final status=http://hl7.org/fhir/observation-status| \
+         status=|final status:not=urn:wrong|final status=urn:wrong|final,final",
+        "status=urn:wrong|final status=urn:wrong| status=http://hl7.org/fhir/diagnostic-report-status|final",
+    );
 }

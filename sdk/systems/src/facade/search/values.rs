@@ -7,7 +7,7 @@ use unicode_normalization::{UnicodeNormalization, char::is_combining_mark};
 
 use super::dates::{self, Moment};
 use super::quantities::{self, Amount};
-use crate::resource::structure::is_kind;
+use crate::facade::types::is_fhir_type;
 use crate::resource::{items, target, word};
 
 const PREFIXES: [(&str, Prefix); 9] = [
@@ -72,7 +72,7 @@ pub(super) enum Sought {
     Words(Words),
 }
 
-/// No system is any. A plain code has the system of its element, which is not looked at.
+/// No system is any. For a plain code, [`Sought::allows`] compares the system.
 pub(super) struct Token {
     system: Option<String>,
     code: String,
@@ -104,7 +104,7 @@ impl Sought {
             ("uri", "above", _) => Self::Above(text),
             ("reference", "", _) => Self::Reference(target(&text).unwrap_or(&text).to_owned()),
             ("reference", "identifier", _) => Self::Identifier(Token::new(parts)),
-            ("reference", kind, _) if is_kind(kind) => Self::Reference(
+            ("reference", kind, _) if is_fhir_type(kind) => Self::Reference(
                 target(&text).map_or_else(|| format!("{kind}/{text}"), str::to_owned),
             ),
             ("date", "", _) => match (prefix, Moment::read(&text[length..])?) {
@@ -118,6 +118,12 @@ impl Sought {
             ("special", "", _) => Self::Words(Words::new(&text)?),
             _ => return None,
         })
+    }
+
+    /// Whether it can match a plain code of one of these systems.
+    pub(super) fn allows(&self, systems: &[&str]) -> bool {
+        let Self::Token(Token { system: Some(own), .. }) = self else { return true };
+        own.is_empty() || systems.is_empty() || systems.contains(&own.as_str())
     }
 
     /// The id that it names, if it names one.
