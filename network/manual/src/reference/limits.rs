@@ -8,7 +8,7 @@ const LIST: &str = "network/manual/limits.txt";
 const INTRODUCTION: &str = "# Limits
 
 These limits are constants of the program. Each value is a maximum, unless its row describes a fixed period or a minimum.
-A request that exceeds a limit is refused. The limits that an operator can change, such as vault quotas and block sizes, are in
+A request that exceeds a limit is refused, unless its row says otherwise. The limits that an operator can change, such as vault quotas and block sizes, are in
 [Configuration](configuration.md). [Contract functions](contracts.md) lists further limits of each contract.
 ";
 
