@@ -39,8 +39,21 @@ fn character(name: &str) -> Option<char> {
     }
     if let Some(number) = name.strip_prefix('#') {
         let (digits, radix) = number.strip_prefix(['x', 'X']).map_or((number, 10), |it| (it, 16));
-        return char::from_u32(u32::from_str_radix(digits, radix).ok()?);
+        let number = u32::from_str_radix(digits, radix).ok()?;
+        return match u8::try_from(number) {
+            // HTML reads these as Windows-1252, in which 150 is a dash.
+            Ok(byte @ 0x80..=0x9f) => encoding_rs::WINDOWS_1252.decode(&[byte]).0.chars().next(),
+            _ => char::from_u32(number),
+        };
     }
     let other = OTHERS.split(' ').find_map(|word| word.strip_prefix(name)?.parse().ok());
     other.or_else(|| LATIN_1.split(' ').zip('\u{a0}'..).find(|(it, _)| *it == name).map(|it| it.1))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_windows_dash_stays_between_two_numbers() {
+        assert_eq!(super::decoded("1&#150;2 tablets of 5 &#181;g"), "1–2 tablets of 5 \u{b5}g");
+    }
 }
