@@ -103,6 +103,11 @@ impl Output {
         }
     }
 
+    /// Prints a consequence that the user must not miss, even in quiet mode.
+    pub(crate) fn warning(self, text: &str) {
+        Self { quiet: false, ..self }.note(text);
+    }
+
     /// Prints a failure.
     pub fn failure(self, failure: &Failure) {
         let text = match self.format {

@@ -21,7 +21,8 @@ const REGISTER: &str = "`carecord identity register NAME` registers a person and
 const NO_LONGER_ADMITTED: [(&str, &str); 3] = [
     (
         "is suspended",
-        "a registrar of the person's organisation can run `carecord identity resume NAME`",
+        "a registrar of the person's organisation can run `carecord identity resume NAME`, unless the key was stolen. \
+         Meanwhile, `carecord consent revoke-for` lets that registrar end access to a patient's records",
     ),
     (
         "was replaced",

@@ -105,7 +105,7 @@ pub(crate) async fn send(desk: &Desk, id: Id, due: &[Due]) -> Outcome<Option<Rem
         let Some(index) = refused_claim(&failure).filter(|index| *index < due.len()) else {
             return Err(failure);
         };
-        me.note(&format!(
+        me.output.warning(&format!(
             "claim {} is not paid: {}",
             due.remove(index).0.claim.id,
             failure.cause()

@@ -95,7 +95,7 @@ pub(in crate::commands) async fn note_if_lifted(me: &Acting, ward: Option<&Id>, 
     };
     // The permit is in force, so a list that cannot be read does not fail the command.
     if grants.is_ok_and(|grants| grants.iter().any(is_lifted)) {
-        me.note(LIFTED);
+        me.output.warning(LIFTED);
     }
 }
 
