@@ -251,7 +251,8 @@ fn sources(places: &[&str]) -> Vec<(String, String)> {
 
 /// The files that the module above declares as tests.
 fn test_modules(sources: &[(String, String)]) -> BTreeSet<&str> {
-    let declared = |text| str::split(text, "#[cfg(test)]\nmod ").skip(1);
+    let heads = ["#[cfg(test)]\nmod ", "#[cfg(test)]\npub(super) mod "];
+    let declared = |text| heads.into_iter().flat_map(move |it| str::split(text, it).skip(1));
     let names = sources.iter().flat_map(|(_, text)| declared(text));
     names.filter_map(|rest| rest.split_once(';')).map(|(name, _)| name).collect()
 }
