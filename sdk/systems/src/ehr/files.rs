@@ -7,7 +7,7 @@ use carecord_sdk::fhir::folder::File;
 use carecord_sdk::fhir::read::Document;
 use serde_json::{Value, json};
 
-use super::{Cause, Extent, Gap, LeftOut, unusable};
+use super::{Extent, Gap, LeftOut, unusable};
 use crate::resource::structure::{is_kind, is_source_id};
 use crate::resource::{name, target, text, word};
 
@@ -68,9 +68,8 @@ impl Files {
 
     /// Itself, unless something in it could not be read.
     pub(crate) fn whole(&self) -> Outcome<&Self> {
-        let is_unread = |gap: &&Gap| {
-            gap.is_fault() || gap.cause == Cause::Skipped || gap.extent == Extent::Anything
-        };
+        let is_unread =
+            |gap: &&Gap| gap.is_fault() || matches!(gap.extent, Extent::Anything | Extent::Kind(_));
         let unread = self.gaps.iter().filter(is_unread).map(|it| &it.detail).take(3);
         match Vec::from_iter(unread.map(|it| format!("{}: {}", it.what, it.reason))).join("; ") {
             unread if unread.is_empty() => Ok(self),

@@ -32,6 +32,7 @@ fn a_file_that_may_hold_resources_and_is_not_read_prevents_deletions() {
         ("7.ndjson", r#"{"error": "expired"}"#),
         ("7.ndjson", "<html>"),
         ("status.json", &ALLERGY[..40]),
+        ("AllergyIntolerance.ndjson", &outcome("error", "forbidden")),
         ("error/1.ndjson", &outcome("error", "exception")),
         ("log.ndjson", &format!("{KICKOFF}\n{REQUEST}")),
         ("manifest.json", r#"{"output": [{"type": "AllergyIntolerance"}]}"#),
