@@ -21,7 +21,7 @@ use crate::{Context, Finding};
 const CONTENT: &[u8] = b"what an emergency physician has to know";
 const REASON: &str = "found unconscious";
 /// How many shares a custodian releases to one reader on a day, and how often the client may need fewer than three of them.
-const QUOTA: usize = 200;
+const QUOTA: usize = 3_000;
 const READS_MAX: usize = QUOTA * 3 / 2;
 
 /// Everyone who takes part.
