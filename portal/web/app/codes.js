@@ -1,4 +1,4 @@
-// A health card has codes and no words. These are the usual ones; any other is told with its list.
+// SMART Health Cards carry codes without display text. Common codes are named here; others are shown with their code system.
 
 import { t } from "./texts.js";
 import { said } from "./words.js";
@@ -12,13 +12,13 @@ const WORDS = [
   [CVX, "10", "Polio"],
   [CVX, "20 115", t("Tetanus, diphtheria, whooping cough")],
   [CVX, "21", t("Chickenpox")],
-  [CVX, "33 133", t("Pneumococci")],
+  [CVX, "33 133", t("Pneumococcal vaccine")],
   [CVX, "37", t("Yellow fever")],
   [CVX, "52 83", "Hepatitis A"],
   [CVX, "62 165", "HPV"],
   [CVX, "88 140 141 150", "Influenza"],
   [CVX, "113", t("Tetanus, diphtheria")],
-  [CVX, "114", t("Meningococci")],
+  [CVX, "114", t("Meningococcal vaccine")],
   [LOINC, "94500-6 94309-2 94531-1", "SARS-CoV-2 RNA"],
   [LOINC, "94558-4", "SARS-CoV-2 Ag"],
   [SNOMED, "260373001 10828004", t("positive")],

@@ -26,8 +26,8 @@ export function permissionRow(me, grant, lasting, ending, more) {
   const revoke = (/** @type {Grant} */ one) =>
     ending.revoke(one).catch((error) => error.code === "CR-CC-050" || Promise.reject(error));
   if (grant.effect === "deny") {
-    const lift = async () => go(outcome(await revoke(grant), t("Done.")));
-    return row(sentenceOf(me, grant), [], button(t("Lift it"), lift));
+    const lift = async () => go(outcome(await revoke(grant), t("Block removed.")));
+    return row(sentenceOf(me, grant), [], button(t("Unblock"), lift));
   }
   const { grantee } = grant;
   const alike = lasting.filter(
@@ -46,35 +46,37 @@ export function permissionRow(me, grant, lasting, ending, more) {
           .catch((error) => (error.code === "CR-CC-050" ? revokeAll() : Promise.reject(error)))
       : revokeAll();
   const endOne = async () =>
-    go(outcome(await revoke(grant), t("This permission has ended. Their other permissions still hold.")));
+    go(outcome(await revoke(grant), t("This permission was revoked. Their other permissions still apply.")));
   return row(
     sentenceOf(me, grant),
     termsOf(me, grant),
-    button(t("End it"), async () => go(outcome(await endAll(), ended())), { main: true }),
-    alike.length > 1 && button(t("End only this one"), endOne),
+    button(t("Revoke access"), async () => go(outcome(await endAll(), ended()))),
+    alike.length > 1 && button(t("Revoke only this permission"), endOne),
     more,
   );
 }
 
-export const ended = () => t("Ended. What was read before cannot be taken back.");
+export const ended = () => t("Access revoked. This does not affect anything already viewed or saved.");
 
 /** @param {unknown} result @param {string} done */
 const outcome = (result, done) =>
-  result === false ? t("It takes effect when a second guardian does the same.") : done;
+  result === false ? t("This takes effect once a second guardian makes the same change.") : done;
 
 /** @param {Session} me @param {Grant} grant */
 function sentenceOf(me, { grantee, effect, verbs, until }) {
   const name = granteeName(me, grantee);
-  if (effect === "deny" && until >= FOREVER) return t("{name} is shut out", { name });
+  if (effect === "deny" && until >= FOREVER) return t("{name} is blocked", { name });
   const who = { name, day: day(until) };
-  if (effect === "deny") return t("{name} is shut out until {day}", who);
-  return verbs.includes("read") ? t("{name} may read until {day}", who) : t("{name} may add records until {day}", who);
+  if (effect === "deny") return t("{name} is blocked until {day}", who);
+  return verbs.includes("read")
+    ? t("{name} has access until {day}", who)
+    : t("{name} can add records until {day}", who);
 }
 
 /** @param {Session} me @param {Grant["grantee"]} grantee */
 function granteeName(me, grantee) {
   if ("subject" in grantee) return me.nameOf(grantee.subject);
-  if ("group" in grantee) return t("A group of yours");
+  if ("group" in grantee) return t("One of your groups");
   return "role" in grantee
     ? `${me.organisation(grantee.org)} (${said(ROLES, grantee.role)})`
     : me.organisation(grantee.org);

@@ -1,11 +1,11 @@
-// What went wrong, in words for people, with the code for those whom they ask.
+// Error messages: what happened and what to do, followed by the error code for support staff.
 
 import { h } from "./dom.js";
 import { t } from "./texts.js";
 
 /** @import { CarecordError } from "./sdk.js" */
 
-/** What somebody typed will not do; the message is ready to be shown. */
+/** Invalid input. The message is translated and ready to be shown. */
 export class Mistake extends Error {}
 
 /** @param {unknown} thrown */
@@ -13,50 +13,69 @@ export function told(thrown) {
   if (thrown instanceof Mistake) return [thrown.message];
   const { code, message, unsure, effect } = /** @type {CarecordError} */ (thrown);
   if (typeof code !== "string")
-    return [navigator.onLine ? t("That did not work.") : t("There is no network."), h("small", {}, message)];
+    return [
+      navigator.onLine ? unexpected() : t("You are offline. Check your connection and try again."),
+      h("small", {}, message),
+    ];
   const sentence = unsure
-    ? t("The connection broke, and this may or may not have been done. Look before you repeat it.")
+    ? t("The connection was lost, so we cannot tell whether this went through. Check before you try again.")
     : sentences()[code];
-  const rest = effect === "partial" && !unsure && ` ${t("Part of this was done. Repeat it to finish the rest.")}`;
-  const more = code === "CR-POR-011" && h("a", { href: "#/trust" }, t("What this means"));
-  return [
-    sentence ?? t("That did not work."),
-    rest,
-    more && " ",
-    more,
-    h("small", { lang: "en" }, `${code}: ${message}`),
-  ];
+  const rest = effect === "partial" && !unsure && ` ${t("Only part of this was completed. Try again to finish it.")}`;
+  const more = code === "CR-POR-011" && h("a", { href: "#/trust" }, t("About this warning"));
+  return [sentence ?? unexpected(), rest, more && " ", more, h("small", { lang: "en" }, `${code}: ${message}`)];
 }
+
+const unexpected = () => t("Something went wrong. Try again, and contact your hospital if it keeps happening.");
 
 /** @returns {Record<string, string>} */
 const sentences = () => ({
-  "CR-GW-001": t("The network cannot be reached. Try again when it is back."),
-  "CR-GW-008": t("Too many people are here at once. Try again in a minute."),
-  "CR-POR-002": t("Too many people are here at once. Try again in a minute."),
-  "CR-POR-003": t("This code or link is wrong, used or too old."),
-  "CR-POR-004": t("No more can be done with this number today."),
-  "CR-POR-005": t("Nobody has signed up here with these words."),
-  "CR-POR-009": t("This link does not open, or no more. Ask for a new one."),
-  "CR-POR-010": t("The passcode is wrong."),
-  "CR-POR-011": t("The hospitals' certificates are not those that this browser has remembered. Tell your hospital."),
-  "CR-POR-012": t("This account was closed. Ask your organisation."),
-  "CR-VLT-001": t("The answer could not be confirmed by two organisations, so it was not used."),
-  "CR-PAS-001": t("This is no passport, or a damaged one."),
-  "CR-PAS-002": t("Not valid: its issuer is not trusted."),
-  "CR-PAS-003": t("Not valid: it was changed after it was signed."),
-  "CR-PAS-004": t("Not valid at this time."),
-  "CR-PAS-005": t("Not valid: it was revoked."),
-  "CR-PAS-006": t("The list of issuers has a fault."),
-  "CR-PAS-007": t("No passport was made."),
-  "CR-VLT-031": t("You may not open this record. The patient can see that you tried."),
-  "CR-CC-022": t("Your account is not active. Ask your organisation."),
-  "CR-CC-025": t("You are not named for emergencies."),
-  "CR-CC-027": t("Your hospital has not vouched for you in this specialty."),
-  "CR-CC-030": t("There is no such thing, or you may not see it."),
-  "CR-CC-040": t("This was done already."),
-  "CR-CC-050": t("This cannot be done now. It may have been done already, elsewhere."),
-  "CR-CC-051": t("Others have waited longer. Take one of them, or give a reason."),
-  "CR-CC-052": t("The law keeps this record for now. You can hide it."),
-  "CR-CC-053": t("An order keeps this record for now. You can hide it."),
-  "CR-CC-062": t("There is not enough in your account. Registrars issue money."),
+  "CR-GW-001": t("Carecord cannot be reached. Check your connection and try again."),
+  "CR-GW-008": t("Carecord is very busy right now. Try again in a minute."),
+  "CR-POR-001": t("The portal could not accept this. Check what you entered and try again."),
+  "CR-POR-002": t("Carecord is very busy right now. Try again in a minute."),
+  "CR-POR-003": t("This code or link is incorrect, already used or expired. Check it, or request a new one."),
+  "CR-POR-004": t("A usage limit has been reached. Try again tomorrow, or contact your hospital."),
+  "CR-POR-005": t(
+    "No account here matches this recovery phrase. Check the words and their order, and use the portal where you signed up.",
+  ),
+  "CR-POR-006": t(
+    "You do not have permission to do this here. Check that you are signed in at your own organisation's portal.",
+  ),
+  "CR-POR-007": t("The portal could not complete your request. Try again in a few minutes."),
+  "CR-POR-009": t("This link is invalid or no longer available. Ask the sender for a new one."),
+  "CR-POR-010": t("The passcode is incorrect. Check upper and lower case, or ask the sender."),
+  "CR-POR-011": t(
+    "The hospitals' security certificates do not match the ones saved in this browser. Contact your hospital before you continue.",
+  ),
+  "CR-POR-012": t("This account was closed. Contact the organisation where you signed up."),
+  "CR-POR-013": t("This device was signed out. Sign in again to continue."),
+  "CR-VLT-001": t(
+    "The data could not be transferred or confirmed by two organisations. Try again later, and contact your hospital if it keeps happening.",
+  ),
+  "CR-PAS-001": t("This is not a readable health credential. Scan it again, or ask the issuer for a new one."),
+  "CR-PAS-002": t("Not valid: the issuer is not trusted. Do not rely on this credential."),
+  "CR-PAS-003": t("Not valid: this credential was altered after it was signed. Do not accept it."),
+  "CR-PAS-004": t(
+    "Not valid: this credential has expired or is not valid yet. Check this device's date, or ask the issuer for a new one.",
+  ),
+  "CR-PAS-005": t("Not valid: this credential was revoked. Its holder can ask the issuer for a new one."),
+  "CR-PAS-006": t("The list of trusted issuers cannot be read. Download it again, or contact its publisher."),
+  "CR-PAS-007": t("The credential was not issued. Correct the problem below and try again."),
+  "CR-VLT-031": t(
+    "You do not have access to this record. Ask the patient to share it. This attempt appears in their access log.",
+  ),
+  "CR-CC-022": t("Your account is not active. Contact the organisation where you signed up."),
+  "CR-CC-025": t(
+    "You are not authorised for emergency access. Ask an authorised colleague, or contact your registrar.",
+  ),
+  "CR-CC-027": t("Your hospital has not certified you for this specialty. Contact your registrar."),
+  "CR-CC-030": t("This was not found, or you do not have access to it. Check the link or the details you entered."),
+  "CR-CC-040": t("This has already been done. Open the page again to see the latest status."),
+  "CR-CC-050": t(
+    "This is not possible right now, or has already been done. Open the page again to see the latest status.",
+  ),
+  "CR-CC-051": t("Other requests are more urgent or have waited longer. Choose one of them, or give a reason."),
+  "CR-CC-052": t("This record cannot be deleted during its legal retention period. You can hide it instead."),
+  "CR-CC-053": t("This record is under a legal hold and cannot be deleted. You can hide it instead."),
+  "CR-CC-062": t("Your balance is too low. Ask your organisation to add funds."),
 });

@@ -1,20 +1,20 @@
-// The ledger's fixed words, in people's.
+// Display names for the ledger's enumerations.
 
 import { t } from "./texts.js";
 
 /** @typedef {Record<string, string>} Words */
 
-/** One that is not known stands as it is. @param {Words} words @param {string | null | undefined} word */
+/** An unknown value is shown unchanged. @param {Words} words @param {string | null | undefined} word */
 export const said = (words, word) => (word && Object.hasOwn(words, word) ? words[word] : (word ?? ""));
 
 /** @type {Words} */
 export const ROLES = {
   patient: t("Patient"),
   practitioner: t("Clinician"),
-  insurer: t("Insurer's clerk"),
+  insurer: t("Claims handler"),
   researcher: t("Researcher"),
   auditor: t("Auditor"),
-  regulator: t("Ethics board or authority"),
+  regulator: t("Ethics board or regulator"),
   "hospital-admin": t("Registrar"),
   operator: t("Operator"),
   device: t("Device"),
@@ -31,42 +31,51 @@ export const KINDS = {
   vaccination: t("Vaccination"),
 };
 
-/** Those that nobody chooses, too. @type {Words} */
-export const ALL_KINDS = { ...KINDS, passport: t("Passport"), visit: t("Visit"), patient: t("Personal details") };
+/** Includes the kinds that the upload form does not offer. @type {Words} */
+export const ALL_KINDS = {
+  ...KINDS,
+  passport: t("Health credential"),
+  visit: t("Visit"),
+  patient: t("Personal details"),
+  referral: t("Referral"),
+  allergy: t("Allergy"),
+  condition: t("Condition"),
+  appointment: t("Appointment"),
+};
 
 /** @type {Words} */
 export const PURPOSES = {
   TREAT: t("for treatment"),
   ETREAT: t("in an emergency"),
-  HPAYMT: t("for payment"),
-  HOPERAT: t("for running the hospital"),
+  HPAYMT: t("for billing"),
+  HOPERAT: t("for hospital operations"),
   HRESCH: t("for research"),
-  PATRQT: t("at the patient's wish"),
+  PATRQT: t("at the patient's request"),
 };
 
 /** @type {Words} */
-export const MODES = { "in-person": t("In person"), video: t("By video"), phone: t("By telephone") };
+export const MODES = { "in-person": t("In person"), video: t("Video call"), phone: t("Phone call") };
 
 /** @type {Words} */
 export const SPECIALTIES = {
   general: t("General practice"),
   internal: t("Internal medicine"),
-  cardiology: t("Heart"),
-  endocrinology: t("Hormones and diabetes"),
-  gastro: t("Stomach and bowel"),
-  nephrology: t("Kidneys"),
-  pulmonology: t("Lungs"),
-  rheumatology: t("Rheumatism"),
-  oncology: t("Cancer"),
+  cardiology: t("Cardiology"),
+  endocrinology: t("Endocrinology and diabetes"),
+  gastro: t("Gastroenterology"),
+  nephrology: t("Kidney medicine"),
+  pulmonology: t("Respiratory medicine"),
+  rheumatology: t("Rheumatology"),
+  oncology: t("Oncology"),
   surgery: t("Surgery"),
-  orthopaedics: t("Bones and joints"),
+  orthopaedics: t("Orthopaedics"),
   urology: t("Urology"),
-  vascular: t("Blood vessels"),
-  neurology: t("Brain and nerves"),
-  psychiatry: t("Mental health"),
-  paediatrics: t("Children"),
-  gynaecology: t("Women's health"),
-  dermatology: t("Skin"),
-  eyes: t("Eyes"),
+  vascular: t("Vascular surgery"),
+  neurology: t("Neurology"),
+  psychiatry: t("Psychiatry"),
+  paediatrics: t("Paediatrics"),
+  gynaecology: t("Gynaecology"),
+  dermatology: t("Dermatology"),
+  eyes: t("Ophthalmology"),
   "ear-nose": t("Ear, nose and throat"),
 };

@@ -1,7 +1,7 @@
-// An auditor reads the trails that a mandate names, and no record.
+// An auditor's authorisations, and the audit log that each one covers.
 
 import { h } from "../dom.js";
-import { card, faint, link, row, rows, tag } from "../parts.js";
+import { empty, faint, link, panel, rows, table, tag } from "../parts.js";
 import { all } from "../sdk.js";
 import { day, t } from "../texts.js";
 import { trailRow } from "../trail.js";
@@ -11,28 +11,60 @@ import { trailRow } from "../trail.js";
 
 /** @param {Session} me @param {string} [chosen] */
 export async function page(me, chosen) {
-  const { audit } = me.contracts;
-  const mandates = await all(audit.listMandates);
-  const whose = (/** @type {Mandate} */ it) => (it.patient ? me.nameOf(it.patient) : me.organisation(it.org ?? ""));
+  const mandates = await all(me.contracts.audit.listMandates);
   const mandate = mandates.find((it) => it.id === chosen);
-  if (mandate) {
-    const entries = (await all(audit.listForAuditor, mandate.id)).reverse();
-    const trail = rows(entries, (entry) => trailRow(me, entry), t("Nothing has happened in this time."));
-    return { title: whose(mandate), content: [card(t("The trail since {day}", { day: day(mandate.since) }), trail)] };
-  }
-  const shown = (/** @type {Mandate} */ it) => {
-    const isOver = Boolean(it.ended) || it.until < me.now();
-    return row(
-      isOver ? whose(it) : link(`#//${it.id}`, whose(it)),
-      [t("until {day}", { day: day(it.until) })],
-      isOver && tag(t("Ended")),
-    );
-  };
+  if (mandate) return logPage(me, mandate);
+  const headings = [t("Audit log of"), t("Entries since"), t("Access until"), t("Status")];
+  const list = mandates.length
+    ? table(
+        t("Audits"),
+        headings,
+        mandates.map((it) => mandateCells(me, it)),
+      )
+    : empty(
+        "eye",
+        t("No audits yet"),
+        t("Ask a patient or a regulator to authorise you. The audit then appears here."),
+      );
   return {
-    title: t("Mandates"),
+    title: t("Audits"),
     content: [
-      faint(t("A mandate lets you read who did what. It opens no record.")),
-      h("div", { class: "card" }, rows(mandates, shown, t("Nobody has given you a mandate."))),
+      faint(
+        t("An audit authorisation lets you see who did what, and when. It gives no access to the records themselves."),
+      ),
+      h("div", { class: "card" }, list),
     ],
+  };
+}
+
+/** @param {Session} me @param {Mandate} mandate */
+const subjectOf = (me, { patient, org }) => (patient ? me.nameOf(patient) : me.organisation(org ?? ""));
+
+/** @param {Session} me @param {Mandate} mandate */
+function mandateCells(me, mandate) {
+  const [subject, inactive] = [subjectOf(me, mandate), inactiveTag(mandate, me.now())];
+  return [
+    inactive ? subject : link(`#//${mandate.id}`, subject),
+    day(mandate.since),
+    day(mandate.ended ?? mandate.until),
+    inactive ?? tag(t("Active"), "good"),
+  ];
+}
+
+/** @param {Mandate} mandate @param {number} now */
+function inactiveTag({ ended, until, patient, approvedBy }, now) {
+  if (ended) return tag(t("Revoked"), "plain");
+  if (until <= now) return tag(t("Expired"), "plain");
+  return patient || approvedBy ? undefined : tag(t("Awaiting approval"), "warn");
+}
+
+/** @param {Session} me @param {Mandate} mandate */
+async function logPage(me, mandate) {
+  const entries = (await all(me.contracts.audit.listForAuditor, mandate.id)).reverse();
+  const log = rows(entries, (entry) => trailRow(me, entry), t("No activity in this period."));
+  const title = t("Audit log since {day}", { day: day(mandate.since) });
+  return {
+    title: subjectOf(me, mandate),
+    content: [panel({ icon: "eye", title, more: link("#/", t("All audits")) }, log)],
   };
 }

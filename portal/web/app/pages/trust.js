@@ -1,8 +1,8 @@
-// What it means when the pinned certificates no longer fit, and the way out after a network was set up again.
+// Explains a mismatch of the pinned certificates, and lets the user reset them.
 
 import { h } from "../dom.js";
 import { button } from "../forms.js";
-import { actions } from "../parts.js";
+import { actions, callout } from "../parts.js";
 import { pins } from "../portal.js";
 import { signOut } from "../session.js";
 import { t } from "../texts.js";
@@ -12,23 +12,24 @@ export function page() {
     pins.delete();
     setTimeout(signOut);
   };
-  const sentences = [
+  const [explanation, warning] = [
     t(
-      "This browser remembered the organisations' certificates when you first signed in. It accepts new ones only if two of those organisations confirm them.",
+      "This browser saved the organisations' security certificates when you first signed in. It accepts new ones only if two of those organisations confirm them.",
     ),
     t(
-      "If they do not, either the network was set up again or somebody is trying to deceive you. Ask your hospital, by telephone or in person, before you continue.",
+      "A certificate warning can mean that the network was reinstalled, or that someone is impersonating your hospital. Check with your hospital by phone or in person before you continue.",
     ),
   ];
   const sure = t("Has your hospital confirmed that its certificates have changed? You will be signed out.");
   return {
-    title: t("Remembered certificates"),
+    title: t("Security certificates"),
     content: [
       h(
         "div",
         { class: "card" },
-        sentences.map((it) => h("p", {}, it)),
-        actions(button(t("Forget the certificates"), forget, { sure })),
+        h("p", {}, explanation),
+        callout("warn", warning),
+        actions(button(t("Reset saved certificates"), forget, { sure, danger: true })),
       ),
     ],
   };

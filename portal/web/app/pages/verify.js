@@ -1,4 +1,4 @@
-// Anybody verifies a passport. It does not leave the browser.
+// Verifies a health credential in the browser, without an account.
 
 import { filled, h } from "../dom.js";
 import { button, fileField, fileText, form } from "../forms.js";
@@ -10,7 +10,7 @@ import { t } from "../texts.js";
 import { Mistake } from "../trouble.js";
 
 export async function page() {
-  // Now, while there may be network.
+  // Caches the trust list for offline use.
   await trust().catch(() => {});
   const verdict = h("div", { class: "card", role: "status" });
   const verifying = form(passportFields(), t("Verify"), async (typed) => {
@@ -18,16 +18,16 @@ export async function page() {
     filled(verdict, ...(await verdictOn(await passportIn(typed)))).scrollIntoView({ block: "nearest" });
   });
   return {
-    title: t("Verify a passport"),
+    title: t("Verify a health credential"),
     content: [
       faint(
         t(
-          "A SMART Health Card or an EU certificate. It stays on this device, and this page works without network once it was shown.",
+          "Check a SMART Health Card or an EU Digital COVID Certificate. The credential never leaves this device, and this page works offline after your first visit.",
         ),
       ),
       h("div", { class: "card" }, verifying),
       verdict,
-      folded(t("Trust other issuers"), h("div", { class: "stack" }, ownList())),
+      folded(t("Additional trusted issuers"), h("div", { class: "stack" }, ownList())),
     ],
   };
 }
@@ -35,21 +35,21 @@ export async function page() {
 function ownList() {
   const forget = () => {
     localStorage.removeItem(OWN_LIST);
-    go(t("Done."));
+    go(t("Imported issuers removed."));
   };
   const adding = form(
-    [fileField(t("Their directory or their certificates"), "list")],
-    t("Trust them"),
+    [fileField(t("Issuer directory (JSON) or certificates (PEM)"), "list")],
+    t("Import and trust"),
     async (typed) => {
       const list = await fileText(typed, "list");
       new Trust(list);
       try {
         localStorage.setItem(OWN_LIST, list);
       } catch {
-        throw new Mistake(t("This browser cannot keep so long a list."));
+        throw new Mistake(t("This list is too large for the browser's storage. Import a shorter one."));
       }
-      go(t("This device trusts them now, in place of those that you added before."));
+      go(t("This device now trusts these issuers. They replace any you imported before."));
     },
   );
-  return [adding, localStorage.getItem(OWN_LIST) && actions(button(t("Trust them no more"), forget))];
+  return [adding, localStorage.getItem(OWN_LIST) && actions(button(t("Remove imported issuers"), forget))];
 }

@@ -1,8 +1,8 @@
-// Beside a vaccination or a result: an issuer makes a passport of it.
+// Lets a designated issuer create a health credential from a vaccination or a test result.
 
 import { oneLine, titleOf } from "../../chart.js";
+import { describeFact } from "../../credential-facts.js";
 import { h } from "../../dom.js";
-import { dateOf, nameOf } from "../../fhir.js";
 import { box, button, choice, field, form } from "../../forms.js";
 import { actions, faint, folded } from "../../parts.js";
 import { certifiable, isForEu, issuePassport, issuerOf, revokePassportsOf } from "../../sdk/passports.js";
@@ -22,33 +22,35 @@ export async function issuing(me, record, content) {
   const issuer = facts.length && record.author !== record.owner && (await issuerOf(me.person));
   if (!issuer) return undefined;
   const fields = [
-    faint(t("You sign for your hospital that this is true of the person whose papers you have seen.")),
+    faint(
+      t("You sign on behalf of your hospital. Enter the name and date of birth as they appear on the patient's ID."),
+    ),
     field(t("Given names"), "given", { value: holder?.given, maxlength: 80, dir: "auto", required: false }),
     field(t("Family name"), "family", { value: holder?.family, maxlength: 80, dir: "auto" }),
     field(t("Date of birth"), "birthDate", { type: "date", value: holder?.birthDate }),
-    choice(t("Of what"), "fact", factsToChoose(facts)),
+    choice(t("Vaccination or test"), "fact", factsToChoose(facts)),
     facts.some(isForEu) && euFields(),
   ];
   const issue = async (/** @type {Typed} */ typed) => {
-    await issuePassport(me.person, record.id, { ...wishOf(me, record, typed), portal: me.portal });
-    go(t("The passport is among the patient's records."), `#/patient/${record.owner}`);
+    await issuePassport(me.person, record.id, { ...requestOf(me, record, typed), portal: me.portal });
+    go(t("Credential issued and added to the patient's records."), `#/patient/${record.owner}`);
   };
   const revoke = button(
-    t("Revoke its passports"),
+    t("Revoke credentials"),
     () =>
       revokePassportsOf(me.person, record.id).then(() =>
-        go(t("If you have made any of this record, they count no more.")),
+        go(t("Any credentials you issued from this record are now revoked.")),
       ),
     {
-      sure: t("Revoke all passports that you have made of this record?"),
+      sure: t("Revoke all credentials you issued from this record?"),
     },
   );
   return folded(
-    t("Passport"),
+    t("Health credential"),
     h(
       "div",
       { class: "stack" },
-      issuer.standing === "active" && form(fields, t("Issue the passport"), issue),
+      issuer.standing === "active" && form(fields, t("Issue credential"), issue),
       actions(revoke),
     ),
   );
@@ -56,7 +58,9 @@ export async function issuing(me, record, content) {
 
 /** @param {Json[]} facts @returns {[string, string][]} */
 function factsToChoose(facts) {
-  const each = facts.map((it, at) => /** @type {[string, string]} */ ([`${at}`, `${nameOf(it)}, ${dateOf(it)}`]));
+  const each = facts
+    .map(describeFact)
+    .map(({ name, date }, at) => /** @type {[string, string]} */ ([`${at}`, `${name}, ${date}`]));
   const vaccinations = facts.flatMap((it, at) => (it.resourceType === "Immunization" ? at : []));
   return vaccinations.length > 1 ? [[`${vaccinations}`, t("All vaccinations")], ...each] : each;
 }
@@ -65,18 +69,18 @@ function euFields() {
   const more = h(
     "fieldset",
     { class: "stack", disabled: true, hidden: true },
-    h("legend", {}, t("For the EU certificate")),
-    field(t("Country"), "country", { maxlength: 2, pattern: "[A-Za-z]{2}" }, t("Two letters, such as DE")),
-    field(t("Which dose, unless the record says"), "dose", DOSES),
-    field(t("Of how many"), "doses", DOSES),
+    h("legend", {}, t("EU certificate details")),
+    field(t("Country"), "country", { maxlength: 2, pattern: "[A-Za-z]{2}" }, t("Two-letter code, such as DE")),
+    field(t("Dose number (if not in the record)"), "dose", DOSES),
+    field(t("Total doses in the series"), "doses", DOSES),
     field(
-      t("The name in Latin capitals"),
+      t("Name in Latin capital letters"),
       "standardName",
       { required: false, maxlength: 80 },
-      t("Only if it is in another script: FAMILY<<GIVEN"),
+      t("Only needed for names in other scripts. Format: FAMILY<<GIVEN"),
     ),
   );
-  const wanted = box(t("An EU certificate, in place of a SMART Health Card"), "eu");
+  const wanted = box(t("Issue an EU Digital COVID Certificate instead of a SMART Health Card"), "eu");
   wanted.addEventListener("change", () => {
     more.hidden = more.disabled = !wanted.querySelector(":checked");
   });
@@ -84,7 +88,7 @@ function euFields() {
 }
 
 /** @param {Session} me @param {Listed} record @param {Typed} typed */
-function wishOf(me, record, { text, has }) {
+function requestOf(me, record, { text, has }) {
   const eu = {
     hospital: me.organisation(me.person.org),
     country: text("country").toUpperCase(),

@@ -1,9 +1,9 @@
-// The newest blocks, and one box that finds a block, a transaction, a hash or a person.
+// The latest blocks, and a search for a block, a transaction or an account.
 
 import { h } from "../../dom.js";
 import { field, form } from "../../forms.js";
 import { blockBy, heightOf } from "../../ledger.js";
-import { card, link, row, rows } from "../../parts.js";
+import { link, panel, table } from "../../parts.js";
 import { unhex } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { moment, t } from "../../texts.js";
@@ -19,28 +19,34 @@ export async function page(me, below) {
   const height = Math.min(await heightOf(me), Number(below ?? Number.POSITIVE_INFINITY));
   const numbers = Array.from({ length: Math.min(BLOCKS_AT_ONCE, height) }, (_, at) => height - 1 - at);
   const blocks = await Promise.all(numbers.map((number) => blockBy(me, "Number", `${number}`)));
-  const list = rows(
-    blocks,
-    ({ number, transactions: [first, ...more] }) =>
-      row(link(`#/block/${number}`, t("Block {number}", { number })), [
-        moment(first.at),
-        first.what,
-        more.length > 0 && t("and {count} more", { count: more.length }),
-      ]),
-    "",
+  const title = t("Blocks on channel {channel}", { channel: me.portal.network.channel });
+  const list = table(
+    title,
+    [t("Block"), t("Time"), t("Transactions"), t("First transaction")],
+    blocks.map(({ number, transactions }) => [
+      link(`#/block/${number}`, t("Block {number}", { number })),
+      moment(transactions[0].at),
+      `${transactions.length}`,
+      h("code", {}, transactions[0].what),
+    ]),
   );
   const older = height > BLOCKS_AT_ONCE && link(`#/blocks/${height - BLOCKS_AT_ONCE}`, t("Older blocks"));
   const search = form(
-    [field(t("Block, transaction, hash or person"), "what", { type: "search" })],
-    t("Find"),
+    [
+      field(
+        t("Search the ledger"),
+        "what",
+        { type: "search" },
+        t("Block number, block hash, transaction ID or account ID"),
+      ),
+    ],
+    t("Search"),
     (typed) => find(me, typed.text("what").toLowerCase().replace(/\s/g, "")),
   );
   return {
     title: t("Ledger"),
-    content: [
-      h("div", { class: "card" }, search),
-      card(t("Blocks of {channel}", { channel: me.portal.network.channel }), list, older),
-    ],
+    wide: true,
+    content: [h("div", { class: "card" }, search), panel({ icon: "blocks", title }, list, older)],
   };
 }
 
@@ -61,6 +67,7 @@ async function find(me, what) {
   const isHash = /^[0-9a-f]{64}$/.test(what);
   if (isHash && (await blockBy(me, "TxID", what).catch(absent))) return go(undefined, `#/transaction/${what}`);
   const block = await (isHash ? blockBy(me, "Hash", unhex(what)) : blockBy(me, "Number", what)).catch(absent);
-  if (!block) throw new Mistake(t("Nothing on the ledger has this number."));
+  if (!block)
+    throw new Mistake(t("No block, transaction or account matches. Check that you entered the complete number or ID."));
   return go(undefined, `#/block/${block.number}`);
 }

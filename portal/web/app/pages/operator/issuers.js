@@ -1,7 +1,7 @@
-// Who signs passports in the hospital's name.
+// The clinicians who sign health credentials on behalf of the hospital.
 
 import { button, form, person } from "../../forms.js";
-import { card, faint, folded, link, row, rows, tag } from "../../parts.js";
+import { actions, empty, faint, folded, link, panel, table, tag } from "../../parts.js";
 import { passportFields, passportIn, trust } from "../../passport.js";
 import { revokePassport, verifyPassports } from "../../sdk/passports.js";
 import { all } from "../../sdk.js";
@@ -19,47 +19,70 @@ export async function page(me) {
   const naming = form(
     [
       person(t("Clinician"), "who", me.staff("practitioner", me.person.org)),
-      faint(t("Their passports name this address for good: {address}", { address })),
+      faint(t("Their credentials will permanently refer to this portal address: {address}", { address })),
     ],
-    t("Name them an issuer"),
-    (typed) => passport.nameIssuer(typed.text("who"), address).then(() => go(t("Done."))),
+    t("Add issuer"),
+    (typed) => passport.nameIssuer(typed.text("who"), address).then(() => go(t("Issuer added."))),
   );
-  const revoking = form(passportFields(), t("Revoke it"), async (typed) => {
+  const revoking = form(passportFields(), t("Revoke credential"), async (typed) => {
     for (const one of await verifyPassports(await passportIn(typed), await trust()))
       await revokePassport(me.person, one);
-    go(t("Revoked."));
+    go(t("Credential revoked."));
   });
   return {
-    title: t("Passports"),
+    title: t("Credential issuers"),
+    wide: true,
     content: [
-      card(
-        t("Issuers"),
-        rows(
+      panel(
+        { icon: "badge", title: t("Issuers"), more: link("/trust-list.json", t("Trust list for verifiers")) },
+        issuerTable(
+          me,
           issuers.filter((it) => it.org === me.person.org),
-          (it) => issuerRow(me, it),
-          t("There are none."),
         ),
-        link("/trust-list.json", t("The list for those who verify")),
       ),
-      folded(t("Name an issuer"), naming),
-      folded(t("Revoke a passport"), revoking),
+      folded(t("Add an issuer"), naming),
+      folded(t("Revoke a credential"), revoking),
     ],
   };
 }
 
-/** @param {Session} me @param {Issuer} issuer */
-function issuerRow(me, { key, subject, standing, since, revoked }) {
-  const end = (/** @type {Issuer["standing"]} */ as) => () =>
-    me.contracts.passport.endIssuer(key, as).then(() => go(t("Done.")));
-  return row(
-    me.nameOf(subject),
-    [t("since {day}", { day: day(since) }), revoked > 0 && t("revoked: {count}", { count: revoked })],
-    standing === "active"
-      ? button(t("Retire"), end("retired"))
-      : tag(standing === "retired" ? t("Retired") : t("Withdrawn"), standing === "withdrawn"),
-    standing !== "withdrawn" &&
-      button(t("The key was misused"), end("withdrawn"), {
-        sure: t("No passport that they have ever signed will count. This cannot be undone."),
-      }),
+/** @param {Session} me @param {Issuer[]} issuers */
+function issuerTable(me, issuers) {
+  if (!issuers.length)
+    return empty(
+      "badge",
+      t("No issuers yet"),
+      t("Add a clinician below so that they can issue proof of vaccinations and test results."),
+    );
+  const headings = [t("Clinician"), t("Status"), t("Since"), t("Revocations"), t("Actions")];
+  return table(
+    t("Issuers"),
+    headings,
+    issuers.map((it) => issuerCells(me, it)),
   );
+}
+
+/** @param {Session} me @param {Issuer} issuer */
+function issuerCells(me, { key, subject, standing, since, revoked }) {
+  const end = (/** @type {Issuer["standing"]} */ as) => () =>
+    me.contracts.passport.endIssuer(key, as).then(() => go(t("Issuer updated.")));
+  const statuses = {
+    active: tag(t("Active"), "good"),
+    retired: tag(t("Retired"), "plain"),
+    withdrawn: tag(t("Key compromised"), "danger"),
+  };
+  const retire = button(t("Retire"), end("retired"), {
+    sure: t("Retire this issuer? They can no longer issue credentials. Existing ones stay valid."),
+  });
+  const withdraw = button(t("Report compromised key"), end("withdrawn"), {
+    sure: t("Invalidate every credential this issuer has ever signed? This cannot be undone."),
+    danger: true,
+  });
+  return [
+    me.nameOf(subject),
+    statuses[standing],
+    day(since),
+    `${revoked}`,
+    standing !== "withdrawn" && actions(standing === "active" && retire, withdraw),
+  ];
 }

@@ -1,7 +1,7 @@
 // The operator's first page: what needs attention, then each node of this host.
 
 import { h } from "../../dom.js";
-import { card, facts, row, rows, tag } from "../../parts.js";
+import { callout, facts, folded, panel, row, rows, table, tag } from "../../parts.js";
 import { day, t } from "../../texts.js";
 
 /** @import { Session } from "../../session.js" */
@@ -28,42 +28,57 @@ export async function page(me) {
   /** @type {Node[]} */
   const nodes = listed.map((/** @type {Node} */ node) => ({ ...node, ...beside[node.name] }));
   const { channel } = me.portal.network;
-  const nodeRow = (/** @type {Node} */ it) =>
-    row(
-      h("strong", {}, it.name),
-      [
-        it.organisation,
-        it.channels[channel] && `${t("Height")} ${it.channels[channel].height}`,
-        it.memory_bytes !== null && `${Math.round(it.memory_bytes / 2 ** 20)}\u00a0MiB`,
-        it.certificate_until !== null && `${t("Certificate until")} ${day(it.certificate_until)}`,
-      ],
-      tag(it.problem ? t("Trouble") : t("Healthy"), Boolean(it.problem)),
-    );
-  const code = (/** @type {string} */ text) => h("code", {}, text);
+  const problems = troubles(nodes, me.now());
+  const list = rows(problems, ([name, what]) => row(h("strong", {}, name), [what]), "");
+  const title = t("Nodes on this host");
+  const headings = [
+    t("Node"),
+    t("Status"),
+    t("Organisation"),
+    t("Block height"),
+    t("Memory"),
+    t("Certificate expires"),
+  ];
+  const cells = nodes.map((it) =>
+    nodeCells(
+      it,
+      channel,
+      problems.some(([name]) => name === it.name),
+    ),
+  );
   return {
     title: t("Nodes"),
+    wide: true,
     content: [
-      card(
-        t("Needs attention"),
-        rows(
-          troubles(nodes, me.now()),
-          ([name, what]) => row(h("strong", {}, name), [what]),
-          t("Nothing: all nodes are healthy and agree."),
-        ),
-      ),
-      card(t("On this host"), rows(nodes, nodeRow, "")),
-      card(
-        t("The same elsewhere"),
-        facts([
-          [t("State"), code("carecord network status")],
-          [t("Height"), code("ledger_blockchain_height")],
-          [t("Memory"), code("process_resident_memory_bytes")],
-          [t("Certificate until"), code("carecord cert check")],
-        ]),
-      ),
+      problems.length
+        ? panel({ icon: "alert", title: t("Needs attention") }, list)
+        : callout("good", t("All nodes are healthy and in sync.")),
+      panel({ icon: "server", title }, table(title, headings, cells)),
+      folded(t("Related commands and metrics"), commands()),
     ],
   };
 }
+
+/** @param {Node} node @param {string} channel @param {boolean} hasWarning */
+function nodeCells(node, channel, hasWarning) {
+  const running = hasWarning ? tag(t("Warning"), "warn") : tag(t("Healthy"), "good");
+  return [
+    h("strong", {}, node.name),
+    node.problem ? tag(t("Unhealthy"), "danger") : running,
+    node.organisation,
+    node.channels[channel]?.height.toString(),
+    node.memory_bytes !== null && `${Math.round(node.memory_bytes / 2 ** 20)}\u00a0MiB`,
+    node.certificate_until !== null && day(node.certificate_until),
+  ];
+}
+
+const commands = () =>
+  facts([
+    [t("Status"), h("code", {}, "carecord network status")],
+    [t("Block height"), h("code", {}, "ledger_blockchain_height")],
+    [t("Memory"), h("code", {}, "process_resident_memory_bytes")],
+    [t("Certificates"), h("code", {}, "carecord cert check")],
+  ]);
 
 /** @param {Node[]} nodes @param {number} now */
 function troubles(nodes, now) {
@@ -71,12 +86,17 @@ function troubles(nodes, now) {
   return nodes.flatMap(({ name, problem, certificate_until: until, free_bytes: free, channels }) =>
     [
       problem,
-      until && until - now < CERTIFICATE_SECONDS_MIN && t("Its certificate ends on {day}.", { day: day(until) }),
-      free !== null && free < FREE_BYTES_MIN && t("Its disk is nearly full."),
+      until &&
+        until - now < CERTIFICATE_SECONDS_MIN &&
+        t("Renew the certificate. Its expiry date is {day}.", { day: day(until) }),
+      free !== null && free < FREE_BYTES_MIN && t("The disk is almost full. Free up space or enlarge it."),
       ...Object.entries(channels).map(
         ([channel, { height }]) =>
           highest(channel) - height > LAG_MAX &&
-          t("It is {blocks} blocks behind on {channel}.", { blocks: highest(channel) - height, channel }),
+          t("{blocks} blocks behind on channel {channel}. Check the node's log.", {
+            blocks: highest(channel) - height,
+            channel,
+          }),
       ),
     ].flatMap((what) => (what ? [[name, what]] : [])),
   );

@@ -1,8 +1,9 @@
-// The membership site: who asks to join, and the organisation's staff. The registrar's own key enters them on the ledger.
+// Staff account requests and the organisation's staff. The registrar's own key registers them on the ledger.
 
 import { h } from "../../dom.js";
-import { button, choice, field, form, person, personNumber } from "../../forms.js";
-import { card, faint, folded, row, rows, tag } from "../../parts.js";
+import { button, choice, form, person } from "../../forms.js";
+import { patientField, patientFrom } from "../../identity/patient-field.js";
+import { callout, empty, faint, folded, panel, row, rows, table, tag } from "../../parts.js";
 import { go } from "../../shell.js";
 import { moment, t } from "../../texts.js";
 import { withdrawingById } from "../../withdrawing.js";
@@ -28,20 +29,32 @@ export async function page(me) {
   return {
     title: t("People"),
     content: [
-      card(
-        t("Asking to join"),
-        faint(t("Admit only somebody who has read you the check of their request: anybody can type a name.")),
-        rows(applicants, (it) => applicantRow(me, it), t("Nobody is waiting.")),
-      ),
-      card(
-        t("Staff"),
-        rows(staff, (it) => staffRow(me, it), t("There are none.")),
-      ),
-      clinicians.length > 0 && folded(t("Vouch for a specialty"), vouching(me, clinicians)),
-      folded(t("Somebody's words were stolen"), suspending(me)),
+      panel({ icon: "inbox", title: t("Account requests") }, requests(me, applicants)),
+      panel({ icon: "people", title: t("Staff") }, staffTable(me, staff)),
+      clinicians.length > 0 && folded(t("Certify a clinician's specialty"), certifying(me, clinicians)),
+      folded(t("Suspend or reactivate a patient account"), suspending(me)),
       withdrawingById(me),
     ],
   };
+}
+
+/** @param {Session} me @param {Member[]} applicants */
+function requests(me, applicants) {
+  if (!applicants.length)
+    return empty(
+      "check",
+      t("No pending requests"),
+      t("When staff sign up at this portal, their requests appear here for you to approve."),
+    );
+  return [
+    callout(
+      undefined,
+      t(
+        "Anyone can sign up under any name. Before you approve, ask the person for their request code and check that it matches.",
+      ),
+    ),
+    rows(applicants, (it) => applicantRow(me, it), ""),
+  ];
 }
 
 /** @param {Session} me @param {Member} applicant */
@@ -54,29 +67,41 @@ function applicantRow(me, { id, key, name, role, since }) {
         : identity.registerMember(id, key, /** @type {Role} */ (role));
     await entering.catch((error) => error.class === "ALREADY_EXISTS" || Promise.reject(error));
     await me.ask("decide", { key, admit: true });
-    go(t("{name} can sign in now.", { name: name ?? "" }));
+    go(t("{name} can now sign in.", { name: name ?? "" }));
   };
-  const refuse = () => me.ask("decide", { key, admit: false }).then(() => go(t("Done.")));
-  const beneath = [said(ROLES, role), moment(since), t("check {check}", { check: key.slice(0, 8) })];
+  const refuse = () => me.ask("decide", { key, admit: false }).then(() => go(t("Request declined.")));
+  const beneath = [said(ROLES, role), moment(since), t("Request code {check}", { check: key.slice(0, 8) })];
   return row(
     h("strong", { dir: "auto" }, name),
     beneath,
-    button(t("Admit"), admit, { main: true }),
-    button(t("Refuse"), refuse),
+    button(t("Approve"), admit, { main: true }),
+    button(t("Decline"), refuse),
   );
 }
 
-/** @param {Session} me @param {Colleague & { active: boolean }} colleague */
-function staffRow(me, { id, name, role, active }) {
-  const { suspend, reinstate } = me.contracts.identity;
-  const change = button(active ? t("Suspend") : t("Reinstate"), () =>
-    (active ? suspend : reinstate)(id).then(() => go(t("Done."))),
-  );
-  return row(h("strong", { dir: "auto" }, name), [said(ROLES, role)], !active && tag(t("Suspended"), true), change);
+/** @param {Session} me @param {(Colleague & { active: boolean })[]} staff */
+function staffTable(me, staff) {
+  if (!staff.length)
+    return empty("people", t("No staff yet"), t("Ask your colleagues to sign up for a staff account at this portal."));
+  const cells = staff
+    .sort((a, b) => a.name.localeCompare(b.name))
+    .map(({ id, name, role, active }) => [
+      h("strong", { dir: "auto" }, name),
+      said(ROLES, role),
+      active ? tag(t("Active"), "good") : tag(t("Suspended"), "warn"),
+      button(active ? t("Suspend") : t("Reactivate"), () => setActive(me, id, !active)),
+    ]);
+  return table(t("Staff"), [t("Name"), t("Role"), t("Status"), t("Actions")], cells);
+}
+
+/** @param {Session} me @param {string} id @param {boolean} isActive */
+async function setActive({ contracts: { identity } }, id, isActive) {
+  await (isActive ? identity.reinstate : identity.suspend)(id);
+  go(isActive ? t("Account reactivated.") : t("Account suspended."));
 }
 
 /** @param {Session} me @param {Colleague[]} clinicians */
-function vouching(me, clinicians) {
+function certifying(me, clinicians) {
   const fields = [
     person(
       t("Clinician"),
@@ -84,22 +109,29 @@ function vouching(me, clinicians) {
       clinicians.map((it) => [it.id, it.name]),
     ),
     choice(t("Specialty"), "specialty", Object.entries(SPECIALTIES)),
-    faint(t("It takes the place of what you vouched for before.")),
+    faint(t("This replaces any specialties certified before.")),
   ];
-  return form(fields, t("Vouch"), (typed) =>
+  return form(fields, t("Certify"), (typed) =>
     me.contracts.appointments
       .qualify(typed.text("who"), [/** @type {Specialty} */ (typed.text("specialty"))])
-      .then(() => go(t("Done."))),
+      .then(() => go(t("Specialty certified."))),
   );
 }
 
 /** @param {Session} me */
-const suspending = (me) =>
-  form(
-    [
-      field(t("Their number"), "id"),
-      faint([t("Nobody can act with them from then on. A new key:"), " ", h("code", {}, "carecord key recover")]),
-    ],
-    t("Suspend them"),
-    (typed) => me.contracts.identity.suspend(personNumber(typed.text("id"))).then(() => go(t("Done."))),
+function suspending(me) {
+  const help = t(
+    "Suspend an account if its recovery phrase was stolen. Nobody can use a suspended account. To replace its key, run:",
   );
+  const fields = [
+    faint([help, " ", h("code", {}, "carecord key recover")]),
+    patientField(me, t("Patient"), "id"),
+    choice(t("Action"), "step", [
+      ["suspend", t("Suspend")],
+      ["reactivate", t("Reactivate")],
+    ]),
+  ];
+  return form(fields, t("Update account"), async ({ text }) =>
+    setActive(me, await patientFrom(me, text("id")), text("step") === "reactivate"),
+  );
+}

@@ -1,7 +1,7 @@
-// The organisations of the channel, and which role may call which function, as the contracts say it themselves.
+// The channel's organisations, and the roles that may call each function according to the contracts' metadata.
 
 import { h } from "../../dom.js";
-import { card, folded, row, rows } from "../../parts.js";
+import { faint, folded, panel, table } from "../../parts.js";
 import { textOf } from "../../sdk.js";
 import { t } from "../../texts.js";
 import { ROLES, said } from "../../words.js";
@@ -15,22 +15,32 @@ export async function page(me) {
   /** @type {Record<string, { transactions: Declared[] }>} */
   const contracts = JSON.parse(textOf(metadata)).contracts;
   const kinds = { hospital: t("Hospital"), insurer: t("Insurer"), research: t("Research institute") };
-  const members = rows(
-    organisations,
-    ({ msp, kind }) => row(h("strong", {}, me.organisation(msp)), [kinds[kind], me.portal.network.peers[msp]]),
-    t("There are none."),
+  const members = table(
+    t("Organisations"),
+    [t("Name"), t("Type"), t("Peer address")],
+    organisations.map(({ msp, kind }) => [
+      h("strong", {}, me.organisation(msp)),
+      kinds[kind],
+      me.portal.network.peers[msp],
+    ]),
   );
-  const line = (/** @type {Declared} */ it) =>
-    row(
-      [h("code", {}, it.name), " ", h("span", { lang: "en" }, it.description)],
-      [it["x-roles"].map((role) => said(ROLES, role)).join(", ") || t("Every member")],
-    );
+  const headings = [t("Function"), t("Allowed roles")];
   return {
     title: t("Permissions"),
+    wide: true,
     content: [
-      card(t("Organisations"), members),
-      h("h2", {}, t("Who may call what")),
-      Object.entries(contracts).map(([name, { transactions }]) => folded(name, rows(transactions, line, ""))),
+      panel({ icon: "people", title: t("Organisations") }, members),
+      h("h2", {}, t("Permissions by contract")),
+      faint(t("Open a contract to see which roles can call its functions.")),
+      Object.entries(contracts).map(([name, { transactions }]) =>
+        folded(name, table(name, headings, transactions.map(functionCells))),
+      ),
     ],
   };
 }
+
+/** @param {Declared} declared */
+const functionCells = (declared) => [
+  [h("code", {}, declared.name), h("small", { lang: "en" }, declared.description)],
+  declared["x-roles"].map((role) => said(ROLES, role)).join(", ") || t("All members"),
+];

@@ -1,148 +1,85 @@
-// What takes the registrars of two organisations: money, emergency access, guardians.
+// Changes that need the registrars of two organisations: emergency access, guardianships and funds.
 
 import { bytesOf } from "../../chart.js";
-import { filled, h } from "../../dom.js";
-import {
-  amount,
-  amountField,
-  button,
-  choice,
-  field,
-  fileField,
-  fileText,
-  form,
-  person,
-  personNumber,
-} from "../../forms.js";
-import { actions, download, faint, folded } from "../../parts.js";
-import { hex, jsonIn, object, randomId, sha256 } from "../../sdk.js";
+import { h } from "../../dom.js";
+import { choice, field, fileField, form, person } from "../../forms.js";
+import { patientField, patientFrom } from "../../identity/patient-field.js";
+import { faint, folded, icon } from "../../parts.js";
+import { hex, randomId, sha256 } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { money, t } from "../../texts.js";
-import { Mistake } from "../../trouble.js";
+import { t } from "../../texts.js";
+import { fundingForms } from "./funding.js";
 
 /** @import { Typed } from "../../forms.js" */
-/** @import { NewGuardian, NewMoney, NewSettings } from "../../model.js" */
+/** @import { NewGuardian } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
-/** @typedef {{ rules: NewSettings } | { money: NewMoney }} Proposal as in the files of `carecord money` */
 
 /** @param {Session} me */
 export async function page(me) {
-  const begun = me.contracts.token
-    .settings()
-    .then(Boolean, (error) => (error.code.startsWith("CR-CC-") ? false : Promise.reject(error)));
-  const [isBegun] = await Promise.all([begun, me.learnNames()]);
+  await me.learnNames();
   return {
-    title: t("Agreements"),
+    title: t("Approvals"),
     content: [
-      faint(t("No organisation does these alone: one registrar proposes, and one of another organisation agrees.")),
-      isBegun ? folded(t("Issue money"), issuing(me)) : folded(t("Begin with money"), beginning(me)),
-      folded(t("Agree to a proposal about money"), agreeing(me)),
-      folded(t("Name a clinician for emergencies"), naming(me)),
+      faint(
+        t(
+          "These changes need two organisations. One registrar proposes the change, and a registrar at another organisation approves it.",
+        ),
+      ),
+      h("h2", {}, icon("key"), t("Emergency access")),
+      folded(t("Authorise a clinician for emergency access"), naming(me)),
+      h("h2", {}, icon("people"), t("Guardians")),
       folded(t("Propose a guardian"), proposing(me)),
       folded(t("Approve or end a guardianship"), approving(me)),
+      h("h2", {}, icon("wallet"), t("Payments")),
+      await fundingForms(me),
     ],
   };
 }
-
-/** @param {Session} me */
-const beginning = (me) =>
-  form(
-    [amountField(t("The most that is ever issued"), "cap", "10000000")],
-    t("Propose"),
-    ({ text }) =>
-      propose(me, {
-        rules: { id: randomId(), network: randomId(), careCap: amount(text("cap")), creditCap: amount(text("cap")) },
-      }),
-    t("Begin with money"),
-  );
-
-/** @param {Session} me */
-const issuing = (me) =>
-  form(
-    [field(t("The receiver's number"), "to"), amountField(t("Amount"), "amount")],
-    t("Propose"),
-    ({ text }) =>
-      propose(me, {
-        money: { id: randomId(), to: personNumber(text("to")), currency: "CARE", amount: amount(text("amount")) },
-      }),
-    t("Issue money"),
-  );
-
-/** @param {Session} me @param {Proposal} proposal */
-const say = ({ contracts: { token } }, proposal) =>
-  "rules" in proposal ? token.init(proposal.rules) : token.mint(proposal.money);
-
-/** @param {Session} me @param {Proposal} proposal */
-async function propose(me, proposal) {
-  await say(me, proposal);
-  download("proposal.json", JSON.stringify(proposal, null, 2));
-  go(t("The proposal's file is saved. Send it to a registrar of another organisation."));
-}
-
-/** @param {Session} me */
-function agreeing(me) {
-  const shown = h("div", { class: "stack" });
-  const read = form([fileField(t("The proposal's file"), "proposal")], t("Read it"), async (typed) => {
-    const said = object(jsonIn(await fileText(typed, "proposal")));
-    if (!/^(rules|money)$/.test(`${Object.keys(said)}`)) throw new Mistake(t("This is not the file of a proposal."));
-    const proposal = /** @type {Proposal} */ (said);
-    const agree = () => say(me, proposal).then(() => go(t("Done.")));
-    filled(
-      shown,
-      h("p", { class: "notice" }, sentenceOf(me, proposal)),
-      actions(button(t("Agree"), agree, { main: true })),
-    );
-  });
-  return h("div", { class: "stack" }, read, shown);
-}
-
-/** @param {Session} me @param {Proposal} it */
-const sentenceOf = (me, it) =>
-  "rules" in it
-    ? t("At most {care} and {credit} are ever issued.", {
-        care: money(it.rules.careCap),
-        credit: money(it.rules.creditCap, "CREDIT"),
-      })
-    : t("{amount} for {name}, whose number is {number}.", {
-        amount: money(it.money.amount, it.money.currency),
-        name: me.nameOf(it.money.to),
-        number: it.money.to,
-      });
 
 /** Their own organisation names them, any other approves. @param {Session} me */
 function naming(me) {
   const { identity } = me.contracts;
   const fields = [
     person(t("Clinician"), "who", me.staff("practitioner")),
-    faint(t("They can then read without consent. Their own organisation says so first.")),
+    faint(
+      t(
+        "In an emergency, this clinician will be able to open records without consent. Their own organisation authorises them first, then a second one.",
+      ),
+    ),
   ];
-  return form(fields, t("Name them"), async ({ text }) => {
+  return form(fields, t("Authorise"), async ({ text }) => {
     const isOwn = (await identity.get(text("who"))).msp === me.person.org;
     await (isOwn ? identity.nameEmergency : identity.approveEmergency)(text("who"));
-    go(isOwn ? t("A registrar of another organisation has to agree.") : t("Done."));
+    go(
+      isOwn ? t("Saved. A registrar at another organisation must now approve it.") : t("Emergency access authorised."),
+    );
   });
 }
 
-const pairFields = () => [field(t("The patient's number"), "patient"), field(t("The guardian's number"), "guardian")];
+/** @param {Session} me */
+const pairFields = (me) => [patientField(me, t("Patient"), "patient"), patientField(me, t("Guardian"), "guardian")];
 
-/** @param {Typed} typed */
-const pairIn = ({ text }) => ({ patient: personNumber(text("patient")), guardian: personNumber(text("guardian")) });
+/** @param {Session} me @param {Typed} typed */
+const pairIn = async (me, { text }) => ({
+  patient: await patientFrom(me, text("patient")),
+  guardian: await patientFrom(me, text("guardian")),
+});
 
 /** The ledger gets a salted hash of the evidence. @param {Session} me */
 function proposing(me) {
   const fields = [
-    pairFields(),
-    choice(t("Why"), "basis", [
-      ["parent", t("A parent")],
-      ["court", t("A court's order")],
+    ...pairFields(me),
+    choice(t("Legal basis"), "basis", [
+      ["parent", t("Parental responsibility")],
+      ["court", t("Court order")],
     ]),
-    field(t("Until"), "until", { type: "date" }, t("For a child: the day on which they come of age")),
-    fileField(t("The document that shows it"), "evidence"),
+    field(t("End date"), "until", { type: "date" }, t("For a child, the date they come of age")),
+    fileField(t("Supporting document"), "evidence"),
   ];
-  return form(fields, t("Propose the guardian"), async (typed) => {
+  return form(fields, t("Submit for approval"), async (typed) => {
     const [salt, document] = [randomId(), await bytesOf(typed.file("evidence") ?? new File([], ""))];
     await me.contracts.identity.addGuardian({
-      ...pairIn(typed),
+      ...(await pairIn(me, typed)),
       id: randomId(),
       basis: /** @type {NewGuardian["basis"]} */ (typed.text("basis")),
       evidence: hex(await sha256([salt, document])),
@@ -150,9 +87,12 @@ function proposing(me) {
       untilDay: Date.parse(typed.text("until")) / 86_400_000,
     });
     go([
-      t("A registrar of another organisation has to agree."),
+      t("Saved. A registrar at another organisation must now approve it."),
       " ",
-      t("Keep the document with this number, which proves it: {salt}", { salt }),
+      t(
+        "The document was not uploaded. Keep it together with this reference, which is shown only once and links it to the ledger: {salt}",
+        { salt },
+      ),
     ]);
   });
 }
@@ -161,15 +101,16 @@ function proposing(me) {
 function approving(me) {
   const { approveGuardian, endGuardian } = me.contracts.identity;
   const fields = [
-    pairFields(),
-    choice(t("What to do"), "step", [
+    ...pairFields(me),
+    choice(t("Action"), "step", [
       ["approve", t("Approve")],
-      ["end", t("End it")],
+      ["end", t("End guardianship")],
     ]),
   ];
   return form(fields, t("Save"), async (typed) => {
-    const { patient, guardian } = pairIn(typed);
-    await (typed.text("step") === "end" ? endGuardian : approveGuardian)(patient, guardian);
-    go(t("Done."));
+    const { patient, guardian } = await pairIn(me, typed);
+    const isEnding = typed.text("step") === "end";
+    await (isEnding ? endGuardian : approveGuardian)(patient, guardian);
+    go(isEnding ? t("Guardianship ended.") : t("Guardianship approved. The guardian accepts it on their Family page."));
   });
 }

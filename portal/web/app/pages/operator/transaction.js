@@ -1,8 +1,8 @@
-// One transaction: who made and endorsed it, what it read and wrote.
+// One transaction: its creator, its endorsers and its read-write set.
 
 import { h } from "../../dom.js";
 import { blockBy } from "../../ledger.js";
-import { card, facts, link, row, rows, tag } from "../../parts.js";
+import { facts, faint, link, panel, table, tag } from "../../parts.js";
 import { moment, t } from "../../texts.js";
 
 /** @param {import("../../session.js").Session} me @param {string} id */
@@ -10,27 +10,32 @@ export async function page(me, id) {
   const { number, transactions } = await blockBy(me, "TxID", id);
   const [{ what, at, creator, code, isValid, endorsers, reads, writes }] = transactions.filter((it) => it.id === id);
   const about = facts([
-    [t("Call"), h("code", {}, what)],
-    [t("State"), tag(code, !isValid)],
-    [t("When"), moment(at)],
+    [t("Function"), h("code", {}, what)],
+    [t("Validation"), tag(code, isValid ? "good" : "warn")],
+    [t("Time"), moment(at)],
     [t("Block"), link(`#/block/${number}`, t("Block {number}", { number }))],
-    [t("Made by"), me.organisation(creator)],
+    [t("Submitted by"), me.organisation(creator)],
     [t("Endorsed by"), endorsers.map(me.organisation).join(", ")],
-    [t("Its way, in words"), h("code", {}, `carecord tx explain ${id}`)],
+    [t("Full trace"), h("code", {}, `carecord tx explain ${id}`)],
   ]);
-  const read = rows(
-    reads,
-    ({ key, block }) =>
-      row(h("code", {}, key), [block === undefined ? t("was not there") : t("as of block {block}", { block })]),
-    t("Nothing."),
-  );
-  const written = rows(
-    writes,
-    ({ key, bytes }) => row(h("code", {}, key), [bytes === undefined ? t("deleted") : `${bytes} B`]),
-    t("Nothing."),
-  );
+  const read = reads.map(({ key, block }) => [
+    key,
+    block === undefined ? t("Did not exist") : t("Block {number}", { number: block }),
+  ]);
+  const written = writes.map(({ key, bytes }) => [key, bytes === undefined ? t("Deleted") : `${bytes} B`]);
   return {
     title: t("Transaction"),
-    content: [h("div", { class: "card" }, about), card(t("It wrote"), written), card(t("It read"), read)],
+    wide: true,
+    content: [
+      h("div", { class: "card" }, about),
+      keySet({ icon: "edit", title: t("Write set") }, t("Size"), written),
+      keySet({ icon: "eye", title: t("Read set") }, t("Version"), read),
+    ],
   };
+}
+
+/** @param {Parameters<typeof panel>[0]} head @param {string} column @param {string[][]} keys each with its value for `column` */
+function keySet(head, column, keys) {
+  const cells = keys.map(([key, value]) => [h("code", {}, key), value]);
+  return panel(head, keys.length ? table(head.title, [t("Key"), column], cells) : faint(t("No keys.")));
 }

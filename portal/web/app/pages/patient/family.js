@@ -1,9 +1,10 @@
-// Those for whom one acts as a parent or guardian, and their records.
+// The people for whom the user acts as a parent or guardian, and their records.
 
 import { addForm, chartOf, timeline } from "../../chart.js";
 import { h } from "../../dom.js";
-import { button, field, form, personNumber } from "../../forms.js";
-import { card, faint, folded, link, row, rows } from "../../parts.js";
+import { button, form } from "../../forms.js";
+import { patientField, patientFrom } from "../../identity/patient-field.js";
+import { actions, buttonLink, callout, empty, faint, folded, icon, link, panel, row, rows } from "../../parts.js";
 import { inForce, permissionRow } from "../../permissions.js";
 import { all, textOf } from "../../sdk.js";
 import { go } from "../../shell.js";
@@ -20,32 +21,41 @@ export async function page(me, chosen) {
   if (ward) return wardPage(me, ward);
   const accepting = form(
     [
-      field(t("Their number"), "id"),
-      faint(t("Their hospital has to propose you first, and a second organisation to agree.")),
+      patientField(me, t("Person you care for"), "id"),
+      faint(t("Their hospital must first register you as a guardian, and a second organisation must approve it.")),
     ],
     t("Accept"),
-    (typed) => identity.acceptGuardian(personNumber(typed.text("id"))).then(() => go(t("Done."))),
+    async (typed) => {
+      await identity.acceptGuardian(await patientFrom(me, typed.text("id")));
+      go(t("Guardianship accepted."));
+    },
   );
+  const list = wards.length
+    ? rows(wards, (it) => wardRow(me, it), "")
+    : empty(
+        "people",
+        t("No family members yet"),
+        t(
+          "To manage the records of a child or someone in your care, ask their hospital to register you as their guardian.",
+        ),
+      );
   return {
     title: t("Family"),
     content: [
-      card(
-        t("You act for"),
-        rows(wards, (it) => wardRow(me, it), t("Nobody.")),
-      ),
-      folded(t("Act for somebody"), accepting),
+      panel({ icon: "people", title: t("People you care for") }, list),
+      folded(t("Accept a guardianship"), accepting),
     ],
   };
 }
 
 /** @param {Session} me @param {Guardian} ward */
 function wardRow(me, { patient, until }) {
-  const end = () => me.contracts.identity.endGuardian(patient, me.id).then(() => go(t("Done.")));
+  const end = () => me.contracts.identity.endGuardian(patient, me.id).then(() => go(t("Guardianship ended.")));
   return row(
     link(`#/family/${patient}`, me.nameOf(patient)),
-    [t("until {day}", { day: day(until) })],
-    button(t("End it"), end, {
-      sure: t("Act for them no more? The permissions that you gave in their name end, too."),
+    [t("You are their guardian until {day}", { day: day(until) })],
+    button(t("End guardianship"), end, {
+      sure: t("End this guardianship? Any access you granted on their behalf will also be revoked."),
     }),
   );
 }
@@ -71,9 +81,9 @@ async function permissionsOf(me, ward) {
     endAccess: (/** @type {string} */ person) => actFor(me, ward, "consent:EndAccess", person),
     revoke: (/** @type {Grant} */ grant) => actFor(me, ward, "consent:Revoke", grant.id),
   };
-  return card(
-    t("Who else has access"),
-    rows(lasting, (it) => permissionRow(me, it, lasting, ending), t("Nobody.")),
+  return panel(
+    { icon: "shield", title: t("Who else has access") },
+    rows(lasting, (it) => permissionRow(me, it, lasting, ending), t("No one else has been given access.")),
   );
 }
 
@@ -86,15 +96,19 @@ async function wardPage(me, { patient: ward, powers }) {
   return {
     title: me.nameOf(ward),
     content: [
-      h(
-        "p",
-        { class: "notice" },
-        t("You are acting for {name}. Their trail says so. They send you the keys to older records under Sharing.", {
-          name: me.nameOf(ward),
-        }),
+      callout(
+        undefined,
+        t(
+          "You are acting for {name}. What you do here appears in their access log. If older records do not open, resend the keys from the Sharing page of their account.",
+          {
+            name: me.nameOf(ward),
+          },
+        ),
       ),
-      folded(t("Add a record"), addForm(me, ward)),
-      ...timeline(me, chart, t("There are no records that you may open.")),
+      powers.includes("records") && actions(buttonLink(`#/ward/${ward}`, t("View health summary"), { main: true })),
+      h("h2", {}, icon("file"), t("Documents")),
+      folded(t("Add a document"), addForm(me, ward)),
+      ...timeline(me, chart, t("No records are available to you yet. You can add a document above.")),
       permissions,
     ],
   };

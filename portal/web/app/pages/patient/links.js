@@ -1,13 +1,14 @@
-// Sharing with somebody who has no account.
+// Sharing records with somebody who has no account.
 
 import { chartOf, isDocument, titleOf } from "../../chart.js";
 import { h } from "../../dom.js";
 import { box, button, choice, countField, field, form } from "../../forms.js";
-import { actions, card, faint, row, rows, tag } from "../../parts.js";
+import { actions, buttonLink, callout, empty, faint, panel, row, rows, tag } from "../../parts.js";
+import { ended } from "../../permissions.js";
 import { qrImage } from "../../qr.js";
 import { qr, SHARED_BYTES_MAX, shareByLink } from "../../sdk/links.js";
 import { go } from "../../shell.js";
-import { apart, moment, t } from "../../texts.js";
+import { apart, day, moment, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
 /** @import { Typed } from "../../forms.js" */
@@ -29,19 +30,33 @@ export async function page(me, chosen) {
   const shareable = chart.filter((it) => isDocument(it) && !it.hidden && it.status === "active");
   const [made, offered] = [fresh, shareable.filter((it, at) => at < OFFERED || it.id === chosen)];
   fresh = undefined;
+  const list = links.length
+    ? rows(
+        links.sort((a, b) => b.until - a.until),
+        (it) => linkRow(me, it, titles),
+        "",
+      )
+    : empty("link", t("No links yet"), t("Create a link below. You can revoke it here at any time."));
+  const creating = offered.length
+    ? making(me, offered, chosen)
+    : empty(
+        "file",
+        t("Nothing to share yet"),
+        t("Add a document first. Hidden records cannot be shared."),
+        buttonLink("#/records", t("Go to Documents")),
+      );
   return {
-    title: t("Share by a link"),
+    title: t("Share by link"),
     content: [
+      faint(t("Share selected records with someone who has no Carecord account, such as a doctor abroad.")),
       made && shown(made),
-      card(
-        t("Your links"),
-        rows(
-          links.sort((a, b) => b.until - a.until),
-          (it) => linkRow(me, it, titles),
-          t("There are none."),
-        ),
+      panel({ icon: "link", title: t("Your links") }, list),
+      panel(
+        { icon: "edit", title: t("New link") },
+        creating,
+        offered.length < shareable.length &&
+          faint(t("Only your latest records are listed. To share an older one, open it under Documents.")),
       ),
-      card(t("A new link"), offered.length ? making(me, offered, chosen) : faint(t("There are no records yet."))),
     ],
   };
 }
@@ -51,14 +66,19 @@ function shown(link) {
   const [modules, copied] = [qr(link, "M"), h("p", { class: "notice", role: "status" })];
   const copy = async () => {
     await navigator.clipboard.writeText(link);
-    copied.textContent = t("Copied.");
+    copied.textContent = t("Link copied.");
   };
-  return card(
-    t("Your new link"),
-    faint(t("It is shown this once. Tell the passcode by another way than the link.")),
+  return panel(
+    { icon: "qr", title: t("Your link is ready") },
+    callout(
+      undefined,
+      t(
+        "Copy the link now, because it is shown only once. If you set a passcode, share it separately, for example by phone.",
+      ),
+    ),
     modules && qrImage(modules, t("QR code of the link")),
     h("p", {}, h("code", {}, link)),
-    actions(button(t("Copy the link"), copy, { main: true })),
+    actions(button(t("Copy link"), copy, { main: true })),
     copied,
   );
 }
@@ -66,41 +86,40 @@ function shown(link) {
 /** @param {Session} me @param {LinksLink} link @param {Map<string, string>} titles */
 function linkRow(me, { id, records, status, until, openings }, titles) {
   const isEnded = status === "ended";
-  const end = () =>
-    me.contracts.links.revoke(id).then(() => go(t("Ended. What was read before cannot be taken back.")));
+  const end = () => me.contracts.links.revoke(id).then(() => go(ended()));
   return row(
-    records.map((it) => apart(titles.get(it) ?? t("An erased record"))).join(", "),
-    isEnded ? [] : [t("until {day}", { day: moment(until) }), t("openings left: {count}", { count: openings })],
-    status === "paused" && tag(t("Paused: a record is hidden")),
-    isEnded ? tag(t("Ended")) : button(t("End it"), end),
+    records.map((it) => apart(titles.get(it) ?? t("Deleted record"))).join(", "),
+    isEnded ? [] : [t("Expires {day}", { day: moment(until) }), t("Views left: {count}", { count: openings })],
+    status === "paused" && tag(t("Paused while a record is hidden"), "warn"),
+    isEnded ? tag(t("No longer active"), "plain") : button(t("Revoke link"), end),
   );
 }
 
 /** @param {Session} me @param {Listed[]} offered @param {string} [chosen] */
 function making(me, offered, chosen) {
   const spans = /** @type {[string, string][]} */ ([
-    ["1", t("A day")],
-    ["7", t("A week")],
-    ["30", t("A month")],
-    ["365", t("A year")],
+    ["1", t("1 day")],
+    ["7", t("1 week")],
+    ["30", t("1 month")],
+    ["365", t("1 year")],
   ]);
   const fields = [
     h(
       "fieldset",
       { class: "stack" },
-      h("legend", {}, t("What it shows")),
-      offered.map((it) => box(apart(titleOf(it)), it.id, it.id === chosen)),
+      h("legend", {}, t("Records to share")),
+      offered.map((it) => box(`${apart(titleOf(it))} (${day(it.card?.date ?? it.created)})`, it.id, it.id === chosen)),
     ),
-    choice(t("For how long"), "days", spans, "7"),
-    countField(t("How often it opens"), "openings", 3, 1, 100),
+    choice(t("Valid for"), "days", spans, "7"),
+    countField(t("Maximum number of views"), "openings", 3, 1, 100),
     field(
-      t("Passcode"),
+      t("Passcode (recommended)"),
       "passcode",
       { required: false, minlength: 4, maxlength: 100 },
-      t("Without one, whoever gets hold of the link can read."),
+      t("Without a passcode, anyone who has the link can view these records."),
     ),
   ];
-  return form(fields, t("Make the link"), (typed) =>
+  return form(fields, t("Create link"), (typed) =>
     share(
       me,
       offered.filter((it) => typed.has(it.id)),
@@ -117,7 +136,7 @@ async function share(me, records, { text }) {
     records.reduce((sum, it) => sum + it.size, 0) > SHARED_BYTES_MAX
   )
     throw new Mistake(
-      t("Choose 1 to {count} records, of {size} MB together at most.", {
+      t("Select between 1 and {count} records, up to {size} MB in total.", {
         count: RECORDS_MAX,
         size: SHARED_BYTES_MAX >> 20,
       }),

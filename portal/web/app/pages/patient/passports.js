@@ -1,52 +1,57 @@
-// A patient's passports.
+// A patient's health credentials.
 
 import { chartOf, titleOf } from "../../chart.js";
 import { h } from "../../dom.js";
-import { faint, link, row, rows, tag } from "../../parts.js";
+import { actions, buttonLink, empty, faint, link, table, tag } from "../../parts.js";
 import { trust } from "../../passport.js";
 import { PASSPORT, verifyPassports } from "../../sdk/passports.js";
 import { savedText } from "../../sdk.js";
-import { moment, t } from "../../texts.js";
+import { day, t } from "../../texts.js";
 
 /** @import { Listed } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
 
-/** The newest so many are opened, to tell which count no more. */
+/** How many of the newest credentials are opened to show their status. */
 const VERIFIED = 20;
 
 /** @param {Session} me */
 export async function page(me) {
   const passports = (await chartOf(me, me.id)).filter((it) => it.card?.kind === PASSPORT);
-  const trusted = passports.length ? await trust() : undefined;
-  const shown = passports.map(async (it, at) => {
-    const isVoid = trusted && at < VERIFIED && (await isRefused(me, it, trusted));
-    return row(
-      link(`#/record/${it.id}`, titleOf(it)),
-      [moment(it.created), me.authorOf(it)],
-      isVoid && tag(t("Not valid"), true),
-    );
-  });
-  const none = t("You have none. A clinician whom you let read can make one of a vaccination or a test.");
+  const none = empty(
+    "badge",
+    t("No health credentials yet"),
+    t("Ask your clinician to issue one for a vaccination or a test result. They need access to your records first."),
+    buttonLink("#/sharing", t("Manage sharing")),
+  );
   return {
-    title: t("Passports"),
+    title: t("Health credentials"),
     content: [
-      faint(t("Proof of a vaccination or a test, as a QR code. Save its file, to have it without network.")),
-      h(
-        "div",
-        { class: "card" },
-        rows(await Promise.all(shown), (it) => it, none),
-      ),
-      h("p", {}, link("#/verify", t("Verify a passport"))),
+      faint(t("Show proof of a vaccination or a test result as a QR code. Download a credential to use it offline.")),
+      h("div", { class: "card" }, passports.length ? await credentialTable(me, passports) : none),
+      actions(buttonLink("#/verify", t("Verify a health credential"))),
     ],
   };
 }
 
-/** @param {Session} me @param {Listed} record @param {Awaited<ReturnType<typeof trust>>} trusted */
-const isRefused = (me, { id }, trusted) =>
+/** @param {Session} me @param {Listed[]} records */
+async function credentialTable(me, records) {
+  const trusted = await trust().catch(() => undefined);
+  const cells = records.map(async (it, at) => [
+    link(`#/record/${it.id}`, titleOf(it)),
+    day(it.created),
+    me.authorOf(it),
+    (trusted && at < VERIFIED && (await statusOf(me, it, trusted))) || tag(t("Not checked"), "plain"),
+  ]);
+  const headings = [t("Credential"), t("Date"), t("Added by"), t("Status")];
+  return table(t("Health credentials"), headings, await Promise.all(cells));
+}
+
+/** Gives `false` if the record could not be opened. @param {Session} me @param {Listed} record @param {Awaited<ReturnType<typeof trust>>} trusted */
+const statusOf = (me, { id }, trusted) =>
   me.person.records
     .open(id, me.purpose)
     .then(({ content }) => verifyPassports(savedText(content), trusted))
     .then(
-      () => false,
-      (error) => `${error.code}`.startsWith("CR-PAS-"),
+      () => tag(t("Valid"), "good"),
+      (error) => `${error.code}`.startsWith("CR-PAS-") && tag(t("Not valid"), "warn"),
     );
