@@ -3,13 +3,18 @@
 //! Anybody with a telephone can become a patient, so patients get no lists: only the names behind ids that they have,
 //! the few people whose name they type, and the channels in which they are registered.
 
+mod locations;
+
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State as Shared;
 use carecord_channel::readers::{Access, ReadPath, Reader};
+use carecord_client::codes::Code;
 use carecord_client::contacts;
-use carecord_client::error::Outcome;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::state::read_text;
 use carecord_client::wallet::known_id;
 use carecord_health::error::ABSENT;
 use carecord_health::identity::PublicSubject;
@@ -41,6 +46,8 @@ pub(crate) struct Wanted {
     /// Leaves the bilateral channels out of a patient's answer, which saves a query in each.
     #[serde(rename = "namesOnly")]
     names_only: bool,
+    /// Asks for a clinician's locations instead of names.
+    locations: Option<locations::Question>,
 }
 
 #[derive(Serialize)]
@@ -67,6 +74,12 @@ pub(crate) async fn directory(
         let (view, wanted) = (portal.folder.view(), wanted.unwrap_or_default());
         let caller = caller(portal, &view, &key)?;
         let access = |path| caller.reader.check(path).map_err(|_| ENDED);
+        if let Some(question) = wanted.locations {
+            let is_staff = access(ReadPath::StaffNames)? == Access::Full;
+            let found =
+                locations::answer(portal, caller.id.as_ref().filter(|_| is_staff), question)?;
+            return Ok(Json(json!({"locations": found})));
+        }
         let mut staff = staff(portal, &view)?;
         if access(ReadPath::StaffNames)? == Access::Limited {
             staff = narrowed(staff, &wanted);
@@ -139,8 +152,10 @@ fn staff(portal: &Portal, view: &View) -> Answer<Vec<Colleague>> {
     let users = view.session.file().users.iter();
     let users =
         users.filter(|user| user.role.as_ref().is_some_and(|role| role != Role::Patient.as_str()));
+    let names = display_names(portal)?;
     let users = users.filter_map(|user| {
-        let (name, role, org) = (user.name.clone(), user.role.clone(), Some(user.msp_id.clone()));
+        let name = names.get(&user.name).unwrap_or(&user.name).clone();
+        let (role, org) = (user.role.clone(), Some(user.msp_id.clone()));
         Some(Colleague { id: known_id(user)?, name, role, org })
     });
     let admitted = portal.members.staff()?.into_iter().filter(|it| it.state == State::Admitted);
@@ -161,6 +176,16 @@ fn staff(portal: &Portal, view: &View) -> Answer<Vec<Colleague>> {
         })
     });
     Ok(users.chain(admitted).chain(named).collect())
+}
+
+/// The optional `names.toml`, which gives users of the network directory their full names.
+fn display_names(portal: &Portal) -> Outcome<BTreeMap<String, String>> {
+    let path = portal.home.join("names.toml");
+    if !path.exists() {
+        return Ok(BTreeMap::new());
+    }
+    toml::from_str(&read_text(&path)?)
+        .map_err(|error| Failure::new(Code::File, error).at(path.display()))
 }
 
 fn narrowed(mut staff: Vec<Colleague>, wanted: &Wanted) -> Vec<Colleague> {

@@ -2,9 +2,13 @@
 
 use serde_json::json;
 
-use super::appointments::{new_slot, request};
+use super::{
+    DAY,
+    appointments::{new_slot, request},
+};
 use crate::play::{Play, args};
 
+const OFFERED: &str = "an offered slot is there for any patient to book";
 /// How long one waits for the other side.
 const GRACE_SECONDS: i64 = 30 * 60;
 
@@ -51,5 +55,23 @@ pub(super) fn take_place(play: &mut Play<'_>) -> Result<(), String> {
     step(play, "practitioner", "Release")?;
     play.by("patient").call("appointments:Cancel", |c| args![c.id("asked")])?;
     picked(play, 7200, Some("expertise"))?;
-    step(play, "patient", "Decline")
+    step(play, "patient", "Decline")?;
+    booked(play)
+}
+
+fn booked(play: &mut Play<'_>) -> Result<(), String> {
+    play.by("practitioner").own().call("appointments:OfferSlots", |c| {
+        args![new_slot(c, "offered", 5 * DAY), json!({"rate": 0})]
+    })?;
+    play.by("patient").public(OFFERED).call("appointments:ListBookable", |_| args!["", "10"])?;
+    play.by("patient")
+        .public(OFFERED)
+        .free(&["practitioner"])
+        .call("appointments:ListFreeSlots", |c| args![c.id("practitioner"), "", "10"])?;
+    play.by("patient")
+        .public(OFFERED)
+        .free(&["offered"])
+        .call("appointments:Book", |c| args![c.new_id("booking"), c.id("offered")])?;
+    play.by("patient").own().call("appointments:ListVisits", |_| args!["", "10"])?;
+    Ok(())
 }

@@ -217,6 +217,6 @@ fn pair(
     }
     loads.insert(day, after);
     let origin = Origin::Batch(head.id.clone());
-    outcome::bring_together(context, request, slot, &practice.profile, points, origin)?;
+    outcome::bring_together(context, request, slot, practice.profile.rate, points, origin)?;
     Ok(true)
 }

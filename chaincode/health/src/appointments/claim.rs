@@ -13,6 +13,7 @@ use crate::{
             weigh::claim_points,
         },
         model::{Match, Pick, Request, Slot},
+        offers,
         outcome::{self, Origin},
         request, slots, store,
         words::{PickReason, RequestStatus, SlotStatus, Specialty},
@@ -55,7 +56,7 @@ fn take(
     let slot = slots::own(context, &practitioner.id, slot)?;
     let absent = || error::ABSENT.because("no such request").at("/requestId");
     let request = request::find(context, request)?.ok_or_else(absent)?;
-    let practice = facts::practice(context, &practitioner.id)?
+    let mut practice = facts::practice(context, &practitioner.id)?
         .filter(|practice| serves(practice, request.specialty))
         .ok_or_else(|| error::SPECIALTY.because("the request is for another specialty"))?;
     if request.status != RequestStatus::Open || slot.status != SlotStatus::Open {
@@ -64,10 +65,14 @@ fn take(
     if slot.start <= context.now() {
         return Err(error::STATE.because("the slot has begun"));
     }
+    if let Some(offer) = offers::find(context, &slot.id)? {
+        practice.profile.rate = offer.rate;
+    }
     let (points, pick) = judge(context, &request, &slot, &practice, reason)?;
     count_load(context, &slot, &practice)?;
     let origin = Origin::Pick(pick);
-    let made = outcome::bring_together(context, request, slot, &practice.profile, points, origin)?;
+    let made =
+        outcome::bring_together(context, request, slot, practice.profile.rate, points, origin)?;
     context.event(MATCH_CHANGED, &MatchChange { matched: made.id.clone(), status: made.status })?;
     Ok(made)
 }

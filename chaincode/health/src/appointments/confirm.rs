@@ -30,7 +30,7 @@ pub(super) fn confirm(
     id: Id,
     deposit: Deposit,
 ) -> Result<Match, ContractError> {
-    let (mut found, party) = outcome::of_caller(context, &id)?;
+    let (found, party) = outcome::of_caller(context, &id)?;
     if party != Party::Patient {
         return Err(error::ABSENT.because("no such match of the caller as patient"));
     }
@@ -41,6 +41,15 @@ pub(super) fn confirm(
     let gone = || error::STATE.because("the request of the match is gone");
     let request = request::find(context, &found.request)?.ok_or_else(gone)?;
     check(&found, &request, deposit.amount)?;
+    bind(context, found, deposit)
+}
+
+/// Takes the deposit, if there is one, and writes the match as confirmed.
+pub(super) fn bind(
+    context: &mut Context<'_>,
+    mut found: Match,
+    deposit: Deposit,
+) -> Result<Match, ContractError> {
     if deposit.amount > Amount::ZERO {
         // A guardian pays for a ward: only who signs can sign the channel's states.
         let payer = person::signer(context)?;

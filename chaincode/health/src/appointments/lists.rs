@@ -10,7 +10,6 @@ use crate::{
         words::{RequestStatus, Specialty},
     },
     error,
-    ids::Id,
     page::{self, Page},
     person,
 };
@@ -30,7 +29,7 @@ pub(super) fn open(
     let limit = page::limit(limit)?;
     let listed = page::index(context, "apwait", &[family.as_str()], &after, limit)?;
     let mut items = Vec::new();
-    for id in ids(&listed) {
+    for id in store::last_ids(&listed) {
         let found = request::find(context, &id)?;
         items.extend(found.filter(|r| {
             r.status == RequestStatus::Open && (specialty == family || r.specialty == specialty)
@@ -49,7 +48,7 @@ pub(super) fn mine(
     let limit = page::limit(limit)?;
     let listed = page::index(context, "apmine", &[patient.id.as_str()], &after, limit)?;
     let mut items = Vec::new();
-    for id in ids(&listed) {
+    for id in store::last_ids(&listed) {
         items.extend(request::find(context, &id)?);
     }
     Ok(Page { items, next: listed.next })
@@ -65,13 +64,8 @@ pub(super) fn matches(
     let limit = page::limit(limit)?;
     let listed = page::index(context, "apagenda", &[caller.id.as_str()], &after, limit)?;
     let mut items = Vec::new();
-    for id in ids(&listed) {
+    for id in store::last_ids(&listed) {
         items.extend(context.get::<Match>(&store::matched(&id))?);
     }
     Ok(Page { items, next: listed.next })
-}
-
-/// The ids that index keys end with.
-fn ids(listed: &Page<Vec<String>>) -> Vec<Id> {
-    listed.items.iter().filter_map(|attributes| Id::new(attributes.last()?.as_str())).collect()
 }

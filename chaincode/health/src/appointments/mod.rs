@@ -7,12 +7,15 @@
 //!   on who solves it, and anyone can verify it from what was frozen. The practitioner then accepts or declines.
 //! * A practitioner picks a request for a slot: one of the best for that slot, or with a reason that stays on the ledger.
 //!
+//! A practitioner can also offer slots outside the pools, which patients book directly.
+//!
 //! The patient confirms; both check in, begin and end the visit, or say that the other did not come. Whoever lets the
 //! other down bears it: a request that practitioners fail gains priority, a practitioner who fails requests loses free choice.
 //! Specialty, urgency, periods and price stand in the clear under pseudonyms; what a visit is about is sealed.
 
 mod answer;
 mod batch;
+mod booking;
 mod claim;
 mod conduct;
 mod confirm;
@@ -22,6 +25,7 @@ mod freeze;
 mod lists;
 pub mod matching;
 pub mod model;
+mod offers;
 mod outcome;
 pub mod price;
 mod profile;
@@ -38,9 +42,11 @@ use crate::{error::*, events::*, ids::Id};
 
 pub use answer::ANSWER_SECONDS;
 pub use batch::{BatchPart, Proven, handed};
+pub use booking::UPCOMING_MAX;
 pub use conduct::{FREE_PICKS, MEMORY_SECONDS};
 pub use confirm::SETTLE_SECONDS;
 pub use freeze::{BATCH_SECONDS, LATE_SECONDS_MAX};
+pub use offers::{BookablePractitioner, FreeSlot, ScheduledVisit, SlotOffer};
 pub use outcome::{DECLINES_MAX, EXCLUDED_MAX};
 pub use request::{KEPT_MAX, OPEN_MAX};
 pub use slots::PUBLISHED_MAX;
@@ -59,7 +65,63 @@ pub(crate) fn contract() -> Contract {
         "appointments",
         "appointment scheduling, from a patient's request to the visit",
     );
-    views(visits(answers(batches(requests(slots_of(contract))))))
+    bookings(views(visits(answers(batches(requests(slots_of(contract)))))))
+}
+
+fn bookings(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::submit(
+                "OfferSlots",
+                "publishes slots that patients can book, with a fee and a location",
+                &["slots", "offer"],
+                offers::offer,
+            )
+            .roles(PRACTITIONER)
+            .errors(&[PERSON, STATE, SPECIALTY, TAKEN, LIMIT, codes::VALUE])
+            .events(&[SLOTS_PUBLISHED]),
+        )
+        .function(
+            Function::submit(
+                "Book",
+                "books an offered slot, and deposits its fee",
+                &["requestId", "slotId"],
+                booking::book,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, FUNDS, codes::VALUE])
+            .events(&[MATCH_CHANGED]),
+        )
+        .function(
+            Function::evaluate(
+                "ListBookable",
+                "lists the practitioners who take bookings",
+                &["after", "limit"],
+                offers::practitioners,
+            )
+            .roles(BOTH_SIDES)
+            .errors(&[PERSON, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
+                "ListFreeSlots",
+                "lists a practitioner's free slots, earliest first",
+                &["practitionerId", "after", "limit"],
+                offers::free_slots,
+            )
+            .roles(BOTH_SIDES)
+            .errors(&[PERSON, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
+                "ListVisits",
+                "lists the caller's matches with their mode and location, oldest first",
+                &["after", "limit"],
+                offers::visits,
+            )
+            .roles(BOTH_SIDES)
+            .errors(&[PERSON, codes::VALUE]),
+        )
 }
 
 fn slots_of(contract: Contract) -> Contract {

@@ -190,9 +190,9 @@ json_object! {
         pub rate: u64,
         /// The points.
         pub score: Score,
-        /// The batch that made it; absent if the practitioner picked it.
+        /// The batch that made it; absent if it was picked or booked.
         pub batch: Option<Id>,
-        /// How it was picked; absent if a batch made it.
+        /// How it was picked; absent if a batch made it or the patient booked it.
         pub pick: Option<Pick>,
         /// Its state.
         pub status: MatchStatus,

@@ -6,11 +6,11 @@ use sha2::{Digest, Sha256};
 use crate::{
     appointments::{
         matching::Score,
-        model::{Match, Pick, Profile, Request, Slot},
+        model::{Match, Pick, Request, Slot},
         request, slots, store,
         words::{MatchStatus, RequestStatus, SlotStatus},
     },
-    error,
+    channels, error,
     ids::Id,
     person, policy,
 };
@@ -26,6 +26,12 @@ const MATCH_DOMAIN: &[u8] = b"carecord-match-v1";
 pub(super) enum Origin {
     Batch(Id),
     Pick(Pick),
+    Booking,
+}
+
+/// Whether the patient booked the slot directly.
+pub(super) fn is_booked(found: &Match) -> bool {
+    found.batch.is_none() && found.pick.is_none()
 }
 
 /// Minutes of a slot, rounded up.
@@ -56,7 +62,7 @@ pub(super) fn bring_together(
     context: &mut Context<'_>,
     mut request: Request,
     slot: Slot,
-    profile: &Profile,
+    rate: u64,
     score: Score,
     origin: Origin,
 ) -> Result<Match, ContractError> {
@@ -65,8 +71,9 @@ pub(super) fn bring_together(
     let (batch, pick) = match origin {
         Origin::Batch(batch) => (Some(batch), None),
         Origin::Pick(pick) => (None, Some(pick)),
+        Origin::Booking => (None, None),
     };
-    let picked = pick.is_some();
+    let is_accepted = batch.is_none();
     let made = Match {
         id: id.clone(),
         request: request.id.clone(),
@@ -76,13 +83,13 @@ pub(super) fn bring_together(
         practitioner: slot.practitioner.clone(),
         start: slot.start,
         end: slot.end,
-        rate: profile.rate,
+        rate,
         score,
         batch,
         pick,
-        status: if picked { MatchStatus::Accepted } else { MatchStatus::Offered },
+        status: if is_accepted { MatchStatus::Accepted } else { MatchStatus::Offered },
         made: now,
-        accepted: picked.then_some(now),
+        accepted: is_accepted.then_some(now),
         channel: None,
         arrived: None,
         started: None,
@@ -155,6 +162,8 @@ pub(super) fn expect(found: &Match, states: &[MatchStatus]) -> Result<(), Contra
 }
 
 /// Gives a match's slot and minutes back to its practitioner; a slot that has begun stays used.
+///
+/// The deposit for a booked slot that has not begun goes back to its payer.
 pub(super) fn give_back(context: &mut Context<'_>, found: &Match) -> Result<(), ContractError> {
     let Some(slot) = slots::find(context, &found.slot)? else { return Ok(()) };
     let day = store::day(slot.start);
@@ -162,6 +171,12 @@ pub(super) fn give_back(context: &mut Context<'_>, found: &Match) -> Result<(), 
     let minutes = minutes(slot.start, slot.end);
     context.put(&store::load(&slot.practitioner, day), &left.saturating_sub(minutes))?;
     let status = if slot.start > context.now() { SlotStatus::Open } else { SlotStatus::Used };
+    if let Some(channel) = &found.channel
+        && is_booked(found)
+        && status == SlotStatus::Open
+    {
+        channels::refund(context, channel)?;
+    }
     slots::set_status(context, slot, status)
 }
 
@@ -197,7 +212,8 @@ pub(super) fn wait_again(
         Fault::Practitioner => request.bumps = request.bumps.saturating_add(1),
         Fault::Patient => request.declines = request.declines.saturating_add(1),
     }
-    if request.declines >= DECLINES_MAX {
+    // A patient who chose a practitioner has not asked for any other.
+    if request.declines >= DECLINES_MAX || is_booked(found) {
         request.status = RequestStatus::Closed;
     }
     if !request.excluded.contains(&found.practitioner) {

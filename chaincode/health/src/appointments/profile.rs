@@ -22,7 +22,7 @@ const LISTED_MAX: usize = 32;
 /// Most minutes of a day.
 const DAY_MINUTES: u32 = 24 * 60;
 /// Highest price of a minute, minor units.
-const RATE_MAX: u64 = 1_000_000_000;
+pub(super) const RATE_MAX: u64 = 1_000_000_000;
 
 /// `Qualify(practitionerId, specialties)`: an empty list takes back what was vouched for.
 pub(super) fn qualify(

@@ -12,6 +12,7 @@ use crate::{
     error,
     events::{APPOINTMENT_REQUESTED, REQUEST_CLOSED, RequestChange},
     ids::Id,
+    model::Subject,
     person, policy,
 };
 
@@ -40,6 +41,20 @@ pub(super) fn request(
         return Err(error::TAKEN.because("the request id is taken").at("/request/id"));
     }
     check_limits(context, &patient.id, &new)?;
+    let request = enter(context, patient, new)?;
+    set_status(context, &request)?;
+    policy::protect(context, &request.home, &[store::request(&request.id)])?;
+    let change = RequestChange { request: request.id.clone(), bumps: 0 };
+    context.event(APPOINTMENT_REQUESTED, &change)?;
+    Ok(request)
+}
+
+/// Lists a new request as the patient's. The caller writes it.
+pub(super) fn enter(
+    context: &mut Context<'_>,
+    patient: Subject,
+    new: NewRequest,
+) -> Result<Request, ContractError> {
     let now = context.now();
     let NewRequest { id, specialty, urgency, terms, condition } = new;
     let request = Request {
@@ -57,13 +72,20 @@ pub(super) fn request(
         excluded: vec![],
         created: now,
     };
-    let key = store::request(&request.id);
     store::mark(context, &store::mine(&request.patient, now, &request.id))?;
-    set_status(context, &request)?;
-    policy::protect(context, &request.home, &[key])?;
-    let change = RequestChange { request: request.id.clone(), bumps: 0 };
-    context.event(APPOINTMENT_REQUESTED, &change)?;
     Ok(request)
+}
+
+/// All requests of a patient who is about to make another.
+pub(super) fn all_of(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<Vec<Request>, ContractError> {
+    let kept = store::ids_between(context, "apmine", patient.as_str(), (0, i64::MAX), KEPT_MAX)?;
+    if kept.len() == KEPT_MAX {
+        return Err(error::LIMIT.because("the caller has made too many requests"));
+    }
+    kept.iter().filter_map(|id| find(context, id).transpose()).collect()
 }
 
 /// One patient cannot fill a pool: few requests at a time, one for each specialty.
@@ -72,15 +94,14 @@ fn check_limits(
     patient: &Id,
     new: &NewRequest,
 ) -> Result<(), ContractError> {
-    let all = (0, i64::MAX);
-    let kept = store::ids_between(context, "apmine", patient.as_str(), all, KEPT_MAX)?;
-    if kept.len() == KEPT_MAX {
-        return Err(error::LIMIT.because("the caller has made too many requests"));
-    }
     let mut open = 0;
-    for id in kept {
-        let Some(request) = find(context, &id)? else { continue };
-        if !matches!(request.status, RequestStatus::Open | RequestStatus::Matched) {
+    for request in all_of(context, patient)? {
+        let counts = match request.status {
+            RequestStatus::Open => true,
+            RequestStatus::Matched => !outcome::is_booked(&outcome::holding(context, &request)?),
+            RequestStatus::Served | RequestStatus::Closed => false,
+        };
+        if !counts {
             continue;
         }
         open += 1;

@@ -11,6 +11,7 @@ use crate::{
     error,
     events::{SLOT_WITHDRAWN, SLOTS_PUBLISHED, SlotChange},
     ids::Id,
+    model::Subject,
     person,
 };
 
@@ -27,6 +28,16 @@ const AHEAD_SECONDS_MAX: i64 = 366 * 24 * 3600;
 pub(super) fn publish(context: &mut Context<'_>, slots: Vec<NewSlot>) -> Result<(), ContractError> {
     let practitioner = person::caller(context)?;
     let families = families(context, &practitioner.id)?;
+    add(context, practitioner, slots, &families)
+}
+
+/// Adds slots to a practitioner's calendar and to these pools.
+pub(super) fn add(
+    context: &mut Context<'_>,
+    practitioner: Subject,
+    slots: Vec<NewSlot>,
+    families: &[Specialty],
+) -> Result<(), ContractError> {
     check(&slots, context.now())?;
     check_calendar(context, &practitioner.id, &slots)?;
     let count = u32::try_from(slots.len()).expect("at most a hundred");
@@ -42,7 +53,7 @@ pub(super) fn publish(context: &mut Context<'_>, slots: Vec<NewSlot>) -> Result<
             start,
             end,
             mode,
-            families: families.clone(),
+            families: families.to_vec(),
             status: SlotStatus::Open,
         };
         store::mark(context, &store::calendar(&slot.practitioner, slot.start, &slot.id))?;
@@ -53,7 +64,10 @@ pub(super) fn publish(context: &mut Context<'_>, slots: Vec<NewSlot>) -> Result<
 }
 
 /// The pools of a practitioner's slots; a profile and a specialty are needed to have any.
-fn families(context: &mut Context<'_>, practitioner: &Id) -> Result<Vec<Specialty>, ContractError> {
+pub(super) fn families(
+    context: &mut Context<'_>,
+    practitioner: &Id,
+) -> Result<Vec<Specialty>, ContractError> {
     if profile::find(context, practitioner)?.is_none() {
         return Err(error::STATE.because("the caller has no profile: set one first"));
     }

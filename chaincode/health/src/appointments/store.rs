@@ -7,6 +7,8 @@
 //! | `apslot` id | [`super::model::Slot`] |
 //! | `apcalendar` practitioner, start, slot | a mark, while the slot is not withdrawn |
 //! | `apfree` family, start, slot | a mark, while the slot is open |
+//! | `apoffer` slot | its fee and location, if patients can book it |
+//! | `apoffering` practitioner | when the last slot that they offered begins |
 //! | `aprequest` id | [`super::model::Request`] |
 //! | `apmine` patient, created, request | a mark |
 //! | `apwait` family, created, request | a mark, while the request is open |
@@ -27,6 +29,7 @@ use carecord_chaincode::{Context, ContractError, key::composite, key::split};
 use crate::{
     appointments::words::Specialty,
     ids::Id,
+    page::Page,
     store::{self, padded},
 };
 
@@ -40,7 +43,7 @@ fn build(object_type: &str, attributes: &[&str]) -> String {
 }
 
 /// A time in a key; times before 1970 do not occur.
-fn time(at: i64) -> String {
+pub(super) fn time(at: i64) -> String {
     padded(u64::try_from(at).unwrap_or(0))
 }
 
@@ -67,6 +70,14 @@ pub(super) fn calendar(practitioner: &Id, start: i64, slot: &Id) -> String {
 
 pub(super) fn free(family: Specialty, start: i64, slot: &Id) -> String {
     build("apfree", &[family.as_str(), &time(start), slot.as_str()])
+}
+
+pub(super) fn offer(slot: &Id) -> String {
+    build("apoffer", &[slot.as_str()])
+}
+
+pub(super) fn offering(practitioner: &Id) -> String {
+    build("apoffering", &[practitioner.as_str()])
 }
 
 pub(super) fn request(id: &Id) -> String {
@@ -137,6 +148,11 @@ pub(super) fn ids_between(
         ids.extend(attributes.last().and_then(|id| Id::new(*id)));
     }
     Ok(ids)
+}
+
+/// The ids that index keys end with.
+pub(super) fn last_ids(listed: &Page<Vec<String>>) -> Vec<Id> {
+    listed.items.iter().filter_map(|attributes| Id::new(attributes.last()?.as_str())).collect()
 }
 
 /// Whether a mark is set.

@@ -75,6 +75,25 @@ pub(super) fn settle(
     channel: &Channel,
     payout: Payout,
 ) -> Result<(), ContractError> {
+    pay_out(context, channel, payout)?;
+    save(context, channel)
+}
+
+/// Closes an open one-way channel as its payee would who asks for nothing. The calling contract sets the event.
+pub(crate) fn refund(context: &mut Context<'_>, id: &ChannelId) -> Result<(), ContractError> {
+    let Some(mut channel) = find(context, id)?.filter(Channel::is_open) else { return Ok(()) };
+    let Some(payout) = channel.close_unilateral(Side::Payee, None, false, context.now())? else {
+        return Ok(());
+    };
+    pay_out(context, &channel, payout)?;
+    context.put(&keys::channel(id), &channel)
+}
+
+fn pay_out(
+    context: &mut Context<'_>,
+    channel: &Channel,
+    payout: Payout,
+) -> Result<(), ContractError> {
     let mut book = Book::new();
     let escrow = escrow(&channel.id);
     let money = |amount| Money { currency: channel.currency, amount };
@@ -82,8 +101,7 @@ pub(super) fn settle(
     book.pay(context, &escrow, &payee, money(payout.payee))?;
     let payer = account(&mut book, channel, Side::Payer);
     book.refund(context, &escrow, &payer, money(payout.payer))?;
-    book.write(context)?;
-    save(context, channel)
+    book.write(context)
 }
 
 /// Writes a channel and tells of it.

@@ -19,7 +19,7 @@ use carecord_chaincode::{Contract, Function, codes};
 use crate::{error::*, events::CHANNEL_CHANGED};
 
 pub use close::Close;
-pub(crate) use ledger::find;
+pub(crate) use ledger::{find, refund};
 pub use model::{
     Beats, Channel, ChannelId, Closing, Invoice, Mode, NewChannel, Shown, Side, Status,
 };

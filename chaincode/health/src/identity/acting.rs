@@ -40,6 +40,7 @@ const FUNCTIONS: &[(Power, &str, bool)] = &[
     (Power::Consent, "consent:ListMine", false),
     (Power::Consent, "consent:ListRequests", false),
     (Power::Appointments, "appointments:Request", true),
+    (Power::Appointments, "appointments:Book", true),
     (Power::Appointments, "appointments:Amend", true),
     (Power::Appointments, "appointments:Cancel", true),
     (Power::Appointments, "appointments:Decline", true),
@@ -49,6 +50,7 @@ const FUNCTIONS: &[(Power, &str, bool)] = &[
     (Power::Appointments, "appointments:NoShow", true),
     (Power::Appointments, "appointments:ListMine", false),
     (Power::Appointments, "appointments:ListMatches", false),
+    (Power::Appointments, "appointments:ListVisits", false),
     (Power::Appointments, "appointments:GetMatch", false),
     (Power::Trail, "audit:ListMine", false),
 ];

@@ -2,8 +2,8 @@
 
 export const FUNCTIONS = {
   appointments: {
-    submit: "Qualify SetProfile PublishSlots WithdrawSlot Request Amend Cancel Claim ClaimBecause FreezeBatch RunMatching SubmitMatching Accept Decline Release Confirm CheckIn Start Stop NoShow",
-    evaluate: "VerifyMatching GetBatch GetBatchPart GetResult ListOpen ListMine ListMatches GetMatch GetProfile Stats",
+    submit: "Qualify SetProfile PublishSlots WithdrawSlot Request Amend Cancel Claim ClaimBecause FreezeBatch RunMatching SubmitMatching Accept Decline Release Confirm CheckIn Start Stop NoShow OfferSlots Book",
+    evaluate: "VerifyMatching GetBatch GetBatchPart GetResult ListOpen ListMine ListMatches GetMatch GetProfile Stats ListBookable ListFreeSlots ListVisits",
   },
   audit: {
     submit: "Mandate ApproveMandate EndMandate",
@@ -26,8 +26,8 @@ export const FUNCTIONS = {
     evaluate: "GetPolicies Campaign Permissions",
   },
   identity: {
-    submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey RevokeKey NameEmergency ApproveEmergency EndEmergency RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact",
-    evaluate: "Orgs Me Get Keys Custodian Emergency Guardians Wards GetRecovery Directory Locate",
+    submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey RevokeKey NameEmergency ApproveEmergency EndEmergency RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact ConfirmPatient UnconfirmPatient",
+    evaluate: "Orgs Me Get Keys Custodian Emergency Guardians Wards GetRecovery Directory Locate Confirmations",
   },
   links: {
     submit: "Share Open Revoke",
@@ -55,7 +55,7 @@ export const FUNCTIONS = {
   },
   telemetry: {
     submit: "LinkDevice AcceptLink UnlinkDevice Anchor SetRule EndRule RaiseAlert Ack Escalate",
-    evaluate: "ProveSample GetLink ListBatches ListAlerts",
+    evaluate: "ProveSample GetLink ListLinks ListBatches ListAlerts",
   },
   token: {
     submit: "Init Mint Burn Transfer Approve TransferFrom Compact CompactBurnt Hold ReleaseHold RecordReceipt WriteNote RedeemNote",

@@ -212,6 +212,16 @@ export interface Contracts {
     getProfile(practitionerId: string): Promise<Profile>;
     /** Returns statistics of how a practitioner's time is used. For practitioner, hospital-admin. */
     stats(practitionerId: string, from: number, until: number): Promise<Stats>;
+    /** Publishes slots that patients can book, with a fee and a location. For practitioner. */
+    offerSlots(slots: NewSlot[], offer: SlotOffer): Promise<void>;
+    /** Books an offered slot, and deposits its fee. For patient. */
+    book(requestId: string, slotId: string): Promise<Match>;
+    /** Lists the practitioners who take bookings. For patient, practitioner. */
+    listBookable(after: string, limit: number): Promise<Page<BookablePractitioner>>;
+    /** Lists a practitioner's free slots, earliest first. For patient, practitioner. */
+    listFreeSlots(practitionerId: string, after: string, limit: number): Promise<Page<FreeSlot>>;
+    /** Lists the caller's matches with their mode and location, oldest first. For patient, practitioner. */
+    listVisits(after: string, limit: number): Promise<Page<ScheduledVisit>>;
   };
   channels: {
     /** Opens a payment channel to a practitioner with the caller's deposit. For patient, insurer. */
@@ -410,6 +420,12 @@ export interface Contracts {
     setContact(patientId: string, contact: string): Promise<void>;
     /** Returns which hospital to ask about the person with this contact. For hospital-admin. */
     locate(contact: string): Promise<Located>;
+    /** Records that the caller's hospital has checked a patient's identity, as a salted commitment. For hospital-admin. */
+    confirmPatient(patientId: string, commitment: string): Promise<void>;
+    /** Withdraws the confirmation of a patient by the caller's hospital. For hospital-admin. */
+    unconfirmPatient(patientId: string): Promise<void>;
+    /** Returns the confirmations of up to 100 patients, as far as they are the caller or permit the caller to read. For patient, practitioner. */
+    confirmations(patientIds: string[]): Promise<PatientConfirmation[]>;
   };
   links: {
     /** Creates a link to some of the caller's records. For patient. */
@@ -564,6 +580,8 @@ export interface Contracts {
     proveSample(proof: SampleProof): Promise<TelemetryProven>;
     /** Returns a link and the head of its chain. For patient, device, practitioner. */
     getLink(linkId: string): Promise<{ link: Link; tip: Tip }>;
+    /** Lists the calling patient's device links. For patient. */
+    listLinks(after: string, limit: number): Promise<Page<Link>>;
     /** Lists the batches of a link, oldest first. For patient, device, practitioner. */
     listBatches(linkId: string, after: string, limit: number): Promise<Page<Batch>>;
     /** Lists the alerts of a link, oldest first. For patient, device, practitioner. */
@@ -738,6 +756,11 @@ export type Beats = {
 export type BlockProof = {
   challenge: string;
   path: string[];
+};
+export type BookablePractitioner = {
+  org: string;
+  practitioner: string;
+  specialties: Specialty[];
 };
 export type Campaign = {
   attesters: string[];
@@ -994,6 +1017,10 @@ export type Fairness = {
 export type Fold = {
   currency: Currency;
   transactions: string[];
+};
+export type FreeSlot = {
+  offer?: SlotOffer | null;
+  slot: Slot;
 };
 export type Gap = "power" | "network" | "sensor" | "taken-off" | "clock";
 export type GovernanceAttestation = {
@@ -1550,6 +1577,12 @@ export type PastDecision = {
   claim: Claim;
   paid: string;
 };
+export type PatientConfirmation = {
+  at: number;
+  commitment?: string | null;
+  org: string;
+  patient: string;
+};
 export type Pay = { insurance: string } | { budget: number };
 export type Payment = {
   amount: number;
@@ -1797,6 +1830,12 @@ export type SampleProof = {
   path: string[];
   seq: number;
 };
+export type ScheduledVisit = {
+  location?: string | null;
+  mode: ("in-person" | "video" | "phone");
+  org: string;
+  visit: Match;
+};
 export type Scope = {
   createdFrom?: number | null;
   createdUntil?: number | null;
@@ -1840,6 +1879,21 @@ export type SignedState = {
   payerSignature?: string | null;
   state: State;
 };
+export type Slot = {
+  end: number;
+  families: Specialty[];
+  id: string;
+  mode: ("in-person" | "video" | "phone");
+  org: string;
+  practitioner: string;
+  start: number;
+  status: SlotStatus;
+};
+export type SlotOffer = {
+  location?: string | null;
+  rate: number;
+};
+export type SlotStatus = "open" | "taken" | "used" | "withdrawn";
 export type Specialty = "general" | "internal" | "cardiology" | "endocrinology" | "gastro" | "nephrology" | "pulmonology" | "rheumatology" | "oncology" | "surgery" | "orthopaedics" | "urology" | "vascular" | "neurology" | "psychiatry" | "paediatrics" | "gynaecology" | "dermatology" | "eyes" | "ear-nose";
 export type State = {
   balPayee: string;

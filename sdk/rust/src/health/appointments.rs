@@ -1,7 +1,8 @@
 //! Appointments: slots, requests, batches that are solved and verified here, picks and visits.
 
 use carecord_health::appointments::{
-    BatchPart, PART, Proven, Stats, handed,
+    BatchPart, BookablePractitioner, FreeSlot, PART, Proven, ScheduledVisit, SlotOffer, Stats,
+    handed,
     matching::{self, Batch, Solution, Weights},
     model::{BatchHead, BatchResult, Deposit, Match, NewRequest, NewSlot, Profile, Request, Terms},
     words::{PickReason, Specialty},
@@ -88,6 +89,32 @@ impl Person {
     pub async fn publish_slots(&self, slots: &[NewSlot]) -> Result<(), Error> {
         self.contract.submit("appointments:PublishSlots", [json(&slots)]).await?;
         Ok(())
+    }
+
+    /// Publishes slots that patients can book directly.
+    pub async fn offer_slots(&self, slots: &[NewSlot], offer: &SlotOffer) -> Result<(), Error> {
+        self.contract.submit("appointments:OfferSlots", [json(&slots), json(offer)]).await?;
+        Ok(())
+    }
+
+    /// The practitioners who take bookings.
+    pub async fn bookable_practitioners(&self) -> Result<Vec<BookablePractitioner>, Error> {
+        self.list("appointments:ListBookable", &[]).await
+    }
+
+    /// A practitioner's free slots, earliest first.
+    pub async fn free_slots(&self, practitioner: &Id) -> Result<Vec<FreeSlot>, Error> {
+        self.list("appointments:ListFreeSlots", &[practitioner.to_string()]).await
+    }
+
+    /// Books an offered slot under a new request id, and deposits its fee.
+    pub async fn book_visit(&self, request: &Id, slot: &Id) -> Result<Match, Error> {
+        self.submit("appointments:Book", [request.to_string(), slot.to_string()]).await
+    }
+
+    /// The caller's matches with their mode and location, oldest first.
+    pub async fn scheduled_visits(&self) -> Result<Vec<ScheduledVisit>, Error> {
+        self.list("appointments:ListVisits", &[]).await
     }
 
     /// Takes an open slot back.
