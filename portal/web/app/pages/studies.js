@@ -1,115 +1,105 @@
-// Studies as researchers publish them and ethics boards decide on them.
+// Studies as researchers run them and ethics boards review them.
 
-import { h } from "../dom.js";
-import { amount, amountField, button, choice, field, form, lines } from "../forms.js";
-import { card, download, faint, folded, link, row, rows, tag } from "../parts.js";
-import { all, hex, randomId, sha256 } from "../sdk.js";
+import { filled, h } from "../dom.js";
+import { button, fileField, form } from "../forms.js";
+import { actions, callout, card, deferred, empty, facts, folded, link, onDemand, row, rows, tag } from "../parts.js";
+import { all } from "../sdk.js";
 import { go } from "../shell.js";
-import { day, moment, money, t } from "../texts.js";
+import { protocolHash, publishing } from "../studies/publishing.js";
+import { downloadSheet, lacksSheet, saveSheet, sheetForm, withSavedSheets } from "../studies/sheet.js";
+import { studyCard } from "../studies/view.js";
+import { moment, t } from "../texts.js";
+import { Mistake } from "../trouble.js";
 
-/** @import { Study } from "../model.js" */
 /** @import { Session } from "../session.js" */
-
-const DAY_SECONDS = 86_400;
-/** "Health, medical or biomedical research" in the Data Use Ontology. */
-const HEALTH_RESEARCH = "DUO:0000006";
+/** @import { Described } from "../studies/sheet.js" */
 
 /** @param {Session} me */
 export async function page(me) {
   const isResearcher = me.role === "researcher";
-  const studies = (await all(me.contracts.research.list)).filter((it) =>
+  const own = (await all(me.contracts.research.list)).filter((it) =>
     isResearcher ? it.researcher === me.id : it.ethics === me.person.org,
   );
-  const collected = await Promise.all(
-    studies.filter((it) => isResearcher && it.status === "approved").map((it) => contributions(me, it)),
-  );
+  const studies = (await withSavedSheets(me, own)).sort((a, b) => b.published - a.published);
+  const hint = isResearcher
+    ? t("Submit your first study to an ethics board below.")
+    : t("Studies that are submitted to your board appear here.");
   return {
     title: t("Studies"),
     content: [
-      h(
-        "div",
-        { class: "card" },
-        rows(studies, (it) => studyRow(me, it), t("There are no studies.")),
-      ),
-      collected,
-      isResearcher && folded(t("Publish a study"), publishing(me)),
+      !studies.length && empty("study", t("No studies yet"), hint),
+      studies.map((it) => studyCard(me, it, statusOf(me, it), isResearcher ? managing(me, it) : reviewing(me, it))),
+      studies.some(lacksSheet) &&
+        card(
+          t("Import an information sheet"),
+          sheetForm(own, (it) => saveSheet(me, it).then(() => go())),
+        ),
+      isResearcher && folded(t("New study"), publishing(me)),
     ],
   };
 }
 
-/** @param {Session} me @param {Study} study */
-function studyRow(me, { id, status, reward, currency, places, until, researcher, sponsor, protocol }) {
-  const { research } = me.contracts;
-  const act = (/** @type {string} */ verb, /** @type {() => Promise<unknown>} */ work) =>
-    button(verb, () => work().then(() => go(t("Done."))));
-  const state = {
-    proposed: t("Waits for the ethics board"),
-    approved: t("Approved"),
-    rejected: t("Rejected"),
-    settled: t("Settled"),
-  }[status];
-  return row(
-    [
-      h("strong", {}, t("Study {number}", { number: id.slice(0, 8) })),
-      h("small", {}, t("The protocol's hash: {hash}", { hash: protocol })),
-    ],
-    [
-      me.nameOf(researcher, sponsor),
-      t("{places} places at {reward}", { places, reward: money(reward, currency) }),
-      t("until {day}", { day: day(until) }),
-    ],
-    tag(state, status === "rejected"),
-    me.role === "regulator" &&
-      status === "proposed" && [
-        ...act(t("Approve"), () => research.approve(id, "permit")),
-        ...act(t("Reject"), () => research.approve(id, "deny")),
-      ],
-    researcher === me.id &&
-      status !== "settled" &&
-      (status === "rejected" || until < me.now()) &&
-      act(t("Take back what nobody earned"), () => research.settle(id)),
-  );
+/** @param {Session} me @param {Described} study */
+function statusOf(me, { status, until }) {
+  if (status === "rejected") return tag(t("Rejected"), "warn");
+  if (status === "settled" || until <= me.now()) return tag(t("Ended"), "plain");
+  return status === "approved" ? tag(t("Approved"), "good") : tag(t("Awaiting ethics approval"));
 }
 
-/** @param {Session} me @param {Study} study */
-async function contributions(me, { id }) {
-  const given = await all(me.contracts.research.collect, id);
-  const list = rows(
-    given,
-    ({ record, at }) =>
-      row(link(`#/record/${record}`, t("Contribution {number}", { number: record.slice(0, 8) })), [moment(at)]),
-    t("Nothing was contributed yet."),
-  );
-  return card(t("Collected for study {number}", { number: id.slice(0, 8) }), list);
-}
-
-/** @param {Session} me */
-function publishing(me) {
-  const boards = Object.entries(me.portal.network.names).filter(([org]) => org !== me.person.org);
-  const fields = [
-    lines(t("Protocol"), "protocol"),
-    choice(t("Whose ethics board decides"), "ethics", boards),
-    field(t("Places"), "places", { type: "number", min: 1, value: 10 }),
-    amountField(t("Reward for each who takes part"), "reward", "5"),
-    field(t("Days"), "days", { type: "number", min: 1, value: 90 }),
-    faint(t("The rewards leave your account now. You get a file whose hash is on the ledger: send it to the board.")),
+/** @param {Session} me @param {Described} study */
+function reviewing(me, study) {
+  const decide = (/** @type {"permit" | "deny"} */ decision) => () =>
+    me.contracts.research.approve(study.id, decision).then(() => go(t("Your decision was recorded.")));
+  const sure = t("This decision is final. Continue?");
+  return [
+    !lacksSheet(study) && onDemand(t("Verify the protocol"), () => protocolCheck(study)),
+    study.status === "proposed" &&
+      me.now() < study.until &&
+      actions(
+        !lacksSheet(study) && button(t("Approve"), decide("permit"), { main: true, sure }),
+        button(t("Reject"), decide("deny"), { sure }),
+      ),
   ];
-  return form(fields, t("Publish"), async (typed) => {
-    const [id, protocol] = [randomId(), `${randomId()}\n${typed.text("protocol")}\n`];
-    const terms = {
-      reward: amount(typed.text("reward")),
-      places: Number(typed.text("places")),
-      until: me.now() + DAY_SECONDS * Number(typed.text("days")),
-    };
-    await me.contracts.research.publishStudy({
-      ...terms,
-      id,
-      ethics: typed.text("ethics"),
-      protocol: hex(await sha256([protocol])),
-      currency: "CARE",
-      use: { purpose: HEALTH_RESEARCH, keeps: [] },
-    });
-    download(`protocol-${id.slice(0, 8)}.txt`, protocol);
-    go(t("Published."));
-  });
+}
+
+/** @param {Described} study */
+function protocolCheck({ sheet, protocol }) {
+  if (!sheet) return facts([["SHA-256", h("code", {}, protocol)]]);
+  const result = h("div", { role: "status" });
+  const check = async (/** @type {import("../forms.js").Typed} */ typed) => {
+    filled(result);
+    if ((await protocolHash(typed)) !== sheet.protocol)
+      throw new Mistake(t("This is not the protocol that was submitted."));
+    filled(result, callout("good", t("This is the protocol that was submitted.")));
+  };
+  return form([fileField(t("Study protocol"), "protocol"), result], t("Compare"), check, sheet.title);
+}
+
+/** @param {Session} me @param {Described} study */
+function managing(me, { id, status, until, sheet, protocol }) {
+  const isOver = status === "rejected" || (status !== "settled" && until <= me.now());
+  const settle = () =>
+    me.contracts.research.settle(id).then(() => go(t("Unused rewards were returned to your balance.")));
+  return [
+    !sheet && facts([["SHA-256", h("code", {}, protocol)]]),
+    actions(
+      sheet && button(t("Download information sheet"), () => downloadSheet(sheet)),
+      isOver && button(t("Reclaim unused rewards"), settle),
+    ),
+    status === "approved" && deferred(contributions(me, id)),
+  ];
+}
+
+/** @param {Session} me @param {string} study */
+async function contributions(me, study) {
+  const given = await all(me.contracts.research.collect, study);
+  return [
+    h("h3", {}, t("Collected data")),
+    rows(
+      given,
+      ({ record, at }) =>
+        row(link(`#/record/${record}`, t("Contribution {number}", { number: record.slice(0, 8) })), [moment(at)]),
+      t("No data from current participants."),
+    ),
+  ];
 }

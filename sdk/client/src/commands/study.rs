@@ -1,25 +1,28 @@
 //! `carecord study`: research with the consent of those whose data it uses.
 
 mod contribution;
+mod publishing;
+mod sheet;
 
+use std::io::Cursor;
 use std::path::{Path, PathBuf};
 
 use carecord_health::error as refusal;
-use carecord_health::ids::{Commitment, Id};
-use carecord_health::research::duo::{Condition, Consented, Intended, Permission};
-use carecord_health::research::{NewStudy, Party, PartyStatus, Study as Entry, StudyStatus, tag};
-use carecord_health::token::{Amount, Currency};
+use carecord_health::ids::Id;
+use carecord_health::research::duo::{Consented, Intended};
+use carecord_health::research::{Party, PartyStatus, Study as Entry, StudyStatus, tag};
 use carecord_health::vocabulary::Decision;
-use carecord_proto::hash::sha256;
 use carecord_sdk::Error;
-use carecord_sdk::health::{Person, random_id};
+use carecord_sdk::health::Person;
 use clap::{Args, Subcommand};
 
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, By, Nothing, Thing, meant, spelt};
+use crate::codes::Code;
+use crate::commands::acting::{Acting, By, Nothing, Thing, meant};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
-use crate::session::from_sdk;
+use publishing::{Publish, publish};
+use sheet::{Sheet, has_sheet};
 
 const DAY_S: i64 = 86_400;
 
@@ -36,7 +39,7 @@ enum Command {
     /// Publish a study (researcher). The rewards for all participants are reserved from your account.
     Publish(By<Publish>),
     /// Approve a study (ethics board).
-    Approve(By<Thing>),
+    Approve(By<Described>),
     /// Reject a study (ethics board).
     Reject(By<Thing>),
     /// List all studies.
@@ -60,36 +63,18 @@ enum Command {
 }
 
 #[derive(Debug, Args)]
-pub(super) struct Publish {
-    /// File with the study protocol. Only its hash is published.
-    protocol: PathBuf,
-    /// Organisation whose ethics board reviews the study.
-    #[arg(long, value_name = "ORGANISATION")]
-    ethics: String,
-    /// Reward for each participant, in minor units.
-    #[arg(long, value_parser = spelt::<Amount>)]
-    reward: Amount,
-    /// Currency: CARE, or CREDIT, which is not transferable.
-    #[arg(long, default_value = "CARE", value_parser = spelt::<Currency>)]
-    currency: Currency,
-    /// Maximum number of participants.
-    #[arg(long, default_value_t = 10)]
-    places: u32,
-    /// Duration of the study, in days.
-    #[arg(long, default_value_t = 90)]
-    days: u32,
-    /// Permitted data use, as a Data Use Ontology (DUO) term. The default is health research.
-    #[arg(long, default_value = "DUO:0000006", value_parser = spelt::<Permission>)]
-    purpose: Permission,
-    /// DUO condition that the study meets, such as DUO:0000045 (not for profit). Repeatable.
-    #[arg(long = "keeps", value_parser = spelt::<Condition>)]
-    keeps: Vec<Condition>,
+pub(super) struct Described {
+    #[command(flatten)]
+    study: Thing,
+    /// The study's information sheet. Required if the study was published with a title.
+    #[arg(long, value_name = "FILE")]
+    sheet: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Offer {
     #[command(flatten)]
-    study: Thing,
+    study: Described,
     /// The patient: a user name or an id.
     #[arg(long)]
     to: String,
@@ -120,8 +105,8 @@ impl Study {
     pub async fn run(self, output: Output) -> Outcome<()> {
         match self.command {
             Command::Publish(by) => by.act(output, publish).await,
-            Command::Approve(by) => by.act(output, decide(Decision::Permit)).await,
-            Command::Reject(by) => by.act(output, decide(Decision::Deny)).await,
+            Command::Approve(by) => by.act(output, approve).await,
+            Command::Reject(by) => by.act(output, reject).await,
             Command::List(by) => by.act(output, list).await,
             Command::Offer(by) => by.act(output, offer).await,
             Command::Offers(by) => by.act(output, offers).await,
@@ -141,34 +126,19 @@ impl Study {
     }
 }
 
-async fn publish(me: &Acting, step: Publish) -> Outcome<()> {
-    let salt = random_id().map_err(|error| from_sdk(&error))?;
-    let protocol = read(&step.protocol)?;
-    let protocol = sha256(&[salt.as_str().as_bytes(), &protocol]);
-    let new = NewStudy {
-        id: random_id().map_err(|error| from_sdk(&error))?,
-        ethics: me.msp_of(&step.ethics)?,
-        protocol: Commitment::new(hex::encode(protocol)).expect("32 bytes are 64 digits"),
-        r#use: Intended { purpose: step.purpose, disease: None, keeps: step.keeps },
-        currency: step.currency,
-        reward: step.reward,
-        places: step.places,
-        smallest: None,
-        until: now_unix_s() + i64::from(step.days) * DAY_S,
-    };
-    let study = me.change(async |person| person.publish_study(&new).await).await?;
-    me.show("study", &study);
-    me.note(&format!("the protocol's hash is that of {salt} and the file: keep both"));
-    Ok(())
+async fn approve(me: &Acting, step: Described) -> Outcome<()> {
+    let (study, _) = described(me, &step, StudyStatus::Proposed).await?;
+    decide(me, &study.id, Decision::Permit).await
 }
 
-fn decide(decision: Decision) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
-    async move |me: &Acting, thing: Thing| {
-        let study = which(me, &thing, StudyStatus::Proposed).await?;
-        let study = me.change(async |person| person.decide_study(&study.id, decision).await);
-        me.show("study", &study.await?);
-        Ok(())
-    }
+async fn reject(me: &Acting, thing: Thing) -> Outcome<()> {
+    let study = which(me, &thing, StudyStatus::Proposed).await?;
+    decide(me, &study.id, Decision::Deny).await
+}
+
+async fn decide(me: &Acting, id: &Id, decision: Decision) -> Outcome<()> {
+    me.show("study", &me.change(async |person| person.decide_study(id, decision).await).await?);
+    Ok(())
 }
 
 async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
@@ -186,22 +156,42 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
     Ok(())
 }
 
+/// The sheet is stored in the patient's chart first, so that no invitation arrives without it.
 async fn offer(me: &Acting, step: Offer) -> Outcome<()> {
-    let study = which(me, &step.study, StudyStatus::Approved).await?;
+    let (study, sheet) = described(me, &step.study, StudyStatus::Approved).await?;
     let patient = me.id_of(&step.to)?;
-    let places = step.place.map_or(0..study.places, |place| place..place + 1);
-    let last = places.end.saturating_sub(1);
-    for place in places {
-        let offer = async |person: &Person| person.offer_place(&study.id, &patient, place).await;
-        match me.change(offer).await {
-            Err(taken) if taken.is(refusal::TAKEN) && place < last => {}
-            offered => {
-                me.show("offer", &offered?);
-                break;
-            }
+    let offering = offer_place(me, &study, &patient, step.place);
+    let party = match sheet {
+        None => offering.await?,
+        Some(sheet) => {
+            let card = sheet.card()?;
+            let add = async |p: &Person| {
+                p.add_record_with_card(&patient, Cursor::new(sheet.bytes()), &card).await
+            };
+            let record = me.change(add).await?;
+            me.unless_refused(&record.id, offering.await).await?
         }
-    }
+    };
+    me.show("offer", &party);
     Ok(())
+}
+
+/// Offers the given place, or else the first free one.
+async fn offer_place(
+    me: &Acting,
+    study: &Entry,
+    patient: &Id,
+    given: Option<u32>,
+) -> Outcome<Party> {
+    let mut place = given.unwrap_or(0);
+    loop {
+        let offered = me.change(async |p| p.offer_place(&study.id, patient, place).await).await;
+        let is_taken = offered.as_ref().is_err_and(|it| it.is(refusal::TAKEN));
+        if !is_taken || given.is_some() || place + 1 >= study.places {
+            return offered;
+        }
+        place += 1;
+    }
 }
 
 async fn offers(me: &Acting, _: Nothing) -> Outcome<()> {
@@ -276,6 +266,25 @@ async fn which(me: &Acting, thing: &Thing, status: StudyStatus) -> Outcome<Entry
     let studies = me.ask(async |person| person.studies().await).await?;
     let fit = studies.into_iter().filter(|study| study.status == status);
     meant("study", fit, |study| study.id.to_string(), thing.id.as_deref())
+}
+
+/// The study that is meant, and its sheet as checked against the ledger.
+async fn described(
+    me: &Acting,
+    step: &Described,
+    status: StudyStatus,
+) -> Outcome<(Entry, Option<Sheet>)> {
+    let sheet = step.sheet.as_deref().map(Sheet::read).transpose()?;
+    let study = which(me, &step.study, status).await?;
+    let expected = has_sheet(&study).then(|| study.protocol.clone());
+    if sheet.as_ref().map(Sheet::commitment) == expected {
+        return Ok((study, sheet));
+    }
+    let cause = match sheet {
+        Some(_) => "the information sheet was changed, or belongs to another study",
+        None => "this step needs the study's information sheet",
+    };
+    Err(Failure::new(Code::Argument, cause).hint("give the researcher's file with `--sheet FILE`"))
 }
 
 async fn mine(me: &Acting, thing: &Thing, status: PartyStatus) -> Outcome<Party> {

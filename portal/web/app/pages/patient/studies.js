@@ -1,68 +1,96 @@
-// The studies that a patient was offered a place in.
+// The studies to which a patient was invited, and the cohorts that they can join.
 
-import { h } from "../../dom.js";
+import { chartOf } from "../../chart.js";
 import { button } from "../../forms.js";
-import { faint, row, rows, tag } from "../../parts.js";
-import { all, randomId } from "../../sdk.js";
+import { contentsOf } from "../../health/contents.js";
+import { actions, card, empty, faint, tag } from "../../parts.js";
+import { all, jsonIn, randomId, textOf, utf8 } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { day, money, t } from "../../texts.js";
+import { cohorts } from "../../studies/cohorts.js";
+import { described, lacksSheet, SHEET_KIND, sheetForm } from "../../studies/sheet.js";
+import { studyCard } from "../../studies/view.js";
+import { day, t } from "../../texts.js";
 
-/** @import { Party, Study } from "../../model.js" */
+/** @import { Party } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
+/** @import { Described, Sheet } from "../../studies/sheet.js" */
 
 /** @param {Session} me */
 export async function page(me) {
-  const { research } = me.contracts;
-  const offers = await Promise.all(
-    (await all(research.listMine)).map(async (party) => ({ party, study: await research.get(party.study) })),
-  );
+  const [invited, pools] = await Promise.all([all(me.contracts.research.listMine), cohorts(me)]);
+  const parties = invited.sort((a, b) => b.until - a.until);
+  const plain = await Promise.all(parties.map((it) => me.person.agreed.research.get(it.study)));
+  // A patient must be able to leave a study while the vaults are down.
+  const studies = await described(plain, plain.some(lacksSheet) ? await sheetsInChart(me).catch(() => []) : []);
+  const keep = (/** @type {Sheet} */ sheet) =>
+    me.person.records
+      .add(utf8(JSON.stringify(sheet)), { card: { title: sheet.title, kind: SHEET_KIND } })
+      .then(() => go());
   return {
     title: t("Studies"),
     content: [
-      faint(
-        t(
-          "Who takes part is paid at once, and can leave at any time. A study gets only what is given to it, without your name.",
-        ),
-      ),
-      h(
-        "div",
-        { class: "card" },
-        rows(offers, (it) => offerRow(me, it.party, it.study), t("Nobody has offered you a place in a study.")),
-      ),
+      faint(t("Taking part in research is voluntary, and you can leave at any time.")),
+      !studies.length &&
+        empty("study", t("No study invitations"), t("Ask your doctor if you would like to take part in a study.")),
+      studies.map((it, at) => invitation(me, parties[at], it)),
+      studies.some(lacksSheet) && card(t("Import an information sheet"), sheetForm(plain, keep)),
+      pools,
     ],
   };
 }
 
-/** Who joins consents to exactly what the study states. @param {Session} me @param {Party} party @param {Study} study */
-function offerRow(me, { status }, { id, use, reward, currency, sponsor, until }) {
-  const { research } = me.contracts;
-  const terms = { permission: use.purpose, diseases: use.disease ? [use.disease] : [], conditions: use.keeps };
-  const purpose = {
-    "DUO:0000004": t("any use"),
-    "DUO:0000042": t("any research"),
-    "DUO:0000006": t("research on health"),
-    "DUO:0000007": t("research on one disease"),
-    "DUO:0000011": t("research on ancestry"),
-  }[use.purpose];
-  const act = (/** @type {string} */ verb, /** @type {() => Promise<unknown>} */ work, main = false) =>
-    button(verb, () => work().then(() => go(t("Done."))), { main });
-  /** @type {Partial<Record<Party["status"], import("../../dom.js").Child>>} */
-  const steps = {
-    offered: [
-      ...act(t("Take part"), () => research.accept({ study: id, use: terms, grant: randomId() }), true),
-      ...act(t("Decline"), () => research.decline(id)),
-    ],
-    accepted: [tag(t("You take part")), ...act(t("Leave"), () => research.withdraw(id))],
+/** @param {Session} me */
+async function sheetsInChart(me) {
+  const records = (await chartOf(me, me.id)).filter((it) => it.card?.kind === SHEET_KIND && it.status === "active");
+  return Array.from((await contentsOf(me, records)).values(), ({ content }) => content && jsonIn(textOf(content)));
+}
+
+/** @param {Session} me @param {Party} party @param {Described} study */
+function invitation(me, { status, until }, study) {
+  if (status === "offered" && me.now() < until)
+    return studyCard(me, study, tag(t("Reply by {day}", { day: day(until) })), joining(me, study));
+  if (status === "accepted" && me.now() < study.until)
+    return studyCard(me, study, tag(t("Taking part"), "good"), leaving(me, study));
+  const expired = t("Invitation expired");
+  const past = {
+    offered: expired,
+    expired,
+    accepted: t("Ended"),
+    declined: t("Declined"),
+    withdrawn: t("You left this study"),
   };
-  const beneath = [
-    me.organisation(sponsor),
-    purpose,
-    t("reward {amount}", { amount: money(reward, currency) }),
-    t("until {day}", { day: day(until) }),
+  return studyCard(me, study, tag(past[status], "plain"));
+}
+
+/** A patient consents to exactly the use that the study states. @param {Session} me @param {Described} study */
+function joining(me, study) {
+  const [{ research }, { id, use }] = [me.contracts, study];
+  const terms = { permission: use.purpose, diseases: use.disease ? [use.disease] : [], conditions: use.keeps };
+  const join = () =>
+    research.accept({ study: id, use: terms, grant: randomId() }).then(() => go(t("You have joined the study.")));
+  return [
+    faint(
+      t(
+        "If you join, you get the reward right away. The researchers see only the data that is sent to this study, under a code instead of your name. They cannot open your chart.",
+      ),
+    ),
+    actions(
+      !lacksSheet(study) && button(t("Join study"), join, { main: true }),
+      button(t("Decline"), () => research.decline(id).then(() => go(t("Invitation declined.")))),
+    ),
   ];
-  return row(
-    h("strong", {}, t("Study {number}", { number: id.slice(0, 8) })),
-    beneath,
-    steps[status] ?? tag(t("Ended")),
-  );
+}
+
+/** @param {Session} me @param {Described} study */
+function leaving(me, { id }) {
+  const leave = () =>
+    me.contracts.research.withdraw(id).then(() => go(t("The researchers can no longer open your data.")));
+  return [
+    faint(
+      t(
+        "If you leave, you keep the reward and the researchers lose access. Copies that they have already saved are not deleted.",
+      ),
+    ),
+    actions(button(t("Leave study"), leave, { sure: t("Leave this study? You cannot join it again.") })),
+  ];
 }
