@@ -50,6 +50,7 @@ pub(super) fn measure(play: &mut Play<'_>) -> Result<(), String> {
         args![json!({"id": c.new_id("watching"), "grantee": {"subject": c.id("practitioner")},
                      "verbs": ["submit", "notify"], "purposes": ["TREAT"], "until": c.now + 100 * DAY})]
     })?;
+    play.by("patient").own().call("telemetry:ListLinks", |_| args!["", "10"])?;
     play.by("patient").call("telemetry:GetLink", |c| args![c.id("link")])?;
     play.by("patient").call("telemetry:ListBatches", |c| args![c.id("link"), "", "10"])?;
     play.by("patient").proof().call("telemetry:ProveSample", |c| {

@@ -8,6 +8,7 @@ use crate::{
     events::{DEVICE_LINKED, LinkChange},
     ids::Id,
     model::Subject,
+    page::{self, Page},
     person, policy,
     store::MARK,
     telemetry::{
@@ -85,6 +86,22 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError
     }
     link.status = LinkStatus::Ended;
     save(context, &link)
+}
+
+/// `ListLinks(after, limit)`: the calling patient's links, including those that have ended.
+pub(super) fn mine(
+    context: &mut Context<'_>,
+    after: String,
+    limit: u32,
+) -> Result<Page<Link>, ContractError> {
+    let patient = person::caller(context)?;
+    let limit = page::limit(limit)?;
+    let listed = page::index(context, store::OF_PATIENT, &[patient.id.as_str()], &after, limit)?;
+    let mut items = Vec::new();
+    for id in listed.items.into_iter().flatten().filter_map(Id::new) {
+        items.extend(find(context, &id)?);
+    }
+    Ok(Page { items, next: listed.next })
 }
 
 /// The link that a device is bound by, unless its time is over.

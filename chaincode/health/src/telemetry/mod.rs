@@ -157,6 +157,16 @@ fn views(contract: Contract) -> Contract {
         )
         .function(
             Function::evaluate(
+                "ListLinks",
+                "lists the calling patient's device links",
+                &["after", "limit"],
+                links::mine,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
                 "ListBatches",
                 "lists the batches of a link, oldest first",
                 &["linkId", "after", "limit"],

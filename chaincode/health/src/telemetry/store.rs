@@ -15,6 +15,8 @@ use carecord_chaincode::key::composite;
 
 use crate::{ids::Id, store::padded};
 
+pub(super) const OF_PATIENT: &str = "tlof";
+
 fn build(object_type: &str, attributes: &[&str]) -> String {
     composite(object_type, attributes).expect("ids hold no reserved character")
 }
@@ -28,7 +30,7 @@ pub(super) fn device(device: &Id) -> String {
 }
 
 pub(super) fn of_patient(patient: &Id, link: &Id) -> String {
-    build("tlof", &[patient.as_str(), link.as_str()])
+    build(OF_PATIENT, &[patient.as_str(), link.as_str()])
 }
 
 pub(super) fn tip(link: &Id) -> String {

@@ -9,7 +9,7 @@ use carecord_sdk::health::{Person, random_id};
 use clap::{Args, Subcommand};
 
 use crate::clock::now_unix_s;
-use crate::commands::acting::{Acting, By, spelt};
+use crate::commands::acting::{Acting, By, Nothing, spelt};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::from_sdk;
@@ -28,6 +28,8 @@ pub struct Monitor {
 enum Command {
     /// Link a device of your hospital, so that it may record your measurements (patient).
     Link(By<Link>),
+    /// List your device links (patient).
+    List(By<Nothing>),
     /// Accept a link to a patient (device).
     Accept(By<Of>),
     /// Remove the link between a patient and a device.
@@ -87,6 +89,7 @@ impl Monitor {
     pub async fn run(self, output: Output) -> Outcome<()> {
         match self.command {
             Command::Link(by) => by.act(output, link).await,
+            Command::List(by) => by.act(output, list).await,
             Command::Accept(by) => by.act(output, accept).await,
             Command::Unlink(by) => by.act(output, unlink).await,
             Command::Batches(by) => by.act(output, batches).await,
@@ -101,6 +104,14 @@ async fn link(me: &Acting, step: Link) -> Outcome<()> {
     let device = me.id_of(&step.device)?;
     let until = now_unix_s() + i64::from(step.days) * DAY_S;
     me.show("link", &me.change(async |person| person.link_device(&device, until).await).await?);
+    Ok(())
+}
+
+async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
+    let links = me.ask(async |person| person.device_links().await).await?;
+    let columns =
+        [("LINK", "/id"), ("DEVICE", "/device"), ("STATE", "/status"), ("UNTIL", "/until")];
+    me.list("devices", &links, columns);
     Ok(())
 }
 

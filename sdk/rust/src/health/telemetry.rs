@@ -82,6 +82,11 @@ impl Person {
         Ok(())
     }
 
+    /// The calling patient's device links, including those that have ended.
+    pub async fn device_links(&self) -> Result<Vec<Link>, Error> {
+        self.list("telemetry:ListLinks", &[]).await
+    }
+
     /// A link and the end of its chain.
     pub async fn chain(&self, link: &Id) -> Result<Chain, Error> {
         self.evaluate("telemetry:GetLink", [link.to_string()]).await

@@ -1,0 +1,86 @@
+// A device's readings as graphs and tables, with what is missing.
+
+import { codeName } from "../codes.js";
+import { h } from "../dom.js";
+import { graph } from "../graph.js";
+import { longTable } from "../long-table.js";
+import { callout, card, facts, faint, folded, onDemand, tag } from "../parts.js";
+import { day, t } from "../texts.js";
+import { thinned } from "./samples.js";
+
+/** @import { Measure, Reading, readingsOf } from "./readings.js" */
+
+/** A graph has the extremes of this many stretches of readings. */
+const STRETCHES_MAX = 300;
+/** Devices often send a LOINC code without a name. */
+const NAMES = new Map([
+  ["8867-4", t("Heart rate")],
+  ["9279-1", t("Breathing rate")],
+  ["59408-5", t("Oxygen saturation")],
+  ["8310-5", t("Body temperature")],
+  ["8480-6", t("Systolic blood pressure")],
+  ["8462-4", t("Diastolic blood pressure")],
+  ["29463-7", t("Body weight")],
+  ["2339-0", t("Blood glucose")],
+]);
+const MARKS = new Map([
+  ["E", t("Measurement error")],
+  ["L", t("Too low to measure")],
+  ["U", t("Too high to measure")],
+]);
+
+const { lang } = document.documentElement;
+const timeOf = (/** @type {number} */ ms) =>
+  `${day(ms / 1000)}, ${new Date(ms).toLocaleTimeString(lang, { hourCycle: "h23" })}`;
+
+/** @param {Awaited<ReturnType<typeof readingsOf>>} found */
+export function readingCards({ measures, unread, gaps }) {
+  const count = unread.reduce((sum, it) => sum + it.samples, 0);
+  return [
+    count > 0 &&
+      callout("warn", t("Readings that cannot be shown: {count}. The graphs and figures leave them out.", { count })),
+    ...measures.map(measureCard),
+    reasons(t("Missing readings"), unread),
+    reasons(t("Breaks in recording"), gaps),
+  ];
+}
+
+/** @param {string} title @param {{ from: number, reason: string }[]} entries */
+const reasons = (title, entries) =>
+  entries.length > 0 &&
+  folded(
+    title,
+    longTable(title, [t("Time"), t("Reason")], entries, (it) => [timeOf(it.from), it.reason]),
+  );
+
+/** @param {Measure} measure */
+function measureCard({ system, code, name, unit, readings }) {
+  const label = (system === "http://loinc.org" && NAMES.get(code)) || name || codeName(system, code) || t("Reading");
+  const shown = (/** @type {Reading} */ { value, mark = "" }) =>
+    value === undefined ? MARKS.get(mark) : `${value.toLocaleString(lang, { maximumSignificantDigits: 12 })} ${unit}`;
+  const numbers = readings.flatMap((it) => (it.value === undefined ? [] : [{ ...it, value: it.value }]));
+  const points = thinned(numbers, STRETCHES_MAX);
+  const [sorted, last] = [points.toSorted((a, b) => a.value - b.value), readings[readings.length - 1]];
+  const cells = (/** @type {Reading} */ it) => [
+    timeOf(it.at),
+    [shown(it), " ", it.isFlagged && tag(t("Triggered an alert"), "warn")],
+  ];
+  return card(
+    label,
+    h("p", { class: "figure" }, shown(last), h("small", {}, timeOf(last.at))),
+    points.length > 1 && [
+      graph({ label, unit, points }),
+      facts([
+        [t("Lowest"), shown(sorted[0])],
+        [t("Highest"), shown(sorted[sorted.length - 1])],
+      ]),
+    ],
+    numbers.length < readings.length &&
+      faint(
+        t("Readings that failed or were outside the device's range: {count}. They appear only in the table.", {
+          count: readings.length - numbers.length,
+        }),
+      ),
+    onDemand(t("Show as a table"), () => longTable(label, [t("Time"), t("Reading")], readings.toReversed(), cells)),
+  );
+}
