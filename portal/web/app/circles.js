@@ -3,7 +3,7 @@
 import { fileText } from "./forms.js";
 import { download } from "./parts.js";
 import { readPlans } from "./sdk/claims.js";
-import { t } from "./texts.js";
+import { moment, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
 
 /** @import { Typed } from "./forms.js" */
@@ -27,7 +27,7 @@ export function circlesOf(me) {
 export async function enter(me, channel) {
   await me.learnNames();
   const circle = circlesOf(me).find((it) => it.channel === channel);
-  if (!circle) throw new Mistake(t("Your organisation is not in this plan's circle."));
+  if (!circle) throw new Mistake(t("Your organisation is not connected to this plan. Contact your operator."));
   await me.ask("enter", { id: me.id, circle: channel });
   await circle.person.registerKey();
   return circle.person;
@@ -45,7 +45,7 @@ export async function loadPlans(me, typed) {
   const own = readPlans(await fileText(typed, "plan")).filter(({ plan }) =>
     [plan.insurer, ...plan.network].includes(me.person.org),
   );
-  if (!own.length) throw new Mistake(t("This plan is not your organisation's."));
+  if (!own.length) throw new Mistake(t("This plan belongs to another organisation."));
   for (const paper of own) {
     if (paper.circle) await enter(me, paper.circle);
     await keepPlan(me, paper);
@@ -74,12 +74,12 @@ export const savePlan = (paper) =>
 /** @param {Session} me @param {Paper} paper */
 export function planName(me, { plan }) {
   const others = [plan.insurer, ...plan.network].filter((it) => it !== me.person.org).map(me.organisation);
-  return t("Plan {number} with {organisation}", { number: plan.id.slice(0, 8), organisation: others.join(", ") });
+  return t("{organisation}, created {moment}", { moment: moment(plan.registered), organisation: others.join(", ") });
 }
 
 /** `system|code`, as claims and plans name a service. @param {string} typed */
 export function serviceCode(typed) {
   const code = /^\d{6,18}$/.test(typed) ? `http://snomed.info/sct|${typed}` : typed.replace(/\s*\|\s*/, "|");
-  if (!/^\S+\|\S+$/.test(code)) throw new Mistake(t("Write a service as its number in SNOMED CT, or as system|code."));
+  if (!/^\S+\|\S+$/.test(code)) throw new Mistake(t("Enter a SNOMED CT code, or another code as system|code."));
   return code;
 }

@@ -1,9 +1,10 @@
-// One's account of CARE.
+// A user's CARE balance and transactions.
 
 import { circlesOf, ifEntered } from "../circles.js";
 import { h } from "../dom.js";
 import { amount, amountField, field, form, personNumber } from "../forms.js";
-import { card, faint, folded, row, rows } from "../parts.js";
+import { longTable } from "../long-table.js";
+import { card, empty, faint, folded, row, rows } from "../parts.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
 import { moment, money, t } from "../texts.js";
@@ -18,28 +19,38 @@ export async function page(me) {
   const [balance, entries] = await Promise.all([token.balanceOf(me.id, "CARE"), all(token.statement, "CARE")]);
   const inCircles = (await Promise.all(circlesOf(me).map((it) => ifEntered(circleRows(me, it))))).flat();
   const sending = form(
-    [field(t("The receiver's number"), "to"), amountField(t("Amount"), "amount")],
+    [field(t("Recipient's account ID"), "to"), amountField(t("Amount"), "amount")],
     t("Send"),
     async (typed) => {
       await token.transfer(personNumber(typed.text("to")), "CARE", amount(typed.text("amount")));
-      go(t("Sent."));
+      go(t("Payment sent."));
     },
   );
   return {
-    title: t("Money"),
+    title: t("Wallet"),
     content: [
-      card(t("Balance"), h("p", { class: "figure" }, money(balance.amount))),
+      card(
+        t("Available"),
+        h("p", { class: "figure" }, money(balance.amount)),
+        faint(t("CARE is the currency for visits, claims and study rewards in Carecord.")),
+      ),
       inCircles.length > 0 &&
         card(
-          t("For and from claims"),
+          t("Claims accounts"),
           rows(inCircles, (it) => it, ""),
           faint(
-            t("This lies apart, where only hospital and insurer see it. What goes there is listed below as redeemed."),
+            t(
+              "Only the hospital and the insurer can see these accounts. Transfers to them are listed below as withdrawals.",
+            ),
           ),
         ),
       card(
-        t("Movements"),
-        rows(entries.reverse(), (entry) => movement(me, entry), t("Nothing has moved yet.")),
+        t("Transactions"),
+        entries.length
+          ? longTable(t("Transactions"), [t("Date"), t("Description"), t("Amount")], entries.reverse(), (it) =>
+              movement(me, it),
+            )
+          : empty("wallet", t("No transactions yet"), t("Ask your organisation to add funds to your account.")),
       ),
       folded(t("Send money"), sending),
     ],
@@ -58,16 +69,16 @@ function movement(me, { movement, from, to, amount, at }) {
   const isOut = to !== `p:${me.id}`;
   const other = /^p:(.*)/.exec((isOut ? to : from) ?? "")?.[1];
   const what = {
-    mint: t("Issued"),
-    burn: t("Redeemed"),
+    mint: t("Funds added"),
+    burn: t("Withdrawal"),
     transfer: t("Transfer"),
     hold: t("Deposit"),
     payout: t("Payment"),
     refund: t("Refund"),
   };
-  return row(
-    what[movement],
-    [moment(at), other && me.nameOf(other)],
+  return [
+    moment(at),
+    [what[movement], other && h("small", {}, me.nameOf(other))],
     h("strong", {}, (isOut ? "−" : "+") + money(amount)),
-  );
+  ];
 }

@@ -1,13 +1,15 @@
 // A clinician bills a patient's insurer for one service. A hospital's own system hands in FHIR by `carecord claim submit`.
 
+import { savedStatements, statementForm, statementOf } from "../../bills/statements.js";
 import { loadPlans, planName, serviceCode } from "../../circles.js";
-import { claimName, stateOf } from "../../claim.js";
+import { stateOf } from "../../claim.js";
 import { amount, amountField, choice, field, fileField, fileText, form } from "../../forms.js";
-import { card, download, faint, folded, row, rows } from "../../parts.js";
+import { longTable } from "../../long-table.js";
+import { card, download, empty, faint, folded } from "../../parts.js";
 import { askAuthorisation, atPlan, handIn, readRequests } from "../../sdk/claims.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { moment, t } from "../../texts.js";
+import { moment, money, t } from "../../texts.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Paper } from "../../sdk/claims.js" */
@@ -17,33 +19,51 @@ import { moment, t } from "../../texts.js";
 export async function page(me, patient) {
   // Amounts are typed in hundredths.
   const plans = (me.kept.plans ?? []).filter((it) => Object.hasOwn(it.members, patient) && (it.decimals ?? 2) === 2);
-  const loading = form([fileField(t("The plan's file"), "plan")], t("Load"), (typed) =>
+  const loading = form([fileField(t("Plan file"), "plan")], t("Import"), (typed) =>
     loadPlans(me, typed).then(() => go()),
   );
   return {
     title: t("Billing: {name}", { name: me.nameOf(patient) }),
+    wide: true,
     content: plans.length
       ? [
-          card(t("Hand in a claim"), claiming(me, patient, plans)),
-          card(
-            t("Claims"),
-            rows(
-              await handedIn(me, patient, plans),
-              (it) => row(claimName(it), [moment(it.submitted)], stateOf(it)),
-              t("There are none."),
-            ),
-          ),
-          folded(t("Ask the insurer first"), asking(me, patient, plans)),
-          folded(t("Load a plan's file"), loading),
+          card(t("New claim"), claiming(me, patient, plans)),
+          await claimCards(me, await handedIn(me, patient, plans)),
+          folded(t("Request prior authorisation"), asking(me, patient, plans)),
+          folded(t("Import a plan file"), loading),
         ]
       : [
           card(
-            t("Load a plan's file"),
-            faint(t("No plan on this device has this patient. Their insurer sends you the file.")),
+            t("Import a plan file"),
+            faint(t("This patient is not in any plan on this device. Ask their insurer for the latest plan file.")),
             loading,
           ),
         ],
   };
+}
+
+/** @param {Session} me @param {import("../../model.js").Claim[]} claims */
+async function claimCards(me, claims) {
+  if (!claims.length)
+    return card(
+      t("Claims"),
+      empty("bill", t("No claims yet"), t("Claims that you submit for this patient appear here.")),
+    );
+  const saved = await savedStatements(me);
+  const headings = [t("Submitted"), t("Status"), t("Billed"), t("Insurer's share"), t("Patient's share")];
+  const list = longTable(t("Claims"), headings, claims, (claim) => {
+    const known = statementOf(saved, claim);
+    const parts = /** @type {const} */ (["submitted", "insurer", "patient"]);
+    return [
+      moment(claim.submitted),
+      stateOf(claim, known),
+      ...parts.map((it) => (known ? money(known.totals[it], known.currency) : faint(t("Not known")))),
+    ];
+  });
+  const note = t(
+    "A processed claim may have been denied. Add the insurer's statement to see the result. Payments appear in your balance.",
+  );
+  return [card(t("Claims"), list, faint(note)), statementForm(me, claims)];
 }
 
 /** The newest first. @param {Session} me @param {string} patient @param {Paper[]} plans */
@@ -63,29 +83,29 @@ const serviceFields = (me, plans) => [
     "which",
     plans.map((it, at) => [`${at}`, planName(me, it)]),
   ),
-  field(t("Service"), "code", {}, t("Its number in SNOMED CT, or system|code")),
+  field(t("Service"), "code", {}, t("A SNOMED CT code, or system|code")),
 ];
 
 /** @param {Session} me @param {string} patient @param {Paper[]} plans */
 function claiming(me, patient, plans) {
   const fields = [
     serviceFields(me, plans),
-    field(t("Date"), "day", { type: "date", value: new Date(1000 * me.now()).toISOString().slice(0, 10) }),
+    field(t("Date of service"), "day", { type: "date", value: new Date(1000 * me.now()).toISOString().slice(0, 10) }),
     amountField(t("Amount"), "charge"),
-    fileField(t("The request's file, if you asked first"), "request", false),
+    fileField(t("Prior authorisation request (optional)"), "request", false),
   ];
-  return form(fields, t("Hand it in"), async (typed) => {
+  return form(fields, t("Submit claim"), async (typed) => {
     const items = [{ code: serviceCode(typed.text("code")), charge: Number(amount(typed.text("charge"))) }];
     const requests = typed.file("request") && readRequests(await fileText(typed, "request"));
     await handIn(me.person, plans[Number(typed.text("which"))], patient, { day: typed.text("day"), items, requests });
-    go(t("The insurer has the claim."));
+    go(t("Claim submitted."));
   });
 }
 
 /** @param {Session} me @param {string} patient @param {Paper[]} plans */
 const asking = (me, patient, plans) =>
-  form(serviceFields(me, plans), t("Ask"), async (/** @type {Typed} */ { text }) => {
+  form(serviceFields(me, plans), t("Create request"), async (/** @type {Typed} */ { text }) => {
     const request = await askAuthorisation(me.person, plans[Number(text("which"))], patient, serviceCode(text("code")));
     download(`request-${request.asked.authorisation.id.slice(0, 8)}.json`, JSON.stringify(request, null, 2));
-    go(t("The request's file is saved. Send it to the insurer, and keep it for the claim."));
+    go(t("The request was downloaded. Send it to the insurer, and attach it to the claim later."));
   });

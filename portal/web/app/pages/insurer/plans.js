@@ -3,22 +3,12 @@
 import { circlesOf, enter, keepPlan, loadPlans, planName, savePlan, serviceCode } from "../../circles.js";
 import { deskOf, serviceName } from "../../claim.js";
 import { filled, h } from "../../dom.js";
-import {
-  amount,
-  amountField,
-  button,
-  choice,
-  countField,
-  field,
-  fileField,
-  fileText,
-  form,
-  personNumber,
-} from "../../forms.js";
-import { actions, card, facts, faint, folded, row, rows } from "../../parts.js";
+import { amount, amountField, button, choice, countField, field, fileField, fileText, form } from "../../forms.js";
+import { patientField, patientFrom } from "../../identity/patient-field.js";
+import { actions, card, empty, facts, faint, folded, table } from "../../parts.js";
 import { enroll, makePlan, readRequests } from "../../sdk/claims.js";
 import { go } from "../../shell.js";
-import { t } from "../../texts.js";
+import { money, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
 /** @import { Typed } from "../../forms.js" */
@@ -29,33 +19,44 @@ import { Mistake } from "../../trouble.js";
 export async function page(me) {
   await me.learnNames();
   const plans = me.kept.plans ?? [];
-  const planRow = (/** @type {Paper} */ it) =>
-    row(
-      h("strong", {}, planName(me, it)),
-      [t("members: {count}", { count: Object.keys(it.members).length })],
-      button(t("Save as a file"), () => savePlan(it)),
-    );
   return {
     title: t("Plans"),
     content: [
       card(
         t("On this device"),
-        rows(plans, planRow, t("There are none.")),
-        faint(t("Keep each plan's newest file: without it no claim is decided.")),
+        planTable(me, plans),
+        faint(t("Keep the latest file of each plan. You need it to process claims.")),
       ),
       plans.length > 0 && [
         folded(t("Enrol a patient"), enrolling(me, plans)),
-        folded(t("Answer a hospital's request"), answering(me, plans)),
+        folded(t("Review a prior authorisation request"), answering(me, plans)),
       ],
       folded(
-        t("Load a plan's file"),
-        form([fileField(t("The plan's file"), "plan")], t("Load"), (typed) =>
-          loadPlans(me, typed).then(() => go(t("Done."))),
+        t("Import a plan file"),
+        form([fileField(t("Plan file"), "plan")], t("Import"), (typed) =>
+          loadPlans(me, typed).then(() => go(t("Plan imported."))),
         ),
       ),
-      folded(t("Make a plan"), making(me)),
+      folded(t("New plan"), making(me)),
     ],
   };
+}
+
+/** @param {Session} me @param {Paper[]} plans */
+function planTable(me, plans) {
+  if (!plans.length)
+    return empty("shield", t("No plans on this device"), t("Create a plan, or import the file of an existing one."));
+  return table(
+    t("Plans"),
+    [t("Plan"), t("Annual deductible"), t("Coinsurance (%)"), t("Members"), t("Plan file")],
+    plans.map((it) => [
+      planName(me, it),
+      money(it.plan.terms.deductible, it.plan.terms.currency),
+      `${it.plan.terms.coinsuranceBps / 100}`,
+      `${Object.keys(it.members).length}`,
+      button(t("Download"), () => savePlan(it)),
+    ]),
+  );
 }
 
 /** @param {Session} me */
@@ -63,7 +64,7 @@ function making(me) {
   const circles = circlesOf(me);
   if (!circles.length)
     return faint([
-      t("Your operator first makes a circle with the hospital:"),
+      t("No hospital is connected yet. Ask your operator to run:"),
       " ",
       h("code", {}, "carecord circle create"),
     ]);
@@ -73,17 +74,17 @@ function making(me) {
       "circle",
       circles.map((it) => [it.channel, me.organisation(it.other)]),
     ),
-    countField(t("The patient's share, in percent"), "share", 20, 0, 100),
-    amountField(t("What a patient pays first each year"), "deductible", "0"),
+    countField(t("Coinsurance (%)"), "share", 20, 0, 100),
+    amountField(t("Annual deductible"), "deductible", "0"),
     field(
-      t("A service that needs your yes beforehand"),
+      t("Service that needs prior authorisation (optional)"),
       "code",
       { required: false },
-      t("Its number in SNOMED CT, or system|code"),
+      t("A SNOMED CT code, or system|code"),
     ),
-    amountField(t("The most that is allowed for it"), "allowed", "0"),
+    amountField(t("Allowed amount for this service"), "allowed", "0"),
   ];
-  return form(fields, t("Make the plan"), async (typed) => {
+  return form(fields, t("Create plan"), async (typed) => {
     const wish = { hospital: circles.find((it) => it.channel === typed.text("circle"))?.other ?? "", ...planIn(typed) };
     await kept(me, await makePlan(await enter(me, typed.text("circle")), wish));
   });
@@ -92,7 +93,7 @@ function making(me) {
 /** @param {Typed} typed */
 function planIn({ text }) {
   const [deductible, allowed] = [text("deductible"), text("allowed")].map((it) => Number(amount(it)));
-  if (text("code") && !allowed) throw new Mistake(t("Say what is allowed for the service."));
+  if (text("code") && !allowed) throw new Mistake(t("Enter the allowed amount for the service."));
   const service = { allowed, copay: 0, deductible: true, authorisation: true, excluded: false };
   return {
     terms: /** @type {const} */ ({
@@ -114,16 +115,12 @@ function enrolling(me, plans) {
       "which",
       plans.map((it, at) => [`${at}`, planName(me, it)]),
     ),
-    field(
-      t("Their number"),
-      "id",
-      {},
-      t("They allow it first, under Sharing and Insurance. The cover lasts a year from today."),
-    ),
+    patientField(me, t("Patient"), "id"),
+    faint(t("The patient must first give you access on their Bills page. Cover lasts one year from today.")),
   ];
-  const unknown = new Mistake(t("Nobody with this number has allowed it yet, under Sharing and Insurance."));
-  return form(fields, t("Enrol"), ({ text }) =>
-    enroll(me.person, plans[Number(text("which"))], personNumber(text("id"))).then(
+  const unknown = new Mistake(t("This patient has not given you access yet. They can do so on their Bills page."));
+  return form(fields, t("Enrol"), async ({ text }) =>
+    enroll(me.person, plans[Number(text("which"))], await patientFrom(me, text("id"))).then(
       (paper) => kept(me, paper),
       (error) => Promise.reject(error.code === "CR-CC-030" ? unknown : error),
     ),
@@ -134,13 +131,13 @@ function enrolling(me, plans) {
 async function kept(me, paper) {
   savePlan(paper);
   await keepPlan(me, paper);
-  go(t("The plan's file is saved. Send it to the hospital, and to nobody else."));
+  go(t("The plan file was downloaded. It is confidential: send it only to the hospital."));
 }
 
 /** @param {Session} me @param {Paper[]} plans */
 function answering(me, plans) {
   const asked = h("div", { class: "stack" });
-  const read = form([fileField(t("The request's file"), "request")], t("Read it"), async (typed) => {
+  const read = form([fileField(t("Request file"), "request")], t("Open request"), async (typed) => {
     filled(
       asked,
       readRequests(await fileText(typed, "request")).map((it) => requestOf(me, plans, it)),
@@ -156,14 +153,15 @@ function requestOf(me, plans, request) {
     .flatMap((it) => Object.values(it.members))
     .find((it) => it.enrolment.id === enrolment)?.enrolment;
   const desk = member && deskOf(me, member.plan);
-  if (!member || !desk) throw new Mistake(t("The request is for no member of the plans on this device."));
+  if (!member || !desk)
+    throw new Mistake(t("The patient in this request is not in any plan on this device. Import the latest plan file."));
   const answer = (/** @type {"permit" | "deny"} */ decision) => () =>
-    desk.answer(request, decision).then(() => go(t("Done.")));
+    desk.answer(request, decision).then(() => go(t("Your decision was recorded.")));
   return [
     facts([
       [t("Patient"), me.nameOf(member.member)],
       [t("Service"), serviceName(request.code)],
     ]),
-    actions(button(t("Authorise for 90 days"), answer("permit"), { main: true }), button(t("Refuse"), answer("deny"))),
+    actions(button(t("Authorise for 90 days"), answer("permit"), { main: true }), button(t("Deny"), answer("deny"))),
   ];
 }

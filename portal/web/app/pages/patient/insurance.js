@@ -1,134 +1,113 @@
-// A patient lets an insurer read what is claimed, which is not the chart.
+// A patient's bills: what is owed, and for what.
 
-import { circlesOf, enterWith, ifEntered } from "../../circles.js";
-import { serviceName, stateOf } from "../../claim.js";
-import { filled, h } from "../../dom.js";
-import { button, form } from "../../forms.js";
-import { card, faint, row, rows } from "../../parts.js";
-import { ended, inForce } from "../../permissions.js";
-import { all, jsonIn, list, object, text, textOf } from "../../sdk.js";
-import { go } from "../../shell.js";
-import { staffPicker } from "../../staff.js";
-import { day, moment, money, t } from "../../texts.js";
-import { trailRow } from "../../trail.js";
+import { insurerAccess } from "../../bills/access.js";
+import { claimTable } from "../../bills/claims.js";
+import { statementForm } from "../../bills/statements.js";
+import { billsOf, instalmentsOf, isAgreed, totalOf } from "../../bills.js";
+import { h } from "../../dom.js";
+import { longTable } from "../../long-table.js";
+import { buttonLink, callout, empty, faint, panel, tag } from "../../parts.js";
+import { day, money, t } from "../../texts.js";
 import { told } from "../../trouble.js";
 
-/** @import { Claim, Entry, Grant } from "../../model.js" */
-/** @import { Person } from "../../sdk.js" */
+/** @import { Bill, Bills } from "../../bills.js" */
+/** @import { PaymentPlan } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
-
-const YEAR_SECONDS = 365 * 86_400;
 
 /** @param {Session} me */
 export async function page(me) {
   await me.learnNames();
-  const circles = circlesOf(me);
-  /** @template T @param {(there: Person) => Promise<T[]>} list */
-  const gathered = async (list) => (await Promise.all(circles.map((it) => ifEntered(list(it.person))))).flat();
-  const [grants, claims] = await Promise.all([
-    gathered(async (there) => {
-      const permits = inForce(me, await all(there.contracts.consent.listMine)).filter((it) => it.effect === "permit");
-      return permits.map((it) => grantRow(me, there, it, permits));
-    }),
-    gathered(async (there) => (await all(there.contracts.claims.statement)).map((claim) => ({ ...claim, there }))),
+  const [found, access] = await Promise.all([
+    billsOf(me),
+    insurerAccess(me).catch((error) => callout("warn", told(error))),
   ]);
-  // The audit log needs the insurer's signature. While its peer is down, the rest of the page has to work.
-  const looks = h("div", { role: "status" });
-  gathered((there) => all(there.contracts.audit.listMine)).then(
-    (trail) => filled(looks, lookRows(me, trail)),
-    (error) => filled(looks, h("p", { class: "notice bad" }, told(error))),
-  );
+  const claims = found.bills.map((it) => it.claim);
+  await me.lookUp(found.invoices.map((it) => it.payee));
   return {
-    title: t("Insurance"),
+    title: t("Bills"),
+    wide: true,
     content: [
-      me.directory.incomplete &&
-        h("p", { class: "notice bad" }, t("Not every insurer could be asked. This page may be incomplete.")),
-      card(
-        t("What you have allowed"),
-        rows(grants, (it) => it, t("No insurer may read.")),
-      ),
-      card(
-        t("Claims"),
-        rows(
-          claims.sort((a, b) => b.submitted - a.submitted),
-          (it) => claimRow(me, it.there, it),
-          t("There are none."),
-        ),
-      ),
-      circles.length > 0 && card(t("Who looked"), looks),
-      card(t("Let an insurer read what is claimed"), allowing(me)),
+      found.hasFailed &&
+        callout("warn", t("Some bills could not be loaded, so this page is incomplete. Try again later.")),
+      totalCard(totalOf(found, me.now())),
+      found.invoices.length > 0 && invoiceCard(me, found.invoices),
+      claimCard(me, found.bills),
+      claims.some((it) => it.outcome) && statementForm(me, claims),
+      found.plans.map((it) => planCard(me, it)),
+      access,
     ],
   };
 }
 
-/** @param {Session} me @param {Person} there @param {Claim} claim */
-function claimRow(me, there, claim) {
-  const services = h("div", { role: "status" });
-  const show = async () => {
-    const { items } = object(jsonIn(textOf((await there.records.open(claim.record, "PATRQT")).content)));
-    filled(
-      services,
-      list(items).map((it) => h("p", {}, `${serviceName(text(it[0]))}: ${money(text(it[2]), "").trim()}`)),
+/** @param {ReturnType<typeof totalOf>} total */
+function totalCard({ amounts, isIncomplete }) {
+  const none = isIncomplete ? t("Not known yet") : t("Nothing to pay");
+  return panel(
+    { icon: "wallet", title: t("Amount you owe") },
+    h("p", { class: "figure" }, amounts.join(" + ") || none),
+    isIncomplete && faint(t("Bills for which your share is not known are not included.")),
+  );
+}
+
+/** @param {Session} me @param {Bills["invoices"]} invoices */
+function invoiceCard(me, invoices) {
+  const title = t("Visit invoices");
+  return panel(
+    { icon: "calendar", title, more: buttonLink("#/visits", t("Review and pay"), { main: true }) },
+    longTable(title, [t("Booked on"), t("Clinician"), t("You owe")], invoices, (it) => [
+      day(it.opened),
+      me.nameOf(it.payee),
+      money(it.amount, it.currency),
+    ]),
+    faint(t("An invoice is paid from your deposit, and the rest is returned to you.")),
+  );
+}
+
+/** @param {Session} me @param {Bill[]} bills */
+function claimCard(me, bills) {
+  const head = /** @type {const} */ ({ icon: "bill", title: t("Insurance claims") });
+  if (!bills.length)
+    return panel(
+      head,
+      empty(
+        "bill",
+        t("No claims to show"),
+        t("Once your insurer is connected, the bills that your hospital sends to it appear here."),
+      ),
     );
+  return panel(
+    head,
+    bills.some((it) => it.claim.status === "adjudicated" && !it.statement) &&
+      callout(
+        undefined,
+        t(
+          "Your insurer may cover all, part or none of a processed claim. To see the amounts, ask your insurer for the statement and add it below.",
+        ),
+      ),
+    claimTable(me, bills),
+    faint(
+      t(
+        "Amounts are in your plan's currency. Carecord cannot see what you pay the hospital directly. You can note such payments for yourself.",
+      ),
+    ),
+  );
+}
+
+/** @param {Session} me @param {PaymentPlan} plan */
+function planCard(me, plan) {
+  const title = t("Payment plan with {organisation}", { organisation: me.organisation(plan.insurer) });
+  const open = (/** @type {number} */ due) => {
+    if (!isAgreed(plan)) return tag(t("Proposed"), "plain");
+    return due < me.now() ? tag(t("Overdue"), "warn") : tag(t("Not due yet"));
   };
-  return row(
-    [me.nameOf(claim.practitioner), services],
-    [moment(claim.submitted), me.organisation(claim.insurer)],
-    stateOf(claim),
-    button(t("What was claimed"), show),
+  return panel(
+    { icon: "clock", title },
+    longTable(title, [t("Due date"), t("Amount"), t("Status")], instalmentsOf(plan, me.now()), (it) => [
+      day(it.due),
+      [money(it.amount, it.currency), it.isLate && plan.terms.lateFee > 0 && h("small", {}, t("Includes a late fee"))],
+      it.paid ? tag(t("You paid on {day}", { day: day(it.paid) }), "good") : open(it.due),
+    ]),
+    plan.status !== "paid" &&
+      faint(t("Payment plans cannot be accepted or paid in this portal. Contact your insurer.")),
   );
-}
-
-/** @param {Session} me @param {Entry[]} trail */
-function lookRows(me, trail) {
-  const looks = trail.filter((it) => it.actor !== me.id && it.act === "open").sort((a, b) => b.at - a.at);
-  return rows(looks, (it) => trailRow(me, it), t("Nobody."));
-}
-
-/** Ends all of a clerk's permissions. If the insurer's peer is down, the main channel takes the revocations. @param {Session} me @param {Person} there @param {Grant} grant @param {Grant[]} permits */
-async function endAll(me, there, { grantee }, permits) {
-  const alike = permits.filter((it) => JSON.stringify(it.grantee) === JSON.stringify(grantee));
-  try {
-    for (const one of alike) await there.consent.revoke(one);
-  } catch {
-    for (const one of alike) await me.contracts.consent.revokeInCircles(one.id);
-  }
-}
-
-/** @param {Session} me @param {Person} there @param {Grant} grant @param {Grant[]} permits */
-function grantRow(me, there, grant, permits) {
-  const name = "subject" in grant.grantee ? me.nameOf(grant.grantee.subject) : "";
-  const end = () => endAll(me, there, grant, permits).then(() => go(ended()));
-  return row(
-    t("{name} may read what is claimed until {day}", { name, day: day(grant.until) }),
-    [],
-    button(t("End it"), end),
-  );
-}
-
-/** @param {Session} me */
-function allowing(me) {
-  const { names } = me.portal.network;
-  const insurers = Object.keys(names).filter((org) => me.directory.partners.includes(names[org]));
-  const clerks = () =>
-    insurers.flatMap((org) =>
-      me
-        .staff("insurer", org)
-        .map(([id, name]) => /** @type {[string, string]} */ ([`${org} ${id}`, `${name} (${me.organisation(org)})`])),
-    );
-  if (!insurers.length) return faint(t("Your hospital works with no insurer here yet."));
-  const fields = [
-    ...staffPicker(me, t("Who"), clerks),
-    faint(t("For a year they read the bills of your hospital, and none of your records.")),
-  ];
-  return form(fields, t("Allow"), async (typed) => {
-    const [org, subject] = typed.text("who").split(" ");
-    await (await enterWith(me, org)).consent.give({
-      grantee: { subject },
-      verbs: ["read"],
-      purposes: ["HPAYMT"],
-      until: me.now() + YEAR_SECONDS,
-    });
-    go(t("Allowed."));
-  });
 }
