@@ -1,5 +1,6 @@
 // From the metadata of the health contracts to the two files that make their calls.
 
+import { careTables } from "./care-tables.js";
 import { python } from "./python.js";
 
 /**
@@ -22,6 +23,7 @@ const WORDS_IN_PLACE = 3;
 
 /** @param {Metadata} metadata @returns {Record<string, string>} by path */
 export const generated = (metadata) => ({
+  "src/care/tables.js": careTables(),
   "src/health/functions.js": functions(metadata),
   "src/health/model.d.ts": new Model(metadata).text(),
   "../python/carecord/model.py": python(metadata),

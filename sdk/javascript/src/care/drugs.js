@@ -1,0 +1,126 @@
+// What a drug or an allergen is, as far as its codes and names say.
+// A mark is one way in which the two can match: `code:…`, `word:…` or `class:…`.
+
+import { codesOf, conceptName, specificTokens } from "./concept.js";
+import { contentsOf } from "./names.js";
+import { ATC, DRUGS, NAME_LETTERS_MIN, RXNORM, SNOMED } from "./tables.js";
+import { at, distinct, hasPhrase, words } from "./values.js";
+
+/** @import { Fact } from "./facts.js" */
+/** @import { Code } from "./types.js" */
+/** @typedef {{ codes: Code[], names: string[] }} Substance */
+
+const list = (text = "") => text.split(/\s+/).filter(Boolean);
+/** @param {string} word */
+const singular = (word) => (word.endsWith("s") ? word.slice(0, -1) : word);
+
+const [GENERIC, NON_DRUGS] = [new Set(list(DRUGS.generic)), new Set(list(DRUGS.nondrugs))];
+const FILLERS = new Set([...GENERIC, ...list(DRUGS.fillers)]);
+const SYNONYMS = new Map(Object.entries(DRUGS.synonyms));
+const CLASSES = DRUGS.classes.map(drugClass);
+
+/** @param {typeof DRUGS.classes[number]} row */
+function drugClass(row) {
+  const [prefixes, suffixes, except, snomed, rxnorm, icd10, atc] = [
+    row.prefixes,
+    row.suffixes,
+    row.except,
+    row.snomed,
+    row.rxnorm,
+    row.icd10,
+    row.atc,
+  ].map(list);
+  const names = (row.names ?? []).map((it) => ` ${singular(it)} `);
+  const isMember = (/** @type {string} */ word) =>
+    (prefixes.some((it) => word.startsWith(it)) || suffixes.some((it) => word.endsWith(it))) &&
+    !except.some((it) => word.startsWith(it));
+  return {
+    mark: `class:${row.name}`,
+    narrower: (row.includes ?? []).map((it) => `class:${it}`),
+    /** @param {string[]} name its words in the singular */
+    isNamed(name) {
+      const text = ` ${name.join(" ")} `;
+      return names.some((it) => text.includes(it)) || name.some(isMember);
+    },
+    /** @param {Code} code */
+    has({ system, code }) {
+      if (system === ATC) return atc.some((it) => code.startsWith(it));
+      return (
+        system === SNOMED ? snomed : system === RXNORM ? rxnorm : system?.includes("icd-10") ? icd10 : []
+      ).includes(code);
+    },
+  };
+}
+
+/** @param {string} word */
+const isFiller = (word) => FILLERS.has(word) || FILLERS.has(singular(word));
+/** The words without digits, and with synonyms replaced: `Amoxicillin500mg` has `amoxicillin`. @param {string} name */
+const letters = (name) => words(name.replace(/\d/g, " ")).map((it) => SYNONYMS.get(it) ?? it);
+/** Counts UTF-8 bytes, so that two Chinese characters can name a substance. @param {string} word */
+const isLongEnough = (word) =>
+  word.length >= NAME_LETTERS_MIN || encodeURI(word).replace(/%../g, "%").length >= NAME_LETTERS_MIN;
+
+/** @param {Fact} fact @returns {Substance} */
+export function substanceOf(fact) {
+  const { concepts, displays } = contentsOf(fact.writer, fact.resource);
+  const paths =
+    fact.topic === "Medication" ? [] : ["code", "reaction.substance", "extension.extension.valueCodeableConcept"];
+  const all = [...concepts, ...paths.flatMap((it) => at(fact.resource, it))];
+  const named = all.flatMap((concept) => {
+    const codes = codesOf(concept);
+    const isBareCode = concept?.text === undefined && codes.length && codes.every((it) => /\d/.test(it.code));
+    return [isBareCode ? "" : conceptName(concept), ...codes.map((it) => it.display ?? "")].filter(Boolean);
+  });
+  const names = [...displays, ...named];
+  return { codes: all.flatMap(codesOf), names: names.length ? names : [fact.detail("text")] };
+}
+
+/** Whether more than its code can be compared. @param {Substance} substance */
+export const isKnown = (substance) => [...allergenMarks(substance)].some((it) => !it.startsWith("code:"));
+
+/** Whether an allergen's name has foods or materials, and nothing else. @param {string} name */
+export function isNonDrug(name) {
+  const isListed = (/** @type {string} */ it) => NON_DRUGS.has(it) || NON_DRUGS.has(singular(it));
+  const all = words(name);
+  return (
+    all.some(isListed) &&
+    all.every((it) => isListed(it) || GENERIC.has(it)) &&
+    !hasPhrase(name, "drug,medication,medicine,antibiotic,antibacterial")
+  );
+}
+
+/** Equal for names that differ only in strength, form, salt, or a brand such as `[Coumadin]` or `(COUMADIN)`. @param {string} name */
+export function substanceKey(name) {
+  const outside = name.split(/[[\]]/).filter((_, place) => place % 2 === 0);
+  const generic = outside.flatMap((part) =>
+    part.split(/[()]/).filter((it, place) => place % 2 === 0 || /\p{Lowercase}/u.test(it)),
+  );
+  const named = words(generic.join(" ")).filter((it) => !/^\d/.test(it) && !isFiller(it));
+  return (named.length ? distinct(named).sort() : words(name)).join(" ");
+}
+
+/** @param {Substance} substance */
+export function allergenMarks({ codes, names }) {
+  const marks = new Set(specificTokens(codes).map((it) => `code:${it}`));
+  for (const name of names.map(letters)) {
+    const [before, singulars] = [marks.size, name.map(singular)];
+    const substances = name.filter((it) => !isFiller(it) && isLongEnough(it));
+    for (const it of CLASSES) if (it.isNamed(singulars)) marks.add(it.mark);
+    for (const it of substances) marks.add(`word:${singular(it)}`);
+    // "Potassium chloride" and "egg" have no word that names a substance by itself.
+    const specific = name.filter((it) => !GENERIC.has(it));
+    if (marks.size === before && !substances.length && specific.length)
+      marks.add(`word:${specific.map(singular).join(" ")}`);
+  }
+  for (const it of CLASSES) if (codes.some(it.has)) marks.add(it.mark);
+  return marks;
+}
+
+/** The marks of an allergen, every word and pair of words in the names, and the wider classes. @param {Substance} substance */
+export function drugMarks(substance) {
+  const marks = allergenMarks(substance);
+  for (const name of substance.names.map((it) => letters(it).map(singular)))
+    for (const [place, word] of name.entries())
+      marks.add(`word:${word}`).add(`word:${name.slice(place, place + 2).join(" ")}`);
+  return [...marks, ...CLASSES.filter((it) => it.narrower.some((mark) => marks.has(mark))).map((it) => it.mark)];
+}

@@ -1,0 +1,199 @@
+// The facts of a chart. Two resources are merged only if every clinical field is equal: a duplicate is better than a loss.
+
+import { digest } from "./digest.js";
+import { ADMINISTRATIVE_FIELDS, describe, flawTags, sourceOf, unnamed } from "./entry.js";
+import { ROLES } from "./store.js";
+import { DIRECTIVE_CODES, NOT_CLINICAL } from "./tables.js";
+import {
+  clean,
+  compare,
+  distinct,
+  fieldsOf,
+  groupBy,
+  inKeyOrder,
+  items,
+  joined,
+  sortedBy,
+  sortedJson,
+  string,
+  texts,
+  word,
+} from "./values.js";
+import { whenOf } from "./when.js";
+import { PLAIN } from "./wording.js";
+import { Writer } from "./writer.js";
+
+/** @import { Item } from "./item.js" */
+/** @import { Store } from "./store.js" */
+/** @import { Entry, Fhir, Source } from "./types.js" */
+/** @import { When } from "./when.js" */
+/** @import { Wording } from "./wording.js" */
+/** One resource that states a fact. @typedef {{ item: Item, resource: Fhir, source: Source }} Origin */
+
+const TOPICS = {
+  Allergy: ["AllergyIntolerance"],
+  Problem: ["Condition"],
+  Medication: [],
+  Result: ["Observation", "DiagnosticReport"],
+  VitalSign: [],
+  Immunization: ["Immunization"],
+  Procedure: ["Procedure"],
+  Device: ["Device", "DeviceUseStatement"],
+  Directive: [],
+  Flag: ["Flag"],
+  Encounter: ["Encounter"],
+  Note: ["DocumentReference", "Composition", "Media", "ClinicalImpression"],
+  Other: [],
+};
+/** @typedef {keyof typeof TOPICS} Topic */
+const BY_TYPE = new Map(
+  Object.entries(TOPICS).flatMap(([topic, types]) => types.map((it) => [it, /** @type {Topic} */ (topic)])),
+);
+const LEFT_OUT = new Set(["", ...NOT_CLINICAL.split(" ")]);
+const DIRECTIVE_PATHS = ["scope", "category", "type", "code"].map((it) => `${it}.coding.code`);
+
+/** Nothing if the resource is not an entry of a chart. @param {Fhir} resource @returns {Topic | undefined} */
+function topicOf(resource) {
+  const type = word(resource?.resourceType);
+  if (LEFT_OUT.has(type)) return undefined;
+  if (type.startsWith("Medication")) return "Medication";
+  const mayBeDirective = ["Consent", "DocumentReference", "Observation", "ServiceRequest"].includes(type);
+  if (
+    mayBeDirective &&
+    DIRECTIVE_PATHS.some((path) => texts(resource, path).some((it) => DIRECTIVE_CODES.includes(it)))
+  )
+    return "Directive";
+  if (type === "Observation" && texts(resource, "category.coding.code").includes("vital-signs")) return "VitalSign";
+  return type === "ServiceRequest" && resource.doNotPerform === true ? "Flag" : (BY_TYPE.get(type) ?? "Other");
+}
+
+/** An entry together with the resources behind it. */
+export class Fact {
+  /** @type {Origin[]} */
+  origins = [];
+  /** @type {Item[]} */
+  items = [];
+  /** When it happened, or else when it was last recorded. */
+  bestDate = "";
+  /** @type {When | undefined} */
+  when;
+  /** The entry in a display language. @type {Entry | undefined} */
+  shown;
+
+  /** @param {Writer} writer @param {Fhir} resource @param {Topic} topic */
+  constructor(writer, resource, topic) {
+    this.writer = writer;
+    this.resource = resource;
+    this.topic = topic;
+    /** The entry as `$chart` has it. */
+    this.plain = describe(writer, resource, topic);
+    this.type = this.plain.type;
+    this.name = this.plain.name;
+    this.codes = this.plain.codes ?? [];
+    this.status = this.plain.status ?? "";
+    this.mayApply = this.plain.phase === "current" || this.plain.phase === "unknown";
+    this.isUnnamed = this.name.startsWith("Unnamed") && this.name === unnamed(this.type, PLAIN);
+    this.isCritical = !!(this.plain.critical || this.plain.components?.some((it) => it.critical));
+  }
+
+  /** Completes it with all the resources that state it. @param {Origin[]} origins */
+  statedBy(origins) {
+    const recorded = (/** @type {Source} */ it) => whenOf(it.date ?? "");
+    this.origins = origins.sort(
+      ({ source: a }, { source: b }) =>
+        ROLES.indexOf(a.role) - ROLES.indexOf(b.role) ||
+        compare(recorded(b), recorded(a)) ||
+        compare(a.record, b.record),
+    );
+    this.items = origins.map((it) => it.item);
+    const flaws = this.items.flatMap(flawTags).map((it) => clean(string(it.display) ?? it.code));
+    if (flaws.length) this.plain.flaws = distinct(flaws).sort();
+    this.plain.sources = origins.map((it) => it.source);
+    this.bestDate = this.plain.date ?? sortedBy(this.plain.sources, recorded).at(-1)?.date ?? "";
+    this.when = whenOf(this.bestDate);
+    return this;
+  }
+
+  /** The text of all details with this label. @param {string} label */
+  detail(label, wording = PLAIN) {
+    const { details } = wording.entry(this);
+    return details
+      ? joined(
+          details.map((it) => (it.key ?? it.label) === label && !it.technical && it.text),
+          ", ",
+        )
+      : "";
+  }
+
+  /** Each hospital and each lay author once. */
+  authors() {
+    return inKeyOrder(new Map(this.plain.sources.map((it) => [ROLES.indexOf(it.role) + PLAIN.author(it), it])));
+  }
+
+  /** `at HospitalAMSP and according to the patient`. @param {Wording} w */
+  whence(w) {
+    return this.authors()
+      .map((it) => w.whence(it))
+      .join(w.say(" and "));
+  }
+}
+
+/** The newest first. @param {Store} store */
+export function factsOf(store) {
+  const described = describedDevices(store);
+  /** @type {Fact[]} */
+  const all = [];
+  for (const item of inKeyOrder(store.items)) {
+    const writer = new Writer(store, item.value, PLAIN);
+    // A contained Device is an instrument, or is described by the statement that contains it.
+    for (const resource of [item.value, ...items(item.value.contained).filter((it) => it?.resourceType !== "Device")]) {
+      const topic = topicOf(resource);
+      if (!topic || described.has(resource)) continue;
+      store.guarded(item.sheet, resource.resourceType, () => {
+        const fact = new Fact(writer, resource, topic);
+        fact.origins.push({ item, resource, source: sourceOf(writer, item, resource) });
+        all.push(fact);
+      });
+    }
+  }
+  const alike = inKeyOrder(groupBy(all, (it) => JSON.stringify(it.plain)));
+  const equal = alike.flatMap((some) => (some.length > 1 ? inKeyOrder(groupBy(some, hiddenIdentity)) : [some]));
+  return equal
+    .map((same) => same[0].statedBy(same.map((it) => it.origins[0])))
+    .sort((one, other) => compare(other.when, one.when));
+}
+
+/** What tells apart two facts that read the same: their codes and attached bytes. @param {Fact} fact */
+function hiddenIdentity({ resource, topic, plain, isUnnamed }) {
+  const clinical = fieldsOf(resource).filter((it) => !ADMINISTRATIVE_FIELDS.has(it) && it !== "category");
+  const hidden = collectHidden(
+    clinical.map((it) => resource[it]),
+    [],
+  ).sort();
+  // Without a date of its own, a result or an event is told from its repetition only by when it was recorded.
+  const isStanding = ["Allergy", "Problem", "Medication", "Device", "Flag"].includes(topic);
+  const recorded = isStanding || plain.date ? "" : word(resource.issued);
+  return JSON.stringify([Object.keys(TOPICS).indexOf(topic), hidden, recorded, isUnnamed ? sortedJson(resource) : ""]);
+}
+
+/** @param {Fhir} value @param {string[]} found */
+function collectHidden(value, found) {
+  if (typeof value.code === "string") found.push(value.code);
+  for (const it of [value.data, value.url]) if (typeof it === "string") found.push(digest(it));
+  for (const it of Object.values(value)) if (it && typeof it === "object") collectHidden(it, found);
+  return found;
+}
+
+/** Devices that get no entry of their own: a statement describes them, or they are the software that wrote a document. @param {Store} store */
+function describedDevices(store) {
+  const devices = new Set();
+  const itemAt = (/** @type {Fhir} */ it) => store.item(word(it?.reference));
+  for (const { type, value, system } of store.items.values()) {
+    const used = type === "DeviceUseStatement" && value.status !== "entered-in-error" && itemAt(value.device);
+    if (used && used.system === system) devices.add(used.value);
+    if (type !== "Composition" && type !== "DocumentReference") continue;
+    for (const author of items(value.author).map(itemAt))
+      if (author?.type === "Device" && author.value.patient === undefined) devices.add(author.value);
+  }
+  return devices;
+}

@@ -1,0 +1,119 @@
+// What a chart is known to lack: records that give nothing, and references that lead nowhere.
+
+import { contentsOf } from "./names.js";
+import { SECTIONS } from "./tables.js";
+import { compact, distinct, ensure, firstText, inKeyOrder, items, sortedBy, texts } from "./values.js";
+import { PLAIN } from "./wording.js";
+
+/** @import { Fact } from "./facts.js" */
+/** @import { Item } from "./item.js" */
+/** @import { Sheet } from "./store.js" */
+/** @import { Missing } from "./types.js" */
+/** @import { Wording } from "./wording.js" */
+/** @typedef {{ reason: Missing["reason"], record: string, types: string[], text: (wording: Wording) => string }} Gap */
+/** @typedef {(wording: Wording, record: string) => string} Sentence */
+
+const REASONS = ["unopened", "tooLarge", "notFhir", "malformed", "partial", "replaced", "notDelivered", "unresolved"];
+
+/** @param {Sheet} sheet @param {Gap["reason"]} reason @param {Sentence} sentence @param {string[]} types @returns {Gap} */
+const gap = (sheet, reason, sentence, types = []) => ({
+  reason,
+  record: sheet.id,
+  types,
+  text: (w) => sentence(w, w.record(sheet.id, sheet.author)),
+});
+
+/** @param {Sheet} sheet */
+export function gapsOfRecord(sheet) {
+  const { author, firstAuthor, document, unopened } = sheet;
+  /** @type {Gap[]} */
+  const gaps = [];
+  /** @param {Gap["reason"]} reason @param {Sentence} sentence */
+  const add = (reason, sentence) => gaps.push(gap(sheet, reason, sentence));
+  if (sheet.isTooLarge) add("tooLarge", (w, it) => w.say("{0} is too large to include.", it));
+  else if (unopened !== undefined) add("unopened", (w, it) => w.say("{0} does not open ({1}).", it, unopened));
+  else if (!document) add("notFhir", (w, it) => w.say("{0} is not FHIR. Open it to read it.", it));
+  else if (document.isPartial) add("partial", (w, it) => w.say("{0} is only one page of a longer list.", it));
+  if (author.id !== firstAuthor.id && author.id === sheet.patient)
+    add("replaced", (w, it) =>
+      w.say("{0} replaces a version from {1}, which is not included.", it, w.organisation(firstAuthor.organisation)),
+    );
+  return gaps;
+}
+
+/** @param {Sheet} sheet @param {string} type */
+export const malformed = (sheet, type) =>
+  gap(sheet, "malformed", (w, it) => w.say("{0} has a resource that cannot be read.", it), [type]);
+
+/** The warnings and errors of an OperationOutcome. Sync stores one for everything that it could not get. @param {Item} item */
+export function reported({ sheet, value }) {
+  const issues = items(value.issue).filter((it) => it?.severity !== "information");
+  return issues.map((issue) => {
+    const said = firstText(issue, ["details.text", "diagnostics", "code"]);
+    const types = texts(issue, "expression").map((it) => it.split(/[.[]/)[0]);
+    const what = (/** @type {Wording} */ w) =>
+      said === undefined ? w.say("an error without a description") : w.notice(said);
+    return gap(sheet, "notDelivered", (w) => w.say("From {0}: {1}", w.author(sheet.author), what(w)), types);
+  });
+}
+
+/** What the facts refer to and the chart does not have, once for each record. @param {Fact[]} facts */
+export function unresolved(facts) {
+  /** @type {Map<Sheet, Set<string>>} */
+  const topics = new Map();
+  for (const fact of facts) for (const { sheet } of fact.items) ensure(topics, sheet, () => new Set()).add(fact.topic);
+  /** @type {Map<string, Gap>} */
+  const gaps = new Map();
+  for (const fact of facts)
+    for (const { sheet } of fact.items)
+      for (const [sentence, type] of lacking(fact).concat(uncoded(fact, topics.get(sheet)))) {
+        const found = gap(sheet, "unresolved", sentence);
+        const kept = ensure(gaps, found.text(PLAIN), () => found);
+        kept.types = distinct([...kept.types, type]);
+      }
+  return inKeyOrder(gaps);
+}
+
+/** @param {Fact} fact */
+function lacking({ topic, type, writer, resource, plain }) {
+  /** @type {[Sentence, string][]} */
+  const found = [];
+  if (topic === "Medication" && contentsOf(writer, resource).isIncomplete)
+    found.push([(w, it) => w.say("{0} refers to a drug or an ingredient that is not in the chart.", it), type]);
+  if (
+    items(resource.result)
+      .concat(items(resource.hasMember))
+      .some((it) => !writer.resolve(it))
+  )
+    found.push([
+      (w, it) => w.say("{0} has a report or panel with results that are not in the chart.", it),
+      "Observation",
+    ]);
+  if (plain.attachments?.every((it) => it.absent))
+    found.push([(w, it) => w.say("{0} has a document whose content is not in the chart.", it), type]);
+  return found;
+}
+
+/** The sections of a document whose entries are not in the chart. @param {Fact} fact @param {Set<string>} [topics] of its record @returns {[Sentence, string][]} */
+function uncoded({ resource, writer }, topics) {
+  return items(resource.section).flatMap((section) => {
+    const known = SECTIONS.find(([code]) => texts(section, "code.coding.code").includes(code));
+    if (!known) return [];
+    const [, what, topic, type] = known;
+    const isOnlyText = section.text !== undefined && section.emptyReason === undefined && !topics?.has(topic);
+    if (!isOnlyText && items(section.entry).every((it) => writer.resolve(it))) return [];
+    return [
+      [
+        (w, it) => w.say("{0} has a document that gives {1} only as text. Read it among the notes.", it, w.term(what)),
+        type,
+      ],
+    ];
+  });
+}
+
+/** @param {Gap[]} gaps @param {Wording} wording @returns {Missing[]} */
+export function missingOf(gaps, wording) {
+  const key = (/** @type {Gap} */ it) => [REASONS.indexOf(it.reason), it.text(PLAIN), it.types, it.record];
+  const once = new Map(gaps.map((it) => [JSON.stringify(key(it)), it]));
+  return sortedBy(once.values(), key).map((it) => compact({ ...it, text: it.text(wording) }));
+}

@@ -1,0 +1,147 @@
+// The value of a result or of one of its components, with the laboratory's flag and range.
+
+import { codesOf, conceptName, otherName } from "./concept.js";
+import { compareDecimals, decimal } from "./decimal.js";
+import { CRITICAL_WORDS, FLAGS } from "./tables.js";
+import {
+  choice,
+  clean,
+  compact,
+  fieldsOf,
+  isObject,
+  items,
+  joined,
+  stem,
+  string,
+  texts,
+  word,
+  words,
+} from "./values.js";
+import { PLAIN } from "./wording.js";
+
+/** @import { Component, Entry, Fhir, Measurement } from "./types.js" */
+/** @import { Wording } from "./wording.js" */
+/** @import { Writer } from "./writer.js" */
+
+const MEANINGS = new Map(FLAGS);
+const UNREMARKABLE =
+  /^(normal|negative|not detected|susceptible|non-?reactive|within (the )?(normal|reference)( \w+)?)($| \()/i;
+
+/** @param {string} field */
+export const isMeasurementField = (field) =>
+  ["value", "conclusion", "interpretation", "referenceRange"].includes(stem(field));
+
+/** Its empty fields are not removed yet. @param {Writer} writer @param {Fhir} part @returns {Measurement} */
+export function measurementOf(writer, part) {
+  const isValue = (/** @type {string} */ it) =>
+    it === "conclusion" || (stem(it) === "value" && !(it === "valueQuantity" && isOnlyUnit(part[it])));
+  const flag = joined(flagsOf(part, writer.wording), ", ");
+  const quantity = quantityOf(choice(part, "value"));
+  return {
+    value: joined(
+      fieldsOf(part)
+        .filter(isValue)
+        .sort()
+        .map((it) => writer.text(part[it], it)),
+      "; ",
+    ),
+    quantity,
+    flag,
+    critical: (flag && isCritical(flagsOf(part, PLAIN).join())) || undefined,
+    range: joined(
+      items(part?.referenceRange).map((it) => writer.text(it)),
+      writer.wording.say(" or "),
+    ),
+    outsideRange: quantity && !flag ? outside(quantity, part) : undefined,
+  };
+}
+
+/** @param {Writer} writer @param {Fhir} part @returns {Component} */
+export function componentOf(writer, part) {
+  const remark = writer.rest(part, (it) => it === "code" || isMeasurementField(it), "; ");
+  return {
+    name: conceptName(part?.code, writer.wording),
+    ...compact({ codes: codesOf(part?.code), ...measurementOf(writer, part), remark }),
+  };
+}
+
+/** @param {Fhir} value @returns {Measurement["quantity"]} */
+function quantityOf(value) {
+  const number = decimal(typeof value === "number" ? value : value?.value);
+  return number
+    ? compact({ value: number, unit: clean(string(value.code) ?? value.unit), comparator: clean(value.comparator) })
+    : undefined;
+}
+
+/** A bound of the normal range, if there is just one range and it is in the value's unit. @param {Fhir} part @param {"low" | "high"} side @param {string} [unit] */
+export function boundOf(part, side, unit) {
+  const ranges = items(part?.referenceRange);
+  const given = ranges[0]?.[side];
+  const bound = ranges.length === 1 && quantityOf(given);
+  if (!bound || !isNormalRange(ranges[0])) return undefined;
+  const isBare =
+    isObject(given) &&
+    !bound.comparator &&
+    ["", "1"].includes(clean(string(given.unit) ?? given.code)) &&
+    (typeof given.value === "number" || clean(given.value) === bound.value);
+  return isBare || bound.unit === unit ? bound.value : undefined;
+}
+
+/** Only the text's first word counts, because "0.6 to 1.2, toxic above 1.5" describes a normal range. @param {Fhir} range */
+const isNormalRange = ({ text, type }) =>
+  !["toxic", "critical", "panic", "abnormal"].includes(words(word(text))[0]) &&
+  (type === undefined || texts(type, "coding.code").includes("normal") || /^normal/i.test(conceptName(type)));
+
+/** @param {NonNullable<Measurement["quantity"]>} quantity @param {Fhir} part */
+function outside({ value, unit, comparator }, part) {
+  const high = (!comparator || comparator[0] === ">") && boundOf(part, "high", unit);
+  if (high && compareDecimals(value, high) > 0) return "above";
+  const low = (!comparator || comparator[0] === "<") && boundOf(part, "low", unit);
+  return low && compareDecimals(value, low) < 0 ? "below" : undefined;
+}
+
+/** The meaning of each standard code, and the laboratory's own words if they say something else. @param {Fhir} part @param {Wording} w */
+function flagsOf(part, w) {
+  return items(part?.interpretation).map((concept) => {
+    const [own, codes] = [conceptName(concept), texts(concept, "coding.code")];
+    const meaning = [...codes, own].map((it) => MEANINGS.get(it)).find(Boolean);
+    if (!meaning) return joined([conceptName(concept, w), otherName(codesOf(concept), own)], ", ");
+    const addsNothing =
+      codes.includes(own) ||
+      MEANINGS.has(own) ||
+      own
+        .toLowerCase()
+        .split(" ")
+        .every((it) => meaning.includes(it));
+    return addsNothing ? w.term(meaning) : `${w.term(meaning)} (${conceptName(concept, w)})`;
+  });
+}
+
+/** Whether the laboratory gave a flag other than "normal", "negative" and their like. @param {Fhir} part */
+export const isFlagged = (part) => flagsOf(part, PLAIN).some((it) => it && !UNREMARKABLE.test(it));
+
+/** @param {Fhir} quantity */
+const isOnlyUnit = (quantity) =>
+  isObject(quantity) && fieldsOf(quantity).every((it) => ["unit", "system", "code"].includes(it));
+
+/** @param {string} flag */
+function isCritical(flag) {
+  const all = flag.toLowerCase().split(/\P{Alphabetic}/u);
+  return all.some((it) => CRITICAL_WORDS.includes(it)) && !all.includes("not") && !all.includes("non");
+}
+
+/** `6.9 mmol/L, CRITICALLY HIGH, range 3.5 to 5.1`, and the same for each component. @param {Entry} entry @param {Wording} w */
+export function valuesText(entry, w) {
+  const text = (/** @type {Measurement} */ { value, flag, critical, outsideRange, range }) =>
+    joined(
+      [
+        value,
+        critical ? flag?.toUpperCase() : flag,
+        outsideRange && w.term(`${outsideRange} the range`),
+        range && w.say("range {0}", range),
+      ],
+      ", ",
+    );
+  const parts = (entry.components ?? []).map((it) => joined([it.name, joined([text(it), it.remark], ", ")], " "));
+  return joined([text(entry), ...parts], "; ");
+}

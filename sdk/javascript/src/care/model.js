@@ -1,0 +1,81 @@
+// The chart by topic, as `$chart` gives it.
+
+import { disagreements, resultAlerts, retractions } from "./conflicts.js";
+import { sourceOf } from "./entry.js";
+import { missingOf, unresolved } from "./gaps.js";
+import { demographicsOf, personAlerts } from "./person.js";
+import { seriesOf } from "./series.js";
+import { ENTERED_IN_ERROR } from "./tables.js";
+import { compact, distinct, groupBy, sortedBy } from "./values.js";
+import { openOrderAlerts } from "./warnings.js";
+import { PLAIN } from "./wording.js";
+import { Writer } from "./writer.js";
+
+/** @import { Fact, Topic } from "./facts.js" */
+/** @import { Item } from "./item.js" */
+/** @import { History } from "./series.js" */
+/** @import { Store } from "./store.js" */
+/** @import { Alert, Chart } from "./types.js" */
+/** @import { Wording } from "./wording.js" */
+/** @typedef {{ store: Store, facts: Fact[], wording: Wording, now?: number }} Model */
+/** An alert that can be worded in any language. @typedef {Pick<Alert, "kind" | "severity"> & { text: (wording: Wording) => string, items: Item[] }} Finding */
+
+const KINDS = ["death", "identity", "allergy", "prohibition", "criticalResult", "conflict", "repeatedTest"];
+
+/** @param {Model} model @returns {Chart} */
+export function chartOf({ store, facts: all, wording }) {
+  const facts = all.filter((it) => it.status !== ENTERED_IN_ERROR);
+  const inError = all.filter((it) => it.status === ENTERED_IN_ERROR);
+  const byTopic = groupBy(facts, (it) => it.topic);
+  const of = (/** @type {Topic} */ topic) => byTopic.get(topic) ?? [];
+  const [results, vitalSigns] = [seriesOf(of("Result")), seriesOf(of("VitalSign"))];
+  const findings = [
+    ...openOrderAlerts(facts),
+    ...retractions(facts, inError),
+    ...personAlerts(store.registrations),
+    ...[of("Allergy"), of("Problem"), of("Medication")].flatMap(disagreements),
+    ...[...results, ...vitalSigns].flatMap(resultAlerts),
+  ];
+  const entries = (/** @type {Fact[]} */ some) => some.map((it) => wording.entry(it));
+  const series = (/** @type {History} */ { newest, latest, earlier, trend }) =>
+    compact({ name: wording.entry(newest).name, latest: entries(latest), earlier: entries(earlier), trend });
+  return {
+    patient: patientOf(store),
+    alerts: alertsOf(findings, wording),
+    missing: missingOf([...store.gaps, ...unresolved(facts)], wording),
+    allergies: entries(of("Allergy")),
+    problems: entries(of("Problem")),
+    medications: entries(of("Medication")),
+    results: results.map(series),
+    vitalSigns: vitalSigns.map(series),
+    immunizations: entries(of("Immunization")),
+    procedures: entries(of("Procedure")),
+    devices: entries(of("Device")),
+    directives: entries(of("Directive")),
+    flags: entries(of("Flag")),
+    encounters: entries(of("Encounter")),
+    notes: entries(of("Note")),
+    other: entries(of("Other")),
+    enteredInError: entries(inError),
+  };
+}
+
+/** @param {Store} store */
+const patientOf = (store) => ({
+  ...demographicsOf(store.patient),
+  registrations: store.registrations.map((it) => ({
+    ...demographicsOf(it.value),
+    source: sourceOf(new Writer(store, it.value, PLAIN), it, it.value),
+  })),
+});
+
+/** @param {Finding[]} findings @param {Wording} wording @returns {Alert[]} */
+function alertsOf(findings, wording) {
+  const sorted = sortedBy(findings, (it) => [it.severity !== "high", KINDS.indexOf(it.kind), it.text(PLAIN)]);
+  return sorted.map(({ kind, severity, text, items }) => ({
+    kind,
+    severity,
+    text: text(wording),
+    resources: distinct(items.map((it) => it.name)),
+  }));
+}

@@ -1,0 +1,103 @@
+// Who the patient is, and where the hospitals disagree about that.
+
+import { humanName } from "./names.js";
+import { FILLED, POOLED } from "./tables.js";
+import { clean, compact, distinct, items, joined, sortedBy, sortedJson, string } from "./values.js";
+
+/** @import { Item } from "./item.js" */
+/** @import { Finding } from "./model.js" */
+/** @import { Demographics, Fhir } from "./types.js" */
+/** @import { Wording } from "./wording.js" */
+/** @typedef {Demographics & { item: Item }} Said */
+
+/** The most authoritative first. @param {Item[]} registrations */
+export const byAuthority = (registrations) =>
+  sortedBy(registrations, (it) => [
+    it.isByPractitioner,
+    !items(it.value.link).some((link) => link?.type === "replaced-by"),
+    it.changed(),
+  ]).reverse();
+
+/** The chart's one Patient. What patients enter counts only until a practitioner registers them. @param {string} id @param {Item[]} registrations @returns {Fhir} */
+export function combined(id, registrations) {
+  const all = registrations
+    .filter((it) => it.isByPractitioner === registrations[0].isByPractitioner)
+    .map((it) => it.value);
+  const patient = { resourceType: "Patient", id, ...all[0] };
+  if (all.length < 2) return patient;
+  for (const field of POOLED)
+    patient[field] = [...new Map(all.flatMap((it) => items(it[field])).map((it) => [sortedJson(it), it])).values()];
+  for (const field of FILLED) patient[field] = all.find((it) => it[field] !== undefined)?.[field];
+  patient.deceasedDateTime = all.map((it) => string(it.deceasedDateTime)).find((it) => it !== undefined);
+  patient.deceasedBoolean = all.some((it) => it.deceasedBoolean === true);
+  return patient;
+}
+
+/** @param {Fhir} patient @returns {Demographics} */
+export function demographicsOf(patient) {
+  const identifiers = items(patient.identifier).filter((it) => typeof it?.value === "string");
+  const deceased =
+    typeof patient.deceasedDateTime === "string" ? clean(patient.deceasedDateTime) : patient.deceasedBoolean === true;
+  const known = compact({
+    name: humanName(patient),
+    birthDate: clean(patient.birthDate),
+    gender: clean(patient.gender),
+    identifiers: identifiers.map((it) => ({ ...compact({ system: clean(it.system) }), value: clean(it.value) })),
+  });
+  return deceased === false ? known : { ...known, deceased };
+}
+
+/** @param {Item[]} registrations @returns {Finding[]} */
+export function personAlerts(registrations) {
+  const all = registrations.map((item) => ({ item, ...demographicsOf(item.value) }));
+  return [
+    ...death(all),
+    ...difference(all, "birthDate"),
+    ...difference(
+      all.filter((it) => it.gender !== "unknown"),
+      "gender",
+    ),
+  ];
+}
+
+/** @param {Said[]} all @returns {Finding[]} */
+function death(all) {
+  const knowing = all.filter((it) => it.deceased !== undefined);
+  const informed = new Set(knowing.map((it) => it.item.sheet.author.organisation));
+  const hospitals = all.filter((it) => it.item.isByPractitioner).map((it) => it.item.sheet.author.organisation);
+  const unaware = distinct(hospitals)
+    .filter((it) => !informed.has(it))
+    .sort();
+  const text = (/** @type {Wording} */ w) => {
+    const reports = knowing.map(({ deceased, item }) => {
+      const who = w.author(item.sheet.author);
+      return typeof deceased === "string"
+        ? w.say("died on {0} according to {1}", w.date(deceased), who)
+        : w.say("has died according to {0}", who);
+    });
+    const rest =
+      unaware.length > 0 &&
+      w.say("The death is not recorded at {0}.", unaware.map((it) => w.organisation(it)).join(", "));
+    return joined([w.say("The patient {0}.", distinct(reports).sort().join(w.say(", and "))), rest], " ");
+  };
+  return knowing.length ? [{ kind: "death", severity: "high", text, items: knowing.map((it) => it.item) }] : [];
+}
+
+/** Registrations that differ in this may be of two people. `1960` and `1960-02-03` do not differ. @param {Said[]} all @param {"birthDate" | "gender"} field @returns {Finding[]} */
+function difference(all, field) {
+  const given = all.map((it) => ({ item: it.item, value: it[field] ?? "" })).filter((it) => it.value);
+  const longest = sortedBy(given, (it) => it.value.length).at(-1);
+  if (given.every((it) => longest?.value.startsWith(it.value))) return [];
+  const text = (/** @type {Wording} */ w) => {
+    const said = given.map(
+      ({ value, item }) => `${field === "gender" ? w.term(value) : w.date(value)} ${w.whence(item.sheet.author)}`,
+    );
+    const label = field === "gender" ? w.say("gender") : w.say("date of birth");
+    return w.say(
+      "The patient's {0} is {1}. Check that all records are of one person.",
+      label,
+      distinct(said).sort().join(w.say(", but ")),
+    );
+  };
+  return [{ kind: "identity", severity: "high", text, items: given.map((it) => it.item) }];
+}
