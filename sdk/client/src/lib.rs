@@ -18,6 +18,7 @@ pub mod error;
 pub mod insurer;
 mod missing;
 pub mod output;
+pub mod record_numbers;
 pub mod session;
 pub mod state;
 pub mod wallet;

@@ -26,7 +26,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use carecord_client::codes::Code;
+use carecord_client::commands::target::Caller;
 use carecord_client::error::{Failure, Outcome};
+use carecord_client::session::Session;
 use carecord_sdk::fhir::charts::Charted;
 use clap::{Args, ValueEnum};
 use serde::{Deserialize, Serialize};
@@ -56,6 +58,12 @@ pub(crate) struct Ehr {
     /// Patient/ID or SYSTEM|VALUE.
     #[arg(long, value_name = "FILE")]
     patients: Option<PathBuf>,
+    /// Identifier system of the EHR's record numbers. Links every account that the hospital has confirmed in its portal.
+    #[arg(long, value_name = "URI")]
+    record_number_system: Option<String>,
+    /// Directory of that portal. Default: portals/ORGANISATION in the network directory.
+    #[arg(long, value_name = "DIR", requires = "record_number_system")]
+    portal_dir: Option<PathBuf>,
     #[command(flatten)]
     access: http::Access,
 }
@@ -143,10 +151,12 @@ impl Ehr {
         })
     }
 
-    pub(crate) fn links(&self, session: &carecord_client::session::Session) -> Outcome<Links> {
-        self.patients
-            .as_deref()
-            .map_or_else(|| Ok(Links::default()), |file| Links::read(file, session))
+    pub(crate) fn links(&self, session: &Session, caller: &Caller) -> Outcome<Links> {
+        let file = self.patients.as_deref();
+        let links = file.map_or_else(|| Ok(Links::default()), |it| Links::read(it, session))?;
+        let Some(system) = &self.record_number_system else { return Ok(links) };
+        let own = session.dir().root().join("portals").join(&caller.user(session)?.organisation);
+        links.with_confirmed(self.portal_dir.as_ref().unwrap_or(&own), system)
     }
 
     fn is_server(&self) -> bool {

@@ -106,7 +106,7 @@ impl Sync {
         };
         let (mut rounds, mut last) = (Rounds::new(source, writer, journal, options), String::new());
         for number in 0_u64.. {
-            let round = async { rounds.next(self.ehr.links(&session)?).await }.await;
+            let round = async { rounds.next(self.ehr.links(&session, &self.caller)?).await }.await;
             match round {
                 Ok(report) if self.once => return report.show(&session, output).verdict(),
                 Ok(report) => {

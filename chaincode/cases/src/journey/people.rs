@@ -21,6 +21,20 @@ pub(super) fn relate(play: &mut Play<'_>) -> Result<(), String> {
     play.by("hospital-admin")
         .public("administrators route people to their homes")
         .call("identity:Locate", |c| args![c.commitment()])?;
+    confirm(play)
+}
+
+fn confirm(play: &mut Play<'_>) -> Result<(), String> {
+    const ANY_HOSPITAL: &str = "each hospital writes only its own confirmation";
+    play.by("hospital-admin")
+        .public(ANY_HOSPITAL)
+        .call("identity:ConfirmPatient", |c| args![c.id("patient"), c.commitment()])?;
+    play.by("patient")
+        .public("the answer leaves out patients who do not permit the caller")
+        .call("identity:Confirmations", |c| args![[c.id("patient")]])?;
+    play.by("hospital-admin")
+        .public(ANY_HOSPITAL)
+        .call("identity:UnconfirmPatient", |c| args![c.id("patient")])?;
     Ok(())
 }
 

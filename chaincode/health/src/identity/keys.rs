@@ -103,3 +103,7 @@ pub(crate) fn reached(contact: &Commitment, patient: &Id) -> String {
 pub(crate) fn emergency_role(subject: &Id) -> String {
     build("emrole", &[subject.as_str()])
 }
+
+pub(crate) fn confirmation(patient: &Id, org: &str) -> String {
+    build("confirmed", &[patient.as_str(), org])
+}

@@ -5,6 +5,7 @@
 //! for themselves has guardians.
 
 mod acting;
+mod confirmation;
 pub(crate) mod custodian;
 mod directory;
 mod emergency;
@@ -23,6 +24,7 @@ use carecord_chaincode::{Contract, Function, codes};
 use crate::{error::*, events::*};
 
 pub use acting::{AGREE_SECONDS, Acted, Agreement, WardCall};
+pub use confirmation::PatientConfirmation;
 pub use custodian::Custodian;
 pub(crate) use custodian::of as custodians;
 pub use directory::{

@@ -2,7 +2,7 @@
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use super::{ADMIN, ANYONE, acting, directory, guardian, locate, recovery};
+use super::{ADMIN, ANYONE, acting, confirmation, directory, guardian, locate, recovery};
 use crate::{error::*, events::*};
 
 const PATIENT: &[&str] = &["patient"];
@@ -11,7 +11,41 @@ const PAYERS: &[&str] = &["patient", "practitioner", "insurer", "researcher", "s
 
 /// Adds the functions.
 pub(super) fn declare(contract: Contract) -> Contract {
-    contacts(vouching(new_keys(recoveries(wards(guardians(contract))))))
+    confirmations(contacts(vouching(new_keys(recoveries(wards(guardians(contract)))))))
+}
+
+fn confirmations(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::submit(
+                "ConfirmPatient",
+                "records that the caller's hospital has checked a patient's identity, as a salted commitment",
+                &["patientId", "commitment"],
+                confirmation::confirm,
+            )
+            .roles(ADMIN)
+            .errors(&[ORG, ABSENT]),
+        )
+        .function(
+            Function::submit(
+                "UnconfirmPatient",
+                "withdraws the confirmation of a patient by the caller's hospital",
+                &["patientId"],
+                confirmation::unconfirm,
+            )
+            .roles(ADMIN)
+            .errors(&[ORG, ABSENT]),
+        )
+        .function(
+            Function::evaluate(
+                "Confirmations",
+                "returns the confirmations of up to 100 patients, as far as they are the caller or permit the caller to read",
+                &["patientIds"],
+                confirmation::list,
+            )
+            .roles(&["patient", "practitioner"])
+            .errors(&[PERSON, LIMIT, codes::VALUE]),
+        )
 }
 
 fn recoveries(contract: Contract) -> Contract {

@@ -1,4 +1,5 @@
-//! Which of a system's patients is who on the ledger: by an identifier that the system keeps, or by the hospital's list.
+//! Which of a system's patients is who on the ledger: by an identifier that the system keeps, by the hospital's list,
+//! or by the record number that the hospital has confirmed in its portal.
 
 mod list;
 mod table;
@@ -8,6 +9,7 @@ use std::path::Path;
 
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
+use carecord_client::record_numbers;
 use carecord_client::session::Session;
 use carecord_client::wallet::Wallet;
 use carecord_health::ids::Id;
@@ -23,7 +25,11 @@ const SYSTEM: &str = "urn:carecord:id";
 pub(crate) struct Links {
     marks: BTreeMap<Id, Vec<String>>,
     people: BTreeMap<String, Id>,
-    pub(super) is_list: bool,
+    is_list: bool,
+    /// The portal's links by mark. They are kept apart from the list's, so that a contradiction shows as two people.
+    confirmed: BTreeMap<String, Id>,
+    /// The marks of the links that were undone in the portal.
+    undone: BTreeMap<Id, Vec<String>>,
 }
 
 impl Links {
@@ -39,6 +45,40 @@ impl Links {
             failure.hint(
                 "each line has a Carecord patient id, a comma, and Patient/ID or SYSTEM|VALUE",
             )
+        })
+    }
+
+    /// Adds the links of the portal whose directory is `home`.
+    pub(super) fn with_confirmed(mut self, home: &Path, system: &str) -> Outcome<Self> {
+        std::fs::metadata(home).map_err(|error| {
+            Failure::file(home, &error).hint("give the portal's directory with --portal-dir")
+        })?;
+        for link in record_numbers::history(home)? {
+            let mark = format!("{system}|{}", link.number);
+            if link.undone.is_some() {
+                self.undone.entry(link.patient).or_default().push(mark);
+                continue;
+            }
+            let mut marks = self.marks(&link.patient);
+            marks.push(mark.clone());
+            self.marks.insert(link.patient.clone(), marks);
+            self.confirmed.insert(mark, link.patient);
+        }
+        Ok(self)
+    }
+
+    /// Whether somebody's link may come from a file, whose loss must not empty their chart.
+    pub(super) fn is_from_file(&self, person: &Id) -> bool {
+        self.is_list || self.marks.contains_key(person)
+    }
+
+    /// Whether the hospital has undone the link between somebody and this Patient, which the source may no longer have.
+    pub(super) fn is_undone(&self, person: &Id, patient: Option<&Value>) -> bool {
+        self.undone.get(person).is_some_and(|undone| match patient {
+            Some(patient) => {
+                items(&patient["identifier"]).iter().any(|it| undone.contains(&mark(it)))
+            }
+            None => !self.marks.contains_key(person),
         })
     }
 
@@ -58,11 +98,14 @@ impl Links {
             .clone()
             .filter(|it| it["system"] == SYSTEM)
             .filter_map(|it| Id::new(word(it, "value").replace(' ', "").to_lowercase()));
-        let marks = identifiers
-            .map(|it| format!("{}|{}", word(it, "system"), word(it, "value")))
-            .chain([name(patient)]);
-        own.chain(marks.filter_map(|mark| self.people.get(&mark).cloned())).collect()
+        let marks = identifiers.map(mark).chain([name(patient)]);
+        let linked = marks.flat_map(|mark| [self.people.get(&mark), self.confirmed.get(&mark)]);
+        own.chain(linked.flatten().cloned()).collect()
     }
+}
+
+fn mark(identifier: &Value) -> String {
+    format!("{}|{}", word(identifier, "system"), word(identifier, "value"))
 }
 
 pub(super) fn is_patient(mark: &str) -> bool {

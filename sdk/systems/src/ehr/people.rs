@@ -98,7 +98,7 @@ impl<'a> People<'_, 'a> {
         let family = match self.register.family(person) {
             Some(Ok(family)) => family,
             Some(Err(finding)) => return finding,
-            None => return self.absent(known),
+            None => return self.absent(person, known),
         };
         let mut by_name = BTreeMap::<String, Vec<Charted<'a>>>::new();
         for charted in family.iter().flat_map(|id| &charts[*id].resources) {
@@ -115,7 +115,7 @@ impl<'a> People<'_, 'a> {
         *known = Known {
             patients: family.into_iter().map(str::to_owned).collect(),
             names: by_name.keys().cloned().collect(),
-            by_list: self.register.links.is_list,
+            by_list: self.register.links.is_from_file(person),
             searches: searches.collect(),
             exported: files.exported,
         };
@@ -152,13 +152,15 @@ impl<'a> People<'_, 'a> {
     }
 
     /// For somebody to whom no Patient is mapped.
-    fn absent(&self, known: &Known) -> Finding<'static> {
-        let Sorted { files, charts, .. } = self.sorted;
+    fn absent(&self, person: &Id, known: &Known) -> Finding<'static> {
+        let Sorted { files, charts, patients, .. } = self.sorted;
         let is_gone = |id: &String| {
             !charts.contains_key(id)
                 && (files.says_who_is_gone || files.deleted.contains(&format!("Patient/{id}")))
         };
-        if known.patients.iter().any(|id| self.register.has_let_go(id, known.by_list)) {
+        if known.patients.iter().any(|id| self.register.links.is_undone(person, patients.get(id))) {
+            Finding::Gone("the hospital has undone the confirmation of their account")
+        } else if known.patients.iter().any(|id| self.register.has_let_go(id, known.by_list)) {
             Finding::Gone("their Patient in the EHR is no longer mapped to them")
         } else if !known.patients.is_empty() && known.patients.iter().all(is_gone) {
             Finding::Gone("their patient is deleted in the system")

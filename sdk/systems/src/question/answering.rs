@@ -1,6 +1,6 @@
 //! A hospital's side: it counts in its own system those who have joined, and hands in its part under masks.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use carecord_client::codes::Code;
@@ -11,22 +11,27 @@ use carecord_client::session::from_sdk;
 use carecord_health::ids::Id;
 use carecord_health::questions::Question;
 use carecord_sdk::health::Person;
-use carecord_sdk::questions::{Facts, Query};
+use carecord_sdk::questions::Query;
 use clap::Args;
 use serde_json::json;
 
+use super::census::{CLINICAL_TYPES, Census};
 use super::journal::Journal;
 use super::pools::settled;
-use crate::ehr::{Ehr, Finding, Known, Links, People, Source};
+use crate::ehr::Ehr;
 use crate::ledger;
 
 #[derive(Debug, Args)]
 pub(super) struct Answer {
     #[command(flatten)]
     pub(super) caller: Caller,
-    /// Answer even if the source has data for fewer than half of the patients who opted in.
+    /// Answer even if the source has data for fewer than half of the patients who opted in, or lacks a patient who
+    /// is mapped to it.
     #[arg(long)]
     few: bool,
+    /// Resource type of which the EHR keeps no data, so that a refused search for it loses nothing. Repeatable.
+    #[arg(long, value_name = "TYPE", value_parser = CLINICAL_TYPES)]
+    unused: Vec<String>,
     /// Directory that keeps the counts of each answer, so that a repeated attempt sends the same ones. Default: questions
     /// in the network directory.
     #[arg(long, value_name = "DIR")]
@@ -37,13 +42,17 @@ pub(super) struct Answer {
 
 pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
     let session = step.caller.open()?;
-    let (me, links) = (step.caller.person(&session).await?, step.ehr.links(&session)?);
+    let (me, links) =
+        (step.caller.person(&session).await?, step.ehr.links(&session, &step.caller)?);
     let (source, mut answered) = (step.ehr.open().await?, Vec::new());
     let folder = step.journal.clone().unwrap_or_else(|| session.dir().root().join("questions"));
     let journal = Journal::new(&folder, me.id());
+    let mut refusal = None;
     for (pool, questions) in waiting(&me, output).await? {
         let members = ledger(|| me.pool_members(&pool)).await?;
-        let people = facts(&source, &members, &links).await?;
+        let census = Box::pin(Census::read(&source, &members, &links)).await?;
+        census.check_members(&source, &links, step.few).await?;
+        let people = &census.people;
         if 2 * people.len() < members.len() && !step.few {
             let cause = format!(
                 "the source has only {} of the {} people who have joined pool {pool}",
@@ -59,7 +68,12 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
             members.len()
         ));
         for (question, query) in questions {
-            let counted = query.tally(&people);
+            if let Err(failure) = census.check_data(&query, &step.unused) {
+                output.note(&format!("question {} is not answered", question.id));
+                refusal.get_or_insert(failure);
+                continue;
+            }
+            let counted = query.tally(people);
             let tally = journal.first(&question.id, &counted)?;
             if tally != counted {
                 let id = &question.id;
@@ -75,7 +89,7 @@ pub(super) async fn answer(step: &Answer, output: Output) -> Outcome<()> {
         format!("questions answered: {}", answered.len())
     });
     settled(&session, &me).await;
-    Ok(())
+    refusal.map_or(Ok(()), Err)
 }
 
 /// By pool. One that cannot be read keeps no other from its answer.
@@ -98,28 +112,4 @@ async fn waiting(me: &Person, output: Output) -> Outcome<BTreeMap<Id, Vec<(Quest
         }
     }
     Ok(waiting)
-}
-
-/// Of those whom the source has.
-async fn facts(source: &Source, members: &[Id], links: &Links) -> Outcome<Vec<Facts>> {
-    let of = |people: &People<'_, '_>, member| match people.find(
-        member,
-        &mut Known::default(),
-        &mut Vec::new(),
-    ) {
-        Finding::Chart(chart) => Some(Facts::of(&chart)),
-        _ => None,
-    };
-    let mut all = Vec::new();
-    if let Source::Patients(server) = source {
-        for member in members {
-            let files = server.patient(member, &Known::default(), links).await?;
-            all.extend(of(&files.whole()?.sorted().people(links), member));
-        }
-    } else if let Some(files) = source.files(BTreeSet::new(), None).await? {
-        let sorted = files.whole()?.sorted();
-        let people = sorted.people(links);
-        all.extend(members.iter().filter_map(|member| of(&people, member)));
-    }
-    Ok(all)
 }

@@ -1,0 +1,96 @@
+//! A hospital's confirmation that an account belongs to one of its patients (decision 52).
+//!
+//! The ledger holds a salted commitment to the name, date of birth and record number. The values are in an encrypted record.
+
+use carecord_chaincode::{Context, ContractError, codes, json_object};
+
+use crate::{
+    consent::lookup,
+    error,
+    identity::keys,
+    ids::{Commitment, Id, MspId},
+    model::Subject,
+    page, person, policy,
+    vocabulary::{Effect, OrgKind, Role, Verb},
+};
+
+/// Most patients in one call of `Confirmations`.
+const PATIENTS_MAX: usize = 100;
+
+json_object! {
+    /// What one hospital last said about an account.
+    pub struct PatientConfirmation {
+        /// The account.
+        pub patient: Id,
+        /// The hospital.
+        pub org: MspId,
+        /// The commitment to the confirmed details; none if the hospital has withdrawn its confirmation.
+        pub commitment: Option<Commitment>,
+        /// When, seconds since 1970.
+        pub at: i64,
+    }
+}
+
+/// `ConfirmPatient(patientId, commitment)`: replaces the hospital's earlier confirmation.
+pub(super) fn confirm(
+    context: &mut Context<'_>,
+    patient: Id,
+    commitment: Commitment,
+) -> Result<(), ContractError> {
+    write(context, patient, Some(commitment))
+}
+
+/// `UnconfirmPatient(patientId)`. The entry stays, so that readers also distrust what the hospital's EHR wrote about the account.
+pub(super) fn unconfirm(context: &mut Context<'_>, patient: Id) -> Result<(), ContractError> {
+    write(context, patient, None)
+}
+
+fn write(
+    context: &mut Context<'_>,
+    patient: Id,
+    commitment: Option<Commitment>,
+) -> Result<(), ContractError> {
+    let org = person::admin_org_of(context, OrgKind::Hospital)?.msp;
+    if person::find(context, &patient)?.is_none_or(|it| it.role != Role::Patient) {
+        return Err(error::ABSENT.because("no such patient"));
+    }
+    let key = keys::confirmation(&patient, org.as_str());
+    let confirmation = PatientConfirmation { patient, org, commitment, at: context.now() };
+    context.put(&key, &confirmation)?;
+    policy::protect(context, &confirmation.org, &[key])
+}
+
+/// `Confirmations(patientIds)`. They reveal where somebody is treated, so other patients are left out.
+pub(super) fn list(
+    context: &mut Context<'_>,
+    patients: Vec<Id>,
+) -> Result<Vec<PatientConfirmation>, ContractError> {
+    let caller = person::caller(context)?;
+    if patients.len() > PATIENTS_MAX {
+        let reason = format!("at most {PATIENTS_MAX} patients are asked for");
+        return Err(codes::VALUE.because(reason).at("/patientIds"));
+    }
+    let mut found = Vec::new();
+    for patient in &patients {
+        if caller.id != *patient && !has_permit(context, &caller, patient)? {
+            continue;
+        }
+        for org in page::whole(context, "confirmed", &[patient.as_str()])?.iter().flatten() {
+            found.extend(context.get::<PatientConfirmation>(&keys::confirmation(patient, org))?);
+        }
+    }
+    Ok(found)
+}
+
+/// Whether a permit to read is in force. A break-glass declaration is one.
+fn has_permit(
+    context: &mut Context<'_>,
+    caller: &Subject,
+    patient: &Id,
+) -> Result<bool, ContractError> {
+    let (reader, now) = (lookup::reader(context, caller, patient)?, context.now());
+    Ok(lookup::grants_for(context, patient, &reader)?.iter().any(|grant| {
+        let is_in_force = grant.revoked.is_none() && grant.from <= now && now < grant.until;
+        is_in_force && grant.effect == Effect::Permit && grant.verbs.contains(&Verb::Read)
+    }))
+}

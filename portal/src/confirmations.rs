@@ -1,0 +1,128 @@
+//! The hospital confirms that an account is one of its patients, by invitation or at the desk (decision 52).
+//!
+//! The portal learns which record number belongs to which account. Names and dates of birth pass through it only encrypted.
+
+mod callers;
+mod desk;
+mod invitations;
+mod lookups;
+mod pending;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::{DefaultBodyLimit, State};
+use axum::routing::{MethodRouter, post};
+use axum::{Json, Router};
+use carecord_client::error::Outcome;
+use carecord_client::record_numbers;
+use carecord_client::session::{from_sdk, retry};
+use carecord_health::ids::{Commitment, Id};
+use parking_lot::{Mutex, MutexGuard};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use tokio::runtime::Handle;
+
+use crate::Portal;
+use crate::refusal::{Answer, Refusal};
+use crate::signed::Signed;
+use callers::Caller;
+use invitations::Invitation;
+use pending::Pending;
+
+/// Largest request, and so the largest encrypted details.
+const REQUEST_BYTES: usize = 2 << 10;
+/// How long a change waits for the one before it.
+const LOCK_TIMEOUT: Duration = Duration::from_secs(5);
+
+pub(crate) struct Confirmations {
+    /// Held for the whole of a change, so that the files and the ledger change in the same order.
+    stores: Mutex<Stores>,
+    lookups: Mutex<lookups::Lookups>,
+}
+
+struct Stores {
+    invitations: Pending<Invitation>,
+    /// By account: details from the desk, encrypted for the patient, until their browser has stored them.
+    waiting: Pending<String>,
+}
+
+/// What a member of staff states about a patient.
+#[derive(Clone, Serialize, Deserialize)]
+struct Statement {
+    number: String,
+    commitment: Commitment,
+    /// The name, date of birth, number and salt, encrypted.
+    sealed: String,
+}
+
+impl Confirmations {
+    pub(crate) fn open(home: &Path) -> Outcome<Self> {
+        let stores = Stores {
+            invitations: Pending::open(home.join("confirmations/invitations"))?,
+            waiting: Pending::open(home.join("confirmations/waiting"))?,
+        };
+        Ok(Self { stores: Mutex::new(stores), lookups: Mutex::default() })
+    }
+
+    fn stores(&self) -> Answer<MutexGuard<'_, Stores>> {
+        self.stores.try_lock_for(LOCK_TIMEOUT).ok_or(Refusal::Busy)
+    }
+}
+
+pub(crate) fn routes(_portal: &Arc<Portal>) -> Router<Arc<Portal>> {
+    Router::new()
+        .route("/api/confirmations/invite", signed(invitations::invite))
+        .route("/api/confirmations/invitation", signed(invitations::status))
+        .route("/api/confirmations/cancel", signed(invitations::cancel))
+        .route("/api/confirmations/redeem", signed(invitations::redeem))
+        .route("/api/confirmations/confirm", signed(desk::confirm))
+        .route("/api/confirmations/undo", signed(desk::undo))
+        .route("/api/confirmations/waiting", signed(desk::waiting))
+        .route("/api/confirmations/collected", signed(desk::collected))
+        .route("/api/confirmations/find", signed(lookups::find))
+        .route("/api/confirmations/code", signed(lookups::new_code))
+        .route("/api/confirmations/resolve", signed(lookups::resolve))
+        .layer(DefaultBodyLimit::max(REQUEST_BYTES))
+}
+
+/// A route for active users, whose handler may block.
+fn signed<T: DeserializeOwned + Send + 'static>(
+    handler: fn(&Portal, &Caller, T) -> Answer<Value>,
+) -> MethodRouter<Arc<Portal>> {
+    post(move |State(portal): State<Arc<Portal>>, Signed(key, request): Signed<T>| {
+        portal.at_work(move |portal| handler(portal, &Caller::of(portal, &key)?, request).map(Json))
+    })
+}
+
+impl Statement {
+    /// The answer that refuses it, if the number or the account is linked otherwise.
+    fn conflict(&self, portal: &Portal, patient: Option<&Id>) -> Answer<Option<Value>> {
+        if !record_numbers::is_number(&self.number) {
+            return Err(Refusal::Malformed("this is not a valid record number"));
+        }
+        let reason = record_numbers::current(&portal.home)?.iter().find_map(|link| {
+            match (link.has_number(&self.number), Some(&link.patient) == patient) {
+                (true, false) => Some("numberTaken"),
+                (false, true) => Some("accountTaken"),
+                _ => None,
+            }
+        });
+        Ok(reason.map(|reason| json!({"refused": reason})))
+    }
+
+    /// Idempotent. The link is written first, so the desk can find and undo whatever is on the ledger.
+    fn apply(&self, portal: &Portal, patient: &Id, by: &Id) -> Answer<()> {
+        record_numbers::link(&portal.home, patient, &self.number, by)?;
+        submit(portal, "identity:ConfirmPatient", &[patient.as_str(), self.commitment.as_str()])
+    }
+}
+
+/// Submits a transaction that returns nothing.
+fn submit(portal: &Portal, function: &str, args: &[&str]) -> Answer<()> {
+    let (view, args) = (portal.folder.view(), Vec::from_iter(args.iter().map(|it| it.to_string())));
+    let result = Handle::current().block_on(retry(|| view.ledger.0.submit(function, args.clone())));
+    result.map(drop).map_err(|error| Refusal::gone(from_sdk(&error)))
+}

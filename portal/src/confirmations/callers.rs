@@ -1,0 +1,70 @@
+//! Who signed a request, checked against the ledger each time.
+
+use carecord_client::wallet::{key_hash, known_id};
+use carecord_health::identity::PublicSubject;
+use carecord_health::ids::Id;
+use carecord_health::vocabulary::Role;
+use tokio::runtime::Handle;
+
+use crate::Portal;
+use crate::members::State;
+use crate::refusal::{Answer, Refusal};
+use crate::signed::Key;
+
+const INACTIVE: Refusal = Refusal::Forbidden("this account is not active");
+
+pub(super) struct Caller {
+    pub(super) id: Id,
+    pub(super) role: Role,
+    /// Whether they belong to the portal's organisation.
+    is_local: bool,
+}
+
+impl Caller {
+    pub(super) fn of(portal: &Portal, key: &Key) -> Answer<Self> {
+        let view = portal.folder.view();
+        let id = match portal.members.find(&key.hash)? {
+            Some(member) if member.state == State::Admitted => member.id,
+            Some(_) => return Err(INACTIVE),
+            None => {
+                let mut users = view.session.file().users.iter();
+                let user = users.find(|it| key_hash(it).is_ok_and(|hash| hash == key.hash));
+                let user = user.ok_or(Refusal::Stranger)?;
+                let id = known_id(user).ok_or(Refusal::Stranger)?;
+                // Registrars are not on the ledger.
+                if user.role.as_deref() == Some(Role::Admin.as_str()) {
+                    return Ok(Self {
+                        id,
+                        role: Role::Admin,
+                        is_local: user.msp_id == view.msp_id,
+                    });
+                }
+                id
+            }
+        };
+        let subject = subject(portal, &id)?;
+        if !subject.active || subject.key_hash != key.hash {
+            return Err(INACTIVE);
+        }
+        Ok(Self { id, role: subject.role, is_local: subject.msp.as_str() == view.msp_id })
+    }
+
+    pub(super) fn staff(&self) -> Answer<&Id> {
+        (self.is_local && matches!(self.role, Role::Practitioner | Role::Admin))
+            .then_some(&self.id)
+            .ok_or(Refusal::Forbidden("this is for the hospital's clinicians and registrars"))
+    }
+
+    pub(super) fn patient(&self) -> Answer<&Id> {
+        (self.role == Role::Patient)
+            .then_some(&self.id)
+            .ok_or(Refusal::Forbidden("this is for patients"))
+    }
+}
+
+pub(super) fn subject(portal: &Portal, id: &Id) -> Answer<PublicSubject> {
+    let view = portal.folder.view();
+    Handle::current()
+        .block_on(view.ledger.ask("identity:Get", &[id.as_str()]))
+        .map_err(Refusal::gone)
+}
