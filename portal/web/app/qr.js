@@ -1,5 +1,8 @@
 // A QR code on the page: black on white whatever the page's colours, as scanners want it.
 
+import { qr } from "../../../sdk/javascript/src/formats/qr.js";
+import { svg } from "./dom.js";
+
 const QUIET = 4;
 
 /** @param {boolean[][]} modules @param {string} label */
@@ -22,9 +25,8 @@ export async function scanned(picture) {
   return found.map((it) => it.rawValue).join("\n");
 }
 
-/** @param {string} tag @param {Record<string, string>} attributes */
-function svg(tag, attributes) {
-  const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
-  return element;
+/** The QR code of an address; none if it is too long. @param {string} address @param {string} label */
+export function qrLink(address, label) {
+  const modules = qr(address, "M") ?? qr(address, "L");
+  return modules && qrImage(modules, label);
 }

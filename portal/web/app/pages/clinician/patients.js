@@ -1,91 +1,190 @@
-// A clinician's patients: those who let them read, those who were referred to them, and the way to others.
+// A clinician's patients, with one search box for names, dates of birth, record numbers and cards.
 
-import { rememberNames } from "../../chart.js";
-import { h } from "../../dom.js";
-import { button, field, form, personNumber } from "../../forms.js";
-import { card, folded, link, row, rows, tag } from "../../parts.js";
+import { filled, h } from "../../dom.js";
+import { button, field, form } from "../../forms.js";
+import {
+  accountIn,
+  isRecordNumber,
+  matcher,
+  mayBePersonal,
+  namesakesIn,
+  shortCodeIn,
+} from "../../identity/matching.js";
+import { patientFrom } from "../../identity/patient-field.js";
+import { scanButton } from "../../identity/scanner.js";
+import { birthDay, detailFacts, statusTag } from "../../identity/summary.js";
+import { forgetIncomplete, identitiesOf } from "../../identity.js";
+import { actions, buttonLink, callout, deferred, empty, faint, link, panel, rows, tag } from "../../parts.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { day, moment, t } from "../../texts.js";
+import { day, t } from "../../texts.js";
 import { withdrawingById } from "../../withdrawing.js";
 
-/** @import { Grant, Referral } from "../../model.js" */
+/** @import { Identity } from "../../identity/summary.js" */
+/** @import { Grant } from "../../model.js" */
+/** @import { Listed } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
+/** @typedef {Identity & { grants: Grant[], hasNamesake: boolean }} Patient */
 
-/** @param {Session} me */
-export async function page(me) {
-  const { consent } = me.contracts;
-  const [grants, referrals, records] = await Promise.all([
-    all(consent.listForMe),
-    all(consent.listReferrals),
-    me.readable(),
-  ]);
-  const permits = grants.filter((it) => it.effect === "permit");
-  const patients = [...new Set([...permits.map((it) => it.patient), ...records.map((it) => it.owner)])];
-  const wrote = new Map(
-    records
-      .filter((it) => it.author === it.owner)
-      .sort((a, b) => a.created - b.created)
-      .map((it) => [it.owner, it.created]),
-  );
-  patients.sort((a, b) => (wrote.get(b) ?? 0) - (wrote.get(a) ?? 0));
-  await learnNames(me, records);
-  const offered = referrals.filter((it) => it.status === "offered" && me.now() < it.grant.until);
-  const finding = form([field(t("The patient's number"), "id")], t("Go to the patient"), (typed) =>
-    go(undefined, `#/patient/${personNumber(typed.text("id"))}`),
-  );
+/** The search box does not wait for the list: in an emergency, a card must work at once. @param {Session} me */
+export function page(me) {
+  const loading = patientsOf(me);
+  const [found, list] = [h("div", { class: "stack", "aria-live": "polite" }), h("div", { class: "stack" })];
+  const count = h("span", { class: "faint", role: "status" });
+  /** @type {Patient[]} */
+  let patients = [];
+  let query = "";
+  const filter = () => {
+    const fits = matcher(query, [navigator.language, document.documentElement.lang]);
+    const shown = patients.filter((it) => it.id === accountIn(query) || fits(it));
+    filled(count, t("{count} of {total}", { count: shown.length, total: patients.length }));
+    return filled(list, ...listOf(shown, patients));
+  };
+  const onInput = (/** @type {string} */ text) => {
+    query = text;
+    filled(found);
+    filter();
+  };
+  const lookUp = async (/** @type {string} */ text) => {
+    const id = await patientFrom(me, text);
+    // The answer to an earlier search could be taken for this patient's.
+    if (text === query)
+      filled(
+        found,
+        foundCard(
+          id,
+          patients.find((it) => it.id === id),
+        ),
+      );
+  };
+  const listed = loading.then((loaded) => {
+    patients = loaded;
+    return [incomplete(me, loaded), filter()];
+  });
   return {
     title: t("Patients"),
+    wide: true,
     content: [
-      offered.length > 0 &&
-        card(
-          t("Referred to you"),
-          rows(offered, (it) => referralRow(me, it), ""),
-        ),
-      h(
-        "div",
-        { class: "card" },
-        rows(
-          patients,
-          (id) =>
-            patientRow(
-              me,
-              id,
-              permits.filter((it) => it.patient === id),
-              wrote.get(id),
-            ),
-          t("No patient lets you read yet."),
-        ),
-      ),
-      folded(t("Another patient"), finding),
+      searchBox(onInput, lookUp, found),
+      found,
+      panel({ icon: "people", title: t("Your patients"), more: count }, deferred(listed)),
       withdrawingById(me),
     ],
   };
 }
 
-/** A name costs its patient a line in the trail, so the device keeps it. @param {Session} me @param {import("../../sdk.js").Listed[]} records */
-async function learnNames(me, records) {
-  const unknown = records.filter((it) => it.author === it.owner && !me.kept.names?.[it.owner]);
-  await rememberNames(me, await me.withCards(unknown.sort((a, b) => b.created - a.created)));
+/** @param {Session} me @returns {Promise<Patient[]>} */
+async function patientsOf(me) {
+  const [grants, records] = await Promise.all([all(me.contracts.consent.listForMe), me.readable()]);
+  // Everybody who lets the hospital's EHR write has a grant to its clinicians, and is not therefore this one's patient.
+  const permits = grants.filter(
+    (it) =>
+      it.effect === "permit" &&
+      !it.revoked &&
+      me.now() < it.until &&
+      ("subject" in it.grantee || it.verbs.includes("read")),
+  );
+  /** @type {Map<string, Listed[]>} */
+  const charts = new Map([...permits.map((it) => it.patient), ...records.map((it) => it.owner)].map((id) => [id, []]));
+  for (const record of records) charts.get(record.owner)?.push(record);
+  const identities = await identitiesOf(me, charts);
+  const namesakes = namesakesIn(identities.filter((it) => it.names.length));
+  return identities
+    .map((it) => ({
+      ...it,
+      hasNamesake: namesakes.has(it),
+      grants: permits.filter(({ patient }) => patient === it.id),
+    }))
+    .sort((a, b) => a.name.localeCompare(b.name));
 }
 
-/** @param {Session} me @param {string} id @param {Grant[]} grants @param {number} [wrote] */
-const patientRow = (me, id, grants, wrote) =>
-  row(
-    link(`#/patient/${id}`, me.nameOf(id)),
-    [
-      wrote !== undefined && t("last wrote or added something on {moment}", { moment: moment(wrote) }),
-      grants.length > 0 && t("until {day}", { day: day(Math.max(...grants.map((it) => it.until))) }),
-    ],
-    grants.some((it) => it.purposes.includes("ETREAT")) && tag(t("Emergency"), true),
-    link(`#/messages/${id}`, t("Messages")),
-  );
+/** @param {(text: string) => void} onInput @param {(text: string) => Promise<void>} lookUp @param {HTMLElement} found */
+function searchBox(onInput, lookUp, found) {
+  const help = t("Name, date of birth, record number, or a scanned QR card");
+  const labelled = field(t("Find a patient"), "search", { type: "search", maxlength: 300, spellcheck: "false" }, help);
+  const input = /** @type {HTMLInputElement} */ (labelled.querySelector("input"));
+  input.addEventListener("input", () => onInput(input.value.trim()));
+  const search = async () => {
+    const text = input.value.trim();
+    onInput(text);
+    // The next scan replaces this one.
+    input.select();
+    if (accountIn(text) || shortCodeIn(text) || (isRecordNumber(text) && !mayBePersonal(text))) await lookUp(text);
+    else if (isRecordNumber(text)) filled(found, actions(button(t("Look up as a record number"), () => lookUp(text))));
+  };
+  const scan = scanButton((card) => {
+    input.value = card;
+    return search();
+  });
+  return h("div", { class: "card patient-search" }, form([labelled], t("Search"), search), scan && actions(scan));
+}
 
-/** @param {Session} me @param {Referral} referral */
-const referralRow = (me, { from, grant }) =>
-  row(
-    me.nameOf(grant.patient),
-    [t("from {name}", { name: me.nameOf(from) })],
-    button(t("Accept"), () => me.contracts.consent.acceptReferral(grant.id).then(() => go(t("Done."))), { main: true }),
-    button(t("Decline"), () => me.contracts.consent.endReferral(grant.id).then(() => go(t("Done.")))),
+/** @param {string} id @param {Patient} [patient] */
+function foundCard(id, patient) {
+  const isNamed = patient !== undefined && patient.names.length > 0;
+  return panel(
+    { icon: "user", title: t("Patient found"), more: isNamed && statusTag(patient.confirmedBy.length > 0) },
+    isNamed
+      ? detailFacts(patient)
+      : faint(t("The name appears once you have access to the chart. Check it against the patient.")),
+    actions(
+      buttonLink(`#/patient/${id}`, t("Open chart"), { main: isNamed }),
+      buttonLink(`#/emergency/${id}`, t("Emergency access")),
+    ),
   );
+}
+
+/** @param {Session} me @param {Patient[]} patients */
+function incomplete(me, patients) {
+  const count = patients.filter((it) => it.isIncomplete).length;
+  const text = t("Patients whose details are not loaded yet: {count}. A search may miss them.", { count });
+  return (
+    count > 0 &&
+    callout("warn", text, actions(button(t("Load their details"), () => forgetIncomplete(me).then(() => go()))))
+  );
+}
+
+/** @param {Patient[]} shown @param {Patient[]} patients */
+function listOf(shown, patients) {
+  const hint = t(
+    "Patients appear here when they share their chart with you. Find anybody else by record number or QR card.",
+  );
+  if (!shown.length)
+    return [empty("search", patients.length ? t("No match among your patients") : t("No patients yet"), hint)];
+  const headings = [t("Name"), t("Date of birth"), t("Record number"), t("Identity")].map((it) => h("span", {}, it));
+  return [
+    shown.some((it) => it.hasNamesake) &&
+      callout(
+        "warn",
+        t("Some patients have the same name. Check the date of birth and record number before you open a chart."),
+      ),
+    h(
+      "div",
+      { class: "patient-list" },
+      h("div", { class: "headings", "aria-hidden": "true" }, headings),
+      rows(shown, patientRow, ""),
+    ),
+  ];
+}
+
+/** @param {Patient} patient */
+function patientRow({ id, name, birthDate, recordNumber, confirmedBy, warnings, grants, hasNamesake }) {
+  const cell = (/** @type {string} */ label, /** @type {string | undefined} */ value) =>
+    h("div", {}, h("span", { class: "cell-label" }, `${label}: `), value || "–");
+  const isEmergency = grants.some((it) => it.purposes.includes("ETREAT"));
+  const until = grants.length > 0 && t("Access until {day}", { day: day(Math.max(...grants.map((it) => it.until))) });
+  return h(
+    "li",
+    {},
+    h("div", {}, link(`#/patient/${id}`, name), h("small", {}, until)),
+    cell(t("Date of birth"), birthDay(birthDate)),
+    cell(t("Record number"), recordNumber),
+    actions(
+      statusTag(confirmedBy.length > 0),
+      hasNamesake && tag(t("Same name"), "warn"),
+      isEmergency && tag(t("Emergency"), "danger"),
+    ),
+    link(`#/messages/${id}`, t("Messages")),
+    warnings.map((it) => h("small", { class: "identity-warning" }, it)),
+  );
+}
