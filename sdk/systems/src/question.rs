@@ -2,6 +2,7 @@
 
 mod answering;
 mod asking;
+mod census;
 mod journal;
 mod pools;
 
