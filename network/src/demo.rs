@@ -9,6 +9,7 @@ mod bundle;
 mod cast;
 mod generator;
 mod job;
+pub(crate) mod portal;
 mod report;
 
 pub use bundle::{Patient, load, load_all, split};

@@ -156,7 +156,7 @@ impl Home {
         Process::of_file(&self.pid_file())
     }
 
-    fn config_file(&self) -> PathBuf {
+    pub(crate) fn config_file(&self) -> PathBuf {
         self.path().join(CONFIG_FILE)
     }
 

@@ -13,7 +13,7 @@ use crate::output::Output;
 use crate::process::Process;
 use crate::session::Session;
 use crate::state::NetworkDir;
-use crate::topology::Topology;
+use crate::topology::{DEMO, Topology};
 use crate::{bringup, state};
 
 const PATIENTS_MAX: usize = 10_000;
@@ -56,7 +56,8 @@ impl Demo {
         let ours = !is_running(&dir);
         let result = async {
             if ours {
-                self.bring_up(&dir, output).await?;
+                bring_up(&dir, self.topology.as_deref(), Duration::from_secs(self.timeout), output)
+                    .await?;
             }
             let session = Session::open(dir.root())?;
             let channel = session.file().channel(None)?.name.clone();
@@ -69,7 +70,7 @@ impl Demo {
         let report = Report { left_out, ..result? };
         output.result(&report, || report.people());
         self.tell_where(&dir, ours, &report, output)?;
-        verdict(&report)
+        verdict(&report).inspect(|()| self.suggest_portal(&dir, output))
     }
 
     fn patients(&self) -> Outcome<(Vec<Patient>, Vec<LeftOut>)> {
@@ -83,22 +84,17 @@ impl Demo {
         Ok((demo::generate(self.patients, self.seed), Vec::new()))
     }
 
-    async fn bring_up(&self, dir: &NetworkDir, output: Output) -> Outcome<()> {
-        let file = if dir.has_network() {
-            dir.read()?
-        } else {
-            let (topology, text) = Topology::load(self.topology.as_deref())?;
-            bringup::init(dir, &topology, &text, output)?
+    /// A demo network that is kept can have the portal, too.
+    fn suggest_portal(&self, dir: &NetworkDir, output: Output) {
+        let place = match is_demo_network(dir) {
+            true => format!(" --dir {}", shell_word(&dir.root().to_string_lossy())),
+            false if self.dir.is_some() => " --dir carecord-demo".to_owned(),
+            false => String::new(),
         };
-        let patience = Duration::from_secs(self.timeout);
-        bringup::start(&file, patience, output)?;
-        let session = Session::open(dir.root())?;
-        let unserved = bringup::ready(&session, patience, output).await?;
-        if let Some(channel) = unserved.into_iter().next() {
-            return Err(channel.failure);
-        }
-        bringup::deploy(&session, &[], patience, output).await?;
-        Ok(())
+        output.note(&format!(
+            "\nNext, try the web portal with synthetic patients:\n  {} portal demo{place}",
+            program()
+        ));
     }
 
     /// A folder of our own goes, unless somebody wants to look at it.
@@ -124,6 +120,50 @@ impl Demo {
         };
         output.note(&format!("the network {state}; everything is in {}", root.display()));
         Ok(())
+    }
+}
+
+/// Creates the network if the directory has none, and starts the nodes that are not running.
+pub(super) async fn bring_up(
+    dir: &NetworkDir,
+    topology: Option<&Path>,
+    patience: Duration,
+    output: Output,
+) -> Outcome<()> {
+    let file = if dir.has_network() {
+        dir.read()?
+    } else {
+        let (topology, text) = Topology::load(topology)?;
+        bringup::init(dir, &topology, &text, output)?
+    };
+    bringup::start(&file, patience, output)?;
+    let session = Session::open(dir.root())?;
+    let unserved = bringup::ready(&session, patience, output).await?;
+    if let Some(channel) = unserved.into_iter().next() {
+        return Err(channel.failure);
+    }
+    bringup::deploy(&session, &[], patience, output).await?;
+    Ok(())
+}
+
+/// Whether the directory holds a network that was created from the built-in demo topology.
+pub(super) fn is_demo_network(dir: &NetworkDir) -> bool {
+    dir.read().is_ok_and(|file| !file.is_host())
+        && state::read_text(&dir.topology()).is_ok_and(|text| text == DEMO)
+}
+
+/// This program as it was called, for a command that can be pasted. `make demo` does not put it on the PATH.
+pub(super) fn program() -> String {
+    std::env::args_os()
+        .next()
+        .map_or_else(|| "carecord".to_owned(), |it| shell_word(&it.to_string_lossy()))
+}
+
+/// Quotes a text for a POSIX shell, if necessary.
+pub(super) fn shell_word(text: &str) -> String {
+    match text.chars().all(|it| it.is_alphanumeric() || "/._-".contains(it)) {
+        true => text.to_owned(),
+        false => format!("'{}'", text.replace('\'', r"'\''")),
     }
 }
 

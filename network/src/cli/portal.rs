@@ -1,5 +1,7 @@
 //! `carecord portal`.
 
+mod demo;
+
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
@@ -20,6 +22,9 @@ use crate::{chain, people};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Portal {
+    /// Start the demo network with synthetic patients and a portal, and print a sign-in link for each role. Run it again
+    /// for new links.
+    Demo(demo::Demo),
     /// Add a portal to an organisation and start it. `network up` and `network down` then start and stop it too.
     Add {
         #[command(flatten)]
@@ -59,6 +64,7 @@ pub(super) enum Portal {
 impl Portal {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         match self {
+            Self::Demo(demo) => in_runtime(demo.run(output)),
             Self::Add { chain, organisation, listen } => add(&chain, &organisation, listen, output),
             Self::Restart { folder, organisation } => {
                 let home = home_of(&folder, &organisation)?;

@@ -1,0 +1,129 @@
+//! Free appointment times in the next two weeks, and Alice's booked visit.
+
+use std::path::Path;
+
+use carecord_health::ids::Id;
+use serde_json::json;
+
+use super::calendar::DAY_S;
+use super::seeder::{Draft, Seeder, card, fixed_id};
+use crate::clock::now_unix_s;
+use crate::error::Outcome;
+use crate::state::replace_file;
+
+const SLOT_S: i64 = 1_800;
+/// 14:00 UTC is within office hours in Europe and in much of America.
+const FIRST_SLOT_S: i64 = 14 * 3_600;
+const SLOTS_A_DAY: i64 = 4;
+
+struct Clinic {
+    doctor: &'static str,
+    registrar: &'static str,
+    specialty: &'static str,
+    /// Fee per minute, in minor units.
+    rate: u32,
+    mode: &'static str,
+    location: &'static str,
+}
+
+const CLINICS: [Clinic; 2] = [
+    Clinic {
+        doctor: "doctor-a",
+        registrar: "registrar-a",
+        specialty: "general",
+        rate: 0,
+        mode: "in-person",
+        location: "Hospital A, 1 Example Street, room 12",
+    },
+    Clinic {
+        doctor: "doctor-b",
+        registrar: "registrar-b",
+        specialty: "internal",
+        rate: 100,
+        mode: "video",
+        location: "https://video.hospital-b.example/dr-muster",
+    },
+];
+
+/// A later run adds the weeks that have come into reach. `portal` is the portal's directory.
+pub(super) async fn schedule(seeder: &Seeder, portal: &Path) -> Outcome<()> {
+    let today = now_unix_s() / DAY_S;
+    // 1 January 1970 was a Thursday.
+    let next_monday = today + 7 - (today + 3) % 7;
+    for clinic in &CLINICS {
+        seeder.step(&format!("clinic of {}", clinic.doctor), open(seeder, clinic, portal)).await?;
+        for monday in [next_monday, next_monday + 7] {
+            seeder
+                .step(
+                    &format!("week {monday} of {}", clinic.doctor),
+                    offer_week(seeder, clinic, monday),
+                )
+                .await?;
+        }
+    }
+    seeder.step("booking", book(seeder, slot_id("doctor-a", next_monday + 8, 1))).await
+}
+
+async fn open(seeder: &Seeder, clinic: &Clinic, portal: &Path) -> Outcome<()> {
+    let doctor = seeder.id_of(clinic.doctor)?;
+    seeder
+        .submit(
+            clinic.registrar,
+            "appointments:Qualify",
+            &[json!(doctor), json!([clinic.specialty])],
+        )
+        .await?;
+    let profile = json!({"rate": 100, "dailyCap": 480, "inNetwork": [], "languages": ["en", "de"]});
+    seeder.submit(clinic.doctor, "appointments:SetProfile", &[profile]).await?;
+    let file = portal.join("locations").join(format!("{doctor}.json"));
+    let location =
+        json!({fixed_id(clinic.location).as_str(): {"mode": clinic.mode, "text": clinic.location}});
+    if file.exists() { Ok(()) } else { replace_file(&file, location.to_string().as_bytes()) }
+}
+
+/// `monday` counts days since 1970.
+async fn offer_week(seeder: &Seeder, clinic: &Clinic, monday: i64) -> Outcome<()> {
+    let mut slots = Vec::new();
+    for day in monday..monday + 5 {
+        for index in 0..SLOTS_A_DAY {
+            let start = day * DAY_S + FIRST_SLOT_S + index * SLOT_S;
+            let id = slot_id(clinic.doctor, day, index);
+            slots.push(
+                json!({"id": id, "start": start, "end": start + SLOT_S, "mode": clinic.mode}),
+            );
+        }
+    }
+    let offer = json!({"rate": clinic.rate, "location": fixed_id(clinic.location)});
+    unless_refused(
+        seeder.submit(clinic.doctor, "appointments:OfferSlots", &[json!(slots), offer]).await,
+    )
+}
+
+/// The record with the reason has the id of the request.
+async fn book(seeder: &Seeder, slot: Id) -> Outcome<()> {
+    let patient =
+        json!({"identifier": {"system": "urn:carecord:person", "value": seeder.id_of("alice")?}});
+    let reason = Draft {
+        name: "reason for a visit".to_owned(),
+        author: "alice",
+        patient: "alice",
+        card: card("Reason for a visit", "appointment", None, None)?,
+        content: json!({
+            "resourceType": "Appointment", "status": "proposed",
+            "description": "Review my home blood pressure readings",
+            "participant": [{"actor": patient, "status": "accepted"}],
+        }),
+    };
+    let args = [json!(reason.id()), json!(slot)];
+    seeder.store(reason).await?;
+    unless_refused(seeder.submit("alice", "appointments:Book", &args).await)
+}
+
+/// Somebody who tries the portal may have changed a doctor's calendar or status. They still get their links.
+fn unless_refused(result: Outcome<()>) -> Outcome<()> {
+    result.or_else(|failure| if failure.is_refusal() { Ok(()) } else { Err(failure) })
+}
+
+fn slot_id(doctor: &str, day: i64, index: i64) -> Id {
+    fixed_id(&format!("slot {day} {index} of {doctor}"))
+}

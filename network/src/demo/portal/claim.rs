@@ -1,0 +1,86 @@
+//! Alice's insurance, and the adjudicated claim for her last check-up.
+
+use futures::channel::oneshot;
+use serde_json::{Value, json};
+
+use super::RunCommand;
+use super::fhir::term;
+use super::seeder::Seeder;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::state::{read_text, replace_file};
+
+/// As much stack as a command has when it runs by itself.
+const STACK_BYTES: usize = 8 << 20;
+/// SNOMED CT code, name and price in US dollars.
+const SERVICES: [(&str, &str, u32); 3] = [
+    ("185349003", "Check-up", 180),
+    ("43396009", "Hemoglobin A1c test", 45),
+    ("86198006", "Influenza vaccination", 35),
+];
+
+// In these commands, `@` stands for the directory of the demo's files.
+const CREATE_PLAN: &str =
+    "claim plan --hospital HospitalA --share 20 --currency USD --out @plan.json --as insurer-clerk";
+const ENROL: &str = "claim enroll alice --plan @plan.json --back 180 --as insurer-clerk";
+/// Each of these is idempotent.
+const CLAIM: [&str; 4] = [
+    "consent grant --to insurer-clerk --purpose HPAYMT --days 365 --as alice",
+    "claim submit @claim.json --patient alice --plan @plan.json --as doctor-a",
+    "claim adjudicate --plan @plan.json --books @books.json --as insurer-clerk",
+    "claim clear --all --as insurer-clerk",
+];
+
+pub(super) async fn submit_and_adjudicate(seeder: &Seeder, run: RunCommand) -> Outcome<()> {
+    let plan = seeder.files.join("plan.json");
+    replace_file(&seeder.files.join("claim.json"), claim(seeder).to_string().as_bytes())?;
+    if !plan.exists() {
+        command(seeder, run, CREATE_PLAN).await?;
+    }
+    if !read_text(&plan)?.contains(seeder.id_of("alice")?.as_str()) {
+        command(seeder, run, ENROL).await?;
+    }
+    for line in CLAIM {
+        seeder.step(line, command(seeder, run, line)).await?;
+    }
+    Ok(())
+}
+
+/// A command has its own runtime, so it needs its own thread.
+async fn command(seeder: &Seeder, run: RunCommand, line: &str) -> Outcome<()> {
+    let expand = |word: &str| match word.strip_prefix('@') {
+        Some(file) => seeder.files.join(file).display().to_string(),
+        None => word.to_owned(),
+    };
+    let mut words = Vec::from_iter(line.split(' ').map(expand));
+    words.push(format!("--dir={}", seeder.session.dir().root().display()));
+    words.push(format!("--channel={}", seeder.channel));
+    let (sender, result) = oneshot::channel();
+    let work = move || drop(sender.send(run(&Vec::from_iter(words.iter().map(String::as_str)))));
+    std::thread::Builder::new()
+        .stack_size(STACK_BYTES)
+        .spawn(work)
+        .map_err(|error| Failure::new(Code::Demonstration, error))?;
+    result
+        .await
+        .map_err(|_| Failure::new(Code::Demonstration, "a command ended without a result"))?
+}
+
+fn claim(seeder: &Seeder) -> Value {
+    let [alice, ..] = &seeder.patients;
+    let date = seeder.calendar.date(alice.visits.last().map_or(0, |it| it.days_ago));
+    let dollars = |value: u32| json!({"value": value, "currency": "USD"});
+    let items = (1_u32..).zip(SERVICES).map(|(sequence, (code, name, price))| {
+        let service = json!({"coding": [{"system": "http://snomed.info/sct", "code": code}], "text": name});
+        json!({"sequence": sequence, "productOrService": service, "servicedDate": date, "net": dollars(price)})
+    });
+    json!({
+        "resourceType": "Claim", "id": "check-up", "status": "active", "use": "claim",
+        "type": term("claim-type", "professional"), "priority": term("processpriority", "normal"),
+        "patient": {"reference": format!("Patient/{}", alice.numbers["HospitalA"])},
+        "provider": {"display": seeder.catalogue.hospitals["HospitalA"].name},
+        "insurance": [{"sequence": 1, "focal": true, "coverage": {"display": "Example Health Plan"}}],
+        "created": date, "billablePeriod": {"start": date, "end": date},
+        "item": Vec::from_iter(items), "total": dollars(SERVICES.iter().map(|it| it.2).sum()),
+    })
+}

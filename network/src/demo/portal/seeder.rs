@@ -1,0 +1,123 @@
+//! Acts on the ledger as the demo's users.
+
+use std::io::Cursor;
+use std::path::PathBuf;
+
+use carecord_health::error::{STATE, TAKEN};
+use carecord_health::ids::Id;
+use carecord_health::model::Record;
+use carecord_proto::hash::sha256;
+use carecord_sdk::card::Card;
+use carecord_sdk::health::{Person, Upload};
+use futures::future::LocalBoxFuture;
+use serde_json::Value;
+
+use super::calendar::Calendar;
+use super::data::{Catalogue, Patient};
+use super::journal::Journal;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::session::{Session, from_sdk, retry};
+use crate::wallet::Wallet;
+use crate::{chain, people};
+
+pub(super) struct Seeder {
+    pub(super) session: Session,
+    pub(super) channel: String,
+    pub(super) catalogue: Catalogue,
+    pub(super) patients: [Patient; 3],
+    pub(super) calendar: Calendar,
+    pub(super) journal: Journal,
+    /// The directory for files that users load in the portal.
+    pub(super) files: PathBuf,
+}
+
+/// A record to be stored.
+pub(super) struct Draft<'a> {
+    /// Unique among the patient's records. The record's id is derived from it.
+    pub(super) name: String,
+    pub(super) author: &'a str,
+    pub(super) patient: &'a str,
+    pub(super) card: Card,
+    pub(super) content: Value,
+}
+
+impl Seeder {
+    pub(super) fn person(&self, user: &str) -> Outcome<Person> {
+        self.session.person(self.session.file().user(user)?, &self.channel)
+    }
+
+    pub(super) fn id_of(&self, user: &str) -> Outcome<Id> {
+        Wallet::id_of(&self.session, user)
+    }
+
+    pub(super) fn msp_of(&self, organisation: &str) -> Outcome<&str> {
+        Ok(&self.session.file().organisation(organisation)?.msp_id)
+    }
+
+    /// Runs a step unless it is done, and waits until all peers have committed it.
+    pub(super) fn step<'a>(
+        &'a self,
+        name: &'a str,
+        work: impl Future<Output = Outcome<()>> + 'a,
+    ) -> LocalBoxFuture<'a, Outcome<()>> {
+        let work = Box::pin(work);
+        let settled = async move {
+            work.await?;
+            self.settle().await
+        };
+        Box::pin(self.journal.once(name, Box::pin(settled)))
+    }
+
+    pub(super) async fn settle(&self) -> Outcome<()> {
+        Box::pin(chain::settle(&self.session, &self.channel)).await
+    }
+
+    /// Submits a transaction. It is no failure if an interrupted run, or a user, has already made the change.
+    pub(super) async fn submit(&self, user: &str, function: &str, args: &[Value]) -> Outcome<()> {
+        let contract =
+            people::contract(&self.session, self.session.file().user(user)?, &self.channel)?;
+        let text = |arg: &Value| arg.as_str().map_or_else(|| arg.to_string(), str::to_owned);
+        match ledger(|| contract.submit(function, args.iter().map(text))).await {
+            Err(failure) if !failure.is(TAKEN) && !failure.is(STATE) => Err(failure),
+            _ => self.settle().await,
+        }
+    }
+
+    /// Stores a record, or finishes the one that an interrupted run began.
+    pub(super) async fn store(&self, draft: Draft<'_>) -> Outcome<Record> {
+        let (author, patient) = (self.person(draft.author)?, self.id_of(draft.patient)?);
+        let upload = Upload::with_id(draft.id()).map_err(|error| from_sdk(&error))?;
+        let content = || Cursor::new(draft.content.to_string());
+        ledger(|| author.store_record(&upload, &patient, content(), &[], Some(&draft.card))).await
+    }
+}
+
+impl Draft<'_> {
+    pub(super) fn id(&self) -> Id {
+        fixed_id(&format!("{} of {}", self.name, self.patient))
+    }
+}
+
+/// Calls the SDK with retries.
+pub(super) async fn ledger<T, F: Future<Output = Result<T, carecord_sdk::Error>>>(
+    call: impl Fn() -> F,
+) -> Outcome<T> {
+    retry(|| Box::pin(call())).await.map_err(|error| from_sdk(&error))
+}
+
+/// The same in every run, so that the ledger refuses a duplicate.
+pub(super) fn fixed_id(name: &str) -> Id {
+    let digest = sha256(&[b"carecord-portal-demo ".as_slice(), name.as_bytes()]);
+    Id::new(hex::encode(&digest[..16])).expect("16 bytes are 32 hex digits")
+}
+
+pub(super) fn card(
+    title: &str,
+    kind: &str,
+    date: Option<String>,
+    source: Option<&str>,
+) -> Outcome<Card> {
+    Card::new(title.to_owned(), Some(kind.to_owned()), date, source.map(str::to_owned))
+        .map_err(|error| Failure::new(Code::Demonstration, error))
+}

@@ -1,0 +1,76 @@
+//! The demo's users.
+
+use carecord_ca::{KeyKind, Person};
+
+use super::seeder::Seeder;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::people;
+use crate::state::NetworkDir;
+
+/// The users that the demo topology lacks: name, organisation and role.
+const ADDED: [(&str, &str, &str); 6] = [
+    ("ben", "HospitalA", "patient"),
+    ("clara", "HospitalA", "patient"),
+    ("doctor-c", "HospitalB", "practitioner"),
+    ("ethics", "HospitalA", "regulator"),
+    ("auditor", "HospitalA", "auditor"),
+    ("pulse-meter", "HospitalA", "device"),
+];
+
+/// The users who get a sign-in link, each with a description.
+pub(crate) const SIGN_INS: [(&str, &str); 11] = [
+    ("alice", "Patient: Alice Example, with four years of diabetes care. Start here"),
+    ("ben", "Patient: Ben Sample, with a critical potassium result"),
+    (
+        "clara",
+        "Patient: Clara Specimen, who shares nothing. For emergency access, her number is A-101502",
+    ),
+    ("doctor-a", "Clinician at Hospital A: Dr. Anna Exemplar"),
+    ("doctor-b", "Clinician at Hospital B: Dr. Bruno Muster"),
+    ("insurer-clerk", "Insurer"),
+    ("researcher", "Researcher"),
+    ("ethics", "Ethics board"),
+    ("auditor", "Auditor"),
+    ("registrar-a", "Registrar at Hospital A"),
+    ("Admin@HospitalA", "Operator"),
+];
+
+/// Issues certificates to the users who have none yet.
+pub(super) fn enrol(dir: &NetworkDir) -> Outcome<()> {
+    let file = dir.read()?;
+    for (name, organisation, role) in ADDED {
+        let person = Person {
+            name: name.to_owned(),
+            role: Some(role.to_owned()),
+            admin: false,
+            key: KeyKind::P256,
+        };
+        match file.users.iter().find(|user| user.name == name) {
+            None => drop(people::enrol_all(dir, organisation, &[person])?),
+            Some(user) if user.organisation == organisation && user.role == person.role => {}
+            Some(_) => {
+                let cause = format!(
+                    "the demo needs the user name {name:?} for the role {role} at {organisation}, but it is in use"
+                );
+                return Err(
+                    Failure::new(Code::OldFolder, cause).hint("choose a new directory with --dir")
+                );
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Registers the organisations and the demo's users on the ledger.
+pub(super) async fn register(seeder: &Seeder) -> Outcome<()> {
+    let Seeder { session, channel, .. } = seeder;
+    for organisation in &session.file().channel(Some(channel.as_str()))?.organisations {
+        people::register_organisation(session, channel, organisation).await?;
+    }
+    seeder.settle().await?;
+    let is_ours =
+        |name: &str| ADDED.iter().any(|it| it.0 == name) || SIGN_INS.iter().any(|it| it.0 == name);
+    let users = session.file().users.iter().filter(|it| is_ours(&it.name) && people::is_person(it));
+    people::register(session, channel, &Vec::from_iter(users)).await.into_iter().collect()
+}
