@@ -31,7 +31,7 @@ case ${1:-} in
   lint) tools=(shellcheck) ;;
   compat) tools=(jq) ;;
   image) tools=(umoci) ;;
-  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci curl chromium default-jre-headless) ;;
+  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci curl unzip chromium firefox-esr default-jre-headless) ;;
   *) tools=() ;;
 esac
 for package in "${tools[@]}"; do

@@ -60,8 +60,8 @@ async function lowestScore({ net }) {
   try {
     for (const address of ["", "sign-up", "sign-in", "verify"]) await score(address);
     await browser.pages()[0].goto((await net.run("portal", "open", "--as", "alice")).link);
-    await browser.pages()[0].locator("nav").waitFor();
-    for (const address of ["", "records", "sharing"]) await score(address);
+    await browser.pages()[0].locator("header nav").waitFor();
+    for (const address of ["", "health", "records", "sharing"]) await score(address);
   } finally {
     await browser.close();
   }

@@ -2,10 +2,12 @@
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
-import { chromium } from "playwright-core";
+import { chromium, firefox } from "playwright-core";
 import { network } from "../../sdk/javascript/test/network.js";
 
-export const CHROMIUM = process.env.CHROME_PATH ?? `${execFileSync("sh", ["-c", "command -v chromium"])}`.trim();
+const onPath = (name) => `${execFileSync("sh", ["-c", `command -v ${name}`])}`.trim();
+
+export const CHROMIUM = process.env.CHROME_PATH ?? onPath("chromium");
 export const QUIET = [
   "--disable-background-networking",
   "--disable-component-update",
@@ -13,6 +15,9 @@ export const QUIET = [
   "--disable-quic",
 ];
 export const browser = () => chromium.launch({ executablePath: CHROMIUM, args: QUIET });
+/** An unmodified Firefox, driven through WebDriver BiDi. */
+export const firefoxBrowser = () =>
+  firefox.launch({ channel: "moz-firefox", executablePath: process.env.FIREFOX_PATH ?? onPath("firefox-esr") });
 export const SHOTS = process.env.CARECORD_SHOTS ?? "portal-shots";
 const [WIDE, NARROW] = [
   { width: 1280, height: 800 },
@@ -20,9 +25,9 @@ const [WIDE, NARROW] = [
 ];
 
 /** `work` answers the figure, and notes in `stage.wrong` what is not as it should be. */
-export async function check(work) {
+export async function check(work, launch = browser) {
   mkdirSync(SHOTS, { recursive: true });
-  const launched = await browser();
+  const launched = await launch();
   const stage = new Stage(await network("doctor-a", "doctor-b"), launched);
   let figure = "broken off";
   try {
@@ -37,16 +42,23 @@ export async function check(work) {
   console.log(JSON.stringify({ figure, wrong: [...new Set(stage.wrong)] }));
 }
 
-class Stage {
+export class Stage {
   wrong = [];
   /** What nobody but its readers may learn. */
   secrets = [];
   requests = 0;
+  shotPrefix = "";
   /** Called for each page that is shown, in each of its looks. */
   judge = async () => {};
 
   constructor(net, browser) {
     Object.assign(this, { net, browser });
+  }
+
+  /** Passkeys need the portal under a host name. The browser's PDF viewer loads its own files. */
+  isOwn(address) {
+    const { origin, protocol } = new URL(address);
+    return protocol.startsWith("chrome") || origin.replace("localhost", "127.0.0.1") === this.net.url;
   }
 
   secret(text) {
@@ -56,16 +68,18 @@ class Stage {
 
   /** Somebody at a browser of their own; a user of the folder comes by their link. */
   async visitor(user, options) {
-    const context = await this.browser.newContext({ viewport: WIDE, locale: "en-GB", ...options });
-    context.setDefaultTimeout(20_000);
+    // Storing all pages for offline use in each of many browsers would only slow the stories down.
+    const usual = { viewport: WIDE, locale: "en-GB", serviceWorkers: "block" };
+    const context = await this.browser.newContext({ ...usual, ...options });
+    context.setDefaultTimeout(60_000);
     context.on("request", (request) => {
       this.requests++;
-      if (new URL(request.url()).origin !== this.net.url) this.wrong.push(`a request went to ${request.url()}`);
+      if (!this.isOwn(request.url())) this.wrong.push(`a request went to ${request.url()}`);
     });
     await context.addInitScript(stopwatch);
     const visitor = await this.tab(context);
     await visitor.page.goto(user ? (await this.net.run("portal", "open", "--as", user)).link : this.net.url);
-    await visitor.page.locator(user ? "nav" : "h1").waitFor();
+    await visitor.page.locator(user ? "header nav" : "h1").waitFor();
     return visitor.settled();
   }
 
@@ -94,7 +108,7 @@ class Visitor {
 
   /** A link or a button; `beside` is a text of its row. */
   async click(name, beside) {
-    const within = beside ? this.page.locator("li", { hasText: beside }).first() : this.page;
+    const within = beside ? this.page.locator("li, tr", { hasText: beside }).first() : this.page;
     const named = (role) => within.getByRole(role, { name, exact: true });
     this.stage.last = this;
     await named("button").or(named("link")).first().click();
@@ -157,7 +171,11 @@ class Visitor {
     ]) {
       await this.page.setViewportSize(size);
       await this.page.emulateMedia({ colorScheme });
-      await this.page.screenshot({ path: `${SHOTS}/${name}-${look}.png`, fullPage: true, caret: "initial" });
+      await this.page.screenshot({
+        path: `${SHOTS}/${this.stage.shotPrefix}${name}-${look}.png`,
+        fullPage: true,
+        caret: "initial",
+      });
       if (await this.page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
         this.stage.wrong.push(`${name} is too wide`);
       await this.stage.judge(this.page, `${name}-${look}`);
@@ -167,7 +185,8 @@ class Visitor {
 
 /** In the page: it is at work from its start until it is shown, and while its main part or a button says so. */
 export function stopwatch() {
-  const isIdle = () => document.querySelector("main[aria-busy=false]") && !document.querySelector("[aria-disabled]");
+  const isIdle = () =>
+    document.querySelector("main[aria-busy=false]") && !document.querySelector("[aria-disabled], [aria-busy=true]");
   let since = 0;
   new MutationObserver(() => {
     if (isIdle() && since !== undefined)

@@ -29,7 +29,7 @@ pub(crate) fn policy(scripts: &str) -> HeaderValue {
     let policy = format!(
         "default-src 'none'; script-src '{scripts}'; style-src 'self'; img-src 'self' blob:; connect-src 'self'; \
          manifest-src 'self'; worker-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; \
-         frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker"
+         frame-src blob:; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker"
     );
     policy.parse().expect("it is ASCII")
 }
@@ -75,8 +75,28 @@ pub(crate) fn languages() -> Vec<&'static str> {
     ALL.iter().filter_map(|(path, _)| path.strip_prefix("/texts/")?.strip_suffix(".json")).collect()
 }
 
+/// For work on the pages: a debug build reads them from the checkout that `CARECORD_PORTAL_SOURCES` names.
+fn from_sources(path: &str) -> Option<&'static File> {
+    let is_allowed = cfg!(debug_assertions) && !path.contains("..");
+    let checkout = std::env::var("CARECORD_PORTAL_SOURCES").ok().filter(|_| is_allowed)?;
+    let folder = if path.starts_with("/sdk/javascript/src/") { "" } else { "/portal/web" };
+    let index = if path == "/" { "index.html" } else { "" };
+    let text = std::fs::read_to_string(format!("{checkout}{folder}{path}{index}")).ok()?;
+    let file = File { packed: OnceLock::from(None), ..File::new(path, text.leak()) };
+    Some(Box::leak(Box::new(file)))
+}
+
+/// The paths of all files, which the service worker stores for offline use.
+fn listing() -> Response {
+    let paths = Vec::from_iter(ALL.iter().map(|(path, _)| *path));
+    ([(header::CACHE_CONTROL, "no-cache")], axum::Json(paths)).into_response()
+}
+
 pub(crate) async fn serve(uri: Uri, asked: HeaderMap) -> Response {
-    let Some(file) = FILES.get(uri.path()) else {
+    if uri.path() == "/files.json" {
+        return listing();
+    }
+    let Some(file) = from_sources(uri.path()).or_else(|| FILES.get(uri.path())) else {
         return (StatusCode::NOT_FOUND, "There is no such page.").into_response();
     };
     if uri.path() == "/" {

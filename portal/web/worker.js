@@ -6,15 +6,17 @@
 const CACHE = "files";
 /** Earlier versions stored pages under their whole address, which can hold the key of a shared link. */
 const OLD_CACHE = "pages";
-const FIRST_PAGE = `/ /style.css /icon.svg /app/main.js /app/dom.js /app/routes.js /app/shell.js /app/texts.js
-  /app/trouble.js`.split(/\s+/);
+/** Files that are fetched at the same time, which leaves most connections to the page. */
+const FETCHES_AT_ONCE = 2;
 
-addEventListener("install", async () => {
+addEventListener("install", (event) => {
   Object(self).skipWaiting();
-  await (await caches.open(CACHE)).addAll(FIRST_PAGE);
+  /** @type {LifeEvent} */ (event).waitUntil(storeAll());
 });
 
-addEventListener("activate", (event) => /** @type {LifeEvent} */ (event).waitUntil(caches.delete(OLD_CACHE)));
+addEventListener("activate", (event) =>
+  /** @type {LifeEvent} */ (event).waitUntil(Promise.all([caches.delete(OLD_CACHE), Object(self).clients.claim()])),
+);
 
 addEventListener("fetch", (event) => {
   const fetching = /** @type {FetchEvent} */ (event);
@@ -22,6 +24,14 @@ addEventListener("fetch", (event) => {
   if (fetching.request.method === "GET" && origin === location.origin && !/^\/(api|files|links)\//.test(pathname))
     fetching.respondWith(newest(pathname));
 });
+
+/** Stores every page, so that one that was never visited opens offline too. After a failure the next visit tries again. */
+async function storeAll() {
+  /** @type {[Cache, string[]]} */
+  const [kept, paths] = await Promise.all([caches.open(CACHE), fetch("/files.json").then((it) => it.json())]);
+  await newest("/trust-list.json");
+  while (paths.length) await kept.addAll(paths.splice(0, FETCHES_AT_ONCE));
+}
 
 /** Only the path is fetched and stored: what follows a `#` may be a secret. @param {string} path */
 async function newest(path) {

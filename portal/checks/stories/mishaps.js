@@ -1,15 +1,15 @@
 // Odd texts, a clock that is off, a lost connection, two tabs, the back button, a browser that is left alone.
 
-import { signUp } from "./patient.js";
+import { signUp } from "./sign-up.js";
 
 const SCRIPT = '<img src=x onerror="alert(1)"><script>alert(1)</script>';
 const TITLES = [SCRIPT, "בדיקת דם 🩺 2026", "W".repeat(200)];
 const HOUR_MS = 3_600_000;
 
 async function add(patient, title) {
-  await patient.unfold("Add a record");
+  await patient.unfold("Add a document");
   await patient.fill({ title, text: SCRIPT });
-  return patient.click("Add the record");
+  return patient.click("Add document");
 }
 
 export async function mishaps(stage) {
@@ -18,11 +18,11 @@ export async function mishaps(stage) {
   await context.clock.setSystemTime(Date.now() - 5 * HOUR_MS);
   await patient.click("Sign up");
   const words = await signUp(patient, "+447700900101", { name: `مريض تجريبي 🙂 ${"x".repeat(180)}` });
-  await patient.click("Records");
+  await patient.click("Documents");
   for (const title of TITLES) await add(patient, title);
   await patient.sees(...TITLES);
   await patient.shot("odd-titles");
-  await patient.unfold("Add a record");
+  await patient.unfold("Add a document");
   const order = {
     resourceType: "MedicationRequest",
     status: "stopped",
@@ -34,57 +34,58 @@ export async function mishaps(stage) {
     title: "Order",
     file: { name: "order.json", mimeType: "application/json", buffer: Buffer.from(`\ufeff${JSON.stringify(order)}`) },
   });
-  await patient.click("Add the record");
+  await patient.click("Add document");
   await patient.click("Order");
-  await patient.sees("MedicationRequest · 2026-02-31", /^stopped$/, "Must not be done", "order.json");
+  await patient.sees("2026-02-31", /must not be given.*stopped/i, "order.json");
   await patient.shot("order");
-  await patient.click("Records");
+  await patient.click("Documents");
   await patient.click(SCRIPT);
   await patient.page.goBack();
   await patient.fill({ search: "STOPPED 2026-02" });
-  await patient.sees("No title has these words.");
-  await patient.click("Search inside the records");
+  await patient.sees("No title matches your search.");
+  await patient.click("Search the full text");
   await patient.sees("order.json");
   await patient.misses(SCRIPT);
   await patient.shot("searched");
   await patient.click("Sharing");
-  await patient.submit("Let a hospital add records", {}, "Let them add");
-  await patient.sees("may add records until");
-  await patient.click("Records");
+  await patient.submit("Let a hospital add records", {}, "Connect the hospital");
+  await patient.sees(/add records until/);
+  await patient.click("Documents");
 
   await context.setOffline(true);
   const adding = add(patient, "Written in a tunnel");
-  await patient.sees("There is no network.");
+  await patient.sees("You are offline.");
   await patient.page.locator("[aria-disabled]").waitFor();
   await context.setOffline(false);
   await adding;
-  await patient.sees("The record is stored.");
+  await patient.sees("The document was added.");
   if ((await patient.page.getByText("Written in a tunnel").count()) !== 1)
     stage.wrong.push("not once, after a lost connection");
 
   await patient.click("Written in a tunnel");
   const other = await stage.tab(context);
   await other.page.goto(patient.page.url());
-  await other.click("Hide it");
-  await patient.click("Hide it");
-  await patient.sees("The record is hidden from everybody but you.");
+  await other.click("Hide");
+  await patient.click("Hide");
+  await patient.sees("The record is hidden from everyone but you");
   await other.page.close();
 
   await context.clock.setSystemTime(Date.now());
   await patient.page.reload();
-  await patient.sees("Your twelve words");
+  await patient.sees("Recovery phrase");
   const swapped = words.split(" ").with(4, "hospitall").join(" ");
   await patient.fill({ words: swapped });
   await patient.page.locator("form button").click();
-  await patient.sees("Word number 5 is misspelt.");
+  await patient.sees(/Word (number )?5 /);
 
-  const german = await stage.visitor("doctor-a", { locale: "de-DE" });
+  const german = await stage.visitor("doctor-a", { locale: "de-DE", serviceWorkers: "allow" });
   await german.click("Termine");
   await german.shot("german");
-  await german.page.evaluate(() => navigator.serviceWorker.ready);
-  await german.page.reload();
-  await german.settled();
+  await german.page.waitForFunction(() => navigator.serviceWorker.controller);
   await german.page.context().setOffline(true);
   await german.page.reload();
-  await german.sees("Es gibt kein Netz.");
+  await german.sees("Sie sind offline.");
+  // This page was never visited, and nothing was reloaded while online.
+  await german.go("#/verify");
+  await german.page.locator("main form").first().waitFor();
 }

@@ -1,6 +1,6 @@
 // A patient's first day, and the same person on a second browser.
 
-import { codeFor } from "../../../sdk/javascript/test/network.js";
+import { numberOf, signIn, signUp } from "./sign-up.js";
 
 const RESULT = {
   resourceType: "Observation",
@@ -10,28 +10,6 @@ const RESULT = {
   valueQuantity: { value: 11.2, unit: "g/dL" },
   referenceRange: [{ low: { value: 12, unit: "g/dL" }, high: { value: 15.5, unit: "g/dL" } }],
 };
-
-/** Answers the twelve words. */
-export async function signUp(visitor, phone, last, shot = async () => {}) {
-  await visitor.fill({ phone });
-  await shot("number");
-  await visitor.click("Send me a code");
-  await visitor.fill({ code: await codeFor(visitor.stage.net.url, phone.replaceAll(" ", "")) });
-  await shot("code");
-  await visitor.click("Continue");
-  const words = await visitor.page.locator(".words li").allTextContents();
-  await shot("words");
-  await visitor.click("I have written them down");
-  await visitor.fill({ word2: words[2], word6: words[6], word10: words[10], ...last });
-  await shot("name");
-  await visitor.click("Make my account");
-  return visitor.stage.secret(words.join(" "));
-}
-
-export async function numberOf(visitor) {
-  await visitor.click("Account");
-  return (await visitor.page.locator("dd code").textContent()).replaceAll(" ", "");
-}
 
 /** Answers how long the patient waited, in milliseconds. */
 export async function firstDay(stage) {
@@ -45,8 +23,8 @@ export async function firstDay(stage) {
   await patient.shot("welcome");
   await patient.click("Sign up");
   const words = await signUp(patient, "+44 7700 900100", { name }, (step) => patient.shot(`sign-up-${step}`));
-  await patient.sees("Your account is ready.", "Nobody but you has looked");
-  await patient.shot("overview-empty");
+  await patient.sees("No one else has looked");
+  await patient.shot("home-empty");
   const id = await numberOf(patient);
   await patient.shot("account");
 
@@ -71,50 +49,58 @@ export async function firstDay(stage) {
     "letter",
   );
   await store(net.file("old", "Stored without a title."));
-  await patient.click("Records");
+  await patient.click("Home");
+  await patient.click("A new result");
+  await patient.sees("Haemoglobin", "11.2 g/dL");
+  await patient.click("Documents");
   await patient.click(blood);
-  await patient.sees("11.2 g/dL", "usual: 12 g/dL to 15.5 g/dL", "Below the usual range");
+  await patient.sees("11.2 g/dL", /Reference range: 12.* to 15.5/, "Below range");
   await patient.shot("record");
-  await patient.click("Records");
+  await patient.click("Documents");
   await patient.click(letter);
-  await patient.click("Hide it");
-  await patient.sees("The record is hidden", "Record of ");
+  await patient.click("Hide");
+  await patient.sees("The record is hidden", "Untitled document from ");
   await patient.shot("records");
 
   await patient.click("Sharing");
   await patient.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" }, days: { label: "A month" } });
   await patient.sees("2 of your records and all new ones. Records that stay hidden: 1.");
-  await patient.click("Let them read");
-  await patient.sees("doctor-b may read until");
+  await patient.click("Give access");
+  await patient.sees("doctor-b has access until");
   await patient.shot("sharing");
 
   const doctor = await stage.visitor("doctor-b");
   await doctor.shot("patients");
   await doctor.click(name);
+  await doctor.sees("11.2 g/dL");
+  await doctor.click("Documents");
   await doctor.misses(letter);
   await doctor.shot("chart");
   await doctor.click(blood);
   await doctor.sees("11.2 g/dL");
   const opened = new URL(doctor.page.url()).hash;
   await doctor.go(`#/record/${record.id}`);
-  await doctor.sees("You may not open this record.");
-  await patient.click("Overview");
-  await patient.sees(`doctor-b opened a record: ${blood}`, "doctor-b looked through the list");
+  await doctor.sees("You do not have access to this record.");
+  await patient.click("Home");
+  await patient.unfold("doctor-b");
+  await patient.sees(`doctor-b opened a record: ${blood}`, "doctor-b viewed the list");
 
   await patient.click("Sharing");
-  await patient.click("End it");
+  await patient.click("Revoke access");
   await doctor.go(opened);
-  await doctor.sees("You may not open this record.");
+  await doctor.sees("You do not have access to this record.");
   await doctor.shot("refused");
-  await patient.click("Overview");
+  await patient.click("Home");
+  await patient.unfold("doctor-b");
   await patient.sees(`doctor-b tried to open a record: ${blood}`);
-  await patient.shot("overview");
+  await patient.shot("home");
 
   const again = await stage.visitor();
   await again.click("Sign in");
-  await again.fill({ words });
+
   await again.shot("sign-in");
-  await again.page.locator("form button").click();
+  await signIn(again, words);
+  await again.unfold("doctor-b");
   await again.sees(name, `doctor-b tried to open a record: ${blood}`);
   await again.click(blood);
   await again.sees("11.2 g/dL");

@@ -6,7 +6,7 @@ import { faint, link, row, rows, tag } from "./parts.js";
 import { all, CONTENT_BYTES_MAX, utf8 } from "./sdk.js";
 import { inside, plain } from "./search.js";
 import { go } from "./shell.js";
-import { apart, day, t } from "./texts.js";
+import { apart, day, isoDay, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
 import { ALL_KINDS, KINDS, said } from "./words.js";
 
@@ -16,6 +16,8 @@ import { ALL_KINDS, KINDS, said } from "./words.js";
 /** Kinds of records that have a place of their own: the patient's name, and what is written in Messages. */
 export const PROFILE = "profile";
 export const MESSAGE = "message";
+/** These are shown on the pages Visits, Patient card, Research and Monitoring. */
+const SERVICE_KINDS = ["appointment", "confirmation", "study", "telemetry"];
 
 /** What the caller may open of a patient, with cards, the newest first. @param {Session} me @param {string} patient */
 export async function chartOf(me, patient) {
@@ -23,12 +25,26 @@ export async function chartOf(me, patient) {
     patient === me.id
       ? await all(me.contracts.records.listMine)
       : (await me.readable()).filter((it) => it.owner === patient);
-  const chart = (await me.withCards(records)).sort(
-    (a, b) => dateOf(b).localeCompare(dateOf(a)) || b.created - a.created,
-  );
-  if (patient !== me.id) await rememberNames(me, chart);
-  else if (me.name !== nameIn(chart)) await me.remember({ name: nameIn(chart) });
+  const chart = sorted(await me.withCards(records));
+  await learnNames(me, patient, chart);
   return chart;
+}
+
+/** The newest first. @param {Listed[]} records */
+export const sorted = (records) =>
+  records
+    .map((record) => ({ record, at: Date.parse(recordDay(record)) }))
+    .sort((a, b) => b.at - a.at || b.record.created - a.record.created)
+    .map((it) => it.record);
+
+/** Takes the patient's name from their profile, unless a hospital's name for them is known. @param {Session} me @param {string} patient @param {Listed[]} records */
+export async function learnNames(me, patient, records) {
+  const profiles = records
+    .filter((it) => isProfile(it) && it.status === "active")
+    .sort((a, b) => b.created - a.created);
+  const name = profiles[0]?.card?.title ?? "";
+  if (patient === me.id && me.name !== name) await me.remember({ name });
+  if (patient !== me.id && !me.kept.names?.[patient]) await rememberNames(me, profiles);
 }
 
 /** Keeps the names in these records for as long as the records may be read. @param {Session} me @param {Listed[]} records the newest first */
@@ -43,30 +59,29 @@ export async function rememberNames(me, records) {
 /** @param {Listed} record */
 const isProfile = (record) => record.card?.kind === PROFILE && record.author === record.owner;
 
-/** What the patient calls themselves. @param {Listed[]} chart */
-const nameIn = (chart) => chart.find((it) => isProfile(it) && it.status === "active")?.card?.title ?? "";
-
 /** As its writer wrote it: else it is a record like any, whose page says who changed it. @param {Listed} record */
 export const isMessage = ({ card, retitled, version }) => card?.kind === MESSAGE && !retitled && version === 1;
 
 /** @param {Listed} record */
-export const isDocument = (record) => !isMessage(record) && !isProfile(record);
+export const isDocument = (record) =>
+  !isMessage(record) && !isProfile(record) && (record.retitled || !SERVICE_KINDS.includes(record.card?.kind ?? ""));
 
 /** What a reader should know before they believe it. @param {Listed} record */
 export const marksOf = ({ status, hidden, version, retitled }) => [
-  status !== "active" && tag(t("Entered in error"), true),
-  version > 1 && tag(t("Changed later"), true),
-  retitled && tag(t("Title by the patient")),
-  hidden && tag(t("Hidden")),
+  status !== "active" && tag(t("Withdrawn"), "warn"),
+  version > 1 && tag(t("Updated"), "plain"),
+  retitled && tag(t("Renamed by the patient"), "plain"),
+  hidden && tag(t("Hidden"), "plain"),
 ];
 
 /** @param {Listed} record */
-export const titleOf = (record) => record.card?.title ?? t("Record of {day}", { day: day(record.created) });
+export const titleOf = (record) =>
+  record.card?.title ?? t("Untitled document from {day}", { day: day(record.created) });
 
 /** @param {Session} me @param {Listed} record */
 export function recordRow(me, record) {
   const { id, card } = record;
-  const beneath = [day(dateOf(record)), said(ALL_KINDS, card?.kind), apart(card?.source ?? ""), me.authorOf(record)];
+  const beneath = [day(recordDay(record)), said(ALL_KINDS, card?.kind), apart(card?.source ?? ""), me.authorOf(record)];
   return row(link(`#/record/${id}`, titleOf(record)), beneath, marksOf(record));
 }
 
@@ -77,20 +92,23 @@ export function timeline(me, chart, none) {
     filled(
       found,
       rows(some, (record) => recordRow(me, record), otherwise),
-      unread > 0 && faint(t("Not searched, as they are no text: {count}", { count: unread })),
-      unopened > 0 && faint(t("Not searched, as they could not be opened: {count}", { count: unopened })),
+      unread > 0 && faint(t("Images, PDFs and large files that were not searched: {count}", { count: unread })),
+      unopened > 0 &&
+        faint(t("Documents that could not be opened and were not searched: {count}", { count: unopened })),
     );
   const input = (/** @type {Event} */ event) => {
     const words = plain(/** @type {HTMLInputElement} */ (event.target).value.trim());
     const fits = (/** @type {Listed} */ { card }) =>
       plain(`${card?.title} ${card?.source} ${said(ALL_KINDS, card?.kind)}`).includes(words);
-    show(documents.filter(fits), words ? t("No title has these words.") : none);
+    show(documents.filter(fits), words ? t("No title matches your search.") : none);
   };
-  const help = t("Searching inside opens each record, and the patient's trail says so.");
-  const search = field(t("Search the titles"), "search", { type: "search", input }, help);
-  const deeply = form([search], t("Search inside the records"), async (typed) => {
+  const help = t(
+    "Titles are filtered as you type. A full-text search opens each document, which the access log records.",
+  );
+  const search = field(t("Search"), "search", { type: "search", input }, help);
+  const deeply = form([search], t("Search the full text"), async (typed) => {
     const { found, unread, unopened } = await inside(me, documents, typed.text("search"));
-    show(found, t("No record has these words."), unread, unopened);
+    show(found, t("No document matches your search."), unread, unopened);
   });
   show(documents, none);
   return [documents.length > 0 && deeply, found];
@@ -100,14 +118,14 @@ export function timeline(me, chart, none) {
 export function addForm(me, patient) {
   const fields = [
     field(t("Title"), "title", { maxlength: 200, dir: "auto" }),
-    choice(t("Kind"), "kind", Object.entries(KINDS)),
-    field(t("Date"), "date", { type: "date", value: new Date(1000 * me.now()).toLocaleDateString("sv") }),
+    choice(t("Type"), "kind", Object.entries(KINDS)),
+    field(t("Date"), "date", { type: "date", value: isoDay(me.now()) }),
     field(t("File or photo"), "file", { type: "file", required: false }),
-    lines(t("Or write it here"), "text", { required: false }),
+    lines(t("Or type the text"), "text", { required: false }),
   ];
-  return form(fields, t("Add the record"), async (typed) => {
+  return form(fields, t("Add document"), async (typed) => {
     const [file, text] = [typed.file("file"), typed.text("text")];
-    if (!file === !text) throw new Mistake(t("Choose a file or write a text: one of the two."));
+    if (!file === !text) throw new Mistake(t("Either choose a file or type a text."));
     const card = {
       title: typed.text("title"),
       kind: typed.text("kind"),
@@ -115,9 +133,19 @@ export function addForm(me, patient) {
       source: file && oneLine(file.name),
     };
     const { id } = await me.person.records.add(file ? await bytesOf(file) : utf8(text), { patient, card });
-    // A clinician who may not read the chart needs the id to withdraw the record.
-    go([t("The record is stored."), me.role === "practitioner" && h("small", {}, `${t("The record's id")}: ${id}`)]);
+    go(await storedNotice(me, id, t("The document was added.")));
   });
+}
+
+/** A clinician who may not read the chart needs the id to withdraw the record. @param {Session} me @param {string} id @param {string} text */
+export async function storedNotice(me, id, text) {
+  const mayRead =
+    me.role !== "practitioner" ||
+    (await me.contracts.consent.check(id, "TREAT").catch(() => undefined))?.decision === "permit";
+  return [
+    text,
+    !mayRead && h("small", {}, t("You cannot open it. To withdraw it you need its record ID: {id}", { id })),
+  ];
 }
 
 /** As much as a card takes. @param {string} words */
@@ -128,9 +156,9 @@ export function oneLine(words) {
 
 /** @param {File} file @param {number} [most] bytes */
 export async function bytesOf(file, most = CONTENT_BYTES_MAX) {
-  if (file.size > most) throw new Mistake(t("The file is too large: {size} MB at most.", { size: most >> 20 }));
+  if (file.size > most) throw new Mistake(t("The file is too large. The limit is {size} MB.", { size: most >> 20 }));
   return new Uint8Array(await file.arrayBuffer());
 }
 
-/** @param {Listed} record */
-const dateOf = (record) => record.card?.date ?? new Date(1000 * record.created).toLocaleDateString("sv");
+/** `YYYY-MM-DD`: the day that it is about, or else the day when it was stored. @param {Listed} record */
+export const recordDay = (record) => record.card?.date ?? isoDay(record.created);

@@ -1,61 +1,95 @@
-// What a record holds, shown as what it is. Only text and plain images are shown; all else is a file to be saved.
+// Shows one record or shared file as what it is: clinical entries, a health credential, text, an image or a PDF.
 
 import { h } from "./dom.js";
-import { fhir } from "./fhir.js";
-import { faint } from "./parts.js";
-import { hex, jsonIn, object } from "./sdk.js";
-import { t } from "./texts.js";
+import { endingOf, noteText, plainText, viewer } from "./files.js";
+import { entryRow } from "./health/entry.js";
+import { entriesByTopic } from "./health/topics.js";
+import { callout, facts, faint, onDemand, rows } from "./parts.js";
+import { buildChart } from "./sdk/care.js";
+import { jsonIn } from "./sdk.js";
+import { t, writtenDay } from "./texts.js";
 
+/** @import { Child } from "./dom.js" */
+/** @import { Chart } from "./sdk/care.js" */
 /** @import { Bytes } from "./sdk.js" */
 
-const TEXT_BYTES_MAX = 4 << 20;
-/** By how files begin. */
-const KINDS = [
-  { begins: /^89504e47/, ending: "png", image: "image/png" },
-  { begins: /^ffd8ff/, ending: "jpg", image: "image/jpeg" },
-  { begins: /^52494646.{8}57454250/, ending: "webp", image: "image/webp" },
-  { begins: /^25504446/, ending: "pdf" },
-];
+export { plainText as textIn };
 
-/** A passport is shown as its code, verified. @param {Bytes} bytes @param {string} title */
+const TEXT_LETTERS_MAX = 4 << 20;
+const SOURCE_LETTERS_MAX = 200_000;
+/** A file that is shown by itself has no ledger ids. */
+const NO_ID = "0".repeat(32);
+
+/** @param {Bytes} bytes @param {string} title @returns {Promise<{ shown: Child, ending: string }>} */
 export async function shownOf(bytes, title) {
-  const text = bytes.length > TEXT_BYTES_MAX ? undefined : textIn(bytes);
-  if (!text || !/^\s*(HC1:|\{\s*"verifiableCredential")/.test(text)) return contentOf(bytes, text, title);
-  const { passportOf } = await import("./passport.js");
-  return { shown: await passportOf(text), ending: jsonIn(text) ? "smart-health-card" : "txt" };
-}
-
-/** @param {Bytes} bytes @param {string | undefined} text @param {string} title @returns {{ shown: import("./dom.js").Child, ending: string }} */
-function contentOf(bytes, text, title) {
-  if (!bytes.length) return { ending: "txt", shown: faint(t("It is empty.")) };
-  const kind = KINDS.find(({ begins }) => begins.test(hex(bytes.subarray(0, 12))));
-  if (kind?.image) return { ...kind, shown: picture(new Blob([bytes], { type: kind.image }), title) };
-  if (kind || text === undefined)
-    return {
-      ending: kind?.ending ?? "bin",
-      shown: faint(t("This is no image and no Unicode text. Save it, and open it with another program.")),
-    };
-  const resource = jsonIn(text);
+  const [text, ending] = [plainText(bytes), endingOf(bytes)];
+  if (text === undefined) return { ending, shown: viewer(bytes, title) };
+  if (!text.trim()) return { ending, shown: faint(t("This record is empty.")) };
+  const isShort = text.length <= TEXT_LETTERS_MAX;
+  if (isShort && /^\s*(HC1:|\{\s*"verifiableCredential")/.test(text)) {
+    const { passportOf } = await import("./passport.js");
+    return { shown: await passportOf(text), ending: jsonIn(text) ? "smart-health-card" : "txt" };
+  }
+  const chart = await chartIn(bytes, title);
+  if (chart.missing.some((it) => it.reason === "notFhir"))
+    return { ending, shown: isShort ? noteText(text) : tooLong() };
   return {
-    ending: resource ? "json" : "txt",
-    shown: object(resource).resourceType ? fhir(object(resource)) : h("pre", { dir: "auto" }, text),
+    ending,
+    shown: h(
+      "div",
+      { class: "stack" },
+      ...clinicalContent(chart),
+      onDemand(t("Source data"), () => sourceData(text)),
+    ),
   };
 }
 
-/** @param {Blob} image @param {string} alt */
-function picture(image, alt) {
-  const shown = h("img", { src: URL.createObjectURL(image), alt });
-  shown.addEventListener("error", () => shown.replaceWith(faint(t("This image is damaged."))));
-  return shown;
+/** @param {Bytes} content @param {string} title */
+const chartIn = (content, title) =>
+  buildChart(
+    {
+      patient: NO_ID,
+      records: [
+        {
+          id: NO_ID,
+          content,
+          stored: new Date().toISOString(),
+          author: { id: NO_ID, organisation: "", role: "practitioner" },
+        },
+      ],
+    },
+    { language: document.documentElement.lang, organisation: () => t("its source"), record: () => title },
+  );
+
+/** @param {Chart} chart @returns {Child[]} */
+function clinicalContent(chart) {
+  const topics = entriesByTopic(chart).filter(([, entries]) => entries.length);
+  const { name, birthDate } = chart.patient;
+  return [
+    name &&
+      facts([
+        [t("Patient"), name],
+        [t("Date of birth"), birthDate && writtenDay(birthDate)],
+      ]),
+    chart.missing.map((it) =>
+      callout(
+        "warn",
+        it.reason === "unresolved" ? t("This record refers to entries that it does not contain.") : it.text,
+      ),
+    ),
+    topics.map(([title, entries]) =>
+      h(
+        "div",
+        {},
+        h("h2", {}, title),
+        rows(entries, (it) => entryRow({}, it), ""),
+      ),
+    ),
+    !name && !topics.length && faint(t("This record has no medical entries.")),
+  ];
 }
 
-/** Of an older encoding the letters are not guessed: µ and ± must not turn into others. @param {Bytes} bytes */
-export function textIn(bytes) {
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[hex(bytes.subarray(0, 2))] ?? "utf-8";
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    return text.includes("\0") ? undefined : text;
-  } catch {
-    return undefined;
-  }
-}
+/** The text is shown as it was received, because parsing it would change its decimals. @param {string} text */
+const sourceData = (text) => (text.length > SOURCE_LETTERS_MAX ? tooLong() : h("pre", {}, text));
+
+const tooLong = () => faint(t("This is too long to show here. Download it instead."));

@@ -17,6 +17,13 @@ export function h(tag, attributes = {}, ...children) {
   return filled(element, ...children);
 }
 
+/** The same for SVG. @param {string} tag @param {Record<string, string | number>} attributes @param {Child[]} children */
+export function svg(tag, attributes, ...children) {
+  const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
+  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, `${value}`);
+  return filled(element, ...children);
+}
+
 /** Puts these in the place of what an element holds. @template {Element} E @param {E} element @param {Child[]} children */
 export function filled(element, ...children) {
   element.replaceChildren(...children.flat(2).filter((child) => typeof child === "string" || child instanceof Node));

@@ -22,10 +22,10 @@ export function form(fields, verb, work, name = verb) {
   return whole;
 }
 
-/** @param {string} verb @param {() => unknown} work @param {{ main?: boolean, sure?: string }} [how] `sure` is asked first */
-export function button(verb, work, { main, sure } = {}) {
+/** @param {string} verb @param {() => unknown} work @param {{ main?: boolean, sure?: string, danger?: boolean }} [how] `sure` is asked first; `danger` is for what destroys data */
+export function button(verb, work, { main, sure, danger } = {}) {
   const trouble = alarm();
-  const element = h("button", { type: "button", class: sure ? "bad" : main && "main" }, verb);
+  const element = h("button", { type: "button", class: danger ? "bad" : main && "main" }, verb);
   element.addEventListener("click", () => (!sure || confirm(sure)) && run(element, trouble, work));
   return [element, trouble];
 }
@@ -84,14 +84,14 @@ export const amountField = (label, name, value) => field(label, name, { inputmod
 export async function fileText(typed, name) {
   const file = typed.file(name);
   if (file && file.size > TEXT_FILE_BYTES_MAX)
-    throw new Mistake(t("The file is too large: {size} MB at most.", { size: TEXT_FILE_BYTES_MAX >> 20 }));
+    throw new Mistake(t("The file is too large. The limit is {size} MB.", { size: TEXT_FILE_BYTES_MAX >> 20 }));
   return savedText(new Uint8Array((await file?.arrayBuffer()) ?? []));
 }
 
 /** In minor units. Nothing is guessed of "1,000". @param {string} typed */
 export function amount(typed) {
   const [, whole, cents = ""] = /^(\d{1,12})(?:[.,](\d{1,2}))?$/.exec(typed) ?? [];
-  if (!whole) throw new Mistake(t("Write an amount like 12.50, without separators of thousands."));
+  if (!whole) throw new Mistake(t("Enter an amount such as 12.50, without thousands separators."));
   return `${BigInt(whole + cents.padEnd(2, "0"))}`;
 }
 
@@ -99,7 +99,7 @@ export function amount(typed) {
 export function personNumber(typed) {
   const id = typed.toLowerCase().replace(/[\s-]/g, "");
   if (!/^[0-9a-f]{32}$/.test(id))
-    throw new Mistake(t("A number has 32 digits and letters. It stands on the person's page Account."));
+    throw new Mistake(t("An account ID has 32 digits and letters. It is shown under Account, Technical details."));
   return id;
 }
 

@@ -18,13 +18,16 @@ let sharedLink = "";
 async function show(said) {
   const [turn, main] = [++asked, landmark("main")];
   main.ariaBusy = "true";
-  const { title, content } = await pageOf(address(), turn).catch(failed);
+  const { title, content, wide, banner } = await pageOf(address(), turn).catch(failed);
   if (turn !== asked) return;
   const heading = h("h1", { tabindex: -1, dir: "auto" }, title);
   // A title may tell of somebody's health, and browsers keep those of their tabs.
-  document.title = `${document.querySelector("[aria-current]")?.textContent ?? t("Your health records")} · Carecord`;
-  filled(main, heading, filled(notice, said), ...content).ariaBusy = "false";
-  if (turn > 1) heading.focus();
+  document.title = `${document.querySelector("header [aria-current]")?.textContent ?? t("Your health records")} · Carecord`;
+  banner?.prepend(heading);
+  main.classList.toggle("wide", Boolean(wide));
+  filled(main, banner ?? heading, filled(notice, said), ...content).ariaBusy = "false";
+  if (turn > 1) heading.focus({ preventScroll: true });
+  scrollTo(0, 0);
 }
 
 function address() {
@@ -39,15 +42,23 @@ function address() {
 
 /** @param {string[]} address @param {number} turn @returns {Promise<Page>} */
 async function pageOf([name, ...parts], turn) {
-  // That page has to open when the session cannot be resumed because of the pinned certificates.
-  const me =
-    name !== "trust" && localStorage.getItem("signed-in") ? await (await import("./session.js")).resume() : undefined;
+  const me = await sessionFor(name);
   if (turn === asked) showHeader(me, name);
+  if (me) import("./notifications.js").then(({ watch }) => watch(me)).catch(() => {});
   const routes = me ? routesOf(me.role) : {};
   if (me && Object.hasOwn(routes, name)) return (await routes[name].load()).page(me, ...parts);
   if (Object.hasOwn(PUBLIC, name) || !me)
     return (await (Object.hasOwn(PUBLIC, name) ? PUBLIC[name] : PUBLIC["sign-in"])()).page(...parts);
-  return { title: t("There is no such page"), content: [h("p", {}, h("a", { href: "#/" }, t("To the first page")))] };
+  return { title: t("Page not found"), content: [h("p", {}, h("a", { href: "#/" }, t("Go to the home page")))] };
+}
+
+/** @param {string} page */
+async function sessionFor(page) {
+  // These pages have to open when the session cannot be resumed: because of the pinned certificates, or offline.
+  const needsNone = page === "trust" || (page === "verify" && !navigator.onLine);
+  if (needsNone || !localStorage.getItem("signed-in")) return undefined;
+  const resuming = (await import("./session.js")).resume();
+  return page === "verify" ? resuming.catch(() => undefined) : resuming;
 }
 
 /** @param {unknown} error @returns {Page} */
@@ -56,7 +67,7 @@ function failed(error) {
   const click = () => (error instanceof TypeError ? location.reload() : show());
   const again = h("button", { type: "button", click }, t("Try again"));
   return {
-    title: t("This cannot be shown"),
+    title: t("This page could not be loaded"),
     content: [h("p", { class: "notice bad" }, told(error)), h("div", { class: "actions" }, again)],
   };
 }

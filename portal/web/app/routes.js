@@ -3,9 +3,10 @@
 import { t } from "./texts.js";
 
 /** @import { Child } from "./dom.js" */
+/** @import { IconName } from "./icons.js" */
 /** @import { Session } from "./session.js" */
-/** @typedef {{ title: string, content: Child[] }} Page */
-/** @typedef {{ load(): Promise<{ page(me: Session, ...parts: string[]): Promise<Page> | Page }>, label?: string }} Route with a label it is in the menu */
+/** @typedef {{ title: string, content: Child[], wide?: boolean, banner?: HTMLElement }} Page a banner takes in the title */
+/** @typedef {{ load(): Promise<{ page(me: Session, ...parts: string[]): Promise<Page> | Page }>, label?: string, icon?: IconName, under?: string }} Route with a label it is in the menu; `under` names the menu entry that it belongs to */
 /** @typedef {() => Promise<{ page(...parts: string[]): Promise<Page> | Page }>} Public */
 
 /** @type {Record<string, Public>} */
@@ -14,66 +15,87 @@ export const PUBLIC = {
   "sign-up": () => import("./pages/sign-up.js"),
   "sign-in": () => import("./pages/sign-in.js"),
   open: () => import("./pages/open.js"),
+  invitation: () => import("./pages/invitation.js"),
   verify: () => import("./pages/verify.js"),
   shared: () => import("./pages/shared.js"),
   trust: () => import("./pages/trust.js"),
   outbox: () => import("./pages/outbox.js"),
 };
 
+/** @type {Record<string, Route>} */
+const SHARED = {
+  record: { under: "", load: () => import("./pages/record.js") },
+  money: { label: t("Wallet"), icon: "wallet", load: () => import("./pages/money.js") },
+  studies: { label: t("Studies"), icon: "study", load: () => import("./pages/studies.js") },
+  desk: { label: t("Front desk"), icon: "card", load: () => import("./pages/desk.js") },
+  nodes: { label: t("Nodes"), icon: "server", load: () => import("./pages/operator/nodes.js") },
+  account: { label: t("Account"), icon: "user", load: () => import("./pages/account.js") },
+};
+const { record, money, studies, desk, nodes, account } = SHARED;
+
+/** @type {Record<string, Route>} */
+const LEDGER = {
+  blocks: { label: t("Ledger"), icon: "blocks", load: () => import("./pages/operator/blocks.js") },
+  block: { under: "blocks", load: () => import("./pages/operator/block.js") },
+  transaction: { under: "blocks", load: () => import("./pages/operator/transaction.js") },
+  permissions: { label: t("Permissions"), icon: "lock", load: () => import("./pages/operator/permissions.js") },
+};
+
+/** @type {Record<string, Record<string, Route>>} */
+const BY_ROLE = {
+  patient: {
+    "": { label: t("Home"), icon: "home", load: () => import("./pages/patient/home.js") },
+    health: { label: t("Health"), icon: "heart", load: () => import("./pages/patient/health.js") },
+    messages: { label: t("Messages"), icon: "message", load: () => import("./pages/messages.js") },
+    visits: { label: t("Visits"), icon: "calendar", load: () => import("./pages/patient/visits.js") },
+    sharing: { label: t("Sharing"), icon: "shield", load: () => import("./pages/patient/sharing.js") },
+    records: { label: t("Documents"), icon: "file", load: () => import("./pages/patient/records.js") },
+    insurance: { label: t("Bills"), icon: "bill", load: () => import("./pages/patient/insurance.js") },
+    monitoring: { label: t("Monitoring"), icon: "pulse", load: () => import("./pages/patient/monitoring.js") },
+    card: { label: t("Patient card"), icon: "qr", load: () => import("./pages/patient/card.js") },
+    passports: { label: t("Health credentials"), icon: "badge", load: () => import("./pages/patient/passports.js") },
+    family: { label: t("Family"), icon: "people", load: () => import("./pages/patient/family.js") },
+    studies: { label: t("Research"), icon: "study", load: () => import("./pages/patient/studies.js") },
+    money,
+    activity: { under: "sharing", load: () => import("./pages/patient/activity.js") },
+    privacy: { under: "sharing", load: () => import("./pages/patient/privacy.js") },
+    links: { under: "sharing", load: () => import("./pages/patient/links.js") },
+    ward: { under: "family", load: () => import("./pages/patient/ward.js") },
+    record: { ...record, under: "records" },
+  },
+  practitioner: {
+    "": { label: t("Patients"), icon: "people", load: () => import("./pages/clinician/patients.js") },
+    inbox: { label: t("Inbox"), icon: "inbox", load: () => import("./pages/clinician/inbox.js") },
+    visits: { label: t("Visits"), icon: "calendar", load: () => import("./pages/clinician/visits.js") },
+    desk,
+    money,
+    patient: { under: "", load: () => import("./pages/clinician/chart.js") },
+    emergency: { under: "", load: () => import("./pages/clinician/emergency.js") },
+    billing: { under: "", load: () => import("./pages/clinician/billing.js") },
+    messages: { under: "inbox", load: () => import("./pages/messages.js") },
+    record,
+  },
+  insurer: {
+    "": { label: t("Claims"), icon: "bill", load: () => import("./pages/insurer/claims.js") },
+    claim: { under: "", load: () => import("./pages/insurer/claim.js") },
+    plans: { label: t("Plans"), icon: "shield", load: () => import("./pages/insurer/plans.js") },
+    money,
+  },
+  researcher: { "": studies, money, record },
+  regulator: { "": studies },
+  auditor: {
+    "": { label: t("Audits"), icon: "eye", load: () => import("./pages/mandates.js") },
+  },
+  "hospital-admin": {
+    "": { label: t("People"), icon: "people", load: () => import("./pages/operator/people.js") },
+    desk,
+    together: { label: t("Approvals"), icon: "check", load: () => import("./pages/operator/together.js") },
+    nodes,
+    ...LEDGER,
+    passports: { label: t("Credential issuers"), icon: "badge", load: () => import("./pages/operator/issuers.js") },
+  },
+  operator: { "": nodes, ...LEDGER },
+};
+
 /** @param {string} role @returns {Record<string, Route>} */
-export function routesOf(role) {
-  const record = { load: () => import("./pages/record.js") };
-  const money = { label: t("Money"), load: () => import("./pages/money.js") };
-  const studies = { label: t("Studies"), load: () => import("./pages/studies.js") };
-  const ledger = {
-    blocks: { label: t("Ledger"), load: () => import("./pages/operator/blocks.js") },
-    block: { load: () => import("./pages/operator/block.js") },
-    transaction: { load: () => import("./pages/operator/transaction.js") },
-    permissions: { label: t("Permissions"), load: () => import("./pages/operator/permissions.js") },
-  };
-  const nodes = { label: t("Nodes"), load: () => import("./pages/operator/nodes.js") };
-  /** @type {Record<string, Record<string, Route>>} */
-  const roles = {
-    patient: {
-      "": { label: t("Overview"), load: () => import("./pages/patient/home.js") },
-      records: { label: t("Records"), load: () => import("./pages/patient/records.js") },
-      sharing: { label: t("Sharing"), load: () => import("./pages/patient/sharing.js") },
-      messages: { label: t("Messages"), load: () => import("./pages/messages.js") },
-      visits: { label: t("Visits"), load: () => import("./pages/patient/visits.js") },
-      passports: { label: t("Passports"), load: () => import("./pages/patient/passports.js") },
-      studies: { label: t("Studies"), load: () => import("./pages/patient/studies.js") },
-      links: { load: () => import("./pages/patient/links.js") },
-      insurance: { load: () => import("./pages/patient/insurance.js") },
-      family: { load: () => import("./pages/patient/family.js") },
-      money,
-      record,
-    },
-    practitioner: {
-      "": { label: t("Patients"), load: () => import("./pages/clinician/patients.js") },
-      visits: { label: t("Visits"), load: () => import("./pages/clinician/visits.js") },
-      patient: { load: () => import("./pages/clinician/chart.js") },
-      billing: { load: () => import("./pages/clinician/billing.js") },
-      messages: { load: () => import("./pages/messages.js") },
-      money,
-      record,
-    },
-    insurer: {
-      "": { label: t("Claims"), load: () => import("./pages/insurer/claims.js") },
-      claim: { load: () => import("./pages/insurer/claim.js") },
-      plans: { label: t("Plans"), load: () => import("./pages/insurer/plans.js") },
-      money,
-    },
-    researcher: { "": studies, money, record },
-    regulator: { "": studies },
-    auditor: { "": { label: t("Mandates"), load: () => import("./pages/mandates.js") } },
-    "hospital-admin": {
-      "": { label: t("People"), load: () => import("./pages/operator/people.js") },
-      together: { label: t("Agreements"), load: () => import("./pages/operator/together.js") },
-      passports: { label: t("Passports"), load: () => import("./pages/operator/issuers.js") },
-      nodes,
-      ...ledger,
-    },
-    operator: { "": nodes, ...ledger },
-  };
-  return { ...roles[role], account: { label: t("Account"), load: () => import("./pages/account.js") } };
-}
+export const routesOf = (role) => ({ ...BY_ROLE[role], account });

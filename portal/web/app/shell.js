@@ -1,11 +1,14 @@
 // What stands around every page: who is here, the menu, the language, and what just happened.
 
 import { filled, h, landmark } from "./dom.js";
+import { icon } from "./icons.js";
 import { routesOf } from "./routes.js";
 import { t } from "./texts.js";
 
 /** @import { Child } from "./dom.js" */
 /** @import { Session } from "./session.js" */
+
+const TABS = 5;
 
 export const notice = h("p", { class: "notice", role: "status" });
 const offline = h("p", { class: "notice bad", role: "status" });
@@ -18,15 +21,36 @@ export function showHeader(me, here) {
     h("img", { src: "/icon.svg", alt: "", width: 28, height: 28 }),
     "Carecord",
   );
-  const links = Object.entries(me ? routesOf(me.role) : {}).map(
-    ([name, { label }]) => label && h("a", { href: `#/${name}`, "aria-current": name === here && "page" }, label),
+  const who = me && h("span", { class: "who faint", dir: "auto" }, me.name);
+  document.body.classList.toggle("signed-in", Boolean(me));
+  filled(landmark("header"), brand, who, me && menu(me, here), offline);
+}
+
+/** A sidebar on a wide screen. On a phone the first entries are tabs, and a button opens the others. @param {Session} me @param {string} here */
+function menu(me, here) {
+  const routes = routesOf(me.role);
+  const current = routes[here]?.under ?? here;
+  const links = Object.entries(routes).flatMap(([name, { label, icon: symbol }]) =>
+    label && symbol
+      ? h("a", { href: `#/${name}`, "aria-current": name === current && "page" }, icon(symbol), label)
+      : [],
   );
-  const bar = h("div", { class: "bar" }, brand, me && h("span", { class: "faint", dir: "auto" }, me.name));
-  filled(landmark("header"), bar, me && h("nav", {}, links), offline);
+  const click = () => opener.setAttribute("aria-expanded", `${opener.ariaExpanded !== "true"}`);
+  /** @type {HTMLButtonElement} */
+  const opener = h("button", { type: "button", "aria-expanded": "false", click }, icon("menu"), t("More"));
+  return h(
+    "nav",
+    { "aria-label": t("Main menu") },
+    h("div", { class: "tabs" }, links.slice(0, TABS)),
+    links.length > TABS && [opener, h("div", { class: "more" }, links.slice(TABS))],
+  );
 }
 
 export function showConnection() {
-  filled(offline, !navigator.onLine && t("There is no network. What you began goes on if it is back soon."));
+  filled(
+    offline,
+    !navigator.onLine && t("You are offline. Anything in progress continues if the connection returns soon."),
+  );
 }
 
 /** @param {string[]} languages */

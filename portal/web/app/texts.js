@@ -15,6 +15,7 @@ document.documentElement.lang = Object.keys(texts).length ? language : "en";
 
 const locale =
   navigator.languages.find((it) => it.startsWith(document.documentElement.lang)) ?? document.documentElement.lang;
+const DAY = new Intl.DateTimeFormat(locale, { dateStyle: "medium" });
 
 /** @param {string} sentence with `{name}` for each value @param {Record<string, string | number>} [values] */
 export const t = (sentence, values = {}) =>
@@ -28,10 +29,20 @@ export const moment = (seconds) =>
   new Date(1000 * seconds).toLocaleString(locale, { dateStyle: "medium", timeStyle: "short" });
 
 /** @param {number | string} when seconds since 1970, or `YYYY-MM-DD` */
-export const day = (when) =>
-  new Date(typeof when === "number" ? 1000 * when : `${when}T12:00`).toLocaleDateString(locale, {
-    dateStyle: "medium",
-  });
+export function day(when) {
+  const date = new Date(typeof when === "number" ? 1000 * when : `${when}T12:00`);
+  return Number.isNaN(date.getTime()) ? `${when}` : DAY.format(date);
+}
+
+/** `YYYY-MM-DD` in the browser's time zone. @param {number} seconds since 1970 */
+export const isoDay = (seconds) =>
+  new Date(1000 * (seconds - 60 * new Date(1000 * seconds).getTimezoneOffset())).toISOString().slice(0, 10);
+
+/** The day as its source wrote it, in the source's time zone. A year, a month or an impossible date stays as it is. @param {string} written */
+export function writtenDay(written) {
+  const date = written.slice(0, 10);
+  return date.length === 10 && new Date(date).toJSON()?.startsWith(date) ? day(date) : written || t("No date");
+}
 
 /** @param {string | bigint | number} minor units */
 export function money(minor, currency = "CARE", decimals = 2) {

@@ -11,13 +11,15 @@ import { PURPOSES, said } from "./words.js";
 export function trailRow(me, entry, title) {
   const { actor, org, at, purpose, decision, object, grants } = entry;
   const withLink =
-    decision === "deny" ? t("Somebody with a link gave a wrong passcode") : t("Somebody with a link opened a record");
+    decision === "deny"
+      ? t("Someone entered a wrong passcode for a shared link")
+      : t("Someone opened a record through a shared link");
   const sentence = grants[0] === actor ? withLink : sentenceOf(entry, me.nameOf(actor, org));
   const isAlarming = decision === "deny" || purpose === "ETREAT" || entry.act === "breakGlass";
   return row(
     [sentence, title && [": ", link(`#/record/${object}`, title)]],
     [moment(at), me.organisation(org), grants[0] !== actor && said(PURPOSES, purpose)],
-    isAlarming && tag(decision === "deny" ? t("Refused") : t("Emergency"), true),
+    isAlarming && (decision === "deny" ? tag(t("Denied"), "warn") : tag(t("Emergency"), "danger")),
   );
 }
 
@@ -29,26 +31,41 @@ function sentenceOf({ act, decision, object, patient, purpose }, name) {
   if (act === "open" && object === patient) {
     return decision === "deny"
       ? t("{name} tried to see the list of records", who)
-      : t("{name} looked through the list of records", who);
+      : t("{name} viewed the list of records", who);
   }
-  /** @type {Partial<Record<Entry["act"], string>>} */
+  /** @type {Record<Entry["act"], string>} */
   const sentences = {
     open: decision === "deny" ? t("{name} tried to open a record", who) : t("{name} opened a record", who),
     add: t("{name} added a record", who),
     addVersion: t("{name} changed a record", who),
     hide: t("{name} hid a record", who),
-    unhide: t("{name} showed a record again", who),
-    retract: t("{name} marked a record as an error", who),
+    unhide: t("{name} unhid a record", who),
+    retract: t("{name} withdrew a record", who),
     erase: t("{name} erased a record", who),
-    grant: t("{name} gave a permission", who),
-    revoke: t("{name} ended a permission", who),
-    request: t("{name} asked for permission", who),
-    refer: t("{name} referred to a colleague", who),
+    grant: t("{name} granted access", who),
+    revoke: t("{name} revoked access", who),
+    request: t("{name} requested access", who),
+    refer: t("{name} made a referral", who),
     acceptReferral: t("{name} accepted a referral", who),
-    breakGlass: t("{name} declared an emergency", who),
-    claim: t("{name} handed in a claim", who),
+    breakGlass: t("{name} used emergency access", who),
+    claim: t("{name} submitted a claim", who),
     adjudicate: t("{name} decided a claim", who),
-    mandate: t("{name} let an auditor read the trail", who),
+    mandate: t("{name} authorised an audit", who),
+    endMandate: t("{name} ended an audit authorisation", who),
+    transfer: t("{name} transferred records to another hospital", who),
+    amend: t("{name} changed a permission", who),
+    endReferral: t("{name} ended a referral", who),
+    reject: t("{name} declined a request", who),
+    link: t("{name} added someone to a group", who),
+    unlink: t("{name} removed someone from a group", who),
+    setEmergency: t("{name} changed the emergency settings", who),
+    review: t("{name} reviewed an emergency access", who),
+    anchor: t("{name} registered device readings", who),
+    acceptGuardian: t("{name} became a guardian", who),
+    endGuardian: t("{name} ended a guardianship", who),
+    setRecovery: t("{name} set up account recovery", who),
+    vetoRecovery: t("{name} stopped an account recovery", who),
+    recover: t("{name} recovered the account", who),
   };
   return sentences[act] ?? `${name}: ${act}`;
 }

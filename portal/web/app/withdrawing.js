@@ -10,13 +10,13 @@ import { Mistake } from "./trouble.js";
 /** @import { Session } from "./session.js" */
 
 const consequence = () =>
-  faint(t("Once it is withdrawn nobody can open it, not even this patient. Their trail shows that it was withdrawn."));
+  faint(t("Nobody will be able to open it, not even this patient. Their access log will show that it was withdrawn."));
 const question = () => t("Withdraw this record? This cannot be undone.");
 
 /** @param {Session} me @param {string} id */
 async function withdraw(me, id) {
   await me.contracts.records.withdraw(id);
-  go(t("The record is withdrawn."), "#/");
+  go(t("The record was withdrawn."), "#/");
 }
 
 /** On the record's own page. @param {Session} me @param {string} id */
@@ -27,7 +27,7 @@ export const withdrawing = (me, id) =>
       "div",
       { class: "stack" },
       consequence(),
-      actions(button(t("Withdraw it"), () => withdraw(me, id), { sure: question() })),
+      actions(button(t("Withdraw the record"), () => withdraw(me, id), { sure: question(), danger: true })),
     ),
   );
 
@@ -35,9 +35,9 @@ export const withdrawing = (me, id) =>
 export const withdrawingById = (me) =>
   folded(
     t("Withdraw a misfiled record"),
-    form([field(t("The record's id"), "record"), consequence()], t("Withdraw it"), async (typed) => {
+    form([field(t("Record ID"), "record"), consequence()], t("Withdraw the record"), async (typed) => {
       const id = typed.text("record").toLowerCase();
-      if (!/^[0-9a-f]{32}$/.test(id)) throw new Mistake(t("A record's id has 32 digits and letters."));
+      if (!/^[0-9a-f]{32}$/.test(id)) throw new Mistake(t("A record ID has 32 digits and letters."));
       if (confirm(question())) await withdraw(me, id);
     }),
   );

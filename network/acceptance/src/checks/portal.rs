@@ -6,7 +6,7 @@ use carecord::error::Outcome;
 
 use crate::program::Program;
 use crate::suite::{self, Suite, sources};
-use crate::{Check, Context, Finding, script};
+use crate::{Check, Context, Finding, fault_cases, script};
 
 const PATIENCE: Duration = Duration::from_secs(1_800);
 const VECTORS: &[Suite<'static>] = &[Suite {
@@ -17,6 +17,43 @@ const VECTORS: &[Suite<'static>] = &[Suite {
 }];
 
 pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: "faults-portal",
+        group: "portal",
+        goal: "8 of 8 cases are right",
+        work: |it| Box::pin(fault_cases::run(it, "portal", 8)),
+    },
+    Check {
+        name: "portal-questions",
+        group: "portal",
+        goal: "On 20 outside charts, current medications, allergies, the latest value of a repeated test and the last note are \
+               within two taps of Home. No page shows a FHIR field name, base64 or a raw id",
+        work: |it| Box::pin(script(it, "questions")),
+    },
+    Check {
+        name: "portal-emergency",
+        group: "portal",
+        goal: "Three steps lead from a patient's QR card to her allergies and medications",
+        work: |it| Box::pin(script(it, "emergency")),
+    },
+    Check {
+        name: "portal-devices",
+        group: "portal",
+        goal: "A passkey signs in with Chromium's virtual authenticator, and a signed-out device reads nothing more",
+        work: |it| Box::pin(script(it, "devices")),
+    },
+    Check {
+        name: "portal-speed",
+        group: "portal",
+        goal: "A chart of 500 records is usable within 3 s on the first sign-in, and within 1 s afterwards",
+        work: |it| Box::pin(script(it, "speed")),
+    },
+    Check {
+        name: "portal-firefox",
+        group: "portal",
+        goal: "The patient's story passes in Firefox",
+        work: |it| Box::pin(script(it, "firefox")),
+    },
     Check {
         name: "portal-patient",
         group: "portal",

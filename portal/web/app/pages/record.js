@@ -3,7 +3,9 @@
 import { isMessage, marksOf, titleOf } from "../chart.js";
 import { shownOf } from "../content.js";
 import { h } from "../dom.js";
+import { hasEnding } from "../files.js";
 import { button, choice, field, form, lines } from "../forms.js";
+import { forgetRecord } from "../health/load.js";
 import { messageIn, send } from "../message.js";
 import { actions, card, download, facts, faint, folded, link } from "../parts.js";
 import { go } from "../shell.js";
@@ -26,17 +28,19 @@ export async function page(me, id, how) {
   const [record] = how === "emergency" ? [entry] : await me.withCards([entry]);
   const changed = record.version > 1 ? (await me.contracts.records.history(id, purpose)).at(-1) : undefined;
   const about = facts([
-    [t("Patient"), record.owner !== me.id && patientLink(me, record.owner)],
-    [t("Kind"), !isMessage(record) && said(ALL_KINDS, record.card?.kind)],
+    [t("Patient"), record.owner !== me.id && patientLink(me, record.owner, how)],
+    [t("Type"), !isMessage(record) && said(ALL_KINDS, record.card?.kind)],
     [t("Date"), record.card?.date && day(record.card.date)],
     [t("Source"), !isMessage(record) && record.card?.source],
     [t("Added"), `${moment(record.created)} · ${me.authorOf(record)}`],
-    [t("Changed later"), changed && `${moment(changed.at)} · ${me.authorOf({ ...record, author: changed.author })}`],
+    [t("Updated"), changed && `${moment(changed.at)} · ${me.authorOf({ ...record, author: changed.author })}`],
   ]);
   const keyless = h(
     "p",
     { class: "notice bad" },
-    t("The key to this record cannot be had now. A hospital may be out of reach, or storing it was broken off."),
+    t(
+      "This record cannot be decrypted right now. A hospital may be unreachable, or the upload was interrupted. Try again later.",
+    ),
   );
   return {
     title: isMessage(record) ? t("Message") : titleOf(record),
@@ -55,12 +59,12 @@ export async function page(me, id, how) {
 async function opened(me, record, content) {
   const { shown, ending } = await shownOf(content, titleOf(record));
   const [message, source] = [isMessage(record) ? messageIn(me, record, content) : [], record.card?.source ?? ""];
-  const name = !message.length && /^[^/\\]+\.\w{2,5}$/.test(source) ? source : `${titleOf(record)}.${ending}`;
+  const name = !message.length && hasEnding(source) ? source : `${titleOf(record)}.${ending}`;
   return h(
     "div",
     { class: "card" },
     message.length ? message : shown,
-    actions(button(t("Save as a file"), () => download(name, content))),
+    actions(button(t("Download"), () => download(name, content))),
   );
 }
 
@@ -69,60 +73,71 @@ function owners(me, record) {
   const { records } = me.person;
   const done = (/** @type {string} */ text) => () => go(text, "#/records");
   const hide = record.hidden
-    ? button(t("Show it again"), () =>
-        records.unhide(record).then(done(t("Those whom you let read can open it again."))),
-      )
-    : button(t("Hide it"), () => records.hide(record).then(done(t("The record is hidden from everybody but you."))));
-  const erase = button(t("Erase it"), () => records.erase(record.id).then(done(t("The record is erased."))), {
-    sure: t("Erase this record for good? Nobody can bring it back."),
-  });
+    ? button(t("Unhide"), () => records.unhide(record).then(done(t("The people you share with can open it again."))))
+    : button(t("Hide"), () =>
+        records.hide(record).then(done(t("The record is hidden from everyone but you, even in an emergency."))),
+      );
+  const erase = button(
+    t("Erase"),
+    () =>
+      records
+        .erase(record.id)
+        .then(() => forgetRecord(me, record))
+        .then(done(t("The record was erased."))),
+    {
+      danger: true,
+      sure: t("Erase this record permanently? This cannot be undone."),
+    },
+  );
   const wrong = form(
     [
       lines(t("What is wrong?"), "text", { maxlength: 5000 }),
-      faint(t("Your clinicians get this as a message. It says when the record was added, and not its title.")),
+      faint(t("Your clinicians receive this as a message. It names the record by its date, not by its title.")),
     ],
-    t("Tell my clinicians"),
+    t("Send to my clinicians"),
     async (typed) => {
       await send(
         me,
         me.id,
         `${t("About the record added on {moment}:", { moment: moment(record.created) })} ${typed.text("text")}`,
       );
-      go(t("Sent. The answer will be here."), "#/messages");
+      go(t("Sent. You will find the reply here."), "#/messages");
     },
   );
   const state =
     record.hidden || record.status !== "active"
       ? t("Only you can open it.")
-      : t("Those whom you let read can open it.");
+      : t("The people you share your chart with can open it.");
   const sharing =
     !record.hidden &&
     record.status === "active" &&
     !isMessage(record) &&
-    h("a", { class: "button", href: `#/links/${record.id}` }, t("Share by a link"));
+    h("a", { class: "button", href: `#/links/${record.id}` }, t("Share by link"));
   return [
     card(t("Who can open it"), faint(state), actions(sharing, hide, erase)),
-    !isMessage(record) && folded(t("Change its title"), retitle(me, record)),
-    folded(t("Something here is wrong"), wrong),
+    !isMessage(record) && folded(t("Rename"), retitle(me, record)),
+    folded(t("Report a mistake"), wrong),
   ];
 }
 
 /** @param {Session} me @param {Listed} record */
-function retitle(me, { id, card }) {
+function retitle(me, record) {
+  const { id, card } = record;
   const kinds = Object.entries({ ...(card?.kind ? { [card.kind]: said(ALL_KINDS, card.kind) } : {}), ...KINDS });
   const fields = [
     field(t("Title"), "title", { maxlength: 200, dir: "auto", value: card?.title }),
-    choice(t("Kind"), "kind", kinds, card?.kind),
+    choice(t("Type"), "kind", kinds, card?.kind),
   ];
   return form(fields, t("Save"), async (typed) => {
     await me.person.records.setCard(id, { ...card, title: typed.text("title"), kind: typed.text("kind") }, me.purpose);
     me.forgetCards();
+    await forgetRecord(me, record);
     go(t("Saved."), "#/records");
   });
 }
 
-/** @param {Session} me @param {string} id */
-function patientLink(me, id) {
-  const page = { practitioner: "patient", patient: "family" }[me.role];
+/** @param {Session} me @param {string} id @param {string} [how] */
+function patientLink(me, id, how) {
+  const page = { practitioner: how === "emergency" ? how : "patient", patient: "family" }[me.role];
   return page && link(`#/${page}/${id}`, me.nameOf(id));
 }

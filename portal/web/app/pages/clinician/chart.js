@@ -1,57 +1,83 @@
-// One patient: their timeline, and what a clinician can do for them.
+// A clinician's workspace for one patient: the chart on one side, and the editor on the other.
 
-import { addForm, chartOf, timeline, titleOf } from "../../chart.js";
+import { addForm, isDocument, timeline } from "../../chart.js";
 import { h } from "../../dom.js";
-import { button, form, lines, person } from "../../forms.js";
-import { actions, card, download, faint, folded, link, row, rows } from "../../parts.js";
+import { editor, entryActions } from "../../entries/editor.js";
+import { button } from "../../forms.js";
+import { healthOf } from "../../health/load.js";
+import { section, topicLinks } from "../../health/sections.js";
+import { actions, buttonLink, callout, empty, folded, link } from "../../parts.js";
+import { referralForm } from "../../referrals.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
-import { day, t } from "../../texts.js";
+import { t } from "../../texts.js";
+import { bannerOf } from "./banner.js";
 import { studying } from "./studying.js";
 
+/** @import { Health } from "../../health/load.js" */
 /** @import { Grant } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
 const MONTH_SECONDS = 30 * 86_400;
 
 /** @param {Session} me @param {string} patient */
-export async function page(me, patient) {
+export async function page(me, patient, topic = "") {
   const { consent, identity, research } = me.contracts;
-  const [chart, grants, studies] = await Promise.all([
-    chartOf(me, patient),
+  const [health, grants, studies] = await Promise.all([
+    healthOf(me, patient),
     all(consent.listForMe),
     all(research.list),
     identity.get(patient),
     me.learnNames(),
   ]);
   const own = grants.filter((it) => it.patient === patient && it.effect === "permit");
-  const [isEmergency, passable] = [
-    own.some((it) => it.purposes.includes("ETREAT")),
-    own.find((it) => it.delegate && it.verbs.includes("forward")),
-  ];
-  const mayRead = chart.length > 0 || own.some((it) => it.purposes.includes("TREAT"));
+  const reading = own.filter((it) => it.purposes.includes("TREAT") && it.verbs.includes("read") && it.from <= me.now());
+  const mayRead = health.records.some(isDocument) || reading.some((it) => !isSelection(it));
+  const isPartial = mayRead && reading.length > 0 && reading.every(isSelection);
+  const [{ title, banner, warnings }, writing] = await Promise.all([
+    bannerOf(health, mayRead),
+    editor(health, mayRead && !isPartial),
+  ]);
   const open = studies.filter((it) => it.status === "approved" && me.now() < it.until);
-  const billing = h("a", { class: "button", href: `#/billing/${patient}` }, t("Billing"));
-  return {
-    title: me.nameOf(patient),
-    content: [
-      isEmergency && (await inEmergency(me, patient)),
-      mayRead
-        ? [
-            actions(h("a", { class: "button", href: `#/messages/${patient}` }, t("Messages")), billing),
-            ...timeline(me, chart, t("There are no records that you may open.")),
-          ]
-        : [asking(me, patient), actions(billing)],
-      folded(t("Add a record"), addForm(me, patient)),
-      passable && folded(t("Refer to a colleague"), referring(me, passable)),
-      open.length > 0 && studying(me, patient, open),
-      !isEmergency && folded(t("Declare an emergency"), declaring(me, patient)),
-    ],
-  };
+  const chart = [
+    warnings,
+    own.some((it) => it.purposes.includes("ETREAT")) &&
+      callout("warn", link(`#/emergency/${patient}`, t("Your emergency access is still open"))),
+    isPartial &&
+      callout("warn", t("The patient shared selected records with you, so this may not be their whole chart.")),
+    ...(mayRead ? chartPane(health, topic) : [noAccess(me, patient)]),
+  ];
+  const tools = [
+    writing,
+    folded(t("Add a document"), addForm(me, patient)),
+    mayRead && folded(t("Refer to a colleague"), referralForm(me, own)),
+    open.length > 0 && studying(me, patient, open),
+    actions(
+      mayRead && buttonLink(`#/messages/${patient}`, t("Messages")),
+      buttonLink(`#/billing/${patient}`, t("Billing")),
+      mayRead && buttonLink(`#/emergency/${patient}`, t("Emergency access")),
+    ),
+  ];
+  const panes = [chart, tools].map((it) => h("div", { class: "stack" }, ...it));
+  return { title, banner, wide: true, content: [h("div", { class: "workspace" }, panes)] };
+}
+
+/** An exception is not counted, because a reader is not told what a patient withholds. @param {Grant} grant */
+const isSelection = ({ scope }) =>
+  Boolean(scope.records.length || scope.tags.length || scope.createdFrom || scope.createdUntil);
+
+/** @param {Health} health @param {string} topic */
+function chartPane(health, topic) {
+  const base = `#/patient/${health.patient}`;
+  const content =
+    topic === "documents"
+      ? timeline(health.me, health.records, t("There are no records that you may open."))
+      : section({ health, actionsFor: (entry) => entryActions(health, entry) }, base, topic);
+  return [topicLinks(base, topic, [["documents", t("Documents")]]), ...content];
 }
 
 /** @param {Session} me @param {string} patient */
-function asking(me, patient) {
+function noAccess(me, patient) {
   const ask = async () => {
     await me.contracts.consent.request({
       id: randomId(),
@@ -60,60 +86,20 @@ function asking(me, patient) {
       purposes: ["TREAT"],
       until: me.now() + MONTH_SECONDS,
     });
-    go(t("The patient is asked."));
+    go(t("Your request was sent to the patient."));
   };
-  return card(
-    t("You may not read this patient's records"),
-    actions(button(t("Ask to read for a month"), ask, { main: true })),
+  const ways = actions(
+    button(t("Request access for one month"), ask, { main: true }),
+    buttonLink(`#/emergency/${patient}`, t("Emergency access")),
   );
-}
-
-/** @param {Session} me @param {string} patient */
-async function inEmergency(me, patient) {
-  const records = (await me.person.records.forMe("ETREAT"))
-    .filter((it) => it.owner === patient)
-    .sort((a, b) => b.created - a.created);
-  const list = rows(
-    records,
-    (it) => row(link(`#/record/${it.id}/emergency`, titleOf(it)), [me.nameOf(it.author, it.org)]),
-    t("The patient has left nothing open for emergencies."),
-  );
-  return card(t("Open to you in this emergency"), list);
-}
-
-/** @param {Session} me @param {Grant} grant */
-function referring(me, grant) {
-  const colleagues = me.directory.staff.filter(
-    (it) => (it.role ?? "practitioner") === "practitioner" && it.id !== me.id,
-  );
-  const fields = [
-    person(
-      t("Colleague"),
-      "to",
-      colleagues.map((it) => [it.id, it.name]),
+  return h(
+    "div",
+    { class: "card" },
+    empty(
+      "lock",
+      t("This chart is not shared with you"),
+      t("The patient can approve your request in their portal."),
+      ways,
     ),
-    faint(t("Their right ends with yours, on {day} at the latest.", { day: day(grant.until) })),
-  ];
-  return form(fields, t("Refer"), (typed) =>
-    me.person.consent.refer(grant, typed.text("to")).then(() => go(t("Referred."))),
   );
-}
-
-/** @param {Session} me @param {string} patient */
-function declaring(me, patient) {
-  const fields = [
-    h(
-      "p",
-      { class: "notice bad" },
-      t(
-        "For four hours you can read without consent. The patient sees it, and an auditor decides whether there was an emergency. You get a file with your reason: keep it for them.",
-      ),
-    ),
-    lines(t("Why does a life depend on it?"), "reason"),
-  ];
-  return form(fields, t("Read without consent"), async (typed) => {
-    const { grant, salt } = await me.person.consent.breakGlass(patient, typed.text("reason"));
-    download(`emergency-${grant.id}.txt`, salt + typed.text("reason"));
-    go();
-  });
 }

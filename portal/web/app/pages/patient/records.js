@@ -1,18 +1,21 @@
 // A patient's records from all hospitals, by date.
 
 import { addForm, chartOf, timeline } from "../../chart.js";
-import { folded } from "../../parts.js";
+import { button } from "../../forms.js";
+import { exportAll } from "../../health/export.js";
+import { actions, folded } from "../../parts.js";
 import { t } from "../../texts.js";
 
 /** @param {import("../../session.js").Session} me */
 export const page = async (me) => ({
-  title: t("Records"),
+  title: t("Documents"),
   content: [
-    folded(t("Add a record"), addForm(me, me.id)),
+    actions(button(t("Download everything"), () => exportAll(me))),
+    folded(t("Add a document"), addForm(me, me.id)),
     timeline(
       me,
       await chartOf(me, me.id),
-      t("There are no records yet. Your hospital stores them under the number on the page Account."),
+      t("No documents yet. Letters and results from your hospitals appear here, and you can add your own."),
     ),
   ],
 });

@@ -1,10 +1,11 @@
 // Who may read: each permission as one sentence, and a new one with what it would open.
 
+import { accessLog } from "../../access-log.js";
 import { chartOf, isDocument } from "../../chart.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, form, typedIn } from "../../forms.js";
 import { given } from "../../grant.js";
-import { actions, card, faint, folded, row, rows } from "../../parts.js";
+import { card, deferred, faint, folded, row, rows, tiles } from "../../parts.js";
 import { ended, inForce, permissionRow } from "../../permissions.js";
 import { all, randomId } from "../../sdk.js";
 import { go } from "../../shell.js";
@@ -30,23 +31,21 @@ export async function page(me) {
   return {
     title: t("Sharing"),
     content: [
+      tiles([
+        ["#/activity", "eye", t("Who looked")],
+        ["#/privacy", "hidden", t("Hide by subject")],
+        ["#/links", "link", t("Share by link")],
+        ["#/card", "qr", t("Patient card")],
+      ]),
       card(
-        t("What you have allowed"),
-        rows(
-          [...lasting.map((it) => grantRow(me, it, lasting)), ...(await mandateRows(me))],
-          (shown) => shown,
-          t("Nothing: only you can read."),
-        ),
+        t("Who has access"),
+        rows(lasting, (it) => grantRow(me, it, lasting), t("You have not shared your chart with anyone.")),
+        deferred(mandateRows(me).then((shown) => shown.length > 0 && h("ul", { class: "rows" }, shown))),
         lasting.some((it) => it.effect === "permit") &&
-          faint(t("“End it” ends all of that person's permissions, their right to add records, and their messages.")),
+          faint(t("Revoking access also stops that person from adding records and sending you messages.")),
       ),
-      card(t("Let a clinician read"), granting(me, chart.filter(isDocument))),
-      actions(
-        h("a", { class: "button", href: "#/links" }, t("Share by a link")),
-        h("a", { class: "button", href: "#/insurance" }, t("Insurance")),
-        h("a", { class: "button", href: "#/family" }, t("Family")),
-      ),
-      folded(t("Shut a clinician out"), shuttingOut(me)),
+      card(t("Share with a clinician"), granting(me, chart.filter(isDocument), lasting)),
+      folded(t("Block a clinician"), shuttingOut(me)),
       folded(t("Let a hospital add records"), writers),
       folded(t("Let an auditor see who looked"), mandating(me)),
     ],
@@ -58,7 +57,7 @@ function grantRow(me, grant, lasting) {
   const [{ grantee }, { consent }] = [grant, me.person];
   const again =
     "subject" in grantee &&
-    button(t("Send the keys again"), () => consent.handKeysOn(grantee.subject).then((keyless) => go(given(keyless))));
+    button(t("Repair access"), () => consent.handKeysOn(grantee.subject).then((keyless) => go(given(keyless))));
   return permissionRow(me, grant, lasting, consent, again);
 }
 
@@ -66,16 +65,18 @@ function grantRow(me, grant, lasting) {
 const shuttingOut = (me) =>
   form(
     [
-      ...staffPicker(me, t("Who"), () => me.staff("practitioner")),
-      faint(t("They can then neither read, nor add records, nor write to you. Only an emergency is excepted.")),
+      ...staffPicker(me, t("Clinician"), () => me.staff("practitioner")),
+      faint(
+        t("They will not be able to read your chart, add to it or message you. Emergency access is still possible."),
+      ),
     ],
-    t("Shut them out"),
+    t("Block"),
     (typed) => me.person.consent.endAccess(typed.text("who")).then(() => go(ended())),
   );
 
 /** The ledger lists no mandates for who gave them, but the trail has them. @param {Session} me */
 async function mandateRows(me) {
-  const trail = await all(me.contracts.audit.listMine);
+  const trail = await accessLog(me);
   const ended = new Set(trail.filter((it) => it.act === "endMandate").map((it) => it.object));
   const end = (/** @type {string} */ id) => me.contracts.audit.endMandate(id).then(() => go(t("Done.")));
   return trail
@@ -84,34 +85,34 @@ async function mandateRows(me) {
       row(
         t("On {day} you let an auditor see who looked", { day: day(at) }),
         [],
-        button(t("End it"), () => end(object)),
+        button(t("Revoke"), () => end(object)),
       ),
     );
 }
 
-/** @param {Session} me @param {Listed[]} documents */
-function granting(me, documents) {
+/** @param {Session} me @param {Listed[]} documents @param {Grant[]} lasting */
+function granting(me, documents, lasting) {
   const hidden = documents.filter((it) => it.hidden || it.status !== "active").length;
   const preview = h("p", { class: "notice", role: "status" });
   const untilOf = (/** @type {Typed} */ typed) => me.now() + DAY_SECONDS * Number(typed.text("days"));
   const fields = [
-    ...staffPicker(me, t("Who"), () => me.staff("practitioner")),
+    ...staffPicker(me, t("Clinician"), () => me.staff("practitioner")),
     choice(
-      t("For how long"),
+      t("Duration"),
       "days",
       [
-        ["7", t("A week")],
-        ["30", t("A month")],
-        ["365", t("A year")],
+        ["7", t("One week")],
+        ["30", t("One month")],
+        ["365", t("One year")],
       ],
       "30",
     ),
-    box(t("They may add records and write to me"), "writes", true),
-    faint(t("Clinicians of your own hospital can file records without this, until you shut them out.")),
+    box(t("They may add records and message me"), "writes", true),
+    faint(t("Clinicians at your own hospital can always add records, unless you block them.")),
     box(t("They may refer me to a colleague"), "refers"),
     preview,
   ];
-  const whole = form(fields, t("Let them read"), async (typed) => {
+  const whole = form(fields, t("Give access"), async (typed) => {
     /** @type {Verb[]} */
     const verbs = ["read"];
     if (typed.has("writes")) verbs.push("submit");
@@ -140,6 +141,15 @@ function granting(me, documents) {
           "Until {day}, {name} can read your name, your messages, {open} of your records and all new ones. Records that stay hidden: {hidden}.",
           values,
         ),
+      lasting.some(
+        ({ effect, grantee }) =>
+          effect === "deny" && "subject" in grantee && grantee.subject === typedIn(whole).text("who"),
+      ) &&
+        h(
+          "strong",
+          {},
+          ` ${t("You blocked this person earlier. Giving access lifts that block, even after the access has ended.")}`,
+        ),
     );
   };
   whole.addEventListener("change", show);
@@ -156,9 +166,9 @@ async function writing(me) {
       hospitals.map(({ msp }) => [msp, me.organisation(msp)]),
       me.person.org,
     ),
-    faint(t("Its clinicians and its own system can then add to your records. This lets them read nothing.")),
+    faint(t("Its clinicians and its record system can then add to your chart. This does not let them read it.")),
   ];
-  return form(fields, t("Let them add"), async (typed) => {
+  return form(fields, t("Connect the hospital"), async (typed) => {
     await me.contracts.records.grantWrite(randomId(), typed.text("hospital"));
     go(t("Done."));
   });
@@ -169,7 +179,7 @@ const mandating = (me) =>
   form(
     [
       ...staffPicker(me, t("Auditor"), () => me.staff("auditor")),
-      faint(t("For a month they see who did what in the last year. They open no record.")),
+      faint(t("For one month, the auditor can see your access log for the past year. They cannot open your records.")),
     ],
     t("Allow"),
     async (typed) => {

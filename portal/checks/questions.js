@@ -1,0 +1,117 @@
+// portal-questions: what do I take, what am I allergic to, is it getting better, and what did the doctor write?
+
+import { utf8 } from "../../sdk/javascript/src/index.js";
+import { newUser, store, userOf } from "./people.js";
+import { charts } from "./questions/charts.js";
+import { expected, fhirNames } from "./questions/expected.js";
+import { check } from "./stage.js";
+
+const CHARTS = 20;
+const PHONE = { viewport: { width: 390, height: 800 } };
+const RAW =
+  /[0-9a-f]{8}-[0-9a-f]{4}-|\b[0-9a-f]{30,}\b|urn:\w+|[A-Za-z0-9+/]{60,}|\b(Patient|Encounter|Observation|Practitioner|Condition)\/[\w-]*\d|\b[12](\.\d+){6,}/g;
+const PAGES = ["", "/medications", "/allergies", "/conditions", "/results", "/immunisations", "/notes", "/other"];
+
+const normal = (text) => text.toLowerCase().replace(/\s+/g, " ").trim();
+const shows = (text, fact) => fact.every((choices) => choices.some((it) => normal(text).includes(normal(it))));
+
+/** Each starts on the page that one tap on Home opens, and yields `[kind, isRight, what]` for each answer. */
+const QUESTIONS = {
+  async *Medications(page, { medications, stopped }) {
+    const rows = await page
+      .locator("section", { hasText: "Current medications" })
+      .locator("li")
+      .evaluateAll((all) =>
+        all.map((it) => [
+          it.querySelector("strong").textContent,
+          Array.from(it.querySelectorAll(".dose"), (dose) => dose.textContent).join(" "),
+        ]),
+      );
+    for (const [names, ...dose] of medications)
+      yield [
+        dose.length ? "medications with a dose" : "medications without one",
+        rows.some((it) => shows(it[0], [names]) && shows(it[1], dose)),
+        [names, dose],
+      ];
+    for (const name of stopped) yield ["stopped ones left out", !rows.some((it) => shows(it[0], [[name]])), name];
+  },
+  async *Allergies(page, { allergies }) {
+    const rows = await page.locator("main .entry").allInnerTexts();
+    for (const fact of allergies)
+      yield [
+        fact.length > 1 ? "allergies with a reaction" : "allergies without one",
+        rows.some((it) => shows(it, fact)),
+        fact,
+      ];
+  },
+  async *Results(page, { test }) {
+    if (!test) return;
+    const names = await page.locator(".result-name > strong").allInnerTexts();
+    const row = page.locator(".result").nth(names.findIndex((it) => test.names.map(normal).includes(normal(it))));
+    await row.locator("summary").click();
+    await row.locator("table").waitFor();
+    const value = Number.parseFloat(await row.locator("summary .reading strong").first().innerText());
+    const [line] = await row.locator(".graph polyline").evaluateAll((all) => all.map((it) => it.points.length));
+    yield [
+      "latest values with a graph",
+      Math.abs(value - test.value) <= 1e-9 * test.value && line === test.points,
+      { ...test, shown: [value, line] },
+    ];
+    if (test.flag)
+      yield ["flags", (await row.locator("summary .tag").allInnerTexts()).map(normal).includes(test.flag), test];
+  },
+  async *"Visit notes"(page, { note }) {
+    const text = normal(await page.locator("main").innerText());
+    const lacking = note?.filter((it) => !text.includes(normal(it)));
+    if (lacking) yield ["last notes", !lacking.length, lacking.slice(0, 8)];
+  },
+};
+
+/** In the page: extends every list and unfolds everything, except source data and attached files. */
+async function unfoldAll() {
+  const closed = () => [
+    ...[...document.querySelectorAll("main details:not([open]) > summary")].filter(
+      (it) => !/^(Source data|Open “)/.test(it.textContent),
+    ),
+    ...[...document.querySelectorAll("main button")].filter((it) => it.textContent.startsWith("Show more")),
+  ];
+  while (closed().length) {
+    for (const it of closed()) it.click();
+    await new Promise((later) => setTimeout(later, 30));
+  }
+}
+
+async function rawTexts(patient, source, record) {
+  const [names, found] = [fhirNames(source), []];
+  for (const address of ["#/", "#/records", `#/record/${record.id}`, ...PAGES.map((it) => `#/health${it}`)]) {
+    await (await patient.go(address)).page.evaluate(unfoldAll);
+    const text = await patient.page.locator("main").innerText();
+    if (text.includes("could not be loaded")) found.push(text);
+    found.push(...(text.match(RAW) ?? []), ...text.match(/\w+/g).filter((it) => names.has(it)));
+  }
+  return [...new Set(found)];
+}
+
+await check(async (stage) => {
+  const [all, doctor, right] = [charts(), await userOf(stage, "doctor-a"), {}];
+  if (all.length !== CHARTS) throw new Error(`the test data has ${all.length} of ${CHARTS} charts`);
+  for (const [at, { name, text }] of all.entries()) {
+    const record = await store(doctor, await newUser(stage, `patient-${at}`), utf8(text), { title: "Hospital chart" });
+    const [patient, answers] = [await stage.visitor(`patient-${at}`, PHONE), expected(JSON.parse(text))];
+    for (const [topic, ask] of Object.entries(QUESTIONS)) {
+      await patient.go("#/");
+      await patient.click(topic);
+      for await (const [kind, isRight, what] of ask(patient.page, answers)) {
+        if (isRight) right[kind] = (right[kind] ?? 0) + 1;
+        else stage.wrong.push(`${name}, ${kind}: ${JSON.stringify(what).slice(0, 200)}`);
+      }
+    }
+    const raw = await rawTexts(patient, text, record);
+    if (raw.length) stage.wrong.push(`${name} shows ${raw.join(", ").slice(0, 200)}`);
+    await patient.page.context().close();
+  }
+  const counts = Object.entries(right)
+    .sort()
+    .map(([kind, count]) => `${count} ${kind}`);
+  return `${all.length} charts, ${stage.wrong.length} wrong. Right: ${counts.join(", ")}`;
+});

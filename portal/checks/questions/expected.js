@@ -1,0 +1,100 @@
+// The answers to a patient's questions, computed from the source files. This shares no code with the chart model.
+
+const ENDED = ["stopped", "completed", "cancelled", "entered-in-error", "not-taken"];
+const FLAGS = { H: "high", L: "low", N: "normal", A: "abnormal", HH: "critically high", LL: "critically low" };
+
+/** Any of these may name the concept. */
+const namesOf = (concept) =>
+  [concept?.text, ...(concept?.coding ?? []).flatMap((it) => it.display ?? it.code)].filter(Boolean);
+const timeOf = (it) => Date.parse(it.effectiveDateTime ?? it.effectivePeriod?.start ?? it.date);
+
+/** Each fact is a list of requirements, and each requirement lists the texts of which one must be shown. */
+export function expected({ entry }) {
+  const all = entry.map((it) => it.resource);
+  const ofType = (...types) => all.filter((it) => types.includes(it.resourceType));
+  const target = (from, reference) =>
+    from.contained?.find((it) => `#${it.id}` === reference) ??
+    entry.find(({ fullUrl, resource }) => [fullUrl, `${resource.resourceType}/${resource.id}`].includes(reference))
+      ?.resource;
+  const drugOf = (it) =>
+    it.medicationReference
+      ? [...namesOf(target(it, it.medicationReference.reference)?.code), it.medicationReference.display].filter(Boolean)
+      : namesOf(it.medicationCodeableConcept);
+  const orders = ofType("MedicationRequest", "MedicationStatement").filter((it) => drugOf(it).length);
+  const current = orders.filter((it) => !ENDED.includes(it.status));
+  return {
+    medications: current.map((it) => [drugOf(it), ...(it.dosageInstruction ?? it.dosage ?? []).flatMap(doseOf)]),
+    stopped: orders.map((it) => drugOf(it)[0]).filter((name) => !current.some((it) => drugOf(it).includes(name))),
+    allergies: ofType("AllergyIntolerance")
+      .map(allergyOf)
+      .filter((it) => it[0].length),
+    test: repeatedTest(ofType("Observation")),
+    note: lastNote(ofType("DocumentReference", "Composition")),
+  };
+}
+
+function doseOf({ text, doseAndRate, asNeededBoolean }) {
+  const amount = doseAndRate?.[0]?.doseQuantity?.value;
+  return [text, amount && `${amount}`, asNeededBoolean && "as needed"].filter(Boolean).map((it) => [it]);
+}
+
+const allergyOf = ({ code, reaction = [] }) => [
+  [...namesOf(code), ...reaction.flatMap((it) => namesOf(it.substance))],
+  ...reaction
+    .flatMap((it) => it.manifestation ?? [])
+    .map(namesOf)
+    .filter((it) => it.length),
+];
+
+/** The test with the most dated values. One whose latest value has a flag is preferred. */
+function repeatedTest(observations) {
+  const byTest = new Map();
+  for (const it of observations.filter((one) => one.valueQuantity?.value !== undefined && timeOf(one))) {
+    const key = JSON.stringify([it.code, it.valueQuantity.unit]);
+    byTest.set(
+      key,
+      [...(byTest.get(key) ?? []), it].sort((a, b) => timeOf(b) - timeOf(a)),
+    );
+  }
+  const rank = (values) => (values[0].interpretation ? 1000 : 0) + values.length;
+  const [values] = [...byTest.values()]
+    .filter((it) => it.length > 1 && timeOf(it[0]) > timeOf(it[1]))
+    .sort((a, b) => rank(b) - rank(a));
+  if (!values) return undefined;
+  const [{ code, valueQuantity, interpretation }] = values;
+  const points = new Set(values.map((it) => `${timeOf(it)} ${it.valueQuantity.value}`)).size;
+  return {
+    names: namesOf(code),
+    value: valueQuantity.value,
+    flag: FLAGS[interpretation?.[0].coding?.[0].code],
+    points,
+  };
+}
+
+/** The longer words of the newest note that has a text. */
+function lastNote(documents) {
+  const notes = documents
+    .map((it) => ({ at: timeOf(it) || 0, words: textOf(it).match(/\b[A-Za-z]{5,}\b/g) }))
+    .filter((it) => it.words);
+  return notes.sort((a, b) => b.at - a.at)[0]?.words;
+}
+
+function textOf({ section, content }) {
+  if (section)
+    return section
+      .map((it) => it.text?.div ?? "")
+      .join(" ")
+      .replace(/<!--.*?-->|<[^>]*>|&\w+;/gs, " ");
+  const { contentType, data = "" } = content?.[0].attachment ?? {};
+  const text = Buffer.from(data, "base64").toString();
+  return contentType === "text/plain" && !text.includes("\ufffd") ? text : "";
+}
+
+/** The camelCase field names and the compound type names of a file. */
+export const fhirNames = (text) =>
+  new Set(
+    Array.from(
+      text.matchAll(/"([a-z]+[A-Z]\w+)"\s*:|"resourceType"\s*:\s*"([A-Z][a-z]+[A-Z]\w+)"/g),
+      (it) => it[1] ?? it[2],
+    ),
+  );

@@ -1,0 +1,97 @@
+// A clinician writes, corrects and withdraws entries, prescribes against an allergy, and refers the patient.
+
+import assert from "node:assert/strict";
+import { bundle, newUser, share, store } from "../people.js";
+import { allergy, condition, prescription, registration, result } from "../resources.js";
+
+export async function clinician(stage) {
+  const [patient, other] = [await newUser(stage, "charted"), await newUser(stage, "next-in-line")];
+  const author = await newUser(stage, "internist", "practitioner");
+  await newUser(stage, "nephrologist", "practitioner", "HospitalB");
+  await share(patient, author, { verbs: ["read", "submit", "forward"], delegate: 1 });
+  await store(author, patient, registration(stage.secret("Omar Sample-Qy"), "1958-11-23", "A-0815"), {
+    title: "Registration",
+    kind: "patient",
+  });
+  const chart = [
+    allergy("Penicillin", "Anaphylaxis"),
+    condition("Hypertension"),
+    prescription("Ramipril 5 mg", "Once daily"),
+    result("Potassium", "2026-01-05", 4.6),
+    result("Potassium", "2026-06-05", 5.6, "H"),
+  ];
+  await store(author, patient, bundle(...chart), { title: "Visit" });
+  const doctor = await stage.visitor("internist");
+  await doctor.go(`#/patient/${patient.id}`);
+  assert.match(
+    await doctor.page.locator(".banner").innerText(),
+    /Omar Sample.*23 Nov 1958.*A-0815.*Confirmed by HospitalA.*Penicillin/s,
+  );
+  for (const part of [notes, prescribing, referring]) await part({ stage, doctor, author, patient, other });
+}
+
+async function notes({ stage, doctor, patient, other }) {
+  const text = stage.secret("Swelling of the left ankle since Monday.");
+  const draft = (visitor) => visitor.page.locator("[name=note]").inputValue();
+  await doctor.fill({ name: "Progress note", note: text });
+  await doctor.sees("Draft saved");
+  await doctor.shot("workspace");
+  await doctor.go(`#/patient/${other.id}`);
+  assert.equal(await draft(doctor), "");
+  await doctor.sees("Not shared with you", "Not confirmed");
+  await doctor.shot("workspace-no-access");
+  const elsewhere = await stage.visitor("internist");
+  await elsewhere.go(`#/patient/${patient.id}`);
+  assert.equal(await draft(elsewhere), text);
+  await elsewhere.click("Sign the note");
+  await doctor.go(`#/patient/${patient.id}/notes`);
+  assert.equal(await draft(doctor), "");
+  await doctor.click("Correct");
+  await doctor.fill({ note: (await draft(doctor)).replace("left", "right") });
+  await doctor.click("Save the correction");
+  await doctor.sees("right ankle");
+  await doctor.misses("left ankle");
+  await doctor.click("Withdraw");
+  await doctor.misses("ankle");
+}
+
+async function prescribing({ doctor, author, patient }) {
+  const listed = () => doctor.page.locator("section", { hasText: "Current medications" }).innerText();
+  await doctor.click("Medications");
+  await doctor.fill({ entry: { label: "Prescription" }, name: "Amoxicillin 500 mg", dose: "Three times daily" });
+  await doctor.page.locator("form .callout.danger", { hasText: "Penicillin" }).waitFor();
+  await doctor.shot("prescription-warning");
+  await doctor.click("Prescribe");
+  assert.doesNotMatch(await listed(), /Amoxicillin/);
+
+  await doctor.fill({ name: "Ibuprofen 400 mg" });
+  await store(author, patient, allergy("Naproxen", "Wheezing"), { title: "Arrived while the page was open" });
+  await doctor.click("Prescribe");
+  await doctor.sees("Read the warning", /Naproxen/);
+  await doctor.fill({ override: "Tolerated in a supervised test" });
+  await doctor.click("Prescribe");
+  assert.match(await listed(), /Ibuprofen.*Tolerated in a supervised test/s);
+  await doctor.click("Correct or stop");
+  await doctor.fill({ status: { label: "Stopped" } });
+  await doctor.click("Save the correction");
+  await doctor.sees("Stopped or completed (1)");
+  assert.doesNotMatch(await listed(), /Ibuprofen/);
+}
+
+async function referring({ stage, doctor }) {
+  const reason = stage.secret("Potassium keeps rising. Please assess the kidneys.");
+  await doctor.submit(
+    "Refer to a colleague",
+    { to: { label: "nephrologist (HospitalB)" }, reason },
+    "Send the referral",
+  );
+  await doctor.sees("The referral was sent.");
+  const colleague = await stage.visitor("nephrologist");
+  await colleague.click("Inbox");
+  await colleague.click("Accept");
+  await colleague.sees(reason);
+  await colleague.shot("referral");
+  await colleague.page.locator("li", { hasText: reason }).getByRole("link").click();
+  await colleague.sees("Ramipril 5 mg");
+  await colleague.misses("Correct or stop");
+}

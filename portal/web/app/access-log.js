@@ -1,0 +1,86 @@
+// "Who looked": a patient's audit log with one line per person and day. Emergencies are pinned above the rest.
+
+import { titleOf } from "./chart.js";
+import { h } from "./dom.js";
+import { actions, empty, onDemand, rows, tag } from "./parts.js";
+import { all } from "./sdk.js";
+import { apart, day, isoDay, t } from "./texts.js";
+import { trailRow } from "./trail.js";
+import { PURPOSES, said } from "./words.js";
+
+/** @import { Entry } from "./model.js" */
+/** @import { Listed } from "./sdk.js" */
+/** @import { Session } from "./session.js" */
+
+/** The oldest entry first. A long log has many pages, so reading stops when the person leaves this page. @param {Session} me */
+export function accessLog(me) {
+  const address = location.hash;
+  return all((after, limit) =>
+    location.hash === address
+      ? me.contracts.audit.listMine(after, limit)
+      : Promise.reject(new Error("the page was left")),
+  );
+}
+
+/** @param {Session} me @param {Listed[]} records @param {number} [atOnce] lines that are shown beside the emergencies */
+export async function whoLooked(me, records, atOnce = 50) {
+  /** @type {Map<string, Entry[]>} */
+  const groups = new Map();
+  for (const entry of (await accessLog(me)).filter((it) => it.actor !== me.id && isAccess(it)).reverse()) {
+    const key = `${entry.actor} ${isoDay(entry.at)}`;
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)?.push(entry);
+  }
+  if (!groups.size)
+    return empty(
+      "eye",
+      t("No one else has looked at your records"),
+      t("Every access appears here, including denied attempts."),
+    );
+  const titles = new Map(records.map((it) => [it.id, titleOf(it)]));
+  const [pinned, others] = [true, false].map((is) => [...groups.values()].filter((it) => it.some(isEmergency) === is));
+  return rows([...pinned, ...others], (it) => dayRow(me, it, titles), "", pinned.length + atOnce);
+}
+
+/** @param {Entry} entry */
+const isAccess = ({ act, purpose }) =>
+  ["open", "breakGlass", "refer"].includes(act) || (act === "retract" && purpose === "HOPERAT");
+
+/** @param {Entry} entry */
+const isEmergency = ({ act, purpose, decision }) =>
+  decision === "permit" && (act === "breakGlass" || purpose === "ETREAT");
+
+/** @param {Session} me @param {Entry[]} entries of one person on one day @param {Map<string, string>} titles */
+function dayRow(me, entries, titles) {
+  const [{ actor, org, at, grants }] = entries;
+  const isLink = grants[0] === actor;
+  const permitted = entries.filter((it) => it.decision === "permit");
+  const purposes = isLink ? [] : new Set(permitted.map((it) => said(PURPOSES, it.purpose)));
+  const summary = [
+    `${isLink ? t("Someone with a shared link") : apart(me.nameOf(actor, org))} · ${day(at)}`,
+    h("small", {}, [!isLink && me.organisation(org), ...deeds(permitted), ...purposes].filter(Boolean).join(" · ")),
+  ];
+  const denied = entries.length - permitted.length;
+  return h(
+    "li",
+    {},
+    onDemand(summary, () => rows(entries, (it) => trailRow(me, it, titles.get(it.object)), "")),
+    actions(
+      entries.some(isEmergency) && tag(t("Emergency access"), "danger"),
+      denied > 0 && tag(t("Denied attempts: {count}", { count: denied }), "warn"),
+    ),
+  );
+}
+
+/** @param {Entry[]} permitted */
+function deeds(permitted) {
+  const opens = permitted.filter((it) => it.act === "open");
+  const count = new Set(opens.filter((it) => it.object !== it.patient).map((it) => it.object)).size;
+  return [
+    count > 1 && t("opened {count} records", { count }),
+    count === 1 && t("opened one record"),
+    !count && opens.length > 0 && t("viewed the list of records"),
+    permitted.some((it) => it.act === "refer") && t("made a referral"),
+    permitted.some((it) => it.act === "retract") && t("withdrew a record that was filed here by mistake"),
+  ];
+}

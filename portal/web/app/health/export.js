@@ -1,0 +1,97 @@
+// Takes a patient's data out of the portal: the summary on paper or as a web page, and all records as a ZIP archive.
+
+import { zipArchive } from "../../../../sdk/javascript/src/formats/archive.js";
+import { chartOf, recordDay, titleOf } from "../chart.js";
+import { h } from "../dom.js";
+import { endingOf, hasEnding } from "../files.js";
+import { download, faint } from "../parts.js";
+import { CONTENT_BYTES_MAX, utf8 } from "../sdk.js";
+import { day, t, writtenDay } from "../texts.js";
+import { Mistake } from "../trouble.js";
+import { summary } from "./summary.js";
+
+/** @import { Bytes, Listed } from "../sdk.js" */
+/** @import { Session } from "../session.js" */
+/** @import { Health } from "./load.js" */
+
+const ARCHIVE_BYTES_MAX = 1 << 30;
+const ARCHIVE_FILES_MAX = 60_000;
+const NAME_LETTERS_MAX = 50;
+const STYLES = ["/style.css", "/styles/health.css"];
+
+/** The summary with the patient's name, and with nothing that needs a click. @param {Health} health */
+export function printable(health) {
+  const { name = health.me.name, birthDate } = health.chart.patient;
+  const about = [
+    birthDate && t("Born {day}", { day: writtenDay(birthDate) }),
+    t("Summary of {day}", { day: day(health.me.now()) }),
+  ];
+  const whole = h(
+    "div",
+    { class: "stack" },
+    h("h2", { dir: "auto" }, name),
+    faint(about.filter(Boolean).join(" · ")),
+    ...summary({ health }),
+  );
+  for (const anchor of whole.querySelectorAll("a")) anchor.replaceWith(...anchor.childNodes);
+  for (const notice of whole.querySelectorAll(".callout.warn details")) notice.toggleAttribute("open", true);
+  return whole;
+}
+
+/** One HTML file that opens without the portal. @param {Health} health */
+export async function downloadSummary(health) {
+  const styles = await Promise.all(STYLES.map(async (it) => (await fetch(it)).text()));
+  const body = new XMLSerializer().serializeToString(printable(health));
+  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${t("Health summary")}</title>`;
+  const style = `<style>${styles.join("")}body { padding: 1rem; } .result > summary::after { content: none; }</style>`;
+  download(
+    `${t("Health summary")}.html`,
+    `<!DOCTYPE html><html lang="${document.documentElement.lang}">${head}${style}${body}</html>`,
+  );
+}
+
+/** Every record as it was stored, with an index. The index also names those that are not in the archive. @param {Session} me */
+export async function exportAll(me) {
+  const records = await chartOf(me, me.id);
+  let total = 0;
+  const fitting = records
+    .slice(0, ARCHIVE_FILES_MAX)
+    .filter((it) => it.size <= 2 * CONTENT_BYTES_MAX)
+    .filter(({ size }) => {
+      total += size;
+      return total <= ARCHIVE_BYTES_MAX;
+    });
+  /** @type {Map<string, { name: string, content: Bytes }>} */
+  const files = new Map();
+  const [errors, byId] = [new Map(), new Map(records.map((it) => [it.id, it]))];
+  for await (const opened of me.person.records.openMany(fitting, me.purpose)) {
+    if (opened.error) errors.set(opened.id, opened.error.code);
+    else
+      files.set(opened.id, {
+        name: fileName(byId.get(opened.id) ?? opened.record, opened.content, files.size + 1),
+        content: opened.content,
+      });
+  }
+  const index = records.map(({ id, card, org, created, version, status, hidden }) => ({
+    ...(files.has(id) ? { file: files.get(id)?.name } : { missing: errors.get(id) ?? "too large" }),
+    ...card,
+    ...{ id, organisation: me.organisation(org), stored: new Date(1000 * created), version, status, hidden },
+  }));
+  download(
+    "carecord.zip",
+    zipArchive([{ name: "index.json", content: utf8(JSON.stringify(index, null, 2)) }, ...files.values()]),
+  );
+  const count = records.length - files.size;
+  if (count)
+    throw new Mistake(
+      t("The download is incomplete. Records that are missing: {count}. The file index.json lists them.", { count }),
+    );
+}
+
+/** A unique name that every file system accepts. @param {Listed} record @param {Bytes} content @param {number} number */
+function fileName(record, content, number) {
+  const title = [...titleOf(record).replace(/[^\p{L}\p{M}\p{N}]+/gu, " ")].slice(0, NAME_LETTERS_MAX).join("").trim();
+  const [found, source] = [endingOf(content), record.card?.source ?? ""];
+  const ending = found === "bin" && hasEnding(source) ? source.split(".").pop() : found;
+  return `${record.status === "active" ? "records" : "withdrawn"}/${recordDay(record)} ${title} (${number}).${ending}`;
+}

@@ -1,0 +1,145 @@
+// Builds a patient's chart in the browser from all the records that the caller may open.
+
+import { chartOf, isDocument, learnNames, PROFILE, sorted, titleOf } from "../chart.js";
+import { buildChart, chartInput } from "../sdk/care.js";
+import { all, CONTENT_BYTES_MAX } from "../sdk.js";
+import { readCache, versionOf, writeCache } from "./cache.js";
+import { contentsOf } from "./contents.js";
+
+/** @import { Purpose } from "../model.js" */
+/** @import { Chart } from "../sdk/care.js" */
+/** @import { Listed } from "../sdk.js" */
+/** @import { Session } from "../session.js" */
+/** @import { Cached } from "./cache.js" */
+/** @import { Opened } from "./contents.js" */
+/** @typedef {{ records: Listed[], contents: Map<string, Opened> }} Loaded */
+/**
+ * @typedef {object} Health
+ * @property {Session} me
+ * @property {string} patient
+ * @property {Purpose} purpose
+ * @property {Chart} chart
+ * @property {Listed[]} records all that are listed, the newest first
+ * @property {Map<string, Listed>} byId
+ * @property {Map<string, Opened>} contents
+ * @property {Listed[]} unstructured scans, photos and free text, whose facts are not in the chart
+ * @property {number} overLimit how many records were not opened because of the limits below
+ */
+
+const CHART_BYTES_MAX = 256 << 20;
+/** A third of the key shares that a vault releases to one clinician per day, by default. */
+const EMERGENCY_RECORDS_MAX = 1000;
+/** A file with such a name is not downloaded until somebody opens it. */
+const MEDIA_FILE = /\.(pdf|jpe?g|png|webp|heic|tiff?|dcm|mp4|mov)$/i;
+
+/** @type {WeakMap<Session, Promise<Map<string, Cached>>>} */
+const ownRecords = new WeakMap();
+/** The own chart that was built last, and what it was built from. @type {WeakMap<Session, { from: string, health: Health }>} */
+const ownChart = new WeakMap();
+
+/** @param {Session} me @param {string} patient @param {Purpose} [purpose] @returns {Promise<Health>} */
+export async function healthOf(me, patient, purpose = me.purpose) {
+  if (patient !== me.id) return built(me, patient, purpose, await loadOthers(me, patient, purpose));
+  const loaded = await loadOwn(me);
+  const from = JSON.stringify(loaded.records.map((it) => [it, !loaded.contents.get(it.id)?.content]));
+  const last = ownChart.get(me);
+  const health = last?.from === from ? last.health : await built(me, patient, purpose, loaded);
+  ownChart.set(me, { from, health });
+  return health;
+}
+
+/** The chart as it would be with only some of its records. @param {Health} health @param {(record: Listed) => boolean} isKept */
+export const healthWith = ({ me, patient, purpose, records, contents }, isKept) =>
+  built(me, patient, purpose, { records: records.filter(isKept), contents });
+
+/** Drops the device's copy of a record that was erased or renamed. @param {Session} me @param {Listed} record */
+export async function forgetRecord(me, record) {
+  const cached = await cachedOf(me);
+  if (cached.delete(versionOf(record))) await writeCache(me, cached);
+}
+
+/** @param {Session} me */
+function cachedOf(me) {
+  const cached = ownRecords.get(me) ?? readCache(me);
+  ownRecords.set(me, cached);
+  return cached;
+}
+
+/** @param {Session} me @returns {Promise<Loaded>} */
+async function loadOwn(me) {
+  const [listed, cached] = await Promise.all([all(me.contracts.records.listMine), cachedOf(me)]);
+  const known = (/** @type {Listed} */ record) => cached.get(versionOf(record)) ?? {};
+  const titled = listed
+    .filter((it) => known(it).card)
+    .map((it) => ({ ...it, card: known(it).card, retitled: known(it).retitled }));
+  const records = sorted([...titled, ...(await me.withCards(listed.filter((it) => !known(it).card)))]);
+  const wanted = withinLimits(records, me.purpose);
+  const [contents] = await Promise.all([
+    contentsOf(
+      me,
+      wanted.filter((it) => !known(it).content),
+    ),
+    learnNames(me, me.id, records),
+  ]);
+  for (const record of wanted) if (known(record).content) contents.set(record.id, known(record));
+  const entryOf = (/** @type {Listed} */ { id, card, retitled }) => ({
+    card,
+    retitled,
+    content: contents.get(id)?.content,
+    stored: contents.get(id)?.stored,
+  });
+  const isStale = (/** @type {Listed} */ it) => known(it).card !== it.card || known(it).content !== entryOf(it).content;
+  if (cached.size !== records.length || records.some(isStale)) {
+    const current = new Map(records.map((it) => [versionOf(it), entryOf(it)]));
+    ownRecords.set(me, Promise.resolve(current));
+    writeCache(me, current);
+  }
+  return { records, contents };
+}
+
+/** @param {Session} me @param {string} patient @param {Purpose} purpose @returns {Promise<Loaded>} */
+async function loadOthers(me, patient, purpose) {
+  // Emergency keys open contents only, so those records have no titles.
+  const records =
+    purpose === "ETREAT"
+      ? sorted((await all(me.contracts.records.listForMe, purpose)).filter((it) => it.owner === patient))
+      : await chartOf(me, patient);
+  return { records, contents: await contentsOf(me, withinLimits(records, purpose), purpose) };
+}
+
+/** A health credential only repeats another record. @param {Listed} record */
+const belongsToChart = (record) =>
+  record.status === "active" &&
+  (record.card?.kind === PROFILE || (isDocument(record) && record.card?.kind !== "passport"));
+
+/** @param {Listed} record */
+const isMediaFile = (record) => record.version === 1 && MEDIA_FILE.test(record.card?.source ?? "");
+
+/** The records to open. Small ones come first, because allergies and prescriptions are small. @param {Listed[]} records @param {Purpose} purpose */
+function withinLimits(records, purpose) {
+  const candidates = records.filter((it) => belongsToChart(it) && !isMediaFile(it) && it.size <= CONTENT_BYTES_MAX);
+  let total = 0;
+  const fitting = candidates
+    .sort((a, b) => a.size - b.size)
+    .filter(({ size }) => {
+      total += size;
+      return total <= CHART_BYTES_MAX;
+    });
+  return purpose === "ETREAT" ? fitting.slice(0, EMERGENCY_RECORDS_MAX) : fitting;
+}
+
+/** @param {Session} me @param {string} patient @param {Purpose} purpose @param {Loaded} loaded @returns {Promise<Health>} */
+async function built(me, patient, purpose, { records, contents }) {
+  const [byId, clinical] = [new Map(records.map((it) => [it.id, it])), records.filter(belongsToChart)];
+  const opened = clinical.filter((it) => contents.has(it.id)).map((record) => ({ record, ...contents.get(record.id) }));
+  const titles = new Map(clinical.map((it) => [it.id, () => titleOf(it)]));
+  const chart = await buildChart(await chartInput(me.person, patient, opened), {
+    language: document.documentElement.lang,
+    organisation: me.organisation,
+    record: (id) => titles.get(id)?.(),
+  });
+  const notFhir = new Set(chart.missing.filter((it) => it.reason === "notFhir").map((it) => it.record));
+  const unstructured = clinical.filter((it) => isMediaFile(it) || notFhir.has(it.id));
+  const overLimit = clinical.filter((it) => !isMediaFile(it) && !contents.has(it.id)).length;
+  return { me, patient, purpose, chart, records, byId, contents, unstructured, overLimit };
+}

@@ -1,0 +1,69 @@
+// What a reader must see before a list: alerts, and what is missing from it.
+
+import { titleOf } from "../chart.js";
+import { h } from "../dom.js";
+import { callout, link, onDemand, row, rows } from "../parts.js";
+import { t } from "../texts.js";
+import { recordAddress } from "./entry.js";
+
+/** @import { Health } from "./load.js" */
+
+/** More than this many notices of one kind are folded. Severe alerts never are. */
+const UNFOLDED_MAX = 2;
+
+/** @param {Health} health @param {RegExp} [types] the FHIR types that the page is about */
+export function alerts({ chart }, types = /./) {
+  const relevant = chart.alerts.filter((it) => !it.resources.length || it.resources.some((name) => types.test(name)));
+  const [severe, others] = ["high", "moderate"].map((severity) =>
+    relevant.filter((it) => it.severity === severity).map((it) => it.text),
+  );
+  return [
+    severe.length > 0 && callout("danger", points(severe)),
+    others.length > 0 && callout("warn", folding(t("Entries to check: {count}", { count: others.length }), others)),
+  ];
+}
+
+/** @param {Health} health @param {RegExp} [types] */
+export function gapsIn({ chart, overLimit }, types = /./) {
+  const relevant = chart.missing.filter(
+    (it) => it.reason !== "notFhir" && (it.types?.some((type) => types.test(type)) ?? true),
+  );
+  const texts = relevant.map((it) => it.text);
+  return overLimit
+    ? [
+        t("Records left out because the chart is too large: {count}. Open them under Documents.", { count: overLimit }),
+        ...texts,
+      ]
+    : texts;
+}
+
+/** @param {Health} health @param {RegExp} [types] */
+export function missing(health, types) {
+  const gaps = gapsIn(health, types);
+  const what = folding(t("What is missing ({count})", { count: gaps.length }), gaps);
+  return gaps.length > 0 && callout("warn", h("strong", {}, t("This page may be incomplete.")), what);
+}
+
+/** @param {Health} health */
+export function unstructured(health) {
+  const { unstructured: records, me } = health;
+  const list = () => rows(records, (it) => row(link(recordAddress(health, it.id), titleOf(it)), [me.authorOf(it)]), "");
+  const summary = t("Scans and free-text documents are not included in these lists ({count})", {
+    count: records.length,
+  });
+  return records.length > 0 && callout("plain", onDemand(summary, list));
+}
+
+/** @param {string} summary @param {string[]} texts */
+const folding = (summary, texts) =>
+  texts.length > UNFOLDED_MAX ? h("details", {}, h("summary", {}, summary), points(texts)) : points(texts);
+
+/** @param {string[]} texts */
+export const points = (texts) =>
+  texts.length === 1
+    ? h("p", {}, texts[0])
+    : h(
+        "ul",
+        { class: "points" },
+        texts.map((it) => h("li", {}, it)),
+      );

@@ -1,0 +1,100 @@
+// The chart by topic, as patients, guardians and clinicians all see it.
+
+import { h } from "../dom.js";
+import { card, empty, onDemand, rows } from "../parts.js";
+import { medicationGroups } from "../sdk/care.js";
+import { t } from "../texts.js";
+import { entryRow, mayApply } from "./entry.js";
+import { alerts, missing, unstructured } from "./notices.js";
+import { allResults } from "./results.js";
+import { noAllergies, summary, wholeList } from "./summary.js";
+import { otherEntries, TOPICS } from "./topics.js";
+import { visitList } from "./visits.js";
+
+/** @import { Child } from "../dom.js" */
+/** @import { Entry } from "../sdk/care.js" */
+/** @import { ChartView } from "./results.js" */
+
+/** Each gives false if the chart has nothing of its topic. @type {Record<string, (view: ChartView) => Child>} */
+const SECTIONS = {
+  medications(view) {
+    const { current, past, supplied } = medicationGroups(view.health.chart);
+    return (
+      view.health.chart.medications.length > 0 && [
+        card(t("Current medications"), wholeList(view, current, t("No current medication is recorded."))),
+        foldedList(view, t("Stopped or completed"), past),
+        foldedList(view, t("Dispensed or given"), supplied),
+      ]
+    );
+  },
+  allergies: (view) =>
+    byPhase(view, view.health.chart.allergies, t("Current allergies"), noAllergies(), t("Inactive allergies")),
+  conditions: (view) =>
+    byPhase(
+      view,
+      view.health.chart.problems,
+      t("Current conditions"),
+      t("No current condition is recorded."),
+      t("Past conditions"),
+    ),
+  results: (view) => view.health.chart.results.length + view.health.chart.vitalSigns.length > 0 && allResults(view),
+  immunisations: (view) => listCard(view, t("Immunisation history"), view.health.chart.immunizations),
+  notes(view) {
+    const list = visitList(view);
+    return list && card(t("Past visits and notes"), list);
+  },
+  other(view) {
+    const cards = otherEntries(view.health.chart).map(([title, entries]) => listCard(view, title, entries));
+    return cards.some(Boolean) && cards;
+  },
+};
+
+/** @param {string} base @param {string} here @param {[string, string][]} [more] further addresses and their labels */
+export function topicLinks(base, here, more = []) {
+  const all = [["", t("Summary")], ...Object.entries(TOPICS).map(([name, { title }]) => [name, title]), ...more];
+  const links = all.map(([name, title]) =>
+    h("a", { href: name ? `${base}/${name}` : base, "aria-current": name === here && "page" }, title),
+  );
+  return h("nav", { class: "topics", "aria-label": t("Topics") }, links);
+}
+
+/** An unknown topic gives the summary. @param {ChartView} view @param {string} base @param {string} topic @returns {Child[]} */
+export function section(view, base, topic) {
+  if (!Object.hasOwn(SECTIONS, topic)) return summary(view, base);
+  const [{ health }, { types, icon }] = [view, TOPICS[topic]];
+  const hint =
+    health.patient === health.me.id
+      ? t("Entries appear here once your hospital sends them.")
+      : t("The records that you may open have no entry on this topic.");
+  return [
+    topic !== "other" && alerts(health, types),
+    missing(health, types),
+    SECTIONS[topic](view) || h("div", { class: "card" }, empty(icon, t("Nothing recorded yet"), hint)),
+    topic !== "notes" && unstructured(health),
+  ];
+}
+
+/** @param {ChartView} view @param {Entry[]} entries @param {string} title @param {string} none @param {string} pastTitle */
+const byPhase = (view, entries, title, none, pastTitle) => [
+  card(title, wholeList(view, entries.filter(mayApply), none)),
+  listCard(
+    view,
+    pastTitle,
+    entries.filter((it) => it.phase === "past"),
+  ),
+  listCard(
+    view,
+    t("Ruled out"),
+    entries.filter((it) => it.phase === "refuted"),
+  ),
+];
+
+/** @param {ChartView} view @param {Entry[]} entries */
+const pagedList = (view, entries) => rows(entries, (it) => entryRow(view, it), "");
+
+/** @param {ChartView} view @param {string} title @param {Entry[]} entries */
+const listCard = (view, title, entries) => entries.length > 0 && card(title, pagedList(view, entries));
+
+/** @param {ChartView} view @param {string} title @param {Entry[]} entries */
+const foldedList = (view, title, entries) =>
+  entries.length > 0 && onDemand(`${title} (${entries.length})`, () => pagedList(view, entries), "card");

@@ -1,0 +1,77 @@
+// What applies today, on one page: for the patient, for a clinician, for an emergency and for paper.
+
+import { h } from "../dom.js";
+import { faint, link, panel, rows } from "../parts.js";
+import { medicationGroups } from "../sdk/care.js";
+import { t } from "../texts.js";
+import { entryRow, mayApply } from "./entry.js";
+import { alerts, missing, unstructured } from "./notices.js";
+import { byUrgency, isCritical, isReport, seriesRow } from "./results.js";
+import { TOPICS } from "./topics.js";
+
+/** @import { Child } from "../dom.js" */
+/** @import { IconName } from "../icons.js" */
+/** @import { Entry } from "../sdk/care.js" */
+/** @import { ChartView } from "./results.js" */
+
+const RECENT_RESULTS = 6;
+
+/** A list that is never cut short. @param {ChartView} view @param {Entry[]} entries @param {string} [none] */
+export const wholeList = (view, entries, none = "") => rows(entries, (it) => entryRow(view, it), none, entries.length);
+
+/** An empty list does not mean that there is no allergy. */
+export const noAllergies = () => t("No current allergy is recorded. That does not rule one out.");
+
+/** @param {ChartView} full @param {string} [base] the address below which the topics have their pages; without it, all tests are listed */
+export function summary(full, base) {
+  const [view, { health }] = [{ ...full, isBrief: true }, full];
+  const { chart } = health;
+  const topic = (/** @type {string} */ name, /** @type {Child[]} */ ...content) =>
+    panel({ ...TOPICS[name], more: base && link(`${base}/${name}`, t("Show all")) }, ...content);
+  const optional = (/** @type {IconName} */ icon, /** @type {string} */ title, /** @type {Entry[]} */ entries) =>
+    entries.length > 0 && panel({ icon, title }, wholeList(view, entries));
+  const { current, supplied } = medicationGroups(chart);
+  const inactive = chart.allergies.filter((it) => it.phase === "past");
+  const first = [
+    optional("alert", t("Warnings"), chart.flags.filter(mayApply)),
+    topic(
+      "allergies",
+      wholeList(view, chart.allergies.filter(mayApply), noAllergies()),
+      mention(t("Inactive allergies"), inactive),
+    ),
+    topic(
+      "medications",
+      wholeList(view, current, t("No current medication is recorded.")),
+      mention(t("Dispensed or given"), supplied),
+    ),
+  ];
+  const second = [
+    optional("file", t("Advance directives"), chart.directives),
+    topic("conditions", wholeList(view, chart.problems.filter(mayApply), t("No current condition is recorded."))),
+    topic("results", recentResults(view, base ? RECENT_RESULTS : Number.POSITIVE_INFINITY)),
+    optional("pulse", t("Implants and devices"), chart.devices.filter(mayApply)),
+  ];
+  const columns = h(
+    "div",
+    { class: "panels" },
+    [first, second].map((it) => h("div", { class: "stack" }, it)),
+  );
+  return [alerts(health), missing(health), unstructured(health), columns];
+}
+
+/** @param {string} label @param {Entry[]} entries */
+const mention = (label, entries) =>
+  entries.length > 0 && h("small", {}, `${label}: ${[...new Set(entries.map((it) => it.name))].join("; ")}`);
+
+/** Critical results are listed however many there are. @param {ChartView} view @param {number} most */
+function recentResults(view, most) {
+  const { results, vitalSigns } = view.health.chart;
+  const all = byUrgency([...results, ...vitalSigns]);
+  const valued = all.filter((it) => !isReport(it) || isCritical(it) || it.latest[0].value);
+  const shown = valued.filter((it, at) => at < most || isCritical(it));
+  return [
+    rows(shown, (it) => seriesRow(view, it), all.length ? "" : t("No results are recorded."), shown.length),
+    shown.length < all.length &&
+      faint(t("More tests and reports under Results: {count}", { count: all.length - shown.length })),
+  ];
+}

@@ -1,0 +1,41 @@
+// The topics of a chart: their names and icons, and the FHIR types whose absence makes them incomplete.
+
+import { t } from "../texts.js";
+
+/** @import { IconName } from "../icons.js" */
+/** @import { Chart, Entry, Series } from "../sdk/care.js" */
+
+/** By the last part of their address. @type {Record<string, { title: string, icon: IconName, types: RegExp }>} */
+export const TOPICS = {
+  medications: { title: t("Medications"), icon: "pill", types: /^Medication/ },
+  allergies: { title: t("Allergies"), icon: "alert", types: /^AllergyIntolerance/ },
+  conditions: { title: t("Conditions"), icon: "clipboard", types: /^Condition/ },
+  results: { title: t("Results"), icon: "flask", types: /^(Observation|DiagnosticReport)/ },
+  immunisations: { title: t("Immunisations"), icon: "syringe", types: /^Immunization/ },
+  notes: { title: t("Visit notes"), icon: "file", types: /^(Encounter|DocumentReference|Composition|Media|Binary)/ },
+  other: { title: t("Other entries"), icon: "menu", types: /./ },
+};
+
+/** The newest first. @param {Series} series */
+export const resultsOf = ({ latest, earlier = [] }) => [...latest, ...earlier];
+
+/** What has no topic of its own. @param {Chart} chart @returns {[string, Entry[]][]} */
+export const otherEntries = (chart) => [
+  [t("Warnings"), chart.flags],
+  [t("Advance directives"), chart.directives],
+  [t("Implants and devices"), chart.devices],
+  [t("Procedures"), chart.procedures],
+  [t("Care plans, referrals and history"), chart.other],
+  [t("Entered in error"), chart.enteredInError],
+];
+
+/** Every entry of the chart, under a heading. @param {Chart} chart @returns {[string, Entry[]][]} */
+export const entriesByTopic = (chart) => [
+  [TOPICS.notes.title, [...chart.notes, ...chart.encounters]],
+  [TOPICS.allergies.title, chart.allergies],
+  [TOPICS.medications.title, chart.medications],
+  [TOPICS.conditions.title, chart.problems],
+  [TOPICS.results.title, [...chart.results, ...chart.vitalSigns].flatMap(resultsOf)],
+  [TOPICS.immunisations.title, chart.immunizations],
+  ...otherEntries(chart),
+];

@@ -1,0 +1,109 @@
+// Past visits, the newest first, each with its note first.
+
+import { recordDay, titleOf } from "../chart.js";
+import { h } from "../dom.js";
+import { noteText, plainText } from "../files.js";
+import { actions, deferred, faint, link, onDemand, panel, rows } from "../parts.js";
+import { encounterOf } from "../sdk/care.js";
+import { t, writtenDay } from "../texts.js";
+import { dateOf, entryBody, entryRow, recordAddress } from "./entry.js";
+import { healthOf } from "./load.js";
+import { missing } from "./notices.js";
+import { entriesByTopic, TOPICS } from "./topics.js";
+
+/** @import { Child } from "../dom.js" */
+/** @import { Entry } from "../sdk/care.js" */
+/** @import { Listed } from "../sdk.js" */
+/** @import { ChartView } from "./results.js" */
+/** @typedef {{ date: string, title: string, noted?: string, body(): Child }} Item `noted` is the date of its newest note that has a text */
+
+const VISITS_AT_ONCE = 20;
+const INLINE_BYTES_MAX = 100_000;
+
+/** For the patient's page Visits. @param {import("../session.js").Session} me */
+export async function pastVisits(me) {
+  const loading = healthOf(me, me.id).then((health) => [
+    missing(health, TOPICS.notes.types),
+    visitList({ health }) || faint(t("Notes from your visits appear here once your hospital sends them.")),
+  ]);
+  return panel({ icon: "file", title: t("Past visits and notes") }, deferred(loading));
+}
+
+/** The newest note is unfolded. False if there is neither a visit nor a note. @param {ChartView} view */
+export function visitList(view) {
+  const items = [...chartItems(view), ...view.health.unstructured.map((it) => documentItem(view, it))];
+  const time = (date = "") => Date.parse(date) || 0;
+  items.sort((a, b) => time(b.date) - time(a.date));
+  const [newest] = items.filter((it) => it.noted !== undefined).sort((a, b) => time(b.noted) - time(a.noted));
+  const itemRow = (/** @type {Item} */ item) => {
+    const summary = [`${writtenDay(item.date)} · `, h("bdi", {}, item.title)];
+    if (item !== newest) return h("li", {}, onDemand(summary, item.body));
+    return h(
+      "li",
+      {},
+      h("details", { open: true }, h("summary", {}, summary), h("div", { class: "stack" }, item.body())),
+    );
+  };
+  return items.length > 0 && rows(items, itemRow, "", Math.max(VISITS_AT_ONCE, items.indexOf(newest) + 1));
+}
+
+/** @param {ChartView} view @returns {Item[]} */
+function chartItems(view) {
+  const { chart } = view.health;
+  const visits = chart.encounters.map((visit) => ({ visit, entries: /** @type {Entry[]} */ ([]) }));
+  const byName = new Map(visits.flatMap((it) => it.visit.sources.map(({ resource }) => [resource, it])));
+  const visitOf = (/** @type {Entry} */ entry) => byName.get(encounterOf(entry) ?? "");
+  for (const entry of entriesByTopic({ ...chart, enteredInError: [] }).flatMap(([, entries]) => entries))
+    visitOf(entry)?.entries.push(entry);
+  const notes = new Set(chart.notes);
+  return [
+    ...visits.map(({ visit, entries }) =>
+      visitItem(
+        view,
+        visit,
+        entries.filter((it) => notes.has(it)),
+        entries.filter((it) => !notes.has(it)),
+      ),
+    ),
+    ...chart.notes
+      .filter((it) => !visitOf(it))
+      .map((it) => ({
+        date: dateOf(it),
+        title: it.name,
+        noted: hasText(it) ? dateOf(it) : undefined,
+        body: () => noteBody(view, it),
+      })),
+  ];
+}
+
+/** @param {ChartView} view @param {Entry} visit @param {Entry[]} notes @param {Entry[]} others @returns {Item} */
+const visitItem = (view, visit, notes, others) => ({
+  date: dateOf(visit),
+  title: visit.name,
+  noted: notes.filter(hasText).map((it) => dateOf(it) || dateOf(visit))[0],
+  body: () => [
+    notes.length ? notes.flatMap((it) => noteBody(view, it)) : faint(t("There is no note for this visit.")),
+    entryBody(view, visit),
+    others.length > 0 &&
+      onDemand(t("Results and other entries from this visit ({count})", { count: others.length }), () =>
+        rows(others, (it) => entryRow(view, it), ""),
+      ),
+  ],
+});
+
+/** @param {ChartView} view @param {Entry} note */
+const noteBody = (view, note) => [entryBody({ ...view, isBrief: true }, note), actions(view.actionsFor?.(note))];
+
+/** @param {Entry} note */
+const hasText = ({ attachments }) => attachments?.some((it) => it.text) ?? true;
+
+/** A scan or a free text. @param {ChartView} view @param {Listed} record @returns {Item} */
+function documentItem({ health }, record) {
+  const content = health.contents.get(record.id)?.content;
+  const decoded = content && content.length <= INLINE_BYTES_MAX ? plainText(content) : undefined;
+  const text = decoded && !/^\s*([[{<]|HC1:)/.test(decoded) ? decoded : undefined;
+  const source = () =>
+    h("small", {}, health.me.authorOf(record), " · ", link(recordAddress(health, record.id), t("Open the document")));
+  const date = recordDay(record);
+  return { date, title: titleOf(record), noted: text && date, body: () => [text && noteText(text), source()] };
+}

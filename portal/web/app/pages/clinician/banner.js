@@ -1,0 +1,60 @@
+// The patient banner, which stays in view on every page of a chart.
+
+import { h } from "../../dom.js";
+import { mayApply } from "../../health/entry.js";
+import { gapsIn } from "../../health/notices.js";
+import { TOPICS } from "../../health/topics.js";
+import { identityOf } from "../../identity.js";
+import { actions, callout, tag } from "../../parts.js";
+import { isDenial } from "../../sdk/care.js";
+import { isoDay, t, writtenDay } from "../../texts.js";
+
+/** @import { Health } from "../../health/load.js" */
+
+/** Further allergies are counted, so that the banner leaves room for the chart. */
+const ALLERGIES_SHOWN = 4;
+
+/** @param {Health} health @param {boolean} mayRead whether the caller has access to the clinical records */
+export async function bannerOf(health, mayRead) {
+  const { me, patient, chart, purpose } = health;
+  const { name, birthDate, recordNumber, confirmedBy, warnings } = await identityOf(me, patient, health, purpose);
+  const age = birthDate && !chart.patient.deceased ? ageOn(isoDay(me.now()), birthDate) : undefined;
+  const banner = h(
+    "div",
+    { class: "banner" },
+    h(
+      "span",
+      {},
+      birthDate ? t("Born {day}", { day: writtenDay(birthDate) }) : t("Date of birth unknown"),
+      age !== undefined && ` (${t("age {age}", { age })})`,
+    ),
+    h("span", {}, recordNumber ? t("Record no. {number}", { number: recordNumber }) : t("No record number")),
+    confirmedBy.length
+      ? tag(t("Confirmed by {names}", { names: confirmedBy.join(", ") }), "good")
+      : tag(t("Not confirmed"), "warn"),
+    chart.patient.deceased && tag(t("Deceased"), "warn"),
+    actions(
+      h("strong", {}, `${t("Allergies")}:`),
+      mayRead ? allergyTags(health) : tag(t("Not shared with you"), "warn"),
+    ),
+  );
+  return { title: name, banner, warnings: warnings.map((it) => callout("warn", it)) };
+}
+
+/** @param {Health} health */
+function allergyTags(health) {
+  const open = health.chart.allergies.filter(mayApply);
+  const names = [...new Set(open.filter((it) => !isDenial(it)).map((it) => it.name))];
+  return [
+    names.slice(0, ALLERGIES_SHOWN).map((it) => tag(it, "danger")),
+    names.length > ALLERGIES_SHOWN && tag(t("{count} more", { count: names.length - ALLERGIES_SHOWN }), "danger"),
+    !names.length && tag(open[0]?.name ?? t("None recorded"), "plain"),
+    gapsIn(health, TOPICS.allergies.types).length > 0 && tag(t("May be incomplete"), "warn"),
+  ];
+}
+
+/** In whole years. Nothing unless the date of birth is a full date. @param {string} today @param {string} born */
+function ageOn(today, born) {
+  if (!/^\d{4}-\d\d-\d\d$/.test(born) || born > today) return undefined;
+  return Number(today.slice(0, 4)) - Number(born.slice(0, 4)) - (today.slice(5) < born.slice(5) ? 1 : 0);
+}

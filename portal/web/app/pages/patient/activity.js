@@ -1,0 +1,16 @@
+// The whole list of who looked.
+
+import { whoLooked } from "../../access-log.js";
+import { chartOf } from "../../chart.js";
+import { h } from "../../dom.js";
+import { faint } from "../../parts.js";
+import { t } from "../../texts.js";
+
+/** @param {import("../../session.js").Session} me */
+export const page = async (me) => ({
+  title: t("Who looked"),
+  content: [
+    faint(t("No single hospital can change this access log. Select a line to see which records were opened.")),
+    h("div", { class: "card" }, await whoLooked(me, await chartOf(me, me.id))),
+  ],
+});

@@ -1,0 +1,158 @@
+// Hides the records about one subject, with a preview of what a doctor would then see.
+
+import { recordDay, titleOf } from "../../chart.js";
+import { filled, h } from "../../dom.js";
+import { box, button, choice, field, form, typedIn } from "../../forms.js";
+import { mayApply } from "../../health/entry.js";
+import { healthOf, healthWith } from "../../health/load.js";
+import { COMMON_SUBJECTS, recordsAbout, stopWatching, unreviewed, watchSubject } from "../../health/subjects.js";
+import { summary } from "../../health/summary.js";
+import { actions, callout, card, deferred, faint, link, row, rows } from "../../parts.js";
+import { go } from "../../shell.js";
+import { apart, day, t } from "../../texts.js";
+import { Mistake } from "../../trouble.js";
+
+/** @import { Typed } from "../../forms.js" */
+/** @import { Health } from "../../health/load.js" */
+/** @import { Chart } from "../../sdk/care.js" */
+/** @import { Listed } from "../../sdk.js" */
+/** @typedef {{ words: string[], found: Listed[], unsearched?: Listed[] }} Matches */
+
+/** @param {import("../../session.js").Session} me */
+export async function page(me) {
+  const health = await healthOf(me, me.id);
+  const [selection, preview] = [h("div", { class: "stack" }), h("div", { class: "stack preview" })];
+  const select = (/** @type {Matches} */ matches) => filled(selection, hidingForm(health, matches, preview));
+  const watched = await unreviewed(health);
+  if (watched.found.length) select(watched);
+  else filled(preview, ...summary({ health: await healthWith(health, (it) => !it.hidden) }));
+  const hidden = health.records.filter((it) => it.hidden);
+  const stop = button(t("Stop checking new records"), () => stopWatching(health).then(() => go(t("Saved."))));
+  return {
+    title: t("Hide by subject"),
+    content: [
+      faint(
+        t("Hidden records are visible only to you, even in an emergency. Clinicians are not told that they exist."),
+      ),
+      card(t("Choose a subject"), subjectForm(health, select), selection),
+      hidden.length > 0 &&
+        card(
+          t("Hidden records"),
+          rows(hidden, (it) => hiddenRow(health, it), ""),
+          watched.words.length > 0 && actions(stop),
+        ),
+      h("h2", {}, t("What a doctor would see")),
+      faint(t("This is their summary. They can also open every document and message that is not hidden.")),
+      preview,
+    ],
+  };
+}
+
+/** @param {Health} health @param {(matches: Matches) => void} select */
+function subjectForm(health, select) {
+  const own = [...new Set([...health.chart.problems, ...health.chart.medications].map((it) => it.name))].sort();
+  const subjects = [
+    ...COMMON_SUBJECTS.map(([words, name]) => ({ name, words: words.split(", ") })),
+    ...own.map((name) => ({ name, words: [name.replace(/ \(.*\)$/, "")] })),
+  ];
+  /** @type {[string, string][]} */
+  const options = subjects.map(({ name }, at) => [`${at}`, name]);
+  const fields = [
+    choice(t("Subject"), "subject", [["none", t("Choose")], ...options]),
+    field(t("Your own search words"), "words", { required: false, maxlength: 300 }, t("Separate them with commas.")),
+  ];
+  return form(fields, t("Find records"), async (typed) => {
+    const words = [
+      ...(subjects[Number(typed.text("subject"))]?.words ?? []),
+      ...typed.text("words").split(/\s*,\s*/),
+    ].filter(Boolean);
+    if (!words.length) throw new Mistake(t("Choose a subject or enter a search word."));
+    select({ words, ...(await recordsAbout(health, words)) });
+  });
+}
+
+/** @param {Health} health @param {Matches} matches @param {HTMLElement} preview */
+function hidingForm(health, { words, found, unsearched = [] }, preview) {
+  const boxes = (/** @type {string} */ legend, /** @type {Listed[]} */ records, checked = false) =>
+    records.length > 0 &&
+    h(
+      "fieldset",
+      { class: "stack" },
+      h("legend", {}, legend),
+      records.map((it) => box(`${apart(titleOf(it))} · ${day(recordDay(it))}`, it.id, checked)),
+    );
+  const consequences = h("div", { class: "stack" });
+  const fields = [
+    boxes(t("Records that mention this subject"), found, true) ||
+      callout("plain", t("No visible record mentions this subject.")),
+    boxes(t("Scans and other files that could not be searched"), unsearched),
+    faint(
+      t(
+        "The search can miss other wording, so check the preview. Later records are not hidden automatically, but Home points them out.",
+      ),
+    ),
+    consequences,
+  ];
+  const whole = form(fields, t("Hide the selected records"), async (typed) => {
+    const chosen = [...found, ...unsearched].filter((it) => typed.has(it.id));
+    await watchSubject(
+      health,
+      words,
+      found.filter((it) => !typed.has(it.id)),
+    );
+    for (const record of chosen) await health.me.person.records.hide(record);
+    go(t("Records hidden: {count}", { count: chosen.length }));
+  });
+  const update = () => showPreview(health, typedIn(whole), preview, consequences);
+  whole.addEventListener("change", update);
+  update();
+  return whole;
+}
+
+/** @param {Health} health @param {Typed} typed @param {HTMLElement} preview @param {HTMLElement} consequences */
+function showPreview(health, typed, preview, consequences) {
+  const charts = Promise.all([
+    healthWith(health, (it) => !it.hidden),
+    healthWith(health, (it) => !it.hidden && !typed.has(it.id)),
+  ]);
+  filled(preview, deferred(charts.then(([, after]) => summary({ health: after }))));
+  filled(consequences, deferred(charts.then(([before, after]) => losses(before.chart, after.chart))));
+}
+
+/** A record is hidden as a whole, with all that else it contains. @param {Chart} before @param {Chart} after */
+function losses(before, after) {
+  const only = (
+    /** @type {Chart} */ one,
+    /** @type {Chart} */ other,
+    /** @type {("allergies" | "medications" | "problems")[]} */ topics,
+  ) => {
+    const [here, there] = [one, other].map(
+      (chart) =>
+        new Set(
+          topics
+            .flatMap((it) => chart[it])
+            .filter(mayApply)
+            .map((it) => it.name),
+        ),
+    );
+    return [...here].filter((it) => !there.has(it)).join("; ");
+  };
+  const [allergies, others] = [only(before, after, ["allergies"]), only(before, after, ["medications", "problems"])];
+  const revived = only(after, before, ["allergies", "medications", "problems"]);
+  return [
+    allergies && callout("danger", t("Doctors would no longer see these allergies: {names}", { names: allergies })),
+    others &&
+      callout("warn", t("Doctors would no longer see these medications and conditions: {names}", { names: others })),
+    revived && callout("warn", t("These ended entries would look current to doctors: {names}", { names: revived })),
+  ];
+}
+
+/** @param {Health} health @param {Listed} record */
+const hiddenRow = ({ me }, record) =>
+  row(
+    link(`#/record/${record.id}`, titleOf(record)),
+    [day(recordDay(record)), me.authorOf(record)],
+    button(t("Unhide"), () =>
+      me.person.records.unhide(record).then(() => go(t("The people you share with can open it again."))),
+    ),
+  );

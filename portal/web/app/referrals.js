@@ -1,0 +1,131 @@
+// Referrals. The ledger passes the access on, and the reason is a ServiceRequest in the patient's chart.
+
+import { learnNames, oneLine } from "./chart.js";
+import { h } from "./dom.js";
+import { contextOf, personReference } from "./entries/kinds.js";
+import { button, choice, form, lines, person } from "./forms.js";
+import { contentsOf } from "./health/contents.js";
+import { faint, link, row, tag } from "./parts.js";
+import { all, hex, jsonIn, list, object, sha256, text, textOf, utf8 } from "./sdk.js";
+import { go } from "./shell.js";
+import { day, isoDay, t } from "./texts.js";
+
+/** @import { Grant, Referral } from "./model.js" */
+/** @import { Listed } from "./sdk.js" */
+/** @import { Session } from "./session.js" */
+
+/** How long an accepted referral stays in the inbox, unless its receiver writes in the chart before. */
+const INBOX_SECONDS = 14 * 86_400;
+
+/** @param {Session} me @param {Grant[]} grants the caller's, from one patient */
+export function referralForm(me, grants) {
+  const grant = grants.find((it) => it.delegate && it.verbs.includes("forward"));
+  if (!grant) return faint(t("The patient has not allowed you to refer them. They can allow it under Sharing."));
+  const fields = [
+    person(
+      t("Colleague"),
+      "to",
+      me.staff("practitioner").filter(([id]) => id !== me.id),
+    ),
+    lines(t("Reason for the referral"), "reason", { maxlength: 5000 }),
+    choice(t("Priority"), "priority", [
+      ["routine", t("Routine")],
+      ["urgent", t("Urgent")],
+    ]),
+    faint(t("Your colleague's access ends when yours does, on {day} at the latest.", { day: day(grant.until) })),
+  ];
+  return form(fields, t("Send the referral"), async (typed) => {
+    await storeReason(me, grant.patient, {
+      to: typed.text("to"),
+      reason: typed.text("reason"),
+      priority: typed.text("priority"),
+    });
+    const { length: count } = (await me.person.consent.refer(grant, typed.text("to"))).keyless;
+    go(
+      count
+        ? t("The referral was sent. Records that could not be passed on: {count}", { count })
+        : t("The referral was sent."),
+    );
+  });
+}
+
+/** It is stored first, so that the referral passes its key on. @param {Session} me @param {string} patient @param {{ to: string, reason: string, priority: string }} referral */
+async function storeReason(me, patient, { to, reason, priority }) {
+  const [context, title] = [contextOf(me, patient, isoDay(me.now())), t("Referral to {name}", { name: me.nameOf(to) })];
+  const request = JSON.stringify({
+    resourceType: "ServiceRequest",
+    status: "active",
+    intent: "order",
+    priority,
+    code: { text: title },
+    subject: context.patient,
+    authoredOn: context.at,
+    requester: context.author,
+    performer: [{ ...personReference(to), display: me.nameOf(to) }],
+    reasonCode: [{ text: reason }],
+  });
+  // A retry gets the same id. The caller's key keeps others from testing guesses against it.
+  const id = hex(await sha256(["carecord-referral-v1", me.kept.encryption[0], request])).slice(0, 32);
+  await me.person.records.add(utf8(request), {
+    patient,
+    id,
+    card: { title: oneLine(title), kind: "referral", date: context.at },
+  });
+}
+
+/** Open referrals to the caller, for the inbox. @param {Session} me */
+export async function referralRows(me) {
+  const isOpen = (/** @type {Referral} */ { to, status, at, grant }) =>
+    to === me.id &&
+    me.now() < grant.until &&
+    (status === "offered" || (status === "accepted" && me.now() < at + INBOX_SECONDS));
+  const referrals = (await all(me.contracts.consent.listReferrals)).filter(isOpen);
+  const records = referrals.length ? await me.readable() : [];
+  const rows = referrals.map(async (referral) => {
+    const chart = records.filter((it) => it.owner === referral.grant.patient);
+    const isOver = !chart.length || chart.some((it) => it.author === me.id && it.created > referral.at);
+    return referral.status === "accepted" && isOver
+      ? []
+      : [referralRow(me, referral, await requestOf(me, referral, chart))];
+  });
+  return (await Promise.all(rows)).flat();
+}
+
+/** The referrer's newest request to the caller, among the records that the caller may open. @param {Session} me @param {Referral} referral @param {Listed[]} chart */
+async function requestOf(me, { from, grant }, chart) {
+  const titled = await me.withCards(chart.filter((it) => it.author === from || it.author === it.owner));
+  await learnNames(me, grant.patient, titled);
+  const letters = titled
+    .filter((it) => it.author === from && it.version === 1 && it.card?.kind === "referral")
+    .sort((a, b) => b.created - a.created);
+  const requests = [...(await contentsOf(me, letters)).values()].map(({ content }) =>
+    object(content && jsonIn(textOf(content))),
+  );
+  return requests.find((it) => object(list(it.performer)[0]?.identifier).value === me.id);
+}
+
+/** @param {Session} me @param {Referral} referral @param {import("./sdk.js").Json} [request] */
+function referralRow(me, { from, grant, status, at }, request) {
+  const { acceptReferral, endReferral } = me.contracts.consent;
+  const isOffer = status === "offered";
+  const unknown = isOffer
+    ? t("Accept to see the patient and the reason. You can still decline afterwards.")
+    : t("No reason is available.");
+  return row(
+    [
+      isOffer && !request
+        ? h("strong", {}, t("New referral"))
+        : link(`#/patient/${grant.patient}`, me.nameOf(grant.patient)),
+      request ? h("p", { class: "written", dir: "auto" }, text(list(request.reasonCode)[0]?.text)) : faint(unknown),
+    ],
+    [t("From {name}", { name: me.nameOf(from) }), day(at)],
+    request?.priority === "urgent" && tag(t("Urgent"), "warn"),
+    isOffer &&
+      button(t("Accept"), () => acceptReferral(grant.id).then(() => go(t("You accepted the referral."))), {
+        main: true,
+      }),
+    button(t("Decline"), () => endReferral(grant.id).then(() => go(t("You declined the referral."))), {
+      sure: t("Decline this referral? Tell the referring clinician yourself."),
+    }),
+  );
+}
