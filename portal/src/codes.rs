@@ -2,6 +2,12 @@
 //!
 //! Nothing of it is on a disk: after a restart people ask for a new code.
 
+mod phone;
+pub(crate) mod routes;
+pub(crate) mod settings;
+pub(crate) mod sms;
+mod template;
+
 use std::collections::HashMap;
 use std::net::IpAddr;
 

@@ -9,6 +9,9 @@ use carecord_client::state::{read_text, replace_file};
 use carecord_health::passport::Address;
 use serde::{Deserialize, Serialize};
 
+use crate::codes::settings::Settings;
+use crate::http::Url;
+
 const CODES_A_DAY: usize = 2_000;
 
 /// What an operator says of a portal.
@@ -30,8 +33,8 @@ pub struct Config {
     /// need `code_hook`. Default: `false`.
     #[serde(default)]
     pub behind_proxy: bool,
-    /// Webhook that delivers one-time codes, called with `POST {"to", "code"}`. Without it, the codes are shown on a
-    /// page that only this machine can open.
+    /// Webhook that delivers one-time codes, called with `POST {"to", "code"}` or as the `[sms]` table says. Without
+    /// it, the codes are shown on a page that only this machine can open.
     pub code_hook: Option<String>,
     /// CA certificate that verifies an `https` webhook. Default: the system's trust store.
     pub code_hook_ca: Option<PathBuf>,
@@ -75,12 +78,19 @@ impl Config {
 
     /// Reads it; paths count from its folder.
     pub fn load(path: &Path) -> Outcome<Self> {
+        Self::read(path).map(|(config, _)| config)
+    }
+
+    /// The same, with the `[sms]` table. That is no field of this public type, so that its secrets stay in the crate.
+    pub(crate) fn read(path: &Path) -> Outcome<(Self, Settings)> {
         let wrong = |cause: String| Failure::new(Code::NodeConfig, cause).at(path.display());
-        let mut config: Self =
-            toml::from_str(&read_text(path)?).map_err(|it| wrong(it.to_string()))?;
-        if let Some(Err(error)) = config.code_hook.as_deref().map(crate::http::Url::parse) {
-            return Err(wrong(format!("code_hook: {error}")));
+        let (mut config, sms) = parse(&read_text(path)?).map_err(wrong)?;
+        if config.code_hook.as_ref().is_some_and(|it| it.contains("{{")) {
+            return Err(wrong("code_hook cannot have placeholders; use [sms.body]".to_owned()));
         }
+        let hook = config.code_hook.as_deref().map(Url::parse).transpose();
+        let hook = hook.map_err(|error| wrong(format!("code_hook: {error}")))?;
+        sms.check(hook.as_ref()).map_err(wrong)?;
         if config.tls.is_none() && !config.behind_proxy && !config.listen.ip().is_loopback() {
             return Err(wrong("browsers of other machines make keys only under TLS".to_owned())
                 .hint("give it a [tls] section, or set behind_proxy"));
@@ -93,7 +103,7 @@ impl Config {
         for file in tls.chain(&mut config.code_hook_ca) {
             *file = path.with_file_name("").join(&file);
         }
-        Ok(config)
+        Ok((config, sms))
     }
 
     /// Writes it.
@@ -127,6 +137,26 @@ impl Config {
             (None, IpAddr::V6(ip)) => format!("[{ip}]"),
             (None, ip) => ip.to_string(),
         }
+    }
+}
+
+/// Errors do not quote the line, which may hold a password.
+fn parse(text: &str) -> Result<(Config, Settings), String> {
+    let mut table: toml::Table = toml::from_str(text).map_err(|error| {
+        let before = error.span().and_then(|it| text.get(..it.start)).unwrap_or_default();
+        format!("line {}: {}", before.split('\n').count(), error.message())
+    })?;
+    let one_line = |error: toml::de::Error| error.to_string().trim().replace('\n', " ");
+    let sms = table.remove("sms").map(Settings::deserialize).transpose();
+    let sms = sms.map_err(|error| format!("[sms]: {}", without_value(&one_line(error))))?;
+    Ok((Config::deserialize(toml::Value::Table(table)).map_err(one_line)?, sms.unwrap_or_default()))
+}
+
+/// A type error quotes the string that was found.
+fn without_value(error: &str) -> String {
+    match (error.split_once(" \""), error.rsplit_once('"')) {
+        (Some((before, _)), Some((_, after))) => format!("{before}{after}"),
+        _ => error.to_owned(),
     }
 }
 

@@ -1,5 +1,6 @@
 //! What the portal itself knows, and whom it tells: the way to the peers, names of staff, applicants, how the nodes fare.
 
+mod caller;
 mod directory;
 
 use std::collections::BTreeMap;
@@ -56,6 +57,7 @@ pub(crate) async fn network(Shared(portal): Shared<Arc<Portal>>) -> Answer<Json<
         "names": each(|peer| &peer.organisation),
         "roles": portal.organisation.roles(&view.session)?,
         "languages": files::languages(),
+        "country": portal.sms().country(),
         "outbox": portal.config.code_hook.is_none(),
         "now": SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64,
     })))

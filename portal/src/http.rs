@@ -19,6 +19,12 @@ const REDIRECTS_MAX: usize = 5;
 #[derive(Debug)]
 pub struct Url(reqwest::Url);
 
+/// The headers and body of a POST request.
+pub(crate) struct Post {
+    pub(crate) headers: header::HeaderMap,
+    pub(crate) body: String,
+}
+
 impl Url {
     /// Reads one.
     pub fn parse(text: &str) -> io::Result<Self> {
@@ -31,23 +37,37 @@ impl Url {
     ///
     /// The call blocks. It follows redirects within the origin, and uses the proxy that the environment names.
     pub fn ask(&self, ca: Option<&Path>, json: Option<&str>) -> io::Result<Vec<u8>> {
+        let kind = (header::CONTENT_TYPE, header::HeaderValue::from_static("application/json"));
+        let headers = header::HeaderMap::from_iter([kind]);
+        self.send(ca, json.map(|json| Post { headers, body: json.to_owned() }))
+    }
+
+    /// Whether it has a user or a password, which are sent as HTTP Basic authentication.
+    pub(crate) fn has_credentials(&self) -> bool {
+        !self.0.username().is_empty() || self.0.password().is_some()
+    }
+
+    /// Whether a request is encrypted, or stays on this machine.
+    pub(crate) fn is_confidential(&self) -> bool {
+        self.0.scheme() == "https" || self.is_loopback()
+    }
+
+    /// Like [`Self::ask`], with any headers and body.
+    pub(crate) fn send(&self, ca: Option<&Path>, post: Option<Post>) -> io::Result<Vec<u8>> {
         // The caller's thread may belong to a runtime, and such a thread cannot run a second one.
         std::thread::scope(|scope| {
             let asking = std::thread::Builder::new().spawn_scoped(scope, || {
                 let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-                runtime.block_on(self.exchange(ca, json))
+                runtime.block_on(self.exchange(ca, post))
             })?;
             asking.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         })
     }
 
-    async fn exchange(&self, ca: Option<&Path>, json: Option<&str>) -> io::Result<Vec<u8>> {
-        let (client, url) = (self.client(ca, json.is_some())?, self.0.clone());
-        let request = match json {
-            Some(json) => client
-                .post(url)
-                .header(header::CONTENT_TYPE, "application/json")
-                .body(json.to_owned()),
+    async fn exchange(&self, ca: Option<&Path>, post: Option<Post>) -> io::Result<Vec<u8>> {
+        let (client, url) = (self.client(ca, post.is_some())?, self.0.clone());
+        let request = match post {
+            Some(Post { headers, body }) => client.post(url).headers(headers).body(body),
             None => client.get(url),
         };
         let mut answer = request.send().await.map_err(first_cause)?;
@@ -100,7 +120,7 @@ fn redirect(attempt: Attempt<'_>, is_post: bool) -> Action {
     }
 }
 
-fn certificates(file: &Path) -> io::Result<Vec<Certificate>> {
+pub(crate) fn certificates(file: &Path) -> io::Result<Vec<Certificate>> {
     let found =
         Certificate::from_pem_bundle(&std::fs::read(file)?).ok().filter(|it| !it.is_empty());
     found.ok_or_else(|| io::Error::other(format!("{} has no PEM certificate", file.display())))

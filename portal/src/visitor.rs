@@ -19,7 +19,7 @@ const ALWAYS: [(&str, &str); 6] = [
     ("referrer-policy", "no-referrer"),
     ("cross-origin-opener-policy", "same-origin"),
     ("cross-origin-resource-policy", "same-origin"),
-    ("permissions-policy", "camera=(), microphone=(), geolocation=()"),
+    ("permissions-policy", "camera=(self), microphone=(), geolocation=()"),
     ("strict-transport-security", "max-age=31536000"),
 ];
 
@@ -60,11 +60,10 @@ impl Visitor {
         let forwarded = last("x-forwarded-for");
         let named =
             forwarded.filter(|_| config.behind_proxy).and_then(|all| all.rsplit(',').next());
-        let address =
-            match named.and_then(|it| it.trim().parse().ok()).unwrap_or(peer).to_canonical() {
-                IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
-                address => address,
-            };
+        let address = match named.and_then(forwarded_address).unwrap_or(peer).to_canonical() {
+            IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
+            address => address,
+        };
         let host = last("host").and_then(|host| host.parse::<Authority>().ok());
         let is_named = host.is_some_and(|it| {
             ["localhost", "127.0.0.1", "[::1]", &config.host()].contains(&it.host())
@@ -84,6 +83,13 @@ impl Visitor {
     pub(crate) fn not_remote(&self) -> Answer<()> {
         self.may_be_local.then_some(()).ok_or(NOT_LOCAL)
     }
+}
+
+/// Some proxies, such as Azure Application Gateway, add the client's port.
+fn forwarded_address(entry: &str) -> Option<IpAddr> {
+    let entry = entry.trim();
+    let with_port = entry.parse::<SocketAddr>().map(|it| it.ip());
+    with_port.or_else(|_| entry.trim_matches(['[', ']']).parse::<IpAddr>()).ok()
 }
 
 /// Other sites may link to the portal's own pages, and do nothing else with them.

@@ -1,15 +1,14 @@
 // What a portal lets in, and what it does not.
 
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { after, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { makeWords, Portal, secretsOf, signingKey, spkiOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { network, personOf, signUp, verified } from "../../sdk/javascript/test/network.js";
+import { listening } from "./provider.js";
 
 const net = await network("doctor-a");
 after(net.down);
@@ -20,12 +19,6 @@ const post = async (path, body, headers) => (await fetch(url + path, { method: "
 async function asker(name) {
   const { certificate, key } = (await fromFolder(net.dir, name)).gateway.identity;
   return { spki: spkiOf(certificate), key };
-}
-async function listening(t, answer) {
-  const server = createServer(answer).listen(0, "127.0.0.1");
-  t.after(() => server.close());
-  await once(server, "listening");
-  return `http://127.0.0.1:${server.address().port}`;
 }
 
 test("a patient who signs up stores a record, and the words alone find the account again", async () => {
@@ -43,7 +36,7 @@ test("only who has the telephone learns that a number is known", async () => {
   );
   assert.deepEqual(
     answers.map((it) => JSON.stringify(it).length),
-    [64, 64],
+    [88, 88],
   );
   assert.equal((await verified(portal, url, "+447700900001")).known, true);
   assert.equal((await verified(portal, url, "+447700900002")).known, false);
@@ -177,7 +170,7 @@ test("with a hook a code goes there and into no outbox, and accounts outlast a r
   appendFileSync(`${net.dir}/portals/HospitalA/portal.toml`, `code_hook = "${hook}/sms"\n`);
   await net.run("portal", "restart", "HospitalA");
   const registration = await portal.register("+44 7700 900007");
-  assert.equal(sent.to, "+447700900007");
+  assert.deepEqual(sent, { to: "+447700900007", code: sent.code });
   assert.deepEqual(await (await fetch(`${url}/api/outbox`)).json(), []);
   assert.equal((await portal.verify(registration, sent.code)).known, true);
   assert.equal((await portal.member(joined.secrets)).id, joined.member.id);

@@ -1,18 +1,29 @@
-//! How many accounts each telephone number has.
+//! How many accounts each telephone number has, and how many of them are recent.
 //!
 //! All numbers are in one sorted file. A file for each number would have the creation time of that number's account.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use carecord_client::clock::now_unix_s;
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::state::{read_text, replace_secret};
 use parking_lot::Mutex;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 use crate::codes::Number;
+use crate::limits::ACCOUNTS_PER_NUMBER;
+use crate::refusal::{Answer, Refusal};
 
 const FILE: &str = "numbers.json";
+const RECENT_FILE: &str = "numbers-recent.json";
+/// The quota starts again for all numbers at once, because a date for each would link it to an account.
+const QUOTA_SECONDS: i64 = 30 * 86_400;
+const OVER_QUOTA: Refusal = Refusal::TooMany(
+    "this number has too many new accounts; use another number, or try again in 30 days",
+);
 /// Earlier versions kept a directory for each number, with an empty file for each account.
 const OLD_DIRECTORY: &str = "numbers";
 
@@ -21,13 +32,31 @@ type Counts = BTreeMap<Number, usize>;
 pub(super) struct Numbers {
     path: PathBuf,
     counts: Mutex<Counts>,
+    recent: Mutex<Recent>,
+}
+
+/// The sign-ups of one period.
+#[derive(Clone, Default, Serialize, Deserialize)]
+struct Recent {
+    period: i64,
+    counts: Counts,
+}
+
+impl Recent {
+    fn current(&mut self) -> &mut Counts {
+        let period = now_unix_s() / QUOTA_SECONDS;
+        if self.period != period {
+            *self = Self { period, counts: Counts::new() };
+        }
+        &mut self.counts
+    }
 }
 
 impl Numbers {
     /// Reads the file, and moves the directories of an earlier version into it.
     pub(super) fn open(home: &Path) -> Outcome<Self> {
         let (path, old) = (home.join(FILE), home.join(OLD_DIRECTORY));
-        let mut counts = if path.exists() { read(&path)? } else { Counts::new() };
+        let mut counts: Counts = read(&path)?;
         if old.exists() {
             let failed = |error| Failure::file(&old, &error);
             // The larger count wins, so an interrupted migration can run again.
@@ -38,7 +67,13 @@ impl Numbers {
             write(&path, &counts)?;
             std::fs::remove_dir_all(&old).map_err(failed)?;
         }
-        Ok(Self { path, counts: Mutex::new(counts) })
+        let recent = Mutex::new(read(&home.join(RECENT_FILE))?);
+        Ok(Self { path, counts: Mutex::new(counts), recent })
+    }
+
+    pub(super) fn check_quota(&self, number: &Number) -> Answer<()> {
+        let used = self.recent.lock().current().get(number).copied().unwrap_or_default();
+        (used < ACCOUNTS_PER_NUMBER).then_some(()).ok_or(OVER_QUOTA)
     }
 
     pub(super) fn accounts_of(&self, number: &Number) -> usize {
@@ -48,11 +83,18 @@ impl Numbers {
     pub(super) fn add_account(&self, number: &Number) -> Outcome<()> {
         let mut counts = self.counts.lock();
         *counts.entry(number.clone()).or_default() += 1;
-        let written = write(&self.path, &counts);
+        let written = write(&self.path, &*counts);
         if written.is_err() {
             counts.entry(number.clone()).and_modify(|count| *count -= 1);
         }
-        written
+        written.and_then(|()| self.add_recent(number))
+    }
+
+    fn add_recent(&self, number: &Number) -> Outcome<()> {
+        let mut recent = self.recent.lock();
+        let mut next = recent.clone();
+        *next.current().entry(number.clone()).or_default() += 1;
+        write(&self.path.with_file_name(RECENT_FILE), &next).map(|()| *recent = next)
     }
 }
 
@@ -68,12 +110,15 @@ fn old_counts(directory: &Path) -> std::io::Result<Counts> {
     Ok(counts)
 }
 
-fn read(path: &Path) -> Outcome<Counts> {
+fn read<T: Default + DeserializeOwned>(path: &Path) -> Outcome<T> {
+    if !path.exists() {
+        return Ok(T::default());
+    }
     serde_json::from_str(&read_text(path)?)
         .map_err(|error| Failure::new(Code::File, error).at(path.display()))
 }
 
-fn write(path: &Path, counts: &Counts) -> Outcome<()> {
+fn write(path: &Path, counts: &impl Serialize) -> Outcome<()> {
     replace_secret(path, &serde_json::to_vec(counts).expect("it is plain data"))
 }
 
@@ -81,7 +126,7 @@ fn write(path: &Path, counts: &Counts) -> Outcome<()> {
 mod tests {
     use super::*;
 
-    fn stored_after(numbers: &[&str]) -> Vec<(std::ffi::OsString, Vec<u8>)> {
+    fn stored_after(numbers: &[&str]) -> BTreeMap<std::ffi::OsString, Vec<u8>> {
         let home = tempfile::tempdir().unwrap();
         let kept = Numbers::open(home.path()).unwrap();
         numbers.iter().for_each(|number| kept.add_account(&(*number).to_owned()).unwrap());
@@ -92,7 +137,7 @@ mod tests {
     #[test]
     fn what_is_stored_does_not_show_the_order_of_sign_ups() {
         assert_eq!(stored_after(&["b", "a", "c", "a"]), stored_after(&["c", "a", "a", "b"]));
-        assert_eq!(stored_after(&["b", "a"]).len(), 1);
+        assert_eq!(stored_after(&["b", "a"]).len(), 2);
     }
 
     #[test]
