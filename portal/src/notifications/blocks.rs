@@ -1,0 +1,70 @@
+//! Finds news in the audit entries of committed blocks. They hold only ids, and the organisation's peer has them anyway.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use carecord_client::chain::{self, Range};
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
+use carecord_health::audit::{self, Act, Entry};
+use carecord_health::ids::Id;
+use carecord_health::vocabulary::Decision;
+use carecord_proto::protos::TxValidationCode;
+use carecord_proto::rwset::TxRwSet;
+use carecord_proto::wellformed::open_envelope;
+use carecord_proto::{block, transaction};
+use tokio::runtime::Handle;
+
+use super::schedule::News;
+use crate::Portal;
+
+const PEER_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// For each patient, their news and the numbers of its blocks.
+pub(super) type Found = BTreeMap<Id, Vec<(u64, News)>>;
+
+pub(super) fn height(portal: &Portal) -> Outcome<u64> {
+    let view = portal.folder.view();
+    let peer = view.session.file().peer_of(&portal.config.organisation)?;
+    wait_for(chain::height(&view.session, peer, &portal.config.channel))
+}
+
+/// Both ends are included.
+pub(super) fn news_between(portal: &Portal, first: u64, last: u64) -> Outcome<Found> {
+    let (view, mut found) = (portal.folder.view(), Found::new());
+    let peer = view.session.file().peer_of(&portal.config.organisation)?;
+    let range = Range::Between(first, last);
+    wait_for(chain::stream(&view.session, peer, &portal.config.channel, range, |read| {
+        let all = block::flags(&read).iter().zip(block::envelopes(&read));
+        let valid = all.filter(|(flag, _)| **flag == TxValidationCode::Valid as u8);
+        for (patient, news) in valid.filter_map(|it| entries(it.1)).flatten().filter_map(news_of) {
+            found.entry(patient).or_default().push((block::number(&read), news));
+        }
+        Ok(())
+    }))?;
+    Ok(found)
+}
+
+fn entries(envelope: &Bytes) -> Option<Vec<Entry>> {
+    let opened = transaction::Opened::open_payload(&open_envelope(envelope).ok()?.payload).ok()?;
+    let set = TxRwSet::from_bytes(&opened.action.results).ok()?;
+    let health = set.namespaces.iter().find(|it| it.namespace == carecord_health::NAME)?;
+    let written = health.kv.writes.iter().filter(|it| audit::is_entry(&it.key));
+    Some(written.filter_map(|it| serde_json::from_slice(&it.value).ok()).collect())
+}
+
+fn news_of(entry: Entry) -> Option<(Id, News)> {
+    let news = match entry.act {
+        Act::Add | Act::AddVersion | Act::Request => News::Ordinary,
+        Act::BreakGlass => News::Emergency,
+        _ => return None,
+    };
+    let patient = entry.patient?;
+    (patient != entry.actor && entry.decision == Decision::Permit).then_some((patient, news))
+}
+
+fn wait_for<T>(call: impl Future<Output = Outcome<T>>) -> Outcome<T> {
+    let answer = Handle::current().block_on(tokio::time::timeout(PEER_TIMEOUT, call));
+    answer.map_err(|_| Failure::new(Code::Deliver, "the peer did not respond in time"))?
+}
