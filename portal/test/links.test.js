@@ -1,14 +1,16 @@
 // Sharing by link, at a real portal.
 
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { readdirSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { all, Portal, spkiOf, textOf, utf8 } from "../../sdk/javascript/src/index.js";
 import { openLink, readLink, shareByLink } from "../../sdk/javascript/src/link/index.js";
+import { sealFile, writeLink } from "../../sdk/javascript/src/link/link.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { pause } from "../../sdk/javascript/src/wire/patience.js";
 import { network } from "../../sdk/javascript/test/network.js";
+import { listening } from "./provider.js";
 
 const EXACT = '{"resourceType": "Observation", "valueQuantity": {"value": 1.10}}';
 let net, portal, alice, records;
@@ -140,4 +142,28 @@ test("a link outlasts its portal's process, and the copy of an erased record doe
     [lasting, ended].map((it) => kept().includes(it.id)),
     [true, false],
   );
+});
+
+test("a link with the flag U is fetched by GET, and keeps its own query", async (t) => {
+  const [key, requests] = [randomBytes(32), []];
+  const files = {
+    "/typed": await sealFile(key, { type: "application/fhir+json;fhirVersion=4.0.1", content: utf8(EXACT) }),
+    "/untyped": await sealFile(key, { content: utf8(EXACT) }),
+    "/other-key": await sealFile(randomBytes(32), { content: utf8(EXACT) }),
+  };
+  const origin = await listening(t, ({ method, url }, response) => {
+    const file = files[url.split("?")[0]];
+    requests.push(`${method} ${url}`);
+    response.writeHead(file ? 200 : 404).end(`${file}\n`);
+  });
+  const direct = (path, flag = "U") =>
+    openLink(readLink(writeLink({ url: origin + path, key: key.toString("base64url"), flag })), { recipient: "A & B" });
+  assert.deepEqual(await direct("/typed?sig=a%20b~", "LU"), [
+    { type: "application/fhir+json;fhirVersion=4.0.1", content: utf8(EXACT) },
+  ]);
+  await assert.rejects(direct("/typed", "PU"), /cannot have a passcode/);
+  assert.deepEqual(requests, ["GET /typed?sig=a%20b~&recipient=A+%26+B"]);
+  assert.equal((await direct("/untyped"))[0].type, "application/fhir+json");
+  await assert.rejects(direct("/other-key"), /a file of the link/);
+  await assert.rejects(direct("/absent"), { code: "CR-POR-009" });
 });

@@ -1,9 +1,10 @@
-// What somebody has shared by a link. Nothing is asked before a click: each opening counts.
+// Records that were shared by a link. Nothing is requested before a click, because each opening counts.
 
+import { directAddress, openDirectFile } from "../../../../sdk/javascript/src/link/link.js";
 import { shownOf } from "../content.js";
 import { filled, h, landmark } from "../dom.js";
-import { button, field, form, lines } from "../forms.js";
-import { actions, card, download, faint } from "../parts.js";
+import { button, field, fileField, fileText, form, lines } from "../forms.js";
+import { actions, callout, card, download, faint } from "../parts.js";
 import { portal } from "../portal.js";
 import { openLink, readLink } from "../sdk/links.js";
 import { jsonIn, list, object, text, textOf, unbase64 } from "../sdk.js";
@@ -11,38 +12,90 @@ import { moment, t } from "../texts.js";
 import { Mistake } from "../trouble.js";
 
 /** @import { Bytes } from "../sdk.js" */
+/** @import { File, Link } from "../../../../sdk/javascript/src/link/link.js" */
+/** @typedef {(files: File[]) => Promise<void>} ShowFiles */
+
+const RECIPIENT = "Carecord viewer";
 
 /** @param {string} [written] the link, unless the page was reloaded or opened without one */
 export async function page(written) {
   if (!written) return { title: t("Open a shared link"), content: [h("div", { class: "card" }, pasting())] };
-  const link = readLink(written);
-  const { origin, pathname } = new URL(link.url);
-  if (origin !== (await portal()).network.address)
-    throw new Mistake(t("This link is of another portal: {address}", { address: origin }));
+  const { link, url } = parsed(written);
+  const isOwn = url.origin === (await portal()).network.address;
+  if (!isOwn && !link.flag?.includes("U"))
+    throw new Mistake(t("This link belongs to another portal. Open it at {address}.", { address: url.origin }));
   const whole = h("div", { class: "stack" });
-  const fields = [
-    faint(t("It opens only a few times, and the patient sees each one.")),
-    faint(
-      t("Your browser's history may still hold the link. On a device that is not yours, delete it there afterwards."),
-    ),
-    link.exp ? faint(t("until {day}", { day: moment(link.exp) })) : undefined,
-    link.flag?.includes("P") && field(t("Passcode"), "passcode"),
-  ];
-  const opening = form(fields, t("Open"), async (typed) => {
-    const files = await openLink(
-      { ...link, url: pathname },
-      { recipient: "Carecord's page", passcode: typed.text("passcode") || undefined },
-    );
+  /** @type {ShowFiles} */
+  const show = async (files) => {
     filled(
       whole,
-      faint(t("The patient has chosen these, and can have written them. Save what you need: this page keeps nothing.")),
+      callout(
+        "plain",
+        t("The sender chose these records and may have written them. Download what you need: this page keeps no copy."),
+      ),
       await Promise.all(files.map((it) => fileCard(it.content))),
     );
-  });
-  return { title: link.label || t("Shared with you"), content: [filled(whole, h("div", { class: "card" }, opening))] };
+  };
+  filled(
+    whole,
+    h(
+      "div",
+      { class: "card" },
+      isOwn ? ownForm({ ...link, url: url.pathname + url.search }, show) : foreignForm(link, url.host, show),
+    ),
+    link.exp ? faint(t("Available until {day}", { day: moment(link.exp) })) : undefined,
+    faint(t("On a shared device, delete this link from the browser history when you are done.")),
+  );
+  return { title: link.label || t("Shared with you"), content: [whole] };
 }
 
-/** A link that is pasted never is in the address, and so never in the browser's history. */
+/** @param {string} written */
+function parsed(written) {
+  try {
+    const link = readLink(written);
+    return { link, url: new URL(link.url) };
+  } catch {
+    throw new Mistake(t("This link is incomplete, or is not a SMART Health Link. Copy the whole link and try again."));
+  }
+}
+
+/** @param {Link} link @param {ShowFiles} show */
+function ownForm(link, show) {
+  const fields = [
+    h("p", {}, t("This link can be opened a limited number of times. The patient sees each time it is opened.")),
+    link.flag?.includes("P") && field(t("Passcode"), "passcode"),
+  ];
+  return form(fields, t("Open"), async (typed) =>
+    show(await openLink(link, { recipient: RECIPIENT, passcode: typed.text("passcode") })),
+  );
+}
+
+/** These pages send no request to another host, so the reader downloads the encrypted file. @param {Link} link @param {string} host @param {ShowFiles} show */
+function foreignForm(link, host, show) {
+  const source = { href: directAddress(link, RECIPIENT), target: "_blank", rel: "noreferrer" };
+  const fields = [
+    h(
+      "p",
+      {},
+      t(
+        "This record is stored on another website. If you trust the sender, save its encrypted file and choose it below. It is decrypted on your device.",
+      ),
+    ),
+    h("p", {}, h("a", source, t("Get the encrypted file from {host}", { host }))),
+    faint(
+      t("If you see a page of random letters, save that page. Never enter your recovery phrase on another website."),
+    ),
+    fileField(t("Encrypted file"), "file"),
+  ];
+  return form(fields, t("Open"), async (typed) => {
+    const file = await openDirectFile(link, await fileText(typed, "file")).catch(() => {
+      throw new Mistake(t("This file is damaged or does not belong to this link. Download it again."));
+    });
+    await show([file]);
+  });
+}
+
+/** A pasted link stays out of the address bar, and so out of the browser's history. */
 function pasting() {
   const fields = [lines(t("Paste the link"), "link", { spellcheck: "false" })];
   return form(fields, t("Continue"), async (typed) => {
@@ -60,9 +113,9 @@ async function fileCard(file) {
     resource.resourceType === "DocumentReference" && Object.keys(resource).length === 3 ? list(resource.content) : [];
   const attachment = object(more.length ? undefined : only?.attachment);
   const [title, content] = [
-    text(attachment.title) || (resource.verifiableCredential ? t("Passport") : t("Record")),
+    text(attachment.title) || (resource.verifiableCredential ? t("Health credential") : t("Record")),
     attachment.data ? unbase64(text(attachment.data)) : file,
   ];
   const { shown, ending } = await shownOf(content, title);
-  return card(title, shown, actions(button(t("Save as a file"), () => download(`${title}.${ending}`, content))));
+  return card(title, shown, actions(button(t("Download"), () => download(`${title}.${ending}`, content))));
 }

@@ -12,8 +12,11 @@ export const packed = (bytes, wrapping) => through(bytes, new CompressionStream(
 export const unpacked = (bytes, wrapping, most) => through(bytes, new DecompressionStream(wrapping), most);
 
 /** @param {Bytes} bytes @param {CompressionStream} change @param {number} most */
-async function through(bytes, change, most) {
-  const [reader, parts] = [new Blob([bytes]).stream().pipeThrough(change).getReader(), /** @type {Bytes[]} */ ([])];
+const through = (bytes, change, most) => readAtMost(new Blob([bytes]).stream().pipeThrough(change), most);
+
+/** Throws a `RangeError` if the stream is longer. @param {ReadableStream<Bytes>} stream @param {number} most */
+export async function readAtMost(stream, most) {
+  const [reader, parts] = [stream.getReader(), /** @type {Bytes[]} */ ([])];
   for (let length = 0; length <= most; ) {
     const { done, value } = await reader.read();
     if (done) return joined(parts);

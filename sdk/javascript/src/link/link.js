@@ -4,16 +4,17 @@ import { base64url, joined, random, textOf, unbase64, utf8 } from "../bytes.js";
 import { aesKey, decrypt, encrypt, NONCE_BYTES, TAG_BYTES } from "../crypto/aes.js";
 import { CarecordError, invalid, notAuthentic, unreachable } from "../error.js";
 import { jsonIn, list, object, text } from "../formats/json.js";
-import { unpacked } from "../formats/zip.js";
+import { readAtMost, unpacked } from "../formats/zip.js";
 import { CALL_MS_MAX } from "../wire/grpc.js";
 import { attempt } from "../wire/patience.js";
 
 /** @import { Bytes } from "../bytes.js" */
-/** @typedef {{ url: string, key: string, exp?: number, flag?: string, label?: string }} Link `flag` has a P if it needs a passcode */
+/** @typedef {{ url: string, key: string, exp?: number, flag?: string, label?: string }} Link `flag` has a P if it needs a passcode, and a U if `url` is that of its one file */
 /** @typedef {{ type: string, content: Bytes }} File */
 
 const SCHEME = "shlink:/";
 const FILE_BYTES_MAX = 64 << 20;
+const RESPONSE_BYTES_MAX = 2 * FILE_BYTES_MAX;
 
 /** @param {Link} link */
 export const writeLink = (link) => SCHEME + base64url(utf8(JSON.stringify(link)));
@@ -63,7 +64,8 @@ export async function openFile({ key }, jwe) {
 /** Each call counts as one opening, or as one wrong passcode: it is never repeated here. @param {Link} link @param {{ recipient: string, passcode?: string }} asking @returns {Promise<File[]>} */
 export async function openLink(link, { recipient, passcode }) {
   const asking = { recipient: text(recipient), passcode: passcodeOf(passcode) };
-  if (link.flag?.includes("U")) throw invalid("links that lead straight to one file are not opened here");
+  if (link.flag?.includes("U"))
+    return [await openDirectFile(link, await answerOf(directAddress(link, asking.recipient), {}))];
   const headers = { "content-type": "application/json" };
   const { files } = object(jsonIn(await answerOf(link.url, { method: "POST", headers, body: JSON.stringify(asking) })));
   return Promise.all(
@@ -74,13 +76,45 @@ export async function openLink(link, { recipient, passcode }) {
   );
 }
 
+/** Where the file of a link with the flag U is. An existing query is kept as it is, because it may be signed. @param {Link} link @param {string} recipient */
+export function directAddress({ url, flag }, recipient) {
+  if (flag?.includes("P")) throw invalid("a link with the flag U cannot have a passcode");
+  const [address] = url.split("#");
+  return `${address}${address.includes("?") ? "&" : "?"}${new URLSearchParams({ recipient })}`;
+}
+
+/** Without a manifest the type comes from the JWE's header, or else from the content. @param {Link} link @param {string} jwe @returns {Promise<File>} */
+export async function openDirectFile(link, jwe) {
+  const content = await openFile(link, jwe);
+  const { cty } = object(jsonIn(textOf(unbase64(jwe.trim().split(".")[0]))));
+  return { type: text(cty) || typeOf(content), content };
+}
+
+/** @param {Bytes} content */
+function typeOf(content) {
+  const { verifiableCredential, resourceType } = object(jsonIn(textOf(content)));
+  if (verifiableCredential) return "application/smart-health-card";
+  return resourceType ? "application/fhir+json" : "application/octet-stream";
+}
+
+/** @param {Response} response */
+async function bodyOf(response) {
+  if (!response.body) return "";
+  return textOf(await readAtMost(response.body, RESPONSE_BYTES_MAX));
+}
+
 /** @param {string} url @param {RequestInit} request */
 async function answerOf(url, request) {
   const { status, body } = await fetch(url, { ...request, signal: AbortSignal.timeout(CALL_MS_MAX) })
-    .then(async (it) => ({ status: it.status, body: await it.text() }))
-    .catch(() => Promise.reject(unreachable("the link's server cannot be reached")));
+    .then(async (it) => ({ status: it.status, body: await bodyOf(it) }))
+    .catch((error) => {
+      if (error instanceof RangeError)
+        throw invalid(`the link's response is larger than ${RESPONSE_BYTES_MAX >> 20} MiB`);
+      throw unreachable("the link's server cannot be reached");
+    });
   if (status === 200) return body;
-  if (status === 404) throw new CarecordError("CR-POR-009", "the link does not open", { class: "NOT_FOUND" });
+  if (status === 404 || status === 410)
+    throw new CarecordError("CR-POR-009", "the link does not open", { class: "NOT_FOUND" });
   if (status !== 401) throw unreachable(`the link's server answers with status ${status}`);
   const cause = `the passcode is wrong; tries left: ${text(object(jsonIn(body)).remainingAttempts)}`;
   throw new CarecordError("CR-POR-010", cause, { class: "PERMISSION_DENIED" });
