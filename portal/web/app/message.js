@@ -1,76 +1,116 @@
-// A message is a record in the patient's chart that holds a FHIR Communication: sealed like any, and read by those whom they let read.
+// A message is an encrypted record in the patient's chart that holds a FHIR Communication. Whoever can read the chart can read it.
 
 import { bytesOf, MESSAGE, oneLine } from "./chart.js";
 import { h } from "./dom.js";
 import { button } from "./forms.js";
-import { actions, download, faint } from "./parts.js";
-import { base64, jsonIn, list, object, text, textOf, unbase64, utf8 } from "./sdk.js";
+import { contentsOf } from "./health/contents.js";
+import { GENERAL, parseMessage, RECORD_SYSTEM } from "./messages/format.js";
+import { actions, callout, download, icon, link } from "./parts.js";
+import { base64, object, text, unbase64, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { t } from "./texts.js";
 import { Mistake } from "./trouble.js";
 
-/** @import { Bytes, Listed } from "./sdk.js" */
+export { unreadMessages } from "./messages/unread.js";
+
+/** @import { Message } from "./messages/format.js" */
+/** @import { Bytes, Json, Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
 
 const ATTACHMENT_BYTES_MAX = 16 << 20;
-const SYSTEM = "urn:carecord:person";
 
-/** Who reads what is written now, apart from the patient. @param {Session} me @param {string} patient */
-export const readersOf = async (me, patient) =>
-  (await me.contracts.consent.recipients(patient, [])).map((it) => it.subject).filter((id) => id !== patient);
+/** A send that has not succeeded. Its repeat gets the same time, so the SDK finishes that record and adds no second one. @type {{ key: string, sent: string } | undefined} */
+let unfinished;
+
+/** Who can read a new message, apart from the patient. An insurer's key is released only for a claim. @param {Session} me @param {string} patient */
+export async function readersOf(me, patient) {
+  const readers = (await me.contracts.consent.recipients(patient, [])).map((it) => it.subject);
+  return readers.filter((id) => id !== patient && !me.staff("insurer").some(([clerk]) => clerk === id));
+}
 
 /** Why the caller may not write to this patient, if they may not. @param {Session} me @param {string} patient */
 export async function whyNotWrite(me, patient) {
   if (patient === me.id || (await me.contracts.consent.mayMessage(patient)).decision === "permit") return undefined;
-  return t("You cannot write to this patient: they have not allowed messages from you, or have ended your access.");
+  return t("You cannot write to this patient. They have not allowed messages from you, or have ended your access.");
 }
 
-/** @param {Session} me @param {string} patient @param {string} words @param {File} [file] */
-export async function send(me, patient, words, file) {
+export const noReaders = () => t("To send a message, first share your chart with a doctor under Sharing.");
+
+/**
+ * @param {Session} me @param {string} patient @param {string} words @param {File} [file]
+ * @param {{ id?: string, subject?: string }} [conversation] a subject without an id starts a new one
+ */
+export async function send(me, patient, words, file, { id = GENERAL, subject } = {}) {
+  if (!words) throw new Mistake(t("Enter a message."));
   const refusal = await whyNotWrite(me, patient);
   if (refusal) throw new Mistake(refusal);
-  const readers = await readersOf(me, patient);
-  if (!words) throw new Mistake(t("Write something first."));
-  if (!readers.length) throw new Mistake(t("Nobody would read this: first let a clinician read, under Sharing."));
-  const person = (/** @type {string} */ value) => ({ identifier: { system: SYSTEM, value } });
-  const attachment = file && {
-    title: file.name,
-    contentType: file.type || "application/octet-stream",
-    data: base64(await bytesOf(file, ATTACHMENT_BYTES_MAX)),
-  };
+  const recipients = [patient, ...(await readersOf(me, patient))].filter((it) => it !== me.id);
+  if (!recipients.length) throw new Mistake(noReaders());
+  const key = JSON.stringify([patient, id, words]);
+  if (unfinished?.key !== key) unfinished = { key, sent: new Date(me.portal.transport.now()).toISOString() };
+  const person = (/** @type {string} */ value) => ({ identifier: { system: "urn:carecord:person", value } });
   const communication = {
     resourceType: "Communication",
     status: "completed",
+    partOf: id === GENERAL ? undefined : [{ identifier: { system: RECORD_SYSTEM, value: id } }],
+    topic: subject ? { text: subject } : undefined,
     subject: person(patient),
-    sent: new Date(me.portal.transport.now()).toISOString(),
+    sent: unfinished.sent,
     sender: person(me.id),
-    recipient: [patient, ...readers].filter((id) => id !== me.id).map(person),
-    payload: [{ contentString: words }, ...(attachment ? [{ contentAttachment: attachment }] : [])],
+    recipient: recipients.map(person),
+    payload: [{ contentString: words }, ...(file ? [{ contentAttachment: await attachmentOf(file) }] : [])],
   };
   const card = { title: oneLine(words), kind: MESSAGE, source: file && oneLine(file.name) };
-  await me.person.records.add(utf8(JSON.stringify(communication)), { patient, card });
+  const record = await me.person.records.add(utf8(JSON.stringify(communication)), { patient, card });
+  unfinished = undefined;
+  return record;
 }
 
-/** All of a message, with what is attached. @param {Session} me @param {Listed} record @param {Bytes} content */
-export function messageIn(me, record, content) {
-  return list(object(jsonIn(textOf(content))).payload).map(({ contentString, contentAttachment }) => {
-    if (!contentAttachment) return h("p", { class: "written", dir: "auto" }, text(contentString));
-    const [name, bytes] = [
-      text(object(contentAttachment).title) || "file",
-      () => unbase64(text(object(contentAttachment).data)),
-    ];
-    const keep = async () => {
-      await me.person.records.add(bytes(), { patient: record.owner, card: { title: oneLine(name) } });
-      go(t("The record is stored."), record.owner === me.id ? "#/records" : `#/patient/${record.owner}`);
-    };
-    return h(
-      "div",
-      {},
-      faint(h("bdi", {}, name)),
-      actions(
-        button(t("Save the attachment"), () => download(name, bytes())),
-        button(t("Keep it as a record"), keep),
-      ),
+/** @param {File} file */
+const attachmentOf = async (file) => ({
+  title: file.name,
+  contentType: file.type || "application/octet-stream",
+  data: base64(await bytesOf(file, ATTACHMENT_BYTES_MAX)),
+});
+
+/** @param {Session} me @param {Listed[]} records */
+export async function openMessages(me, records) {
+  const contents = await contentsOf(me, records);
+  return records.map((it) => parseMessage(it, contents.get(it.id)?.content));
+}
+
+/** The whole text and the attachments. The record's title is never shown instead, because it is cut short. @param {Session} me @param {Message} message */
+export function messageBody(me, { record, parts, isOpened }) {
+  if (!isOpened) return [callout("warn", t("This message could not be opened. Try again later."))];
+  return (parts.length ? parts : [{}]).map((it) => partOf(me, record, it));
+}
+
+/** The same from a record's content, and nothing if that is not a message. @param {Session} me @param {Listed} record @param {Bytes} content */
+export const messageIn = (me, record, content) =>
+  parseMessage(record, content).parts.map((it) => partOf(me, record, it));
+
+/** @param {Session} me @param {Listed} record @param {Json} part */
+function partOf(me, record, { contentString, contentAttachment }) {
+  if (text(contentString)) return h("p", { class: "written", dir: "auto" }, text(contentString));
+  const { title, data } = object(contentAttachment);
+  if (typeof data !== "string")
+    return callout(
+      "warn",
+      t("Part of this message cannot be shown here."),
+      " ",
+      link(`#/record/${record.id}`, t("Details")),
     );
-  });
+  const name = text(title) || t("Attachment");
+  const keep = async () => {
+    await me.person.records.add(unbase64(data), {
+      patient: record.owner,
+      card: { title: oneLine(name), source: oneLine(name) },
+    });
+    go(t("The attachment has been added to the chart."));
+  };
+  return actions(
+    h("span", {}, icon("file"), " ", h("bdi", {}, name)),
+    button(t("Download"), () => download(name, unbase64(data))),
+    button(t("Add to chart"), keep),
+  );
 }

@@ -26,7 +26,7 @@ export function staffPicker(me, label, people) {
     if (search !== typed) return;
     status.textContent = matches.length
       ? t("Found: {names}", { names: matches.map(([, text]) => text).join(", ") })
-      : t("Nobody was found. Type the full name.");
+      : t("No match. Try the full name.");
   };
   const input = (/** @type {Event} */ event) => {
     typed = /** @type {HTMLInputElement} */ (event.target).value.trim();

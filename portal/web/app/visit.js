@@ -1,96 +1,83 @@
-// What patient and clinician both see of a visit: its state, the meter, and the money.
+// A user's visits and their state, for both patients and clinicians.
 
-import { h } from "./dom.js";
-import { button } from "./forms.js";
-import { row, tag } from "./parts.js";
+import { unlessOlderPeer } from "../../../sdk/javascript/src/health/refusals.js";
 import { all } from "./sdk.js";
 import { go } from "./shell.js";
-import { moment, money, t } from "./texts.js";
-import { said } from "./words.js";
+import { locationText } from "./visits/locations.js";
+import { MODES, said } from "./words.js";
 
-/** @import { Child } from "./dom.js" */
 /** @import { Channel, Match } from "./model.js" */
 /** @import { Session } from "./session.js" */
-/** @typedef {Match & { payment?: Channel }} Visit */
+/** @import { Located } from "./visits/locations.js" */
+/** @typedef {Match & Located & { payment?: Channel }} Visit */
 
 /** Visits that do not take place. */
 export const OFF = ["declined", "released", "cancelled", "patient-absent", "doctor-absent"];
-/** How often a page with visits looks whether the other side has done something. */
-const LOOK_MS = 2000;
+/** The contract's periods for checking in early, and for waiting before a no-show can be reported. */
+const [EARLY_SECONDS, GRACE_SECONDS] = [30 * 60, 30 * 60];
+/** The time that a patient's browser is given to share the reason after booking. */
+const SHARING_SECONDS = 60;
+/** The pause between two checks for changes. It grows with the list, which each check reads in full. */
+const [POLL_MS, POLL_MS_PER_VISIT] = [2000, 50];
 
-/** The newest first. @param {Session} me @returns {Promise<Visit[]>} */
-export async function visitsOf(me) {
-  const [visits, channels] = await Promise.all([
-    all(me.contracts.appointments.listMatches),
-    all(me.contracts.channels.listMine),
-  ]);
-  return visits.map((visit) => ({ ...visit, payment: channels.find((it) => it.id === visit.channel) })).reverse();
+/** The earliest first. @param {Session} me @returns {Promise<Visit[]>} */
+export async function scheduleOf(me) {
+  const listed = await all(me.contracts.appointments.listVisits);
+  return listed.map(({ visit, ...place }) => ({ ...visit, ...place })).sort((a, b) => a.start - b.start);
 }
 
-/** Shows the page anew when the visits change, unless somebody is typing. @param {Session} me @param {Element} shown @param {Visit[]} visits */
+/** The same, with their payments. @param {Session} me @returns {Promise<Visit[]>} */
+export async function visitsOf(me) {
+  const visits = await scheduleOf(me);
+  const channels = visits.some((it) => it.channel) ? await all(me.contracts.channels.listMine) : [];
+  const payments = new Map(channels.map((it) => [it.id, it]));
+  return visits.map((visit) => ({ ...visit, payment: payments.get(visit.channel ?? "") }));
+}
+
+/** The patient's next confirmed visit. @param {Session} me */
+export async function nextVisit(me) {
+  const visit = (await scheduleOf(me).catch(unlessOlderPeer))?.find((it) => isUpcoming(me, it));
+  if (!visit) return undefined;
+  const address = visit.mode === "in-person" && (await locationText(me, visit));
+  return { at: visit.start, with: me.nameOf(visit.practitioner, visit.org), where: address || said(MODES, visit.mode) };
+}
+
+/** Confirmed, and not over. @param {Session} me @param {Visit} visit */
+export const isUpcoming = (me, { status, end }) =>
+  status === "running" || (["confirmed", "checked-in"].includes(status) && me.now() < end + GRACE_SECONDS);
+
+/** Whether its deposit is still held. @param {Visit} visit */
+export const isOpen = ({ payment }) => Boolean(payment && !payment.paidPayee);
+
+/** Whether it lies ahead or needs an action. @param {Session} me @param {Visit} visit */
+export const isCurrent = (me, visit) =>
+  isUpcoming(me, visit) || isOpen(visit) || ["offered", "accepted"].includes(visit.status);
+
+/** What depends on the time. @param {Session} me @param {Visit} visit */
+export const timingOf = (me, { start, end, arrived, made }) => ({
+  isJustMade: me.now() < made + SHARING_SECONDS,
+  canCheckIn: start - EARLY_SECONDS <= me.now() && me.now() < end,
+  hasBegun: start <= me.now(),
+  isOverdue: Math.max(start, arrived ?? 0) + GRACE_SECONDS <= me.now(),
+});
+
+/** Refreshes the page when the visits change, unless that would discard the user's input. @param {Session} me @param {Element} shown @param {Visit[]} visits */
 export function watch(me, shown, visits) {
-  setTimeout(async () => {
+  const stateOf = (/** @type {Visit[]} */ some) => JSON.stringify(some.map((it) => [it, timingOf(me, it)]));
+  const [state, pause] = [stateOf(visits), POLL_MS + POLL_MS_PER_VISIT * visits.length];
+  const poll = async () => {
     if (!shown.isConnected) return;
-    const now = document.hidden ? visits : await visitsOf(me).catch(() => visits);
-    const isBusy = document.activeElement?.closest("form") || document.querySelector("[aria-disabled]");
-    if (shown.isConnected && !isBusy && JSON.stringify(now) !== JSON.stringify(visits)) go();
-    else watch(me, shown, visits);
-  }, LOOK_MS);
+    const latest = document.hidden ? state : await visitsOf(me).then(stateOf, () => state);
+    const isBusy = document.querySelector("main details[open] form, [aria-disabled], [aria-busy=true]");
+    if (shown.isConnected && !isBusy && latest !== state) go();
+    else setTimeout(poll, pause);
+  };
+  setTimeout(poll, pause);
   return shown;
 }
 
-/** Each begun minute counts, and a visit that began has one. @param {Visit} visit @param {number} until */
+/** Each started minute counts, and a visit that started has at least one. @param {Visit} visit @param {number} until */
 export function cost({ started, rate }, until) {
   const seconds = Math.max(1, until - (started ?? until));
   return { seconds, total: BigInt(rate) * BigInt(Math.ceil(seconds / 60)) };
-}
-
-/** @param {Visit} visit */
-export const isOpen = ({ payment }) => Boolean(payment && !payment.paidPayee);
-
-/** A button that takes a visit a step on. @param {string} verb @param {() => Promise<unknown>} work @param {boolean} [main] */
-export const step = (verb, work, main = true) => button(verb, () => work().then(() => go()), { main });
-
-/** @param {Session} me @param {Visit} visit @param {Child[]} steps */
-export function visitRow(me, visit, ...steps) {
-  const { patient, practitioner, start, rate, status, payment } = visit;
-  const name = h("strong", { dir: "auto" }, me.nameOf(patient === me.id ? practitioner : patient));
-  const paid =
-    payment?.paidPayee &&
-    t("paid {paid}, {back} went back", { paid: money(payment.paidPayee), back: money(payment.paidPayer ?? 0) });
-  const beneath = [moment(start), t("{rate} a minute", { rate: money(rate) }), paid];
-  return row(
-    [name, status === "running" && meter(me, visit)],
-    beneath,
-    tag(stateOf(visit), OFF.includes(status)),
-    ...steps,
-  );
-}
-
-/** @param {Visit} visit */
-function stateOf({ status, payment }) {
-  if (OFF.includes(status)) return t("Called off");
-  if (status === "done") return payment?.paidPayee ? t("Settled") : payment?.invoice ? t("To be paid") : t("Over");
-  return said(
-    {
-      offered: t("Proposed"),
-      accepted: t("To be confirmed"),
-      confirmed: t("Confirmed"),
-      "checked-in": t("Checked in"),
-      running: t("Under way"),
-    },
-    status,
-  );
-}
-
-/** @param {Session} me @param {Visit} visit */
-function meter(me, visit) {
-  const shown = h("p", { class: "figure", role: "timer", "aria-label": t("Time and cost so far") });
-  const tick = () => {
-    const { seconds, total } = cost(visit, me.now());
-    shown.textContent = `${Math.floor(seconds / 60)}:${`${seconds % 60}`.padStart(2, "0")} · ${money(total)}`;
-    setTimeout(() => shown.isConnected && tick(), 1000);
-  };
-  tick();
-  return shown;
 }

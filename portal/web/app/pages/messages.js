@@ -1,65 +1,92 @@
-// The conversation of a patient with those who care for them.
+// A patient's conversations with their care team: the list, and one conversation.
 
-import { chartOf, isMessage, marksOf } from "../chart.js";
+import { chartOf, marksOf } from "../chart.js";
 import { h } from "../dom.js";
-import { field, form, lines } from "../forms.js";
-import { readersOf, send, whyNotWrite } from "../message.js";
-import { card, faint, link } from "../parts.js";
-import { go } from "../shell.js";
-import { apart, moment, t } from "../texts.js";
+import { messageBody, openMessages } from "../message.js";
+import { composer } from "../messages/compose.js";
+import { conversationsIn } from "../messages/format.js";
+import { markSeen, sortOut, unreadMessages } from "../messages/unread.js";
+import { callout, card, deferred, empty, link, row, rows, tag } from "../parts.js";
+import { moment, t } from "../texts.js";
 
+/** @import { Conversation, Message } from "../messages/format.js" */
 /** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
 
-/** @param {Session} me @param {string} [patient] */
-export async function page(me, patient = me.id) {
-  const [chart, refusal] = await Promise.all([chartOf(me, patient), whyNotWrite(me, patient)]);
-  const composing = refusal ? faint(refusal) : writing(me, patient, await readersOf(me, patient));
-  const messages = chart.filter(isMessage).sort((a, b) => a.created - b.created);
-  const thread = messages.length
-    ? h(
-        "ol",
-        { class: "thread" },
-        messages.map((it) => bubble(me, it)),
-      )
-    : faint(t("There are no messages yet."));
+const CONVERSATIONS_AT_ONCE = 10;
+
+/** @param {Session} me @param {string} [patient] @param {string} [id] of a conversation */
+export async function page(me, patient = me.id, id) {
+  const address = location.hash;
+  const chart = await chartOf(me, patient);
+  const { messages, others, unknown } = await sortOut(me, chart);
+  const [opened, unread] = await Promise.all([
+    openMessages(me, messages),
+    unreadMessages(me, messages).catch(() => undefined),
+  ]);
+  const conversations = conversationsIn(opened);
+  const shown = conversations.find((it) => it.id === id);
+  const read = shown?.messages.filter((it) => it.isOpened).map((it) => it.record) ?? [];
+  const noMarks = () => callout("warn", t("Unread marks are not available right now."));
+  // A conversation that the user left while it was loading has not been read.
+  const isRead = address === location.hash && read.some((it) => unread?.includes(it));
+  const isIncomplete = unknown > 0 || opened.some((it) => !it.isOpened);
   return {
     title: patient === me.id ? t("Messages") : t("Messages with {name}", { name: me.nameOf(patient) }),
-    content: [h("div", { class: "card" }, thread), card(t("Write"), composing)],
+    content: [
+      (shown || patient !== me.id) &&
+        h(
+          "div",
+          { class: "bar" },
+          shown && link(`#/messages/${patient}`, t("All conversations")),
+          patient !== me.id && link(`#/patient/${patient}`, t("Open chart")),
+        ),
+      !unread && noMarks(),
+      isIncomplete && callout("warn", t("Some records could not be opened, so messages may be missing.")),
+      shown ? thread(me, shown, unread ?? []) : overview(me, conversations, unread ?? []),
+      card(shown ? t("Reply") : t("New message"), deferred(composer(me, patient, shown))),
+      isRead && deferred(markSeen(me, chart, [...read, ...others]).then(() => undefined, noMarks)),
+    ],
   };
 }
 
-/** @param {Session} me @param {Listed} message */
-function bubble(me, message) {
-  const { id, author, created, card } = message;
-  const beneath = h(
-    "small",
-    {},
-    `${me.authorOf(message)} · ${moment(created)} · `,
-    link(`#/record/${id}`, card?.source ?? t("Open")),
-  );
-  return h("li", { class: author === me.id && "own" }, marksOf(message), h("p", { dir: "auto" }, card?.title), beneath);
+/** @param {Conversation} conversation */
+const subjectOf = ({ subject }) => subject || t("General messages");
+
+/** @param {Session} me @param {Conversation[]} conversations @param {Listed[]} unread */
+function overview(me, conversations, unread) {
+  const unreadIn = (/** @type {Conversation} */ { messages }) =>
+    messages.filter((it) => unread.includes(it.record)).length;
+  const conversationRow = (/** @type {Conversation} */ it) => {
+    const [{ record }, count] = [it.messages[it.messages.length - 1], unreadIn(it)];
+    return row(
+      link(`#/messages/${record.owner}/${it.id}`, subjectOf(it)),
+      [me.authorOf(record), moment(record.created)],
+      count > 0 && tag(t("{count} unread", { count })),
+    );
+  };
+  const ordered = [...conversations.filter(unreadIn), ...conversations.filter((it) => !unreadIn(it))];
+  const none = empty("message", t("No messages yet"), t("Messages that you send or receive appear here."));
+  return card(t("Conversations"), ordered.length ? rows(ordered, conversationRow, "", CONVERSATIONS_AT_ONCE) : none);
 }
 
-/** @param {Session} me @param {string} patient @param {string[]} readers */
-function writing(me, patient, readers) {
-  if (!readers.length) return faint(t("Nobody would read this: first let a clinician read, under Sharing."));
-  const names = [patient, ...readers]
-    .filter((id) => id !== me.id)
-    .map((id) => apart(me.nameOf(id)))
-    .join(", ");
-  const fields = [
-    lines(t("Your message"), "text", { maxlength: 5000 }),
-    field(t("Attach a file"), "file", { type: "file", required: false }),
-  ];
-  return [
-    faint(
-      t("To {names}. Messages are part of the records: who is let in later can read them too. Not for emergencies.", {
-        names,
-      }),
-    ),
-    form(fields, t("Send"), (typed) =>
-      send(me, patient, typed.text("text"), typed.file("file")).then(() => go(t("Sent."))),
-    ),
-  ];
+/** @param {Session} me @param {Conversation} conversation @param {Listed[]} unread */
+function thread(me, conversation, unread) {
+  const bubble = (/** @type {Message} */ message) => {
+    const { record } = message;
+    return h(
+      "li",
+      { class: record.author === me.id && "own" },
+      h(
+        "div",
+        { class: "actions" },
+        h("strong", {}, me.authorOf(record)),
+        unread.includes(record) && tag(t("New")),
+        marksOf(record),
+      ),
+      messageBody(me, message),
+      h("small", {}, `${moment(record.created)} · `, link(`#/record/${record.id}`, t("Details"))),
+    );
+  };
+  return card(subjectOf(conversation), h("ol", { class: "thread" }, conversation.messages.map(bubble)));
 }

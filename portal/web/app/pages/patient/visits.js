@@ -1,115 +1,147 @@
-// A patient asks for a visit, confirms it with a deposit, and pays the begun minutes; the rest comes back.
+// A patient's visits: upcoming ones with their next steps, open requests, and past ones.
 
+import { unlessAbsent } from "../../../../../sdk/javascript/src/health/refusals.js";
 import { h } from "../../dom.js";
-import { amount, amountField, choice, form } from "../../forms.js";
-import { card, faint, folded, row, rows } from "../../parts.js";
-import { all, randomId } from "../../sdk.js";
+import { button, form } from "../../forms.js";
+import { pastVisits } from "../../health/visits.js";
+import { actions, buttonLink, callout, card, deferred, empty, faint, onDemand, row, rows, tag } from "../../parts.js";
+import { all } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { moment, money, t } from "../../texts.js";
-import { cost, isOpen, OFF, step, visitRow, visitsOf, watch } from "../../visit.js";
-import { MODES, SPECIALTIES, said } from "../../words.js";
+import { cost, isCurrent, isOpen, isUpcoming, OFF, timingOf, visitsOf, watch } from "../../visit.js";
+import { bookingPage } from "../../visits/booking.js";
+import { depositOf } from "../../visits/labels.js";
+import { addReason, reasonFields, reasonLine, shareReason, unshareReason } from "../../visits/reason.js";
+import { requestPage } from "../../visits/requesting.js";
+import { calendarButton, step, VISITS_AT_ONCE, visitRow } from "../../visits/row.js";
+import { SPECIALTIES, said } from "../../words.js";
 
-/** @import { Channel, Request, Specialty, AppointmentsTerms } from "../../model.js" */
+/** @import { Channel, Request } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 /** @import { Visit } from "../../visit.js" */
 
-const WITHIN_SECONDS = 14 * 86_400;
-const MINUTES = 20;
-
-/** @param {Session} me */
-export async function page(me) {
-  const { appointments } = me.contracts;
-  const [requests, visits] = await Promise.all([all(appointments.listMine), visitsOf(me)]);
+/** @param {Session} me @param {string} [part] @param {string[]} rest */
+export async function page(me, part, ...rest) {
+  if (part === "book") return bookingPage(me, ...rest);
+  if (part === "request") return requestPage(me);
+  const [requests, visits] = await Promise.all([all(me.contracts.appointments.listMine), visitsOf(me)]);
   const waiting = requests.filter((it) => it.status === "open");
-  const requestRow = (/** @type {Request} */ it) =>
-    row(
-      said(SPECIALTIES, it.specialty),
-      [t("asked on {moment}", { moment: moment(it.created) })],
-      step(t("Take it back"), () => appointments.cancel(it.id), false),
-    );
-  const list = rows(visits, (it) => visitRow(me, it, ...stepsOf(me, it)), t("You have no visits."));
+  // A doctor's cancellation stays at the top until its time has passed, so that it is not missed.
+  const isAtTop = (/** @type {Visit} */ it) => isCurrent(me, it) || (it.status === "released" && it.end > me.now());
+  const [current, earlier] = [visits.filter(isAtTop), visits.filter((it) => !isAtTop(it))];
+  const list = (/** @type {Visit[]} */ some) => rows(some, (it) => ownRow(me, it), "", VISITS_AT_ONCE);
+  const none = empty("calendar", t("No upcoming visits"), t("Book a visit with a doctor of your choice."));
   return {
     title: t("Visits"),
     content: [
-      folded(t("Ask for a visit"), asking(me)),
-      waiting.length > 0 && card(t("Waiting for a clinician"), rows(waiting, requestRow, "")),
-      watch(me, card(t("Your visits"), list), visits),
+      actions(
+        buttonLink("#/visits/book", t("Book a visit"), { main: true }),
+        buttonLink("#/visits/request", t("Request any doctor")),
+      ),
+      watch(me, card(t("Your visits"), current.length ? list(current) : none), visits),
+      waiting.length > 0 &&
+        card(
+          t("Waiting for an offer"),
+          rows(waiting, (it) => requestRow(me, it), ""),
+        ),
+      earlier.length > 0 && card(t("Past and cancelled bookings"), list(earlier.reverse())),
+      deferred(pastVisits(me)),
     ],
   };
 }
 
+/** @param {Session} me @param {Request} request */
+const requestRow = (me, { id, specialty, created, terms }) =>
+  row(
+    said(SPECIALTIES, specialty),
+    [t("Requested on {moment}", { moment: moment(created) })],
+    terms.periods.every((it) => it.end <= me.now()) && tag(t("Expired"), "warn"),
+    step(t("Cancel request"), () => me.contracts.appointments.cancel(id), false),
+  );
+
+/** @param {Session} me @param {Visit} visit */
+function ownRow(me, visit) {
+  const doctor = h("p", {}, h("bdi", {}, me.nameOf(visit.practitioner)), `, ${me.organisation(visit.org)}`);
+  const about = [doctor, isUpcoming(me, visit) && deferred(reasonPart(me, visit))];
+  return visitRow(me, visit, about, ...stepsOf(me, visit), ...paymentSteps(me, visit));
+}
+
+/** The reason, or the step that is missing before the doctor can read one. @param {Session} me @param {Visit} visit */
+async function reasonPart(me, visit) {
+  const record = await me.contracts.records.authored(visit.request).catch(unlessAbsent);
+  const adding = () =>
+    form(reasonFields(visit.request), t("Send to the doctor"), (typed) =>
+      addReason(me, visit, typed.text("reason")).then(() => go()),
+    );
+  if (!record) return onDemand(t("Add a reason for the visit"), adding);
+  const [reason, readers] = await Promise.all([
+    reasonLine(me, visit, [record]),
+    me.contracts.consent.recipientsOf(record.id),
+  ]);
+  if (readers.some((it) => it.subject === visit.practitioner)) return reason;
+  return [
+    reason,
+    callout("warn", t("The doctor cannot read this reason.")),
+    actions(step(t("Send to the doctor"), () => shareReason(me, visit))),
+  ];
+}
+
 /** @param {Session} me @param {Visit} visit */
 function stepsOf(me, visit) {
-  const [{ appointments, channels }, { id, status, payment, rate, start, end }] = [me.contracts, visit];
-  const deposit = `${BigInt(rate) * BigInt(Math.ceil((end - start) / 60))}`;
-  const invoice = isOpen(visit) && payment?.invoice;
-  const beyond = invoice ? BigInt(invoice.total) - cost(visit, visit.stopped ?? 0).total : 0n;
+  const [{ appointments }, { id, status, rate }] = [me.contracts, visit];
+  const { canCheckIn, hasBegun, isOverdue } = timingOf(me, visit);
+  const amount = `${depositOf(visit, rate)}`;
+  const confirming = rate ? t("Confirm with a deposit of {amount}", { amount: money(amount) }) : t("Confirm");
   return [
-    status === "accepted" &&
-      step(t("Confirm with a deposit of {amount}", { amount: money(deposit) }), () =>
-        appointments.confirm(id, { mode: "uni", amount: deposit }),
-      ),
+    status === "accepted" && !hasBegun && step(confirming, () => appointments.confirm(id, { mode: "uni", amount })),
     ["offered", "accepted"].includes(status) && step(t("Decline"), () => appointments.decline(id), false),
-    status === "confirmed" && step(t("I am here"), () => appointments.checkIn(id)),
-    status === "running" && step(t("End the visit"), () => appointments.stop(id)),
-    beyond > 0n &&
-      h(
-        "p",
-        { class: "notice bad" },
-        t("The invoice asks {amount} more than the minutes cost.", { amount: money(beyond) }),
+    status === "confirmed" && canCheckIn && step(t("Check in"), () => appointments.checkIn(id)),
+    ["confirmed", "cancelled", "released"].includes(status) && !hasBegun && calendarButton(me, visit),
+    status === "confirmed" && button(t("Cancel visit"), () => cancel(me, visit), { sure: t("Cancel this visit?") }),
+    status === "checked-in" && isOverdue && step(t("Report a no-show"), () => appointments.noShow(id), false),
+    status === "running" && step(t("End visit"), () => appointments.stop(id)),
+  ];
+}
+
+/** @param {Session} me @param {Visit} visit */
+async function cancel(me, visit) {
+  await me.contracts.appointments.cancel(visit.request);
+  const outcome = await unshareReason(me, visit).then(
+    () => t("The visit has been cancelled."),
+    () => t("The visit has been cancelled, but the doctor may still be able to read its reason. Check under Sharing."),
+  );
+  go(outcome);
+}
+
+/** @param {Session} me @param {Visit} visit */
+function paymentSteps(me, visit) {
+  const { payment, status } = visit;
+  if (!payment || !isOpen(visit)) return [];
+  const { invoice } = payment;
+  const excess = invoice ? BigInt(invoice.total) - cost(visit, visit.stopped ?? 0).total : 0n;
+  const isNeverBilled = status === "done" && !invoice && payment.expires <= me.now();
+  return [
+    excess > 0n &&
+      callout(
+        "warn",
+        t("This invoice is {amount} more than the fee for the recorded time.", { amount: money(excess) }),
       ),
     invoice &&
-      step(t("Pay {amount}", { amount: money(invoice.total) }), () => channels.payInvoice(payment.id, invoice.hash)),
-    OFF.includes(status) && isOpen(visit) && payment && refunding(me, payment),
+      step(t("Pay {amount}", { amount: money(invoice.total) }), () =>
+        me.contracts.channels.payInvoice(payment.id, invoice.hash),
+      ),
+    (OFF.includes(status) || isNeverBilled) && refunding(me, payment),
   ];
 }
 
-/** Alone it takes two steps, with time between in which the clinician can object. @param {Session} me @param {Channel} payment */
+/** Without the clinician a refund takes two steps, between which they can object. @param {Session} me @param {Channel} payment */
 function refunding(me, { id, closing, windowBlocks }) {
   const { channels } = me.contracts;
-  if (!closing) return step(t("Ask for my deposit"), () => channels.closeUnilateral(id, {}));
+  if (!closing) return step(t("Request a refund"), () => channels.closeUnilateral(id, {}));
   if (me.now() < closing.disputeUntil)
-    return faint(t("You can take your deposit from {moment} on.", { moment: moment(closing.disputeUntil) }));
-  return step(t("Take my deposit"), async () => {
+    return faint(t("You can collect your refund from {moment}.", { moment: moment(closing.disputeUntil) }));
+  return step(t("Collect refund"), async () => {
     for (let { count } = await channels.beats(id); count < windowBlocks; count++) await channels.witness(id);
     await channels.finalize(id);
-  });
-}
-
-/** @param {Session} me */
-function asking(me) {
-  const fields = [
-    choice(t("What is it about?"), "specialty", Object.entries(SPECIALTIES)),
-    choice(
-      t("How soon?"),
-      "urgency",
-      [
-        ["2", t("Within a day")],
-        ["3", t("Within a week")],
-        ["4", t("It can wait")],
-      ],
-      "3",
-    ),
-    choice(t("How would you like to meet?"), "mode", Object.entries(MODES)),
-    amountField(t("The most that you would pay, in CARE"), "budget", "20"),
-  ];
-  return form(fields, t("Ask"), async (typed) => {
-    /** @type {AppointmentsTerms} */
-    const terms = {
-      periods: [{ start: me.now() + 60, end: me.now() + WITHIN_SECONDS }],
-      languages: [...new Set([document.documentElement.lang, "en"])],
-      mode: /** @type {AppointmentsTerms["mode"]} */ (typed.text("mode")),
-      minutes: MINUTES,
-      pay: { budget: Number(amount(typed.text("budget"))) },
-      prefs: [],
-      reach: [],
-    };
-    await me.contracts.appointments.request({
-      id: randomId(),
-      specialty: /** @type {Specialty} */ (typed.text("specialty")),
-      urgency: Number(typed.text("urgency")),
-      terms,
-    });
-    go(t("Your request is with the clinicians."));
   });
 }

@@ -1,0 +1,53 @@
+// Conversations and unread marks.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { conversationsIn, parseMessage, RECORD_SYSTEM } from "../web/app/messages/format.js";
+import { isMarked, withMarks } from "../web/app/messages/marks.js";
+
+const DAY = 86_400;
+const item = (number, created) => ({ id: `${number}`.padEnd(32, "f"), created });
+const message = (number, created, content) => parseMessage(item(number, created), Buffer.from(JSON.stringify(content)));
+const replyTo = (value) => ({ partOf: [{ identifier: { system: RECORD_SYSTEM, value } }] });
+
+test("conversations follow the ledger's time, and a sender's time only within one second", () => {
+  const first = message(9, 10, { topic: { text: "Dose" }, sent: "2027-01-01T00:00:00.100Z" });
+  const second = message(1, 10, { ...replyTo(first.record.id), sent: "2027-01-01T00:00:00.200Z" });
+  const backdated = message(2, 30, { ...replyTo(first.record.id), sent: "2001-01-01T00:00:00Z" });
+  const plain = message(3, 20, {});
+  assert.deepEqual(conversationsIn([backdated, plain, second, first]), [
+    { id: first.record.id, subject: "Dose", messages: [first, second, backdated] },
+    { id: "general", subject: "", messages: [plain] },
+  ]);
+});
+
+test("malformed messages stay in the general conversation", () => {
+  for (const content of [null, [], { payload: 1, topic: 2, partOf: [null] }, replyTo("../account")]) {
+    const { conversation, parts } = message(1, 1, content);
+    assert.deepEqual([conversation, parts], ["general", []]);
+  }
+});
+
+test("merging old marks never marks an unread message", () => {
+  const items = [item(1, DAY), item(2, 2 * DAY), item(3, 2 * DAY), item(4, 3 * DAY)];
+  const marks = withMarks(undefined, items, [items[0], items[1], items[3]], 100 * DAY);
+  assert.deepEqual(
+    items.map((it) => isMarked(marks, it)),
+    [true, true, false, true],
+  );
+  assert.deepEqual(withMarks(marks, items, [items[2]], 100 * DAY), { before: 3 * DAY + 1, ids: [] });
+});
+
+test("a message that arrives late is unread, and a device that has not listed it keeps its mark", () => {
+  const [now, late, read] = [100 * DAY, item(1, 99 * DAY), item(2, 100 * DAY)];
+  const marks = withMarks(undefined, [read], [read], now);
+  assert.equal(isMarked(marks, late), false);
+  assert.equal(isMarked(withMarks(withMarks(marks, [late, read], [late], now), [read], [], now), late), true);
+});
+
+test("the marks of a large import stay small", () => {
+  const items = Array.from({ length: 1000 }, (_, at) => item(at, 100 * DAY + at));
+  const marks = withMarks(undefined, items, items, 101 * DAY);
+  assert.equal(marks.ids.length, 200);
+  assert.ok(items.every((it) => isMarked(marks, it)));
+});

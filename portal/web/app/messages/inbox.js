@@ -1,0 +1,88 @@
+// A clinician's unread messages from all patients. Only charts with an unseen record are accessed.
+
+import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
+import { h } from "../dom.js";
+import { messageBody, openMessages } from "../message.js";
+import { actions, buttonLink, callout, link } from "../parts.js";
+import { moment, t } from "../texts.js";
+import { learnName, patientName } from "../visits/reason.js";
+import { step } from "../visits/row.js";
+import { oldestFirst } from "./format.js";
+import { markSeen, sortOut, unseenRecords } from "./unread.js";
+
+/** @import { Listed } from "../sdk.js" */
+/** @import { Session } from "../session.js" */
+/** @import { Message } from "./format.js" */
+
+const CHARTS_AT_ONCE = 4;
+
+/** The longest waiting first, after a warning for each chart that could not be checked. @param {Session} me @param {Listed[]} records all that are readable */
+export async function unreadRows(me, records) {
+  const waiting = [...grouped(await unseenRecords(me, records), (it) => it.owner)];
+  const checked = [];
+  while (waiting.length)
+    checked.push(
+      ...(await Promise.all(
+        waiting.splice(0, CHARTS_AT_ONCE).map(([patient, unseen]) => check(me, patient, unseen, records)),
+      )),
+    );
+  // Without these marks the same records are only checked again.
+  await markSeen(
+    me,
+    records,
+    checked.flatMap((it) => it.others),
+  ).catch(() => {});
+  return [
+    ...checked.filter((it) => !it.isComplete).map((it) => warningRow(me, it.patient)),
+    ...checked
+      .flatMap((it) => it.messages)
+      .sort(oldestFirst)
+      .map((it) => messageRow(me, it, records)),
+  ];
+}
+
+/** @param {Session} me @param {string} patient @param {Listed[]} unseen @param {Listed[]} records */
+async function check(me, patient, unseen, records) {
+  try {
+    const { messages, others, unknown } = await sortOut(me, await me.withCards(unseen));
+    if (messages.length) await learnName(me, patient, records);
+    return { patient, others, messages: await openMessages(me, messages), isComplete: !unknown };
+  } catch {
+    return { patient, others: [], messages: [], isComplete: false };
+  }
+}
+
+/** @param {Session} me @param {string} patient */
+const warningRow = (me, patient) =>
+  h(
+    "li",
+    {},
+    callout(
+      "warn",
+      link(`#/messages/${patient}`, patientName(me, patient)),
+      ": ",
+      t("Some records could not be opened, so messages may be missing."),
+    ),
+  );
+
+/** @param {Session} me @param {Message} message @param {Listed[]} records */
+function messageRow(me, message, records) {
+  const { record, subject, conversation, isOpened } = message;
+  const sender = record.author === record.owner ? "" : `${me.authorOf(record)} · `;
+  return h(
+    "li",
+    { class: "entry" },
+    h(
+      "div",
+      { class: "bar" },
+      link(`#/patient/${record.owner}`, patientName(me, record.owner)),
+      h("small", {}, sender, moment(record.created)),
+    ),
+    subject && h("strong", { dir: "auto" }, subject),
+    messageBody(me, message),
+    actions(
+      buttonLink(`#/messages/${record.owner}/${conversation}`, t("Reply"), { main: true }),
+      isOpened && step(t("Mark as read"), () => markSeen(me, records, [record]), false),
+    ),
+  );
+}

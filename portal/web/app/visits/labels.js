@@ -1,0 +1,41 @@
+// Times and fees as text. Times are in the browser's time zone, and name it.
+
+import { money, t } from "../texts.js";
+
+/** @import { FreeSlot } from "../model.js" */
+/** @typedef {{ start: number, end: number }} Period */
+
+const { lang } = document.documentElement;
+const locale = navigator.languages.find((it) => it.startsWith(lang)) ?? lang;
+const DAYS = new Intl.DateTimeFormat(locale, { dateStyle: "full" });
+const TIMES = new Intl.DateTimeFormat(locale, { hour: "numeric", minute: "2-digit", timeZoneName: "short" });
+
+export const TIME_ZONE = TIMES.resolvedOptions().timeZone.replaceAll("_", " ");
+
+/** @param {Period} period */
+export const dayOf = ({ start }) => DAYS.format(1000 * start);
+
+/** @param {Period} period */
+export const timeOf = ({ start }) => TIMES.format(1000 * start);
+
+/** @param {Period} period */
+export const whenOf = (period) => `${dayOf(period)}, ${timeOf(period)}`;
+
+/** @param {Period} period */
+const minutesOf = ({ start, end }) => Math.ceil((end - start) / 60);
+
+/** @param {Period} period */
+export const lengthOf = (period) => t("{count} minutes", { count: minutesOf(period) });
+
+/** @param {number} rate */
+export const feeOf = (rate) => (rate ? t("{rate} per minute", { rate: money(rate) }) : t("No fee"));
+
+/** @param {Period} period @param {number} rate */
+export const depositOf = (period, rate) => BigInt(rate) * BigInt(minutesOf(period));
+
+/** @param {FreeSlot[]} slots @returns {[string, FreeSlot[]][]} */
+export function byDay(slots) {
+  const days = new Map();
+  for (const it of slots) days.set(dayOf(it.slot), [...(days.get(dayOf(it.slot)) ?? []), it]);
+  return [...days];
+}

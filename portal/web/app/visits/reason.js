@@ -1,0 +1,118 @@
+// The reason for a visit is an encrypted record whose id is that of the visit's request.
+// A grant for that record and the patient's name lets the doctor read both without access to the chart.
+
+import { chartOf, PROFILE, rememberNames } from "../chart.js";
+import { h } from "../dom.js";
+import { lines } from "../forms.js";
+import { contentsOf } from "../health/contents.js";
+import { faint } from "../parts.js";
+import { profileOf } from "../profile.js";
+import { all, jsonIn, object, text, textOf, utf8 } from "../sdk.js";
+import { t } from "../texts.js";
+import { Mistake } from "../trouble.js";
+
+/** @import { Grant, Match } from "../model.js" */
+/** @import { Listed } from "../sdk.js" */
+/** @import { Session } from "../session.js" */
+
+const APPOINTMENT = "appointment";
+const REASON_CHARS_MAX = 2000;
+/** How long after the visit the doctor can read its reason. */
+const SHARED_SECONDS = 7 * 86_400;
+
+/** Reasons that could not be stored, by request id. @type {Map<string, string>} */
+const unsent = new Map();
+
+/** @param {string} [request] whose unsent reason is filled in */
+export function reasonFields(request = "") {
+  const field = lines(t("Reason for the visit"), "reason", { maxlength: REASON_CHARS_MAX });
+  field.querySelector("textarea")?.append(unsent.get(request) ?? "");
+  return [
+    field,
+    faint(
+      t(
+        "This doctor can read your name, date of birth and this reason until a week after the visit. People you share your chart with can read it too.",
+      ),
+    ),
+  ];
+}
+
+/** @param {Session} me @param {Match} visit @param {string} description */
+export async function addReason(me, visit, description) {
+  unsent.set(visit.request, description);
+  const [start, end] = [visit.start, visit.end].map((it) => new Date(1000 * it).toISOString());
+  const participant = [visit.patient, visit.practitioner].map((value) => ({
+    actor: { identifier: { system: "urn:carecord:person", value } },
+    status: "accepted",
+  }));
+  const appointment = { resourceType: "Appointment", status: "booked", description, start, end, participant };
+  const card = { title: t("Reason for the visit"), kind: APPOINTMENT, source: (await profileOf(me)).name };
+  await me.person.records.add(utf8(JSON.stringify(appointment)), { id: visit.request, card });
+  unsent.delete(visit.request);
+  await shareReason(me, visit);
+}
+
+/** @param {Session} me @param {Match} visit */
+export async function shareReason(me, { request, practitioner, end }) {
+  await refuseIfBlocked(me, practitioner);
+  const name = (await chartOf(me, me.id)).find(
+    (it) => it.card?.kind === PROFILE && it.author === me.id && it.status === "active",
+  );
+  await me.person.consent.give({
+    grantee: { subject: practitioner },
+    verbs: ["read"],
+    purposes: ["TREAT"],
+    until: end + SHARED_SECONDS,
+    scope: { records: name ? [request, name.id] : [request] },
+  });
+}
+
+/** Any permit lifts the denial that ended a person's access, and a booking must not do that unnoticed. @param {Session} me @param {string} doctor */
+export async function refuseIfBlocked(me, doctor) {
+  const blocks = (/** @type {Grant} */ { effect, scope }) =>
+    effect === "deny" && !scope.records.length && !scope.tags.length;
+  if ((await grantsTo(me, doctor)).some(blocks))
+    throw new Mistake(
+      t(
+        "You have blocked this doctor, so they could not read your name or reason. Remove the block under Sharing first.",
+      ),
+    );
+}
+
+/** Revokes the grant that `shareReason` gave. @param {Session} me @param {Match} visit */
+export async function unshareReason(me, { request, practitioner, end }) {
+  for (const grant of await grantsTo(me, practitioner))
+    if (grant.effect === "permit" && grant.until === end + SHARED_SECONDS && grant.scope.records.includes(request))
+      await me.person.consent.revoke(grant);
+}
+
+/** @param {Session} me @param {string} doctor */
+const grantsTo = async (me, doctor) =>
+  (await all(me.contracts.consent.listMine)).filter(
+    ({ grantee, revoked, until }) => !revoked && until > me.now() && "subject" in grantee && grantee.subject === doctor,
+  );
+
+/** Undefined if `records` has no reason for this visit. @param {Session} me @param {Match} visit @param {Listed[]} records */
+export async function reasonLine(me, { request, patient }, records) {
+  const record = records.find((it) => it.id === request && it.author === patient);
+  if (!record) return undefined;
+  const { content, error } = (await contentsOf(me, [record])).get(record.id) ?? {};
+  if (!content) throw error;
+  const reason = text(object(jsonIn(textOf(content))).description);
+  return h("p", { class: "written quoted", dir: "auto" }, reason);
+}
+
+/** Looks a patient's name up unless it is known, which adds an entry to their access log. @param {Session} me @param {string} patient @param {Listed[]} records */
+export async function learnName(me, patient, records) {
+  if (me.kept.names?.[patient]) return;
+  const own = records.filter((it) => it.owner === patient && it.author === patient);
+  const listed = await me.withCards(own.sort((a, b) => b.created - a.created));
+  await rememberNames(me, listed);
+  // A profile that was changed after the booking is a new record, which the visit's grant does not cover.
+  const reason = listed.find((it) => it.card?.kind === APPOINTMENT);
+  if (reason?.card?.source && !me.kept.names?.[patient])
+    await me.remember({ names: { ...me.kept.names, [patient]: { name: reason.card.source, record: reason.id } } });
+}
+
+/** @param {Session} me @param {string} patient */
+export const patientName = (me, patient) => me.kept.names?.[patient]?.name || t("Patient (name not available)");

@@ -1,0 +1,96 @@
+// A visit as its clinician sees it: the patient, the reason, and the next steps.
+
+import { h } from "../dom.js";
+import { button } from "../forms.js";
+import { callout, deferred, faint, link } from "../parts.js";
+import { hex, randomId, sha256 } from "../sdk.js";
+import { go } from "../shell.js";
+import { money, t } from "../texts.js";
+import { cost, isCurrent, isOpen, OFF, timingOf } from "../visit.js";
+import { learnName, patientName, reasonLine } from "./reason.js";
+import { step, visitRow } from "./row.js";
+
+/** @import { Child } from "../dom.js" */
+/** @import { Channel } from "../model.js" */
+/** @import { Listed } from "../sdk.js" */
+/** @import { Session } from "../session.js" */
+/** @import { Visit } from "../visit.js" */
+
+/** Records are opened only for a current visit. @param {Session} me @param {Visit} visit @param {() => Promise<Listed[]>} readable @param {Child} [more] */
+export function scheduleRow(me, visit, readable, more) {
+  const name = () => h("p", {}, link(`#/patient/${visit.patient}`, patientName(me, visit.patient)));
+  const about = async () => {
+    const records = await readable();
+    await learnName(me, visit.patient, records);
+    const reason = await reasonLine(me, visit, records).catch(() =>
+      callout("warn", t("The reason could not be opened. Try again later.")),
+    );
+    return [name(), reason ?? faint(t("No reason has been shared with you yet."))];
+  };
+  return visitRow(me, visit, isCurrent(me, visit) ? deferred(about()) : name(), more, ...stepsOf(me, visit));
+}
+
+/** Lists the readable records once, when they are first needed. @param {Session} me */
+export function readableOnce(me) {
+  /** @type {Promise<Listed[]> | undefined} */
+  let records;
+  return () => {
+    records ??= me.readable();
+    return records;
+  };
+}
+
+/** @param {Session} me @param {Visit} visit */
+function stepsOf(me, visit) {
+  const [{ appointments, channels }, { id, status, payment }] = [me.contracts, visit];
+  const { hasBegun, isOverdue } = timingOf(me, visit);
+  const isUnpaid = isOpen(visit) && (status === "done" || OFF.includes(status));
+  const sure = t("Cancel this visit? The time will not be offered to other patients.");
+  return [
+    status === "offered" && !hasBegun && step(t("Accept"), () => appointments.accept(id)),
+    status === "offered" && step(t("Decline"), () => appointments.decline(id), false),
+    status === "checked-in" && step(t("Start visit"), () => appointments.start(id)),
+    status === "running" && step(t("End visit"), () => appointments.stop(id)),
+    (status === "accepted" || (status === "confirmed" && !hasBegun)) &&
+      button(t("Cancel visit"), () => cancel(me, visit), { sure }),
+    status === "confirmed" && isOverdue && step(t("Report a no-show"), () => appointments.noShow(id), false),
+    payment && isUnpaid && status === "done" && !payment.invoice && charging(me, visit, payment),
+    payment &&
+      isUnpaid &&
+      !payment.closing &&
+      step(t("Refund deposit"), () => channels.closeUnilateral(payment.id, {}), false),
+  ];
+}
+
+/** @param {Session} me @param {Visit} visit */
+async function cancel(me, visit) {
+  const { release, withdrawSlot } = me.contracts.appointments;
+  await release(visit.id);
+  const isRemoved =
+    timingOf(me, visit).hasBegun ||
+    (await withdrawSlot(visit.slot).then(
+      () => true,
+      () => false,
+    ));
+  go(
+    isRemoved
+      ? t("The visit has been cancelled.")
+      : t("The visit has been cancelled, but its time could not be removed. Check your available times."),
+  );
+}
+
+/** A visit that overruns costs no more than its deposit. @param {Session} me @param {Visit} visit @param {Channel} payment */
+function charging(me, visit, payment) {
+  const { seconds, total } = cost(visit, visit.stopped ?? 0);
+  const covered = 60 * Number(BigInt(payment.depositPayer) / BigInt(visit.rate || 1));
+  const charged = seconds <= covered ? { seconds, total } : cost(visit, (visit.started ?? 0) + covered);
+  return step(t("Charge {amount}", { amount: money(charged.total) }), async () => {
+    const hash = hex(await sha256([randomId(), visit.id]));
+    await me.contracts.channels.invoice(payment.id, {
+      hash,
+      meterSeconds: charged.seconds,
+      extras: "0",
+      total: `${charged.total}`,
+    });
+  });
+}
