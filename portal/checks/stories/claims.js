@@ -26,7 +26,10 @@ export async function claims(stage) {
     { search: "billing-clerk", who: { label: "billing-clerk (Insurer)" } },
     "Give access",
   );
+  await cast.patient.sees("does not handle your hospital's bills yet");
   cast.paper = await enrol(cast, "100");
+  await cast.patient.click("Give access");
+  await cast.patient.sees("Your insurer now has access.");
   cast.statements = await decide(cast);
   for (const step of [settle, statements, instalments, appeal, invoice]) await step(cast);
 }
@@ -149,7 +152,6 @@ async function appeal({ sdk, paper, patient, statements }) {
 async function invoice({ sdk, patient }) {
   const terms = { currency: "CARE", depositPayer: "1800", depositPayee: "0", mode: "uni", rate: "60" };
   const { id } = await sdk.patient.contracts.channels.open({ ...terms, payee: sdk.doctor.id, expires: now() + 86_400 });
-  await sdk.doctor.contracts.channels.accept(id);
   const hash = randomId().repeat(2);
   await sdk.doctor.contracts.channels.invoice(id, { hash, meterSeconds: 600, extras: "0", total: "600" });
   await owes(patient, ["852.00"], true);

@@ -73,6 +73,10 @@ async function takePart({ sdk, patient, doctor, lead, sheet }) {
   await patient.click("Leave study");
   await lead.go("#/");
   await lead.sees("No data from current participants.");
+  await patient.unfold("Information sheets in your chart");
+  await patient.click(TITLE);
+  await patient.page.getByRole("button", { name: /^Hide/ }).first().waitFor();
+  await patient.shot("study-sheet");
 }
 
 const publish = ({ stage, as }, ...more) =>

@@ -9,6 +9,7 @@ import { go } from "../shell.js";
 import { staffPicker } from "../staff.js";
 import { day, t } from "../texts.js";
 import { trailRow } from "../trail.js";
+import { Mistake } from "../trouble.js";
 
 /** @import { Grant } from "../model.js" */
 /** @import { Person } from "../sdk.js" */
@@ -85,12 +86,19 @@ function allowing(me) {
   ];
   return form(fields, t("Give access"), async (typed) => {
     const [org, subject] = typed.text("who").split(" ");
-    await (await enterWith(me, org)).consent.give({
-      grantee: { subject },
-      verbs: ["read"],
-      purposes: ["HPAYMT"],
-      until: me.now() + YEAR_SECONDS,
-    });
+    await (await enterWith(me, org)).consent
+      .give({
+        grantee: { subject },
+        verbs: ["read"],
+        purposes: ["HPAYMT"],
+        until: me.now() + YEAR_SECONDS,
+      })
+      .catch((error) => {
+        // A clerk is registered in a circle when they first create or import one of its plans.
+        throw error.code === "CR-CC-030"
+          ? new Mistake(t("This person does not handle your hospital's bills yet. Ask your insurer whom to choose."))
+          : error;
+      });
     go(t("Your insurer now has access."));
   });
 }

@@ -3,7 +3,7 @@
 import { chartOf } from "../../chart.js";
 import { button } from "../../forms.js";
 import { contentsOf } from "../../health/contents.js";
-import { actions, card, empty, faint, tag } from "../../parts.js";
+import { actions, card, empty, faint, folded, link, row, rows, tag } from "../../parts.js";
 import { all, jsonIn, randomId, textOf, utf8 } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { cohorts } from "../../studies/cohorts.js";
@@ -21,13 +21,17 @@ export async function page(me) {
   const parties = invited.sort((a, b) => b.until - a.until);
   const plain = await Promise.all(parties.map((it) => me.person.agreed.research.get(it.study)));
   // A patient must be able to leave a study while the vaults are down.
-  const studies = await described(plain, plain.some(lacksSheet) ? await sheetsInChart(me).catch(() => []) : []);
+  const copies = plain.some(lacksSheet) ? await sheetsInChart(me).catch(() => []) : [];
+  const studies = await described(
+    plain,
+    copies.map((it) => it.sheet),
+  );
   const keep = (/** @type {Sheet} */ sheet) =>
     me.person.records
       .add(utf8(JSON.stringify(sheet)), { card: { title: sheet.title, kind: SHEET_KIND } })
       .then(() => go());
   return {
-    title: t("Studies"),
+    title: t("Research"),
     content: [
       faint(t("Taking part in research is voluntary, and you can leave at any time.")),
       !studies.length &&
@@ -35,6 +39,7 @@ export async function page(me) {
       studies.map((it, at) => invitation(me, parties[at], it)),
       studies.some(lacksSheet) && card(t("Import an information sheet"), sheetForm(plain, keep)),
       pools,
+      copies.length > 0 && copyList(copies),
     ],
   };
 }
@@ -42,8 +47,17 @@ export async function page(me) {
 /** @param {Session} me */
 async function sheetsInChart(me) {
   const records = (await chartOf(me, me.id)).filter((it) => it.card?.kind === SHEET_KIND && it.status === "active");
-  return Array.from((await contentsOf(me, records)).values(), ({ content }) => content && jsonIn(textOf(content)));
+  const contents = await contentsOf(me, records);
+  return records.map((it) => ({ ...it, sheet: jsonIn(textOf(contents.get(it.id)?.content ?? new Uint8Array())) }));
 }
+
+/** @param {import("../../sdk.js").Listed[]} copies */
+const copyList = (copies) =>
+  folded(
+    t("Information sheets in your chart"),
+    faint(t("Anyone who can see your chart can read these. Open one to hide or delete it.")),
+    rows(copies, (it) => row(link(`#/record/${it.id}`, it.card?.title ?? ""), [day(it.created)]), ""),
+  );
 
 /** @param {Session} me @param {Party} party @param {Described} study */
 function invitation(me, { status, until }, study) {
