@@ -14,7 +14,9 @@ const unique = (name) => `${name}-sample-${++count}`;
 export async function newPatient(stage, name) {
   const patient = await user(stage, unique("patient"), "HospitalA", "patient");
   const profile = { resourceType: "Patient", name: [{ text: stage.secret(name) }] };
-  await patient.person.records.add(Buffer.from(JSON.stringify(profile)), { card: { title: name, kind: "profile" } });
+  await patient.person.records.add(Buffer.from(JSON.stringify(profile)), {
+    card: { title: name, kind: "profile", date: "1980-02-03" },
+  });
   return patient;
 }
 

@@ -52,6 +52,7 @@ async function answering({ stage, cleo, dan, doctor }) {
     "Dan Synthetic",
     "Plain text from a script",
   );
+  await doctor.sees("Born 3 Feb 1980 · Identity not verified");
   await doctor.shot("inbox");
   assert.deepEqual((await doctor.saved("Download")).buffer, FILE.buffer);
   await doctor.click("Mark as read", "Dan Synthetic");

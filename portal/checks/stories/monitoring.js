@@ -50,7 +50,7 @@ async function readings(cast) {
     severity: "critical",
   });
   const proof = { seq, index: 1, leaf: hex(leaves[1]), path: [hex(leaves[0])] };
-  const alert = await device.contracts.telemetry.raiseAlert({ id: randomId(), rule: rule.id, ...proof });
+  await device.contracts.telemetry.raiseAlert({ id: randomId(), rule: rule.id, ...proof });
   await visitor.go("#/monitoring");
   await seesRow(visitor, "Critical", "Not yet acknowledged");
   await visitor.unfold("Show as a table");
@@ -60,7 +60,11 @@ async function readings(cast) {
   await visitor.unfold("Breaks in recording");
   await visitor.sees("was not worn");
   await visitor.shot("monitoring");
-  await practitioner.contracts.telemetry.ack(alert.id);
+  const doctor = await cast.stage.visitor("pulse-practitioner");
+  await doctor.go("#/inbox");
+  await doctor.shot("inbox-alert");
+  await doctor.click("Acknowledge", "Critical");
+  await doctor.sees("No open alerts.");
 }
 
 async function missing(cast) {

@@ -72,6 +72,7 @@ fn alerts(play: &mut Play<'_>) -> Result<(), String> {
                      "leaf": c.id("leaf"), "path": []})]
     })?;
     play.by("patient").call("telemetry:ListAlerts", |c| args![c.id("link"), "", "10"])?;
+    play.by("practitioner").own().call("telemetry:ListOpenAlerts", |_| args!["", "10"])?;
     play.pass(ANSWER_SECONDS)?;
     play.by("patient").call("telemetry:Escalate", |c| args![c.id("alert")])?;
     play.by("practitioner").call("telemetry:Ack", |c| args![c.id("alert")])?;

@@ -9,6 +9,7 @@ mod anchor;
 pub mod events;
 mod links;
 pub mod model;
+pub mod open_alerts;
 mod prove;
 mod rules;
 pub mod statement;
@@ -174,6 +175,16 @@ fn views(contract: Contract) -> Contract {
             )
             .roles(VIEWERS)
             .errors(&[PERSON, ABSENT, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
+                "ListOpenAlerts",
+                "lists the alerts that the caller may acknowledge, for `limit` patients at a time",
+                &["after", "limit"],
+                open_alerts::list,
+            )
+            .roles(&["practitioner"])
+            .errors(&[PERSON, LIMIT, codes::VALUE]),
         )
         .function(
             Function::evaluate(

@@ -3,9 +3,9 @@
 import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
 import { h } from "../dom.js";
 import { messageBody, openMessages } from "../message.js";
-import { actions, buttonLink, callout, link } from "../parts.js";
+import { actions, buttonLink, callout } from "../parts.js";
+import { patientLabel, patientLink } from "../patient-label.js";
 import { moment, t } from "../texts.js";
-import { learnName, patientName } from "../visits/reason.js";
 import { step } from "../visits/row.js";
 import { oldestFirst } from "./format.js";
 import { markSeen, sortOut, unseenRecords } from "./unread.js";
@@ -45,8 +45,9 @@ export async function unreadRows(me, records) {
 async function check(me, patient, unseen, records) {
   try {
     const { messages, others, unknown } = await sortOut(me, await me.withCards(unseen));
-    if (messages.length) await learnName(me, patient, records);
-    return { patient, others, messages: await openMessages(me, messages), isComplete: !unknown };
+    if (!messages.length) return { patient, others, messages: [], isComplete: !unknown };
+    const [label, opened] = await Promise.all([patientLabel(me, patient, records), openMessages(me, messages)]);
+    return { patient, others, messages: opened.map((it) => ({ ...it, label })), isComplete: !unknown };
   } catch {
     return { patient, others: [], messages: [], isComplete: false };
   }
@@ -57,27 +58,17 @@ const warningRow = (me, patient) =>
   h(
     "li",
     {},
-    callout(
-      "warn",
-      link(`#/messages/${patient}`, patientName(me, patient)),
-      ": ",
-      t("Some records could not be opened, so messages may be missing."),
-    ),
+    callout("warn", patientLink(me, patient), ": ", t("Some records could not be opened, so messages may be missing.")),
   );
 
-/** @param {Session} me @param {Message} message @param {Listed[]} records */
+/** @param {Session} me @param {Message & { label: Node }} message @param {Listed[]} records */
 function messageRow(me, message, records) {
   const { record, subject, conversation, isOpened } = message;
   const sender = record.author === record.owner ? "" : `${me.authorOf(record)} · `;
   return h(
     "li",
     { class: "entry" },
-    h(
-      "div",
-      { class: "bar" },
-      link(`#/patient/${record.owner}`, patientName(me, record.owner)),
-      h("small", {}, sender, moment(record.created)),
-    ),
+    h("div", { class: "bar" }, message.label.cloneNode(true), h("small", {}, sender, moment(record.created))),
     subject && h("strong", { dir: "auto" }, subject),
     messageBody(me, message),
     actions(

@@ -1,9 +1,9 @@
 // The remote-monitoring alerts that wait for a clinician.
 
-import { link, row, tag } from "../parts.js";
+import { deferred, row, tag } from "../parts.js";
+import { patientLabel } from "../patient-label.js";
 import { all } from "../sdk.js";
 import { moment, t } from "../texts.js";
-import { learnName, patientName } from "../visits/reason.js";
 import { step } from "../visits/row.js";
 
 /** @import { OpenAlert } from "../model.js" */
@@ -15,19 +15,14 @@ const rank = (/** @type {OpenAlert} */ { alert }) => ["critical", "warning", "no
 /** The most severe first. @param {Session} me @param {() => Promise<Listed[]>} readable */
 export async function alertRows(me, readable) {
   const open = await all(me.contracts.telemetry.listOpenAlerts);
-  // An alert is shown even if its patient's name cannot be read.
-  for (const patient of new Set(open.map((it) => it.patient)))
-    await readable()
-      .then((records) => learnName(me, patient, records))
-      .catch(() => {});
-  return open.sort((a, b) => rank(a) - rank(b) || a.alert.at - b.alert.at).map((it) => alertRow(me, it));
+  return open.sort((a, b) => rank(a) - rank(b) || a.alert.at - b.alert.at).map((it) => alertRow(me, it, readable()));
 }
 
-/** @param {Session} me @param {OpenAlert} open */
-function alertRow(me, { patient, alert }) {
+/** @param {Session} me @param {OpenAlert} open @param {Promise<Listed[]>} records */
+function alertRow(me, { patient, alert }, records) {
   const tags = { notice: tag(t("Notice")), warning: tag(t("Warning"), "warn"), critical: tag(t("Critical"), "danger") };
   return row(
-    link(`#/patient/${patient}`, patientName(me, patient)),
+    deferred(patientLabel(me, patient, records)),
     [moment(alert.at), alert.level > 0 && t("Escalated")],
     tags[alert.severity],
     step(t("Acknowledge"), () => me.contracts.telemetry.ack(alert.id), false),

@@ -7,6 +7,7 @@ import { composer } from "../messages/compose.js";
 import { conversationsIn } from "../messages/format.js";
 import { markSeen, sortOut, unreadMessages } from "../messages/unread.js";
 import { callout, card, deferred, empty, link, row, rows, tag } from "../parts.js";
+import { patientLabel } from "../patient-label.js";
 import { moment, t } from "../texts.js";
 
 /** @import { Conversation, Message } from "../messages/format.js" */
@@ -39,7 +40,7 @@ export async function page(me, patient = me.id, id) {
           "div",
           { class: "bar" },
           shown && link(`#/messages/${patient}`, t("All conversations")),
-          patient !== me.id && link(`#/patient/${patient}`, t("Open chart")),
+          patient !== me.id && (await patientLabel(me, patient, chart)),
         ),
       !unread && noMarks(),
       isIncomplete && callout("warn", t("Some records could not be opened, so messages may be missing.")),

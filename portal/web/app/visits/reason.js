@@ -1,7 +1,7 @@
 // The reason for a visit is an encrypted record whose id is that of the visit's request.
 // A grant for that record and the patient's name lets the doctor read both without access to the chart.
 
-import { chartOf, PROFILE, rememberNames } from "../chart.js";
+import { chartOf, PROFILE } from "../chart.js";
 import { h } from "../dom.js";
 import { lines } from "../forms.js";
 import { contentsOf } from "../health/contents.js";
@@ -15,7 +15,8 @@ import { Mistake } from "../trouble.js";
 /** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
 
-const APPOINTMENT = "appointment";
+/** The kind in its metadata. */
+export const APPOINTMENT = "appointment";
 const REASON_CHARS_MAX = 2000;
 /** How long after the visit the doctor can read its reason. */
 const SHARED_SECONDS = 7 * 86_400;
@@ -101,18 +102,3 @@ export async function reasonLine(me, { request, patient }, records) {
   const reason = text(object(jsonIn(textOf(content))).description);
   return h("p", { class: "written quoted", dir: "auto" }, reason);
 }
-
-/** Looks a patient's name up unless it is known, which adds an entry to their access log. @param {Session} me @param {string} patient @param {Listed[]} records */
-export async function learnName(me, patient, records) {
-  if (me.kept.names?.[patient]) return;
-  const own = records.filter((it) => it.owner === patient && it.author === patient);
-  const listed = await me.withCards(own.sort((a, b) => b.created - a.created));
-  await rememberNames(me, listed);
-  // A profile that was changed after the booking is a new record, which the visit's grant does not cover.
-  const reason = listed.find((it) => it.card?.kind === APPOINTMENT);
-  if (reason?.card?.source && !me.kept.names?.[patient])
-    await me.remember({ names: { ...me.kept.names, [patient]: { name: reason.card.source, record: reason.id } } });
-}
-
-/** @param {Session} me @param {string} patient */
-export const patientName = (me, patient) => me.kept.names?.[patient]?.name || t("Patient (name not available)");

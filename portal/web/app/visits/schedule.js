@@ -2,12 +2,13 @@
 
 import { h } from "../dom.js";
 import { button } from "../forms.js";
-import { callout, deferred, faint, link } from "../parts.js";
+import { callout, deferred, faint } from "../parts.js";
+import { patientLabel, patientLink } from "../patient-label.js";
 import { hex, randomId, sha256 } from "../sdk.js";
 import { go } from "../shell.js";
 import { money, t } from "../texts.js";
 import { cost, isCurrent, isOpen, OFF, timingOf } from "../visit.js";
-import { learnName, patientName, reasonLine } from "./reason.js";
+import { reasonLine } from "./reason.js";
 import { step, visitRow } from "./row.js";
 
 /** @import { Child } from "../dom.js" */
@@ -18,16 +19,21 @@ import { step, visitRow } from "./row.js";
 
 /** Records are opened only for a current visit. @param {Session} me @param {Visit} visit @param {() => Promise<Listed[]>} readable @param {Child} [more] */
 export function scheduleRow(me, visit, readable, more) {
-  const name = () => h("p", {}, link(`#/patient/${visit.patient}`, patientName(me, visit.patient)));
   const about = async () => {
     const records = await readable();
-    await learnName(me, visit.patient, records);
+    const label = await patientLabel(me, visit.patient, records);
     const reason = await reasonLine(me, visit, records).catch(() =>
       callout("warn", t("The reason could not be opened. Try again later.")),
     );
-    return [name(), reason ?? faint(t("No reason has been shared with you yet."))];
+    return [label, reason ?? faint(t("No reason has been shared with you yet."))];
   };
-  return visitRow(me, visit, isCurrent(me, visit) ? deferred(about()) : name(), more, ...stepsOf(me, visit));
+  return visitRow(
+    me,
+    visit,
+    isCurrent(me, visit) ? deferred(about()) : h("p", {}, patientLink(me, visit.patient)),
+    more,
+    ...stepsOf(me, visit),
+  );
 }
 
 /** Lists the readable records once, when they are first needed. @param {Session} me */

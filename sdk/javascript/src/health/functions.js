@@ -55,7 +55,7 @@ export const FUNCTIONS = {
   },
   telemetry: {
     submit: "LinkDevice AcceptLink UnlinkDevice Anchor SetRule EndRule RaiseAlert Ack Escalate",
-    evaluate: "ProveSample GetLink ListLinks ListBatches ListAlerts",
+    evaluate: "ProveSample GetLink ListLinks ListBatches ListOpenAlerts ListAlerts",
   },
   token: {
     submit: "Init Mint Burn Transfer Approve TransferFrom Compact CompactBurnt Hold ReleaseHold RecordReceipt WriteNote RedeemNote",

@@ -584,6 +584,8 @@ export interface Contracts {
     listLinks(after: string, limit: number): Promise<Page<Link>>;
     /** Lists the batches of a link, oldest first. For patient, device, practitioner. */
     listBatches(linkId: string, after: string, limit: number): Promise<Page<Batch>>;
+    /** Lists the alerts that the caller may acknowledge, for `limit` patients at a time. For practitioner. */
+    listOpenAlerts(after: string, limit: number): Promise<Page<OpenAlert>>;
     /** Lists the alerts of a link, oldest first. For patient, device, practitioner. */
     listAlerts(linkId: string, after: string, limit: number): Promise<Page<Alert>>;
   };
@@ -1545,6 +1547,10 @@ export type Object = {
   owner: string;
   placed: NewObject;
   replicas: Replica[];
+};
+export type OpenAlert = {
+  alert: Alert;
+  patient: string;
 };
 export type OpenResult = {
   decision: ("permit" | "deny");

@@ -168,6 +168,13 @@ impl Person {
     pub async fn alerts(&self, link: &Id) -> Result<Vec<Alert>, Error> {
         self.list("telemetry:ListAlerts", &[link.to_string()]).await
     }
+
+    /// The alerts of all patients that the calling practitioner may acknowledge.
+    pub async fn open_alerts(
+        &self,
+    ) -> Result<Vec<carecord_health::telemetry::open_alerts::OpenAlert>, Error> {
+        self.list("telemetry:ListOpenAlerts", &[]).await
+    }
 }
 
 #[cfg(test)]

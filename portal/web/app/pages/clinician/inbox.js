@@ -1,11 +1,14 @@
 // One inbox over all patients. Each part loads by itself, so one that fails does not hide the others.
 
+import { h } from "../../dom.js";
+import { button } from "../../forms.js";
 import { unreadRows } from "../../messages/inbox.js";
 import { alertRows } from "../../monitoring/alerts.js";
-import { deferred, panel, rows } from "../../parts.js";
+import { deferred, faint, panel, rows } from "../../parts.js";
 import { readPrivate, updatePrivate } from "../../private-store.js";
 import { referralRows } from "../../referrals.js";
-import { t } from "../../texts.js";
+import { go } from "../../shell.js";
+import { moment, t } from "../../texts.js";
 import { isUpcoming, scheduleOf } from "../../visit.js";
 import { requestRows } from "../../visits/requests.js";
 import { step, VISITS_AT_ONCE } from "../../visits/row.js";
@@ -25,6 +28,12 @@ export function page(me) {
   return {
     title: t("Inbox"),
     content: [
+      h(
+        "div",
+        { class: "bar" },
+        faint(t("Last checked: {moment}", { moment: moment(me.now()) })),
+        button(t("Refresh"), () => go()),
+      ),
       part("pulse", t("Monitoring alerts"), alertRows(me, readable), t("No open alerts.")),
       part(
         "message",

@@ -1,0 +1,67 @@
+//! The alerts that wait for a practitioner, across all of their patients.
+
+use carecord_chaincode::{Context, ContractError, codes, json_object};
+
+use crate::{
+    consent::lists::granting_patient,
+    ids::Id,
+    model::Subject,
+    page::{self, Page},
+    person,
+    telemetry::{links, model::Alert, store},
+    vocabulary::Verb,
+};
+
+/// In a bookmark, it comes after everything of one patient.
+const LAST_ID: &str = "ffffffffffffffffffffffffffffffff";
+
+json_object! {
+    /// An alert that nobody has acknowledged.
+    pub struct OpenAlert {
+        /// Whose device raised it.
+        pub patient: Id,
+        /// The alert.
+        pub alert: Alert,
+    }
+}
+
+/// `ListOpenAlerts(after, limit)`: those that the caller may acknowledge. A page covers `limit` patients.
+pub(super) fn list(
+    context: &mut Context<'_>,
+    after: String,
+    limit: u32,
+) -> Result<Page<OpenAlert>, ContractError> {
+    let caller = person::caller(context)?;
+    let (mut items, mut next) = (Vec::new(), after);
+    for _ in 0..page::limit(limit)? {
+        let Some(patient) = granting_patient(context, &caller, &next)? else {
+            return Ok(Page { items, next: String::new() });
+        };
+        let of_patient = page::whole(context, store::OF_PATIENT, &[patient.as_str()])?;
+        for link in of_patient.into_iter().flatten().filter_map(Id::new) {
+            items.extend(of_link(context, &caller, &link)?);
+        }
+        next = format!("{patient}~{LAST_ID}");
+    }
+    Ok(Page { items, next })
+}
+
+fn of_link(
+    context: &mut Context<'_>,
+    caller: &Subject,
+    id: &Id,
+) -> Result<Vec<OpenAlert>, ContractError> {
+    let mut open = Vec::new();
+    let Some(link) = links::find(context, id)? else { return Ok(open) };
+    if !links::permits(context, &link, caller, Verb::Notify)? {
+        return Ok(open);
+    }
+    for attributes in page::whole(context, "tlalerts", &[id.as_str()])? {
+        let id = attributes.last().and_then(|id| Id::new(id.as_str()));
+        let id = id.ok_or_else(|| codes::FAILED.because("an alert's mark cannot be read"))?;
+        let waiting =
+            context.get::<Alert>(&store::alert(&id))?.filter(|it| it.acknowledged.is_none());
+        open.extend(waiting.map(|alert| OpenAlert { patient: link.patient.clone(), alert }));
+    }
+    Ok(open)
+}
