@@ -74,6 +74,7 @@ function constant(file, names) {
 export function careTables() {
   const definitions = {
     DRUGS: JSON.parse(read("systems/definitions/drug-classes.json")),
+    COMPOUND_FIELDS: [...new Set(read("systems/definitions/elements.txt").match(/\b[a-z]+[A-Z]\w*(?==)/g))].sort(),
     RESOURCE_TYPES: read("systems/definitions/resource-types.txt").replace(/^#.*/gm, "").match(/\w+/g),
   };
   return [

@@ -25,7 +25,7 @@ test("the package runs the README's examples in a folder of its own", async (t) 
     env: { ...process.env, CARECORD_DIR: net.dir, CARECORD_PORTAL: net.url },
   });
   assert.match(`${said}`, /Blood count.*as expected.*revoke.*HospitalA.*fhir.*44300/s);
-  const rooms = ["", "/node", "/claims", "/links", "/passports"].map((it) => `import "carecord${it}";\n`);
+  const rooms = ["", "/node", "/care", "/claims", "/links", "/passports"].map((it) => `import "carecord${it}";\n`);
   writeFileSync(`${cwd}/day.mts`, rooms.join("") + readFileSync(`${sources}/examples/day.ts`));
   const strictly = `--strict --noEmit --module nodenext --target es2022 --types node --typeRoots ${sources}/node_modules/@types`;
   execFileSync(`${sources}/node_modules/.bin/tsc`, [...strictly.split(" "), "day.mts"], { cwd, stdio: "inherit" });

@@ -3,7 +3,7 @@
 import { decode, markupText } from "./markup.js";
 import { rtfText } from "./rtf.js";
 import { ATTACHMENT_ELEMENTS, HEAD_BYTES } from "./tables.js";
-import { clean, compact, string, word } from "./values.js";
+import { clean, compact, isObject, string, word } from "./values.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Attachment, Fhir } from "./types.js" */
@@ -41,22 +41,24 @@ export function attachmentBytes(attachment) {
   return binary === undefined ? undefined : bytesOf(binary);
 }
 
-/** The attachments anywhere in a value, in the order of their fields' names. @param {Fhir} value @returns {Fhir[] | undefined} */
+/** A fast test that spares most resources the sorting in `collect`. @param {Fhir} value @returns {boolean} */
+function hasAttachment(value) {
+  if (typeof value !== "object") return false;
+  if (Array.isArray(value)) return value.some(hasAttachment);
+  for (const name in value)
+    if (typeof value[name] === "object" && (holdsAttachment(value, name) || hasAttachment(value[name]))) return true;
+  return false;
+}
+
+/** The attachments anywhere in a value, in the order of their fields' names. @param {Fhir} value @returns {Fhir[]} */
 function collect(value, isAttachment = false) {
-  const isList = Array.isArray(value);
-  if (value.resourceType === "Binary") return undefined;
-  if (isAttachment && !isList) return [value];
-  /** @type {{ key: string | number, inside: Fhir[] }[] | undefined} */
-  let found;
-  for (const key of isList ? value.keys() : Object.keys(value)) {
-    const field = /** @type {Fhir} */ (value)[key];
-    if (!field || typeof field !== "object") continue;
-    const inside = collect(field, typeof key === "number" ? isAttachment : holdsAttachment(value, key));
-    if (!inside) continue;
-    found ??= [];
-    found.push({ key, inside });
-  }
-  return found?.sort((one, other) => (one.key < other.key ? -1 : 1)).flatMap((it) => it.inside);
+  if (Array.isArray(value)) return value.flatMap((it) => collect(it, isAttachment));
+  if (!isObject(value) || value.resourceType === "Binary") return [];
+  return isAttachment
+    ? [value]
+    : Object.keys(value)
+        .sort()
+        .flatMap((it) => collect(value[it], holdsAttachment(value, it)));
 }
 
 /** @param {Fhir} value @param {string} field */
@@ -67,7 +69,8 @@ const holdsAttachment = (value, field) =>
 
 /** @param {Writer} writer @param {Fhir} resource */
 export function attachmentsOf(writer, resource) {
-  return collect(resource)?.map((given) => {
+  if (!hasAttachment(resource)) return undefined;
+  return collect(resource).map((given) => {
     const content = (given.data === undefined && writer.resolve({ reference: given.url })) || given;
     const data = string(content.data);
     /** @type {Attachment} */

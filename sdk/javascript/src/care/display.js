@@ -1,7 +1,7 @@
 // The wording for people, in English or German. Texts that a source wrote are never translated.
 
 import * as ENGLISH from "./english.js";
-import { shownEntry, withoutIdentifiers } from "./shown.js";
+import { shownEntry, withoutIdentifiers, withSpacedNames } from "./shown.js";
 import { ATC, LOINC, RESOURCE_TYPES, RXNORM, SNOMED } from "./tables.js";
 import { distinct, ensure, inWords, joined } from "./values.js";
 import { readable, whenOf } from "./when.js";
@@ -53,6 +53,8 @@ class DisplayWording extends Wording {
   #isGerman;
   /** @type {Map<string, string>} */
   #labels = new Map();
+  /** @type {Map<string, string>} */
+  #tidied = new Map();
 
   /** @param {Display} display @param {Language} language */
   constructor(display, language) {
@@ -114,6 +116,7 @@ class DisplayWording extends Wording {
 
   /** @param {string} text @param {string} field */
   string(text, field) {
+    if (field === "confidentiality") return this.code({ system: "v3-Confidentiality", code: text });
     return CODED_FIELDS.test(field) ? this.#codeWord(text) : DATE_FIELDS.test(field) ? this.date(text) : text;
   }
 
@@ -121,7 +124,7 @@ class DisplayWording extends Wording {
   notice(text) {
     const known =
       text.includes("the source system ") && Object.entries(NOTICES).find(([words]) => text.includes(words));
-    if (!known) return withoutIdentifiers(text, this).replace(/\b[A-Z][a-z]+[A-Z]\w+/g, (it) => this.#codeWord(it));
+    if (!known) return withSpacedNames(withoutIdentifiers(text, this));
     const types = text
       .split(/\W/)
       .filter((it) => TYPES.has(it))
@@ -159,7 +162,7 @@ class DisplayWording extends Wording {
 
   /** @param {Fact} fact */
   entry(fact) {
-    fact.shown ??= shownEntry(fact, this);
+    fact.shown ??= shownEntry(fact, this, this.#tidied);
     return fact.shown;
   }
 

@@ -56,6 +56,10 @@ export const TERMS = {
 
 /** HL7's abbreviations, by the last part of their system and their code. */
 export const CODES = {
+  "v3-Confidentiality/N": "normal",
+  "v3-Confidentiality/R": "restricted",
+  "v3-Confidentiality/V": "very restricted",
+  "v3-ActClass/PCPR": "care provided",
   "v3-ActCode/AMB": "outpatient",
   "v3-ActCode/IMP": "inpatient",
   "v3-ActCode/EMER": "emergency",

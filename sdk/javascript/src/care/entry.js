@@ -3,12 +3,13 @@
 import { attachmentsOf } from "./attachments.js";
 import { codesOf, conceptName, otherName } from "./concept.js";
 import { doses } from "./dosage.js";
-import { componentOf, isMeasurementField, measurementOf } from "./measurement.js";
+import { componentOf, flagText, isMeasurementField, measurementOf, rangeText, valueText } from "./measurement.js";
 import { contentsOf, namingField, ownConcept, ownName, productReference, targetName } from "./names.js";
 import { statusOf } from "./status.js";
 import { ADMINISTRATIVE, EVENT_DATES, FLAW_TAG, PEOPLE, RECORDED, STATUS_FIELDS } from "./tables.js";
 import { asciiLower, at, clean, compact, firstText, groupBy, isObject, items, joined, stem, word } from "./values.js";
 
+/** @import { Fact } from "./facts.js" */
 /** @import { Item } from "./item.js" */
 /** @import { Detail, Entry, Fhir, Source } from "./types.js" */
 /** @import { Wording } from "./wording.js" */
@@ -34,9 +35,7 @@ export function describe(writer, resource, topic) {
   const w = writer.wording;
   const type = word(resource.resourceType);
   const codes = codesOf(ownConcept(writer.resolve(productReference(resource))) ?? ownConcept(resource));
-  const given = nameOf(writer, resource);
-  const name =
-    topic === "Directive" && given.startsWith(w.say("code {0}", "")) ? w.say("Advance directive, {0}", given) : given;
+  const name = titleOf(writer, resource, topic);
   const { status, phase, certainty } = statusOf(resource, w);
   const { value, quantity, flag, critical, range, outsideRange } = measurementOf(writer, resource);
   return compact({
@@ -60,6 +59,32 @@ export function describe(writer, resource, topic) {
     details: detailsOf(writer, resource, name, otherName(codes, name)),
     sources: [],
   });
+}
+
+/** A copy of a fact's entry, with its texts in the writer's wording. @param {Writer} writer @param {Fact} fact @returns {Entry} */
+export function reworded(writer, { plain, resource, topic, codes, type }) {
+  const name = titleOf(writer, resource, topic);
+  const { status, certainty } = statusOf(resource, writer.wording);
+  const entry = { ...plain };
+  entry.name = name || unnamed(type, writer.wording);
+  entry.status &&= status;
+  entry.certainty &&= certainty;
+  entry.dose &&= doses(writer, resource);
+  entry.reactions &&= reactionsOf(writer, resource);
+  entry.value &&= valueText(writer, resource);
+  entry.flag &&= flagText(resource, writer.wording);
+  entry.range &&= rangeText(writer, resource);
+  entry.components &&= items(resource.component).map((it) => componentOf(writer, it));
+  entry.attachments &&= attachmentsOf(writer, resource);
+  entry.details &&= detailsOf(writer, resource, name, otherName(codes, name));
+  return entry;
+}
+
+/** A directive that has only a code says what it is. @param {Writer} writer @param {Fhir} resource @param {string} topic */
+function titleOf(writer, resource, topic) {
+  const name = nameOf(writer, resource);
+  const isBare = topic === "Directive" && name.startsWith(writer.wording.say("code {0}", ""));
+  return isBare ? writer.wording.say("Advance directive, {0}", name) : name;
 }
 
 /** Empty if the resource names nothing. @param {Writer} writer @param {Fhir} resource */

@@ -3,7 +3,7 @@
 import { digest } from "./digest.js";
 import { ADMINISTRATIVE_FIELDS, describe, flawTags, sourceOf, unnamed } from "./entry.js";
 import { ROLES } from "./store.js";
-import { DIRECTIVE_CODES, NOT_CLINICAL } from "./tables.js";
+import { TOPICS, topicOf } from "./topic.js";
 import {
   clean,
   compare,
@@ -16,7 +16,6 @@ import {
   sortedBy,
   sortedJson,
   string,
-  texts,
   word,
 } from "./values.js";
 import { whenOf } from "./when.js";
@@ -25,47 +24,11 @@ import { Writer } from "./writer.js";
 
 /** @import { Item } from "./item.js" */
 /** @import { Store } from "./store.js" */
+/** @import { Topic } from "./topic.js" */
 /** @import { Entry, Fhir, Source } from "./types.js" */
 /** @import { When } from "./when.js" */
 /** @import { Wording } from "./wording.js" */
 /** One resource that states a fact. @typedef {{ item: Item, resource: Fhir, source: Source }} Origin */
-
-const TOPICS = {
-  Allergy: ["AllergyIntolerance"],
-  Problem: ["Condition"],
-  Medication: [],
-  Result: ["Observation", "DiagnosticReport"],
-  VitalSign: [],
-  Immunization: ["Immunization"],
-  Procedure: ["Procedure"],
-  Device: ["Device", "DeviceUseStatement"],
-  Directive: [],
-  Flag: ["Flag"],
-  Encounter: ["Encounter"],
-  Note: ["DocumentReference", "Composition", "Media", "ClinicalImpression"],
-  Other: [],
-};
-/** @typedef {keyof typeof TOPICS} Topic */
-const BY_TYPE = new Map(
-  Object.entries(TOPICS).flatMap(([topic, types]) => types.map((it) => [it, /** @type {Topic} */ (topic)])),
-);
-const LEFT_OUT = new Set(["", ...NOT_CLINICAL.split(" ")]);
-const DIRECTIVE_PATHS = ["scope", "category", "type", "code"].map((it) => `${it}.coding.code`);
-
-/** Nothing if the resource is not an entry of a chart. @param {Fhir} resource @returns {Topic | undefined} */
-function topicOf(resource) {
-  const type = word(resource?.resourceType);
-  if (LEFT_OUT.has(type)) return undefined;
-  if (type.startsWith("Medication")) return "Medication";
-  const mayBeDirective = ["Consent", "DocumentReference", "Observation", "ServiceRequest"].includes(type);
-  if (
-    mayBeDirective &&
-    DIRECTIVE_PATHS.some((path) => texts(resource, path).some((it) => DIRECTIVE_CODES.includes(it)))
-  )
-    return "Directive";
-  if (type === "Observation" && texts(resource, "category.coding.code").includes("vital-signs")) return "VitalSign";
-  return type === "ServiceRequest" && resource.doNotPerform === true ? "Flag" : (BY_TYPE.get(type) ?? "Other");
-}
 
 /** An entry together with the resources behind it. */
 export class Fact {
@@ -79,6 +42,7 @@ export class Fact {
   when;
   /** The entry in a display language. @type {Entry | undefined} */
   shown;
+  #identity = "";
 
   /** @param {Writer} writer @param {Fhir} resource @param {Topic} topic */
   constructor(writer, resource, topic) {
@@ -112,6 +76,12 @@ export class Fact {
     this.bestDate = this.plain.date ?? sortedBy(this.plain.sources, recorded).at(-1)?.date ?? "";
     this.when = whenOf(this.bestDate);
     return this;
+  }
+
+  /** Everything that it shows, apart from where it comes from. */
+  identity() {
+    this.#identity ||= JSON.stringify({ ...this.plain, flaws: undefined, sources: undefined });
+    return this.#identity;
   }
 
   /** The text of all details with this label. @param {string} label */
@@ -156,11 +126,27 @@ export function factsOf(store) {
       });
     }
   }
-  const alike = inKeyOrder(groupBy(all, (it) => JSON.stringify(it.plain)));
-  const equal = alike.flatMap((some) => (some.length > 1 ? inKeyOrder(groupBy(some, hiddenIdentity)) : [some]));
-  return equal
-    .map((same) => same[0].statedBy(same.map((it) => it.origins[0])))
-    .sort((one, other) => compare(other.when, one.when));
+  return merged(all);
+}
+
+/** Each comparison is made only among the facts that the cheaper one before it could not tell apart. @param {Fact[]} all */
+function merged(all) {
+  /** @param {Fact[][]} groups @param {(fact: Fact) => string} keyOf */
+  const split = (groups, keyOf) =>
+    groups.flatMap((some) => (some.length > 1 ? inKeyOrder(groupBy(some, keyOf)) : [some]));
+  const byName = inKeyOrder(groupBy(all, (it) => JSON.stringify([it.type, it.name])));
+  const facts = byName.flatMap((named, rank) => {
+    const byDate = [...groupBy(named, (it) => it.plain.date).values()];
+    const equal = split(
+      split(byDate, (it) => it.identity()),
+      hiddenIdentity,
+    );
+    return equal.map((same) => ({ rank, fact: same[0].statedBy(same.map((it) => it.origins[0])) }));
+  });
+  facts.sort(
+    (a, b) => compare(b.fact.when, a.fact.when) || a.rank - b.rank || compare(a.fact.identity(), b.fact.identity()),
+  );
+  return facts.map((it) => it.fact);
 }
 
 /** What tells apart two facts that read the same: their codes and attached bytes. @param {Fact} fact */

@@ -280,6 +280,10 @@ export const TERMS = {
 
 /** HL7's abbreviations, by the last part of their system and their code. */
 export const CODES = {
+  "v3-Confidentiality/N": "normal",
+  "v3-Confidentiality/R": "vertraulich",
+  "v3-Confidentiality/V": "streng vertraulich",
+  "v3-ActClass/PCPR": "Behandlung",
   "v3-ActCode/AMB": "ambulant",
   "v3-ActCode/IMP": "stationär",
   "v3-ActCode/EMER": "Notfall",
@@ -598,6 +602,7 @@ export const LABELS = {
   stage: "Stadium",
   start: "Beginn",
   started: "Begonnen",
+  state: "Region",
   status: "Status",
   "status date": "Stand vom",
   "status history": "Statusverlauf",
@@ -613,6 +618,8 @@ export const LABELS = {
   "supporting info": "Weitere Informationen",
   "supporting information": "Weitere Informationen",
   target: "Ziel",
+  "target identifier": "Kennung",
+  "target reference": "Dokument",
   "target disease": "Schützt vor",
   telecom: "Kontakt",
   text: "Text",

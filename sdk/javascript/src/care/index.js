@@ -1,10 +1,10 @@
 // The chart model of docs/concepts/chart.md: a patient's records by topic, with alerts and with what is missing.
 //
-//   const input = await chartInput(person, patient, [{ record, content, stored }, { record, error }]);
+//   const input = await chartInput(person, patient, [{ record, content }, { record, error }], "TREAT");
 //   const chart = await buildChart(input, { language: "de" });
 //
 // `record` is the ledger's entry, and the other fields are those of a result of `records.openMany`. `chartInput` asks the ledger
-// for each author: a practitioner speaks for their organisation, and anybody else is the patient or a representative.
+// who wrote each version: a practitioner speaks for their organisation, and anybody else is the patient or a representative.
 // The functions that take a chart or a part of one need the objects that `buildChart` returned, and not copies.
 
 import { invalid } from "../error.js";

@@ -1,70 +1,88 @@
 // The input of a chart, with the authors' organisations and roles from the ledger.
 
-import { pieces } from "../bytes.js";
-import { invalid } from "../error.js";
-import { distinct, ensure, string } from "./values.js";
+import { invalid, untrusted } from "../error.js";
+import { ensure, string } from "./values.js";
 
 /** @import { Bytes } from "../bytes.js" */
-/** @import { Record } from "../health/model.js" */
+/** @import { Purpose, Record } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
-/** @import { Author, Fhir, Input, InputRecord } from "./types.js" */
-/** A listed record with its content, or with the error that kept it closed. @typedef {{ record: Record, content?: Bytes, stored?: number, error?: unknown }} Opened */
-/** @typedef {{ msp: string, role: string }} Subject */
+/** @import { Fhir, Input, InputRecord } from "./types.js" */
+/** A listed record with its content, or with the error that kept it closed. @typedef {{ record: Record, content?: Bytes, error?: unknown }} Opened */
 
-/** The most authors that are remembered for one reader. */
-const AUTHORS_MAX = 10_000;
+/** The most answers of the ledger that are remembered for one reader. */
+const ANSWERS_MAX = 10_000;
 const LOOKUPS_AT_ONCE = 6;
-/** Neither the organisation nor the role changes once a person is registered. @type {WeakMap<object, Map<string, Promise<Subject>>>} */
-const SUBJECTS = new WeakMap();
+/** @type {WeakMap<Person, Map<string, Promise<unknown>>>} */
+const ANSWERS = new WeakMap();
 
-/** @param {Pick<Person, "contracts">} person @param {string} id @param {string} patient @returns {Promise<Author>} */
-async function authorOf(person, id, patient) {
-  const known = SUBJECTS.get(person) ?? new Map();
-  SUBJECTS.set(person, known);
-  if (known.size >= AUTHORS_MAX) known.clear();
+/** Asks once for something that never changes. A failure is not remembered. @template T @param {Person} person @param {string} key @param {() => Promise<T>} ask @returns {Promise<T>} */
+async function remembered(person, key, ask) {
+  const known = ANSWERS.get(person) ?? new Map();
+  ANSWERS.set(person, known);
+  if (known.size >= ANSWERS_MAX) known.clear();
   try {
-    const { msp, role } = await ensure(known, id, () => person.contracts.identity.get(id));
-    return {
-      id,
-      organisation: msp,
-      role: role === "practitioner" ? role : id === patient ? "patient" : "representative",
-    };
+    return await ensure(known, key, ask);
   } catch (error) {
-    known.delete(id);
+    known.delete(key);
     throw error;
   }
 }
 
-/** @param {Opened} opened @param {Map<string, Author>} authors @returns {InputRecord} */
-function inputRecord({ record, content, stored = record.created, error }, authors) {
-  const { id, created, size, author, org, owner } = record;
+/** Who wrote the record's version, and when. The record itself names only its first author. @param {Person} person @param {Record} record @param {Purpose} purpose */
+function versionOf(person, { id, version, author, created }, purpose) {
+  if (version === 1) return { author, at: created };
+  return remembered(person, `${id}/${version}`, async () => {
+    const found = (await person.contracts.records.history(id, purpose)).find((it) => it.version === version);
+    if (!found) throw untrusted("the record's history lacks the version that was opened");
+    return found;
+  });
+}
+
+/** Its author is not looked up, because nothing is shown in their name. @param {Record} record @param {Fhir} error @returns {InputRecord} */
+const closed = ({ id, created, size, author, org, owner }, error) => ({
+  id,
+  size,
+  stored: created,
+  author: { id: author, organisation: org, role: author === owner ? "patient" : "practitioner" },
+  unopened: string(error?.code) ?? "no content",
+});
+
+/** @param {Person} person @param {Opened} opened @param {Purpose} purpose @returns {Promise<InputRecord>} */
+async function inputRecord(person, { record, content, error }, purpose) {
+  if (!content) return closed(record, error);
+  const version = await Promise.resolve(versionOf(person, record, purpose)).catch((refusal) => ({ refusal }));
+  if ("refusal" in version) return closed(record, version.refusal);
+  const { author: id, at: stored } = version;
+  const { msp, role } = await remembered(person, id, () => person.contracts.identity.get(id));
   return {
-    id,
-    created,
+    id: record.id,
+    created: record.created,
+    size: record.size,
     stored,
-    size,
-    // The author of a closed record is not looked up, because nothing is shown in their name.
-    author: (content && authors.get(author)) ?? {
-      id: author,
-      organisation: org,
-      role: author === owner ? "patient" : "practitioner",
+    content,
+    author: {
+      id,
+      organisation: msp,
+      role: role === "practitioner" ? role : id === record.owner ? "patient" : "representative",
     },
-    ...(content ? { content } : { unopened: string(/** @type {Fhir} */ (error)?.code) ?? "no content" }),
+    firstAuthor: { id: record.author, organisation: record.org },
   };
 }
 
 /**
- * The input for `buildChart`. Retracted and erased records are left out. It fails if the ledger cannot say who an author is.
- * @param {Pick<Person, "contracts">} person the reader @param {string} patient @param {Opened[]} opened @returns {Promise<Input>}
+ * The input for `buildChart`. Retracted and erased records are left out, and one whose history cannot be read counts as unopened.
+ * @param {Person} person the reader @param {string} patient @param {Opened[]} opened
+ * @param {Purpose} purpose for which the records were opened @returns {Promise<Input>}
  */
-export async function chartInput(person, patient, opened) {
+export async function chartInput(person, patient, opened, purpose = person.id === patient ? "PATRQT" : "TREAT") {
   if (opened.some((it) => it.record?.owner !== patient))
     throw invalid("each item needs a `record` that belongs to the patient");
-  const active = opened.filter((it) => it.record.status === "active");
-  /** @type {Map<string, Author>} */
-  const authors = new Map();
-  for (const ids of pieces(distinct(active.filter((it) => it.content).map((it) => it.record.author)), LOOKUPS_AT_ONCE))
-    for (const author of await Promise.all(ids.map((id) => authorOf(person, id, patient))))
-      authors.set(author.id, author);
-  return { patient, records: active.map((it) => inputRecord(it, authors)) };
+  const queue = opened.filter((it) => it.record.status === "active").entries();
+  /** @type {InputRecord[]} */
+  const records = [];
+  const work = async () => {
+    for (const [at, it] of queue) records[at] = await inputRecord(person, it, purpose);
+  };
+  await Promise.all(Array.from({ length: LOOKUPS_AT_ONCE }, work));
+  return { patient, records };
 }

@@ -29,17 +29,21 @@ function addressOf(sheet, { type, id, fullUrl, json }) {
  * @param {Fhir} value @param {(reference: string) => string} lead @returns {Fhir}
  */
 function withReferences(value, lead, depth = 1) {
+  if (value === Infinity || value === -Infinity) throw new RangeError("a number is out of range");
+  if (typeof value !== "object" || value === null) return value;
   if (depth > NESTING_MAX) throw new RangeError("nested too deeply");
-  const isList = Array.isArray(value);
+  if (Array.isArray(value)) {
+    const list = value.map((it) => withReferences(it, lead, depth + 1));
+    return list.every((it, at) => it === value[at]) ? value : list;
+  }
   let copy = value;
-  for (const key of isList ? value.keys() : Object.keys(value)) {
-    const old = value[key];
-    if (old === Infinity || old === -Infinity) throw new RangeError("a number is out of range");
-    const isReference = key === "reference" && typeof old === "string";
-    const next = isReference ? lead(old) : old && typeof old === "object" ? withReferences(old, lead, depth + 1) : old;
+  for (const name in value) {
+    const old = value[name];
+    const next =
+      typeof old !== "string" ? withReferences(old, lead, depth + 1) : name === "reference" ? lead(old) : old;
     if (next === old) continue;
-    if (copy === value) copy = isList ? [...value] : { ...value };
-    copy[key] = next;
+    if (copy === value) copy = { ...value };
+    copy[name] = next;
   }
   return copy;
 }
@@ -72,7 +76,8 @@ export class Item {
 
   /** Resolves its references, once the names of all items are known. Throws if the resource is malformed. */
   link() {
-    this.value = { ...withReferences(this.#resource.json.value, (it) => this.#lead(it)), ...this.#ownFields() };
+    const linked = withReferences(this.#resource.json.value, (it) => this.#lead(it));
+    this.value = Object.assign({ ...linked }, this.#ownFields());
   }
 
   /** Derives its id from its text, because a different resource has its address. */

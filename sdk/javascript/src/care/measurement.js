@@ -31,27 +31,36 @@ const UNREMARKABLE =
 export const isMeasurementField = (field) =>
   ["value", "conclusion", "interpretation", "referenceRange"].includes(stem(field));
 
+/** @param {Writer} writer @param {Fhir} part */
+export function valueText(writer, part) {
+  const fields = fieldsOf(part).filter(
+    (it) => it === "conclusion" || (stem(it) === "value" && !(it === "valueQuantity" && isOnlyUnit(part[it]))),
+  );
+  return joined(
+    fields.sort().map((it) => writer.text(part[it], it)),
+    "; ",
+  );
+}
+
+/** @param {Fhir} part @param {Wording} wording */
+export const flagText = (part, wording) => joined(flagsOf(part, wording), ", ");
+/** @param {Writer} writer @param {Fhir} part */
+export const rangeText = (writer, part) =>
+  joined(
+    items(part?.referenceRange).map((it) => writer.text(it)),
+    writer.wording.say(" or "),
+  );
+
 /** Its empty fields are not removed yet. @param {Writer} writer @param {Fhir} part @returns {Measurement} */
 export function measurementOf(writer, part) {
-  const isValue = (/** @type {string} */ it) =>
-    it === "conclusion" || (stem(it) === "value" && !(it === "valueQuantity" && isOnlyUnit(part[it])));
-  const flag = joined(flagsOf(part, writer.wording), ", ");
+  const flag = flagText(part, writer.wording);
   const quantity = quantityOf(choice(part, "value"));
   return {
-    value: joined(
-      fieldsOf(part)
-        .filter(isValue)
-        .sort()
-        .map((it) => writer.text(part[it], it)),
-      "; ",
-    ),
+    value: valueText(writer, part),
     quantity,
     flag,
-    critical: (flag && isCritical(flagsOf(part, PLAIN).join())) || undefined,
-    range: joined(
-      items(part?.referenceRange).map((it) => writer.text(it)),
-      writer.wording.say(" or "),
-    ),
+    critical: (flag && isCritical(flagText(part, PLAIN))) || undefined,
+    range: rangeText(writer, part),
     outsideRange: quantity && !flag ? outside(quantity, part) : undefined,
   };
 }

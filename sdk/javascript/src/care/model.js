@@ -11,7 +11,8 @@ import { openOrderAlerts } from "./warnings.js";
 import { PLAIN } from "./wording.js";
 import { Writer } from "./writer.js";
 
-/** @import { Fact, Topic } from "./facts.js" */
+/** @import { Fact } from "./facts.js" */
+/** @import { Topic } from "./topic.js" */
 /** @import { Item } from "./item.js" */
 /** @import { History } from "./series.js" */
 /** @import { Store } from "./store.js" */

@@ -1,10 +1,10 @@
 // An entry as people see it. Identifiers that only serve software move into details that are marked as technical.
 
 import { conceptName } from "./concept.js";
-import { describe, flawTags, sourceOf } from "./entry.js";
+import { flawTags, reworded, sourceOf } from "./entry.js";
 import { ownName } from "./names.js";
-import { RESOURCE_TYPES } from "./tables.js";
-import { capitalised, clean, distinct, isObject, items, joined } from "./values.js";
+import { COMPOUND_FIELDS, RESOURCE_TYPES } from "./tables.js";
+import { capitalised, clean, distinct, ensure, inWords, isObject, items, joined, stem } from "./values.js";
 import { Writer } from "./writer.js";
 
 /** @import { Fact } from "./facts.js" */
@@ -25,6 +25,7 @@ const IDENTIFIER = new RegExp(
   ].join("|"),
   "g",
 );
+const FHIR_NAMES = new Set([...RESOURCE_TYPES, ...COMPOUND_FIELDS]);
 const REFERENCE = new RegExp(`^(?:${RESOURCE_TYPES.join("|")})/[\\w.-]+$`);
 /** Labels of fields that hold the address of a definition. */
 const ADDRESS_LABEL = /\b(questionnaire|ur[il]|canonical)$/;
@@ -38,14 +39,18 @@ export const FLAWS = new Map([
 export const withoutIdentifiers = (text, w) =>
   text.length > 8 && /[\d/:]/.test(text) ? text.replace(IDENTIFIER, () => w.say("[see source data]")) : text;
 
-/** @param {Fact} fact @param {Wording} w @returns {Entry} */
-export function shownEntry(fact, w) {
+/** Narratives and messages that software wrote have names such as `recordedDate`. @param {string} text */
+export const withSpacedNames = (text) =>
+  text.replace(/\b[A-Z]?[a-z]+[A-Z]\w*/g, (it) => (FHIR_NAMES.has(it) || stem(it) !== it ? inWords(it) : it));
+
+/** @param {Fact} fact @param {Wording} w @param {Map<string, string>} tidyCache of one chart, in which most texts repeat @returns {Entry} */
+export function shownEntry(fact, w, tidyCache) {
   const writerIn = (/** @type {Fhir} */ container) => new Writer(fact.writer.store, container, w);
   const writer = writerIn(fact.writer.container);
-  const entry = describe(writer, fact.resource, fact.topic);
+  const entry = reworded(writer, fact);
   const originals = [...(fact.plain.flaws ?? [])];
   const tidy = (/** @type {string} */ text) => {
-    const tidied = withoutIdentifiers(text, w);
+    const tidied = ensure(tidyCache, text, () => withSpacedNames(withoutIdentifiers(text, w)));
     if (tidied !== text) originals.push(text);
     return tidied;
   };
