@@ -41,7 +41,7 @@ pub(crate) use files::user_entry;
 pub(crate) use genesis::settings as genesis_settings;
 pub use health::get as http_get;
 pub use init::init;
-pub(crate) use init::refuse_old_folder;
+pub(crate) use init::{init_demo, refuse_old_folder};
 pub use newcomer::{add_nodes, add_organisation};
 pub(crate) use ports::{check_free, free_address};
 pub(crate) use ready::take_in;

@@ -17,8 +17,8 @@ const as = (user, line) => run(...line.split(" "), "--as", user);
 let demo;
 
 before(async () => {
-  await killedAfter("grants");
-  await killedAfter("monitoring");
+  await killedWhen(() => existsSync(`${dir}/organizations`), 0);
+  for (const step of ["grants", "monitoring"]) await killedWhen(() => progress().done.includes(step), 200);
   demo = await run("portal", "demo");
 });
 after(async () => {
@@ -26,12 +26,12 @@ after(async () => {
   rmSync(root, { recursive: true });
 });
 
-/** Kills a run in the middle of the step that follows this one. */
-async function killedAfter(step) {
+/** Kills a run shortly after it has reached some point. */
+async function killedWhen(isReached, delayMs) {
   const running = start("portal", "demo");
   const ended = running.next().then(() => assert.fail("it finished before it was killed"));
-  while (!progress().done.includes(step)) await Promise.race([ended, setTimeout(20)]);
-  await setTimeout(200);
+  while (!isReached()) await Promise.race([ended, setTimeout(10)]);
+  await setTimeout(delayMs);
   await running.kill();
 }
 
@@ -94,7 +94,7 @@ test("every role gets a link that the portal accepts once", async () => {
   await assert.rejects(take(demo.links[0]));
 });
 
-test("after two interruptions everything is there once", async () => {
+test("after three interruptions everything is there once", async () => {
   assert.deepEqual(await inventory(), INVENTORY);
 });
 

@@ -5,10 +5,12 @@ use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
-use crate::state::{NetworkDir, NetworkFile, replace_file};
+use crate::state::{NetworkDir, NetworkFile, alone, replace_file};
 use crate::topology::Topology;
 
 const LOST_AND_FOUND: &str = "lost+found";
+/// Marks a directory in which the demo network is being created.
+const UNFINISHED_DEMO: &str = ".unfinished-demo";
 
 /// Makes certificates, first blocks and configurations in `dir`, which must be new or empty.
 pub fn init(
@@ -26,6 +28,26 @@ pub fn init(
         remove(dir, existed);
     }
     made
+}
+
+/// Creates the demo network, unless `dir` has a network. If it is killed, the next call starts over.
+pub(crate) fn init_demo(dir: &NetworkDir, output: Output) -> Outcome<()> {
+    let (root, marker) = (dir.root(), dir.root().join(UNFINISHED_DEMO));
+    let failed = |error: std::io::Error| Failure::file(root, &error);
+    std::fs::create_dir_all(root).map_err(failed)?;
+    let _alone = alone(&marker)?;
+    if !dir.has_network() {
+        if !marker.exists() {
+            refuse_old_folder(dir)?;
+            std::fs::write(&marker, "").map_err(failed)?;
+        } else if dir.organizations().exists() {
+            // No node has started yet, and all other files are overwritten.
+            std::fs::remove_dir_all(dir.organizations()).map_err(failed)?;
+        }
+        let (topology, text) = Topology::load(None)?;
+        make(dir, &topology, &text, &ports::choose(&topology)?, output)?;
+    }
+    if marker.exists() { std::fs::remove_file(&marker).map_err(failed) } else { Ok(()) }
 }
 
 fn make(

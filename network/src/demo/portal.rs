@@ -15,6 +15,7 @@ mod messages;
 mod money;
 mod monitoring;
 mod pdf;
+mod private;
 mod seeder;
 mod studies;
 mod users;
@@ -47,7 +48,7 @@ pub(crate) async fn fill(
     let progress = output.step("users");
     let seeder = &prepare(dir)?;
     seeder.step("users", users::register(seeder)).await?;
-    name_doctors(seeder, portal)?;
+    name_staff(seeder, portal)?;
     progress.done("patients and staff");
 
     let progress = output.step("charts");
@@ -64,9 +65,10 @@ pub(crate) async fn fill(
     seeder.step("messages", messages::send(seeder)).await?;
     seeder.step("money", money::issue(seeder)).await?;
     appointments::schedule(seeder, &portal.path()).await?;
-    seeder.step("studies", studies::publish_and_invite(seeder)).await?;
+    seeder.step("studies", studies::publish_and_invite(seeder, &portal.path())).await?;
     seeder.step("monitoring", monitoring::measure(seeder)).await?;
     seeder.step("claim", claim::submit_and_adjudicate(seeder, run)).await?;
+    seeder.step("statement", claim::deliver_statement(seeder, &portal.path())).await?;
     progress.done("messages, appointments, studies and a claim");
     Ok(())
 }
@@ -91,13 +93,15 @@ fn prepare(dir: &NetworkDir) -> Outcome<Seeder> {
     })
 }
 
-/// Gives the portal the doctors' display names, unless it has a list of names.
-fn name_doctors(seeder: &Seeder, portal: &Home) -> Outcome<()> {
+/// Gives the portal the display names of the staff, unless it has a list of names.
+fn name_staff(seeder: &Seeder, portal: &Home) -> Outcome<()> {
     let path = portal.path().join("names.toml");
     if path.exists() {
         return Ok(());
     }
-    let names =
-        BTreeMap::from_iter(seeder.catalogue.doctors.iter().map(|(user, it)| (user, it.name())));
+    let mut names = BTreeMap::from_iter(
+        seeder.catalogue.doctors.iter().map(|(user, it)| (user.as_str(), it.name())),
+    );
+    names.extend(users::DISPLAY_NAMES.map(|(user, name)| (user, name.to_owned())));
     replace_file(&path, toml::to_string(&names).expect("names are plain text").as_bytes())
 }

@@ -7,6 +7,7 @@ use carecord_portal::{Config, handover};
 use clap::Args;
 use serde_json::json;
 
+use crate::bringup::init_demo;
 use crate::cli::demo::{bring_up, is_demo_network, program, shell_word};
 use crate::cli::run_silently;
 use crate::cli::target::Folder;
@@ -44,6 +45,7 @@ impl Demo {
     }
 
     async fn start(&self, dir: &NetworkDir, output: Output) -> Outcome<Home> {
+        init_demo(dir, output)?;
         bring_up(dir, None, Duration::from_secs(self.timeout), output).await?;
         let home = portal(dir)?;
         fill(dir, &home, run_silently, output).await?;
@@ -98,7 +100,7 @@ fn show_links(dir: &NetworkDir, home: &Home, output: Output) -> Outcome<()> {
         format!(
             "\nThe portal is running at {url}. All people and health data in it are synthetic.\n\n{list}\n\
              Each link works once, within five minutes, in a browser on this machine.\n\
-             If a page asks for a plan file or a study's information sheet, it is in {}\n\n\
+             To open the claim as the insurer, import plan.json from {}\n\n\
              New links:  {}\nStop:       {}",
             files.display(),
             command(dir, "portal demo"),

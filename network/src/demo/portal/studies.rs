@@ -3,9 +3,12 @@
 //! `study publish` salts its information sheet at random, so repeating it would publish a second study. The sheets
 //! here have the same format and a fixed salt.
 
+use std::path::Path;
+
 use carecord_proto::hash::sha256;
 use serde_json::{Value, json};
 
+use super::private;
 use super::seeder::{Draft, Seeder, card, fixed_id};
 use crate::error::Outcome;
 use crate::state::replace_file;
@@ -33,9 +36,12 @@ const PROPOSED: Study = Study {
         treatment. This is an example study.",
 };
 
-pub(super) async fn publish_and_invite(seeder: &Seeder) -> Outcome<()> {
-    publish(seeder, &PROPOSED).await?;
+pub(super) async fn publish_and_invite(seeder: &Seeder, portal: &Path) -> Outcome<()> {
+    let (_, proposed) = publish(seeder, &PROPOSED).await?;
     let (id, content) = publish(seeder, &APPROVED).await?;
+    for user in ["researcher", "ethics", "doctor-a", "doctor-b"] {
+        private::save(seeder, portal, user, "study-sheets", &json!([proposed, content]))?;
+    }
     seeder.submit("ethics", "research:Approve", &[json!(id), json!("permit")]).await?;
     let (name, card) = ("study sheet".to_owned(), card(APPROVED.title, "study", None, None)?);
     seeder.store(Draft { name, author: "doctor-a", patient: "alice", card, content }).await?;

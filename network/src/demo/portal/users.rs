@@ -18,6 +18,15 @@ const ADDED: [(&str, &str, &str); 6] = [
     ("pulse-meter", "HospitalA", "device"),
 ];
 
+/// The doctors' names are in the catalogue.
+pub(super) const DISPLAY_NAMES: [(&str, &str); 5] = [
+    ("insurer-clerk", "Ingrid Beispiel"),
+    ("researcher", "Ravi Prototype"),
+    ("ethics", "Elena Modelo"),
+    ("auditor", "Oscar Tester"),
+    ("pulse-meter", "Pulse meter"),
+];
+
 /// The users who get a sign-in link, each with a description.
 pub(crate) const SIGN_INS: [(&str, &str); 11] = [
     ("alice", "Patient: Alice Example, with four years of diabetes care. Start here"),
