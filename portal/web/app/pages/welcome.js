@@ -1,73 +1,86 @@
-// The first page. It loads nothing of the SDK.
+// The public first page. It does not import the SDK, so that it loads quickly.
 
 import { h } from "../dom.js";
-import { actions, card, faint, link } from "../parts.js";
+import { icon } from "../icons.js";
+import { actions, buttonLink, faint, folded, link } from "../parts.js";
 import { t } from "../texts.js";
 
+/** @import { IconName } from "../icons.js" */
+
 export const page = () => ({
-  title: t("Your health records, under your own key"),
-  content: [
-    h(
-      "p",
-      { class: "lead" },
-      t(
-        "Results, letters and messages from all your hospitals in one place. You decide who reads them, and you see who did.",
-      ),
-    ),
-    actions(
-      h("a", { class: "button main", href: "#/sign-up" }, t("Sign up")),
-      h("a", { class: "button", href: "#/sign-in" }, t("Sign in")),
-    ),
-    h(
-      "div",
-      { class: "columns" },
-      card(
-        t("Opened on your device"),
-        faint(t("Your key is made in this browser and stays there. Records leave it only in encrypted form.")),
-      ),
-      card(
-        t("Shared by you"),
-        faint(t("Let a doctor read for a week or a year, hide single records, and end it whenever you like.")),
-      ),
-      card(
-        t("No look goes unseen"),
-        faint(t("Each attempt to open a record is written down where no single hospital can change it.")),
-      ),
-    ),
-    card(t("What you still have to trust"), trusted()),
-    h("p", {}, link("#/verify", t("Verify a passport"))),
-    h("p", {}, link("#/shared", t("Open a shared link"))),
-    h("p", {}, link("#/sign-up/staff", t("I work here, and need an account"))),
-  ],
+  title: t("Your health, from all your hospitals, in one place"),
+  banner: h(
+    "div",
+    { class: "welcome" },
+    h("p", { class: "lead" }, t("See your results and medications, message your doctors and book visits.")),
+    actions(buttonLink("#/sign-up", t("Sign up"), { main: true }), buttonLink("#/sign-in", t("Sign in"))),
+    h("p", { class: "promise" }, icon("lock"), t("Your records are stored encrypted and open on your device.")),
+  ),
+  content: [benefits(), shortcuts(), folded(t("What you still have to trust"), limits())],
 });
 
-function trusted() {
+function benefits() {
+  /** @type {[IconName, string, string][]} */
+  const all = [
+    ["pulse", t("One chart"), t("Follow your results over the years, at every hospital in this network.")],
+    [
+      "shield",
+      t("You choose who sees it"),
+      t("Share with a doctor for a week or a year, hide what is private, and stop at any time."),
+    ],
+    [
+      "eye",
+      t("You see who looked"),
+      t("Every access is logged, even in an emergency. No single hospital can change the log."),
+    ],
+  ];
+  return h(
+    "div",
+    { class: "columns" },
+    all.map(([symbol, title, text]) =>
+      h("section", { class: "card benefit" }, icon(symbol), h("h2", {}, title), faint(text)),
+    ),
+  );
+}
+
+const shortcuts = () =>
+  h(
+    "ul",
+    { class: "welcome-links" },
+    h("li", {}, icon("link"), link("#/shared", t("Open a shared link"))),
+    h("li", {}, icon("badge"), link("#/verify", t("Verify a health credential"))),
+    h("li", {}, icon("people"), link("#/sign-up/staff", t("Request a staff account"))),
+  );
+
+function limits() {
   const points = [
     [
-      t("Whoever runs this portal."),
+      t("The organisation that runs this portal."),
       t(
-        "They deliver these pages, and changed pages could steal your key. They also tell you which clinician is behind a name.",
+        "It delivers these pages, and altered pages could steal your key. It also tells you which account belongs to which clinician.",
       ),
     ],
     [
       t("Your first sign-in on a device."),
       t(
-        "The browser then remembers the organisations' certificates. From then on it accepts a reader's key and the list of who looked only if two organisations have signed them.",
+        "That is when your browser saves the organisations' certificates. Afterwards, it accepts a clinician's key or your access log only if two organisations have signed it.",
       ),
     ],
     [
       t("That no two organisations work together against you."),
-      t("Two of them together could open your records and hide that they did."),
+      t("Together, two of them could open your records and conceal it."),
     ],
     [
-      t("Those who read."),
-      t("They can keep a copy. In an emergency a named clinician can read without asking, and you see it afterwards."),
+      t("The people who read your records."),
+      t(
+        "They can keep a copy. In an emergency, an authorised clinician can read your records without asking, and you see it afterwards.",
+      ),
     ],
     [
       t("The organisations' administrators."),
-      t("They see who stored and opened records under your number, and when. They do not see titles or contents."),
+      t("They can see who stored or opened records in your account, and when. They cannot see titles or contents."),
     ],
-    [t("Your device and your twelve words."), t("Whoever controls one of them can act as you.")],
+    [t("Your devices and your recovery phrase."), t("Anyone who controls one of them can act as you.")],
   ];
   return h(
     "ul",
