@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { random, randomId } from "../src/bytes.js";
 import { buildChart, chartInput } from "../src/care/index.js";
+import { handOut } from "../src/health/keepers.js";
 import { fromFolder } from "../src/node/index.js";
 import { commitment, DATA_KEY_BYTES, FORMAT, seal } from "../src/seal.js";
 import { contentsIn, mutations, OUTSIDE, vectors } from "./charts.js";
@@ -31,6 +32,13 @@ after(async () => {
 const rounded = (chart) =>
   JSON.parse(JSON.stringify(chart).replace(/\d+\.\d{8,}/g, (it) => Number(Number(it).toPrecision(10))));
 
+async function servedChart() {
+  const answer = await fetch(`${api.url}/Patient/${alice.id}/$chart`, {
+    headers: { authorization: `Bearer ${api.token}` },
+  });
+  return answer.json();
+}
+
 /** The authors take turns in adding the contents. They are retracted afterwards, so the next chart must leave them out. */
 async function compare(contents) {
   const added = new Map();
@@ -38,10 +46,7 @@ async function compare(contents) {
     const { id } = await authors[added.size % authors.length].records.add(content, { patient: alice.id });
     added.set(id, content);
   }
-  const answer = await fetch(`${api.url}/Patient/${alice.id}/$chart`, {
-    headers: { authorization: `Bearer ${api.token}` },
-  });
-  const expected = await answer.json();
+  const expected = await servedChart();
   const opened = (await alice.records.mine()).map((record) => ({ record, content: added.get(record.id) }));
   const input = await chartInput(alice, alice.id, opened);
   for (const id of added.keys()) await alice.contracts.records.retract(id);
@@ -94,15 +99,17 @@ test("a patient's version of a hospital's record is shown as the patient's", asy
     size: sealed.length,
     commitment: await commitment(key, content),
   };
-  const record = await alice.contracts.records.addVersion({
+  const committed = await alice.noted("records:AddVersion", {
     ...binding,
     ...stored,
     suite: FORMAT,
     dataKey: randomId(),
   });
+  const record = committed.answer;
+  await handOut(alice, { record, dataKey: key, committed }, await alice.agreed.consent.recipientsOf(id));
   const chartFor = async (reader) => buildChart(await chartInput(reader, alice.id, [{ record, content }]));
-  const { allergies, missing } = await chartFor(alice);
-  assert.deepEqual([allergies[0].sources[0].role, missing[0].reason], ["patient", "replaced"]);
+  for (const { allergies, missing } of [await chartFor(alice), await servedChart()])
+    assert.deepEqual([allergies[0].sources[0].role, missing[0].reason], ["patient", "replaced"]);
   const withoutAccess = await chartFor(authors[1]);
   assert.deepEqual([withoutAccess.allergies, withoutAccess.missing[0].reason], [[], "unopened"]);
 });

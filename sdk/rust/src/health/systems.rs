@@ -72,10 +72,24 @@ impl Person {
         if record.version == 1 {
             return Ok(record.created);
         }
-        let versions: Vec<Version> = self
-            .evaluate("records:History", [record.id.to_string(), purpose.as_str().to_owned()])
-            .await?;
-        Ok(versions.last().map_or(record.created, |it| it.at))
+        Ok(self.history_of(record, purpose).await?.last().map_or(record.created, |it| it.at))
+    }
+
+    /// Who wrote this version of a record. [`Record::author`] names only the author of the first version.
+    pub async fn version_author(
+        &self,
+        record: &Record,
+        purpose: Purpose,
+    ) -> Result<Option<Id>, Error> {
+        if record.version == 1 {
+            return Ok(Some(record.author.clone()));
+        }
+        let versions = self.history_of(record, purpose).await?;
+        Ok(versions.into_iter().find(|it| it.version == record.version).map(|it| it.author))
+    }
+
+    async fn history_of(&self, record: &Record, purpose: Purpose) -> Result<Vec<Version>, Error> {
+        self.evaluate("records:History", [record.id.to_string(), purpose.as_str().to_owned()]).await
     }
 
     /// Puts one more access to a record on the ledger, and fetches nothing; [`Error::Denied`] if it is not permitted now.

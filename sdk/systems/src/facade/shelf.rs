@@ -253,13 +253,18 @@ impl Reading<'_> {
         record: &Record,
         result: Result<OpenedVersion, carecord_sdk::Error>,
     ) -> Outcome<Arc<Sheet>> {
-        let Shelf { me, open, authors, .. } = self.shelf;
+        let Shelf { me, open, authors, purpose, .. } = self.shelf;
         match result {
             Ok(OpenedVersion { opened, stored, .. }) => {
                 self.note(record);
+                let Some(author) = ledger(|| me.version_author(&opened.record, *purpose)).await?
+                else {
+                    let why = Unread::Unopened("its author is not known yet".to_owned());
+                    return Ok(Arc::new(Sheet::unread(record, why)));
+                };
                 let sheet = Arc::new(Sheet {
                     document: Document::read(&opened.content).map_err(|_| Unread::NotFhir),
-                    author: authors.of(me, &opened.record.author, &record.owner).await?,
+                    author: authors.of(me, &author, &record.owner).await?,
                     record: opened.record,
                     stored,
                 });
