@@ -1,7 +1,12 @@
 // portal-firefox
 
-import { check, firefoxBrowser } from "./stage.js";
+// The Playwright of the other checks sends a WebDriver BiDi command that Firefox ESR does not have.
+import { firefox } from "playwright-for-firefox";
+import { check, onPath } from "./stage.js";
 import { firstDay } from "./stories/patient.js";
+
+const firefoxBrowser = () =>
+  firefox.launch({ channel: "moz-firefox", executablePath: process.env.FIREFOX_PATH ?? onPath("firefox-esr") });
 
 await check(async (stage) => {
   stage.shotPrefix = "firefox-";

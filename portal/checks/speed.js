@@ -1,12 +1,17 @@
 // portal-speed: how long a patient with 500 records waits until her medications are on the screen.
-// Each time runs from the start of the navigation, through Home and one tap, to the list. It needs a quiet machine.
+// Each time runs through Home and one tap to the list. The first begins with the press of "Sign in" in a new browser.
+// The later one begins with the navigation to the portal, on a device that stays signed in. It needs a quiet machine.
 
-import { bundle, newUser, store, times, userOf } from "./people.js";
+import { makeWords, Portal, secretsOf } from "../../sdk/javascript/src/index.js";
+import { personOf, verified } from "../../sdk/javascript/test/network.js";
+import { bundle, store, times, userOf } from "./people.js";
 import { note, prescription, result } from "./resources.js";
 import { check } from "./stage.js";
 
 const [RECORDS, RESULTS_PER_RECORD, TESTS, ROUNDS] = [500, 4, 40, 5];
 const [FIRST_MS_MAX, LATER_MS_MAX] = [3000, 1000];
+/** For typing the recovery phrase, and for reading the list. */
+const PAUSE_MS = 4000;
 
 function visit(number) {
   const day = new Date(Date.UTC(2016, 0, 1 + 7 * number)).toISOString().slice(0, 10);
@@ -19,34 +24,54 @@ function visit(number) {
 
 /** In the page: taps "Medications" as soon as Home offers it, and notes when all ten are drawn. */
 function impatientPatient() {
+  let start = 0;
+  addEventListener("submit", (event) => {
+    start = event.timeStamp;
+  });
   window.usable = new Promise((resolve) => {
     new MutationObserver(() => {
       if (location.hash !== "#/health/medications") document.querySelector('.tiles a[href$="medications"]')?.click();
-      if (document.querySelectorAll(".dose").length === 10) requestAnimationFrame(() => resolve(performance.now()));
+      if (document.querySelectorAll(".dose").length === 10)
+        requestAnimationFrame(() => resolve(performance.now() - start));
     }).observe(document, { subtree: true, childList: true });
   });
 }
 
-async function usableAfter(page, address) {
-  await page.goto(address, { waitUntil: "commit" });
-  const ms = await page.evaluate(() => window.usable);
-  await page.evaluate(() => navigator.serviceWorker.ready);
+async function newPatient({ url }, words) {
+  const [portal, secrets] = [await Portal.at(url), await secretsOf(words)];
+  const { reference } = await verified(portal, url, "+447700900500");
+  return personOf(portal, { secrets, member: await portal.signUp(reference, secrets, { role: "patient" }) });
+}
+
+async function firstSignIn(page, url, words) {
+  await page.goto(`${url}/#/sign-in`);
+  await page.locator("[name=stays]").check();
+  await page.locator("[name=words]").fill(words.join(" "));
+  await page.waitForTimeout(PAUSE_MS);
+  await page.locator("main form button").click();
+  return page.evaluate(() => window.usable);
+}
+
+async function laterVisit(page, url) {
+  await page.waitForTimeout(PAUSE_MS);
   await page.goto("about:blank");
-  return ms;
+  await page.goto(url, { waitUntil: "commit" });
+  return page.evaluate(() => window.usable);
 }
 
 const median = (all) => all.sort((a, b) => a - b)[all.length >> 1];
 
 await check(async (stage) => {
-  const [patient, doctor] = [await newUser(stage, "long-history"), await userOf(stage, "doctor-a")];
+  const words = await makeWords();
+  const [patient, doctor] = [await newPatient(stage.net, words), await userOf(stage, "doctor-a")];
   await times(RECORDS, (at) => store(doctor, patient, visit(at), { title: `Visit ${at}`, kind: "visit" }));
   const [firsts, laters] = [[], []];
   for (let round = 0; round < ROUNDS; round++) {
     const context = await stage.browser.newContext({ locale: "en-GB" });
     await context.addInitScript(impatientPatient);
     const page = await context.newPage();
-    firsts.push(await usableAfter(page, (await stage.net.run("portal", "open", "--as", "long-history")).link));
-    laters.push(await usableAfter(page, stage.net.url));
+    firsts.push(await firstSignIn(page, stage.net.url, words));
+    laters.push(await laterVisit(page, stage.net.url));
     await context.close();
   }
   const [first, later] = [median(firsts), median(laters)];

@@ -2,10 +2,10 @@
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
-import { chromium, firefox } from "playwright-core";
+import { chromium } from "playwright-core";
 import { network } from "../../sdk/javascript/test/network.js";
 
-const onPath = (name) => `${execFileSync("sh", ["-c", `command -v ${name}`])}`.trim();
+export const onPath = (name) => `${execFileSync("sh", ["-c", `command -v ${name}`])}`.trim();
 
 export const CHROMIUM = process.env.CHROME_PATH ?? onPath("chromium");
 export const QUIET = [
@@ -15,10 +15,8 @@ export const QUIET = [
   "--disable-quic",
 ];
 export const browser = () => chromium.launch({ executablePath: CHROMIUM, args: QUIET });
-/** An unmodified Firefox, driven through WebDriver BiDi. */
-export const firefoxBrowser = () =>
-  firefox.launch({ channel: "moz-firefox", executablePath: process.env.FIREFOX_PATH ?? onPath("firefox-esr") });
 export const SHOTS = process.env.CARECORD_SHOTS ?? "portal-shots";
+const WINDOW_HEIGHT_MAX = 6000;
 const [WIDE, NARROW] = [
   { width: 1280, height: 800 },
   { width: 320, height: 640 },
@@ -71,7 +69,7 @@ export class Stage {
     // Storing all pages for offline use in each of many browsers would only slow the stories down.
     const usual = { viewport: WIDE, locale: "en-GB", serviceWorkers: "block" };
     const context = await this.browser.newContext({ ...usual, ...options });
-    context.setDefaultTimeout(60_000);
+    context.setDefaultTimeout(30_000);
     context.on("request", (request) => {
       this.requests++;
       if (!this.isOwn(request.url())) this.wrong.push(`a request went to ${request.url()}`);
@@ -171,6 +169,9 @@ class Visitor {
     ]) {
       await this.page.setViewportSize(size);
       await this.page.emulateMedia({ colorScheme });
+      // With a window as tall as the page, the fixed tabs cover nothing in the picture.
+      const height = await this.page.evaluate(() => document.documentElement.scrollHeight);
+      await this.page.setViewportSize({ ...size, height: Math.min(height, WINDOW_HEIGHT_MAX) });
       await this.page.screenshot({
         path: `${SHOTS}/${this.stage.shotPrefix}${name}-${look}.png`,
         fullPage: true,
@@ -180,6 +181,7 @@ class Visitor {
         this.stage.wrong.push(`${name} is too wide`);
       await this.stage.judge(this.page, `${name}-${look}`);
     }
+    await this.page.setViewportSize(WIDE);
   }
 }
 

@@ -86,10 +86,10 @@ fn from_sources(path: &str) -> Option<&'static File> {
     Some(Box::leak(Box::new(file)))
 }
 
-/// The paths of all files, which the service worker stores for offline use.
+/// Each file's path and ETag. The service worker stores them all, and uses a stored file while it has this hash.
 fn listing() -> Response {
-    let paths = Vec::from_iter(ALL.iter().map(|(path, _)| *path));
-    ([(header::CACHE_CONTROL, "no-cache")], axum::Json(paths)).into_response()
+    let tags = BTreeMap::from_iter(FILES.iter().map(|(path, file)| (path, &file.tag)));
+    ([(header::CACHE_CONTROL, "no-cache")], axum::Json(tags)).into_response()
 }
 
 pub(crate) async fn serve(uri: Uri, asked: HeaderMap) -> Response {

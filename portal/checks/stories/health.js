@@ -61,7 +61,7 @@ async function results({ patient, first, add }) {
   assert.equal(await patient.page.locator(".graph circle").count(), 3);
   await patient.shot("results");
   await first.contracts.records.retract(wrong.id);
-  await patient.page.reload();
+  await patient.go("#/health/results");
   await patient.sees("4.8 mmol/L");
   await patient.misses("6.9 mmol/L");
 }
@@ -85,6 +85,7 @@ async function medications({ patient, first, add }) {
   await patient.sees("Reaction: Anaphylaxis");
   await patient.misses("This page may be incomplete.");
   await patient.click("Messages");
+  await patient.click("Refill request");
   await patient.sees("Refill request: Apixaban 5 mg");
 }
 

@@ -63,7 +63,7 @@ export async function firstDay(stage) {
   await patient.shot("records");
 
   await patient.click("Sharing");
-  await patient.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" }, days: { label: "A month" } });
+  await patient.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" }, days: { label: "One month" } });
   await patient.sees("2 of your records and all new ones. Records that stay hidden: 1.");
   await patient.click("Give access");
   await patient.sees("doctor-b has access until");

@@ -43,6 +43,12 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(script(it, "devices")),
     },
     Check {
+        name: "portal-demo",
+        group: "portal",
+        goal: "`carecord portal demo` gives a working link for each role, and the patient's link opens on a full chart",
+        work: |it| Box::pin(script(it, "demo")),
+    },
+    Check {
         name: "portal-speed",
         group: "portal",
         goal: "A chart of 500 records is usable within 3 s on the first sign-in, and within 1 s afterwards",

@@ -5,7 +5,7 @@ import { versionOf } from "./cache.js";
 /** @import { Purpose } from "../model.js" */
 /** @import { Bytes, CarecordError, Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
-/** @typedef {{ content?: Bytes, stored?: number, error?: CarecordError }} Opened */
+/** @typedef {{ content?: Bytes, error?: CarecordError }} Opened */
 
 /** After this time somebody else's record is opened again, which the patient's access log shows. */
 const HELD_MS = 10 * 60_000;
@@ -38,6 +38,6 @@ async function openAll(me, records, purpose) {
   /** @type {Map<string, Opened>} */
   const all = new Map();
   for await (const result of me.person.records.openMany(records, purpose))
-    all.set(result.id, result.error ? { error: result.error } : { content: result.content, stored: result.stored });
+    all.set(result.id, result.error ? { error: result.error } : { content: result.content });
   return all;
 }

@@ -86,7 +86,6 @@ async function loadOwn(me) {
     card,
     retitled,
     content: contents.get(id)?.content,
-    stored: contents.get(id)?.stored,
   });
   const isStale = (/** @type {Listed} */ it) => known(it).card !== it.card || known(it).content !== entryOf(it).content;
   if (cached.size !== records.length || records.some(isStale)) {
@@ -133,7 +132,7 @@ async function built(me, patient, purpose, { records, contents }) {
   const [byId, clinical] = [new Map(records.map((it) => [it.id, it])), records.filter(belongsToChart)];
   const opened = clinical.filter((it) => contents.has(it.id)).map((record) => ({ record, ...contents.get(record.id) }));
   const titles = new Map(clinical.map((it) => [it.id, () => titleOf(it)]));
-  const chart = await buildChart(await chartInput(me.person, patient, opened), {
+  const chart = await buildChart(await chartInput(me.person, patient, opened, purpose), {
     language: document.documentElement.lang,
     organisation: me.organisation,
     record: (id) => titles.get(id)?.(),

@@ -12,13 +12,25 @@ import { recordAddress } from "./entry.js";
 const UNFOLDED_MAX = 2;
 
 /** @param {Health} health @param {RegExp} [types] the FHIR types that the page is about */
-export function alerts({ chart }, types = /./) {
+export function alerts({ chart, me }, types = /./) {
   const relevant = chart.alerts.filter((it) => !it.resources.length || it.resources.some((name) => types.test(name)));
   const [severe, others] = ["high", "moderate"].map((severity) =>
     relevant.filter((it) => it.severity === severity).map((it) => it.text),
   );
   return [
-    severe.length > 0 && callout("danger", points(severe)),
+    severe.length > 0 &&
+      callout(
+        "danger",
+        points(severe),
+        me.role === "patient" &&
+          h(
+            "small",
+            {},
+            t(
+              "If no clinician has discussed this with you, contact your doctor now. If you feel unwell, call the emergency services.",
+            ),
+          ),
+      ),
     others.length > 0 && callout("warn", folding(t("Entries to check: {count}", { count: others.length }), others)),
   ];
 }

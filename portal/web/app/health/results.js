@@ -90,9 +90,7 @@ export function seriesRow(view, series) {
     plots.map(graph),
     plots.length > 0 &&
       unplotted > 0 &&
-      faint(
-        t("Results that are only in the table, for example because of another unit: {count}", { count: unplotted }),
-      ),
+      faint(t("Results that cannot be plotted, for example because of another unit: {count}", { count: unplotted })),
     historyTable(view, series.name, results),
   ];
   return h("li", {}, onDemand(summary, history, "result"));

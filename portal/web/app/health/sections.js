@@ -2,13 +2,12 @@
 
 import { h } from "../dom.js";
 import { card, empty, onDemand, rows } from "../parts.js";
-import { medicationGroups } from "../sdk/care.js";
 import { t } from "../texts.js";
 import { entryRow, mayApply } from "./entry.js";
 import { alerts, missing, unstructured } from "./notices.js";
 import { allResults } from "./results.js";
 import { noAllergies, summary, wholeList } from "./summary.js";
-import { otherEntries, TOPICS } from "./topics.js";
+import { medicationsOf, otherEntries, TOPICS } from "./topics.js";
 import { visitList } from "./visits.js";
 
 /** @import { Child } from "../dom.js" */
@@ -18,10 +17,11 @@ import { visitList } from "./visits.js";
 /** Each gives false if the chart has nothing of its topic. @type {Record<string, (view: ChartView) => Child>} */
 const SECTIONS = {
   medications(view) {
-    const { current, past, supplied } = medicationGroups(view.health.chart);
+    const { current, forbidden, past, supplied } = medicationsOf(view.health.chart);
     return (
       view.health.chart.medications.length > 0 && [
         card(t("Current medications"), wholeList(view, current, t("No current medication is recorded."))),
+        listCard(view, t("Do not take"), forbidden),
         foldedList(view, t("Stopped or completed"), past),
         foldedList(view, t("Dispensed or given"), supplied),
       ]

@@ -2,12 +2,11 @@
 
 import { h } from "../dom.js";
 import { faint, link, panel, rows } from "../parts.js";
-import { medicationGroups } from "../sdk/care.js";
 import { t } from "../texts.js";
 import { entryRow, mayApply } from "./entry.js";
 import { alerts, missing, unstructured } from "./notices.js";
 import { byUrgency, isCritical, isReport, seriesRow } from "./results.js";
-import { TOPICS } from "./topics.js";
+import { medicationsOf, TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
 /** @import { IconName } from "../icons.js" */
@@ -30,10 +29,10 @@ export function summary(full, base) {
     panel({ ...TOPICS[name], more: base && link(`${base}/${name}`, t("Show all")) }, ...content);
   const optional = (/** @type {IconName} */ icon, /** @type {string} */ title, /** @type {Entry[]} */ entries) =>
     entries.length > 0 && panel({ icon, title }, wholeList(view, entries));
-  const { current, supplied } = medicationGroups(chart);
+  const { current, forbidden, supplied } = medicationsOf(chart);
   const inactive = chart.allergies.filter((it) => it.phase === "past");
   const first = [
-    optional("alert", t("Warnings"), chart.flags.filter(mayApply)),
+    optional("alert", t("Warnings"), [...chart.flags.filter(mayApply), ...forbidden]),
     topic(
       "allergies",
       wholeList(view, chart.allergies.filter(mayApply), noAllergies()),

@@ -1,5 +1,6 @@
 // The topics of a chart: their names and icons, and the FHIR types whose absence makes them incomplete.
 
+import { isProhibition, medicationGroups } from "../sdk/care.js";
 import { t } from "../texts.js";
 
 /** @import { IconName } from "../icons.js" */
@@ -18,6 +19,17 @@ export const TOPICS = {
 
 /** The newest first. @param {Series} series */
 export const resultsOf = ({ latest, earlier = [] }) => [...latest, ...earlier];
+
+/** An order that forbids a drug is kept apart from those that are taken. @param {Chart} chart */
+export function medicationsOf(chart) {
+  const { current, past, supplied } = medicationGroups(chart);
+  return {
+    current: current.filter((it) => !isProhibition(it)),
+    forbidden: current.filter(isProhibition),
+    past,
+    supplied,
+  };
+}
 
 /** What has no topic of its own. @param {Chart} chart @returns {[string, Entry[]][]} */
 export const otherEntries = (chart) => [

@@ -3,11 +3,12 @@
 import { isMessage, marksOf, titleOf } from "../chart.js";
 import { shownOf } from "../content.js";
 import { h } from "../dom.js";
-import { hasEnding } from "../files.js";
+import { endingOf, hasEnding, noteText, plainText } from "../files.js";
 import { button, choice, field, form, lines } from "../forms.js";
 import { forgetRecord } from "../health/load.js";
 import { messageIn, send } from "../message.js";
 import { actions, card, download, facts, faint, folded, link } from "../parts.js";
+import { jsonIn, object, text } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
 import { withdrawing } from "../withdrawing.js";
@@ -57,7 +58,8 @@ export async function page(me, id, how) {
 
 /** A file that was added here is saved under the name that it had. @param {Session} me @param {Listed} record @param {import("../sdk.js").Bytes} content */
 async function opened(me, record, content) {
-  const { shown, ending } = await shownOf(content, titleOf(record));
+  const { shown, ending } =
+    record.card?.kind === "study" ? studySheet(content) : await shownOf(content, titleOf(record));
   const [message, source] = [isMessage(record) ? messageIn(me, record, content) : [], record.card?.source ?? ""];
   const name = !message.length && hasEnding(source) ? source : `${titleOf(record)}.${ending}`;
   return h(
@@ -66,6 +68,12 @@ async function opened(me, record, content) {
     message.length ? message : shown,
     actions(button(t("Download"), () => download(name, content))),
   );
+}
+
+/** @param {import("../sdk.js").Bytes} content */
+function studySheet(content) {
+  const sheet = plainText(content) ?? "";
+  return { shown: noteText(text(object(jsonIn(sheet)).description) || sheet), ending: endingOf(content) };
 }
 
 /** What only its patient does with it. @param {Session} me @param {Listed} record */

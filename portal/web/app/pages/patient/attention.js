@@ -49,12 +49,12 @@ export async function attention(health) {
   const failed = (/** @type {string} */ part) =>
     item("alert", t("Could not be loaded: {part}", { part }), [t("Reload the page to try again.")]);
   const loading = Promise.all(PARTS.map(([name, load]) => load(health).catch(() => failed(name))));
-  const confirmation = await confirmationNotice(health.me).catch(() => undefined);
+  const confirmation = await confirmationNotice(health.me, health.records).catch(() => undefined);
   const items = (await loading).flat().filter(Boolean);
   const none = empty("check", t("You are up to date"), t("New results, messages, visits and bills appear here."));
   return [
-    confirmation,
     panel({ icon: "bell", title: t("Needs your attention") }, items.length ? h("ul", { class: "rows" }, items) : none),
+    confirmation,
   ];
 }
 

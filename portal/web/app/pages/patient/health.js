@@ -77,6 +77,8 @@ async function requestRefill({ me, byId }, { name, dose = [], sources }) {
     !confirm(isHidden ? `${t("You have hidden this medication. The request will reveal it.")} ${question}` : question)
   )
     return;
-  await send(me, me.id, [t("Refill request: {name}", { name }), ...dose].join("\n"));
+  await send(me, me.id, [t("Refill request: {name}", { name }), ...dose].join("\n"), undefined, {
+    subject: t("Refill request"),
+  });
   go(t("Your refill request was sent. You will find the reply under Messages."));
 }
