@@ -1,25 +1,29 @@
-// What takes two organisations' registrars.
+// Changes that need the registrars of two organisations.
 
-import { numberOf, signUp } from "./patient.js";
+import { numberOf, signUp } from "./sign-up.js";
 
-export async function money({ alice, clerk, researcher, registrar, second }) {
+export async function money({ alice, doctor, registrar, second }) {
   const agreed = async (title, fields, sentence) => {
-    await registrar.click("Agreements");
-    const proposal = await registrar.submit(title, fields, "Propose", "saved");
-    await second.click("Agreements");
-    await second.submit("Agree to a proposal about money", { proposal }, "Read it");
+    await registrar.click("Approvals");
+    const proposal = await registrar.submit(title, fields, "Create proposal", "saved");
+    await second.click("Approvals");
+    await second.submit("Review a proposal", { proposal }, "Review");
     await second.sees(sentence);
     await second.shot("agreements");
-    await second.click("Agree");
+    await second.click("Approve");
+    await second.sees("Proposal approved.");
     await registrar.go("#/");
   };
-  await agreed("Begin with money", {}, /At most 10,000,000\.00\sCARE/);
-  for (const [who, amount] of [
-    [alice, "100"],
-    [researcher, "100"],
-    [clerk, "10000"],
-  ])
-    await agreed("Issue money", { to: await numberOf(who), amount }, /0\.00\sCARE for/);
+  await agreed("Set up payments", {}, /maximum supply to 10,000,000\.00\sCARE/);
+  for (const [who, fields, amount] of [
+    [alice, { to: await numberOf(alice), amount: "100" }, /100\.00\sCARE/],
+    [doctor, { to: await numberOf(doctor), amount: "20" }, /20\.00\sCARE/],
+    [doctor, { staff: { label: "doctor-a (HospitalA)" }, amount: "30" }, /30\.00\sCARE/],
+  ]) {
+    await agreed("Issue funds", fields, amount);
+    await who.go("#/money");
+    await who.sees(amount);
+  }
 }
 
 export async function family({ stage, alice, registrar, second }) {
@@ -30,26 +34,31 @@ export async function family({ stage, alice, registrar, second }) {
   const evidence = { name: "birth.txt", mimeType: "text/plain", buffer: Buffer.from("birth certificate") };
   const until = new Date(Date.now() + 3000 * 86_400_000).toISOString().slice(0, 10);
   await registrar.go("#/together");
-  await registrar.submit("Propose a guardian", { ...pair, until, evidence }, "Propose the guardian");
+  await registrar.submit("Propose a guardian", { ...pair, until, evidence }, "Submit for approval");
   await second.go("#/together");
   await second.submit("Approve or end a guardianship", pair, "Save");
-  await alice.click("Sharing");
   await alice.click("Family");
-  await alice.submit("Act for somebody", { id: pair.patient }, "Accept");
+  await alice.shot("family-empty");
+  await child.go("#/card");
+  await child.click("Show short code");
+  await alice.submit("Accept a guardianship", { id: await child.page.locator(".short-code").textContent() }, "Accept");
   await child.click("Sharing");
-  await child.click("Send the keys again");
+  await child.click("Repair access");
   await child.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" } });
-  await child.click("Let them read");
+  await child.click("Give access");
   await alice.shot("family");
   await alice.page.getByRole("link", { name: "Person" }).click();
   await alice.sees(`You are acting for ${name}`);
-  await alice.submit("Add a record", { title: "Fever diary", text: "38.2 at noon" }, "Add the record");
+  await alice.submit("Add a document", { title: "Fever diary", text: "38.2 at noon" }, "Add document");
   await alice.shot("ward");
-  await alice.click("End it", "doctor-b");
-  await alice.sees("doctor-b is shut out");
+  await alice.click("View health summary");
+  await alice.sees(`This is the chart of ${name}`);
+  await alice.click("Documents and sharing");
+  await alice.click("Revoke access", "doctor-b");
+  await alice.sees("doctor-b is blocked");
   await alice.click("Fever diary");
   await alice.sees("38.2 at noon");
-  await second.submit("Approve or end a guardianship", { ...pair, step: { label: "End it" } }, "Save");
+  await second.submit("Approve or end a guardianship", { ...pair, step: { label: "End guardianship" } }, "Save");
   await alice.go(new URL(alice.page.url()).hash);
-  await alice.sees("You may not open this record.");
+  await alice.sees("You do not have access to this record.");
 }

@@ -1,6 +1,6 @@
 // A misfiled record is withdrawn, and a patient ends a clinician's access.
 
-import { numberOf, signUp } from "./patient.js";
+import { numberOf, signUp } from "./sign-up.js";
 
 const MISFILED = "Result of somebody else";
 
@@ -12,32 +12,34 @@ export async function endings({ stage, doctor }) {
   await patient.click("Sharing");
   for (const refers of [false, true]) {
     await patient.fill({ search: "doctor-a", who: { label: "doctor-a (HospitalA)" }, refers });
-    await patient.click("Let them read");
+    await patient.click("Give access");
   }
   await patient.shot("sharing-twice");
-  await patient.click("End only this one");
+  await patient.click("Revoke only this permission");
 
   await doctor.go(`#/patient/${id}`);
   await doctor.sees(name);
-  await doctor.submit("Add a record", { title: MISFILED, text: "Not theirs." }, "Add the record");
-  await patient.click("Records");
+  await doctor.submit("Add a document", { title: MISFILED, text: "Not theirs." }, "Add document");
+  await patient.click("Documents");
   await patient.sees(MISFILED);
+  await doctor.click("Documents");
   await doctor.click(MISFILED);
   const address = new URL(doctor.page.url()).hash;
   await doctor.unfold("Filed under the wrong patient?");
   await doctor.shot("withdrawing");
-  await doctor.click("Withdraw it");
-  await patient.click("Overview");
+  await doctor.click("Withdraw the record");
+  await patient.click("Home");
+  await patient.unfold("withdrew a record");
   await patient.sees("A record that was filed here by mistake was withdrawn");
   await patient.misses(MISFILED);
   await patient.go(address);
-  await patient.sees("You may not open this record.");
+  await patient.sees("You do not have access to this record.");
 
   await doctor.go(`#/messages/${id}`);
   await doctor.fill({ text: "Written before the end." });
   await patient.click("Sharing");
-  await patient.click("End it");
-  await patient.sees("doctor-a is shut out");
+  await patient.click("Revoke access");
+  await patient.sees("doctor-a is blocked");
   await patient.shot("shut-out");
   await doctor.click("Send");
   await doctor.sees("You cannot write to this patient");

@@ -1,43 +1,45 @@
-// A passport from its issuer to a verifier without network, and a link to somebody without an account.
+// A health credential from its issuer to an offline verifier, and a link to somebody without an account.
 
 import { HOLDER, VACCINATION } from "../../../sdk/javascript/test/samples.js";
-import { numberOf } from "./patient.js";
+import { numberOf } from "./sign-up.js";
 
 const TITLE = "Second vaccination";
-/** A portal's idea of the issuers may be so old. */
+/** How long a portal caches the trust list. */
 const TRUST_MS = 2100;
 
-/** Answers each passport's file, and a picture of its code as the patient's page shows it. */
+/** Returns each passport's file, and a picture of its code as the patient's page shows it. */
 export async function issued({ stage, alice, doctor, registrar }) {
-  await registrar.click("Passports");
-  await registrar.submit("Name an issuer", { who: { label: "doctor-a" } }, "Name them an issuer");
+  await registrar.click("Credential issuers");
+  await registrar.submit("Add an issuer", { who: { label: "doctor-a" } }, "Add issuer");
   await registrar.shot("issuers");
   await alice.click("Sharing");
   await alice.fill({ search: "doctor-a", who: { label: "doctor-a (HospitalA)" } });
-  await alice.click("Let them read");
+  await alice.click("Give access");
   await doctor.go(`#/patient/${await numberOf(alice)}`);
   const file = {
     name: "vaccination.json",
     mimeType: "application/json",
     buffer: Buffer.from(JSON.stringify(VACCINATION)),
   };
-  await doctor.submit("Add a record", { title: TITLE, kind: { label: "Vaccination" }, file }, "Add the record");
+  await doctor.submit("Add a document", { title: TITLE, kind: { label: "Vaccination" }, file }, "Add document");
   stage.secret(HOLDER.family);
   for (const more of [{}, { eu: true, country: "de", dose: "2", doses: "2" }]) {
+    await doctor.click("Documents");
     await doctor.click(TITLE);
-    await doctor.unfold("Passport");
+    await doctor.unfold("Health credential");
     await doctor.fill({ ...HOLDER, ...more });
     await doctor.shot("issuing");
-    await doctor.click("Issue the passport");
+    await doctor.click("Issue credential");
   }
   await alice.page.waitForTimeout(TRUST_MS);
   const held = async (kind, shot) => {
-    await alice.click("Passports");
+    await alice.click("Health credentials");
+    await alice.sees(/^Valid$/);
     await alice.shot("passports");
     await alice.click(`${kind}: ${TITLE}`);
-    await alice.sees("Genuine: HospitalA has signed it.", HOLDER.family);
+    await alice.sees("Verified: issued by HospitalA.", HOLDER.family);
     await alice.shot(shot);
-    return { picture: await alice.page.locator(".qr").screenshot(), file: await alice.saved("Save as a file") };
+    return { picture: await alice.page.locator(".qr").screenshot(), file: await alice.saved("Download") };
   };
   return {
     card: await held("Health card", "health-card"),
@@ -46,39 +48,42 @@ export async function issued({ stage, alice, doctor, registrar }) {
 }
 
 export async function revoked({ doctor }) {
+  await doctor.click("Documents");
   await doctor.click(TITLE);
-  await doctor.submit("Passport", {}, "Revoke its passports");
+  await doctor.submit("Health credential", {}, "Revoke credentials");
   await doctor.page.waitForTimeout(TRUST_MS);
 }
 
 export async function passports(cast) {
-  const [{ card, certificate }, guard] = [await issued(cast), await cast.stage.visitor()];
+  const [{ card, certificate }, guard] = [
+    await issued(cast),
+    await cast.stage.visitor(undefined, { serviceWorkers: "allow" }),
+  ];
   await guard.page.evaluate(() => navigator.serviceWorker.ready);
-  await guard.page.reload();
-  await guard.click("Verify a passport");
+  await guard.click("Verify a health credential");
   await guard.page.context().setOffline(true);
   await guard.page.reload();
   await guard.fill({ code: `${certificate.file.buffer}` });
   await guard.click("Verify");
-  await guard.sees("There is no network.", "Genuine", "COVID-19 (Comirnaty)", "dose 2 of 2");
+  await guard.sees("You are offline.", "Verified: issued by", "COVID-19 (Comirnaty)", "Dose 2 of 2");
   await guard.shot("verify");
   await guard.page.context().setOffline(false);
   await revoked(cast);
   await guard.fill({ code: "", passport: card.file });
   await guard.click("Verify");
-  await guard.sees("Not valid: it was revoked.");
+  await guard.sees("Not valid: this credential was revoked.");
   await guard.shot("verify-revoked");
-  await cast.alice.click("Passports");
+  await cast.alice.click("Health credentials");
   await cast.alice.sees("Not valid");
 }
 
-/** Answers the link, and a picture of its code. */
+/** Returns the link, and a picture of its code. */
 export async function shared({ alice }, titles, passcode) {
   await alice.click("Sharing");
-  await alice.click("Share by a link");
-  for (const title of titles) await alice.page.getByLabel(title, { exact: true }).check();
+  await alice.click("Share by link");
+  for (const title of titles) await alice.page.getByLabel(new RegExp(`^${title} \\(`)).check();
   await alice.fill({ passcode });
-  await alice.click("Make the link");
+  await alice.click("Create link");
   await alice.shot("links");
   return {
     address: await alice.page.locator("main code").textContent(),
@@ -88,7 +93,13 @@ export async function shared({ alice }, titles, passcode) {
 
 export async function link(cast) {
   const { stage, alice } = cast;
-  const [{ address }, friend] = [await shared(cast, [TITLE, "rash.txt"], "open sesame"), await stage.visitor()];
+  await alice.click("Documents");
+  await alice.submit(
+    "Add a document",
+    { title: "Rash diary", text: stage.secret("It itches at night.") },
+    "Add document",
+  );
+  const [{ address }, friend] = [await shared(cast, [TITLE, "Rash diary"], "open sesame"), await stage.visitor()];
   stage.secret(JSON.parse(Buffer.from(address.split("shlink:/")[1], "base64url")).key);
   const open = async (passcode) => {
     await friend.go(new URL(address).hash);
@@ -97,14 +108,18 @@ export async function link(cast) {
     await friend.click("Open");
   };
   await open("wrong");
-  await friend.sees("The passcode is wrong.");
+  await friend.sees("The passcode is incorrect.");
   await open("open sesame");
   await friend.sees("It itches at night.", "COVID-19 vaccine, mRNA");
   await friend.shot("shared");
-  await alice.click("Overview");
-  await alice.sees("Somebody with a link opened a record", "Somebody with a link gave a wrong passcode");
+  await alice.go("#/activity");
+  await alice.unfold("Someone with a shared link");
+  await alice.sees(
+    "Someone opened a record through a shared link",
+    "Someone entered a wrong passcode for a shared link",
+  );
   await alice.go("#/links");
-  await alice.click("End it");
+  await alice.click("Revoke link");
   await open("open sesame");
-  await friend.sees("This link does not open");
+  await friend.sees("This link is invalid or no longer available.");
 }

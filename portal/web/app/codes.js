@@ -21,6 +21,9 @@ const WORDS = [
   [CVX, "114", t("Meningococcal vaccine")],
   [LOINC, "94500-6 94309-2 94531-1", "SARS-CoV-2 RNA"],
   [LOINC, "94558-4", "SARS-CoV-2 Ag"],
+  [SNOMED, "185349003", t("Check-up")],
+  [SNOMED, "43396009", t("HbA1c test")],
+  [SNOMED, "86198006", t("Influenza vaccination")],
   [SNOMED, "260373001 10828004", t("positive")],
   [SNOMED, "260415000 260385009", t("negative")],
 ];

@@ -75,7 +75,7 @@ const sentences = () => ({
     "This is not possible right now, or has already been done. Open the page again to see the latest status.",
   ),
   "CR-CC-051": t("Other requests are more urgent or have waited longer. Choose one of them, or give a reason."),
-  "CR-CC-052": t("This record cannot be deleted during its legal retention period. You can hide it instead."),
-  "CR-CC-053": t("This record is under a legal hold and cannot be deleted. You can hide it instead."),
+  "CR-CC-052": t("This record cannot be erased during its legal retention period. You can hide it instead."),
+  "CR-CC-053": t("This record is under a legal hold and cannot be erased. You can hide it instead."),
   "CR-CC-062": t("Your balance is too low. Ask your organisation to add funds."),
 });

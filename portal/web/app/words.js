@@ -41,6 +41,8 @@ export const ALL_KINDS = {
   allergy: t("Allergy"),
   condition: t("Condition"),
   appointment: t("Appointment"),
+  study: t("Study"),
+  telemetry: t("Device readings"),
 };
 
 /** @type {Words} */

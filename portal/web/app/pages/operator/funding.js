@@ -2,6 +2,7 @@
 
 import { filled, h } from "../../dom.js";
 import { amount, amountField, button, choice, fileField, fileText, form } from "../../forms.js";
+import { accountIn } from "../../identity/matching.js";
 import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { actions, callout, download, folded } from "../../parts.js";
 import { jsonIn, object, randomId } from "../../sdk.js";
@@ -40,7 +41,7 @@ function issuing(me) {
   const other = h("div", {}, account);
   recipient.addEventListener("change", () => filled(other, !recipient.querySelector("select")?.value && account));
   return form([recipient, other, amountField(t("Amount (CARE)"), "amount")], t("Create proposal"), async ({ text }) => {
-    const to = text("staff") || (await patientFrom(me, text("to")));
+    const to = text("staff") || accountIn(text("to")) || (await patientFrom(me, text("to")));
     await propose(me, { money: { id: randomId(), to, currency: "CARE", amount: amount(text("amount")) } });
   });
 }

@@ -2,6 +2,7 @@
 
 import { h } from "../../dom.js";
 import { button, choice, form, person } from "../../forms.js";
+import { accountIn } from "../../identity/matching.js";
 import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { callout, empty, faint, folded, panel, row, rows, table, tag } from "../../parts.js";
 import { go } from "../../shell.js";
@@ -132,6 +133,6 @@ function suspending(me) {
     ]),
   ];
   return form(fields, t("Update account"), async ({ text }) =>
-    setActive(me, await patientFrom(me, text("id")), text("step") === "reactivate"),
+    setActive(me, accountIn(text("id")) ?? (await patientFrom(me, text("id"))), text("step") === "reactivate"),
   );
 }

@@ -99,7 +99,7 @@ async function wardPage(me, { patient: ward, powers }) {
       callout(
         undefined,
         t(
-          "You are acting for {name}. What you do here appears in their access log. If older records do not open, resend the keys from the Sharing page of their account.",
+          "You are acting for {name}. What you do here appears in their access log. If older records do not open, choose “Repair access” under Sharing in their account.",
           {
             name: me.nameOf(ward),
           },

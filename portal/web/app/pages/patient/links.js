@@ -88,7 +88,7 @@ function linkRow(me, { id, records, status, until, openings }, titles) {
   const isEnded = status === "ended";
   const end = () => me.contracts.links.revoke(id).then(() => go(ended()));
   return row(
-    records.map((it) => apart(titles.get(it) ?? t("Deleted record"))).join(", "),
+    records.map((it) => apart(titles.get(it) ?? t("Erased record"))).join(", "),
     isEnded ? [] : [t("Expires {day}", { day: moment(until) }), t("Views left: {count}", { count: openings })],
     status === "paused" && tag(t("Paused while a record is hidden"), "warn"),
     isEnded ? tag(t("No longer active"), "plain") : button(t("Revoke link"), end),
@@ -98,10 +98,10 @@ function linkRow(me, { id, records, status, until, openings }, titles) {
 /** @param {Session} me @param {Listed[]} offered @param {string} [chosen] */
 function making(me, offered, chosen) {
   const spans = /** @type {[string, string][]} */ ([
-    ["1", t("1 day")],
-    ["7", t("1 week")],
-    ["30", t("1 month")],
-    ["365", t("1 year")],
+    ["1", t("One day")],
+    ["7", t("One week")],
+    ["30", t("One month")],
+    ["365", t("One year")],
   ]);
   const fields = [
     h(
