@@ -5,6 +5,7 @@ use std::path::Path;
 use carecord_client::error::Outcome;
 use carecord_health::ids::{Id, KeyHash};
 
+use crate::limits::REPLACED_CERTIFICATES;
 use crate::members::{self, Member};
 
 /// Somebody who signed up at a portal.
@@ -18,6 +19,16 @@ pub struct Account {
     /// The certificates that the portal issued to them and that may still be valid, in PEM.
     pub certificates: Vec<String>,
     key: KeyHash,
+}
+
+impl Account {
+    /// The certificates before the current one. A device that was signed out as lost has only these.
+    ///
+    /// `None` if there are so many that the portal has stopped replacing the current one.
+    pub fn replaced_certificates(&self) -> Option<&[String]> {
+        let replaced = self.certificates.get(1..).unwrap_or_default();
+        (replaced.len() < REPLACED_CERTIFICATES).then_some(replaced)
+    }
 }
 
 impl From<Member> for Account {

@@ -4,6 +4,7 @@
 //! browser ─▶ files            the pages and the JavaScript SDK
 //!         ─▶ relay ─▶ peers   gateways and vaults, as for every other client
 //!         ─▶ onboarding ─▶ codes, members ─▶ Organisation: certificate, registration
+//!         ─▶ devices          passkeys, and which browsers may use an account
 //!         ─▶ desk             names for ids; the registrar's and the operator's questions
 //! anybody ─▶ trust, links ─▶ ledger   who signs passports; sealed files that a patient shares
 //! ```
@@ -13,7 +14,9 @@
 pub mod accounts;
 mod codes;
 mod config;
+mod confirmations;
 mod desk;
+mod devices;
 pub mod files;
 mod folder;
 pub mod handover;
@@ -23,8 +26,10 @@ mod ledger;
 mod limits;
 mod links;
 mod members;
+mod notifications;
 mod onboarding;
 mod passports;
+mod private_store;
 mod refusal;
 mod relay;
 mod signed;
@@ -68,12 +73,16 @@ pub struct Portal {
     folder: folder::Folder,
     organisation: Box<dyn Organisation>,
     members: members::Members,
+    devices: devices::Devices,
     codes: Mutex<codes::Codes>,
     outbox: Mutex<onboarding::Outbox>,
     relayed: relay::Places,
     links: links::Links,
     passports: passports::Passports,
     trust: trust::Published,
+    confirmations: confirmations::Confirmations,
+    notifications: notifications::Notifications,
+    private_store: private_store::PrivateStore,
     /// For what blocks.
     work: Semaphore,
 }
@@ -93,6 +102,7 @@ impl Portal {
             folder: folder::Folder::open(dir, &config)?,
             members: members::Members::open(home)?,
             codes: Mutex::new(codes::Codes::new(config.codes_a_day)),
+            devices: devices::Devices::new(home),
             home: home.to_owned(),
             organisation: Box::new(organisation),
             outbox: Mutex::default(),
@@ -100,6 +110,9 @@ impl Portal {
             links: links::Links::open(home)?,
             passports: passports::Passports::open(home)?,
             trust: trust::Published::default(),
+            confirmations: confirmations::Confirmations::open(home)?,
+            notifications: notifications::Notifications::open(home)?,
+            private_store: private_store::PrivateStore::open(home)?,
             work: Semaphore::new(limits::WORK),
             config,
         })
@@ -135,8 +148,12 @@ impl Portal {
             .route("/api/status", post(desk::status))
             .route("/api/enter", post(desk::enter))
             .route("/api/passport", post(passports::register))
+            .merge(devices::routes())
             .layer(DefaultBodyLimit::max(limits::QUESTION_BYTES))
             .route("/api/link", post(links::leave).layer(large))
+            .merge(confirmations::routes(&portal))
+            .merge(notifications::routes(&portal))
+            .merge(private_store::routes(&portal))
             .route("/relay/{organisation}/{service}/{method}", post(relay::relay))
             .fallback(get(files::serve))
             .layer(from_fn(visitor::guard))

@@ -33,7 +33,7 @@ pub(crate) const WORK: usize = 256;
 pub(crate) const COME_AGAIN_MS: u64 = 1_000;
 /// How far the time in a signed question may be off, in seconds.
 pub(crate) const SIGNED_SECONDS: u64 = 120;
-/// Families share a telephone.
+/// New accounts for one phone number in 30 days. Families share a phone.
 pub(crate) const ACCOUNTS_PER_NUMBER: usize = 5;
 /// Applications that wait for a registrar.
 pub(crate) const APPLICANTS: usize = 1_000;
@@ -41,6 +41,20 @@ pub(crate) const APPLICANTS: usize = 1_000;
 pub(crate) const NAME_LETTERS: usize = 200;
 /// A certificate that ends sooner is renewed when its owner signs in.
 pub(crate) const RENEWAL_SECONDS: i64 = 30 * 86_400;
+/// Unexpired earlier certificates of one account, beyond which signing a device out issues no new one.
+pub(crate) const REPLACED_CERTIFICATES: usize = 50;
+/// Signed-in devices of one account. One more replaces the least recently used.
+pub(crate) const DEVICES_PER_ACCOUNT: usize = 20;
+pub(crate) const PASSKEYS_PER_ACCOUNT: usize = 10;
+/// A passkey's credential id and encrypted keys together, in base64.
+pub(crate) const PASSKEY_BYTES: usize = 2_048;
+pub(crate) const DEVICE_NAME_CHARACTERS: usize = 80;
+/// A device's time of last use is written at most this often.
+pub(crate) const LAST_USED_SECONDS: u64 = 5 * 60;
+/// A shared computer is signed out this long after its last recorded use.
+pub(crate) const TEMPORARY_DEVICE_SECONDS: u64 = 20 * 60;
+/// Accounts whose devices are kept in memory.
+pub(crate) const CACHED_DEVICE_LISTS: usize = 4_096;
 /// How long a link of `carecord portal open` serves.
 pub(crate) const HANDOVER: Duration = Duration::from_secs(300);
 /// How old the portal's idea of the network's folder may be.

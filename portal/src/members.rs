@@ -14,6 +14,7 @@ use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 
 use crate::codes::{Number, reference};
+use crate::refusal::Answer;
 use numbers::Numbers;
 
 const PATIENTS: &str = "patients";
@@ -80,6 +81,11 @@ impl Members {
 
     pub(crate) fn accounts_of(&self, number: &Number) -> usize {
         self.numbers.accounts_of(number)
+    }
+
+    /// Fails if the number has signed up too often lately.
+    pub(crate) fn check_quota(&self, number: &Number) -> Answer<()> {
+        self.numbers.check_quota(number)
     }
 
     /// Which account it is stays unsaid.

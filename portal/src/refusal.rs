@@ -25,6 +25,8 @@ pub(crate) enum Refusal {
     Forbidden(&'static str),
     /// The organisation has revoked the account's certificates.
     Revoked,
+    /// The account does not, or no longer, accept this device, passkey or recovery token.
+    SignedOut,
     /// A shared link, an issuer or a person is not there, or no more.
     Gone,
     /// The ledger, the hook or the disk failed; the log says how.
@@ -69,6 +71,12 @@ impl IntoResponse for Refusal {
             Self::Revoked => {
                 (Http::FORBIDDEN, "CR-POR-012", "PERMISSION_DENIED", "this account was revoked")
             }
+            Self::SignedOut => (
+                Http::FORBIDDEN,
+                "CR-POR-013",
+                "PERMISSION_DENIED",
+                "this device or passkey has no access to the account",
+            ),
             Self::Gone => {
                 (Http::NOT_FOUND, "CR-POR-009", "NOT_FOUND", "it is not here, or no more")
             }

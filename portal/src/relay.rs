@@ -1,5 +1,7 @@
 //! gRPC-Web in, gRPC out: signed bytes go to a peer as they are, and its answer comes back as it is.
 
+mod signer;
+
 use std::convert::Infallible;
 use std::sync::Arc;
 
@@ -15,6 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tower::ServiceExt;
 
 use crate::Portal;
+use crate::devices::Token;
 use crate::limits::{
     GATEWAY_PATIENCE, HELD_BYTES, PLACE_PATIENCE, QUESTION_BYTES, RELAYED, RELAYED_BYTES,
     RELAYED_TO_END,
@@ -80,7 +83,10 @@ pub(crate) async fn relay(
     let body = to_bytes(body, length as usize)
         .await
         .map_err(|_| Refusal::Malformed("the request is cut short"))?;
+    let signer = signer::key_of(&method, &body)
+        .ok_or(Refusal::Malformed("the request has no readable certificate"))?;
     let place = portal.relayed.take(&method).await?;
+    portal.devices.admit(&signer, Token::in_headers(&headers)?.as_ref())?;
     let mut request = Request::post(format!("/{service}/{method}"));
     if service == RELAYED_CALLS[0].0 {
         request = request.header("grpc-timeout", GATEWAY_PATIENCE);

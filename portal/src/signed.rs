@@ -1,4 +1,4 @@
-//! A question that somebody's key has signed. There are no sessions and no cookies.
+//! A question that somebody's key has signed. There are no cookies.
 //!
 //! Headers `carecord-key` (SubjectPublicKeyInfo), `carecord-time` (seconds since 1970) and `carecord-signature`, over the lines
 //! `carecord-portal-v1`, the portal's MSP id, the path, the time, and the body.
@@ -17,13 +17,17 @@ use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
 
 use crate::Portal;
+use crate::devices::Token;
 use crate::limits::SIGNED_SECONDS;
 use crate::refusal::{Answer, Refusal};
 
 const UNSIGNED: Refusal = Refusal::Forbidden("the question is not signed, or not now");
 
-/// A question, and the key that asks.
+/// A question, and the key that asks. A device that was signed out is refused.
 pub(crate) struct Signed<T>(pub(crate) Key, pub(crate) T);
+
+/// The same without the check of the device. Only for enrolment, which needs another proof.
+pub(crate) struct SignedByKey<T>(pub(crate) Key, pub(crate) T);
 
 /// The same from anybody.
 pub(crate) struct Plain<T>(pub(crate) T);
@@ -34,6 +38,17 @@ pub(crate) struct Key {
 }
 
 impl<T: DeserializeOwned> FromRequest<Arc<Portal>> for Signed<T> {
+    type Rejection = Refusal;
+
+    async fn from_request(request: Request, portal: &Arc<Portal>) -> Answer<Self> {
+        let device = Token::in_headers(request.headers())?;
+        let SignedByKey(key, question) = SignedByKey::<T>::from_request(request, portal).await?;
+        portal.devices.admit(&key.hash, device.as_ref())?;
+        Ok(Self(key, question))
+    }
+}
+
+impl<T: DeserializeOwned> FromRequest<Arc<Portal>> for SignedByKey<T> {
     type Rejection = Refusal;
 
     async fn from_request(request: Request, portal: &Arc<Portal>) -> Answer<Self> {

@@ -59,6 +59,20 @@ impl PortalAccount {
         Ok(certificates(&accounts::close(&self.home.path(), &self.account)?))
     }
 
+    /// The certificates that lost devices may have. The account stays open.
+    pub(crate) fn of_lost_devices(&self) -> Outcome<Vec<Certificate>> {
+        match self.account.replaced_certificates() {
+            Some([]) => Err(Failure::new(Code::Argument, "the account has no earlier certificate")
+                .hint("the user first signs the lost device out on the portal's Account page")),
+            Some(replaced) => Ok(leaves(replaced)),
+            None => Err(Failure::new(
+                Code::Argument,
+                "the account's certificate was replaced too often",
+            )
+            .hint("a lost device may have the current one; revoke the whole account")),
+        }
+    }
+
     fn find(
         dir: &NetworkDir,
         organisation: Option<&str>,
@@ -81,6 +95,10 @@ impl PortalAccount {
 }
 
 fn certificates(account: &Account) -> Vec<Certificate> {
+    leaves(&account.certificates)
+}
+
+fn leaves(pems: &[String]) -> Vec<Certificate> {
     let leaf = |pem: &String| Certificate::of_pem(pem.as_bytes()).into_iter().next();
-    account.certificates.iter().filter_map(leaf).collect()
+    pems.iter().filter_map(leaf).collect()
 }

@@ -1,4 +1,4 @@
-// What stays in a browser's profile: of a person on a shared device, on their own device, and of a shared link.
+// What stays in a browser's profile: of a sign-up, of a person on a shared device, on their own device, and of a shared link.
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { chromium } from "playwright-core";
@@ -6,6 +6,8 @@ import { Portal, utf8 } from "../../../sdk/javascript/src/index.js";
 import { shareByLink } from "../../../sdk/javascript/src/link/index.js";
 import { fromFolder } from "../../../sdk/javascript/src/node/index.js";
 import { CHROMIUM, QUIET, stopwatch } from "../stage.js";
+import { storesOf } from "./passkeys.js";
+import { signIn, signUp } from "./sign-up.js";
 
 const MINUTE_MS = 60_000;
 
@@ -14,6 +16,7 @@ async function using(stage, profile, work, address = stage.net.url) {
   const options = { executablePath: CHROMIUM, args: QUIET, locale: "en-GB" };
   const context = await chromium.launchPersistentContext(profile, options);
   try {
+    context.setDefaultTimeout(60_000);
     await context.addInitScript(stopwatch);
     const visitor = await stage.tab(context);
     await visitor.page.goto(address);
@@ -30,55 +33,67 @@ const filesWith = (profile, bytes) =>
       readFileSync(`${profile}/${name}`).includes(bytes),
   );
 
-/** The names of the databases and caches, and the start of the stored ciphertext. */
-const storedIn = (visitor) =>
-  visitor.page.evaluate(async () => ({
-    names: [...(await indexedDB.databases()).map((it) => it.name), ...(await caches.keys())].filter(
-      (it) => it !== "files",
-    ),
-    sealed: [...new Uint8Array((await (await caches.match("/device"))?.arrayBuffer()) ?? [])].slice(0, 48),
-  }));
+/** The start of a ciphertext in Cache Storage. It must be on disk now, or a later search for it would prove nothing. */
+async function ciphertextAt(visitor, profile, entry) {
+  const read = async (path) => [...new Uint8Array(await (await caches.match(path)).arrayBuffer(), 0, 48)];
+  const start = Buffer.from(await visitor.page.evaluate(read, entry));
+  if (!filesWith(profile, start).length)
+    visitor.stage.wrong.push(`the search does not find ${entry} while it is stored`);
+  return start;
+}
 
-async function signIn(visitor, words, stays) {
-  await visitor.go("#/sign-in");
-  await visitor.fill({ words, stays });
-  await visitor.page.locator("form button").click();
-  await visitor.sees("Who looked");
+function expectGone(stage, profile, when, secrets) {
+  for (const secret of secrets)
+    stage.wrong.push(...filesWith(profile, secret).map((name) => `after ${when}, ${name} holds a secret`));
+}
+
+const isSignedIn = (visitor) => visitor.page.locator("header nav").waitFor();
+const isSignedOut = (visitor) => visitor.page.locator("main a[href='#/sign-in']").first().waitFor();
+
+/** Returns the recovery phrase. */
+async function signUpOnSharedDevice(stage, profile) {
+  const drafts = [];
+  const words = await using(stage, profile, (visitor) =>
+    signUp(visitor, "+447700900316", { name: "Trial Patient Sd6" }, async (step) => {
+      if (["code", "words"].includes(step)) drafts.push(await ciphertextAt(visitor, profile, "/sign-up"));
+    }),
+  );
+  const spellings = [words, JSON.stringify(words.split(" "))].flatMap((it) => [it, Buffer.from(it, "utf16le")]);
+  expectGone(stage, profile, "the sign-up", [...drafts, ...spellings]);
+  return words;
 }
 
 async function sharedDevice(stage, profile, words) {
   await using(stage, profile, async (visitor, context) => {
-    await signIn(visitor, words, false);
-    const { names } = await storedIn(visitor);
+    await signIn(visitor, words);
+    const names = await storesOf(visitor);
     if (names.length) stage.wrong.push(`a shared device stores ${names}`);
     const other = await stage.tab(context);
     await other.page.goto(stage.net.url);
-    await other.sees("Who looked");
+    await isSignedIn(other);
   });
   await using(stage, profile, async (visitor, context) => {
-    await visitor.sees("What you still have to trust");
-    await signIn(visitor, words, false);
+    await isSignedOut(visitor);
+    await signIn(visitor, words);
+    await isSignedIn(visitor);
     await context.clock.setSystemTime(Date.now() + 11 * MINUTE_MS);
     await visitor.page.keyboard.press("Shift");
-    await visitor.sees("What you still have to trust");
+    await isSignedOut(visitor);
   });
 }
 
 async function ownDevice(stage, profile, words) {
-  const { sealed } = await using(stage, profile, (visitor) =>
-    signIn(visitor, words, true).then(() => storedIn(visitor)),
+  const first = await using(stage, profile, (visitor) =>
+    signIn(visitor, words, true).then(() => ciphertextAt(visitor, profile, "/device")),
   );
-  if (sealed.length < 48 || !filesWith(profile, Buffer.from(sealed)).length)
-    stage.wrong.push("the search does not find the ciphertext even before the sign-out");
   const last = await using(stage, profile, async (visitor) => {
-    await visitor.click("Account");
-    const stored = await storedIn(visitor);
-    await visitor.page.getByRole("button", { name: "Sign out" }).click();
-    await visitor.sees("What you still have to trust");
-    return stored.sealed;
+    await visitor.go("#/account");
+    const stored = await ciphertextAt(visitor, profile, "/device");
+    await visitor.page.locator("main").getByText("Sign out", { exact: true }).click();
+    await isSignedOut(visitor);
+    return stored;
   });
-  for (const secret of [Buffer.from(sealed), Buffer.from(last), words])
-    stage.wrong.push(...filesWith(profile, secret).map((name) => `after the sign-out ${name} holds a secret`));
+  expectGone(stage, profile, "the sign-out", [first, last, words]);
 }
 
 async function sharedLink(stage, profile) {
@@ -93,7 +108,7 @@ async function sharedLink(stage, profile) {
     if (visitor.page.url().includes(secret)) stage.wrong.push("the link stays in the address");
   };
   await using(stage, profile, async (visitor) => {
-    await visitor.click("Open a shared link");
+    await visitor.go("#/shared");
     await visitor.fill({ link });
     await visitor.shot("shared-pasted");
     await open(await visitor.click("Continue"));
@@ -104,8 +119,9 @@ async function sharedLink(stage, profile) {
   stage.wrong.push(...cached.map((name) => `an opened link stays in ${name}`));
 }
 
-export async function device(stage, words) {
+export async function device(stage) {
   const profile = mkdtempSync(`${stage.net.root}/profile-`);
+  const words = await signUpOnSharedDevice(stage, profile);
   await sharedDevice(stage, profile, words);
   await ownDevice(stage, profile, words);
   await sharedLink(stage, profile);

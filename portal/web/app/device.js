@@ -1,10 +1,13 @@
 // What a person's own device stores of them. Any other device stores nothing: see `tabs.js`.
 //
-// The data is encrypted under a key that the browser does not export. The key is in IndexedDB, whose files keep deleted values for a
-// while. So the ciphertext is in Cache Storage, whose files are removed when the cache is deleted.
+// The account's keys are encrypted under a secret that the portal releases only while the device is signed in. That ciphertext and
+// the device's token are encrypted again, under a key that the browser does not export. This key is in IndexedDB, whose files keep
+// deleted values for a while. So the ciphertext is in Cache Storage, whose files are removed when the cache is deleted.
 
-import { decrypt, encrypt, joined, NONCE_BYTES, random, textOf, utf8 } from "./sdk.js";
+import { decryptJson, encryptJson, keyFrom } from "./encrypted.js";
+import { base64, joined, NONCE_BYTES, unbase64 } from "./sdk.js";
 
+/** @typedef {{ account: string, token: string }} DeviceId `account` is the hash of the signing key */
 /**
  * @typedef {object} Kept
  * @property {string} id
@@ -17,33 +20,45 @@ import { decrypt, encrypt, joined, NONCE_BYTES, random, textOf, utf8 } from "./s
  * @property {string | null} [decisions] base64: the key under which a clerk decides by commands
  * @property {import("./sdk/claims.js").Paper[]} [plans] that a clerk or a clinician has loaded
  * @property {boolean} joined whether they signed up at the portal, which then renews their certificate
+ * @property {DeviceId & { secret: string }} [device] absent after `portal open`, and in browsers that an earlier release signed in
  * @property {boolean} stays whether this is their own device
  * @property {Record<string, { name: string, record: string }>} [names] of patients, each with the record that it was read from
  */
 
 const [DATABASE, CACHE, ENTRY] = ["carecord", "device", "/device"];
-const NOTHING = new Uint8Array();
+export const SIGN_UP_CACHE = "sign-up";
+/** Every cache that holds something of a user. */
+const PRIVATE_CACHES = [CACHE, "chart", SIGN_UP_CACHE];
 
 /** @param {Kept} kept */
 export const keep = (kept) =>
   alone(async () => {
     const key = (await inStore((store) => store.get("key"))) ?? (await newKey());
-    const nonce = random(NONCE_BYTES);
-    const sealed = await encrypt(key, nonce, NOTHING, utf8(JSON.stringify(kept)));
-    await (await caches.open(CACHE)).put(ENTRY, new Response(joined([nonce, sealed])));
+    const encrypted = await encryptJson(key, await locked(kept));
+    await (await caches.open(CACHE)).put(ENTRY, new Response(encrypted));
   });
 
-/** @returns {Promise<Kept | undefined>} */
-export async function recall() {
-  const stored = await caches.match(ENTRY, { cacheName: CACHE });
-  if (!stored) return migrated();
-  const [key, bytes] = [await inStore((store) => store.get("key")), new Uint8Array(await stored.arrayBuffer())];
-  return key && opened(key, bytes.subarray(0, NONCE_BYTES), bytes.subarray(NONCE_BYTES));
+/** @param {Kept} kept */
+async function locked(kept) {
+  if (!kept.device) return kept;
+  const { secret, ...device } = kept.device;
+  return { device, locked: base64(await encryptJson(await keyFrom(secret), kept)) };
+}
+
+/** @param {(device: DeviceId) => Promise<{ secret: string, certificate: string }>} unlock asks the portal @returns {Promise<Kept | undefined>} */
+export async function recall(unlock) {
+  const entry = await caches.match(ENTRY, { cacheName: CACHE });
+  if (!entry) return migrated();
+  const key = await inStore((store) => store.get("key"));
+  const stored = key && (await decryptJson(key, new Uint8Array(await entry.arrayBuffer())));
+  if (!stored?.locked) return stored;
+  const { secret, certificate } = await unlock(stored.device);
+  return { ...(await decryptJson(await keyFrom(secret), unbase64(stored.locked))), certificate };
 }
 
 export const forget = () =>
   alone(async () => {
-    await caches.delete(CACHE);
+    await Promise.all(PRIVATE_CACHES.map((name) => caches.delete(name)));
     await new Promise((resolve, reject) =>
       Object.assign(indexedDB.deleteDatabase(DATABASE), { onsuccess: resolve, onerror: reject }),
     );
@@ -53,16 +68,13 @@ export const forget = () =>
 async function migrated() {
   const old = await inStore((store) => store.get("person"));
   if (!old) return undefined;
-  const { patients: _, ...kept } = await opened(old.key, new Uint8Array(NONCE_BYTES), old.sealed);
+  const { patients: _, ...kept } = await decryptJson(old.key, joined([new Uint8Array(NONCE_BYTES), old.sealed]));
   await forget();
   localStorage.removeItem("touched");
   if (!kept.stays) return undefined;
   await keep(kept);
   return kept;
 }
-
-/** @param {CryptoKey} key @param {import("./sdk.js").Bytes} nonce @param {import("./sdk.js").Bytes} sealed */
-const opened = async (key, nonce, sealed) => JSON.parse(textOf(await decrypt(key, nonce, NOTHING, sealed)));
 
 async function newKey() {
   const key = await crypto.subtle.generateKey({ name: "AES-GCM", length: 256 }, false, ["encrypt", "decrypt"]);

@@ -3,6 +3,7 @@
 export { base64, base64url, hex, randomId, savedText, textOf, unbase64, unhex, utf8 } from "./bytes.js";
 export { signingKey } from "./crypto/signature.js";
 export { encryptionKey } from "./crypto/x25519.js";
+export { enrolDevice, newDeviceToken, recoveryProof } from "./devices.js";
 export { CarecordError } from "./error.js";
 export { Gateway } from "./gateway.js";
 export { all } from "./health/contracts.js";

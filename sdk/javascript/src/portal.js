@@ -21,6 +21,7 @@ import { fetched, relayed } from "./wire/web.js";
  * @property {Record<string, string>} names by MSP id
  * @property {string[]} roles that people can ask for
  * @property {boolean} outbox whether codes stand on a page in place of being sent
+ * @property {string | null} [country] the ISO code that is assumed for a phone number in local format
  * @property {number} now milliseconds since 1970
  */
 /**
@@ -35,10 +36,13 @@ import { fetched, relayed } from "./wire/web.js";
  */
 
 const PATIENCE_MS = 10_000;
+/** The error code for a device or passkey that the account does not accept. */
+export const SIGNED_OUT = "CR-POR-013";
 
 export class Portal {
   #address;
   #patienceMs;
+  #send = fetched;
 
   /**
    * @param {string} address `https://portal.hospital.example` @param {number} [patienceMs] for how long a failure may pass
@@ -55,11 +59,38 @@ export class Portal {
     this.network = network;
     const roots = new TrustRoots(network.channel, Object.keys(network.peers), pins);
     /** @type {Transport} */
-    this.transport = { ...relayed(address, network), roots };
+    this.transport = { ...relayed(address, network, (url, request) => this.#send(url, request)), roots };
+  }
+
+  /**
+   * The same portal, with an enrolled device's token on every request.
+   * @param {string | undefined} token @param {() => void} [onSignedOut] called whenever the portal refuses the device
+   */
+  asDevice(token, onSignedOut) {
+    const device = new Portal(this.#address, { ...this.network, now: this.transport.now() }, this.#patienceMs);
+    device.transport.roots = this.transport.roots;
+    device.#send = (url, request) => {
+      const headers = { ...request?.headers, ...(token && { "carecord-device": token }) };
+      return fetched(url, { ...request, headers }).catch((error) => {
+        if (error.code === SIGNED_OUT) onSignedOut?.();
+        throw error;
+      });
+    };
+    return device;
+  }
+
+  /**
+   * Has a one-time code sent to a number in local or international format.
+   * @param {string} phone @param {{ country?: string, language?: string }} [options] ISO codes
+   * @returns {Promise<{ registration: string, phone: string }>} the reference for `verify`, and the number in E.164
+   */
+  async sendCode(phone, options) {
+    const answer = await this.ask("register", { phone, ...options });
+    return { registration: answer.registration_reference_id, phone: answer.phone ?? phone };
   }
 
   /** Has a one-time code sent; answers the reference for `verify`. @param {string} phone with its country @returns {Promise<string>} */
-  register = async (phone) => (await this.ask("register", { phone })).registration_reference_id;
+  register = async (phone) => (await this.sendCode(phone)).registration;
 
   /** Answers the reference for `signUp`, and whether the number has an account. @param {string} registration @param {string} otp @returns {Promise<{ reference: string, known: boolean }>} */
   async verify(registration, otp) {
@@ -88,7 +119,7 @@ export class Portal {
         "carecord-time": time,
         "carecord-signature": base64(await asker.key.sign(signed)),
       };
-      return fetched(this.#address + path, { method: "POST", headers, body });
+      return this.#send(this.#address + path, { method: "POST", headers, body });
     });
   }
 }

@@ -36,15 +36,24 @@ pub(in crate::cli) struct Revoke {
     /// File to write the new CRL to.
     #[arg(long, value_name = "FILE")]
     crl: Option<PathBuf>,
+    /// Keep a portal account open, and revoke only the certificates of the devices that its user has signed out as lost.
+    #[arg(long, requires = "id", conflicts_with = "serial")]
+    lost_devices: bool,
 }
 
 // === impl Revoke ===
 
 impl Revoke {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
-        let Some(account) = self.portal_account()? else { return self.at_ca(output) };
+        let Some(account) = self.portal_account()? else {
+            if self.lost_devices {
+                return Err(Failure::new(Code::Argument, "no portal account has this id or name")
+                    .hint("--lost-devices is only for users who signed up at a portal"));
+            }
+            return self.at_ca(output);
+        };
         let session = Session::open(&self.at.folder.dir)?;
-        portal::revoke(&session, &account, self.crl.as_deref(), output).await
+        portal::revoke(&session, &account, self.lost_devices, self.crl.as_deref(), output).await
     }
 
     /// The account at a portal of the network directory, if the arguments name one.

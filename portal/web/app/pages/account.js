@@ -1,58 +1,79 @@
-// Who one is here, and how one leaves.
+// The user's details, passkeys, devices and notifications.
 
-import { chartOf, PROFILE } from "../chart.js";
 import { h } from "../dom.js";
-import { button, field, form } from "../forms.js";
-import { actions, card, facts, faint, folded } from "../parts.js";
-import { utf8 } from "../sdk.js";
+import { button, form } from "../forms.js";
+import { notificationSettings } from "../notifications.js";
+import { actions, buttonLink, callout, deferred, facts, faint, folded, panel } from "../parts.js";
+import { profileFields, profileOf, saveProfile, typedProfile } from "../profile.js";
 import { signOut } from "../session.js";
 import { go } from "../shell.js";
-import { t } from "../texts.js";
+import { day, t } from "../texts.js";
 import { ROLES, said } from "../words.js";
+import { devicesPanel, enrolmentPanel } from "./account/devices.js";
+import { passkeyOffer, passkeysPanel } from "./account/passkeys.js";
 
 /** @import { Session } from "../session.js" */
 
-/** @param {Session} me */
-export function page(me) {
-  const number = !["operator", "hospital-admin"].includes(me.role) && h("code", {}, me.id.replace(/.{4}(?!$)/g, "$& "));
-  const about = facts([
-    [t("Name"), me.name],
-    [t("Role"), said(ROLES, me.role)],
-    [t("Organisation"), me.organisation(me.person.org)],
-    [t("Your number"), number],
-  ]);
-  const kept = me.kept.stays
-    ? t("This device keeps your key until you sign out.")
-    : t(
-        "Your key is not stored on this device. Closing or reloading the page signs you out, and so do ten minutes without input.",
-      );
+/** Each part loads by itself, so that the user can always sign out. @param {Session} me @param {string} [part] */
+export function page(me, part) {
+  if (part === "passkey" && me.kept.device) return passkeyOffer(me);
   return {
     title: t("Account"),
     content: [
-      card(
-        t("About you"),
-        about,
-        me.role === "patient" && faint(t("Give your number to your hospital, so that it can store records for you.")),
+      panel(
+        { icon: "user", title: t("Your details") },
+        me.role === "patient" ? deferred(patientDetails(me)) : staffDetails(me),
       ),
-      me.role === "patient" &&
-        folded(
-          t("Change your name"),
-          form([field(t("Your name"), "name", { maxlength: 200, dir: "auto" })], t("Save"), (typed) =>
-            rename(me, typed.text("name")),
-          ),
-        ),
-      card(t("This device"), faint(kept), actions(button(t("Sign out"), () => setTimeout(signOut)))),
+      sessionPanel(me),
+      me.kept.device ? deferred(securityPanels(me)) : me.kept.joined && enrolmentPanel(),
+      deferred(notificationSettings(me)),
+      !["operator", "hospital-admin"].includes(me.role) &&
+        folded(t("Technical details"), facts([[t("Account ID"), h("code", {}, me.id.replace(/.{4}(?!$)/g, "$& "))]])),
     ],
   };
 }
 
-/** @param {Session} me @param {string} name */
-async function rename(me, name) {
-  const before = (await chartOf(me, me.id)).filter((it) => it.card?.kind === PROFILE && it.author === me.id);
-  await me.person.records.add(utf8(JSON.stringify({ resourceType: "Patient", name: [{ text: name }] })), {
-    card: { title: name, kind: PROFILE },
+/** @param {Session} me */
+const staffDetails = (me) =>
+  facts([
+    [t("Name"), me.name],
+    [t("Role"), said(ROLES, me.role)],
+    [t("Organisation"), me.organisation(me.person.org)],
+  ]);
+
+/** @param {Session} me */
+async function patientDetails(me) {
+  const profile = await profileOf(me);
+  const edit = form(profileFields(profile), t("Save"), async (typed) => {
+    await saveProfile(me, typedProfile(typed));
+    go(t("Your details were saved."));
   });
-  for (const { id } of before) await me.person.records.erase(id);
-  await me.remember({ name });
-  go(t("Saved."));
+  return [
+    facts([
+      [t("Name"), profile.name],
+      [t("Date of birth"), profile.birthDate && day(profile.birthDate)],
+      [t("Hospital"), me.organisation(me.person.org)],
+    ]),
+    !profile.birthDate && callout("plain", t("Add your name and date of birth, so that your care team can find you.")),
+    h("details", {}, h("summary", {}, t("Edit name or date of birth")), edit),
+    actions(buttonLink("#/card", t("Show my patient card"))),
+  ];
+}
+
+/** @param {Session} me */
+const sessionPanel = (me) =>
+  panel(
+    { icon: "lock", title: t("This session") },
+    faint(
+      me.kept.stays
+        ? t("You stay signed in on this device until you sign out.")
+        : t("You will be signed out when you close or reload the page, or after ten minutes of inactivity."),
+    ),
+    actions(button(t("Sign out"), () => setTimeout(signOut))),
+  );
+
+/** @param {Session} me */
+async function securityPanels(me) {
+  const { devices, passkeys } = await me.ask("devices/list");
+  return [await passkeysPanel(me, passkeys), devicesPanel(me, devices)];
 }

@@ -1,63 +1,85 @@
-// The twelve words open the account on any device.
+// Sign-in with a passkey, or with the recovery phrase.
 
+import { SIGNED_OUT } from "../../../../sdk/javascript/src/portal.js";
+import { browserProblem } from "../browser.js";
 import { chartOf } from "../chart.js";
 import { h } from "../dom.js";
-import { box, form, lines } from "../forms.js";
-import { faint, link } from "../parts.js";
-import { portal } from "../portal.js";
-import { readWords, secretsOf } from "../sdk.js";
-import { signInMember } from "../session.js";
+import { credentialsOf, enrol } from "../enrolment.js";
+import { explained } from "../explained.js";
+import { button, form, lines } from "../forms.js";
+import { actions, callout, faint, link, panel } from "../parts.js";
+import { passkeyCredentials, passkeyProblem } from "../passkeys.js";
+import { rememberDestination, takeDestination } from "../return-to.js";
+import { readWords } from "../sdk.js";
+import { signIn } from "../session.js";
 import { go } from "../shell.js";
+import { staySignedIn } from "../stay-signed-in.js";
 import { t } from "../texts.js";
 import { Mistake } from "../trouble.js";
 
-/** @import { Typed } from "../forms.js" */
+/** @import { Credentials } from "../enrolment.js" */
 /** @import { CarecordError } from "../sdk.js" */
+/** @typedef {(credentials: Credentials) => Promise<void>} Enter */
 
-export function page() {
-  const fields = [
-    lines(t("Your twelve words"), "words", {
-      rows: 4,
-      autocomplete: "off",
-      autocapitalize: "none",
-      spellcheck: "false",
-    }),
-    box(t("This is my own device: stay signed in"), "stays"),
-    faint(
-      t(
-        "Otherwise your key is not stored: closing or reloading the page signs you out, and so do ten minutes without input.",
-      ),
-    ),
-  ];
-  return {
-    title: t("Sign in"),
-    content: [
-      h("div", { class: "card" }, form(fields, t("Sign in"), enter)),
-      h("p", {}, link("#/sign-up", t("I have no account yet"))),
-    ],
-  };
+/** @param {string} [reason] */
+export async function page(reason) {
+  const [title, problem, noPasskeys] = [t("Sign in"), await browserProblem(), await passkeyProblem()];
+  if (problem) return { title, content: [problem] };
+  const stays = staySignedIn();
+  /** @type {Enter} */
+  const enter = (credentials) => start(credentials, Boolean(stays.querySelector(":checked")), !noPasskeys);
+  const signUp = h("a", { href: "#/sign-up", click: rememberDestination }, t("Create an account"));
+  const content = h(
+    "div",
+    { class: "stack entrance" },
+    reason === "signed-out" && callout("warn", t("This device was signed out. Sign in again to continue.")),
+    stays,
+    !noPasskeys && passkeyPanel(enter),
+    phrasePanel(enter, !noPasskeys),
+    noPasskeys && callout("plain", noPasskeys),
+    h("p", {}, t("New to Carecord?"), " ", signUp),
+  );
+  return { title, content: [content] };
 }
 
-/** @param {Typed} typed */
-async function enter(typed) {
-  // People copy their paper with its numbers and commas.
-  const secrets = await secretsOf(await readWords(typed.text("words").replace(/[^\p{L}]+/gu, " ")).catch(misread));
-  const member = await (await portal()).member(secrets);
-  if (member.state === "waiting")
-    throw new Mistake(
-      t("Read the check {check} to a registrar. Sign in once they have admitted you.", {
-        check: member.key.slice(0, 8),
-      }),
+/** @param {Enter} enter */
+const passkeyPanel = (enter) =>
+  panel(
+    { icon: "key", title: t("Use a passkey") },
+    faint(t("Sign in with your fingerprint, face or screen lock.")),
+    actions(button(t("Sign in with a passkey"), () => passkeyCredentials().then(enter), { main: true })),
+  );
+
+/** @param {Enter} enter @param {boolean} isSecondChoice */
+function phrasePanel(enter, isSecondChoice) {
+  const words = lines(t("Recovery phrase (12 words)"), "words", { autocapitalize: "none", spellcheck: "false" });
+  const whole = form([words], t("Sign in"), async (typed) => {
+    // People copy their paper with its numbers and commas.
+    const phrase = await readWords(typed.text("words").replace(/[^\p{L}]+/gu, " ")).catch(misread);
+    await enter(await credentialsOf(phrase)).catch(
+      explained(
+        SIGNED_OUT,
+        t("Someone else may have taken over your account. Please contact your hospital right away."),
+      ),
     );
-  if (member.state === "refused") throw new Mistake(t("A registrar has turned your request down."));
-  const me = await signInMember(member, secrets, typed.has("stays"));
-  if (me.role === "patient") await chartOf(me, me.id);
-  go(undefined, location.hash === "#/sign-in" ? "#/" : location.hash);
+  });
+  whole.querySelector("button")?.classList.toggle("main", !isSecondChoice);
+  return panel({ icon: "lock", title: t("Use your recovery phrase") }, whole);
+}
+
+/** @param {Credentials} credentials @param {boolean} stays @param {boolean} canAddPasskey */
+async function start(credentials, stays, canAddPasskey) {
+  const enrolled = await enrol(credentials, stays);
+  const me = await signIn(enrolled.me.kept);
+  // This finds the patient's name for the header. If it fails, the next page says why.
+  if (me.role === "patient") await chartOf(me, me.id).catch(() => {});
+  const offer = [t("Sign in faster next time."), " ", link("#/account/passkey", t("Add a passkey"))];
+  go(canAddPasskey && !enrolled.hasPasskey && offer, takeDestination());
 }
 
 /** @param {CarecordError} error @returns {never} */
 function misread({ pointer = "" }) {
-  if (pointer === "/count") throw new Mistake(t("There must be twelve words."));
-  if (pointer === "/checksum") throw new Mistake(t("One word is wrong, or two have changed places."));
-  throw new Mistake(t("Word number {number} is misspelt.", { number: Number(pointer.slice(1)) + 1 }));
+  if (pointer === "/count") throw new Mistake(t("Enter all 12 words of your recovery phrase."));
+  if (pointer === "/checksum") throw new Mistake(t("One of the words is wrong, or they are in the wrong order."));
+  throw new Mistake(t("Check the spelling of word {number}.", { number: Number(pointer.slice(1)) + 1 }));
 }

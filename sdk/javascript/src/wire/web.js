@@ -11,9 +11,10 @@ const TRAILERS = 0x80;
 /**
  * Goes by the portal's clock: nodes refuse what is signed with a time that is off.
  * @param {string} address @param {{ channel: string, peers: Record<string, string>, now: number }} network as the portal told it just now
+ * @param {typeof fetched} [send]
  * @returns {Transport}
  */
-export function relayed(address, { channel, peers, now }) {
+export function relayed(address, { channel, peers, now }, send = fetched) {
   const ahead = now - Date.now();
   return {
     channel,
@@ -22,7 +23,7 @@ export function relayed(address, { channel, peers, now }) {
     async call(org, method, messages) {
       const headers = { "content-type": "application/grpc-web+proto" };
       const all = frames(
-        await fetched(`${address}/relay/${org}${method}`, { method: "POST", headers, body: inFrames(messages) }),
+        await send(`${address}/relay/${org}${method}`, { method: "POST", headers, body: inFrames(messages) }),
       );
       const trailers = textOf(all.find(({ flags }) => flags === TRAILERS)?.bytes ?? new Uint8Array());
       return checked({

@@ -16,16 +16,23 @@ use crate::state::replace_file;
 use crate::{configuring, renewal};
 
 /// Closes the account, then lists its certificates in every channel of its organisation. It can be repeated.
+///
+/// With `only_lost_devices`, the account stays open and keeps its current certificate.
 pub(super) async fn revoke(
     session: &Session,
     account: &PortalAccount,
+    only_lost_devices: bool,
     crl_file: Option<&Path>,
     output: Output,
 ) -> Outcome<()> {
     let organisation = account.organisation();
     let admin = session.file().admin(organisation)?;
     let (_, authority) = renewal::organisation(session, organisation)?;
-    let (certificates, newest) = (account.close()?, RefCell::new(Bytes::new()));
+    let (certificates, state) = match only_lost_devices {
+        true => (account.of_lost_devices()?, "stays open"),
+        false => (account.close()?, "is closed"),
+    };
+    let newest = RefCell::new(Bytes::new());
     let mut channels = Vec::new();
     // An applicant whom nobody has admitted has no certificate.
     if !certificates.is_empty() {
@@ -38,7 +45,7 @@ pub(super) async fn revoke(
             Ok(list)
         });
         channels = Box::pin(updating).await.map_err(|failure| {
-            failure.hint("the portal account is closed, but a channel may still accept its certificate; repeat the command")
+            failure.hint(format!("the portal account {state}, but a channel may still accept its certificate; repeat the command"))
         })?;
     }
     let crl_file = crl_file.filter(|_| !channels.is_empty());
@@ -53,7 +60,7 @@ pub(super) async fn revoke(
     output.result(&value, || {
         let rows = channels.iter().map(|(channel, block)| [channel.clone(), block.to_string()]);
         format!(
-            "the account at the portal of {organisation} is closed; certificates revoked: {}\n{}",
+            "the account at the portal of {organisation} {state}; certificates revoked: {}\n{}",
             certificates.len(),
             table(["CHANNEL", "IN FORCE FROM BLOCK"], rows)
         )

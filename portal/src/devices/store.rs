@@ -1,0 +1,98 @@
+//! One file for each account in `devices/`, behind a cache, because every relayed request is checked against it.
+
+use std::collections::HashMap;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use carecord_client::clock::now_unix_s;
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
+use carecord_client::state::replace_secret;
+use carecord_health::ids::KeyHash;
+use parking_lot::Mutex;
+
+use super::Token;
+use super::account::Account;
+use crate::limits::CACHED_DEVICE_LISTS;
+use crate::refusal::{Answer, Refusal};
+
+/// Accounts are spread over this many locks, so that one disk write does not delay every sign-in.
+const LOCKS: usize = 32;
+
+pub(crate) struct Devices {
+    folder: PathBuf,
+    cache: Mutex<HashMap<KeyHash, Arc<Account>>>,
+    changing: [Mutex<()>; LOCKS],
+}
+
+impl Devices {
+    pub(crate) fn new(home: &Path) -> Self {
+        Self { folder: home.join("devices"), cache: Mutex::default(), changing: Default::default() }
+    }
+
+    /// Fails unless a request with this key and this device token may be served.
+    pub(crate) fn admit(&self, key: &KeyHash, token: Option<&Token>) -> Answer<()> {
+        self.read(key)?.admit(token, now_unix_s())
+    }
+
+    pub(super) fn read(&self, key: &KeyHash) -> Answer<Arc<Account>> {
+        // The file is read under the lock, so that an old version cannot replace a newer one in the cache.
+        let mut cache = self.cache.lock();
+        if let Some(account) = cache.get(key) {
+            return Ok(Arc::clone(account));
+        }
+        let account = Arc::new(load(&self.path(key))?);
+        if cache.len() >= CACHED_DEVICE_LISTS {
+            cache.clear();
+        }
+        cache.insert(key.clone(), Arc::clone(&account));
+        Ok(account)
+    }
+
+    /// The change is on disk when this returns. If `edit` fails, nothing changes.
+    pub(super) fn change<T>(
+        &self,
+        key: &KeyHash,
+        edit: impl FnOnce(&mut Account) -> Answer<T>,
+    ) -> Answer<T> {
+        let spread: usize = key.as_str().bytes().map(usize::from).sum();
+        let _alone = self.changing[spread % LOCKS].lock();
+        let before = self.read(key)?;
+        let mut account = Account::clone(&before);
+        let result = edit(&mut account)?;
+        if account != *before {
+            let text = serde_json::to_vec(&account).map_err(|_| Refusal::Broken)?;
+            let written = replace_secret(&self.path(key), &text);
+            self.cache.lock().remove(key);
+            written?;
+        }
+        Ok(result)
+    }
+
+    /// Checks the caller again under the lock: of two devices that sign each other out, only one succeeds.
+    pub(super) fn change_as<T>(
+        &self,
+        key: &KeyHash,
+        caller: &Token,
+        edit: impl FnOnce(&mut Account) -> Answer<T>,
+    ) -> Answer<T> {
+        self.change(key, |account| {
+            account.admit(Some(caller), now_unix_s())?;
+            edit(account)
+        })
+    }
+
+    fn path(&self, key: &KeyHash) -> PathBuf {
+        self.folder.join(format!("{key}.json"))
+    }
+}
+
+fn load(path: &Path) -> Outcome<Account> {
+    match std::fs::read(path) {
+        Ok(text) => serde_json::from_slice(&text)
+            .map_err(|error| Failure::new(Code::File, error).at(path.display())),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(Account::default()),
+        Err(error) => Err(Failure::file(path, &error)),
+    }
+}

@@ -1,0 +1,17 @@
+// The address that somebody came for, kept while they sign in or sign up.
+
+const KEY = "return-to";
+
+/** @param {string} hash */
+const isDestination = (hash) => /^#\/./.test(hash) && !/^#\/(sign-in|sign-up|open|account\/passkey)(\/|$)/.test(hash);
+
+export function rememberDestination() {
+  if (isDestination(location.hash)) sessionStorage.setItem(KEY, location.hash);
+}
+
+/** The current address, else the remembered one, else the home page. */
+export function takeDestination() {
+  const found = [location.hash, sessionStorage.getItem(KEY) ?? ""].find(isDestination);
+  sessionStorage.removeItem(KEY);
+  return found ?? "#/";
+}

@@ -1,0 +1,154 @@
+// The person who is signed in: their keys at work, and the names that they know.
+
+import { keep } from "./device.js";
+import { spkiOf } from "./sdk.js";
+import { apart, t } from "./texts.js";
+
+/** @import { Kept } from "./device.js" */
+/** @import { Listed, Person, Portal } from "./sdk.js" */
+/** @typedef {{ id: string, name: string, role?: string, org?: string }} Colleague */
+/** @typedef {{ staff: Colleague[], circles: { channel: string, members: string[] }[], partners: string[], incomplete?: boolean }} Directory */
+
+/** How long the names of staff are used before they are asked for again. */
+const DIRECTORY_MS = 60_000;
+/** Most ids in one question to the portal. */
+const IDS_MAX = 300;
+/** In `localStorage`: where the keys are ("device" or "memory"), and a random id of this sign-in. Other tabs reload when it changes. */
+export const MARK = "signed-in";
+
+export class Session {
+  /** @type {Directory} */
+  directory = { staff: [], circles: [], partners: [] };
+  /** The lookups of a patient's session, by id. @type {Map<string, Promise<unknown>>} */
+  #lookups = new Map();
+  /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled" | "id" | "owner">>} */
+  #cards = new Map();
+  #asked = Number.NEGATIVE_INFINITY;
+  #listed = Number.NEGATIVE_INFINITY;
+  /** The value of `MARK` for this sign-in. */
+  mark = "";
+
+  /** @param {Kept} kept @param {Person} person @param {Portal} portal */
+  constructor(kept, person, portal) {
+    this.kept = kept;
+    this.person = person;
+    this.portal = portal;
+    this.id = kept.id;
+    this.role = kept.role;
+    this.contracts = person.contracts;
+  }
+
+  get name() {
+    return this.kept.name;
+  }
+
+  /** Why this role reads. @returns {import("./model.js").Purpose} */
+  get purpose() {
+    return this.role === "practitioner" ? "TREAT" : this.role === "researcher" ? "HRESCH" : "PATRQT";
+  }
+
+  /** Seconds since 1970, by the portal's clock. */
+  now = () => Math.floor(this.portal.transport.now() / 1000);
+
+  /** A signed question to the portal. @param {string} name @param {object} [question] */
+  ask(name, question = {}) {
+    const { certificate, key } = this.person.gateway.identity;
+    return this.portal.ask(name, question, { spki: spkiOf(certificate), key });
+  }
+
+  async learnNames() {
+    /** @type {Directory} */
+    const directory = await this.ask("directory");
+    // A patient's answer lists no staff, so those whom they have looked up stay.
+    this.directory = this.role === "patient" ? { ...directory, staff: this.directory.staff } : directory;
+    this.#asked = performance.now();
+  }
+
+  /** Adds the staff that the portal finds to those known. @param {{ ids?: string[], search?: string }} wanted @returns {Promise<Colleague[]>} */
+  async findStaff(wanted) {
+    /** @type {Directory} */
+    const { staff } = await this.ask("directory", { ...wanted, namesOnly: true });
+    this.directory.staff = [...this.directory.staff.filter((it) => !staff.some(({ id }) => id === it.id)), ...staff];
+    return staff;
+  }
+
+  /** Looks each id up once. After a failure the page shows no names, and the next one asks again. @param {string[]} ids */
+  lookUp(ids) {
+    const unknown = ids.filter((id) => id !== this.id && !this.#lookups.has(id));
+    while (unknown.length) {
+      const some = unknown.splice(0, IDS_MAX);
+      const lookup = this.findStaff({ ids: some }).catch(() => some.map((id) => this.#lookups.delete(id)));
+      for (const id of some) this.#lookups.set(id, lookup);
+    }
+    return Promise.all(ids.map((id) => this.#lookups.get(id)));
+  }
+
+  knowsNames = () => performance.now() - this.#asked < DIRECTORY_MS;
+
+  /** @param {string} id @param {string} [org] */
+  nameOf(id, org) {
+    if (id === this.id) return t("You");
+    const name = this.directory.staff.find((it) => it.id === id)?.name || this.kept.names?.[id]?.name;
+    if (name) return name;
+    // The reference tells two people without a name apart.
+    const reference = id.slice(0, 6).toUpperCase();
+    return org
+      ? t("Someone at {organisation} (ref. {reference})", { organisation: this.organisation(org), reference })
+      : t("Unnamed person (ref. {reference})", { reference });
+  }
+
+  /** A patient chooses their own name, so it says what they are. @param {Listed} record */
+  authorOf({ author, owner, org }) {
+    const name = this.nameOf(author, org);
+    if (author !== owner || author === this.id) return apart(name);
+    return this.kept.names?.[author]?.name ? t("{name} (patient)", { name }) : t("The patient");
+  }
+
+  /** Id and name of each, to choose from. @param {string} role @param {string} [only] of this organisation @returns {[string, string][]} */
+  staff = (role, only) =>
+    this.directory.staff
+      .filter((it) => (it.role ?? "practitioner") === role && (!only || it.org === only))
+      .map(({ id, name, org }) => [id, org && !only ? `${name} (${this.organisation(org)})` : name]);
+
+  /** @param {string} org */
+  organisation = (org) => this.portal.network.names[org] ?? org;
+
+  /** The records with their cards; only new ones cost an entry in the trail. @param {Listed[]} records @returns {Promise<Listed[]>} */
+  async withCards(records) {
+    const key = (/** @type {Listed} */ { id, version }) => `${id}/${version}`;
+    const unknown = records.filter((record) => !this.#cards.get(key(record))?.card);
+    for (const record of await this.person.records.withCards(unknown, this.purpose))
+      this.#cards.set(key(record), {
+        id: record.id,
+        owner: record.owner,
+        card: record.card,
+        retitled: record.retitled,
+      });
+    return records.map((record) => ({ ...record, ...this.#cards.get(key(record)) }));
+  }
+
+  forgetCards = () => this.#cards.clear();
+
+  /** The records of others that the caller may open. Titles and names from any other record are forgotten. */
+  async readable() {
+    const records = await this.person.records.forMe(this.purpose);
+    const ids = new Set(records.map((it) => it.id));
+    for (const [key, { id, owner }] of this.#cards) if (owner !== this.id && !ids.has(id)) this.#cards.delete(key);
+    const known = Object.entries(this.kept.names ?? {});
+    const names = known.filter(([, { record }]) => ids.has(record));
+    if (names.length < known.length) await this.remember({ names: Object.fromEntries(names) });
+    this.#listed = performance.now();
+    return records;
+  }
+
+  /** Whether patients' names are kept that were not checked lately. */
+  hasStaleNames = () =>
+    Object.keys(this.kept.names ?? {}).length > 0 && performance.now() - this.#listed > DIRECTORY_MS;
+
+  /** @param {Partial<Kept>} changed */
+  async remember(changed) {
+    Object.assign(this.kept, changed);
+    // Another tab may have signed out meanwhile.
+    if (this.kept.stays && localStorage.getItem(MARK) === this.mark) await keep(this.kept);
+  }
+}
