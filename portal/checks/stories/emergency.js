@@ -12,11 +12,12 @@ export async function emergency(stage, results = 5) {
   await newUser(stage, "on-call", "practitioner", "HospitalB");
   for (const by of ["registrar-b", "registrar-a"]) await stage.net.run("emergency", "name", "on-call", "--as", by);
   const add = (...resources) => store(author, owner, bundle(...resources), { title: "Visit" });
+  await store(author, owner, registration(stage.secret("Edith Sample-Qz"), "1949-07-30", "A-1102"), {
+    title: "Registration",
+    kind: "patient",
+  });
   await add(
-    registration(stage.secret("Edith Sample-Qz"), "1949-07-30", "A-1102"),
     allergy("Penicillin", "Anaphylaxis"),
-  );
-  await add(
     prescription("Apixaban 5 mg", "One tablet twice daily"),
     prescription("Warfarin 5 mg", "Once daily", "stopped"),
   );
@@ -49,6 +50,7 @@ export async function emergency(stage, results = 5) {
   await doctor.sees(
     "Edith Sample",
     "30 Jul 1949",
+    "A-1102",
     "Reaction: Anaphylaxis",
     "Apixaban 5 mg",
     "One tablet twice daily",

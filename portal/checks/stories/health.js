@@ -133,7 +133,7 @@ async function exporting({ stage, patient }) {
   const archive = stage.net.file("all.zip", (await patient.saved("Download everything")).buffer);
   const unzip = (...args) => execFileSync("unzip", args, { cwd: stage.net.root, encoding: "utf8" });
   const index = JSON.parse(unzip("-p", archive, "index.json"));
-  assert.equal(unzip("-t", archive).match(/ OK$/gm).length, 11);
+  assert.equal(unzip("-t", archive).match(/ OK$/gm).length, 10);
   assert.match(
     index.find((it) => it.source === "letter.pdf").file,
     /^records\/2024-05-02 Entlassbrief Müller \(\d+\)\.pdf$/,

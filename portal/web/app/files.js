@@ -31,7 +31,10 @@ export function viewer(bytes, title) {
   for (const [element, address] of addresses)
     if (!element.isConnected && addresses.delete(element)) URL.revokeObjectURL(address);
   const src = URL.createObjectURL(new Blob([bytes], { type: kind.type }));
-  const shown = kind.ending === "pdf" ? h("iframe", { class: "pdf", src, title }) : h("img", { src, alt: title });
+  const shown =
+    kind.ending === "pdf"
+      ? h("iframe", { class: "pdf", src: `${src}#toolbar=0&view=FitH`, title })
+      : h("img", { src, alt: title });
   shown.addEventListener("load", () => addresses.set(shown, src));
   shown.addEventListener("error", () => shown.replaceWith(faint(t("This file is damaged."))));
   return shown;

@@ -4,12 +4,13 @@
 
 /** `String.fromCharCode` takes so many at once on every engine. */
 const ARGUMENTS_MAX = 0x8000;
+const [ENCODER, DECODER] = [new TextEncoder(), new TextDecoder()];
 
 /** @param {string} text @returns {Bytes} */
-export const utf8 = (text) => new TextEncoder().encode(text);
+export const utf8 = (text) => ENCODER.encode(text);
 
 /** @param {Bytes} bytes */
-export const textOf = (bytes) => new TextDecoder().decode(bytes);
+export const textOf = (bytes) => DECODER.decode(bytes);
 
 /** @param {Bytes} bytes */
 export const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
@@ -29,8 +30,12 @@ export const base64 = (bytes) =>
 export const base64url = (bytes) => base64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 
 /** Of either alphabet. @param {string} text @returns {Bytes} */
-export const unbase64 = (text) =>
-  Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (letter) => letter.charCodeAt(0));
+export function unbase64(text) {
+  const letters = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
+  const bytes = new Uint8Array(letters.length);
+  for (let at = 0; at < bytes.length; at++) bytes[at] = letters.charCodeAt(at);
+  return bytes;
+}
 
 /** What a PEM file's first block holds. @param {string} pem */
 export const unpem = (pem) => unbase64(pem.split("-----")[2]?.replace(/\s/g, "") ?? "");

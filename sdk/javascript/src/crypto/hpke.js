@@ -1,6 +1,6 @@
 // HPKE (RFC 9180) in base mode: DHKEM(X25519, HKDF-SHA256), HKDF-SHA256, AES-256-GCM. One message for each seal.
 
-import { bigEndian, joined, unhex } from "../bytes.js";
+import { bigEndian, joined, same, unhex } from "../bytes.js";
 import { aesKey, decrypt, encrypt, NONCE_BYTES } from "./aes.js";
 import { hkdf, hmac } from "./hash.js";
 import { encryptionKey } from "./x25519.js";
@@ -14,6 +14,9 @@ const SUITE = joined(["HPKE-v1", "HPKE", unhex("002000010002")]);
 const NO_SALT = new Uint8Array(32);
 const BASE_MODE = Uint8Array.of(0);
 const NOTHING = new Uint8Array();
+
+/** @type {{ info: Bytes, context: Promise<Bytes> } | undefined} */
+let lastContext;
 
 /**
  * @param {Bytes} secret @param {Bytes} receiver @param {Bytes} info @param {Bytes} aad
@@ -44,15 +47,20 @@ export async function openBeginning({ enc, ciphertext }, own, info) {
 
 /** @param {Bytes} agreed @param {Bytes} enc @param {Bytes} receiver @param {Bytes} info */
 async function schedule(agreed, enc, receiver, info) {
-  const [expandAgreed, ...hashes] = await Promise.all([
-    labelled(KEM, "eae_prk", agreed),
-    hmac(NO_SALT, [SUITE, "psk_id_hash"]),
-    hmac(NO_SALT, [SUITE, "info_hash", info]),
-  ]);
+  const [expandAgreed, context] = await Promise.all([labelled(KEM, "eae_prk", agreed), contextOf(info)]);
   const shared = await expandAgreed("shared_secret", joined([enc, receiver]), 32);
-  const [expand, context] = [await labelled(SUITE, "secret", NOTHING, shared), joined([BASE_MODE, ...hashes])];
+  const expand = await labelled(SUITE, "secret", NOTHING, shared);
   const [key, nonce] = await Promise.all([expand("key", context, 32), expand("base_nonce", context, NONCE_BYTES)]);
   return { key: await aesKey(key), nonce };
+}
+
+/** All wraps to one reader have the same public context, so the last one is kept. @param {Bytes} info */
+function contextOf(info) {
+  if (!lastContext || !same(lastContext.info, info)) {
+    const hashes = Promise.all([hmac(NO_SALT, [SUITE, "psk_id_hash"]), hmac(NO_SALT, [SUITE, "info_hash", info])]);
+    lastContext = { info: joined([info]), context: hashes.then((both) => joined([BASE_MODE, ...both])) };
+  }
+  return lastContext.context;
 }
 
 /**

@@ -70,7 +70,7 @@ const shuttingOut = (me) =>
         t("They will not be able to read your chart, add to it or message you. Emergency access is still possible."),
       ),
     ],
-    t("Block"),
+    t("Block clinician"),
     (typed) => me.person.consent.endAccess(typed.text("who")).then(() => go(ended())),
   );
 
