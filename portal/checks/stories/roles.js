@@ -103,6 +103,8 @@ async function emergencyRole({ stage, alice, registrar, second }) {
     await one.submit("Authorise a clinician", { who: { label: "doctor-b (HospitalB)" } }, "Authorise");
   }
   await registrar.sees("Emergency access authorised.");
+  await alice.click("Documents");
+  await alice.submit("Add a document", { title: "Blood group", text: "A positive" }, "Add document");
   const doctor = await stage.visitor("doctor-b");
   await doctor.go(`#/emergency/${await numberOf(alice)}`);
   await doctor.fill({ situation: { label: "Unconscious or unable to respond" } });

@@ -6,7 +6,7 @@ import { accountIn } from "../../identity/matching.js";
 import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { actions, callout, download, folded } from "../../parts.js";
 import { jsonIn, object, randomId } from "../../sdk.js";
-import { go } from "../../shell.js";
+import { go, notice } from "../../shell.js";
 import { money, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
@@ -61,6 +61,8 @@ async function propose(me, proposal) {
 function reviewing(me) {
   const shown = h("div", { class: "stack" });
   const read = form([fileField(t("Proposal file"), "proposal")], t("Review"), async (typed) => {
+    // "Proposal approved." must not stay above the next proposal.
+    filled(notice);
     filled(shown);
     const said = object(jsonIn(await fileText(typed, "proposal")));
     if (!/^(rules|money)$/.test(`${Object.keys(said)}`))

@@ -77,7 +77,7 @@ function shown(link) {
       ),
     ),
     modules && qrImage(modules, t("QR code of the link")),
-    h("p", {}, h("code", {}, link)),
+    h("details", {}, h("summary", {}, t("Show the link as text")), h("code", {}, link)),
     actions(button(t("Copy link"), copy, { main: true })),
     copied,
   );
