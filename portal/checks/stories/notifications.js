@@ -27,6 +27,7 @@ export async function notifications(stage) {
   const [doctor, { id }] = [await fromFolder(net.dir, "doctor-a"), await fromFolder(net.dir, USER)];
   const terms = { verbs: ["read"], purposes: ["TREAT"], until: Math.floor(Date.now() / 1000) + 86400 };
   await doctor.contracts.consent.request({ id: randomId(), patient: id, ...terms });
+  // The portal refuses signatures from a clock that is more than two minutes ahead.
   await page.clock.fastForward("01:00");
   await page.waitForFunction(() => window.notified.length, undefined, { timeout: 180_000 });
   assert.deepEqual(await page.evaluate(() => window.notified), ["Carecord: There is something new in your portal."]);

@@ -8,7 +8,7 @@ import { t } from "../texts.js";
 
 /** Returns the function that shows a state. The focus moves to the heading, so that screen readers announce it. @param {string} title @returns {Show} */
 export function setting(title) {
-  const whole = h("div", { class: "stack" });
+  const whole = h("div", { class: "stack setting" });
   return (isOn, ...content) => {
     const heading = h("h3", { tabindex: -1 }, title, " ", isOn ? tag(t("On"), "good") : tag(t("Off"), "plain"));
     filled(whole, heading, ...content);
