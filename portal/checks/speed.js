@@ -1,6 +1,6 @@
-// portal-speed: how long a patient with 500 records waits until her medications are on the screen.
-// Each time runs through Home and one tap to the list. The first begins with the press of "Sign in" in a new browser.
-// The later one begins with the navigation to the portal, on a device that stays signed in. It needs a quiet machine.
+// portal-speed: how long a patient with 500 records waits until her summary, with medications and results, is on the screen.
+// The first time begins with the press of "Sign in" in a new browser.
+// The later one begins with the navigation in a new tab, on a device that stays signed in. It needs a quiet machine.
 
 import { makeWords, Portal, secretsOf } from "../../sdk/javascript/src/index.js";
 import { personOf, verified } from "../../sdk/javascript/test/network.js";
@@ -22,7 +22,7 @@ function visit(number) {
   return bundle(...results, ...orders, note(day, `Visit ${number}. ${"The patient is well. ".repeat(40)}`));
 }
 
-/** In the page: taps "Medications" as soon as Home offers it, and notes when all ten are drawn. */
+/** In the page: notes when all ten medications are drawn. */
 function impatientPatient() {
   let start = 0;
   addEventListener("submit", (event) => {
@@ -30,7 +30,6 @@ function impatientPatient() {
   });
   window.usable = new Promise((resolve) => {
     new MutationObserver(() => {
-      if (location.hash !== "#/health/medications") document.querySelector('.tiles a[href$="medications"]')?.click();
       if (document.querySelectorAll(".dose").length === 10)
         requestAnimationFrame(() => resolve(performance.now() - start));
     }).observe(document, { subtree: true, childList: true });
@@ -44,7 +43,7 @@ async function newPatient({ url }, words) {
 }
 
 async function firstSignIn(page, url, words) {
-  await page.goto(`${url}/#/sign-in`);
+  await page.goto(`${url}/#/health`);
   await page.locator("[name=stays]").check();
   await page.locator("[name=words]").fill(words.join(" "));
   await page.waitForTimeout(PAUSE_MS);
@@ -52,10 +51,11 @@ async function firstSignIn(page, url, words) {
   return page.evaluate(() => window.usable);
 }
 
-async function laterVisit(page, url) {
-  await page.waitForTimeout(PAUSE_MS);
-  await page.goto("about:blank");
-  await page.goto(url, { waitUntil: "commit" });
+async function laterVisit(earlier, url) {
+  const page = await earlier.context().newPage();
+  await earlier.waitForTimeout(PAUSE_MS);
+  await earlier.close();
+  await page.goto(`${url}/#/health`, { waitUntil: "commit" });
   return page.evaluate(() => window.usable);
 }
 

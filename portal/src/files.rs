@@ -1,5 +1,8 @@
 //! The pages and modules, which are part of the program.
 
+mod versions;
+
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::sync::{LazyLock, OnceLock};
@@ -8,7 +11,8 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode, Uri, header};
 use axum::response::{Html, IntoResponse, Response};
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use sha2::{Digest, Sha256};
+
+pub use versions::address_of;
 
 /// Each file's path and text.
 pub const ALL: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
@@ -36,18 +40,22 @@ pub(crate) fn policy(scripts: &str) -> HeaderValue {
 
 /// Whether a portal has served this text; the nonce of a first page is its own.
 pub fn is_served(text: &str, served: &[u8]) -> bool {
-    let Some((before, after)) = text.split_once(ONCE) else { return text.as_bytes() == served };
-    let nonce = std::str::from_utf8(served).ok().and_then(|it| {
-        it.strip_prefix(before)?.strip_suffix(after)?.strip_prefix("nonce=\"")?.strip_suffix('"')
-    });
-    nonce.is_some_and(|nonce| nonce.bytes().all(|it| it.is_ascii_hexdigit()))
+    let Ok(served) = std::str::from_utf8(served) else { return false };
+    let nonce = served.split("nonce=\"").nth(1).and_then(|it| it.split('"').next());
+    let nonce = nonce.filter(|it| it.bytes().all(|it| it.is_ascii_hexdigit()));
+    with_nonce(&versions::filled(text), nonce.unwrap_or_default()) == served
+}
+
+fn with_nonce(text: &str, nonce: &str) -> String {
+    text.replace(ONCE, &format!("nonce=\"{nonce}\""))
 }
 
 static FILES: LazyLock<BTreeMap<&str, File>> =
     LazyLock::new(|| ALL.iter().map(|(path, text)| (*path, File::new(path, text))).collect());
 
 struct File {
-    text: &'static str,
+    text: Cow<'static, str>,
+    address: String,
     kind: &'static str,
     tag: String,
     packed: OnceLock<Option<Vec<u8>>>,
@@ -57,8 +65,9 @@ impl File {
     fn new(path: &str, text: &'static str) -> Self {
         let kind =
             TYPES.iter().find(|(end, _)| path.ends_with(end)).map_or("text/plain", |it| it.1);
-        let tag = format!("W/\"{}\"", hex::encode(&Sha256::digest(text)[..16]));
-        Self { text, kind, tag, packed: OnceLock::new() }
+        let (address, text) = (address_of(path, text), versions::filled(text));
+        let tag = format!("W/\"{}\"", versions::hash(&text));
+        Self { text, address, kind, tag, packed: OnceLock::new() }
     }
 
     fn packed(&self) -> Option<&[u8]> {
@@ -82,14 +91,17 @@ fn from_sources(path: &str) -> Option<&'static File> {
     let folder = if path.starts_with("/sdk/javascript/src/") { "" } else { "/portal/web" };
     let index = if path == "/" { "index.html" } else { "" };
     let text = std::fs::read_to_string(format!("{checkout}{folder}{path}{index}")).ok()?;
-    let file = File { packed: OnceLock::from(None), ..File::new(path, text.leak()) };
+    let file = File {
+        address: String::new(),
+        packed: OnceLock::from(None),
+        ..File::new(path, text.leak())
+    };
     Some(Box::leak(Box::new(file)))
 }
 
-/// Each file's path and ETag. The service worker stores them all, and uses a stored file while it has this hash.
+/// The addresses of all files, which the service worker stores for offline use.
 fn listing() -> Response {
-    let tags = BTreeMap::from_iter(FILES.iter().map(|(path, file)| (path, &file.tag)));
-    ([(header::CACHE_CONTROL, "no-cache")], axum::Json(tags)).into_response()
+    axum::Json(Vec::from_iter(FILES.values().map(|it| &it.address))).into_response()
 }
 
 pub(crate) async fn serve(uri: Uri, asked: HeaderMap) -> Response {
@@ -102,16 +114,20 @@ pub(crate) async fn serve(uri: Uri, asked: HeaderMap) -> Response {
     if uri.path() == "/" {
         let nonce = crate::codes::reference();
         let policy = [(header::CONTENT_SECURITY_POLICY, policy(&format!("nonce-{nonce}")))];
-        return (policy, Html(file.text.replace(ONCE, &format!("nonce=\"{nonce}\""))))
-            .into_response();
+        return (policy, Html(with_nonce(&file.text, &nonce))).into_response();
     }
     let says = |name, word: &str| {
         asked.get(name).and_then(|it| it.to_str().ok()).is_some_and(|it| it.contains(word))
     };
+    let is_versioned =
+        uri.query().is_some() && uri.path_and_query().is_some_and(|it| *it == file.address);
     let headers = [
         (header::CONTENT_TYPE, file.kind),
         (header::ETAG, &file.tag),
-        (header::CACHE_CONTROL, "no-cache"),
+        (
+            header::CACHE_CONTROL,
+            if is_versioned { "max-age=31536000, immutable" } else { "no-cache" },
+        ),
         (header::VARY, "accept-encoding"),
     ];
     if says(header::IF_NONE_MATCH, &file.tag) {
@@ -119,6 +135,6 @@ pub(crate) async fn serve(uri: Uri, asked: HeaderMap) -> Response {
     }
     match says(header::ACCEPT_ENCODING, "gzip").then(|| file.packed()).flatten() {
         Some(packed) => (headers, [(header::CONTENT_ENCODING, "gzip")], packed).into_response(),
-        None => (headers, file.text).into_response(),
+        None => (headers, &*file.text).into_response(),
     }
 }

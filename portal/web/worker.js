@@ -1,55 +1,48 @@
 // Keeps the pages and the list of issuers, so that they open when there is no network. It never keeps what is somebody's.
 
 /** @typedef {Event & { request: Request, respondWith(answer: Promise<Response>): void }} FetchEvent */
-/** @typedef {Event & { waitUntil(work: Promise<unknown>): void }} LifeEvent */
+/** @typedef {Event & { waitUntil(work: Promise<unknown>): void, addRoutes?(rule: object): Promise<void> }} LifeEvent */
 
-const CACHE = "files";
-/** Earlier versions stored pages under their whole address, which can hold the key of a shared link. */
-const OLD_CACHE = "pages";
+/** The portal fills this in, so each release installs a new worker with a cache of its own. */
+const CACHE = "files-{{build}}";
+/** Caches of other releases. The one named "pages" can hold the key of a shared link. */
+const PAGE_CACHES = /^(pages|files)/;
 /** Files that are fetched at the same time, which leaves most connections to the page. */
 const FETCHES_AT_ONCE = 2;
-const TAG_BYTES = 16;
-
-/** Each file's ETag, fetched again whenever the portal is opened. @type {Promise<Record<string, string>> | undefined} */
-let tags;
 
 addEventListener("install", (event) => {
+  const installing = /** @type {LifeEvent} */ (event);
   Object(self).skipWaiting();
-  /** @type {LifeEvent} */ (event).waitUntil(storeAll());
+  // Where the browser can, it takes modules from the cache without running this script for each.
+  installing.addRoutes?.({ condition: { urlPattern: { search: "v=*" } }, source: { cacheName: CACHE } });
+  installing.waitUntil(storeAll());
 });
 
-addEventListener("activate", (event) =>
-  /** @type {LifeEvent} */ (event).waitUntil(Promise.all([caches.delete(OLD_CACHE), Object(self).clients.claim()])),
-);
+addEventListener("activate", (event) => /** @type {LifeEvent} */ (event).waitUntil(takeOver()));
 
 addEventListener("fetch", (event) => {
   const fetching = /** @type {FetchEvent} */ (event);
-  const { origin, pathname } = new URL(fetching.request.url);
-  if (fetching.request.method !== "GET" || origin !== location.origin || /^\/(api|files|links)\//.test(pathname))
-    return;
-  if (pathname === "/" || !tags) tags = fetchTags().catch(() => ({}));
-  fetching.respondWith(pathname === "/" ? newest(pathname) : current(pathname));
+  const { origin, pathname, search } = new URL(fetching.request.url);
+  if (fetching.request.method === "GET" && origin === location.origin && !/^\/(api|files|links)\//.test(pathname))
+    fetching.respondWith(search.startsWith("?v=") ? unchanging(pathname + search) : newest(pathname));
 });
-
-/** @returns {Promise<Record<string, string>>} */
-const fetchTags = async () => (await fetch("/files.json")).json();
 
 /** Stores every page, so that one that was never visited opens offline too. After a failure the next visit tries again. */
 async function storeAll() {
-  const [kept, paths] = await Promise.all([caches.open(CACHE), fetchTags().then(Object.keys)]);
+  /** @type {[Cache, string[]]} */
+  const [kept, addresses] = await Promise.all([caches.open(CACHE), fetch("/files.json").then((it) => it.json())]);
   await newest("/trust-list.json");
-  while (paths.length) await kept.addAll(paths.splice(0, FETCHES_AT_ONCE));
+  while (addresses.length) await kept.addAll(addresses.splice(0, FETCHES_AT_ONCE));
 }
 
-/** The stored file if its hash is the one that the portal lists now, which saves a round trip for each module. @param {string} path */
-async function current(path) {
-  const [stored, listed] = await Promise.all([caches.match(path, { cacheName: CACHE, ignoreVary: true }), tags]);
-  if (!stored || !listed?.[path]) return newest(path);
-  const body = await stored.arrayBuffer();
-  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", body), 0, TAG_BYTES);
-  const tag = `W/"${Array.from(digest, (it) => it.toString(16).padStart(2, "0")).join("")}"`;
-  return tag === listed[path] ? new Response(body, { headers: stored.headers }) : newest(path);
+async function takeOver() {
+  for (const name of await caches.keys()) if (PAGE_CACHES.test(name) && name !== CACHE) await caches.delete(name);
+  await Object(self).clients.claim();
 }
+
+/** A module whose address has its hash. @param {string} address */
+const unchanging = async (address) =>
+  (await caches.match(address, { cacheName: CACHE, ignoreVary: true })) ?? fetch(address);
 
 /** Only the path is fetched and stored: what follows a `#` may be a secret. @param {string} path */
 async function newest(path) {

@@ -137,7 +137,7 @@ async fn open(caller: &Caller, output: Output) -> Outcome<()> {
 fn verify(url: &str, ca: Option<PathBuf>, output: Output) -> Outcome<()> {
     let mut others = Vec::new();
     for (path, text) in files::ALL {
-        let address = format!("{}{path}", url.trim_end_matches('/'));
+        let address = format!("{}{}", url.trim_end_matches('/'), files::address_of(path, text));
         let served = Url::parse(&address).and_then(|it| it.ask(ca.as_deref(), None));
         let served = served.map_err(|error| Failure::new(Code::PortalFiles, error).at(&address))?;
         others.extend((!files::is_served(text, &served)).then_some(*path));

@@ -79,14 +79,14 @@ function lastNote(documents) {
   return notes.sort((a, b) => b.at - a.at)[0]?.words;
 }
 
+const withoutMarkup = (texts) => texts.join(" ").replace(/<!--.*?-->|<[^>]*>|&\w+;/gs, " ");
+
 function textOf({ section, content }) {
-  if (section)
-    return section
-      .map((it) => it.text?.div ?? "")
-      .join(" ")
-      .replace(/<!--.*?-->|<[^>]*>|&\w+;/gs, " ");
+  if (section) return withoutMarkup(section.map((it) => it.text?.div ?? ""));
   const { contentType, data = "" } = content?.[0].attachment ?? {};
   const text = Buffer.from(data, "base64").toString();
+  if (contentType === "application/xml")
+    return withoutMarkup(text.replace(/<!--.*?-->/gs, "").match(/<text>.*?<\/text>/gs) ?? []);
   return contentType === "text/plain" && !text.includes("\ufffd") ? text : "";
 }
 

@@ -38,7 +38,7 @@ async function notes({ stage, doctor, patient, other }) {
   await doctor.shot("workspace");
   await doctor.go(`#/patient/${other.id}`);
   assert.equal(await draft(doctor), "");
-  await doctor.sees("Not shared with you", "Not confirmed");
+  await doctor.sees("Not shared with you", "Identity not shared");
   await doctor.shot("workspace-no-access");
   const elsewhere = await stage.visitor("internist");
   await elsewhere.go(`#/patient/${patient.id}`);

@@ -5,6 +5,7 @@ import { claims } from "./claims.js";
 import { clinician } from "./clinician.js";
 import { confirmation } from "./confirmation.js";
 import { directLink } from "./direct-link.js";
+import { doubts } from "./doubts.js";
 import { emergency } from "./emergency.js";
 import { endings } from "./endings.js";
 import { health } from "./health.js";
@@ -20,6 +21,7 @@ import { visits } from "./visits.js";
 const WITH_CAST = [money, admission, accessRequest, emergencyRole, passports, link, family, endings, audit, operating];
 const STANDALONE = [
   health,
+  doubts,
   clinician,
   emergency,
   visits,

@@ -3,14 +3,14 @@
 import { h } from "./dom.js";
 import { endingOf, noteText, plainText, viewer } from "./files.js";
 import { entryRow } from "./health/entry.js";
+import { chartFrom } from "./health/model.js";
 import { entriesByTopic } from "./health/topics.js";
 import { callout, facts, faint, onDemand, rows } from "./parts.js";
-import { buildChart } from "./sdk/care.js";
 import { jsonIn } from "./sdk.js";
 import { t, writtenDay } from "./texts.js";
 
 /** @import { Child } from "./dom.js" */
-/** @import { Chart } from "./sdk/care.js" */
+/** @import { Chart } from "./health/model.js" */
 /** @import { Bytes } from "./sdk.js" */
 
 export { plainText as textIn };
@@ -46,7 +46,7 @@ export async function shownOf(bytes, title) {
 
 /** @param {Bytes} content @param {string} title */
 const chartIn = (content, title) =>
-  buildChart(
+  chartFrom(
     {
       patient: NO_ID,
       records: [
@@ -58,7 +58,7 @@ const chartIn = (content, title) =>
         },
       ],
     },
-    { language: document.documentElement.lang, organisation: () => t("its source"), record: () => title },
+    { organisation: () => t("its source"), record: () => title },
   );
 
 /** @param {Chart} chart @returns {Child[]} */

@@ -44,9 +44,14 @@ function address() {
 async function pageOf([name, ...parts], turn) {
   const me = await sessionFor(name);
   if (turn === asked) showHeader(me, name);
-  if (me) import("./notifications.js").then(({ watch }) => watch(me)).catch(() => {});
   const routes = me ? routesOf(me.role) : {};
-  if (me && Object.hasOwn(routes, name)) return (await routes[name].load()).page(me, ...parts);
+  if (me && Object.hasOwn(routes, name)) {
+    const [knownAs, page] = [me.name, await (await routes[name].load()).page(me, ...parts)];
+    // A patient's name is in their records, so the first page may have found it.
+    if (turn === asked && me.name !== knownAs) showHeader(me, name);
+    import("./notifications.js").then(({ watch }) => watch(me)).catch(() => {});
+    return page;
+  }
   if (Object.hasOwn(PUBLIC, name) || !me)
     return (await (Object.hasOwn(PUBLIC, name) ? PUBLIC[name] : PUBLIC["sign-in"])()).page(...parts);
   return { title: t("Page not found"), content: [h("p", {}, h("a", { href: "#/" }, t("Go to the home page")))] };

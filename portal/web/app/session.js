@@ -20,6 +20,8 @@ const IDLE_CHECK_MS = 15_000;
 const DEVICE_CHECK_MS = 60_000;
 /** How long a sign-out waits for the portal to take note of it. */
 const LEAVE_MS = 2_000;
+/** The search for missing keys reads the whole list of records, so it lets the first page load first. */
+const DELIVERY_DELAY_MS = 3_000;
 /** The device was signed out, or the account was revoked. */
 const ENDED = [SIGNED_OUT, "CR-POR-012"];
 
@@ -83,7 +85,8 @@ async function begin(session, mark) {
   if (!session.kept.stays) await hold(session.kept, mark);
   session.mark = mark;
   // In the background: readers get the keys that an interrupted step did not send. The next sign-in tries again.
-  if (session.role === "patient") session.person.records.deliverKeys().catch(() => {});
+  if (session.role === "patient")
+    setTimeout(() => current === session && session.person.records.deliverKeys().catch(() => {}), DELIVERY_DELAY_MS);
   current = session;
 }
 

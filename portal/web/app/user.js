@@ -39,7 +39,7 @@ export class Session {
   }
 
   get name() {
-    return this.kept.name;
+    return this.directory.staff.find((it) => it.id === this.id)?.name || this.kept.name;
   }
 
   /** Why this role reads. @returns {import("./model.js").Purpose} */

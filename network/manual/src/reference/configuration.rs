@@ -37,7 +37,8 @@ const FILES: [File; 3] = [
     File {
         title: "portal.toml",
         introduction: "Configures an organisation's web portal. `carecord portal add` writes it. Paths are relative to the \
-                       file. Run `carecord portal restart` after a change.",
+                       file. Run `carecord portal restart` after a change. The table `[sms]` is described under \
+                       [Send text messages](../operate/portal.md#send-text-messages).",
         root: "Config",
         sources: &["portal/src/config.rs"],
     },

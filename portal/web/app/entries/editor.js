@@ -13,7 +13,7 @@ import { orderCheck } from "./prescribing.js";
 import { correctionOf, sign } from "./signing.js";
 
 /** @import { Health } from "../health/load.js" */
-/** @import { Entry } from "../sdk/care.js" */
+/** @import { Entry } from "../health/model.js" */
 /** @import { Draft } from "./drafts.js" */
 
 /** @param {Health} health @param {boolean} isWholeChart */

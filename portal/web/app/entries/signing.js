@@ -1,6 +1,7 @@
 // Stores a draft as a record. A correction is a new record, after which the earlier one is retracted (decision 54).
 
 import { oneLine } from "../chart.js";
+import { explained } from "../explained.js";
 import { plainText } from "../files.js";
 import { hex, jsonIn, object, randomId, sha256, utf8 } from "../sdk.js";
 import { t } from "../texts.js";
@@ -40,7 +41,14 @@ export async function sign({ me, patient }, drafts, key, draft) {
     date: attempt.at.slice(0, 10),
     source: replaces && t("Correction"),
   };
-  await me.person.records.add(utf8(JSON.stringify(resource)), { patient, card, id: attempt.id });
+  await me.person.records
+    .add(utf8(JSON.stringify(resource)), { patient, card, id: attempt.id })
+    .catch(
+      explained(
+        "CR-CC-030",
+        t("You may not write in this chart. The patient may have ended your access. Your draft is kept."),
+      ),
+    );
   if (earlier?.status === "active") await me.contracts.records.retract(earlier.id);
   drafts.set(key, undefined);
   await drafts.save();

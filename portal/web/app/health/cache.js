@@ -7,7 +7,7 @@ import { aesKey, decrypt, encrypt, joined, NONCE_BYTES, random, sha256, textOf, 
 /** @import { Session } from "../session.js" */
 /** @typedef {Pick<Listed, "card" | "retitled"> & { content?: Bytes }} Cached */
 
-const [CACHE, ENTRY] = ["chart", "/chart"];
+const [CACHE, RECORDS] = ["chart", "/chart"];
 /** Contents beyond this are fetched from the vaults each time. */
 const CACHE_BYTES_MAX = 64 << 20;
 const NEWLINE = 10;
@@ -16,9 +16,9 @@ const NEWLINE = 10;
 export const versionOf = ({ id, commitment }) => `${id}/${commitment}`;
 
 /** By `versionOf`. A copy that is absent, damaged or under an older key counts as empty. @param {Session} me @returns {Promise<Map<string, Cached>>} */
-export async function readCache(me) {
+export async function readCache(me, entry = RECORDS) {
   try {
-    const stored = me.kept.stays && (await caches.match(ENTRY, { cacheName: CACHE }));
+    const stored = me.kept.stays && (await caches.match(entry, { cacheName: CACHE }));
     if (!stored) return new Map();
     const sealed = new Uint8Array(await stored.arrayBuffer());
     return parsed(
@@ -30,7 +30,7 @@ export async function readCache(me) {
 }
 
 /** Replaces the copy. A full disk only makes the next start slower. @param {Session} me @param {Map<string, Cached>} records */
-export async function writeCache(me, records) {
+export async function writeCache(me, records, entry = RECORDS) {
   if (!me.kept.stays) return;
   await navigator.locks.request("device", async () => {
     // Another tab may have signed out meanwhile.
@@ -38,7 +38,7 @@ export async function writeCache(me, records) {
     const nonce = random(NONCE_BYTES);
     const sealed = await encrypt(await keyOf(me), nonce, utf8(me.id), serialised(records));
     await (await caches.open(CACHE))
-      .put(ENTRY, new Response(joined([nonce, sealed])))
+      .put(entry, new Response(joined([nonce, sealed])))
       .catch(() => caches.delete(CACHE));
   });
 }

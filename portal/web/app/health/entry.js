@@ -2,24 +2,20 @@
 
 import { h } from "../dom.js";
 import { fileShown, noteText } from "../files.js";
-import { actions, faint, link, onDemand, tag } from "../parts.js";
-import { attachmentBytes, isAbnormal, isProhibition, resourceOf } from "../sdk/care.js";
+import { actions, deferred, faint, link, onDemand } from "../parts.js";
 import { apart, t, writtenDay } from "../texts.js";
+import { flagOf, tagsOf } from "./tags.js";
+import { mayApply } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
-/** @import { Attachment, Component, Entry, Source } from "../sdk/care.js" */
+/** @import { Attachment, Component, Entry, Source } from "./model.js" */
 /** @import { Health } from "./load.js" */
 /**
  * Without `health` there are no ledger sources, as for a file from a shared link.
  * @typedef {{ health?: Health, actionsFor?(entry: Entry): Child, isBrief?: boolean }} View `isBrief` leaves out routine details
  */
 
-/** Statuses that tell a reader nothing new. For a medication, "completed" means that it has ended. */
-const ROUTINE_STATUSES = ["active", "current", "final", "finished", "completed"];
-const ROUTINE_DETAILS = ["coded as", "category", "type", "class", "context"];
-
-/** @param {Entry} entry */
-export const mayApply = ({ phase }) => phase === "current" || phase === "unknown";
+const ROUTINE_DETAILS = ["coded as", "category", "type", "class", "context", "criticality"];
 
 /** When it happened, or else when it was recorded. @param {Entry} entry */
 export const dateOf = (entry) => entry.date ?? entry.sources.find((it) => it.date)?.date ?? "";
@@ -50,39 +46,16 @@ export function particulars(view, entry) {
     ...(details ?? []).map(({ label, text }) =>
       h("p", { class: "entry-detail" }, h("span", { class: "faint" }, `${label}: `), h("bdi", {}, text)),
     ),
+    ...(entry.conflicts ?? []).map((it) => h("p", { class: "entry-detail conflict" }, it)),
     entry.flaws && h("small", {}, t("This entry arrived with formatting errors. Check it against the original.")),
   ];
-}
-
-/** @param {View} view @param {Entry} entry */
-export function tagsOf({ health }, entry) {
-  const resource = resourceOf(entry);
-  const isConfirmed = /"confirmed"/.test(JSON.stringify(resource.verificationStatus ?? ""));
-  const isLay = health && entry.sources.every((it) => it.role !== "practitioner");
-  return [
-    statusTag(entry),
-    entry.certainty && !isConfirmed && tag(entry.certainty, "warn"),
-    resource.criticality === "high" && mayApply(entry) && tag(t("High risk"), "danger"),
-    isLay && tag(t("Self-reported"), "plain"),
-    health && entry.sources.every((it) => health.byId.get(it.record)?.hidden) && tag(t("Hidden"), "plain"),
-  ];
-}
-
-/** @param {Entry} entry */
-function statusTag(entry) {
-  const { status, clinicalStatus } = resourceOf(entry);
-  const canEnd = /^(Medication|Condition|Allergy|CarePlan|ServiceRequest)/.test(entry.type);
-  if (!entry.status) return canEnd && entry.phase === "unknown" && tag(t("Status not recorded"), "warn");
-  if (isProhibition(entry)) return tag(entry.status, mayApply(entry) ? "danger" : "plain");
-  if (canEnd && !mayApply(entry)) return tag(entry.status, "plain");
-  return !ROUTINE_STATUSES.includes(status ?? clinicalStatus?.coding?.[0]?.code) && tag(entry.status, "warn");
 }
 
 /** @param {Entry} entry */
 function doseOf(entry) {
   if (entry.dose) return entry.dose.map((it) => h("p", { class: "dose", dir: "auto" }, it));
   return (
-    entry.type === "MedicationRequest" && mayApply(entry) && !isProhibition(entry) && faint(t("No dose is recorded."))
+    entry.type === "MedicationRequest" && mayApply(entry) && !entry.isProhibition && faint(t("No dose is recorded."))
   );
 }
 
@@ -106,12 +79,6 @@ function reading(measured, name, remark) {
     flag,
     h("small", {}, [range && t("Reference range: {range}", { range }), remark].filter(Boolean).join(" · ")),
   );
-}
-
-/** @param {Entry | Component} measured */
-function flagOf(measured) {
-  if (measured.flag) return tag(measured.flag, measured.critical ? "danger" : isAbnormal(measured) ? "warn" : "plain");
-  return measured.outsideRange && tag(measured.outsideRange === "above" ? t("Above range") : t("Below range"), "warn");
 }
 
 /** Each hospital or lay author once, with a link to their newest record of the fact. @param {View} view @param {Entry} entry */
@@ -144,8 +111,9 @@ function attached(attachment, fallback) {
   const title = attachment.title ?? fallback;
   if (attachment.text) return noteText(attachment.text);
   if (attachment.absent) return faint(t("The hospital did not send the attachment “{title}”.", { title }));
-  return onDemand(t("Open “{title}”", { title }), () => {
-    const bytes = attachmentBytes(attachment);
+  const shown = async () => {
+    const bytes = await attachment.bytes();
     return bytes ? fileShown(bytes, title) : faint(t("This file is damaged."));
-  });
+  };
+  return onDemand(t("Open “{title}”", { title }), () => deferred(shown()));
 }

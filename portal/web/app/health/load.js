@@ -1,18 +1,19 @@
 // Builds a patient's chart in the browser from all the records that the caller may open.
 
 import { chartOf, isDocument, learnNames, PROFILE, sorted, titleOf } from "../chart.js";
-import { buildChart, chartInput } from "../sdk/care.js";
 import { all, CONTENT_BYTES_MAX } from "../sdk.js";
 import { readCache, versionOf, writeCache } from "./cache.js";
 import { contentsOf } from "./contents.js";
+import { dropSnapshot, isSettled, snapshotOr } from "./snapshot.js";
 
 /** @import { Purpose } from "../model.js" */
-/** @import { Chart } from "../sdk/care.js" */
+/** @import { Chart } from "./model.js" */
 /** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
 /** @import { Cached } from "./cache.js" */
 /** @import { Opened } from "./contents.js" */
 /** @typedef {{ records: Listed[], contents: Map<string, Opened> }} Loaded */
+/** @typedef {Loaded & Pick<Health, "me" | "patient" | "purpose">} Reading */
 /**
  * @typedef {object} Health
  * @property {Session} me
@@ -34,28 +35,28 @@ const MEDIA_FILE = /\.(pdf|jpe?g|png|webp|heic|tiff?|dcm|mp4|mov)$/i;
 
 /** @type {WeakMap<Session, Promise<Map<string, Cached>>>} */
 const ownRecords = new WeakMap();
-/** The own chart that was built last, and what it was built from. @type {WeakMap<Session, { from: string, health: Health }>} */
+/** The own chart that was built last, and what it was built from. @type {WeakMap<Session, { from: string, chart: Chart }>} */
 const ownChart = new WeakMap();
 
 /** @param {Session} me @param {string} patient @param {Purpose} [purpose] @returns {Promise<Health>} */
 export async function healthOf(me, patient, purpose = me.purpose) {
-  if (patient !== me.id) return built(me, patient, purpose, await loadOthers(me, patient, purpose));
-  const loaded = await loadOwn(me);
-  const from = JSON.stringify(loaded.records.map((it) => [it, !loaded.contents.get(it.id)?.content]));
+  if (patient !== me.id) return built({ me, patient, purpose, ...(await loadOthers(me, patient, purpose)) });
+  const loaded = { me, patient, purpose, ...(await loadOwn(me)) };
+  const from = JSON.stringify(loaded.records.map((it) => [versionOf(it), it.status, it.card, it.retitled]));
   const last = ownChart.get(me);
-  const health = last?.from === from ? last.health : await built(me, patient, purpose, loaded);
-  ownChart.set(me, { from, health });
-  return health;
+  const chart =
+    last?.from === from && isSettled(last.chart) ? last.chart : await snapshotOr(me, from, () => modelOf(loaded));
+  ownChart.set(me, { from, chart });
+  return healthFrom(loaded, chart);
 }
 
 /** The chart as it would be with only some of its records. @param {Health} health @param {(record: Listed) => boolean} isKept */
-export const healthWith = ({ me, patient, purpose, records, contents }, isKept) =>
-  built(me, patient, purpose, { records: records.filter(isKept), contents });
+export const healthWith = (health, isKept) => built({ ...health, records: health.records.filter(isKept) });
 
 /** Drops the device's copy of a record that was erased or renamed. @param {Session} me @param {Listed} record */
 export async function forgetRecord(me, record) {
   const cached = await cachedOf(me);
-  if (cached.delete(versionOf(record))) await writeCache(me, cached);
+  if (cached.delete(versionOf(record))) await Promise.all([writeCache(me, cached), dropSnapshot(me)]);
 }
 
 /** @param {Session} me */
@@ -127,16 +128,23 @@ function withinLimits(records, purpose) {
   return purpose === "ETREAT" ? fitting.slice(0, EMERGENCY_RECORDS_MAX) : fitting;
 }
 
-/** @param {Session} me @param {string} patient @param {Purpose} purpose @param {Loaded} loaded @returns {Promise<Health>} */
-async function built(me, patient, purpose, { records, contents }) {
-  const [byId, clinical] = [new Map(records.map((it) => [it.id, it])), records.filter(belongsToChart)];
-  const opened = clinical.filter((it) => contents.has(it.id)).map((record) => ({ record, ...contents.get(record.id) }));
-  const titles = new Map(clinical.map((it) => [it.id, () => titleOf(it)]));
-  const chart = await buildChart(await chartInput(me.person, patient, opened, purpose), {
-    language: document.documentElement.lang,
+/** @param {Reading} reading */
+const built = async (reading) => healthFrom(reading, await modelOf(reading));
+
+/** @param {Reading} reading */
+async function modelOf({ me, patient, purpose, records, contents }) {
+  const [{ chartInput }, { chartFrom }] = await Promise.all([import("../sdk/care.js"), import("./model.js")]);
+  const opened = records.filter((it) => contents.has(it.id)).map((record) => ({ record, ...contents.get(record.id) }));
+  const titles = new Map(records.map((it) => [it.id, titleOf(it)]));
+  return chartFrom(await chartInput(me.person, patient, opened, purpose), {
     organisation: me.organisation,
-    record: (id) => titles.get(id)?.(),
+    record: (id) => titles.get(id),
   });
+}
+
+/** @param {Reading} reading @param {Chart} chart @returns {Health} */
+function healthFrom({ me, patient, purpose, records, contents }, chart) {
+  const [byId, clinical] = [new Map(records.map((it) => [it.id, it])), records.filter(belongsToChart)];
   const notFhir = new Set(chart.missing.filter((it) => it.reason === "notFhir").map((it) => it.record));
   const unstructured = clinical.filter((it) => isMediaFile(it) || notFhir.has(it.id));
   const overLimit = clinical.filter((it) => !isMediaFile(it) && !contents.has(it.id)).length;

@@ -1,13 +1,14 @@
 // Decides which results of a test can share a graph.
 
-import { isAbnormal, rangeOf } from "../sdk/care.js";
 import { writtenDay } from "../texts.js";
 import { dateOf } from "./entry.js";
 import { resultsOf } from "./topics.js";
 
 /** @import { Plot } from "../graph.js" */
-/** @import { Component, Entry, Series } from "../sdk/care.js" */
+/** @import { Component, Entry, Series } from "./model.js" */
 /** @typedef {{ measured: Entry | Component, entry: Entry, at: number, value: number }} Sample */
+
+const CLOSE_MS = 2 * 86_400_000;
 
 /**
  * One graph for each component and unit that has two or more values, the newest unit first. Units are never converted.
@@ -39,9 +40,13 @@ function plotOf(samples) {
   return {
     label: newest.measured.name,
     unit: newest.measured.value?.replace(/^[-\d.,]+\s*/, ""),
-    ...rangeOf(newest.measured),
-    dates: [writtenDay(dateOf(oldest.entry)), writtenDay(dateOf(newest.entry))],
-    points: samples.map(({ at, value, measured }) => ({ at, value, isFlagged: isAbnormal(measured) })),
+    ...newest.measured.bounds,
+    // Within two days, dates from different time zones could run backwards, so the graph uses the reader's zone.
+    dates:
+      newest.at - oldest.at < CLOSE_MS && samples.every((it) => dateOf(it.entry).includes("T"))
+        ? undefined
+        : [writtenDay(dateOf(oldest.entry)), writtenDay(dateOf(newest.entry))],
+    points: samples.map(({ at, value, measured }) => ({ at, value, isFlagged: measured.isAbnormal })),
     entries: samples.map((it) => it.entry),
   };
 }

@@ -6,11 +6,12 @@ import { graph, sparkline } from "../graph.js";
 import { card, faint, onDemand, rows, table, tag } from "../parts.js";
 import { plain } from "../search.js";
 import { t, writtenDay } from "../texts.js";
-import { dateOf, particulars, readings, sourceName, sourcesOf, tagsOf } from "./entry.js";
+import { dateOf, particulars, readings, sourceName, sourcesOf } from "./entry.js";
 import { plotsOf } from "./plots.js";
+import { tagsOf } from "./tags.js";
 import { resultsOf } from "./topics.js";
 
-/** @import { Entry, Series } from "../sdk/care.js" */
+/** @import { Entry, Series } from "./model.js" */
 /** @import { View } from "./entry.js" */
 /** @import { Health } from "./load.js" */
 /** @typedef {View & { health: Health, isNew?(entry: Entry): boolean }} ChartView */
@@ -27,12 +28,16 @@ export const isCritical = ({ latest }) =>
 /** @param {Series} series */
 export const isReport = ({ latest }) => latest[0].type === "DiagnosticReport";
 
-/** Critical results first, then the most recent. @param {Series[]} all */
+/** @param {Series} series */
+const isFlagged = ({ latest }) => latest.some((it) => [it, ...(it.components ?? [])].some((part) => part.isAbnormal));
+
+/** Critical results first, then the most recent, with the abnormal ones of a day first. @param {Series[]} all */
 export const byUrgency = (all) =>
   [...all].sort(
     (a, b) =>
       Number(isCritical(b)) - Number(isCritical(a)) ||
-      dateOf(b.latest[0]).slice(0, 10).localeCompare(dateOf(a.latest[0]).slice(0, 10)),
+      dateOf(b.latest[0]).slice(0, 10).localeCompare(dateOf(a.latest[0]).slice(0, 10)) ||
+      Number(isFlagged(b)) - Number(isFlagged(a)),
   );
 
 /** @param {ChartView} view */
@@ -112,20 +117,13 @@ function latestValue(view, entry) {
 
 /** @param {ChartView} view @param {string} name @param {Entry[]} results @returns {HTMLElement} */
 function historyTable(view, name, results) {
-  const cells = results.slice(0, TABLE_ROWS_AT_ONCE).map((it) => [
-    [
-      writtenDay(dateOf(it)),
-      h(
-        "small",
-        {},
-        dateOf(it)
-          .slice(11)
-          .replace(/^(\d\d:\d\d)[\d:.]*(Z?).*/, (_, time, utc) => (utc ? `${time} UTC` : time)),
-      ),
-    ],
-    h("div", { class: "entry" }, readings(it), h("div", {}, tagsOf(view, it)), particulars(view, it)),
-    h("small", {}, sourcesOf(view, it)),
-  ]);
+  const cells = results
+    .slice(0, TABLE_ROWS_AT_ONCE)
+    .map((it) => [
+      [writtenDay(dateOf(it)), h("small", {}, timeOf(it))],
+      h("div", { class: "entry" }, readings(it), h("div", {}, tagsOf(view, it)), particulars(view, it)),
+      h("small", {}, sourcesOf(view, it)),
+    ]);
   const older = results.slice(TABLE_ROWS_AT_ONCE);
   return h(
     "div",
@@ -134,4 +132,10 @@ function historyTable(view, name, results) {
     older.length > 0 &&
       onDemand(t("Show more ({count} left)", { count: older.length }), () => historyTable(view, name, older)),
   );
+}
+
+/** With its time zone, because hospitals in two zones can share a table. @param {Entry} entry */
+function timeOf(entry) {
+  const [, time, zone] = /T(\d\d:\d\d)[\d:.]*(.*)/.exec(dateOf(entry)) ?? [];
+  return zone ? `${time} UTC${zone.replace(/Z|\+00:00/, "")}` : time;
 }

@@ -3,15 +3,15 @@
 import { h } from "../dom.js";
 import { card, empty, onDemand, rows } from "../parts.js";
 import { t } from "../texts.js";
-import { entryRow, mayApply } from "./entry.js";
+import { entryRow } from "./entry.js";
 import { alerts, missing, unstructured } from "./notices.js";
 import { allResults } from "./results.js";
 import { noAllergies, summary, wholeList } from "./summary.js";
-import { medicationsOf, otherEntries, TOPICS } from "./topics.js";
+import { currentOf, medicationsOf, otherEntries, TOPICS } from "./topics.js";
 import { visitList } from "./visits.js";
 
 /** @import { Child } from "../dom.js" */
-/** @import { Entry } from "../sdk/care.js" */
+/** @import { Entry } from "./model.js" */
 /** @import { ChartView } from "./results.js" */
 
 /** Each gives false if the chart has nothing of its topic. @type {Record<string, (view: ChartView) => Child>} */
@@ -76,7 +76,7 @@ export function section(view, base, topic) {
 
 /** @param {ChartView} view @param {Entry[]} entries @param {string} title @param {string} none @param {string} pastTitle */
 const byPhase = (view, entries, title, none, pastTitle) => [
-  card(title, wholeList(view, entries.filter(mayApply), none)),
+  card(title, wholeList(view, currentOf(entries), none)),
   listCard(
     view,
     pastTitle,

@@ -3,7 +3,7 @@
 import { readPrivate, updatePrivate } from "../private-store.js";
 import { resultsOf } from "./topics.js";
 
-/** @import { Entry } from "../sdk/care.js" */
+/** @import { Entry } from "./model.js" */
 /** @import { Health } from "./load.js" */
 
 const NAME = "seen-results";

@@ -5,9 +5,9 @@ import { readPrivate, updatePrivate } from "../private-store.js";
 import { passagesOf, plain } from "../search.js";
 import { t } from "../texts.js";
 import { contentsOf } from "./contents.js";
-import { entriesByTopic } from "./topics.js";
+import { allEntries } from "./topics.js";
 
-/** @import { Entry } from "../sdk/care.js" */
+/** @import { Entry } from "./model.js" */
 /** @import { Listed } from "../sdk.js" */
 /** @import { Health } from "./load.js" */
 /** @typedef {{ words: string[], reviewed: string[] }} Watched `reviewed` marks the matches that the patient chose to leave visible */
@@ -42,7 +42,7 @@ export const COMMON_SUBJECTS = [
 export async function recordsAbout(health, words) {
   const pattern = patternOf(words);
   const mentions = (/** @type {string} */ text) => pattern.test(plain(text));
-  const entries = entriesByTopic(health.chart).flatMap(([, some]) => some);
+  const entries = allEntries(health.chart);
   const standing = [...health.chart.problems, ...health.chart.medications];
   const codes = new Set(standing.filter((it) => mentions(it.name)).flatMap(codesOf));
   const linked = recordsOf(

@@ -3,14 +3,14 @@
 import { h } from "../dom.js";
 import { faint, link, panel, rows } from "../parts.js";
 import { t } from "../texts.js";
-import { entryRow, mayApply } from "./entry.js";
+import { entryRow } from "./entry.js";
 import { alerts, missing, unstructured } from "./notices.js";
 import { byUrgency, isCritical, isReport, seriesRow } from "./results.js";
-import { medicationsOf, TOPICS } from "./topics.js";
+import { currentOf, medicationsOf, TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
 /** @import { IconName } from "../icons.js" */
-/** @import { Entry } from "../sdk/care.js" */
+/** @import { Entry } from "./model.js" */
 /** @import { ChartView } from "./results.js" */
 
 const RECENT_RESULTS = 6;
@@ -32,10 +32,10 @@ export function summary(full, base) {
   const { current, forbidden, supplied } = medicationsOf(chart);
   const inactive = chart.allergies.filter((it) => it.phase === "past");
   const first = [
-    optional("alert", t("Warnings"), [...chart.flags.filter(mayApply), ...forbidden]),
+    optional("alert", t("Warnings"), [...currentOf(chart.flags), ...forbidden]),
     topic(
       "allergies",
-      wholeList(view, chart.allergies.filter(mayApply), noAllergies()),
+      wholeList(view, currentOf(chart.allergies), noAllergies()),
       mention(t("Inactive allergies"), inactive),
     ),
     topic(
@@ -46,9 +46,9 @@ export function summary(full, base) {
   ];
   const second = [
     optional("file", t("Advance directives"), chart.directives),
-    topic("conditions", wholeList(view, chart.problems.filter(mayApply), t("No current condition is recorded."))),
+    topic("conditions", wholeList(view, currentOf(chart.problems), t("No current condition is recorded."))),
     topic("results", recentResults(view, base ? RECENT_RESULTS : Number.POSITIVE_INFINITY)),
-    optional("pulse", t("Implants and devices"), chart.devices.filter(mayApply)),
+    optional("pulse", t("Implants and devices"), currentOf(chart.devices)),
   ];
   const columns = h(
     "div",

@@ -1,10 +1,9 @@
 // The topics of a chart: their names and icons, and the FHIR types whose absence makes them incomplete.
 
-import { isProhibition, medicationGroups } from "../sdk/care.js";
 import { t } from "../texts.js";
 
 /** @import { IconName } from "../icons.js" */
-/** @import { Chart, Entry, Series } from "../sdk/care.js" */
+/** @import { Chart, Entry, Series } from "./model.js" */
 
 /** By the last part of their address. @type {Record<string, { title: string, icon: IconName, types: RegExp }>} */
 export const TOPICS = {
@@ -20,14 +19,23 @@ export const TOPICS = {
 /** The newest first. @param {Series} series */
 export const resultsOf = ({ latest, earlier = [] }) => [...latest, ...earlier];
 
+/** @param {Entry} entry */
+export const mayApply = ({ phase }) => phase === "current" || phase === "unknown";
+
+/** The entries that may apply today. High-risk allergies come first, and "no known allergy" last. @param {Entry[]} entries */
+export const currentOf = (entries) =>
+  entries
+    .filter(mayApply)
+    .sort((a, b) => Number(b.isHighRisk) - Number(a.isHighRisk) || Number(a.isDenial) - Number(b.isDenial));
+
 /** An order that forbids a drug is kept apart from those that are taken. @param {Chart} chart */
-export function medicationsOf(chart) {
-  const { current, past, supplied } = medicationGroups(chart);
+export function medicationsOf({ medications }) {
+  const orders = medications.filter((it) => !it.isSupply);
   return {
-    current: current.filter((it) => !isProhibition(it)),
-    forbidden: current.filter(isProhibition),
-    past,
-    supplied,
+    current: currentOf(orders).filter((it) => !it.isProhibition),
+    forbidden: currentOf(orders).filter((it) => it.isProhibition),
+    past: orders.filter((it) => !mayApply(it)),
+    supplied: medications.filter((it) => it.isSupply),
   };
 }
 
@@ -51,3 +59,6 @@ export const entriesByTopic = (chart) => [
   [TOPICS.immunisations.title, chart.immunizations],
   ...otherEntries(chart),
 ];
+
+/** @param {Chart} chart */
+export const allEntries = (chart) => entriesByTopic(chart).flatMap(([, entries]) => entries);

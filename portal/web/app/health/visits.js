@@ -4,15 +4,14 @@ import { recordDay, titleOf } from "../chart.js";
 import { h } from "../dom.js";
 import { noteText, plainText } from "../files.js";
 import { actions, deferred, faint, link, onDemand, panel, rows } from "../parts.js";
-import { encounterOf } from "../sdk/care.js";
 import { t, writtenDay } from "../texts.js";
 import { dateOf, entryBody, entryRow, recordAddress } from "./entry.js";
 import { healthOf } from "./load.js";
 import { missing } from "./notices.js";
-import { entriesByTopic, TOPICS } from "./topics.js";
+import { allEntries, TOPICS } from "./topics.js";
 
 /** @import { Child } from "../dom.js" */
-/** @import { Entry } from "../sdk/care.js" */
+/** @import { Entry } from "./model.js" */
 /** @import { Listed } from "../sdk.js" */
 /** @import { ChartView } from "./results.js" */
 /** @typedef {{ date: string, title: string, noted?: string, body(): Child }} Item `noted` is the date of its newest note that has a text */
@@ -52,9 +51,8 @@ function chartItems(view) {
   const { chart } = view.health;
   const visits = chart.encounters.map((visit) => ({ visit, entries: /** @type {Entry[]} */ ([]) }));
   const byName = new Map(visits.flatMap((it) => it.visit.sources.map(({ resource }) => [resource, it])));
-  const visitOf = (/** @type {Entry} */ entry) => byName.get(encounterOf(entry) ?? "");
-  for (const entry of entriesByTopic({ ...chart, enteredInError: [] }).flatMap(([, entries]) => entries))
-    visitOf(entry)?.entries.push(entry);
+  const visitOf = (/** @type {Entry} */ entry) => byName.get(entry.visit ?? "");
+  for (const entry of allEntries({ ...chart, enteredInError: [] })) visitOf(entry)?.entries.push(entry);
   const notes = new Set(chart.notes);
   return [
     ...visits.map(({ visit, entries }) =>

@@ -25,6 +25,8 @@ import { Mistake } from "../trouble.js";
 export async function page(reason) {
   const [title, problem, noPasskeys] = [t("Sign in"), await browserProblem(), await passkeyProblem()];
   if (problem) return { title, content: [problem] };
+  // Most people go on to a chart, so its code is fetched while they sign in.
+  Promise.allSettled([import("../health/sections.js"), import("../health/model.js")]);
   const stays = staySignedIn();
   /** @type {Enter} */
   const enter = (credentials) => start(credentials, Boolean(stays.querySelector(":checked")), !noPasskeys);
@@ -71,10 +73,11 @@ function phrasePanel(enter, isSecondChoice) {
 async function start(credentials, stays, canAddPasskey) {
   const enrolled = await enrol(credentials, stays);
   const me = await signIn(enrolled.me.kept);
-  // This finds the patient's name for the header. If it fails, the next page says why.
-  if (me.role === "patient") await chartOf(me, me.id).catch(() => {});
+  const destination = takeDestination();
+  // This finds the patient's name for the header, which Home and Health do themselves. If it fails, the next page says why.
+  if (me.role === "patient" && !/^#\/($|health)/.test(destination)) await chartOf(me, me.id).catch(() => {});
   const offer = [t("Sign in faster next time."), " ", link("#/account/passkey", t("Add a passkey"))];
-  go(canAddPasskey && !enrolled.hasPasskey && offer, takeDestination());
+  go(canAddPasskey && !enrolled.hasPasskey && offer, destination);
 }
 
 /** @param {CarecordError} error @returns {never} */

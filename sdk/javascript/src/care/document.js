@@ -43,12 +43,10 @@ export class Json {
 /** The texts of consecutive JSON values. @param {string} text @param {string} separators */
 function split(text, separators) {
   const parts = [];
-  let [depth, begin, isQuoted] = [0, 0, false];
+  let [depth, begin] = [0, 0];
   for (let at = 0; at < text.length; at++) {
     const letter = text[at];
-    if (letter === "\\") at++;
-    else if (letter === '"') isQuoted = !isQuoted;
-    else if (isQuoted) continue;
+    if (letter === '"') at = stringEnd(text, at);
     else if (letter === "{" || letter === "[") depth++;
     else {
       const closes = letter === "}" || letter === "]";
@@ -58,6 +56,16 @@ function split(text, separators) {
     }
   }
   return [...parts, text.slice(begin)].map((it) => it.trim()).filter(Boolean);
+}
+
+/** Where the string that begins at `start` has its closing quote. @param {string} text @param {number} start */
+function stringEnd(text, start) {
+  for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
+    let backslashes = 0;
+    while (text[end - 1 - backslashes] === "\\") backslashes++;
+    if (backslashes % 2 === 0) return end;
+  }
+  return text.length;
 }
 
 /** JSON begins with a bracket, so a zero beside it shows UTF-16 without a byte order mark. @param {Uint8Array} bytes */

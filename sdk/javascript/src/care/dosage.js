@@ -73,6 +73,8 @@ function frequencyText(writer, repeat) {
   const times =
     count === "1" ? isSingle && w.say("once") : count === "2" ? w.say("twice") : count && w.say("{0} times", count);
   if (!isSingle) return joined([times, w.say("every {0} {1}", period, w.term(unit))], " ");
+  const days = texts(repeat, "dayOfWeek").length;
+  if (unit === "day" && days > 0 && days < 7) return joined([times, w.term("on these days only")], " ");
   const article = times ? (unit === "hour" ? "an" : "a") : "every";
   return joined([times, (period || unit) && w.term(`${article} ${unit}`)], " ");
 }

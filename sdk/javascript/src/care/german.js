@@ -240,6 +240,7 @@ export const TERMS = {
   "a minute": "pro Minute",
   "an hour": "pro Stunde",
   "a day": "täglich",
+  "on these days only": "nur an diesen Tagen",
   "a week": "pro Woche",
   "a month": "pro Monat",
   "a year": "pro Jahr",

@@ -1,12 +1,10 @@
 // The patient banner, which stays in view on every page of a chart.
 
 import { h } from "../../dom.js";
-import { mayApply } from "../../health/entry.js";
 import { gapsIn } from "../../health/notices.js";
-import { TOPICS } from "../../health/topics.js";
+import { currentOf, TOPICS } from "../../health/topics.js";
 import { identityOf } from "../../identity.js";
 import { actions, callout, tag } from "../../parts.js";
-import { isDenial } from "../../sdk/care.js";
 import { isoDay, t, writtenDay } from "../../texts.js";
 
 /** @import { Health } from "../../health/load.js" */
@@ -31,7 +29,7 @@ export async function bannerOf(health, mayRead) {
     h("span", {}, recordNumber ? t("Record no. {number}", { number: recordNumber }) : t("No record number")),
     confirmedBy.length
       ? tag(t("Confirmed by {names}", { names: confirmedBy.join(", ") }), "good")
-      : tag(t("Not confirmed"), "warn"),
+      : tag(health.records.length ? t("Not confirmed") : t("Identity not shared"), "warn"),
     chart.patient.deceased && tag(t("Deceased"), "warn"),
     actions(
       h("strong", {}, `${t("Allergies")}:`),
@@ -43,8 +41,8 @@ export async function bannerOf(health, mayRead) {
 
 /** @param {Health} health */
 function allergyTags(health) {
-  const open = health.chart.allergies.filter(mayApply);
-  const names = [...new Set(open.filter((it) => !isDenial(it)).map((it) => it.name))];
+  const open = currentOf(health.chart.allergies);
+  const names = [...new Set(open.filter((it) => !it.isDenial).map((it) => it.name))];
   return [
     names.slice(0, ALLERGIES_SHOWN).map((it) => tag(it, "danger")),
     names.length > ALLERGIES_SHOWN && tag(t("{count} more", { count: names.length - ALLERGIES_SHOWN }), "danger"),

@@ -1,21 +1,20 @@
 // A patient's own chart by topic, with refill requests, printing and downloads.
 
 import { button } from "../../forms.js";
-import { mayApply } from "../../health/entry.js";
 import { downloadSummary, exportAll, printable } from "../../health/export.js";
 import { healthOf, healthWith } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { markResultsSeen, newResults } from "../../health/seen.js";
+import { hasPassed } from "../../health/tags.js";
 import { TOPICS } from "../../health/topics.js";
 import { readersOf, send } from "../../message.js";
 import { actions, buttonLink } from "../../parts.js";
-import { isDenial, isProhibition } from "../../sdk/care.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
 /** @import { Health } from "../../health/load.js" */
-/** @import { Entry } from "../../sdk/care.js" */
+/** @import { Entry } from "../../health/model.js" */
 /** @import { Session } from "../../session.js" */
 
 const BASE = "#/health";
@@ -62,8 +61,8 @@ async function printPage(whole, withHidden) {
 
 /** @param {Health} health @param {Entry} entry */
 function refillButton(health, entry) {
-  const isTaken =
-    /^Medication(Request|Statement)$/.test(entry.type) && mayApply(entry) && !isProhibition(entry) && !isDenial(entry);
+  const isDoubtful = entry.conflicts || entry.isProposal || hasPassed(entry.courseEnd);
+  const isTaken = entry.statusCode === "active" && !entry.isProhibition && !entry.isDenial && !isDoubtful;
   return isTaken && button(t("Request a refill"), () => requestRefill(health, entry));
 }
 

@@ -3,10 +3,10 @@
 import { recordDay, titleOf } from "../../chart.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, field, form, typedIn } from "../../forms.js";
-import { mayApply } from "../../health/entry.js";
 import { healthOf, healthWith } from "../../health/load.js";
 import { COMMON_SUBJECTS, recordsAbout, stopWatching, unreviewed, watchSubject } from "../../health/subjects.js";
 import { summary } from "../../health/summary.js";
+import { allEntries, mayApply } from "../../health/topics.js";
 import { actions, callout, card, deferred, faint, link, row, rows } from "../../parts.js";
 import { go } from "../../shell.js";
 import { apart, day, t } from "../../texts.js";
@@ -14,7 +14,7 @@ import { Mistake } from "../../trouble.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Health } from "../../health/load.js" */
-/** @import { Chart } from "../../sdk/care.js" */
+/** @import { Chart } from "../../health/model.js" */
 /** @import { Listed } from "../../sdk.js" */
 /** @typedef {{ words: string[], found: Listed[], unsearched?: Listed[] }} Matches */
 
@@ -119,7 +119,7 @@ function showPreview(health, typed, preview, consequences) {
   filled(consequences, deferred(charts.then(([before, after]) => losses(before.chart, after.chart))));
 }
 
-/** A record is hidden as a whole, with all that else it contains. @param {Chart} before @param {Chart} after */
+/** A record is hidden as a whole, with everything else that it contains. @param {Chart} before @param {Chart} after */
 function losses(before, after) {
   const only = (
     /** @type {Chart} */ one,
@@ -139,7 +139,20 @@ function losses(before, after) {
   };
   const [allergies, others] = [only(before, after, ["allergies"]), only(before, after, ["medications", "problems"])];
   const revived = only(after, before, ["allergies", "medications", "problems"]);
+  const uncontradicted = new Set(
+    allEntries(after)
+      .filter((it) => mayApply(it) && !it.conflicts)
+      .flatMap((it) => it.sources.map(({ resource }) => resource)),
+  );
+  const corrections = new Set(
+    allEntries(before)
+      .filter((it) => it.sources.some(({ resource }) => uncontradicted.has(resource)))
+      .flatMap((it) => it.conflicts ?? []),
+  );
   return [
+    [...corrections].map((text) =>
+      callout("danger", t("Doctors would see only one side of this contradiction: {text}", { text })),
+    ),
     allergies && callout("danger", t("Doctors would no longer see these allergies: {names}", { names: allergies })),
     others &&
       callout("warn", t("Doctors would no longer see these medications and conditions: {names}", { names: others })),

@@ -104,6 +104,10 @@ pub(super) fn repeat(writer: &Writer<'_>, repeat: &Value) -> String {
     let unit = time_unit(word(repeat, "periodUnit"), &period);
     let every = match (period.as_str(), times.is_empty()) {
         ("", _) if unit.is_empty() => String::new(),
+        // "Once a day" beside "Monday" is read as daily, which is fatal with methotrexate.
+        ("" | "1", _) if unit == "day" && (1..7).contains(&texts(repeat, "dayOfWeek").len()) => {
+            "on these days only".to_owned()
+        }
         ("" | "1", false) => format!("{} {unit}", if unit == "hour" { "an" } else { "a" }),
         ("" | "1", true) => format!("every {unit}"),
         (several, _) => format!("every {several} {unit}"),

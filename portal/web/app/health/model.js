@@ -1,0 +1,75 @@
+// Runs the chart model, and notes in each entry what the pages need from its FHIR resource.
+// The result is plain data, so a stored copy can be shown without loading or running the model.
+
+import {
+  attachmentBytes,
+  buildChart,
+  encounterOf,
+  isAbnormal,
+  isDenial,
+  isProhibition,
+  medicationGroups,
+  rangeOf,
+  resourceOf,
+} from "../sdk/care.js";
+import { allEntries } from "./topics.js";
+
+/** @import * as Care from "../../../../sdk/javascript/src/care/types.js" */
+/** @typedef {{ isAbnormal: boolean, bounds: { low?: number, high?: number } }} Judged */
+/** @typedef {Care.Component & Judged} Component */
+/** @typedef {Care.Attachment & { bytes(): Promise<import("../sdk.js").Bytes | undefined> }} Attachment */
+/** @typedef {Omit<Care.Entry, "components" | "attachments"> & Judged & ReturnType<typeof traitsOf> & { components?: Component[], attachments?: Attachment[], isSupply?: true, conflicts?: string[] }} Entry */
+/** @typedef {Omit<Care.Series, "latest" | "earlier"> & { latest: Entry[], earlier?: Entry[] }} Series */
+/** @typedef {{ [Topic in keyof Care.Chart]: Care.Chart[Topic] extends Care.Entry[] ? Entry[] : Care.Chart[Topic] extends Care.Series[] ? Series[] : Care.Chart[Topic] }} Chart */
+/** @typedef {Care.Source} Source */
+
+/** @param {Care.Input} input @param {Care.Display} names */
+export async function chartFrom(input, names) {
+  const chart = /** @type {Chart} */ (await buildChart(input, { ...names, language: document.documentElement.lang }));
+  for (const entry of allEntries(chart)) {
+    Object.assign(entry, traitsOf(entry));
+    for (const it of [entry, ...(entry.components ?? [])])
+      Object.assign(it, { isAbnormal: isAbnormal(it), bounds: rangeOf(it) });
+    for (const it of entry.attachments ?? []) it.bytes = async () => attachmentBytes(it);
+  }
+  for (const entry of medicationGroups(chart).supplied) Object.assign(entry, { isSupply: true });
+  markConflicts(chart);
+  return chart;
+}
+
+/** @param {Care.Entry} entry */
+function traitsOf(entry) {
+  const resource = resourceOf(entry);
+  return {
+    /** The status as FHIR codes it, in any language. */
+    statusCode: `${resource.status ?? resource.clinicalStatus?.coding?.[0]?.code}`,
+    isConfirmed: /"confirmed"/.test(JSON.stringify(resource.verificationStatus ?? "")),
+    isHighRisk: resource.criticality === "high",
+    isProposal: ["proposal", "option"].includes(resource.intent),
+    isDenial: entry.type !== "Observation" && isDenial(entry),
+    isProhibition: isProhibition(entry),
+    visit: encounterOf(entry),
+    courseEnd: entry.type.startsWith("Medication") ? courseEnd(resource) : undefined,
+    /** @type {unknown} */
+    validUntil: resource.dispenseRequest?.validityPeriod?.end,
+  };
+}
+
+/** When the last step of a medication ends, if every step has an end. @param {Care.Fhir} resource @returns {unknown} */
+function courseEnd(resource) {
+  const ends = [resource.dosageInstruction ?? resource.dosage ?? []]
+    .flat()
+    .map((it) => it?.timing?.repeat?.boundsPeriod?.end);
+  return resource.effectivePeriod?.end ?? (ends.every(Boolean) ? ends.sort().at(-1) : undefined);
+}
+
+/** A reader who looks at one row must see that another source contradicts it. @param {Chart} chart */
+function markConflicts(chart) {
+  const byResource = new Map(allEntries(chart).flatMap((entry) => entry.sources.map((it) => [it.resource, entry])));
+  for (const { text, resources } of chart.alerts.filter((it) => it.kind === "conflict")) {
+    const entries = [...new Set(resources.flatMap((it) => byResource.get(it) ?? []))];
+    // "No known allergy" casts no doubt on a recorded allergy.
+    const denials = entries.filter((it) => it.isDenial);
+    for (const entry of denials.length ? denials : entries) entry.conflicts = [...(entry.conflicts ?? []), text];
+  }
+}

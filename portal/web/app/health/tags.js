@@ -1,0 +1,49 @@
+// The marks beside an entry: its status, and anything that should make a reader doubt it.
+
+import { tag } from "../parts.js";
+import { isoDay, t } from "../texts.js";
+import { mayApply } from "./topics.js";
+
+/** @import { View } from "./entry.js" */
+/** @import { Component, Entry } from "./model.js" */
+
+/** Statuses that tell a reader nothing new. For a medication, "completed" means that it has ended. */
+const ROUTINE_STATUSES = ["active", "current", "final", "finished", "completed"];
+
+/** A year or a month has passed only when it is over. @param {unknown} end */
+export const hasPassed = (end) => typeof end === "string" && end < isoDay(Date.now() / 1000).slice(0, end.length);
+
+/** @param {View} view @param {Entry} entry */
+export const tagsOf = ({ health }, entry) => [
+  statusTag(entry),
+  entry.certainty && !entry.isConfirmed && tag(entry.certainty, "warn"),
+  ...(mayApply(entry) ? cautions(entry) : []),
+  health && entry.sources.every((it) => it.role !== "practitioner") && tag(t("Self-reported"), "plain"),
+  health && entry.sources.every((it) => health.byId.get(it.record)?.hidden) && tag(t("Hidden"), "plain"),
+];
+
+/** @param {Entry} entry */
+const cautions = (entry) => [
+  entry.isHighRisk && tag(t("High risk"), "danger"),
+  entry.conflicts && tag(t("Records disagree"), "warn"),
+  entry.isProposal && tag(t("Only proposed"), "warn"),
+  hasPassed(entry.courseEnd) && tag(t("End date has passed"), "warn"),
+  hasPassed(entry.validUntil) && tag(t("Prescription has expired"), "warn"),
+];
+
+/** @param {Entry} entry */
+function statusTag(entry) {
+  const canEnd = /^(Medication|Condition|Allergy|CarePlan|ServiceRequest)/.test(entry.type);
+  if (!entry.status) return canEnd && entry.phase === "unknown" && tag(t("Status not recorded"), "warn");
+  if (entry.isProhibition) return tag(entry.status, mayApply(entry) ? "danger" : "plain");
+  if (canEnd && !mayApply(entry)) return tag(entry.status, "plain");
+  return !ROUTINE_STATUSES.includes(entry.statusCode) && tag(entry.status, "warn");
+}
+
+/** A value without a mark looks normal, so one that could not be compared with its range says so. @param {Entry | Component} measured */
+export function flagOf({ flag, critical, isAbnormal, outsideRange, quantity, range, bounds }) {
+  if (flag) return tag(flag, critical ? "danger" : isAbnormal ? "warn" : "plain");
+  if (outsideRange) return tag(outsideRange === "above" ? t("Above range") : t("Below range"), "warn");
+  const isCompared = !quantity?.comparator && (bounds.low ?? bounds.high) !== undefined;
+  return quantity && range && !isCompared && tag(t("Not compared with the range"), "plain");
+}
