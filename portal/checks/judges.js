@@ -19,7 +19,8 @@ const [AXE, IBM] = ["axe-core/axe.min.js", "accessibility-checker-engine/ace.js"
 const markup = new HtmlValidate({ extends: ["html-validate:standard", "html-validate:a11y"] });
 
 async function violations(page) {
-  for (const script of [AXE, IBM]) await page.evaluate(`${script};0`);
+  if (!(await page.evaluate(() => "ace" in window)))
+    for (const script of [AXE, IBM]) await page.evaluate(`${script};0`);
   return page.evaluate(async () => {
     const axe = (await window.axe.run()).violations.map((it) => `axe ${it.id} at ${it.nodes[0].target}`);
     const { results } = await new window.ace.Checker().check(document, ["IBM_Accessibility"]);
