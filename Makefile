@@ -41,7 +41,7 @@ test: setup
 	. scripts/env.sh
 	scripts/test.sh
 
-## acceptance: every claim as a named check: GROUP=network or ONLY=name, SCALE=0.1 for shorter runs, BUILD=debug or release
+## acceptance: every claim as a named check: GROUP=network or ONLY=name, SCALE=0.1 for shorter runs, BUILD=debug, demo or release
 acceptance: setup
 	scripts/setup.sh acceptance
 	scripts/acceptance.sh

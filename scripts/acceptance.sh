@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds the program and runs the acceptance checks that GROUP and ONLY select.
 # BUILD=release tests the optimised program, which every speed figure needs. BUILD=debug tests the program of `make test`.
+# BUILD=demo tests the program of `make demo`, which is fast enough for the time limits of the group `portal`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
@@ -17,6 +18,14 @@ case ${BUILD:-$default_build} in
     build_debug_programs
     programs=$CARGO_TARGET_DIR/debug
     ;;
+  demo)
+    echo "building carecord as for 'make demo' ..." >&2
+    build_debug_programs
+    cargo build --profile demo --locked -p carecord
+    programs=$CARGO_TARGET_DIR/demo
+    ln -f "$CARGO_TARGET_DIR"/debug/carecord-acceptance "$programs/carecord-checks"
+    runner=carecord-checks
+    ;;
   release)
     echo "building the optimised carecord (half an hour the first time; BUILD=debug is enough for checks that measure no speed) ..." >&2
     scripts/release.sh
@@ -25,8 +34,8 @@ case ${BUILD:-$default_build} in
     ln -f "$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack} "$programs"
     ;;
   *)
-    echo "carecord: BUILD is '$BUILD'; it must be debug or release" >&2
+    echo "carecord: BUILD is '$BUILD'; it must be debug, demo or release" >&2
     exit 2
     ;;
 esac
-CARECORD_STATUS=${CARECORD_STATUS-docs/status.md} exec "$programs/carecord-acceptance"
+CARECORD_STATUS=${CARECORD_STATUS-docs/status.md} exec "$programs/${runner:-carecord-acceptance}"

@@ -15,6 +15,8 @@ const WRITTEN_BY_RUNS: [&str; 2] = [":!docs/status.md", ":!docs/status.json"];
 #[serde(rename_all = "lowercase")]
 pub(super) enum Build {
     Debug,
+    /// The program of `make demo`, which is optimised for size.
+    Demo,
     Release,
 }
 
@@ -29,12 +31,21 @@ pub(super) struct Provenance {
 // === impl Provenance ===
 
 impl Provenance {
-    /// Of the checkout, and of the `carecord` beside this program, which is optimised if this program is.
+    /// Of the checkout, and of the `carecord` beside this program.
     pub(super) fn of_this_run() -> Self {
         Self {
             commit: commit(&sources()).unwrap_or_else(|| "unknown".to_owned()),
-            build: if cfg!(debug_assertions) { Build::Debug } else { Build::Release },
+            build: build_in(std::env::current_exe().unwrap_or_default().parent()),
         }
+    }
+}
+
+/// Each build has a directory of its own.
+fn build_in(directory: Option<&Path>) -> Build {
+    match directory.and_then(Path::file_name).and_then(|it| it.to_str()) {
+        Some("dist" | "release") => Build::Release,
+        Some("demo") => Build::Demo,
+        _ => Build::Debug,
     }
 }
 

@@ -75,6 +75,7 @@ fn source(row: &Row) -> String {
     let bound = if row.commit_is_inferred { " or earlier" } else { "" };
     let build = match row.build {
         Build::Debug => "debug",
+        Build::Demo => "demo",
         Build::Release => "release",
     };
     format!("`{}`{bound}, {build}, {}", row.commit, row.day)
