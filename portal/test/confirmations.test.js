@@ -253,3 +253,17 @@ for (const kind of ["server", "file"])
     await request(doctor, "undo", { patient: her.id });
     assert.deepEqual(await synced(), []);
   });
+
+test("a permit to a hospital shows confirmations neither to its patients nor to a blocked clinician", async () => {
+  const [made, fellow, until] = [
+    await newUser("patient"),
+    await newUser("patient"),
+    Math.floor(Date.now() / 1000) + 3600,
+  ];
+  await confirmAtDesk(doctor, made.id, newDetails());
+  await made.person.consent.give({ grantee: { org: doctor.person.org }, verbs: ["read"], purposes: ["TREAT"], until });
+  const seenBy = async ({ person }) => (await confirmationsOf(person, [made.id])).length;
+  assert.deepEqual([await seenBy(doctor), await seenBy(fellow)], [1, 0]);
+  await made.person.consent.endAccess(doctor.id);
+  assert.equal(await seenBy(doctor), 0);
+});

@@ -92,6 +92,6 @@ async function referring({ stage, doctor }) {
   await colleague.sees(reason);
   await colleague.shot("referral");
   await colleague.page.locator("li", { hasText: reason }).getByRole("link").click();
-  await colleague.sees("Ramipril 5 mg");
+  await colleague.sees("Ramipril 5 mg", "You may not write in this chart");
   await colleague.misses("Correct or stop");
 }

@@ -22,6 +22,9 @@ export async function doubts(stage) {
     timed("Methotrexate 15 mg", { dayOfWeek: ["mon"] }),
     { ...prescription("Metformin", "Any dose"), doNotPerform: true },
     { ...prescription("Co-codamol 30/500", "As needed"), intent: "proposal" },
+    timed("Azithromycin 500 mg", { boundsDuration: { value: 3, code: "d" } }),
+    prescription("Co-trimoxazole 960 mg", "Twice daily"),
+    allergy("Trimethoprim", "Rash"),
     allergy("Codeine", "Anaphylaxis"),
     { ...result("Haemoglobin", "2026-03-01T01:00:00+09:00", 0), valueQuantity: { value: 7, unit: "g/dL" } },
     note("2026-03-01", PDF, "application/pdf"),
@@ -51,6 +54,8 @@ async function marks(patient) {
   const of = (name) => rows.find((it) => it.startsWith(name));
   assert.match(of("Warfarin"), /Records disagree.*stopped/s);
   assert.match(of("Doxycycline"), /End date has passed/);
+  assert.match(of("Azithromycin"), /End date has passed/);
+  assert.match(of("Co-trimoxazole"), /Records disagree.*Trimethoprim/s);
   assert.match(of("Co-codamol"), /Only proposed/);
   assert.match(of("Methotrexate"), /once on these days only.*Monday/i);
   assert.equal(of("Metformin"), undefined);

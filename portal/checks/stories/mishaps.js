@@ -76,7 +76,7 @@ export async function mishaps(stage) {
   const swapped = words.split(" ").with(4, "hospitall").join(" ");
   await patient.fill({ words: swapped });
   await patient.page.locator("form button").click();
-  await patient.sees(/Word (number )?5 /);
+  await patient.sees("Check the spelling of word 5.");
 
   const german = await stage.visitor("doctor-a", { locale: "de-DE", serviceWorkers: "allow" });
   await german.click("Termine");

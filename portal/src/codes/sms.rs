@@ -73,7 +73,7 @@ impl Sms {
                 Message::Code(_) => texts.code.as_deref(),
                 Message::Notification => texts.notification.as_deref(),
             });
-            let text = own.or(built_in(&language, message))?;
+            let text = own.or_else(|| built_in(&language, message))?;
             Some((language, text))
         };
         let languages = [wanted, DEFAULT_LANGUAGE].map(str::to_ascii_lowercase);

@@ -28,12 +28,15 @@ fn confirm(play: &mut Play<'_>) -> Result<(), String> {
     const ANY_HOSPITAL: &str = "each hospital writes only its own confirmation";
     play.by("hospital-admin")
         .public(ANY_HOSPITAL)
+        .free(&["patient"])
         .call("identity:ConfirmPatient", |c| args![c.id("patient"), c.commitment()])?;
     play.by("patient")
         .public("the answer leaves out patients who do not permit the caller")
+        .free(&["patient"])
         .call("identity:Confirmations", |c| args![[c.id("patient")]])?;
     play.by("hospital-admin")
         .public(ANY_HOSPITAL)
+        .free(&["patient"])
         .call("identity:UnconfirmPatient", |c| args![c.id("patient")])?;
     Ok(())
 }

@@ -5,13 +5,13 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
-    consent::lookup,
+    consent::{decision::purposes_of, lookup},
     error,
     identity::keys,
     ids::{Commitment, Id, MspId},
     model::Subject,
     page, person, policy,
-    vocabulary::{Effect, OrgKind, Role, Verb},
+    vocabulary::{Effect, OrgKind, Purpose, Role, Verb},
 };
 
 /// Most patients in one call of `Confirmations`.
@@ -82,15 +82,26 @@ pub(super) fn list(
     Ok(found)
 }
 
-/// Whether a permit to read is in force. A break-glass declaration is one.
+/// Whether a permit to read is in force, for a purpose of the caller's role that is not denied. A break-glass declaration counts.
 fn has_permit(
     context: &mut Context<'_>,
     caller: &Subject,
     patient: &Id,
 ) -> Result<bool, ContractError> {
     let (reader, now) = (lookup::reader(context, caller, patient)?, context.now());
-    Ok(lookup::grants_for(context, patient, &reader)?.iter().any(|grant| {
-        let is_in_force = grant.revoked.is_none() && grant.from <= now && now < grant.until;
-        is_in_force && grant.effect == Effect::Permit && grant.verbs.contains(&Verb::Read)
-    }))
+    let mut grants = lookup::grants_for(context, patient, &reader)?;
+    grants.retain(|it| it.revoked.is_none() && it.from <= now && now < it.until);
+    // A denial that names no verb or no purpose covers them all.
+    let is_denied = |purpose: &Purpose| {
+        grants.iter().filter(|it| it.effect == Effect::Deny && !it.scope.names_records()).any(
+            |it| {
+                (it.verbs.is_empty() || it.verbs.contains(&Verb::Read))
+                    && (it.purposes.is_empty() || it.purposes.contains(purpose))
+            },
+        )
+    };
+    let permits =
+        grants.iter().filter(|it| it.effect == Effect::Permit && it.verbs.contains(&Verb::Read));
+    let mut purposes = permits.flat_map(|it| &it.purposes);
+    Ok(purposes.any(|it| purposes_of(caller.role).contains(it) && !is_denied(it)))
 }

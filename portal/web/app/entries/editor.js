@@ -20,6 +20,12 @@ import { correctionOf, sign } from "./signing.js";
 export async function editor(health, isWholeChart) {
   const drafts = Drafts.of(health.me, health.patient);
   const failure = await drafts.load().catch(() => callout("warn", t("Your saved drafts could not be loaded.")));
+  const refusal = await health.me.contracts.consent.recipients(health.patient, []).then(
+    () => undefined,
+    (error) =>
+      error.code === "CR-CC-030" &&
+      callout("warn", t("You may not write in this chart at present. You can only keep a draft.")),
+  );
   const started = Object.keys(drafts.all).filter((it) => drafts.all[it]);
   const keys = [...new Set([...Object.keys(KINDS), ...started])];
   const first = keys.find((it) => it === drafts.open) ?? started[0] ?? keys[0];
@@ -35,7 +41,7 @@ export async function editor(health, isWholeChart) {
     return filled(place, entryForm(health, drafts, key, isWholeChart));
   };
   kinds.addEventListener("change", (event) => show(/** @type {HTMLSelectElement} */ (event.target).value));
-  return panel({ icon: "edit", title: t("Write in the chart") }, failure ?? undefined, kinds, show(first));
+  return panel({ icon: "edit", title: t("Write in the chart") }, failure ?? undefined, refusal, kinds, show(first));
 }
 
 /** @param {string} key @param {Draft} [draft] */

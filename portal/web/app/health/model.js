@@ -23,6 +23,12 @@ import { allEntries } from "./topics.js";
 /** @typedef {{ [Topic in keyof Care.Chart]: Care.Chart[Topic] extends Care.Entry[] ? Entry[] : Care.Chart[Topic] extends Care.Series[] ? Series[] : Care.Chart[Topic] }} Chart */
 /** @typedef {Care.Source} Source */
 
+const DAY_MS = 86_400_000;
+/** @type {Record<string, number>} */
+const DAYS = { d: 1, day: 1, wk: 7, week: 7, mo: 31, month: 31 };
+/** A course may begin this long after it was ordered. */
+const START_DELAY_DAYS = 30;
+
 /** @param {Care.Input} input @param {Care.Display} names */
 export async function chartFrom(input, names) {
   const chart = /** @type {Chart} */ (await buildChart(input, { ...names, language: document.documentElement.lang }));
@@ -55,21 +61,31 @@ function traitsOf(entry) {
   };
 }
 
-/** When the last step of a medication ends, if every step has an end. @param {Care.Fhir} resource @returns {unknown} */
+/** When a medication ends, if every step has an end or a length. A length counts from the day of the order. @param {Care.Fhir} resource @returns {unknown} */
 function courseEnd(resource) {
-  const ends = [resource.dosageInstruction ?? resource.dosage ?? []]
-    .flat()
-    .map((it) => it?.timing?.repeat?.boundsPeriod?.end);
-  return resource.effectivePeriod?.end ?? (ends.every(Boolean) ? ends.sort().at(-1) : undefined);
+  const steps = [resource.dosageInstruction ?? resource.dosage ?? []].flat().map((it) => it?.timing?.repeat ?? {});
+  if (resource.effectivePeriod?.end || !steps.length) return resource.effectivePeriod?.end;
+  const ends = steps.map((it) => it.boundsPeriod?.end);
+  if (ends.every(Boolean)) return ends.sort().at(-1);
+  const days = steps.reduce(
+    (sum, { boundsDuration: it }) => sum + it?.value * DAYS[`${it?.code ?? it?.unit}`.replace(/s$/, "")],
+    0,
+  );
+  const start = `${resource.authoredOn ?? resource.effectivePeriod?.start}`;
+  return start.length >= 10 && new Date(Date.parse(start) + (days + START_DELAY_DAYS) * DAY_MS).toJSON();
 }
 
 /** A reader who looks at one row must see that another source contradicts it. @param {Chart} chart */
 function markConflicts(chart) {
   const byResource = new Map(allEntries(chart).flatMap((entry) => entry.sources.map((it) => [it.resource, entry])));
-  for (const { text, resources } of chart.alerts.filter((it) => it.kind === "conflict")) {
+  for (const { kind, text, resources } of chart.alerts.filter((it) =>
+    ["conflict", "allergy", "prohibition"].includes(it.kind),
+  )) {
     const entries = [...new Set(resources.flatMap((it) => byResource.get(it) ?? []))];
-    // "No known allergy" casts no doubt on a recorded allergy.
-    const denials = entries.filter((it) => it.isDenial);
-    for (const entry of denials.length ? denials : entries) entry.conflicts = [...(entry.conflicts ?? []), text];
+    // "No known allergy" casts no doubt on a recorded allergy, and neither does an order against it.
+    const doubted = entries.filter((it) =>
+      kind === "conflict" ? it.isDenial : /^(Medication|Service)/.test(it.type) && !it.isProhibition,
+    );
+    for (const entry of doubted.length ? doubted : entries) entry.conflicts = [...(entry.conflicts ?? []), text];
   }
 }

@@ -111,6 +111,7 @@ function latestValue(view, entry) {
     readings(entry),
     tagsOf(view, entry),
     details?.map(({ label, text }) => h("small", { class: "entry-detail" }, `${label}: ${text}`)),
+    entry.conflicts?.map((it) => h("small", { class: "conflict" }, it)),
     h("small", {}, from.join(" · ")),
   );
 }

@@ -5,6 +5,8 @@ import { chartOf, PROFILE } from "../chart.js";
 import { h } from "../dom.js";
 import { lines } from "../forms.js";
 import { contentsOf } from "../health/contents.js";
+import { recordIdOf } from "../identity/details.js";
+import { confirmationsOf } from "../identity/evidence.js";
 import { faint } from "../parts.js";
 import { profileOf } from "../profile.js";
 import { all, jsonIn, object, text, textOf, utf8 } from "../sdk.js";
@@ -55,17 +57,25 @@ export async function addReason(me, visit, description) {
 
 /** @param {Session} me @param {Match} visit */
 export async function shareReason(me, { request, practitioner, end }) {
+  const records = [request, ...(await identityRecords(me, practitioner))];
   await refuseIfBlocked(me, practitioner);
-  const name = (await chartOf(me, me.id)).find(
-    (it) => it.card?.kind === PROFILE && it.author === me.id && it.status === "active",
-  );
   await me.person.consent.give({
     grantee: { subject: practitioner },
     verbs: ["read"],
     purposes: ["TREAT"],
     until: end + SHARED_SECONDS,
-    scope: { records: name ? [request, name.id] : [request] },
+    scope: { records },
   });
+}
+
+/** The patient's profile, and what the doctor's own hospital has confirmed about them. @param {Session} me @param {string} doctor */
+async function identityRecords(me, doctor) {
+  const [chart, { msp }] = await Promise.all([chartOf(me, me.id), me.contracts.identity.get(doctor)]);
+  const confirmation = (await confirmationsOf(me.person, [me.id])).find((it) => it.org === msp)?.commitment;
+  const profile = chart.find((it) => it.card?.kind === PROFILE && it.author === me.id && it.status === "active");
+  return chart
+    .filter((it) => it === profile || (confirmation && it.id === recordIdOf(confirmation)))
+    .map((it) => it.id);
 }
 
 /** Any permit lifts the denial that ended a person's access, and a booking must not do that unnoticed. @param {Session} me @param {string} doctor */
