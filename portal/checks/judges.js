@@ -26,7 +26,10 @@ async function violations(page) {
     const { results } = await new window.ace.Checker().check(document, ["IBM_Accessibility"]);
     return [
       ...axe,
-      ...results.filter((it) => `${it.value}` === "VIOLATION,FAIL").map((it) => `IBM ${it.ruleId} at ${it.path.dom}`),
+      // The only frame holds the browser's own PDF viewer.
+      ...results
+        .filter((it) => `${it.value}` === "VIOLATION,FAIL" && !it.path.dom.includes("/iframe[1]/"))
+        .map((it) => `IBM ${it.ruleId} at ${it.path.dom}`),
     ];
   });
 }

@@ -96,7 +96,7 @@ async function statements({ stage, patient, doctor, statements: files }) {
   await patient.sees("does not match a current decision");
   await owes(patient, [], true);
   for (const file of Object.values(files)) await add(patient, file);
-  await seesRow(patient, "Applied to deductible", new RegExp(`60.00.CARE.*${VISIT}0.00.CARE60.00`));
+  await seesRow(patient, "Applied to deductible", new RegExp(`60.00.CARE.*${VISIT}.0.00.CARE60.00`));
   await seesRow(patient, "Denied", "No prior authorisation", /0\.00.CARE0\.00.CARE900\.00.CARE written off/);
   await seesRow(patient, "Paid by insurer", /4,040\.00.*3,200\.00.CARE840\.00/);
   await owes(patient, ["900.00"], false);

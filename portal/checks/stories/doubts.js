@@ -17,7 +17,7 @@ export async function doubts(stage) {
   const add = (...resources) => store(doctor, owner, bundle(...resources), { title: "Visit" });
   const first = await add(
     prescription("Warfarin 5 mg", "Once daily"),
-    prescription("Lithium 400 mg", "At night", "on-hold"),
+    prescription("Digoxin 0.125 mg", "At night", "on-hold"),
     timed("Doxycycline 100 mg", { boundsPeriod: { start: "2022-01-01", end: "2022-01-08" } }),
     timed("Methotrexate 15 mg", { dayOfWeek: ["mon"] }),
     { ...prescription("Metformin", "Any dose"), doNotPerform: true },

@@ -66,7 +66,7 @@ json_object! {
         pub org: MspId,
         /// When it begins, seconds since 1970.
         pub start: i64,
-        /// When it ends.
+        /// When it ends, seconds since 1970.
         pub end: i64,
         /// How one meets.
         pub mode: Mode,
