@@ -261,7 +261,12 @@ test("a permit to a hospital shows confirmations neither to its patients nor to 
     Math.floor(Date.now() / 1000) + 3600,
   ];
   await confirmAtDesk(doctor, made.id, newDetails());
-  await made.person.consent.give({ grantee: { org: doctor.person.org }, verbs: ["read"], purposes: ["TREAT"], until });
+  await made.person.consent.give({
+    grantee: { org: doctor.person.org },
+    verbs: ["read"],
+    purposes: ["TREAT", "PATRQT"],
+    until,
+  });
   const seenBy = async ({ person }) => (await confirmationsOf(person, [made.id])).length;
   assert.deepEqual([await seenBy(doctor), await seenBy(fellow)], [1, 0]);
   await made.person.consent.endAccess(doctor.id);

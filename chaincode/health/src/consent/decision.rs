@@ -181,7 +181,7 @@ fn is_needed(question: &Question<'_>) -> bool {
 }
 
 /// Who permits a hospital means those who work there, not those who are treated there.
-fn is_fellow_patient(grantee: &Grantee, reader: &Reader) -> bool {
+pub(crate) fn is_fellow_patient(grantee: &Grantee, reader: &Reader) -> bool {
     matches!(grantee, Grantee::Org { .. }) && reader.role == Role::Patient
 }
 

@@ -5,7 +5,10 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
-    consent::{decision::purposes_of, lookup},
+    consent::{
+        decision::{is_fellow_patient, purposes_of},
+        lookup,
+    },
     error,
     identity::keys,
     ids::{Commitment, Id, MspId},
@@ -102,6 +105,7 @@ fn has_permit(
     };
     let permits =
         grants.iter().filter(|it| it.effect == Effect::Permit && it.verbs.contains(&Verb::Read));
-    let mut purposes = permits.flat_map(|it| &it.purposes);
+    let mut purposes =
+        permits.filter(|it| !is_fellow_patient(&it.grantee, &reader)).flat_map(|it| &it.purposes);
     Ok(purposes.any(|it| purposes_of(caller.role).contains(it) && !is_denied(it)))
 }
