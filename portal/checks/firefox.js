@@ -12,6 +12,7 @@ const firefoxBrowser = () =>
   firefox.launch({ channel: "moz-firefox", executablePath: process.env.FIREFOX_PATH ?? onPath("firefox-esr") });
 
 await check(async (stage) => {
+  stage.serviceWorkers = "allow";
   stage.shotPrefix = "firefox-";
   await firstDay(stage);
   stage.wrong = stage.wrong.filter((it) => !it.includes(DRIVER_STYLE));

@@ -5,7 +5,6 @@ import { createHash, createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { deflateRawSync, deflateSync, inflateRawSync, inflateSync } from "node:zlib";
 import dcc from "dcc-utils";
-import Jimp from "jimp";
 import jsQR from "jsqr";
 import { Directory, SHCReader, SHLViewer } from "kill-the-clipboard";
 import { base45, unbase45 } from "../../sdk/javascript/src/formats/base45.js";
@@ -14,17 +13,12 @@ import { Trust, verifyPassports } from "../../sdk/javascript/src/passport/index.
 import { DATA } from "../../sdk/javascript/test/data.js";
 import { judgeEuCertificates, judgeHealthCards } from "../../sdk/javascript/test/foreign-passports.js";
 import { HOLDER } from "../../sdk/javascript/test/samples.js";
+import { scan } from "./scan.js";
 import { check } from "./stage.js";
 import { issued, revoked, shared } from "./stories/passports.js";
 
 const older = (bytes) => Buffer.from(`${Buffer.from(bytes).toString("latin1").replace("1964-", "1954-")}`, "latin1");
 const listOf = async ({ url }) => (await fetch(`${url}/trust-list.json`)).json();
-
-/** Nothing, of a picture in which no code is found. */
-async function scan(picture) {
-  const { bitmap } = await Jimp.read(picture).catch(() => ({}));
-  return (bitmap && jsQR(bitmap.data, bitmap.width, bitmap.height)?.data) ?? "";
-}
 
 /** Codes of every size and level. */
 function drawnCodes() {

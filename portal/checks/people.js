@@ -3,7 +3,7 @@
 import { utf8 } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 
-export const userOf = ({ net }, name) => fromFolder(net.dir, name, { patienceMs: 60_000 });
+export const userOf = ({ net }, name) => fromFolder(net.dir, name);
 
 export async function newUser(stage, name, role = "patient", organisation = "HospitalA") {
   await stage.net.run("identity", "register", name, "--organisation", organisation, "--role", role);

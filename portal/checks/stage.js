@@ -40,12 +40,14 @@ export async function check(work, launch = browser) {
   console.log(JSON.stringify({ figure, wrong: [...new Set(stage.wrong)] }));
 }
 
-export class Stage {
+class Stage {
   wrong = [];
   /** What nobody but its readers may learn. */
   secrets = [];
   requests = 0;
   shotPrefix = "";
+  /** Storing all pages for offline use in each of many browsers would only slow the stories down. */
+  serviceWorkers = "block";
   /** Called for each page that is shown, in each of its looks. */
   judge = async () => {};
 
@@ -66,10 +68,9 @@ export class Stage {
 
   /** Somebody at a browser of their own; a user of the folder comes by their link. */
   async visitor(user, options) {
-    // Storing all pages for offline use in each of many browsers would only slow the stories down.
-    const usual = { viewport: WIDE, locale: "en-GB", serviceWorkers: "block" };
+    const usual = { viewport: WIDE, locale: "en-GB", serviceWorkers: this.serviceWorkers };
     const context = await this.browser.newContext({ ...usual, ...options });
-    context.setDefaultTimeout(30_000);
+    context.setDefaultTimeout(20_000);
     context.on("request", (request) => {
       this.requests++;
       if (!this.isOwn(request.url())) this.wrong.push(`a request went to ${request.url()}`);
@@ -177,11 +178,11 @@ class Visitor {
         fullPage: true,
         caret: "initial",
       });
+      await this.page.setViewportSize(size);
       if (await this.page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
         this.stage.wrong.push(`${name} is too wide`);
       await this.stage.judge(this.page, `${name}-${look}`);
     }
-    await this.page.setViewportSize(WIDE);
   }
 }
 

@@ -1,12 +1,4 @@
-// Users and money for stories that have to run by themselves, and also after other stories.
-
-import { fromFolder } from "../../../sdk/javascript/src/node/index.js";
-
-/** Registers a user, and returns their SDK client. */
-export async function newUser({ net }, name, role, organisation = "HospitalA") {
-  await net.run("identity", "register", name, "--organisation", organisation, "--role", role);
-  return fromFolder(net.dir, name);
-}
+// Money, files and table rows for stories that have to run by themselves, and also after other stories.
 
 /** Issues CARE, in minor units. */
 export async function fund({ net }, person, amount) {

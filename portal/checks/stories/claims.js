@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { atPlan, readPlans } from "../../../sdk/javascript/src/claims/index.js";
 import { randomId } from "../../../sdk/javascript/src/index.js";
-import { fund, newUser, seesRow, upload } from "./cast.js";
+import { newUser } from "../people.js";
+import { fund, seesRow, upload } from "./cast.js";
 
 const [VISIT, SURGERY] = ["185349003", "232717009"];
 const USERS = [

@@ -1,6 +1,6 @@
 // Synthetic patients and doctors for the stories about visits and messages.
 
-import { newUser } from "./cast.js";
+import { newUser } from "../people.js";
 
 /** A new user: their SDK client, and `open`, which signs them in on another device. */
 async function user(stage, login, organisation, role) {

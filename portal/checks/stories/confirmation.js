@@ -2,11 +2,10 @@
 // It adds a portal to HospitalB, where the links of that hospital's staff lead from then on, so it runs after other stories.
 
 import assert from "node:assert/strict";
-import Jimp from "jimp";
-import jsQR from "jsqr";
 import { all, Portal, readWords, secretsOf } from "../../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../../sdk/javascript/src/node/index.js";
 import { personOf } from "../../../sdk/javascript/test/network.js";
+import { scan } from "../scan.js";
 import { stopwatch } from "../stage.js";
 import { signUp } from "./sign-up.js";
 
@@ -34,9 +33,9 @@ export async function confirmation(stage) {
 /** What a scanner reads from the printed page. */
 async function scanned({ page }) {
   await page.emulateMedia({ media: "print" });
-  const { bitmap } = await Jimp.read(await page.screenshot({ fullPage: true }));
+  const picture = await page.screenshot({ fullPage: true });
   await page.emulateMedia({ media: null });
-  return jsQR(bitmap.data, bitmap.width, bitmap.height).data;
+  return scan(picture);
 }
 
 /** Lets the doctor read, and gives the visitor an SDK client as `person`. */

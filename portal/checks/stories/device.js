@@ -16,7 +16,6 @@ async function using(stage, profile, work, address = stage.net.url) {
   const options = { executablePath: CHROMIUM, args: QUIET, locale: "en-GB" };
   const context = await chromium.launchPersistentContext(profile, options);
   try {
-    context.setDefaultTimeout(60_000);
     await context.addInitScript(stopwatch);
     const visitor = await stage.tab(context);
     await visitor.page.goto(address);

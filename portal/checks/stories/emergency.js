@@ -1,10 +1,9 @@
 // From a patient's QR card to her allergies and medications, by a doctor of another hospital who has no consent.
 
 import assert from "node:assert/strict";
-import Jimp from "jimp";
-import jsQR from "jsqr";
 import { bundle, newUser, store, times, userOf } from "../people.js";
 import { allergy, prescription, registration, result } from "../resources.js";
+import { scan } from "../scan.js";
 
 /** Returns the number of steps, and the seconds that the last one took. */
 export async function emergency(stage, results = 5) {
@@ -28,8 +27,7 @@ export async function emergency(stage, results = 5) {
 
   const patient = await stage.visitor("unconscious");
   await patient.click("Patient card");
-  const { data, width, height } = (await Jimp.read(await patient.page.locator("svg.qr").first().screenshot())).bitmap;
-  const address = jsQR(data, width, height).data;
+  const address = await scan(await patient.page.locator("svg.qr").first().screenshot());
   await withoutAuthorisation(stage, address);
 
   const doctor = await stage.visitor("on-call");

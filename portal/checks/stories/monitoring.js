@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { base64, bigEndian, framed, hex, random, randomId, unhex, utf8 } from "../../../sdk/javascript/src/bytes.js";
 import { sha256 } from "../../../sdk/javascript/src/crypto/hash.js";
-import { newUser, seesRow } from "./cast.js";
+import { newUser } from "../people.js";
+import { seesRow } from "./cast.js";
 
 const PERIOD_MS = 15_000;
 

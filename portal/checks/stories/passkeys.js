@@ -39,7 +39,9 @@ const close = (...visitors) => Promise.all(visitors.map((it) => it.page.context(
 /** The names of the browser's databases and caches, apart from the portal's own pages. */
 export const storesOf = (visitor) =>
   visitor.page.evaluate(async () =>
-    [...(await indexedDB.databases()).map((it) => it.name), ...(await caches.keys())].filter((it) => it !== "files"),
+    [...(await indexedDB.databases()).map((it) => it.name), ...(await caches.keys())].filter(
+      (it) => !/^files-[0-9a-f]{12}$/.test(it),
+    ),
   );
 
 async function addPasskey(visitor, address) {

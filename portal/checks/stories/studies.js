@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { all } from "../../../sdk/javascript/src/index.js";
-import { fund, newUser, upload } from "./cast.js";
+import { newUser } from "../people.js";
+import { fund, upload } from "./cast.js";
 
 const PROTOCOL = "Synthetic protocol: how long patients wait.";
 const TITLE = "Synthetic study of sleep after knee surgery";

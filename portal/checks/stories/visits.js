@@ -143,7 +143,7 @@ async function metered(cast) {
   await ada.person.contracts.appointments.book(randomId(), id);
   await patient.click("Check in");
   await doctor.click("Start visit");
-  await patient.sees(/0:\d\d · 0\.60\sCARE/);
+  await patient.sees(/0:0[2-9] · 0\.60\sCARE/);
   await doctor.click("End visit");
   await doctor.click("Charge 0.60 CARE");
   await patient.sees("Payment due");
@@ -151,6 +151,9 @@ async function metered(cast) {
   await patient.click("Pay 0.60 CARE");
   await patient.sees(/0\.60\sCARE paid, 17\.40\sCARE refunded/);
   assert.equal(await balance(cast), "9940");
+  await patient.go("#/money");
+  await patient.sees(/99\.40\sCARE/, /\+100\.00\sCARE/, /−18\.00\sCARE/, /\+17\.40\sCARE/);
+  await patient.go("#/visits");
 }
 
 async function requested(cast) {
