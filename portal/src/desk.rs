@@ -151,6 +151,6 @@ impl Portal {
     }
 }
 
-fn user<'a>(view: &'a View, key: &Key) -> Option<&'a UserEntry> {
+pub(crate) fn user<'a>(view: &'a View, key: &Key) -> Option<&'a UserEntry> {
     view.session.file().users.iter().find(|user| key_hash(user).is_ok_and(|hash| hash == key.hash))
 }

@@ -75,7 +75,7 @@ pub struct Portal {
     members: members::Members,
     devices: devices::Devices,
     codes: Mutex<codes::Codes>,
-    outbox: Mutex<onboarding::Outbox>,
+    outbox: Mutex<codes::sms::Outbox>,
     relayed: relay::Places,
     links: links::Links,
     passports: passports::Passports,
@@ -136,9 +136,9 @@ impl Portal {
         );
         Router::new()
             .route("/api/network", get(desk::network))
-            .route("/api/outbox", get(onboarding::outbox))
-            .route("/api/register", post(onboarding::register))
-            .route("/api/verify", post(onboarding::verify))
+            .route("/api/outbox", get(codes::routes::outbox))
+            .route("/api/register", post(codes::routes::register))
+            .route("/api/verify", post(codes::routes::verify))
             .route("/api/signup", post(onboarding::sign_up))
             .route("/api/me", post(onboarding::me))
             .route("/api/handover", post(handover::take))

@@ -20,9 +20,6 @@ use crate::members::{Member, State};
 use crate::refusal::{Answer, Refusal};
 use crate::signed::{Key, Signed};
 
-pub(crate) use crate::codes::routes::{outbox, register, verify};
-pub(crate) use crate::codes::sms::Outbox;
-
 #[derive(Deserialize)]
 pub(crate) struct SignUp {
     signup_reference_id: String,

@@ -1,6 +1,6 @@
 //! Who signed a request, checked against the ledger each time.
 
-use carecord_client::wallet::{key_hash, known_id};
+use carecord_client::wallet::known_id;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Role;
@@ -27,9 +27,7 @@ impl Caller {
             Some(member) if member.state == State::Admitted => member.id,
             Some(_) => return Err(INACTIVE),
             None => {
-                let mut users = view.session.file().users.iter();
-                let user = users.find(|it| key_hash(it).is_ok_and(|hash| hash == key.hash));
-                let user = user.ok_or(Refusal::Stranger)?;
+                let user = crate::desk::user(&view, key).ok_or(Refusal::Stranger)?;
                 let id = known_id(user).ok_or(Refusal::Stranger)?;
                 // Registrars are not on the ledger.
                 if user.role.as_deref() == Some(Role::Admin.as_str()) {

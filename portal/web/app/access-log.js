@@ -1,5 +1,6 @@
 // "Who looked": a patient's audit log with one line per person and day. Emergencies are pinned above the rest.
 
+import { grouped } from "../../../sdk/javascript/src/health/chart.js";
 import { titleOf } from "./chart.js";
 import { h } from "./dom.js";
 import { actions, empty, onDemand, rows, tag } from "./parts.js";
@@ -24,13 +25,8 @@ export function accessLog(me) {
 
 /** @param {Session} me @param {Listed[]} records @param {number} [atOnce] lines that are shown beside the emergencies */
 export async function whoLooked(me, records, atOnce = 50) {
-  /** @type {Map<string, Entry[]>} */
-  const groups = new Map();
-  for (const entry of (await accessLog(me)).filter((it) => it.actor !== me.id && isAccess(it)).reverse()) {
-    const key = `${entry.actor} ${isoDay(entry.at)}`;
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)?.push(entry);
-  }
+  const accesses = (await accessLog(me)).filter((it) => it.actor !== me.id && isAccess(it)).reverse();
+  const groups = grouped(accesses, (it) => `${it.actor} ${isoDay(it.at)}`);
   if (!groups.size)
     return empty(
       "eye",

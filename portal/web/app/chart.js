@@ -162,3 +162,6 @@ export async function bytesOf(file, most = CONTENT_BYTES_MAX) {
 
 /** `YYYY-MM-DD`: the day that it is about, or else the day when it was stored. @param {Listed} record */
 export const recordDay = (record) => record.card?.date ?? isoDay(record.created);
+
+/** A FHIR reference. @param {string} value the person's id */
+export const personReference = (value) => ({ identifier: { system: "urn:carecord:person", value } });

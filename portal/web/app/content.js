@@ -13,8 +13,6 @@ import { t, writtenDay } from "./texts.js";
 /** @import { Chart } from "./health/model.js" */
 /** @import { Bytes } from "./sdk.js" */
 
-export { plainText as textIn };
-
 const TEXT_LETTERS_MAX = 4 << 20;
 const SOURCE_LETTERS_MAX = 200_000;
 /** A file that is shown by itself has no ledger ids. */

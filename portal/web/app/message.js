@@ -1,6 +1,6 @@
 // A message is an encrypted record in the patient's chart that holds a FHIR Communication. Whoever can read the chart can read it.
 
-import { bytesOf, MESSAGE, oneLine } from "./chart.js";
+import { bytesOf, MESSAGE, oneLine, personReference } from "./chart.js";
 import { h } from "./dom.js";
 import { button } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
@@ -10,8 +10,6 @@ import { base64, object, text, unbase64, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { t } from "./texts.js";
 import { Mistake } from "./trouble.js";
-
-export { unreadMessages } from "./messages/unread.js";
 
 /** @import { Message } from "./messages/format.js" */
 /** @import { Bytes, Json, Listed } from "./sdk.js" */
@@ -48,16 +46,15 @@ export async function send(me, patient, words, file, { id = GENERAL, subject } =
   if (!recipients.length) throw new Mistake(noReaders());
   const key = JSON.stringify([patient, id, words]);
   if (unfinished?.key !== key) unfinished = { key, sent: new Date(me.portal.transport.now()).toISOString() };
-  const person = (/** @type {string} */ value) => ({ identifier: { system: "urn:carecord:person", value } });
   const communication = {
     resourceType: "Communication",
     status: "completed",
     partOf: id === GENERAL ? undefined : [{ identifier: { system: RECORD_SYSTEM, value: id } }],
     topic: subject ? { text: subject } : undefined,
-    subject: person(patient),
+    subject: personReference(patient),
     sent: unfinished.sent,
-    sender: person(me.id),
-    recipient: recipients.map(person),
+    sender: personReference(me.id),
+    recipient: recipients.map(personReference),
     payload: [{ contentString: words }, ...(file ? [{ contentAttachment: await attachmentOf(file) }] : [])],
   };
   const card = { title: oneLine(words), kind: MESSAGE, source: file && oneLine(file.name) };

@@ -1,8 +1,8 @@
 // Referrals. The ledger passes the access on, and the reason is a ServiceRequest in the patient's chart.
 
-import { learnNames, oneLine } from "./chart.js";
+import { learnNames, oneLine, personReference } from "./chart.js";
 import { h } from "./dom.js";
-import { contextOf, personReference } from "./entries/kinds.js";
+import { contextOf } from "./entries/kinds.js";
 import { button, choice, form, lines, person } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
 import { faint, link, row, tag } from "./parts.js";

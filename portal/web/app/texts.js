@@ -13,7 +13,7 @@ const texts = await (language === "en"
 
 document.documentElement.lang = Object.keys(texts).length ? language : "en";
 
-const locale =
+export const locale =
   navigator.languages.find((it) => it.startsWith(document.documentElement.lang)) ?? document.documentElement.lang;
 const DAY = new Intl.DateTimeFormat(locale, { dateStyle: "medium" });
 

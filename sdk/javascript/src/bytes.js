@@ -30,8 +30,10 @@ export const base64 = (bytes) =>
 export const base64url = (bytes) => base64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 
 /** Of either alphabet. @param {string} text @returns {Bytes} */
-export function unbase64(text) {
-  const letters = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
+export const unbase64 = (text) => latin1(atob(text.replaceAll("-", "+").replaceAll("_", "/")));
+
+/** One byte for each character, as `atob` returns them. @param {string} letters @returns {Bytes} */
+export function latin1(letters) {
   const bytes = new Uint8Array(letters.length);
   for (let at = 0; at < bytes.length; at++) bytes[at] = letters.charCodeAt(at);
   return bytes;

@@ -1,6 +1,7 @@
 // Which insurers may read a patient's bills. This access does not include the chart.
 
 import { circlesOf, enterWith, ifEntered } from "../circles.js";
+import { explained } from "../explained.js";
 import { button, form } from "../forms.js";
 import { card, deferred, faint, folded, onDemand, row, rows } from "../parts.js";
 import { ended, inForce } from "../permissions.js";
@@ -9,7 +10,6 @@ import { go } from "../shell.js";
 import { staffPicker } from "../staff.js";
 import { day, t } from "../texts.js";
 import { trailRow } from "../trail.js";
-import { Mistake } from "../trouble.js";
 
 /** @import { Grant } from "../model.js" */
 /** @import { Person } from "../sdk.js" */
@@ -93,12 +93,13 @@ function allowing(me) {
         purposes: ["HPAYMT"],
         until: me.now() + YEAR_SECONDS,
       })
-      .catch((error) => {
+      .catch(
         // A clerk is registered in a circle when they first create or import one of its plans.
-        throw error.code === "CR-CC-030"
-          ? new Mistake(t("This person does not handle your hospital's bills yet. Ask your insurer whom to choose."))
-          : error;
-      });
+        explained(
+          "CR-CC-030",
+          t("This person does not handle your hospital's bills yet. Ask your insurer whom to choose."),
+        ),
+      );
     go(t("Your insurer now has access."));
   });
 }

@@ -1,5 +1,6 @@
 // The entries that a clinician writes in the portal. Each kind has its fields, and converts them to and from FHIR.
 
+import { personReference } from "../chart.js";
 import { choice, field, lines } from "../forms.js";
 import { base64, textOf, unbase64, utf8 } from "../sdk.js";
 import { t } from "../texts.js";
@@ -130,9 +131,6 @@ export const contextOf = (me, patient, at = localInstant(me.now())) => ({
   author: { ...personReference(me.id), display: me.name },
   at,
 });
-
-/** @param {string} value the person's id */
-export const personReference = (value) => ({ identifier: { system: "urn:carecord:person", value } });
 
 /** With the author's offset from UTC, so that every reader sees the day on which it was written. @param {number} seconds */
 function localInstant(seconds) {

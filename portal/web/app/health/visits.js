@@ -20,7 +20,7 @@ const VISITS_AT_ONCE = 20;
 const INLINE_BYTES_MAX = 100_000;
 
 /** For the patient's page Visits. @param {import("../session.js").Session} me */
-export async function pastVisits(me) {
+export function pastVisits(me) {
   const loading = healthOf(me, me.id).then((health) => [
     missing(health, TOPICS.notes.types),
     visitList({ health }) || faint(t("Notes from your visits appear here once your hospital sends them.")),

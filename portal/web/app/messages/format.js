@@ -14,8 +14,9 @@ export const RECORD_SYSTEM = "urn:carecord:record";
 /** @param {Listed} record @param {Bytes} [content] absent if the record could not be opened */
 export function parseMessage(record, content) {
   const written = content ? textOf(content) : "";
-  const { payload, topic, partOf, sent } = object(jsonIn(written));
-  const isPlain = written !== "" && typeof jsonIn(written) !== "object" && !/\ufffd|\0/.test(written);
+  const json = jsonIn(written);
+  const { payload, topic, partOf, sent } = object(json);
+  const isPlain = written !== "" && typeof json !== "object" && !/\ufffd|\0/.test(written);
   const subject = text(object(topic).text);
   const first = list(partOf)
     .map((it) => object(it.identifier))

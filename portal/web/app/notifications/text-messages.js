@@ -1,11 +1,10 @@
 // A patient turns text messages on with a confirmed number, or off.
 
-import { hasCode } from "../../../../sdk/javascript/src/error.js";
 import { h } from "../dom.js";
+import { explained } from "../explained.js";
 import { button, field, form } from "../forms.js";
 import { actions, faint } from "../parts.js";
 import { language, t } from "../texts.js";
-import { Mistake } from "../trouble.js";
 import { setting } from "./setting.js";
 
 /** @import { Session } from "../session.js" */
@@ -42,11 +41,9 @@ function showNumberForm(me, show, status) {
     field(t("Mobile number"), "phone", { type: "tel", autocomplete: "tel" }, t("For example, +44 7700 900123")),
   ];
   const sending = form(fields, t("Send code"), async (typed) => {
-    const sent = await me.ask("register", { phone: typed.text("phone"), language }).catch((error) => {
-      throw hasCode(error, "CR-POR-001")
-        ? new Mistake(t("Check the number, and start it with + and the country code."))
-        : error;
-    });
+    const sent = await me
+      .ask("register", { phone: typed.text("phone"), language })
+      .catch(explained("CR-POR-001", t("Check the number, and start it with + and the country code.")));
     showCodeForm(me, show, status, sent);
   });
   show(Boolean(status.phone), sending, actions(button(t("Cancel"), () => showStatus(me, show, status))));

@@ -1,12 +1,12 @@
 // A patient joins and leaves the cohorts of federated queries, which the contract calls pools.
 
 import { h } from "../dom.js";
+import { explained } from "../explained.js";
 import { button } from "../forms.js";
 import { faint, panel, row, rows, tag } from "../parts.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
-import { Mistake } from "../trouble.js";
 
 /** @import { Pool } from "../model.js" */
 /** @import { Session } from "../session.js" */
@@ -68,10 +68,13 @@ function cohortRow(me, { id, org, hospitals, smallest, budget, exact }, isMember
 
 /** @param {Session} me @param {string} pool */
 async function join(me, pool) {
-  await me.contracts.questions.join(pool).catch((error) => {
-    throw error.code === "CR-CC-050"
-      ? new Mistake(t("You cannot join, because you have already been in another cohort with an exact count."))
-      : error;
-  });
+  await me.contracts.questions
+    .join(pool)
+    .catch(
+      explained(
+        "CR-CC-050",
+        t("You cannot join, because you have already been in another cohort with an exact count."),
+      ),
+    );
   go(t("You have joined the cohort."));
 }

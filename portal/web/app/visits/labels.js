@@ -1,12 +1,11 @@
 // Times and fees as text. Times are in the browser's time zone, and name it.
 
-import { money, t } from "../texts.js";
+import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
+import { locale, money, t } from "../texts.js";
 
 /** @import { FreeSlot } from "../model.js" */
 /** @typedef {{ start: number, end: number }} Period */
 
-const { lang } = document.documentElement;
-const locale = navigator.languages.find((it) => it.startsWith(lang)) ?? lang;
 const DAYS = new Intl.DateTimeFormat(locale, { dateStyle: "full" });
 const TIMES = new Intl.DateTimeFormat(locale, { hour: "numeric", minute: "2-digit", timeZoneName: "short" });
 
@@ -34,8 +33,4 @@ export const feeOf = (rate) => (rate ? t("{rate} per minute", { rate: money(rate
 export const depositOf = (period, rate) => BigInt(rate) * BigInt(minutesOf(period));
 
 /** @param {FreeSlot[]} slots @returns {[string, FreeSlot[]][]} */
-export function byDay(slots) {
-  const days = new Map();
-  for (const it of slots) days.set(dayOf(it.slot), [...(days.get(dayOf(it.slot)) ?? []), it]);
-  return [...days];
-}
+export const byDay = (slots) => [...grouped(slots, (it) => dayOf(it.slot))];

@@ -1,8 +1,8 @@
 // A clinician's available times and locations.
 
-import { hasCode } from "../../../../sdk/javascript/src/error.js";
 import { STATE, unlessAbsent } from "../../../../sdk/javascript/src/health/refusals.js";
 import { h } from "../dom.js";
+import { explained } from "../explained.js";
 import { amount, amountField, choice, countField, field, form } from "../forms.js";
 import { card, faint, folded, link, onDemand, row, rows } from "../parts.js";
 import { all, randomId } from "../sdk.js";
@@ -116,11 +116,9 @@ function hoursForm(me, locations, rate) {
     const offer = { location: typed.text("location"), rate: Number(amount(typed.text("rate"))) };
     const slots = typedSlots(me, typed).map((it) => ({ ...it, id: randomId(), mode: locations[offer.location].mode }));
     await ensureProfile(me, offer.rate);
-    await me.contracts.appointments.offerSlots(slots, offer).catch((error) => {
-      throw hasCode(error, STATE)
-        ? new Mistake(t("These times overlap with times that you have already published."))
-        : error;
-    });
+    await me.contracts.appointments
+      .offerSlots(slots, offer)
+      .catch(explained(STATE, t("These times overlap with times that you have already published.")));
     go(t("Times published: {count}", { count: slots.length }));
   });
 }

@@ -1,7 +1,7 @@
 // The reason for a visit is an encrypted record whose id is that of the visit's request.
 // A grant for that record and the patient's name lets the doctor read both without access to the chart.
 
-import { chartOf, PROFILE } from "../chart.js";
+import { chartOf, PROFILE, personReference } from "../chart.js";
 import { h } from "../dom.js";
 import { lines } from "../forms.js";
 import { contentsOf } from "../health/contents.js";
@@ -45,7 +45,7 @@ export async function addReason(me, visit, description) {
   unsent.set(visit.request, description);
   const [start, end] = [visit.start, visit.end].map((it) => new Date(1000 * it).toISOString());
   const participant = [visit.patient, visit.practitioner].map((value) => ({
-    actor: { identifier: { system: "urn:carecord:person", value } },
+    actor: personReference(value),
     status: "accepted",
   }));
   const appointment = { resourceType: "Appointment", status: "booked", description, start, end, participant };

@@ -1,5 +1,6 @@
 // Attachments, and the text of those in plain text, HTML, XML or RTF, in the character set that they declare.
 
+import { latin1 } from "../bytes.js";
 import { decode, markupText } from "./markup.js";
 import { rtfText } from "./rtf.js";
 import { ATTACHMENT_ELEMENTS, HEAD_BYTES } from "./tables.js";
@@ -27,18 +28,11 @@ function unlessInvalid(work) {
 const binaryOf = (data) =>
   unlessInvalid(() => atob(data.replaceAll("-", "+").replaceAll("_", "/").replaceAll("=", "")));
 
-/** @param {string} binary */
-function bytesOf(binary) {
-  const bytes = new Uint8Array(binary.length);
-  for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at);
-  return bytes;
-}
-
 /** The content of an entry's attachment. Nothing if it is absent or is not base64. @param {Attachment} attachment @returns {Bytes | undefined} */
 export function attachmentBytes(attachment) {
   const data = DATA.get(attachment);
   const binary = data && binaryOf(data);
-  return binary === undefined ? undefined : bytesOf(binary);
+  return binary === undefined ? undefined : latin1(binary);
 }
 
 /** A fast test that spares most resources the sorting in `collect`. @param {Fhir} value @returns {boolean} */
@@ -99,7 +93,7 @@ function textOf(data, type, wording) {
 
 /** A byte order mark counts first, then the declared character set. Without either, what is not UTF-8 is Windows-1252. @param {string} binary @param {string} type */
 function decoded(binary, type) {
-  const [bytes, label] = [bytesOf(binary), declaredLabel(binary.slice(0, HEAD_BYTES).toLowerCase(), type)];
+  const [bytes, label] = [latin1(binary), declaredLabel(binary.slice(0, HEAD_BYTES).toLowerCase(), type)];
   const declared = label && unlessInvalid(() => new TextDecoder(label).encoding);
   const utf8 = unlessInvalid(() => UTF8.decode(bytes));
   if (label !== undefined && !declared && utf8 === undefined) return undefined;

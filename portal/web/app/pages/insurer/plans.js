@@ -3,6 +3,7 @@
 import { circlesOf, enter, keepPlan, loadPlans, planName, savePlan, serviceCode } from "../../circles.js";
 import { deskOf, serviceName } from "../../claim.js";
 import { filled, h } from "../../dom.js";
+import { explained } from "../../explained.js";
 import { amount, amountField, button, choice, countField, field, fileField, fileText, form } from "../../forms.js";
 import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { actions, card, empty, facts, faint, folded, table } from "../../parts.js";
@@ -118,11 +119,14 @@ function enrolling(me, plans) {
     patientField(me, t("Patient"), "id"),
     faint(t("The patient must first give you access on their Bills page. Cover lasts one year from today.")),
   ];
-  const unknown = new Mistake(t("This patient has not given you access yet. They can do so on their Bills page."));
+  const unknown = explained(
+    "CR-CC-030",
+    t("This patient has not given you access yet. They can do so on their Bills page."),
+  );
   return form(fields, t("Enrol"), async ({ text }) =>
     enroll(me.person, plans[Number(text("which"))], await patientFrom(me, text("id"))).then(
       (paper) => kept(me, paper),
-      (error) => Promise.reject(error.code === "CR-CC-030" ? unknown : error),
+      unknown,
     ),
   );
 }

@@ -10,7 +10,7 @@ import { newResults } from "../../health/seen.js";
 import { unreviewed } from "../../health/subjects.js";
 import { resultsOf } from "../../health/topics.js";
 import { confirmationNotice } from "../../identity/status.js";
-import { unreadMessages } from "../../message.js";
+import { unreadMessages } from "../../messages/unread.js";
 import { actions, empty, icon, link, panel, tag } from "../../parts.js";
 import { all } from "../../sdk.js";
 import { go } from "../../shell.js";

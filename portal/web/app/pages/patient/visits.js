@@ -45,7 +45,7 @@ export async function page(me, part, ...rest) {
           rows(waiting, (it) => requestRow(me, it), ""),
         ),
       earlier.length > 0 && card(t("Past and cancelled bookings"), list(earlier.reverse())),
-      deferred(pastVisits(me)),
+      pastVisits(me),
     ],
   };
 }
