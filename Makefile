@@ -51,9 +51,14 @@ compat:
 	scripts/setup.sh compat
 	scripts/semver.sh $(ONLY)
 
-## reference: regenerate the pages under docs/reference from the source
+## reference: regenerate the Rust, JavaScript and Python bindings, and the pages under docs/reference
 reference: setup
 	. scripts/env.sh
+	with_node
+	# Naming the generator's test builds it without the SDK, and with the features that `make test` uses.
+	cargo build --workspace --locked --test bindings
+	"$$CARGO_TARGET_DIR/debug/carecord-bindings" write sdk/rust/src/health
+	"$$CARGO_TARGET_DIR/debug/carecord-bindings" metadata | node sdk/javascript/scripts/generate.js
 	build_debug_programs
 	"$$CARGO_TARGET_DIR/debug/carecord-manual" write
 
@@ -67,7 +72,7 @@ lint: setup
 	. scripts/env.sh
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path network/compat/fuzz/Cargo.toml -- --check
-	shellcheck --external-sources --shell=bash scripts/{acceptance,deb,image,insurers,javascript,python,semver,test-data}.sh network/pack/debian/DEBIAN/p*
+	shellcheck --external-sources --shell=bash scripts/{acceptance,deb,image,insurers,javascript,python,released,semver,test-data}.sh network/pack/debian/DEBIAN/p*
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings

@@ -1,5 +1,7 @@
 //! The declaration of a contract: each function is named once, with what it takes, answers, refuses and announces.
 
+use std::any::type_name;
+
 use bytes::Bytes;
 use serde_json::Value;
 
@@ -15,6 +17,15 @@ pub enum Mode {
     Evaluate,
 }
 
+/// The Rust types of a function, as [`type_name`] writes them. Only code generators use them.
+#[derive(Clone, Debug)]
+pub struct RustTypes {
+    /// The types of the arguments, in order.
+    pub arguments: Vec<&'static str>,
+    /// The type of the result.
+    pub result: &'static str,
+}
+
 type Call = dyn Fn(&mut Context<'_>, &[Bytes]) -> Result<Bytes, ContractError> + Send + Sync;
 
 /// One function of a contract, as clients see it.
@@ -24,6 +35,7 @@ pub struct Function {
     pub(crate) mode: Mode,
     pub(crate) arguments: Vec<(&'static str, Value)>,
     pub(crate) result: Value,
+    pub(crate) rust_types: fn() -> Option<RustTypes>,
     pub(crate) roles: &'static [&'static str],
     pub(crate) errors: &'static [&'static ErrorCode],
     pub(crate) events: &'static [&'static str],
@@ -67,6 +79,7 @@ impl Function {
             mode,
             arguments: names.iter().copied().zip(schemas).collect(),
             result: H::result(),
+            rust_types: H::rust_types,
             roles: &[],
             errors: &[],
             events: &[],
@@ -182,6 +195,10 @@ pub trait Handler<A>: Send + Sync + 'static {
     fn arguments() -> Vec<Value>;
     /// The schema of the result.
     fn result() -> Value;
+    /// The Rust types of the arguments and the result, if they are known.
+    fn rust_types() -> Option<RustTypes> {
+        None
+    }
     /// Parses the arguments and runs the function; one that is left out is empty.
     fn call(
         &self,
@@ -205,6 +222,10 @@ macro_rules! handler {
             }
             fn result() -> Value {
                 <R as Reply>::schema()
+            }
+            fn rust_types() -> Option<RustTypes> {
+                let arguments = vec![$(type_name::<$argument>()),*];
+                Some(RustTypes { arguments, result: type_name::<R>() })
             }
             fn call(
                 &self,

@@ -10,8 +10,8 @@ use bytes::Bytes;
 
 use crate::caller::Callers;
 use crate::{
-    Chaincode, Context, Contract, ContractError, Function, Glossary, Response, Stub, codes,
-    metadata,
+    Chaincode, Context, Contract, ContractError, Function, Glossary, Response, RustTypes, Stub,
+    codes, metadata,
 };
 
 /// A chaincode made of contracts.
@@ -79,6 +79,11 @@ impl Contracts {
                 (*contract, *name, self.contracts[*at].functions[*index].roles)
             })
             .collect()
+    }
+
+    /// The Rust types of `contract:Function`. They are not part of the published metadata.
+    pub fn rust_types(&self, function: &str) -> Option<RustTypes> {
+        (self.find(function).ok()?.rust_types)()
     }
 
     pub(crate) fn find(&self, named: &str) -> Result<&Function, ContractError> {

@@ -35,6 +35,7 @@ pub struct Glossary {
     /// Each limit, as `contract::NAME`; `*` is every contract, here and below.
     pub limits: Vec<(&'static str, i64)>,
     /// Rules of who endorses: a word, what it means, and the contracts or `contract:Function`s whose changes can need it.
+    /// `contract:*transient` stands for each function of the contract that declares transient fields.
     pub endorsers: Vec<(&'static str, &'static str, &'static [&'static str])>,
 }
 
@@ -115,8 +116,12 @@ fn explained(names: &[&str], schemas: &[(&str, Value)]) -> Map<String, Value> {
 
 fn endorsers(contract: &str, function: &Function, glossary: &Glossary) -> Vec<&'static str> {
     let name = format!("{contract}:{}", function.name);
-    let is_meant =
-        |it: &&str| *it == name || (function.mode == Mode::Submit && ["*", contract].contains(it));
+    let has_transient = function.transient.is_some_and(|fields| !fields.is_empty());
+    let is_meant = |it: &&str| {
+        *it == name
+            || (has_transient && it.strip_suffix(":*transient") == Some(contract))
+            || (function.mode == Mode::Submit && ["*", contract].contains(it))
+    };
     let rules = glossary.endorsers.iter().filter(|(_, _, places)| places.iter().any(is_meant));
     rules.map(|(word, ..)| *word).collect()
 }

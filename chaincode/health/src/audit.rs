@@ -456,8 +456,8 @@ fn get(context: &mut Context<'_>, tx: TxId, object: Id) -> Result<Entry, Contrac
 }
 
 /// A transaction id as an argument: 64 lower-case hex digits.
-#[derive(Debug)]
-struct TxId(String);
+#[derive(Debug, serde::Serialize)]
+pub struct TxId(pub String);
 
 impl Schema for TxId {
     fn schema() -> Value {

@@ -77,7 +77,7 @@ pub struct Committed {
 }
 
 /// A channel's state in memory.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct MemoryLedger {
     pub(super) state: BTreeMap<StateKey, Value>,
     pub(super) history: BTreeMap<StateKey, Vec<KeyModification>>,

@@ -1,4 +1,4 @@
-// carecord tx evaluate --as alice health org.hyperledger.fabric:GetMetadata | npm run generate
+// `make reference` runs this script, with the contracts' metadata on standard input.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { generated } from "./contracts.js";

@@ -48,9 +48,6 @@ impl Contract {
         function: &str,
         args: impl IntoIterator<Item = A>,
     ) -> Result<Bytes, Error> {
-        let transaction = self.proposal(function).arguments(args).build()?.endorse().await?;
-        let result = transaction.result().clone();
-        transaction.submit().await?.wait_valid().await?;
-        Ok(result)
+        self.proposal(function).arguments(args).build()?.commit().await
     }
 }

@@ -142,6 +142,14 @@ impl Proposal {
         Ok(answer.result.ok_or(Error::Answer("evaluation without result"))?.payload)
     }
 
+    /// Endorses and submits it, and returns its result after a valid commit.
+    pub(crate) async fn commit(self) -> Result<Bytes, Error> {
+        let transaction = self.endorse().await?;
+        let result = transaction.result().clone();
+        transaction.submit().await?.wait_valid().await?;
+        Ok(result)
+    }
+
     /// Has it endorsed as the chaincode's policy asks.
     pub async fn endorse(self) -> Result<Transaction, Error> {
         let span = Span::begin(&self.tx_id);

@@ -228,7 +228,7 @@ fn batches(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "FreezeBatch",
-                "freezes the open requests and slots of a pool as a batch for matching",
+                "freezes the open requests and slots of a pool as a batch for matching; `before` is in seconds since 1970",
                 &["batchId", "specialty", "before"],
                 freeze::freeze,
             )
@@ -413,7 +413,7 @@ fn views(contract: Contract) -> Contract {
         .function(
             Function::evaluate(
                 "Stats",
-                "returns statistics of how a practitioner's time is used",
+                "returns statistics of how a practitioner's time is used between two times, in seconds since 1970",
                 &["practitionerId", "from", "until"],
                 stats::stats,
             )

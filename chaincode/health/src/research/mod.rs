@@ -181,7 +181,7 @@ fn collecting(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "AnswerSearch",
-                "answers a search for the caller's hospital",
+                "answers a search for the caller's hospital; a count below the study's minimum must be given as 0",
                 &["searchId", "count"],
                 data::answer,
             )

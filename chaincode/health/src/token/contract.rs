@@ -70,7 +70,7 @@ fn moving(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Approve",
-                "allows another person to spend up to an amount of the caller's tokens",
+                "allows another person to spend up to an amount of the caller's tokens, if the current allowance is the expected one",
                 &["allowance"],
                 functions::approve,
             )

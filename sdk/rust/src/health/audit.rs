@@ -1,7 +1,6 @@
 //! The trail: who did what to whose records, and proofs of it.
 
-use carecord_health::audit::{Entry, Mandate, NewMandate};
-use carecord_health::ids::Id;
+use carecord_health::audit::Entry;
 use carecord_proto::carecord::attestation::EntryProof;
 use prost::Message;
 use tonic::Status;
@@ -11,36 +10,6 @@ use crate::proof::{ENTRY_VERSION, ORGANISATIONS_MIN};
 use crate::{Error, attestation};
 
 impl Person {
-    /// Every access to the caller's records, permitted or denied, in the order of the ledger's keys.
-    pub async fn my_audit(&self) -> Result<Vec<Entry>, Error> {
-        self.list("audit:ListMine", &[]).await
-    }
-
-    /// What the caller, who is no patient, did to records and grants of others.
-    pub async fn my_acts(&self) -> Result<Vec<Entry>, Error> {
-        self.list("audit:ListMyActs", &[]).await
-    }
-
-    /// Lets an auditor read the caller's trail; from a regulator, asks a second organisation to let them read one's.
-    pub async fn give_mandate(&self, mandate: &NewMandate) -> Result<Mandate, Error> {
-        self.submit("audit:Mandate", [json(mandate)]).await
-    }
-
-    /// Takes a mandate back that the caller gave.
-    pub async fn end_mandate(&self, mandate: &Id) -> Result<Mandate, Error> {
-        self.submit("audit:EndMandate", [mandate.to_string()]).await
-    }
-
-    /// The mandates of the calling auditor, ended ones too.
-    pub async fn my_mandates(&self) -> Result<Vec<Mandate>, Error> {
-        self.list("audit:ListMandates", &[]).await
-    }
-
-    /// The trail that a mandate lets the calling auditor read.
-    pub async fn audit_under(&self, mandate: &Id) -> Result<Vec<Entry>, Error> {
-        self.list("audit:ListForAuditor", &[mandate.to_string()]).await
-    }
-
     /// Collects the proof of an entry: signed statements about it from the peers of all organisations that answer, of two
     /// at least. It holds no transaction.
     ///

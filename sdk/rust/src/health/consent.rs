@@ -1,9 +1,6 @@
 //! Consent: a patient permits or forbids, and hands data keys on to whom they permit.
 
-use carecord_health::consent::{
-    Amendment, Answer, Explanation, Grant, Grantee, Linked, NewGrant, NewRequest, NewScope,
-    Recipient,
-};
+use carecord_health::consent::{Amendment, Answer, Grant, Grantee, NewGrant, NewScope, Recipient};
 use carecord_health::error::{ABSENT, STATE, TAKEN};
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
@@ -83,11 +80,6 @@ impl Person {
         }
     }
 
-    /// What the ledger would make of a grant, of which nothing is sent: what it would refuse is refused here.
-    pub async fn weigh_grant(&self, new: &NewGrant) -> Result<Grant, Error> {
-        self.evaluate("consent:Grant", [json(new)]).await
-    }
-
     /// Changes a grant; data keys that it covers from now on are wrapped to its grantee.
     pub async fn amend(&self, amendment: &Amendment) -> Result<Grant, Error> {
         operation(async {
@@ -109,11 +101,6 @@ impl Person {
             }
         })
         .await
-    }
-
-    /// Ends a grant on the ledger alone; [`Person::take_keys_back`] does the rest.
-    pub async fn end_grant(&self, grant: &Id) -> Result<(), Error> {
-        self.contract.submit("consent:Revoke", [grant.to_string()]).await.map(drop)
     }
 
     /// Deletes a reader's wraps from the vaults, but for records that a grant covers still. May be repeated.
@@ -140,39 +127,11 @@ impl Person {
         Ok(closed)
     }
 
-    /// The caller's grants, newest and ended ones included.
-    pub async fn my_grants(&self) -> Result<Vec<Grant>, Error> {
-        self.list("consent:ListMine", &[]).await
-    }
-
-    /// The grants to the caller in person that hold now.
-    pub async fn grants_for_me(&self) -> Result<Vec<Grant>, Error> {
-        self.list("consent:ListForMe", &[]).await
-    }
-
     /// Whether the caller could open a record for `purpose` now; leaves no trace.
     pub async fn may_open(&self, record: &Id, purpose: Purpose) -> Result<bool, Error> {
         let args = [record.to_string(), purpose.as_str().to_owned()];
         let answer: Answer = self.evaluate("consent:Check", args).await?;
         Ok(answer.decision == Decision::Permit)
-    }
-
-    /// What would be decided for somebody about one of the caller's records, and by which grants.
-    pub async fn explain(
-        &self,
-        record: &Id,
-        subject: &Id,
-        verb: Verb,
-        purpose: Purpose,
-    ) -> Result<Explanation, Error> {
-        let words = [verb.as_str().to_owned(), purpose.as_str().to_owned()];
-        let ids = [record.to_string(), subject.to_string()];
-        self.evaluate("consent:Explain", ids.into_iter().chain(words)).await
-    }
-
-    /// Asks a patient for a grant to the caller; answers the grant that would come of it.
-    pub async fn request_consent(&self, request: &NewRequest) -> Result<Grant, Error> {
-        self.submit("consent:Request", [json(request)]).await
     }
 
     /// Grants what the caller was asked for, and wraps the data keys that it covers. Idempotent while the grant holds.
@@ -189,33 +148,6 @@ impl Person {
             Ok(grant)
         })
         .await
-    }
-
-    /// Refuses what the caller was asked for.
-    pub async fn reject_request(&self, request: &Id) -> Result<(), Error> {
-        self.contract.submit("consent:Reject", [request.to_string()]).await.map(drop)
-    }
-
-    /// What the caller is asked for and has not answered.
-    pub async fn consent_requests(&self) -> Result<Vec<Grant>, Error> {
-        self.list("consent:ListRequests", &[]).await
-    }
-
-    /// Puts somebody into one of the caller's groups; grants to the group are grants to them.
-    pub async fn link(&self, group: &Id, subject: &Id) -> Result<(), Error> {
-        let args = [group.to_string(), subject.to_string()];
-        self.contract.submit("consent:Link", args).await.map(drop)
-    }
-
-    /// Takes somebody out of one of the caller's groups.
-    pub async fn unlink(&self, group: &Id, subject: &Id) -> Result<(), Error> {
-        let args = [group.to_string(), subject.to_string()];
-        self.contract.submit("consent:Unlink", args).await.map(drop)
-    }
-
-    /// Who is in the caller's groups.
-    pub async fn my_links(&self) -> Result<Vec<Linked>, Error> {
-        self.list("consent:ListLinks", &[]).await
     }
 
     /// To whom the data key of a new record of `patient` with these tags is to be wrapped.

@@ -5,11 +5,9 @@
 //!                                             └──► share of custodian 2 ─┴─► data key ──► content
 //! ```
 
-use carecord_health::consent::{
-    Emergency, EmergencyMode, EmergencyPreset, Grant, NewEmergency, Outcome,
-};
+use carecord_health::consent::{EmergencyMode, EmergencyPreset, Grant, NewEmergency};
 use carecord_health::error::ABSENT;
-use carecord_health::identity::{Custodian, EmergencyRole};
+use carecord_health::identity::Custodian;
 use carecord_health::ids::{Commitment, Id, MspId};
 use carecord_health::keys::{self, custodian_id};
 use carecord_health::model::Record;
@@ -23,11 +21,11 @@ use futures::stream::FuturesUnordered;
 use super::chart::kept_by;
 use super::identity::verified_key;
 use super::records::{Access, Opened, binding};
-use super::{Person, json, parse, random_id};
+use super::{Person, json, random_id};
 use crate::effect::persist;
 use crate::seal::DataKey;
 use crate::vault::RECORDS_PER_REQUEST;
-use crate::{Contract, Error, operation};
+use crate::{Error, operation};
 
 /// A broken glass.
 #[derive(Clone, Debug)]
@@ -36,16 +34,6 @@ pub struct Broken {
     pub grant: Grant,
     /// What reviewers need beside the reason to check it against the ledger: SHA-256(salt ‖ reason) is the commitment.
     pub salt: Id,
-}
-
-/// Names a practitioner for emergencies; an act of an administrator of their organisation.
-pub async fn name_emergency(admin: &Contract, id: &Id) -> Result<EmergencyRole, Error> {
-    parse(&admin.submit("identity:NameEmergency", [id.to_string()]).await?)
-}
-
-/// Approves it; an act of another organisation's administrator.
-pub async fn approve_emergency(admin: &Contract, id: &Id) -> Result<EmergencyRole, Error> {
-    parse(&admin.submit("identity:ApproveEmergency", [id.to_string()]).await?)
 }
 
 impl Person {
@@ -185,22 +173,6 @@ impl Person {
         let sealed = seal_shares(key.as_bytes(), of(record), record.keepers.len(), &to)?;
         let named = sealed.into_iter().zip(&verified);
         Ok(named.map(|(share, (to, ..))| Wrap { recipient_id: to.to_string(), ..share }).collect())
-    }
-
-    /// Says, as an auditor of another organisation, whether there was an emergency.
-    pub async fn review_emergency(&self, id: &Id, outcome: Outcome) -> Result<Emergency, Error> {
-        let args = [id.to_string(), outcome.as_str().to_owned()];
-        self.submit("consent:ReviewBreakGlass", args).await
-    }
-
-    /// A use of emergency access that concerns the caller.
-    pub async fn emergency(&self, id: &Id) -> Result<Emergency, Error> {
-        self.evaluate("consent:GetEmergency", [id.to_string()]).await
-    }
-
-    /// The emergencies of a practitioner that nobody reviewed in time.
-    pub async fn overdue_emergencies(&self, practitioner: &Id) -> Result<Vec<Id>, Error> {
-        self.evaluate("consent:Overdue", [practitioner.to_string()]).await
     }
 
     /// What an organisation's vault refused to whom; for auditors.

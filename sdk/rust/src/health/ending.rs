@@ -46,16 +46,6 @@ impl Person {
         .await
     }
 
-    /// On the main channel: revokes a permit that the caller gave in a circle. It works while the insurer's peer is down.
-    pub async fn revoke_in_circles(&self, grant: &Id) -> Result<(), Error> {
-        self.submit("consent:RevokeInCircles", [grant.to_string()]).await
-    }
-
-    /// Makes a guardian's permit the caller's own, so that it outlasts the guardianship.
-    pub async fn keep_grant(&self, grant: &Id) -> Result<Grant, Error> {
-        self.submit("consent:Keep", [grant.to_string()]).await
-    }
-
     /// Calls a patient's function for the caller, or for a ward if one is given; see [`Person::act_for`].
     pub async fn act_as<T: DeserializeOwned>(
         &self,
@@ -100,12 +90,5 @@ impl Person {
             Err(error) if !error.is_of_older_peer() => Err(error),
             _ => Ok(()),
         }
-    }
-
-    /// Closes a record that was filed under the wrong patient to everybody, that patient included. Idempotent, and final.
-    ///
-    /// The caller is the practitioner who filed it, or an administrator of their hospital.
-    pub async fn withdraw(&self, record: &Id) -> Result<(), Error> {
-        self.submit("records:Withdraw", [record.to_string()]).await
     }
 }

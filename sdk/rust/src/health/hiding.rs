@@ -67,11 +67,6 @@ impl Person {
         Ok(())
     }
 
-    /// Marks a record as an error, as its patient or author: nobody else opens it any more.
-    pub async fn retract(&self, record: &Id) -> Result<(), Error> {
-        self.contract.submit("records:Retract", [record.to_string()]).await.map(drop)
-    }
-
     /// Whom grants may let read one of the caller's records, and the key to which it is wrapped for them.
     async fn readers(&self, record: &Record) -> Result<BTreeMap<Id, Kid>, Error> {
         let recipients = self.recipients(&record.owner, &record.tags).await?;

@@ -4,7 +4,7 @@ use carecord_health::error::ABSENT;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Id, KeyHash, Kid, MspId};
 use carecord_health::keys::{self, EncryptionKey, KeyRegistration};
-use carecord_health::vocabulary::{OrgKind, Role};
+use carecord_health::vocabulary::Role;
 use carecord_proto::hash::sha256;
 use data_encoding::BASE64;
 
@@ -12,12 +12,6 @@ use super::{Person, json, parse};
 use crate::vault::Vault;
 use crate::wrap::SUITE;
 use crate::{Contract, Error};
-
-/// Registers the caller's organisation; an administrator's act.
-pub async fn register_org(admin: &Contract, kind: OrgKind) -> Result<(), Error> {
-    admin.submit("identity:RegisterOrg", [kind.as_str().to_owned()]).await?;
-    Ok(())
-}
 
 /// Registers a person of the caller's organisation under a pseudonym; an administrator's act.
 pub async fn register_person(
@@ -74,12 +68,7 @@ impl Person {
         Ok(())
     }
 
-    /// A person's public registration.
-    pub async fn subject(&self, id: &Id) -> Result<PublicSubject, Error> {
-        self.evaluate("identity:Get", [id.to_string()]).await
-    }
-
-    /// The same, as peers of two organisations answer alike.
+    /// Like [`Self::subject`], but peers of two organisations must give the same answer.
     pub(super) async fn agreed_subject(&self, id: &Id) -> Result<PublicSubject, Error> {
         self.agreed("identity:Get", &[id.to_string()]).await
     }

@@ -2,13 +2,12 @@
 
 use carecord_health::consent::Grant;
 use carecord_health::error::ABSENT;
-use carecord_health::ids::{Commitment, Id, MspId};
+use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Tombstone;
-use carecord_health::records::{Custody, Kept, LegalHold, Move, NewRetention, Retention};
-use carecord_health::vocabulary::Purpose;
+use carecord_health::records::Move;
 use carecord_proto::carecord::vault::SignedReceipt;
 
-use super::{Person, json, parse, random_id};
+use super::{Person, parse, random_id};
 use crate::vault::RECORDS_PER_REQUEST;
 use crate::{Contract, Error, operation};
 
@@ -131,37 +130,9 @@ impl Person {
         self.presence_of(org).ok()?.unless_silent(asked).await?.ok()
     }
 
-    /// What keeps a record of the caller's from being erased.
-    pub async fn kept(&self, record: &Id) -> Result<Kept, Error> {
-        self.evaluate("records:Kept", [record.to_string()]).await
-    }
-
-    /// Who stored which bytes of a version when, as peers of two organisations answer alike.
-    pub async fn custody_of(
-        &self,
-        record: &Id,
-        version: u64,
-        purpose: Purpose,
-    ) -> Result<Custody, Error> {
-        let args = [record.to_string(), version.to_string(), purpose.as_str().to_owned()];
-        self.agreed("records:ProveCustody", &args).await
-    }
-
     /// Lets the practitioners of an organisation add records for the caller.
     pub async fn grant_write(&self, org: &MspId) -> Result<Grant, Error> {
         self.submit("records:GrantWrite", [random_id()?.to_string(), org.to_string()]).await
-    }
-
-    /// Takes back what [`Person::grant_write`] gave.
-    pub async fn revoke_write(&self, org: &MspId) -> Result<(), Error> {
-        self.contract.submit("records:RevokeWrite", [org.to_string()]).await?;
-        Ok(())
-    }
-
-    /// Says which hospital is to be the caller's home; its administrator accepts with [`accept_transfer`].
-    pub async fn move_to(&self, to: &MspId) -> Result<(), Error> {
-        self.contract.submit("records:Transfer", [to.to_string()]).await?;
-        Ok(())
     }
 }
 
@@ -186,23 +157,4 @@ pub async fn move_on(admin: &Contract, patient: &Id) -> Result<(), Error> {
         }
     })
     .await
-}
-
-/// Says what sort of record it is and until when it is kept; an act of the administrator whose people wrote it.
-pub async fn set_retention(admin: &Contract, new: &NewRetention) -> Result<Retention, Error> {
-    parse(&admin.submit("records:SetRetention", [json(new)]).await?)
-}
-
-/// Keeps a record by an order, given as a salted hash; an act of administrators and regulators of two organisations.
-pub async fn hold(who: &Contract, record: &Id, order: &Commitment) -> Result<LegalHold, Error> {
-    parse(&who.submit("records:Hold", [record.to_string(), order.to_string()]).await?)
-}
-
-/// Releases a hold for the caller's organisation.
-pub async fn release_hold(
-    who: &Contract,
-    record: &Id,
-    order: &Commitment,
-) -> Result<LegalHold, Error> {
-    parse(&who.submit("records:ReleaseHold", [record.to_string(), order.to_string()]).await?)
 }

@@ -6,6 +6,9 @@
 mod appointments;
 mod audit;
 mod batches;
+mod call;
+#[rustfmt::skip]
+pub mod calls;
 mod cards;
 mod channels;
 mod chart;
@@ -22,6 +25,8 @@ mod hiding;
 mod identity;
 mod keepers;
 mod keeping;
+#[rustfmt::skip]
+mod methods;
 mod notes;
 mod providing;
 mod questions;
@@ -54,23 +59,21 @@ use crate::vault::{PeerAt, Vault};
 use crate::wrap::EncryptionKey;
 use crate::{Contract, Error, Gateway, Network};
 
-pub use appointments::{freeze_batch, qualify, run_batch, verify_batch, verify_batch_at_peer};
+pub use appointments::{run_batch, verify_batch};
 pub use batches::{Batch, OpenedVersion};
+pub use call::Call;
 pub use carecord_health as model;
-pub use directory::{attest_provider, contact_index, dispute_attestation, locate, set_contact};
-pub use emergency::{Broken, approve_emergency, name_emergency};
+pub use directory::{contact_index, locate};
+pub use emergency::Broken;
 pub use ending::{resume, suspend};
-pub use governance::{set_retention_policy, set_seat};
-pub use guardians::{approve_guardian, end_guardian, propose_guardian};
-pub use identity::{register_custodian, register_org, register_person};
-pub use keeping::{Erased, accept_transfer, hold, move_on, release_hold, set_retention};
+pub use identity::{register_custodian, register_person};
+pub use keeping::{Erased, accept_transfer, move_on};
+pub use methods::*;
 pub use providing::{Settled, Tended};
-pub use questions::name_answerer;
 pub use records::{Content, Opened};
-pub use recovery::{KeyChange, approve_recovery, recovery, start_recovery};
+pub use recovery::KeyChange;
 pub use storage::{OpenedChallenge, object_root};
 pub use telemetry::{Sample, Samples};
-pub use token::{init_token, mint};
 pub use uploads::Upload;
 
 /// Entries asked for in one page of a list.
@@ -278,9 +281,16 @@ async fn pages<T, F: Future<Output = Result<Page<T>, Error>>>(
     args: &[String],
     ask: impl Fn(Vec<String>) -> F,
 ) -> Result<Vec<T>, Error> {
+    follow_bookmarks(|after| ask([args, &[after, PAGE.to_string()]].concat())).await
+}
+
+/// All entries of a list. `ask` reads the page after a bookmark.
+async fn follow_bookmarks<T, F: Future<Output = Result<Page<T>, Error>>>(
+    ask: impl Fn(String) -> F,
+) -> Result<Vec<T>, Error> {
     let (mut all, mut after) = (Vec::new(), String::new());
     loop {
-        let page = ask([args, &[after, PAGE.to_string()]].concat()).await?;
+        let page = ask(after).await?;
         all.extend(page.items);
         if page.next.is_empty() {
             return Ok(all);

@@ -1,51 +1,16 @@
 //! Questions to many hospitals: pools, who is counted, and the way of a question. What is computed stands in [`crate::questions`].
 
 use carecord_health::ids::Id;
-use carecord_health::questions::{Answered, NewPool, NewQuestion, Pool, Question};
+use carecord_health::questions::{Answered, NewQuestion, Pool, Question};
 
-use super::{Person, json, parse, random_id};
+use super::{Person, json, random_id};
+use crate::Error;
 use crate::questions::{Query, Seat, Tally};
-use crate::{Contract, Error};
 
 /// Follows the JSON of a question whose asker can read parts with a nonce. Released programs take it for white space.
 const READS_NONCES: u8 = b'\n';
 
-/// Agrees to a pool for the caller's hospital, and says who answers; an administrator's act.
-pub async fn name_answerer(admin: &Contract, pool: &Id, answerer: &Id) -> Result<Pool, Error> {
-    parse(&admin.submit("questions:NameAnswerer", [pool.to_string(), answerer.to_string()]).await?)
-}
-
 impl Person {
-    /// Opens a pool that the caller's organisation may ask.
-    pub async fn open_pool(&self, pool: &NewPool) -> Result<Pool, Error> {
-        self.submit("questions:OpenPool", [json(pool)]).await
-    }
-
-    /// All pools of the channel.
-    pub async fn pools(&self) -> Result<Vec<Pool>, Error> {
-        self.list("questions:Pools", &[]).await
-    }
-
-    /// Lets the calling patient be counted.
-    pub async fn join_pool(&self, pool: &Id) -> Result<Pool, Error> {
-        self.submit("questions:Join", [pool.to_string()]).await
-    }
-
-    /// Takes that back.
-    pub async fn leave_pool(&self, pool: &Id) -> Result<(), Error> {
-        self.done("questions:Leave", [pool.to_string()]).await
-    }
-
-    /// The pools in which the calling patient is counted.
-    pub async fn joined_pools(&self) -> Result<Vec<Id>, Error> {
-        self.list("questions:Joined", &[]).await
-    }
-
-    /// Whom the caller counts for a pool, as peers of two organisations answer alike.
-    pub async fn pool_members(&self, pool: &Id) -> Result<Vec<Id>, Error> {
-        self.agreed_list("questions:Members", &[pool.to_string()]).await
-    }
-
     /// Asks, for `epsilon` thousandths of the pool's budget; without any it is the pool's exact question.
     pub async fn ask_pool(
         &self,
@@ -63,16 +28,6 @@ impl Person {
         let new =
             NewQuestion { id, pool: pool.id.clone(), epsilon, cells: query.cells() as u32, sealed };
         self.submit("questions:Ask", [json(&new)]).await
-    }
-
-    /// The questions that the caller has asked, or has to answer.
-    pub async fn my_questions(&self) -> Result<Vec<Id>, Error> {
-        self.list("questions:Mine", &[]).await
-    }
-
-    /// A question with its parts so far, as peers of two organisations answer alike: one alone could make up a question without noise.
-    pub async fn question(&self, id: &Id) -> Result<Answered, Error> {
-        self.agreed("questions:Get", &[id.to_string()]).await
     }
 
     /// What a question asks.

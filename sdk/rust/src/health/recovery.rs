@@ -1,11 +1,10 @@
 //! A lost certificate key: who agrees to another, and what others see of a person's keys over time.
 
-use carecord_health::identity::{Recovery, RecoveryContacts};
-use carecord_health::ids::{Id, KeyHash, Kid};
+use carecord_health::ids::{Id, Kid};
 use carecord_health::keys::EncryptionKey as Registered;
 
-use super::{Person, json, parse};
-use crate::{Contract, Error};
+use super::{Person, json};
+use crate::Error;
 
 /// What happened to somebody's encryption key since it was last seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,37 +19,7 @@ pub enum KeyChange {
     Unknown,
 }
 
-/// Asks for a new certificate key for a patient; an act of an administrator of their home, who has seen them.
-pub async fn start_recovery(admin: &Contract, id: &Id, key: &KeyHash) -> Result<Recovery, Error> {
-    parse(&admin.submit("identity:StartRecovery", [id.to_string(), key.to_string()]).await?)
-}
-
-/// Agrees to a patient's new key; an act of another organisation's administrator.
-pub async fn approve_recovery(admin: &Contract, id: &Id, key: &KeyHash) -> Result<Recovery, Error> {
-    parse(&admin.submit("identity:ApproveRecovery", [id.to_string(), key.to_string()]).await?)
-}
-
-/// A recovery under way, as an administrator sees it, or somebody whom it concerns.
-pub async fn recovery(caller: &Contract, id: &Id) -> Result<Recovery, Error> {
-    parse(&caller.evaluate("identity:GetRecovery", [id.to_string()]).await?)
-}
-
 impl Person {
-    /// Names whom the caller trusts to agree to a new key.
-    pub async fn set_recovery(&self, contacts: &RecoveryContacts) -> Result<(), Error> {
-        self.contract.submit("identity:SetRecovery", [json(contacts)]).await.map(drop)
-    }
-
-    /// Agrees to somebody's new key, as one of their contacts who has spoken to them.
-    pub async fn vote_recovery(&self, id: &Id, key: &KeyHash) -> Result<Recovery, Error> {
-        self.submit("identity:VoteRecovery", [id.to_string(), key.to_string()]).await
-    }
-
-    /// Ends the recovery of the caller's key: it is not lost.
-    pub async fn veto_recovery(&self) -> Result<(), Error> {
-        self.contract.submit("identity:VetoRecovery", [] as [String; 0]).await.map(drop)
-    }
-
     /// Puts the caller's new certificate and encryption key in the place of lost ones.
     pub async fn finish_recovery(&self) -> Result<(), Error> {
         let last = self.agreed_subject(self.id()).await?.encryption_key.map(|key| key.registration);

@@ -1,9 +1,8 @@
 //! Referrals: passing on what one was granted, with the data keys that belong to it.
 
 use carecord_health::consent::decision::{Facts, in_scope};
-use carecord_health::consent::{Grant, NewReferral, Referral, ReferralStatus};
+use carecord_health::consent::{NewReferral, Referral, ReferralStatus};
 use carecord_health::error::TAKEN;
-use carecord_health::ids::Id;
 use carecord_health::model::Record;
 
 use super::{Person, json};
@@ -44,20 +43,5 @@ impl Person {
             futures::try_join!(self.readable(*purpose), self.agreed_subject(&referral.to))?;
         let covered = records.iter().filter(|record| is_covered(record));
         self.open_and_hand_on(covered, *purpose, (&to, grant.id.as_str())).await.map(drop)
-    }
-
-    /// Accepts what was passed on to the caller: a grant comes of it.
-    pub async fn accept_referral(&self, referral: &Id) -> Result<Grant, Error> {
-        self.submit("consent:AcceptReferral", [referral.to_string()]).await
-    }
-
-    /// Ends a referral from or to the caller, with the grant that came of it.
-    pub async fn end_referral(&self, referral: &Id) -> Result<(), Error> {
-        self.contract.submit("consent:EndReferral", [referral.to_string()]).await.map(drop)
-    }
-
-    /// The referrals to the caller.
-    pub async fn my_referrals(&self) -> Result<Vec<Referral>, Error> {
-        self.list("consent:ListReferrals", &[]).await
     }
 }

@@ -6,7 +6,7 @@ use carecord_health::merkle::{self, Bytes32, Hash};
 use carecord_health::model::Record;
 use carecord_health::storage::{
     BLOCK, BLOCK_BYTES, BlockProof,
-    model::{Challenge, NewChallenge, NewObject, NewProvider, NewQuota, Object, Provider, Quota},
+    model::{Challenge, NewChallenge, NewQuota, Object, Quota},
     seed,
 };
 use carecord_health::token::Amount;
@@ -36,29 +36,6 @@ pub struct OpenedChallenge {
 }
 
 impl Person {
-    /// Registers the caller as a provider, or changes its terms.
-    pub async fn register_provider(&self, terms: &NewProvider) -> Result<Provider, Error> {
-        self.submit("storage:RegisterProvider", [json(terms)]).await
-    }
-
-    /// Takes no more objects.
-    pub async fn exit_storage(&self) -> Result<(), Error> {
-        self.contract.submit("storage:Exit", [] as [String; 0]).await?;
-        Ok(())
-    }
-
-    /// Says how long a retrieval from a provider took.
-    pub async fn report_latency(&self, provider: &Id, ms: u32) -> Result<(), Error> {
-        let args = [provider.to_string(), ms.to_string()];
-        self.contract.submit("storage:ReportLatency", args).await?;
-        Ok(())
-    }
-
-    /// All providers.
-    pub async fn providers(&self) -> Result<Vec<Provider>, Error> {
-        self.list("storage:ListProviders", &[]).await
-    }
-
     /// Buys a quota of bytes for some epochs with a deposit in CARE.
     pub async fn buy_quota(
         &self,
@@ -68,26 +45,6 @@ impl Person {
     ) -> Result<Quota, Error> {
         let new = NewQuota { id: random_id()?, bytes, epochs, deposit };
         self.submit("storage:BuyQuota", [json(&new)]).await
-    }
-
-    /// Gets the rest of a quota's deposit back.
-    pub async fn close_quota(&self, quota: &Id) -> Result<Quota, Error> {
-        self.submit("storage:CloseQuota", [quota.to_string()]).await
-    }
-
-    /// A quota of the caller.
-    pub async fn quota(&self, quota: &Id) -> Result<Quota, Error> {
-        self.evaluate("storage:GetQuota", [quota.to_string()]).await
-    }
-
-    /// Places an object with providers.
-    pub async fn place(&self, object: &NewObject) -> Result<Object, Error> {
-        self.submit("storage:Place", [json(object)]).await
-    }
-
-    /// An object of the caller, as owner or provider.
-    pub async fn object(&self, object: &Id) -> Result<Object, Error> {
-        self.evaluate("storage:GetObject", [object.to_string()]).await
     }
 
     /// A record's ciphertext as its vault holds it: what a provider keeps and cannot read.
@@ -102,23 +59,6 @@ impl Person {
             return Err(Error::Untrusted("the bytes are not those of the object"));
         }
         self.contract.submit("storage:Keep", [placed.id.to_string()]).await?;
-        Ok(())
-    }
-
-    /// Gives lost copies of an object to other providers.
-    pub async fn repair(&self, object: &Id) -> Result<Object, Error> {
-        self.submit("storage:Repair", [object.to_string()]).await
-    }
-
-    /// Ends the keeping of an object.
-    pub async fn remove_object(&self, object: &Id) -> Result<(), Error> {
-        self.contract.submit("storage:Remove", [object.to_string()]).await?;
-        Ok(())
-    }
-
-    /// The calling provider gives up an object that nobody pays for any more.
-    pub async fn drop_object(&self, object: &Id) -> Result<(), Error> {
-        self.contract.submit("storage:Drop", [object.to_string()]).await?;
         Ok(())
     }
 
@@ -180,21 +120,6 @@ impl Person {
         let result = transaction.result().clone();
         transaction.submit().await?.wait_valid().await?;
         parse(&result)
-    }
-
-    /// A challenge.
-    pub async fn challenge_state(&self, challenge: &Id) -> Result<Challenge, Error> {
-        self.evaluate("storage:GetChallenge", [challenge.to_string()]).await
-    }
-
-    /// Ends a challenge whose next step was not done in time.
-    pub async fn lapse(&self, challenge: &Id) -> Result<Challenge, Error> {
-        self.submit("storage:Lapse", [challenge.to_string()]).await
-    }
-
-    /// The calling provider is paid for an epoch in which it proved an object.
-    pub async fn settle_epoch(&self, object: &Id, epoch: u64) -> Result<Amount, Error> {
-        self.submit("storage:Settle", [object.to_string(), epoch.to_string()]).await
     }
 }
 

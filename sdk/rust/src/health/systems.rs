@@ -3,7 +3,6 @@
 use carecord_health::ids::Id;
 use carecord_health::model::{Record, Version};
 use carecord_health::page::Page;
-use carecord_health::records::ListAccess;
 use carecord_health::vocabulary::Purpose;
 
 use super::contents::Source;
@@ -13,11 +12,6 @@ use crate::card::Card;
 use crate::{Error, operation};
 
 impl Person {
-    /// The patients who have said that the caller may add records.
-    pub async fn writable_patients(&self) -> Result<Vec<Id>, Error> {
-        self.list("records:ListWritable", &[]).await
-    }
-
     /// Those of these records that the caller wrote for such a patient, and may write again.
     pub async fn written(&self, patient: &Id, records: &[Id]) -> Result<Vec<Record>, Error> {
         let mut all = Vec::new();
@@ -95,10 +89,5 @@ impl Person {
     /// Puts one more access to a record on the ledger, and fetches nothing; [`Error::Denied`] if it is not permitted now.
     pub async fn note_access(&self, record: &Id, purpose: Purpose) -> Result<Record, Error> {
         Ok(self.permitted(record, purpose).await?.0)
-    }
-
-    /// Puts a look through a patient's records on the ledger, permitted or not.
-    pub async fn note_look(&self, patient: &Id, purpose: Purpose) -> Result<ListAccess, Error> {
-        self.submit("records:Browse", [patient.to_string(), purpose.as_str().to_owned()]).await
     }
 }

@@ -3,8 +3,8 @@
 use carecord_health::ids::{ContentId, Id};
 use carecord_health::merkle::{self, Bytes32, Hash};
 use carecord_health::telemetry::{
-    Chain, Proven, SampleProof,
-    model::{Alert, Batch, Link, NewAlert, NewBatch, NewLink, NewRule, Rule, Tip},
+    SampleProof,
+    model::{Alert, Link, NewAlert, NewBatch, NewLink, Tip},
     statement,
     words::GapReason,
 };
@@ -71,27 +71,6 @@ impl Person {
         self.submit("telemetry:LinkDevice", [json(&new)]).await
     }
 
-    /// The calling device takes a link on.
-    pub async fn accept_link(&self, link: &Id) -> Result<Link, Error> {
-        self.submit("telemetry:AcceptLink", [link.to_string()]).await
-    }
-
-    /// Ends a link.
-    pub async fn unlink_device(&self, link: &Id) -> Result<(), Error> {
-        self.contract.submit("telemetry:UnlinkDevice", [link.to_string()]).await?;
-        Ok(())
-    }
-
-    /// The calling patient's device links, including those that have ended.
-    pub async fn device_links(&self) -> Result<Vec<Link>, Error> {
-        self.list("telemetry:ListLinks", &[]).await
-    }
-
-    /// A link and the end of its chain.
-    pub async fn chain(&self, link: &Id) -> Result<Chain, Error> {
-        self.evaluate("telemetry:GetLink", [link.to_string()]).await
-    }
-
     /// Signs and anchors samples that follow on the end of a chain; `to` is the time after the last one, milliseconds since 1970, `cid` where
     /// they lie sealed.
     ///
@@ -126,54 +105,11 @@ impl Person {
         Ok(Tip { seq: batch.seq, hash: statement::batch_hash(&channel, &batch), to, gaps })
     }
 
-    /// The batches of a link, oldest first.
-    pub async fn batches(&self, link: &Id) -> Result<Vec<Batch>, Error> {
-        self.list("telemetry:ListBatches", &[link.to_string()]).await
-    }
-
-    /// Asks the ledger whether a sample is in an anchored batch.
-    pub async fn prove_sample(&self, proof: &SampleProof) -> Result<Proven, Error> {
-        self.evaluate("telemetry:ProveSample", [json(proof)]).await
-    }
-
-    /// Sets a sealed rule for a link.
-    pub async fn set_rule(&self, rule: &NewRule) -> Result<Rule, Error> {
-        self.submit("telemetry:SetRule", [json(rule)]).await
-    }
-
-    /// Ends a rule.
-    pub async fn end_rule(&self, rule: &Id) -> Result<(), Error> {
-        self.contract.submit("telemetry:EndRule", [rule.to_string()]).await?;
-        Ok(())
-    }
-
     /// Says that a rule fired at a sample.
     pub async fn raise_alert(&self, rule: &Id, proof: SampleProof) -> Result<Alert, Error> {
         let SampleProof { seq, index, leaf, path, .. } = proof;
         let new = NewAlert { id: random_id()?, rule: rule.clone(), seq, index, leaf, path };
         self.submit("telemetry:RaiseAlert", [json(&new)]).await
-    }
-
-    /// Acknowledges an alert.
-    pub async fn acknowledge(&self, alert: &Id) -> Result<Alert, Error> {
-        self.submit("telemetry:Ack", [alert.to_string()]).await
-    }
-
-    /// Lifts an alert that nobody acknowledged in time.
-    pub async fn escalate(&self, alert: &Id) -> Result<Alert, Error> {
-        self.submit("telemetry:Escalate", [alert.to_string()]).await
-    }
-
-    /// The alerts of a link, oldest first.
-    pub async fn alerts(&self, link: &Id) -> Result<Vec<Alert>, Error> {
-        self.list("telemetry:ListAlerts", &[link.to_string()]).await
-    }
-
-    /// The alerts of all patients that the calling practitioner may acknowledge.
-    pub async fn open_alerts(
-        &self,
-    ) -> Result<Vec<carecord_health::telemetry::open_alerts::OpenAlert>, Error> {
-        self.list("telemetry:ListOpenAlerts", &[]).await
     }
 }
 

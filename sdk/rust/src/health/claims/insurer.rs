@@ -4,8 +4,7 @@ use carecord_health::claims::opening::{AuthorisedService, Kind, MemberSecret};
 use carecord_health::claims::outcome::{EncounterFacts, Outcome};
 use carecord_health::claims::terms::{Schedule, Terms};
 use carecord_health::claims::{
-    Authorisation, Claim, NewEnrolment, NewPaymentPlan, NewPlan, NewRemittance, PaymentPlan, Plan,
-    Remittance,
+    Claim, NewEnrolment, NewPaymentPlan, NewPlan, NewRemittance, PaymentPlan, Plan, Remittance,
 };
 use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::Decision;
@@ -66,17 +65,6 @@ impl Person {
             true => Ok(answered),
             false => Err(Error::Untrusted("the request names another service than it asks for")),
         }
-    }
-
-    /// Answers what a provider asked to be authorised; `until` is a day since 1970.
-    pub async fn decide_prior_auth(
-        &self,
-        id: &Id,
-        decision: Decision,
-        until: i64,
-    ) -> Result<Authorisation, Error> {
-        let args = [id.to_string(), decision.as_str().to_owned(), until.to_string()];
-        self.submit("claims:DecidePriorAuth", args).await
     }
 
     /// What a claim refers to, with the insurer's answers; `services` are those that hospitals asked to be authorised.
@@ -147,11 +135,6 @@ impl Person {
         self.between("claims:ReportOverlap", args, fields, sides).await
     }
 
-    /// Lets a flagged claim be paid.
-    pub async fn clear_flags(&self, claim: &Id) -> Result<Claim, Error> {
-        self.submit("claims:ClearFlags", [claim.to_string()]).await
-    }
-
     /// Pays a practitioner for decided claims; `receipt` for money outside the ledger.
     ///
     /// `paid` has the outcome that was paid before, of each claim of which one was, in the order of the claims: only the
@@ -196,15 +179,5 @@ impl Person {
         let fields = vec![("outcomes", outcomes(claims)?)];
         let sides = [&first.insurer, &first.provider];
         self.between("claims:CreatePlan", vec![json(plan)], fields, sides).await
-    }
-
-    /// Marks an instalment whose days of grace are over.
-    pub async fn mark_late(&self, plan: &Id, number: u32) -> Result<PaymentPlan, Error> {
-        self.submit("claims:MarkLate", [plan.to_string(), number.to_string()]).await
-    }
-
-    /// Asks for the whole rest of a plan.
-    pub async fn declare_default(&self, plan: &Id) -> Result<PaymentPlan, Error> {
-        self.submit("claims:Default", [plan.to_string()]).await
     }
 }

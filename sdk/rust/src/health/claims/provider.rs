@@ -4,22 +4,16 @@ use carecord_health::claims::opening::{AuthorisedService, Kind};
 use carecord_health::claims::outcome::EncounterFacts;
 use carecord_health::claims::terms::tag;
 use carecord_health::claims::{
-    Authorisation, Claim, ClaimFilter, Eligibility, Encounter, NewAppeal, NewAuthorisation,
-    NewClaim, Payment, PaymentPlan, Remittance,
+    Claim, Encounter, NewAppeal, NewAuthorisation, NewClaim, PaymentPlan,
 };
 use carecord_health::ids::{Commitment, Id};
 
 use super::{Asked, Fields, Insurance, Lines, Membership, sealed};
 use crate::Error;
-use crate::health::{Person, json, pages, random_id};
+use crate::health::{Person, json, random_id};
 
 /// For the provider.
 impl Person {
-    /// Whether a member is covered today.
-    pub async fn check_eligibility(&self, enrolment: &Id) -> Result<Eligibility, Error> {
-        self.evaluate("claims:CheckEligibility", [enrolment.to_string()]).await
-    }
-
     /// Asks the insurer to authorise a service, `system|code`; the answer goes to the insurer by another way, too.
     pub async fn ask_authorisation(
         &self,
@@ -32,16 +26,6 @@ impl Person {
         let enrolment = member.enrolment.id.clone();
         let new = NewAuthorisation { id: random_id()?, enrolment, service: commitment };
         Ok(Asked { authorisation: self.prior_auth(&new).await?, service })
-    }
-
-    /// What was asked to be authorised, with the insurer's answer; for both sides.
-    pub async fn authorisation(&self, id: &Id) -> Result<Authorisation, Error> {
-        self.evaluate("claims:Authorisation", [id.to_string()]).await
-    }
-
-    /// Asks the insurer to authorise what a commitment hides.
-    pub async fn prior_auth(&self, new: &NewAuthorisation) -> Result<Authorisation, Error> {
-        self.submit("claims:PriorAuth", [json(new)]).await
     }
 
     /// Signs when the caller treated a patient; the facts go to the patient by another way.
@@ -100,45 +84,9 @@ impl Person {
 
 /// For the patient, and for all parties.
 impl Person {
-    /// Confirms an encounter, after comparing its facts with what the ledger has.
-    pub async fn confirm_encounter(&self, encounter: &Id) -> Result<Encounter, Error> {
-        self.submit("claims:ConfirmEncounter", [encounter.to_string()]).await
-    }
-
-    /// A claim of which the caller is a party.
-    pub async fn claim(&self, id: &Id) -> Result<Claim, Error> {
-        self.evaluate("claims:Get", [id.to_string()]).await
-    }
-
-    /// All claims of which the caller is a party.
-    pub async fn claims(&self) -> Result<Vec<Claim>, Error> {
-        self.list("claims:Statement", &[]).await
-    }
-
-    /// Those of them that a filter takes.
-    pub async fn claims_where(&self, filter: &ClaimFilter) -> Result<Vec<Claim>, Error> {
-        pages(&[], |page| self.evaluate("claims:Statement", [page, vec![json(filter)]].concat()))
-            .await
-    }
-
-    /// A payment of the caller's insurer, or to the caller.
-    pub async fn remittance(&self, id: &Id) -> Result<Remittance, Error> {
-        self.evaluate("claims:Remittance", [id.to_string()]).await
-    }
-
     /// Accepts a payment plan, or declines it.
     pub async fn answer_payment_plan(&self, plan: &Id, accept: bool) -> Result<PaymentPlan, Error> {
         let function = if accept { "claims:AcceptPlan" } else { "claims:DeclinePlan" };
         self.submit(function, [plan.to_string()]).await
-    }
-
-    /// Pays the next instalment.
-    pub async fn pay_installment(&self, payment: &Payment) -> Result<PaymentPlan, Error> {
-        self.submit("claims:PayInstallment", [json(payment)]).await
-    }
-
-    /// All payment plans of the caller.
-    pub async fn payment_plans(&self) -> Result<Vec<PaymentPlan>, Error> {
-        self.list("claims:PaymentPlans", &[]).await
     }
 }
