@@ -29,8 +29,10 @@ pub mod questions;
 mod refusal;
 pub mod seal;
 mod span;
+pub mod spreadsheet;
 mod transaction;
 pub mod vault;
+mod words;
 pub mod wrap;
 
 pub use carecord_monitoring::otlp;

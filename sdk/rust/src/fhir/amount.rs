@@ -40,6 +40,16 @@ impl Currency {
     pub fn in_hundredths(code: &str) -> Self {
         Self { code: code.to_owned(), decimals: DECIMALS }
     }
+
+    /// Minor units as an exact decimal in major units, such as `-12.50`.
+    pub fn format(&self, minor: impl Into<i128>) -> String {
+        let (minor, decimals) = (minor.into(), usize::from(self.decimals));
+        let mut digits = format!("{:0width$}", minor.unsigned_abs(), width = decimals + 1);
+        if decimals > 0 {
+            digits.insert(digits.len() - decimals, '.');
+        }
+        if minor < 0 { format!("-{digits}") } else { digits }
+    }
 }
 
 // === impl Decimal ===

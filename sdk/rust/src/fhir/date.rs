@@ -50,6 +50,11 @@ pub fn date_time(second: i64) -> Option<String> {
     OffsetDateTime::from_unix_timestamp(second).ok()?.format(&Rfc3339).ok()
 }
 
+/// The UTC date of a second since 1970.
+pub(crate) fn date_of_second(second: i64) -> String {
+    date(second.div_euclid(DAY_SECONDS))
+}
+
 /// A day as a FHIR date.
 pub fn date(day: i64) -> String {
     let since = day + BEFORE_1970;

@@ -7,12 +7,17 @@ pub mod attachment;
 pub mod audit;
 pub mod charts;
 pub mod claim;
+pub mod code_systems;
 pub mod consent;
 pub mod date;
 pub mod find;
 pub mod folder;
+#[cfg(test)]
+mod javascript;
 pub mod markup;
 pub mod read;
+pub mod reasons;
+pub mod response;
 
 /// Why a resource cannot be read.
 #[derive(Debug, thiserror::Error)]

@@ -1,8 +1,8 @@
 //! Which of a system's patients is who on the ledger: by an identifier that the system keeps, by the hospital's list,
 //! or by the record number that the hospital has confirmed in its portal.
 
+mod birth_dates;
 mod list;
-mod table;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -11,17 +11,20 @@ use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::record_numbers;
 use carecord_client::session::Session;
+use carecord_client::state::UserEntry;
 use carecord_client::wallet::Wallet;
 use carecord_health::ids::Id;
+use carecord_sdk::spreadsheet::table;
 use serde_json::Value;
 
 use crate::resource::{items, name, target, word};
+use birth_dates::BirthDates;
 
 /// The system of the identifier whose value is a patient's id on the ledger.
 const SYSTEM: &str = "urn:carecord:id";
 
 /// The hospital's list; a mark is `Patient/id` or `system|value`.
-#[derive(Default, PartialEq, Eq)]
+#[derive(Default)]
 pub(crate) struct Links {
     marks: BTreeMap<Id, Vec<String>>,
     people: BTreeMap<String, Id>,
@@ -30,6 +33,7 @@ pub(crate) struct Links {
     confirmed: BTreeMap<String, Id>,
     /// The marks of the links that were undone in the portal.
     undone: BTreeMap<Id, Vec<String>>,
+    birth_dates: Option<BirthDates>,
 }
 
 impl Links {
@@ -49,10 +53,16 @@ impl Links {
     }
 
     /// Adds the links of the portal whose directory is `home`.
-    pub(super) fn with_confirmed(mut self, home: &Path, system: &str) -> Outcome<Self> {
+    pub(super) fn with_confirmed(
+        mut self,
+        home: &Path,
+        system: &str,
+        user: &UserEntry,
+    ) -> Outcome<Self> {
         std::fs::metadata(home).map_err(|error| {
             Failure::file(home, &error).hint("give the portal's directory with --portal-dir")
         })?;
+        let mut birth_dates = BirthDates::open(home, user)?;
         for link in record_numbers::history(home)? {
             let mark = format!("{system}|{}", link.number);
             if link.undone.is_some() {
@@ -62,9 +72,28 @@ impl Links {
             let mut marks = self.marks(&link.patient);
             marks.push(mark.clone());
             self.marks.insert(link.patient.clone(), marks);
-            self.confirmed.insert(mark, link.patient);
+            self.confirmed.insert(mark, link.patient.clone());
+            birth_dates.add(link);
         }
-        Ok(self)
+        Ok(Self { birth_dates: Some(birth_dates), ..self })
+    }
+
+    /// A record number can be mistyped. If nothing else maps these Patients to the person, the date of birth must match too.
+    pub(super) fn check_birth_date<'a>(
+        &self,
+        person: &Id,
+        mut patients: impl Iterator<Item = &'a Value>,
+        in_ehr: &str,
+    ) -> Result<(), &'static str> {
+        let Some(dates) = &self.birth_dates else { return Ok(()) };
+        let is_mapped = patients.any(|it| self.mapped(it).contains(person));
+        if is_mapped { Ok(()) } else { dates.check(person, in_ehr) }
+    }
+
+    /// When this changes, the person must be read again.
+    pub(crate) fn revision(&self, person: &Id) -> Vec<String> {
+        let confirmation = self.birth_dates.as_ref().and_then(|it| it.revision(person));
+        self.marks(person).into_iter().chain(confirmation).collect()
     }
 
     /// Whether somebody's link may come from a file, whose loss must not empty their chart.
@@ -93,15 +122,22 @@ impl Links {
 
     /// Who a Patient is said to be.
     pub(super) fn people(&self, patient: &Value) -> BTreeSet<Id> {
-        let identifiers = items(&patient["identifier"]).iter().filter(|it| it["use"] != "old");
-        let own = identifiers
-            .clone()
+        let confirmed = identifiers(patient).filter_map(|it| self.confirmed.get(&mark(it)));
+        confirmed.cloned().chain(self.mapped(patient)).collect()
+    }
+
+    /// Who a Patient is according to the EHR and the hospital's list.
+    fn mapped(&self, patient: &Value) -> BTreeSet<Id> {
+        let own = identifiers(patient)
             .filter(|it| it["system"] == SYSTEM)
             .filter_map(|it| Id::new(word(it, "value").replace(' ', "").to_lowercase()));
-        let marks = identifiers.map(mark).chain([name(patient)]);
-        let linked = marks.flat_map(|mark| [self.people.get(&mark), self.confirmed.get(&mark)]);
-        own.chain(linked.flatten().cloned()).collect()
+        let marks = identifiers(patient).map(mark).chain([name(patient)]);
+        own.chain(marks.filter_map(|mark| self.people.get(&mark)).cloned()).collect()
     }
+}
+
+fn identifiers(patient: &Value) -> impl Iterator<Item = &Value> {
+    items(&patient["identifier"]).iter().filter(|it| it["use"] != "old")
 }
 
 fn mark(identifier: &Value) -> String {

@@ -68,11 +68,13 @@ pub struct Billing {
 ///
 /// What a [`Billing`] cannot hold is refused, not dropped: several patients, several codes or units of an item, details.
 /// [`filed()`] reads those.
+///
+/// It lists charges whoever pays them, and does not read `insurance` or `payee`. To submit claims, use [`Filed::submission`].
 pub fn billing(bundle: &str) -> Result<Billing, Error> {
     let document = Document::read(bundle.as_bytes())?;
     let (mut billing, mut patient) = (Billing::default(), None);
     for claim in &filed(&document) {
-        if claim.purpose()? != Use::Payment {
+        if claim.by_status_and_use()? != Use::Payment {
             continue;
         }
         if !patient.get_or_insert(claim.whose()?).is(claim.whose()?) {
@@ -94,7 +96,7 @@ fn plain(filed: &Filed<'_>) -> Result<Claim, Error> {
         schedule: Schedule { salt, services: vec![], excluded: vec![] },
         tag_key: [0; 32],
     };
-    let Invoice { id, from, until, services } = filed.invoice(&tariff)?;
+    let Invoice { id, from, until, services } = filed.charges(&tariff)?;
     let mut items = Vec::with_capacity(services.len());
     for (item, Service { codes, diagnoses, charge, .. }) in
         claim.elements("item")?.iter().zip(services)

@@ -1,30 +1,26 @@
 //! Codes: all codings of a concept, and the spellings under which a plan may know each.
 
+use carecord_health::claims::outcome::{CODES_MAX, DIAGNOSES_MAX};
+
 use super::Tariff;
 use super::field::{Element, Refusal};
+pub(super) use crate::fhir::code_systems::distinct;
+use crate::fhir::code_systems::{canonical, spellings, split};
+use crate::words;
 
 /// Most codings of one concept.
 const CODINGS_MAX: usize = 16;
-/// Common systems: FHIR's address, the number in older standards, and a word that other spellings have.
-const SYSTEMS: [(&str, &str, &str); 9] = [
-    ("http://snomed.info/sct", "2.16.840.1.113883.6.96", "snomed"),
-    ("http://loinc.org", "2.16.840.1.113883.6.1", "loinc"),
-    ("http://www.ama-assn.org/go/cpt", "2.16.840.1.113883.6.12", "cpt"),
-    ("http://www.cms.gov/Medicare/Coding/HCPCSReleaseCodeSets", "2.16.840.1.113883.6.285", "hcpcs"),
-    ("http://www.nlm.nih.gov/research/umls/rxnorm", "2.16.840.1.113883.6.88", "rxnorm"),
-    ("http://hl7.org/fhir/sid/ndc", "2.16.840.1.113883.6.69", "sid/ndc"),
-    ("http://hl7.org/fhir/sid/cvx", "2.16.840.1.113883.12.292", "cvx"),
-    ("http://hl7.org/fhir/sid/icd-10-cm", "2.16.840.1.113883.6.90", "icd-10-cm"),
-    ("http://hl7.org/fhir/sid/icd-10", "2.16.840.1.113883.6.3", "icd-10"),
-];
 
 /// `system|code` of each coding of the concept in a field.
 pub(super) fn of(element: &Element<'_>, name: &str) -> Result<Vec<String>, Refusal> {
     let Some(concept) = element.element(name)? else { return Ok(Vec::new()) };
+    of_concept(&concept)
+}
+
+pub(super) fn of_concept(concept: &Element<'_>) -> Result<Vec<String>, Refusal> {
     let mut codes = Vec::new();
     for coding in concept.elements("coding")? {
-        let system = coding.text("system")?.unwrap_or_default();
-        codes.extend(coding.text("code")?.map(|code| format!("{system}|{code}")));
+        codes.extend(of_coding(&coding)?);
     }
     if codes.len() > CODINGS_MAX {
         return Err(concept.refuse(format_args!("has more than {CODINGS_MAX} codings")));
@@ -32,7 +28,37 @@ pub(super) fn of(element: &Element<'_>, name: &str) -> Result<Vec<String>, Refus
     Ok(codes)
 }
 
-/// The same of a choice `name[x]`: a concept, or a reference to a resource of that kind.
+pub(super) fn of_coding(coding: &Element<'_>) -> Result<Option<String>, Refusal> {
+    let system = coding.text("system")?.unwrap_or_default();
+    Ok(coding.text("code")?.map(|code| format!("{system}|{code}")))
+}
+
+/// The codes of a concept. If it has none, its text counts as a code without a system.
+pub(super) fn or_text(concept: &Element<'_>) -> Result<Vec<String>, Refusal> {
+    let mut codes = of_concept(concept)?;
+    if codes.is_empty() {
+        codes.extend(concept.text("text")?.map(|it| format!("|{}", words::words(&it).join(" "))));
+    }
+    Ok(codes)
+}
+
+/// The bare codes, the display names and the text of the concept in a field.
+pub(super) fn labels(element: &Element<'_>, name: &str) -> Result<Vec<String>, Refusal> {
+    let Some(concept) = element.element(name)? else { return Ok(Vec::new()) };
+    let mut labels = Vec::from_iter(concept.text("text")?);
+    for coding in concept.elements("coding")? {
+        labels.extend(coding.text("code")?.into_iter().chain(coding.text("display")?));
+    }
+    Ok(labels)
+}
+
+/// Whether the concept in a field has a code of a space-separated list, in any system.
+pub(super) fn is_one_of(element: &Element<'_>, name: &str, list: &str) -> Result<bool, Refusal> {
+    let Some(concept) = element.element(name)? else { return Ok(false) };
+    Ok(or_text(&concept)?.iter().any(|it| words::is_one_of(split(it).1, list)))
+}
+
+/// The codes of a choice `name[x]`: a concept, or a reference to a resource of that kind.
 pub(super) fn of_choice(
     element: &Element<'_>,
     name: &str,
@@ -46,56 +72,29 @@ pub(super) fn of_choice(
 
 /// Those of `codes` for which the plan has a rule, as the plan spells them.
 pub(super) fn ruled(codes: &[String], tariff: &Tariff) -> Vec<String> {
+    if tariff.schedule.services.is_empty() {
+        return Vec::new();
+    }
     codes.iter().flat_map(|code| spellings(code)).filter(|it| tariff.rule(it).is_some()).collect()
 }
 
-/// Those of `codes` that the plan excludes, as the plan spells them.
-pub(super) fn excluded(codes: &[String], tariff: &Tariff) -> Vec<String> {
-    codes.iter().flat_map(|code| spellings(code)).filter(|it| tariff.excludes(it)).collect()
+/// The codes of a line: the standard spellings, then the plan's.
+///
+/// The spellings as written follow if there is room. Stored claims may have them, and duplicates are found by equal codes.
+pub(super) fn of_line(written: &[String], ruled: Vec<String>) -> Vec<String> {
+    let needed = distinct(written.iter().map(|it| canonical(it)).chain(ruled));
+    let room = needed.len().max(CODES_MAX);
+    distinct(needed.into_iter().chain(written.iter().cloned())).into_iter().take(room).collect()
+}
+
+/// The diagnoses of a line. Those that the plan excludes come first, as it spells them, so that the limit never drops them.
+pub(super) fn of_diagnoses(written: &[String], tariff: &Tariff) -> Vec<String> {
+    let candidates = written.iter().filter(|_| !tariff.schedule.excluded.is_empty());
+    let excluded = candidates.flat_map(|code| spellings(code)).filter(|it| tariff.excludes(it));
+    distinct(excluded.chain(written.iter().cloned())).into_iter().take(DIAGNOSES_MAX).collect()
 }
 
 /// Whether any says which system it is of; a bare number could be any service.
 pub(super) fn have_a_system(codes: &[String]) -> bool {
     codes.iter().any(|code| !code.starts_with('|'))
-}
-
-/// Each once, in the order in which they first stand.
-pub(super) fn distinct(codes: impl IntoIterator<Item = String>) -> Vec<String> {
-    let mut seen = std::collections::BTreeSet::new();
-    codes.into_iter().filter(|code| seen.insert(code.clone())).collect()
-}
-
-/// With FHIR's address for a common system, so that a service is not another one for being spelt otherwise.
-pub(super) fn usual(coded: String) -> String {
-    let (system, code) = coded.split_once('|').unwrap_or_default();
-    let known =
-        SYSTEMS.iter().find(|(address, oid, _)| [bare(address), oid].contains(&bare(system)));
-    known.map(|(address, ..)| format!("{address}|{code}")).unwrap_or(coded)
-}
-
-/// A plan has tags, which are equal or tell nothing: so each spelling is tried.
-///
-/// A rule without a system is one for all systems, and a code without one may be of any common one.
-fn spellings(coded: &str) -> Vec<String> {
-    let (system, code) = coded.split_once('|').unwrap_or(("", coded));
-    let name = bare(system).to_lowercase();
-    let common = SYSTEMS
-        .iter()
-        .filter(|(_, oid, word)| name.is_empty() || name == *oid || name.contains(word));
-    let mut before = vec![format!("{system}|"), "|".to_owned(), String::new()];
-    before.extend(common.clone().map(|(_, oid, _)| format!("urn:oid:{oid}|")));
-    for name in common.map(|(address, ..)| *address).chain([system]).map(bare) {
-        let forms = [("http", ""), ("https", ""), ("http", "/"), ("https", "/")];
-        before.extend(forms.map(|(scheme, end)| format!("{scheme}://{name}{end}|")));
-    }
-    let codes = [code.to_owned(), code.to_uppercase(), code.to_lowercase()];
-    distinct(
-        before.iter().flat_map(|system| codes.iter().map(move |code| format!("{system}{code}"))),
-    )
-}
-
-/// Without a scheme and a final slash.
-fn bare(system: &str) -> &str {
-    let name = system.split_once("://").map_or(system, |(_, name)| name);
-    name.trim_start_matches("urn:oid:").trim_end_matches('/')
 }

@@ -7,16 +7,49 @@ use crate::fhir::date;
 pub(super) fn of(claim: &Element<'_>) -> Result<(i64, i64), Refusal> {
     let (items, mut days) = (claim.elements("item")?, Vec::new());
     for item in &items {
-        let mut own = period(item, "servicedPeriod")?;
-        own.extend(item.field("servicedDate").map(day).transpose()?);
-        days.extend(if own.is_empty() { period(claim, "billablePeriod")? } else { own });
+        days.extend(stated(claim, item)?);
     }
     if days.is_empty() {
         days = of_encounters(&items)?;
     }
-    days.iter().copied().min().zip(days.iter().copied().max()).ok_or_else(|| {
+    span(&days).ok_or_else(|| {
         claim.refuse("has no day of service: no billablePeriod, servicedDate or servicedPeriod")
     })
+}
+
+/// The first and the last day of one item: its own, else the claim's period, else its encounters'.
+pub(super) fn of_item(
+    claim: &Element<'_>,
+    item: &Element<'_>,
+) -> Result<Option<(i64, i64)>, Refusal> {
+    match span(&stated(claim, item)?) {
+        None => Ok(span(&of_encounters(std::slice::from_ref(item))?)),
+        days => Ok(days),
+    }
+}
+
+/// The days for which an item is to be authorised. Either end may be open.
+pub(super) fn requested<'a>(
+    claim: &Element<'a>,
+    item: &Element<'a>,
+) -> Result<(Option<i64>, Option<i64>), Refusal> {
+    let (from, until) = span(&stated(claim, item)?).unzip();
+    match item.element("servicedPeriod")?.or(claim.element("billablePeriod")?) {
+        Some(period) if item.field("servicedDate").is_none() => {
+            Ok((period.field("start").and(from), period.field("end").and(until)))
+        }
+        _ => Ok((from, until)),
+    }
+}
+
+fn stated(claim: &Element<'_>, item: &Element<'_>) -> Result<Vec<i64>, Refusal> {
+    let mut own = period(item, "servicedPeriod")?;
+    own.extend(item.field("servicedDate").map(day).transpose()?);
+    if own.is_empty() { period(claim, "billablePeriod") } else { Ok(own) }
+}
+
+fn span(days: &[i64]) -> Option<(i64, i64)> {
+    days.iter().copied().min().zip(days.iter().copied().max())
 }
 
 fn of_encounters(items: &[Element<'_>]) -> Result<Vec<i64>, Refusal> {

@@ -91,10 +91,26 @@ impl<'a> Element<'a> {
         self.place.refuse(why)
     }
 
+    /// Refuses one of its fields, which may be absent.
+    pub(super) fn refuse_field(&self, name: &str, why: impl fmt::Display) -> Refusal {
+        let refusal = self.field(name).as_ref().unwrap_or(&self.place).refuse(why);
+        Refusal { field: format!("{}.{name}", self.place.path), ..refusal }
+    }
+
+    /// The resource that it is part of.
+    pub(super) fn resource(&self) -> Resource<'a> {
+        self.place.resource
+    }
+
+    /// The names of its fields.
+    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
+        self.fields.0.keys().map(String::as_str)
+    }
+
     /// None if it is left out, or `null`.
     pub(super) fn field(&self, name: &str) -> Option<Field<'a>> {
         let value = self.fields.0.get(name).filter(|value| value.get() != "null")?;
-        Some(self.place.below(format_args!(".{name}"), value))
+        Some(self.place.below(format_args!(".{}", plain(name)), value))
     }
 
     /// None also if it is blank.
@@ -121,11 +137,44 @@ impl<'a> Element<'a> {
         self.list(name)?.into_iter().map(Field::element).collect()
     }
 
-    /// Where this Reference leads, if to a resource of that kind in the file.
-    pub(super) fn follow(&self, kind: &str) -> Result<Option<Self>, Refusal> {
+    /// The objects in a field of any type: none, one or a list.
+    pub(super) fn objects(&self, name: &str) -> Result<Vec<Self>, Refusal> {
+        let values = match self.field(name) {
+            Some(field) if field.json.starts_with('[') => self.list(name)?,
+            field => Vec::from_iter(field),
+        };
+        values.into_iter().filter(|it| it.json.starts_with('{')).map(Field::element).collect()
+    }
+
+    /// The contained resources of these kinds.
+    pub(super) fn contained(&self, kinds: &[&str]) -> Result<Vec<Self>, Refusal> {
+        let is_wanted = |it: &Field<'a>| {
+            let kind = it.parse::<Fields<'a>>().ok().and_then(|mut it| it.0.remove("resourceType"));
+            kind.is_some_and(|kind| kinds.contains(&kind.get().trim_matches('"')))
+        };
+        self.list("contained")?.into_iter().filter(is_wanted).map(Field::element).collect()
+    }
+
+    /// Whether both are the same place in the file.
+    pub(super) fn is(&self, other: &Self) -> bool {
+        std::ptr::eq(self.place.json, other.place.json)
+    }
+
+    /// Where this Reference leads, if to a resource in the file.
+    pub(super) fn target(&self) -> Result<Option<Self>, Refusal> {
+        self.follow_if(|_| true)
+    }
+
+    /// Where this Reference leads, if to a resource in the file whose kind is wanted.
+    pub(super) fn follow_if(&self, wanted: impl Fn(&str) -> bool) -> Result<Option<Self>, Refusal> {
         let Field { document, resource, .. } = self.place;
         let found = self.text("reference")?.and_then(|to| document.resolve(&resource, &to));
-        found.filter(|it| it.kind == kind).map(|it| Self::of(document, it)).transpose()
+        found.filter(|it| wanted(it.kind)).map(|it| Self::of(document, it)).transpose()
+    }
+
+    /// Where this Reference leads, if to a resource of that kind in the file.
+    pub(super) fn follow(&self, kind: &str) -> Result<Option<Self>, Refusal> {
+        self.follow_if(|it| it == kind)
     }
 
     /// The same of the Reference in a field.

@@ -3,9 +3,20 @@
 use std::collections::BTreeMap;
 
 use super::field::{Element, Refusal, plain};
+use super::payer::{self, Payer, SeveralInsurers};
+use super::submission::{Action, Intent, Payee, RequestedService, Submission, content_number};
 use super::whose::{Patients, Whose};
-use super::{Invoice, Tariff, codes, days, items};
+use super::{
+    Invoice, Tariff, codes, correction, days, identity, insurance, items, lines, other_payer,
+    payee, unsupported,
+};
 use crate::fhir::read::{Document, Resource};
+
+/// The codes of FHIR's `claim-type` system.
+pub(in crate::fhir) const CLAIM_TYPES: [&str; 5] =
+    ["institutional", "oral", "pharmacy", "professional", "vision"];
+const SELF_PAY: &str = "it is self-pay, so it is not sent to the insurer. If an earlier version was sent, void that one";
+const NO_PAYMENT: &str = "asks for no payment, by its status, its use or its insurance";
 
 /// A claim as it stands in a file.
 pub struct Filed<'a> {
@@ -45,15 +56,48 @@ pub fn filed(document: &Document) -> Vec<Filed<'_>> {
     claims.into_iter().map(filed).collect()
 }
 
-/// One that takes another's place would be paid beside it.
+/// For each claim, whether it is for the insurer that the file calls by one of the `chosen` names.
+///
+/// No name is needed if the file has one insurer. A claim that names none, is skipped or is invalid counts as selected.
+pub fn select_insurer(
+    claims: &[Filed<'_>],
+    chosen: &[String],
+) -> Result<Vec<bool>, SeveralInsurers> {
+    let payer = |claim: &Filed<'_>| match claim.intent() {
+        Ok(Intent::Payment | Intent::Authorisation) => claim.insurer().unwrap_or_default(),
+        _ => Payer::default(),
+    };
+    payer::select(&Vec::from_iter(claims.iter().map(payer)), chosen)
+}
+
+/// An [`Invoice`] cannot express a correction, so it would be paid in addition to the earlier claim.
 fn check_first(claim: &Element<'_>) -> Result<(), Refusal> {
-    for related in claim.elements("related")? {
-        let replaces = |code: &String| code.ends_with("|prior") || code.ends_with("|replaces");
-        if codes::of(&related, "relationship")?.iter().any(replaces) {
-            return Err(related.refuse("replaces a claim: appeal against that one, or leave this out if it was never handed in"));
-        }
+    if correction::read(claim)?.0 == Action::Original {
+        return Ok(());
     }
-    Ok(())
+    let why = "replaces a claim or voids it: read it with `Filed::submission`";
+    Err(claim.elements("related")?.first().unwrap_or(claim).refuse(why))
+}
+
+fn stated_use(claim: &Element<'_>) -> Result<Use, Refusal> {
+    match claim.text("use")?.as_deref() {
+        None | Some("claim") => Ok(Use::Payment),
+        Some("preauthorization") => Ok(Use::Authorisation),
+        Some("predetermination") => Ok(Use::Nothing("its use is predetermination")),
+        Some(_) => Err(claim.refuse("has an unknown use; `claim` is paid")),
+    }
+}
+
+/// The parts of a submission that a void does not have.
+fn content(claim: &Element<'_>, tariff: &Tariff) -> Result<Submission, Refusal> {
+    unsupported::check(claim, tariff)?;
+    let services = lines::read(claim, tariff)?;
+    let charged = services.iter().map(|it| it.charge).sum();
+    let other_payer = other_payer::read(claim, charged, &tariff.currency)?;
+    let (payee, providers) = payee::read(claim)?;
+    let claim_type =
+        codes::labels(claim, "type")?.into_iter().find(|it| CLAIM_TYPES.contains(&it.as_str()));
+    Ok(Submission { services, other_payer, payee, providers, claim_type, ..Submission::default() })
 }
 
 // === impl Filed ===
@@ -77,8 +121,85 @@ impl<'a> Filed<'a> {
         self.whose.as_ref().map_err(Refusal::clone)
     }
 
+    /// The insurer that it is addressed to.
+    pub fn insurer(&self) -> Result<Payer, Refusal> {
+        Payer::of(&self.element()?)
+    }
+
     /// What it asks of the insurer.
+    pub fn intent(&self) -> Result<Intent, Refusal> {
+        let claim = self.element()?;
+        let is_draft = claim.text("status")?.as_deref() == Some("draft");
+        let intent = match self.by_status_and_use()? {
+            Use::Payment => Intent::Payment,
+            Use::Authorisation => Intent::Authorisation,
+            Use::Nothing(_) if !is_draft && stated_use(&claim)? == Use::Payment => Intent::Payment,
+            Use::Nothing(why) => return Ok(Intent::Skip(why)),
+        };
+        if correction::is_superseded(&claim)? {
+            return Ok(Intent::Skip("it says that another claim has replaced it"));
+        }
+        if !insurance::is_self_pay(&claim)? {
+            return self.insurer().map(|_| intent);
+        }
+        match correction::read(&claim) {
+            Ok((Action::Replace, _)) => Err(claim.refuse_field("insurance", "is self-pay in a replacement: if the earlier claim was sent to the insurer, void it")),
+            _ => Ok(Intent::Skip(SELF_PAY)),
+        }
+    }
+
+    /// The original claim, replacement or void. Refused unless its intent is [`Intent::Payment`].
+    pub fn submission(&self, tariff: &Tariff) -> Result<Submission, Refusal> {
+        let claim = self.element()?;
+        if self.intent()? != Intent::Payment {
+            return Err(claim.refuse(NO_PAYMENT));
+        }
+        let (action, replaces) = correction::read(&claim)?;
+        let content =
+            if action == Action::Void { Submission::default() } else { content(&claim, tariff)? };
+        let number = match (identity::number(&claim)?, action, replaces.first()) {
+            (Some(number), ..) => number,
+            (None, Action::Void, Some(target)) => target.clone(),
+            (None, Action::Void, None) if claim.field("item").is_some() => {
+                content_number(&lines::read(&claim, tariff)?)
+            }
+            (None, Action::Void | Action::Replace, None) => {
+                return Err(claim.refuse_field(
+                    "identifier",
+                    "is missing, so the claim to replace or cancel is not known",
+                ));
+            }
+            (None, ..) => content_number(&content.services),
+        };
+        let has_identifier = !identity::identifiers(&claim)?.is_empty();
+        let (aliases, created) = (identity::aliases(&claim)?, identity::created(&claim)?);
+        Ok(Submission { number, has_identifier, aliases, action, replaces, created, ..content })
+    }
+
+    /// The services in it that need prior authorisation, with their dates and units.
+    pub fn requested_services(&self, tariff: &Tariff) -> Result<Vec<RequestedService>, Refusal> {
+        let claim = self.element()?;
+        if let Intent::Skip(why) = self.intent()? {
+            return Err(claim.refuse(format_args!("requests nothing: {why}")));
+        }
+        if correction::read(&claim)?.0 != Action::Original {
+            return Err(claim.refuse("replaces or voids a request: withdraw that authorisation, and send a request without `related`"));
+        }
+        unsupported::check(&claim, tariff)?;
+        lines::requested(&claim, tariff)
+    }
+
+    /// Like [`Self::intent`], for programs that cannot void a claim.
     pub fn purpose(&self) -> Result<Use, Refusal> {
+        match self.by_status_and_use()? {
+            nothing @ Use::Nothing(_) => Ok(nothing),
+            stated => {
+                Ok(if let Intent::Skip(why) = self.intent()? { Use::Nothing(why) } else { stated })
+            }
+        }
+    }
+
+    pub(super) fn by_status_and_use(&self) -> Result<Use, Refusal> {
         let claim = self.element()?;
         if let Some(line) = self.twin {
             let why = format!("stands in line {line} too, with another status or content");
@@ -91,31 +212,41 @@ impl<'a> Filed<'a> {
             Some("entered-in-error") => return Ok(Use::Nothing("its status is entered-in-error")),
             Some(_) => return Err(claim.refuse("has an unknown status; `active` is paid")),
         }
-        match claim.text("use")?.as_deref() {
-            None | Some("claim") => Ok(Use::Payment),
-            Some("preauthorization") => Ok(Use::Authorisation),
-            Some("predetermination") => Ok(Use::Nothing("its use is predetermination")),
-            Some(_) => Err(claim.refuse("has an unknown use; `claim` is paid")),
-        }
+        stated_use(&claim)
     }
 
     /// What is to be paid; refused if it is not for [`Use::Payment`].
+    ///
+    /// A correction, a secondary claim and a payment to the subscriber are refused too. [`Self::submission`] reads them.
     pub fn invoice(&self, tariff: &Tariff) -> Result<Invoice, Refusal> {
         let claim = self.element()?;
         if self.purpose()? != Use::Payment {
-            return Err(claim.refuse("asks for no payment, by its status or its use"));
+            return Err(claim.refuse(NO_PAYMENT));
         }
+        let invoice = self.charges(tariff)?;
+        let why = "affects the payment: read the claim with `Filed::submission`";
+        match content(&claim, tariff)? {
+            Submission { other_payer: Some(_), .. } => Err(claim.refuse_field("insurance", why)),
+            Submission { payee: Payee::Subscriber, .. } => Err(claim.refuse_field("payee", why)),
+            _ => Ok(invoice),
+        }
+    }
+
+    /// The services and their charges, whoever pays them.
+    pub(super) fn charges(&self, tariff: &Tariff) -> Result<Invoice, Refusal> {
+        let claim = self.element()?;
         check_first(&claim)?;
-        let services = items::services(&claim, tariff)?;
+        let billed = items::billed(&claim, tariff)?.into_iter().flat_map(|(_, billed)| billed);
+        let services = billed.map(|it| it.service).collect();
         let (from, until) = days::of(&claim)?;
         Ok(Invoice { id: self.resource.id.to_owned(), from, until, services })
     }
 
     /// The codes in it that the plan pays only if they were authorised.
     pub fn to_authorise(&self, tariff: &Tariff) -> Result<Vec<String>, Refusal> {
-        let mut codes = items::ruled(&self.element()?, tariff)?;
-        codes.retain(|code| tariff.rule(code).is_some_and(|rule| rule.authorisation));
-        Ok(codes)
+        let items = items::ruled_by_item(&self.element()?, tariff)?;
+        let ruled = items.into_iter().flat_map(|(_, ruled)| ruled).map(|(code, _)| code);
+        Ok(codes::distinct(ruled.filter(|code| tariff.needs_authorisation(code))))
     }
 
     pub(super) fn element(&self) -> Result<Element<'a>, Refusal> {

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use carecord_health::claims::outcome::{CODES_MAX, DIAGNOSES_MAX, LINES_MAX, UNITS_MAX};
+use carecord_health::claims::outcome::{CODES_MAX, LINES_MAX, UNITS_MAX};
 
 use super::field::{Element, Refusal};
 use super::{Service, Tariff, codes, price};
+use crate::fhir::code_systems::with_fhir_url;
 
 /// The lists in which the parts of an item stand, and theirs.
 const DETAILS: [&str; 2] = ["detail", "subDetail"];
@@ -24,30 +25,56 @@ struct Item<'a> {
 /// A claim's diagnoses or procedures: the codes of each, by its number.
 type Numbered = BTreeMap<u32, Vec<String>>;
 
+/// Each item of a claim, with what was read from it.
+type ByItem<'a, T> = Vec<(Element<'a>, Vec<T>)>;
+
+/// A service, and where it comes from.
+pub(super) struct Billed<'a> {
+    pub(super) service: Service,
+    /// Its codes as the claim spells them.
+    pub(super) written: Vec<String>,
+    /// Its own element, the groups that it is part of, and the details that are billed with it.
+    pub(super) elements: Vec<Element<'a>>,
+}
+
 /// What a claim asks to be paid for.
-pub(super) fn services(claim: &Element<'_>, tariff: &Tariff) -> Result<Vec<Service>, Refusal> {
+pub(super) fn billed<'a>(
+    claim: &Element<'a>,
+    tariff: &Tariff,
+) -> Result<ByItem<'a, Billed<'a>>, Refusal> {
     let diagnoses = diagnoses(claim, tariff)?;
     let mut items = items(claim, tariff)?;
     items.iter_mut().try_for_each(|item| item.price(tariff))?;
     share_total(claim, &mut items, tariff)?;
     let linked = items.iter().any(|item| item.element.field("diagnosisSequence").is_some());
-    let mut services = Vec::new();
+    let (mut billed, mut count) = (Vec::new(), 0);
     for item in items {
         let all = match linked {
             true => linked_to(&item.element, "diagnosis", &diagnoses)?,
             false => diagnoses.values().flatten().cloned().collect(),
         };
-        // Only what is excluded decides, so that is what a line has room for first.
-        let mut diagnoses = codes::distinct(codes::excluded(&all, tariff).into_iter().chain(all));
-        diagnoses.truncate(DIAGNOSES_MAX);
-        item.bill(&diagnoses, &mut services)?;
+        let element = item.element.clone();
+        let services = item.bill(&codes::of_diagnoses(&all, tariff), &[])?;
+        count += services.len();
+        if count > LINES_MAX {
+            return Err(
+                element.refuse(format_args!("brings the claim to more than {LINES_MAX} services"))
+            );
+        }
+        billed.push((element, services));
     }
-    Ok(services)
+    Ok(billed)
 }
 
-/// The codes for which the plan has rules; prices and days are not looked at.
-pub(super) fn ruled(claim: &Element<'_>, tariff: &Tariff) -> Result<Vec<String>, Refusal> {
-    Ok(codes::distinct(items(claim, tariff)?.iter().flat_map(Item::all_ruled)))
+/// The codes for which the plan has rules, each with the element whose quantity counts. Prices and days are not read.
+pub(super) fn ruled_by_item<'a>(
+    claim: &Element<'a>,
+    tariff: &Tariff,
+) -> Result<ByItem<'a, (String, Element<'a>)>, Refusal> {
+    Ok(items(claim, tariff)?
+        .iter()
+        .map(|it| (it.element.clone(), it.counted(&it.element)))
+        .collect())
 }
 
 fn items<'a>(claim: &Element<'a>, tariff: &Tariff) -> Result<Vec<Item<'a>>, Refusal> {
@@ -158,7 +185,9 @@ impl<'a> Item<'a> {
             }
         }
         let codes = codes::of(&element, "productOrService")?;
-        Ok(Self { ruled: codes::ruled(&codes, tariff), codes, element, charge: None, details })
+        let ruled =
+            codes::ruled(&[codes.clone(), codes::of(&element, "revenue")?].concat(), tariff);
+        Ok(Self { ruled, codes, element, charge: None, details })
     }
 
     fn check_coded(&self, tariff: &Tariff) -> Result<(), Refusal> {
@@ -187,6 +216,19 @@ impl<'a> Item<'a> {
         self.ruled.iter().cloned().chain(self.details.iter().flat_map(Self::all_ruled)).collect()
     }
 
+    /// A detail without a quantity has that of its group.
+    fn counted(&self, group: &Element<'a>) -> Vec<(String, Element<'a>)> {
+        let counted = if self.element.field("quantity").is_some() { &self.element } else { group };
+        let own = codes::distinct(self.ruled.clone()).into_iter().map(|it| (it, counted.clone()));
+        let below = self.details.iter().flat_map(|detail| detail.counted(counted));
+        own.chain(below.filter(|(code, _)| !self.ruled.contains(code))).collect()
+    }
+
+    fn all_elements(&self) -> Vec<Element<'a>> {
+        let below = self.details.iter().flat_map(Self::all_elements);
+        [self.element.clone()].into_iter().chain(below).collect()
+    }
+
     /// The details that the plan has rules for, out of a group that is nothing but their sum; else their rules hold for all of it.
     fn take_apart(&mut self) -> Vec<Self> {
         let sum = |details: &[Self]| Some(details.iter().filter_map(|detail| detail.charge).sum());
@@ -201,9 +243,13 @@ impl<'a> Item<'a> {
         apart
     }
 
-    fn bill(mut self, diagnoses: &[String], services: &mut Vec<Service>) -> Result<(), Refusal> {
+    fn bill(
+        mut self,
+        diagnoses: &[String],
+        groups: &[Element<'a>],
+    ) -> Result<Vec<Billed<'a>>, Refusal> {
         let apart = self.take_apart();
-        let ruled = self.all_ruled();
+        let (ruled, elements) = (self.all_ruled(), [groups, &self.all_elements()].concat());
         let (element, charge) = (self.element, self.charge.unwrap_or(0));
         let units = price::units(&element)?;
         if units.is_none() && !ruled.is_empty() && charge > 0 {
@@ -211,15 +257,17 @@ impl<'a> Item<'a> {
                 "has a quantity that is not 1 to {UNITS_MAX} whole units, and the plan pays by the unit"
             )));
         }
-        let codes = codes::distinct(self.codes.into_iter().map(codes::usual).chain(ruled));
+        let codes = codes::distinct(self.codes.iter().map(|it| with_fhir_url(it)).chain(ruled));
         if codes.len() > CODES_MAX {
             return Err(element.refuse(format_args!("has more than {CODES_MAX} codes")));
         }
-        if services.len() == LINES_MAX {
-            return Err(element.refuse(format_args!("is one service more than {LINES_MAX}")));
-        }
         let units = units.unwrap_or(1);
-        services.push(Service { codes, diagnoses: diagnoses.to_vec(), charge, units });
-        apart.into_iter().try_for_each(|detail| detail.bill(diagnoses, services))
+        let service = Service { codes, diagnoses: diagnoses.to_vec(), charge, units };
+        let mut billed = vec![Billed { service, written: self.codes, elements }];
+        let groups = [groups, &[element]].concat();
+        for detail in apart {
+            billed.extend(detail.bill(diagnoses, &groups)?);
+        }
+        Ok(billed)
     }
 }

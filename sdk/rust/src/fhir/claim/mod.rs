@@ -1,7 +1,7 @@
 //! FHIR R4 claims, as far as a plan needs them.
 //!
 //! ```text
-//! Document ─▶ filed: whose claim, and what for ─▶ Filed::invoice under a plan's Tariff ─▶ Invoice ─▶ Person::bill
+//! Document ─▶ filed: whose claim, and what for ─▶ Filed::submission under a plan's Tariff ─▶ Submission
 //! ```
 //!
 //! Each claim is read by itself, so a bad one stops no other; its [`Refusal`] names claim, field and line.
@@ -9,19 +9,35 @@
 
 mod billing;
 mod codes;
+mod correction;
 mod days;
 mod field;
 mod filed;
+mod identity;
+mod insurance;
 mod invoice;
 mod items;
+mod lines;
+mod other_payer;
+mod party;
+mod payee;
+mod payer;
 mod price;
+mod submission;
 mod tariff;
+mod unsupported;
 mod whose;
 
 pub use billing::{Billing, Claim, Item, Paid, billing};
 pub use field::Refusal;
-pub use filed::{Filed, Use, filed};
+pub(super) use filed::CLAIM_TYPES;
+pub use filed::{Filed, Use, filed, select_insurer};
 pub use invoice::{Invoice, Service};
+pub(super) use lines::{BODY_SITE, SUB_SITE};
+pub use payer::{Payer, SeveralInsurers};
+pub use submission::{
+    Action, Intent, OtherPayment, Payee, RequestedService, ServiceLine, Submission,
+};
 pub use tariff::Tariff;
 pub use whose::Whose;
 

@@ -1,3 +1,7 @@
+mod corrections;
+mod payers;
+mod services;
+
 use carecord_health::claims::terms::{Schedule, Service as Rule, tag};
 use serde_json::{Value, json};
 
@@ -64,6 +68,20 @@ fn told(file: &Value) -> String {
         }
         Err(refusal) => refusal,
     }
+}
+
+fn submitted(file: &Value) -> Result<Submission, String> {
+    filed(&document(file))[0].submission(&tariff(&[SURGERY])).map_err(|refusal| refusal.to_string())
+}
+
+#[track_caller]
+fn assert_refused(fields: Value, expected: &str) {
+    let said = submitted(&claim(fields)).unwrap_err();
+    assert!(said.contains(expected), "{said}");
+}
+
+fn coded(system: &str, code: &str) -> Value {
+    json!({"coding": [{"system": system, "code": code}]})
 }
 
 fn of_items(items: &[Value]) -> String {
@@ -301,9 +319,17 @@ fn of_hl7s_examples_sixteen_ask_for_their_sums_and_one_for_an_authorisation() {
                 660150=8000 660151=21400 660152=23540 760150=6000 760151=9000 760152=15500 \
                 860150=7500 960150=12500 960151=12500 MED-00050=1250000";
     for (id, sum) in sums.split_whitespace().filter_map(|pair| pair.split_once('=')) {
-        let invoice = filed(&open(id))[0].invoice(&tariff(&[])).unwrap();
+        let invoice = filed(&open(id))[0].charges(&tariff(&[])).unwrap();
         let asked: u64 = invoice.services.iter().map(|service| service.charge).sum();
         assert_eq!(asked.to_string(), sum, "{id}");
+        let expected = match id {
+            "100156" => Err("Claim.payee.type".to_owned()),
+            "660152" => Err("Claim.insurance[0].claimResponse".to_owned()),
+            _ => Ok(invoice),
+        };
+        assert_eq!(filed(&open(id))[0].invoice(&tariff(&[])).map_err(|it| it.field), expected);
+        let submission = filed(&open(id))[0].submission(&tariff(&[])).map_err(|it| it.field);
+        assert_eq!(submission.map(|it| Invoice { id: id.to_owned(), ..it.invoice() }), expected);
     }
     let document = open("100153");
     let claim = &filed(&document)[0];

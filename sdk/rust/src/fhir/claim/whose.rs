@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::field::{Element, Refusal};
+use super::party::identifier as number;
 use crate::fhir::read::{Document, Resource, Target};
 
 /// The patient of a claim, as far as its file tells.
@@ -105,12 +106,6 @@ impl<'a> Patients<'a> {
 fn numbers(document: &Document, patient: Resource<'_>) -> Result<Vec<String>, Refusal> {
     let identifiers = Element::of(document, patient)?.elements("identifier")?;
     identifiers.iter().filter_map(|it| number(it).transpose()).collect()
-}
-
-/// `system|value`.
-fn number(identifier: &Element<'_>) -> Result<Option<String>, Refusal> {
-    let system = identifier.text("system")?.unwrap_or_default();
-    Ok(identifier.text("value")?.map(|value| format!("{system}|{value}")))
 }
 
 /// The same for a resource however it is indented.

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use carecord_health::ids::Id;
+use carecord_sdk::spreadsheet::table::{self, Row, SEPARATORS};
 
-use super::table::{self, Row, SEPARATORS};
 use super::{Links, is_patient};
 
 /// A line number, and what is wrong in that line.
@@ -53,7 +53,17 @@ fn rows(text: &str) -> Vec<Row> {
             })
             .count()
     };
-    table::rows(text, SEPARATORS.into_iter().rev().max_by_key(score).unwrap_or(','))
+    let separator = SEPARATORS.into_iter().rev().max_by_key(score).unwrap_or(',');
+    table::rows(text, separator).filter_map(unless_comment).collect()
+}
+
+fn unless_comment(mut row: Row) -> Option<Row> {
+    // A line that somebody added with another separator.
+    if let [only] = &row.cells[..] {
+        row.cells = only.split(SEPARATORS).map(table::trimmed).collect();
+    }
+    let is_comment = row.cells.iter().find(|it| !it.is_empty())?.starts_with('#');
+    (!is_comment).then_some(row)
 }
 
 /// The person and the mark in the first two cells, in either order.

@@ -1,0 +1,60 @@
+//! Amounts and reasons in the adjudication categories of FHIR and of CARIN Blue Button.
+
+use std::collections::BTreeSet;
+
+use carecord_health::claims::api::{ClaimAmounts, ExplainedLine, LineReason};
+use serde_json::{Value, json};
+
+use super::Report;
+use super::json::{concept, money};
+use crate::fhir::reasons;
+
+const FHIR: &str = "http://terminology.hl7.org/CodeSystem/adjudication";
+const CARIN: &str = "http://hl7.org/fhir/us/carin-bb/CodeSystem/C4BBAdjudication";
+const CARIN_KINDS: &str =
+    "http://hl7.org/fhir/us/carin-bb/CodeSystem/C4BBAdjudicationDiscriminator";
+const CARC: &str = "https://x12.org/codes/claim-adjustment-reason-codes";
+const REASONS: &str = "urn:carecord:claim-reason";
+
+/// System, code and amount.
+type Category = (&'static str, &'static str, fn(&ClaimAmounts) -> u64);
+
+const CATEGORIES: [Category; 10] = [
+    (FHIR, "submitted", |it| it.submitted),
+    (FHIR, "eligible", |it| it.allowed),
+    (FHIR, "copay", |it| it.copay),
+    (FHIR, "deductible", |it| it.deductible),
+    (CARIN, "coinsurance", |it| it.coinsurance),
+    (CARIN, "noncovered", |it| it.uncovered),
+    (CARIN, "memberliability", |it| it.patient),
+    (CARIN, "discount", |it| it.write_off),
+    (CARIN, "priorpayerpaid", |it| it.other_payer),
+    (FHIR, "benefit", |it| it.insurer),
+];
+
+/// The sum in each category. An undecided claim has only its charge, because a benefit of zero would read as a denial.
+pub(super) fn amounts(report: &Report<'_>, parts: &[&ClaimAmounts]) -> Vec<Value> {
+    let entry = |(system, code, amount): &Category| {
+        let sum = parts.iter().map(|it| amount(it)).fold(0, u64::saturating_add);
+        json!({"category": concept(system, code), "amount": money(sum, report.currency)})
+    };
+    let known = CATEGORIES.iter().filter(|it| report.explanation.decided || it.1 == "submitted");
+    known.map(entry).collect()
+}
+
+/// The amounts and the reasons of the lines of one item.
+pub(super) fn of_lines(report: &Report<'_>, lines: &[ExplainedLine]) -> Vec<Value> {
+    let mut entries = amounts(report, &Vec::from_iter(lines.iter().map(|it| &it.amounts)));
+    let all = BTreeSet::from_iter(lines.iter().flat_map(|it| it.reasons.iter().copied()));
+    entries.extend(all.into_iter().filter(|it| *it != LineReason::Covered).map(reason));
+    entries
+}
+
+fn reason(reason: LineReason) -> Value {
+    let word = reason.as_str();
+    let standard = reasons::carc(word).map(|code| json!({"system": CARC, "code": code}));
+    json!({
+        "category": concept(CARIN_KINDS, "adjustmentreason"),
+        "reason": {"coding": [standard, {"system": REASONS, "code": word}], "text": reasons::text(word)},
+    })
+}

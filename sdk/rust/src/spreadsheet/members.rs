@@ -1,0 +1,151 @@
+//! An insurer's member list.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::RowError;
+use super::dates::{self, DateOrder, Dates};
+use super::sheet::{Cell, Column, Layout, Sheet};
+use super::table::Row;
+use crate::words::{is_one_of, mentions, words};
+
+const PATIENT: Column = Column {
+    name: "patient",
+    synonyms: "patient patientid user username userid carecordid ledgerid pseudonym",
+    fallbacks: "member id patientname membername name",
+};
+const NUMBER: Column = Column {
+    name: "member number",
+    synonyms: "membernumber memberno membernr membernum memberid membershipnumber membershipno \
+               membershipid versichertennummer versichertennr mitgliedsnummer mitgliedsnr",
+    fallbacks: "insurancenumber insuranceid subscriberid subscribernumber policynumber policyno",
+};
+const FROM: Column = Column {
+    name: "from",
+    synonyms: "from fromdate datefrom start startdate starts begin begindate firstday effective \
+               effectivedate effectivefrom validfrom coverfrom coveredfrom coveragefrom coverstart \
+               coveragestart coverstartdate coveragestartdate von beginn gültigab gültigvon",
+    fallbacks: "",
+};
+const UNTIL: Column = Column {
+    name: "until",
+    synonyms: "until untildate to todate dateto through thru end enddate ends lastday expiry expirydate \
+               expires expirationdate terminationdate termdate effectiveto validto validuntil coverto \
+               coveruntil covereduntil coverageto coverageuntil coverend coverageend coverenddate \
+               coverageenddate bis ende gültigbis",
+    fallbacks: "",
+};
+const LAYOUT: Layout = Layout {
+    columns: &[PATIENT, NUMBER, FROM, UNTIL],
+    required: 1,
+    label: |header| header.replace(" #", " number"),
+    hint: "name the columns patient, member number, from and until, and remove others. All rows are enrolled in one plan",
+};
+
+/// One period of cover.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MemberRow {
+    /// The line of the file in which the row begins, from 1.
+    pub row: usize,
+    /// The patient's user name or id.
+    pub patient: String,
+    /// The insurer's number for this person. Patients with the same number are one person.
+    pub member_number: Option<String>,
+    /// The first day of cover, in days since 1970.
+    pub from: Option<i64>,
+    /// The last day of cover, in days since 1970.
+    pub until: Option<i64>,
+}
+
+/// Reads each row on its own. The whole file is refused if its columns or its date order are in doubt.
+pub fn members(
+    bytes: &[u8],
+    order: Option<DateOrder>,
+) -> Result<Vec<Result<MemberRow, RowError>>, RowError> {
+    let sheet = Sheet::read(bytes, &LAYOUT)?;
+    sheet.check_unread(|header, values| objection(&sheet, header, values))?;
+    let dates = Dates::new(&[sheet.values(&FROM), sheet.values(&UNTIL)].concat(), order);
+    let mut cells =
+        sheet.rows.iter().flat_map(|row| [sheet.cell(row, &FROM), sheet.cell(row, &UNTIL)]);
+    if let Some(cell) = cells.find(|it| dates.day(it.text).is_err()) {
+        let hint = "give --date-order dmy or --date-order mdy, or write dates as 2027-01-31";
+        return Err(cell.refuse(
+            "is ambiguous: the file does not show whether the day or the month comes first",
+            hint,
+        ));
+    }
+    let rows = Vec::from_iter(sheet.rows.iter().map(|row| member(&sheet, row, &dates)));
+    check_numbers(&sheet, rows.iter().flatten())?;
+    Ok(rows)
+}
+
+fn member(sheet: &Sheet, row: &Row, dates: &Dates) -> Result<MemberRow, RowError> {
+    sheet.check_width(row)?;
+    let [patient, number, first, last] =
+        [PATIENT, NUMBER, FROM, UNTIL].map(|it| sheet.cell(row, &it));
+    let name = patient
+        .identifier()?
+        .ok_or_else(|| patient.refuse("is empty", "give the patient's user name or id"))?;
+    let member_number = number.identifier()?.map(str::to_owned);
+    // Patients who shared a placeholder would share a deductible.
+    if member_number.as_ref().is_some_and(|it| {
+        is_one_of(it, "tbd tba tbc unknown pending new")
+            || words(it).concat().trim_matches(['0', 'x']).is_empty()
+    }) {
+        return Err(number.refuse("is a placeholder", "leave the cell empty if there is no number"));
+    }
+    let (from, until) = (day(first, dates)?, day(last, dates)?);
+    if from.zip(until).is_some_and(|(from, until)| until < from) {
+        return Err(last.refuse("is before `from`", "give the first and the last day of cover"));
+    }
+    Ok(MemberRow { row: row.line, patient: name.to_owned(), member_number, from, until })
+}
+
+fn day(cell: Cell<'_>, dates: &Dates) -> Result<Option<i64>, RowError> {
+    match dates.day(cell.text) {
+        Ok(day) if day.is_some() || cell.text.is_empty() => Ok(day),
+        _ => Err(cell.refuse(
+            "is not a valid date",
+            "format the column as dates with four-digit years, such as 2027-01-31",
+        )),
+    }
+}
+
+fn objection(sheet: &Sheet, header: &str, values: &[&str]) -> Option<&'static str> {
+    let lacks = |column: Column| sheet.heading(&column).text.is_empty();
+    let is_personal = mentions(header, "birth dob born geburt phone mobile");
+    let is_number = words(header).last().is_some_and(|it| is_one_of(it, "id no nr"))
+        || mentions(header, "number nummer");
+    let counts_rows = (1usize..).zip(values).all(|(place, it)| it.parse() == Ok(place));
+    if is_one_of(header, "plan planid planname product tarif") {
+        (BTreeSet::from_iter(values).len() > 1).then_some("names several plans")
+    } else if is_one_of(header, "status active action") {
+        let is_active = |it: &&str| is_one_of(it, "active aktiv enrolled add new yes y true 1");
+        (!values.iter().all(is_active)).then_some("has a value other than `active`")
+    } else if is_personal {
+        None
+    } else if values.iter().any(|it| dates::parse(it).is_some()) && (lacks(FROM) || lacks(UNTIL)) {
+        Some("is not recognised, and may have dates of cover")
+    } else {
+        (is_number && !counts_rows && lacks(NUMBER))
+            .then_some("is not recognised, and may have member numbers")
+    }
+}
+
+/// A number links patients as one person, so it must not be that of a family's policy.
+fn check_numbers<'a>(
+    sheet: &Sheet,
+    rows: impl Iterator<Item = &'a MemberRow>,
+) -> Result<(), RowError> {
+    let may_be_shared = mentions(sheet.heading(&NUMBER).text, "insurance subscriber policy");
+    let mut first = BTreeMap::new();
+    for row in rows.filter(|it| may_be_shared && it.member_number.is_some()) {
+        let earlier = *first.entry(&row.member_number).or_insert(row);
+        if earlier.patient != row.patient {
+            let cause =
+                format!("another patient has the same policy number in row {}", earlier.row);
+            let hint = "give each person their own number, in a column named `member number`";
+            return Err(RowError::new(row.row, cause, hint));
+        }
+    }
+    Ok(())
+}
