@@ -40,7 +40,7 @@ export async function check(work, launch = browser) {
   console.log(JSON.stringify({ figure, wrong: [...new Set(stage.wrong)] }));
 }
 
-class Stage {
+export class Stage {
   wrong = [];
   /** What nobody but its readers may learn. */
   secrets = [];
@@ -62,7 +62,7 @@ class Stage {
   }
 
   secret(text) {
-    this.secrets.push(text);
+    this.secrets.push(...text.split("\n"));
     return text;
   }
 
