@@ -8,7 +8,7 @@ cd "$(dirname "$0")/.."
 with_node
 
 case ${GROUP:-} in
-  access | manual) default_build=debug ;; # These groups measure no speed.
+  access | claims | manual) default_build=debug ;; # These groups measure no absolute speed.
   chart) [[ ,${ONLY:-chart-growth}, = *,chart-growth,* ]] && default_build=release || default_build=debug ;; # Only this check does.
   *) default_build=release ;;
 esac
@@ -16,7 +16,10 @@ case ${BUILD:-$default_build} in
   debug)
     echo "building carecord as for 'make test' ..." >&2
     build_debug_programs
+    # Python's native library and the Rust example, for the checks of the insurer SDK.
+    cargo build --workspace --locked --lib --example day
     programs=$CARGO_TARGET_DIR/debug
+    export CARECORD_DEBUG_BUILD=$programs
     ;;
   demo)
     echo "building carecord as for 'make demo' ..." >&2

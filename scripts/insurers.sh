@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # `insurers.sh FOLDER` builds the three packages, and installs each with its example in FOLDER/LANGUAGE, where `./day` runs it.
+# If CARECORD_DEBUG_BUILD names a debug build, Python and Rust use that and are not packaged.
 set -euo pipefail
 sources=$(cd "$(dirname "$0")/.." && pwd)
 . "$sources/scripts/env.sh"
@@ -16,10 +17,18 @@ node_modules/.bin/tsc --strict --module nodenext --target es2022 day.ts
 program "$(command -v node)" "$PWD/day.js"
 
 cd ../python
+cp "$sources/sdk/python/examples/day.py" .
+cp "$sources/sdk/client/examples/day.rs" ../rust/src/main.rs
+if [ -n "${CARECORD_DEBUG_BUILD:-}" ]; then
+  cp -r "$sources/sdk/python/carecord" .
+  cp "$CARECORD_DEBUG_BUILD/libcarecord_native.so" carecord/_native.abi3.so
+  program python3 "$PWD/day.py"
+  cp "$CARECORD_DEBUG_BUILD/examples/day" ../rust
+  exit
+fi
 "$sources/scripts/python.sh" wheel "$PWD"
 python3 -m venv venv
 venv/bin/pip install --quiet --disable-pip-version-check --no-index carecord-*.whl
-cp "$sources/sdk/python/examples/day.py" .
 program "$PWD/venv/bin/python" "$PWD/day.py"
 
 cd ../rust
@@ -36,7 +45,6 @@ tokio = { version = "1", features = ["macros", "rt"] }
 [profile.dev]
 debug = false
 END
-cp "$sources/sdk/client/examples/day.rs" src/main.rs
 cp "$sources/Cargo.lock" .
 cargo build --quiet --target-dir "$CARECORD_CACHE/outside-target"
 cp "$CARECORD_CACHE/outside-target/debug/day" .

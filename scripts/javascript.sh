@@ -18,7 +18,7 @@ case $1 in
   test) node --test --test-concurrency=1 --test-timeout=600000 --test-reporter=spec sdk/{javascript,systems}/test/*.test.js portal/test/*.test.js ;;
   check)
     install portal
-    install "$2"
+    [ ! -f "$2/package.json" ] || install "$2"
     node "$2/checks/$3.js"
     ;;
   compat) node sdk/javascript/scripts/compat.js "$2" sdk/javascript ;;

@@ -20,6 +20,7 @@ mod catch_up;
 mod certificates;
 mod chart;
 mod chart_growth;
+mod claims;
 mod clean_clone;
 mod configuration;
 mod discovery;
@@ -75,6 +76,7 @@ mod watch;
 mod wiped_orderer;
 
 pub(super) use access_model::peer_if_asked;
+pub(super) use claims::clerk_if_asked;
 
 /// Every check of every group.
 pub(super) fn all() -> Vec<Check> {
@@ -142,6 +144,7 @@ pub(super) fn all() -> Vec<Check> {
         access_model::CHECKS,
         chart::CHECKS,
         chart_growth::CHECKS,
+        claims::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];

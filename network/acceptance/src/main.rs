@@ -35,7 +35,8 @@ use carecord::error::Outcome;
 use carecord::output::Output;
 
 fn main() -> ExitCode {
-    writer::if_asked().or_else(checks::peer_if_asked).unwrap_or_else(run::main)
+    let child = writer::if_asked().or_else(checks::peer_if_asked).or_else(checks::clerk_if_asked);
+    child.unwrap_or_else(run::main)
 }
 
 /// What a check is given.

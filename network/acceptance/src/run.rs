@@ -22,7 +22,13 @@ const REPORT: &str = "CARECORD_REPORT";
 const STATUS: &str = "CARECORD_STATUS";
 const REPORT_FILE: &str = "acceptance.json";
 /// Checks that `GROUP` also selects under a second name: check, group.
-const SECOND_GROUPS: [(&str, &str); 1] = [("released", "access")];
+const SECOND_GROUPS: [(&str, &str); 5] = [
+    ("released", "access"),
+    ("claims-released", "privacy"),
+    ("insurers-day", "claims"),
+    ("sdk-insurer", "claims"),
+    ("bystander", "claims"),
+];
 
 /// Result of one check.
 #[derive(Debug, Serialize)]

@@ -26,8 +26,6 @@ use crate::{Check, Context, Finding};
 use attempts::{Attempts, People};
 
 const PATIENCE: Duration = Duration::from_secs(120);
-/// The PyPI package, at the version that the check was written with.
-const FHIR_RESOURCES: &str = "fhir.resources==8.3.0";
 const OPERATIONS: usize = 300;
 /// Entries that are proven.
 const PROOFS: usize = 20;
@@ -130,7 +128,7 @@ fn planted(file: &[u8], other: &[u8]) -> Vec<Vec<u8>> {
 }
 
 async fn events(context: &Context) -> Outcome<Finding> {
-    let python = outside::python("fhir.resources", FHIR_RESOURCES).await?;
+    let python = outside::python("fhir.resources", outside::FHIR_RESOURCES).await?;
     let trial = Trial::up(context, "audit-events", DEMO).await?;
     let people = People::registered(&trial).await?;
     let attempts = Attempts::random(&people, context.scaled(OPERATIONS, 40)).await?;

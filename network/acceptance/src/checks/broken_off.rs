@@ -7,7 +7,7 @@ use carecord::clock::now_unix_s;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::session::{from_sdk, retry};
-use carecord::state::{read_text, replace_file};
+use carecord::state::replace_file;
 use carecord_health::vocabulary::Purpose;
 use carecord_sdk::fhir::date::date;
 use serde_json::{Value, json};
@@ -26,6 +26,8 @@ pub(super) const CHECKS: &[Check] = &[Check {
 const KILLS: u32 = 20;
 const RECORDS: usize = 4;
 const CLAIMS: usize = 12;
+/// Four fifths of each claim.
+const INSURER_PAYS: u64 = 1_000;
 const DAY_S: i64 = 86_400;
 const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -55,8 +57,8 @@ async fn broken_off(context: &Context) -> Outcome<Finding> {
     let stored = RECORDS + added;
     let ok = opened == stored && decided == CLAIMS && shared > stored;
     let figure = format!(
-        "3 commands killed {KILLS} times each: {opened} of {stored} records open, {decided} of {CLAIMS} decisions in the \
-         insurer's books, {shared} records open to a new doctor"
+        "3 commands killed {KILLS} times each: {opened} of {stored} records open, {decided} of {CLAIMS} claims decided \
+         once and right, {shared} records open to a new doctor"
     );
     Ok(Finding::new(figure, ok))
 }
@@ -103,7 +105,7 @@ impl Desk {
         Ok(opened)
     }
 
-    /// Hands claims in and decides them; how many decisions the insurer can prove.
+    /// Submits claims and decides them. Returns how many were decided once, with the right amount.
     async fn claims(&self) -> Outcome<usize> {
         let (plan, books) = (self.path("plan.json"), self.path("books.json"));
         let clerk = ["--as", "insurer-clerk"];
@@ -124,9 +126,11 @@ impl Desk {
             let _ = self.trial.carecord(&decide).run(Duration::from_millis(20) * moment).await;
         }
         self.run(&decide).await?;
-        let books: Value = serde_json::from_str(&read_text(Path::new(&books))?)
-            .map_err(|error| Failure::new(Code::Short, error).at(&books))?;
-        Ok(books["decided"].as_array().map_or(0, Vec::len))
+        let list = [&["claim", "list", "-o", "json"], &with_plan[..], &clerk].concat();
+        let listed: Value = serde_json::from_str(&self.trial.run(&list, PATIENCE).await?.out)
+            .map_err(|error| Failure::new(Code::Short, error))?;
+        let is_right = |it: &&Value| it["round"] == 1 && it["totals"]["insurer"] == INSURER_PAYS;
+        Ok(listed["claims"].as_array().into_iter().flatten().filter(is_right).count())
     }
 
     fn path(&self, name: &str) -> String {

@@ -33,6 +33,9 @@ const SIZES: &[usize] = &[
     174 * (256 << 10) + 1,
 ];
 
+/// The PyPI package, at the version that the checks were written with.
+pub(super) const FHIR_RESOURCES: &str = "fhir.resources==8.3.0";
+
 pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "wraps-pyhpke",

@@ -3,8 +3,7 @@
 mod bystander;
 mod judge;
 mod many_circles;
-mod old_claims;
-mod town;
+pub(super) mod town;
 
 use crate::Check;
 
@@ -15,13 +14,6 @@ pub(super) const CHECKS: &[Check] = &[
         goal: "Without bilateral channels, an observer with two other members' disks infers 95 % of the facts about claims. With \
                them, it finds no amount, claim or proposal, and at most 18 of 24 insurers and 28 of 40 volumes",
         work: |context| Box::pin(bystander::check(context)),
-    },
-    Check {
-        name: "claims-released",
-        group: "privacy",
-        goal: "Claims that 0.1.0 stored, adjudicated or not, are adjudicated and paid on their channel once an extra endorser is \
-               named",
-        work: |context| Box::pin(old_claims::check(context)),
     },
     Check {
         name: "many-circles",

@@ -13,8 +13,6 @@ use crate::{Check, Context, Finding};
 const REQUESTS: usize = 100_000;
 /// Random runs after each of whose steps the indexes are compared.
 const RUNS: usize = 100;
-/// The PyPI package, at the version that the check was written with.
-const FHIR_RESOURCES: &str = "fhir.resources==8.3.0";
 const PATIENCE: Duration = Duration::from_secs(600);
 /// Fields without which no Consent is one.
 const REQUIRED: u64 = 3;
@@ -98,7 +96,7 @@ async fn consents(context: &Context) -> Outcome<Finding> {
     let _ = std::fs::remove_file(&file);
     let variable = ("CARECORD_CONSENTS", file.display().to_string());
     let finding = suite::run(context, CONSENTS, &[variable]).await?;
-    let python = outside::python("fhir.resources", FHIR_RESOURCES).await?;
+    let python = outside::python("fhir.resources", outside::FHIR_RESOURCES).await?;
     let script = outside::folder().join("read_consents.py");
     let said = Program::new(python).args([&script, &file]).succeed(PATIENCE).await?;
     let answer = outside::answer(&said.out)?;

@@ -27,8 +27,9 @@ pub(super) const IN_FLIGHT: usize = 31;
 const HOSPITAL: &str = "HospitalA";
 const HOSPITAL_MSP: &str = "HospitalAMSP";
 const CONSENT_S: i64 = 86_400;
-/// The cover begins and ends with what the ledger takes: the test data go back a lifetime.
-const COVER: (i64, i64) = (-25_567, 40_000);
+/// The test data go back a lifetime. The cover ends this many days ago, so that a second plan can follow it.
+const COVER_ENDED_DAYS_AGO: i64 = 4;
+const COVER_FROM: i64 = -25_567;
 
 /// Terms as the bundles' explanations of benefit apply them: 80 % of whatever is asked.
 const COINSURANCE_BPS: u32 = 2_000;
@@ -128,7 +129,7 @@ async fn insured(
     patient: Person,
 ) -> Outcome<(Person, Membership)> {
     let failed = |error: carecord_sdk::Error| from_sdk(&error);
-    let (from, until) = COVER;
+    let (from, until) = (COVER_FROM, now_unix_s() / 86_400 - COVER_ENDED_DAYS_AGO);
     let member = retry(|| clerk.enroll(&insurance.plan, patient.id(), from, until)).await;
     let member = member.map_err(failed)?;
     let consent = now_unix_s() + CONSENT_S;

@@ -14,14 +14,14 @@ use crate::trial::Trial;
 const PATIENCE: Duration = Duration::from_secs(300);
 
 /// Each organisation `X` has the peer `x` and the user `registrar-X`, a hospital `doctor-X`, an insurer `clerk-X`.
-pub(super) struct Town {
-    pub(super) trial: Trial,
+pub(crate) struct Town {
+    pub(crate) trial: Trial,
     /// Where files lie.
-    pub(super) desk: PathBuf,
+    pub(crate) desk: PathBuf,
 }
 
 impl Town {
-    pub(super) async fn up(
+    pub(crate) async fn up(
         context: &Context,
         name: &str,
         hospitals: &[&str],
@@ -33,7 +33,7 @@ impl Town {
     }
 
     /// What a command answers.
-    pub(super) async fn run(&self, line: &str) -> Outcome<Value> {
+    pub(crate) async fn run(&self, line: &str) -> Outcome<Value> {
         let words = Vec::from_iter(line.split_whitespace().chain(["-o", "json"]));
         let said = self
             .trial

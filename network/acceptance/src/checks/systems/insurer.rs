@@ -6,12 +6,14 @@ use std::time::{Duration, Instant};
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
+use carecord::state::read_text;
 use carecord_client::insurer::{ClaimFilter, Decision, Insurer, Options, connect};
-use carecord_sdk::fhir::claim::Paid;
+use carecord_sdk::fhir::claim::{Billing, Paid};
+use serde_json::Value;
 
 use super::{people, run};
 use crate::checks::insurers_day::day::is_equal;
-use crate::checks::insurers_day::office::{books, bundles, items};
+use crate::checks::insurers_day::office::{self, bundles, items};
 use crate::program::{Program, Started};
 use crate::suite::sources;
 use crate::trial::{DEMO, Trial};
@@ -19,6 +21,9 @@ use crate::{Context, Finding};
 
 const EXAMPLES: [(&str, &str); 3] =
     [("typescript", "day.ts"), ("python", "day.py"), ("rust", "src/main.rs")];
+/// The plan stands for all of Synthea's insurers.
+const SUBMIT: &str =
+    "claim submit --insurer private --insurer medicare --insurer medicaid --as doctor-a";
 const LINES_MAX: usize = 40;
 const PATIENTS: usize = 31;
 const KILLS: usize = 10;
@@ -52,8 +57,11 @@ pub(super) async fn days(context: &Context) -> Outcome<Finding> {
         figures.push(format!("{language} in {lines} lines: {}", finding.figure));
         ok &= finding.ok && lines <= LINES_MAX;
     }
-    let finding = Finding::new(figures.join("; "), ok)
+    let mut finding = Finding::new(figures.join("; "), ok)
         .remark(format!("each was killed {KILLS} times, and each side's peer once"));
+    if std::env::var_os("CARECORD_DEBUG_BUILD").is_some() {
+        finding = finding.remark("Python and Rust ran from the debug build, not from packages");
+    }
     Ok(context.scale_remark(finding, "fewer patients"))
 }
 
@@ -126,7 +134,7 @@ impl Day {
         for at in patients {
             let more =
                 [&files[at].display().to_string(), "--plan", &self.plan, "--patient", &patient(at)];
-            let said = run(&self.trial, "claim submit --as doctor-a", &more).await?;
+            let said = run(&self.trial, SUBMIT, &more).await?;
             for claim in said["claims"].as_array().into_iter().flatten() {
                 let [id, filed] = ["id", "filed"].map(|it| claim[it].as_str().unwrap_or_default());
                 let paid = books[at].paid.get(filed.trim_start_matches("claim "));
@@ -173,6 +181,22 @@ impl Day {
             ok,
         ))
     }
+}
+
+/// The claims that must reach the insurer: all except those that the patient pays.
+fn books(patients: usize) -> Outcome<Vec<Billing>> {
+    let mut books = office::books(patients)?;
+    for (book, file) in books.iter_mut().zip(bundles(patients)?) {
+        let bundle: Value = serde_json::from_str(&read_text(&file)?).map_err(short)?;
+        let resources = bundle["entry"].as_array().into_iter().flatten().map(|it| &it["resource"]);
+        for self_paid in
+            resources.filter(|it| it["insurance"][0]["coverage"]["display"] == "no_insurance")
+        {
+            book.claims.retain(|claim| self_paid["id"] != claim.id);
+            book.paid.retain(|id, _| self_paid["id"] != *id);
+        }
+    }
+    Ok(books)
 }
 
 /// Waits while the program runs.

@@ -1,0 +1,266 @@
+//! The reference calculator: the rules of `docs/concepts/claims.md`, for one member.
+//!
+//! It imports nothing of the product. It keeps no accumulators and reverses nothing: whatever is used up is summed anew from the
+//! decisions that stand.
+
+use crate::checks::claims::scenario::{
+    Action, Authorisation, Claim, Cover, Day, Event, Fee, Line, Plan,
+};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Member {
+    pub(super) covers: Vec<Cover>,
+    pub(super) authorisations: Vec<Authorisation>,
+    /// In the order of first receipt.
+    pub(super) claims: Vec<Entry>,
+    /// The numbers of voids that came before their claims.
+    early_voids: Vec<String>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Entry {
+    pub(super) claim: Claim,
+    pub(super) state: State,
+    /// The day on which each line counts as received.
+    received: Vec<Day>,
+    decision: Vec<Priced>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum State {
+    Waiting,
+    Decided,
+    Pended,
+    Denied,
+    Voided,
+}
+
+/// A decided line.
+#[derive(Clone, Debug)]
+struct Priced {
+    line: Line,
+    rule: &'static str,
+    insurer: i64,
+    patient: i64,
+    deductible: i64,
+    out_of_pocket: i64,
+    /// For each unit that was authorised, the index of its authorisation.
+    authorised: Vec<usize>,
+}
+
+const UNCOVERED: [&str; 3] = ["other plan", "no coverage", "partly covered"];
+
+impl Member {
+    pub(super) fn apply(&mut self, event: &Event, today: Day) {
+        match event {
+            Event::Enrol(cover) => self.covers.push(*cover),
+            Event::Renew { until, .. } => {
+                if let Some(last) = self.covers.last_mut() {
+                    last.until = *until;
+                }
+            }
+            Event::ChangePlan(cover) => {
+                self.end_cover(cover.from - 1);
+                self.covers.push(*cover);
+            }
+            Event::Terminate { last_day, .. } => self.end_cover(*last_day),
+            Event::Authorise(authorisation) => self.authorisations.push(*authorisation),
+            Event::Submit(claim) => self.submit(claim, today),
+            Event::Void(claim) => self.set_state(claim, State::Voided),
+            Event::Act(Action::Deny, claim) => self.set_state(claim, State::Denied),
+            Event::Act(Action::Pend, claim) => self.set_state(claim, State::Pended),
+            Event::Act(_, claim) => self.set_state(claim, State::Waiting),
+        }
+    }
+
+    fn end_cover(&mut self, last_day: Day) {
+        self.covers.retain(|cover| cover.from <= last_day);
+        for cover in &mut self.covers {
+            cover.until = cover.until.min(last_day);
+        }
+    }
+
+    fn submit(&mut self, claim: &Claim, today: Day) {
+        match self.claims.iter_mut().find(|it| it.claim.number == claim.number) {
+            Some(entry) if claim.version > entry.claim.version => {
+                let received = |new: &Line| {
+                    let old = entry.claim.lines.iter().zip(&entry.received);
+                    let same = old.filter(|(old, _)| old.from == new.from || old.code == new.code);
+                    same.map(|(_, day)| *day).min().unwrap_or(today)
+                };
+                entry.received = claim.lines.iter().map(received).collect();
+                (entry.claim, entry.state) = (claim.clone(), State::Waiting);
+            }
+            None if !self.early_voids.contains(&claim.number) => self.claims.push(Entry {
+                claim: claim.clone(),
+                state: State::Waiting,
+                received: vec![today; claim.lines.len()],
+                decision: Vec::new(),
+            }),
+            _ => {}
+        }
+    }
+
+    fn set_state(&mut self, claim: &Claim, state: State) {
+        let Some(entry) = self.claims.iter_mut().find(|it| it.claim.number == claim.number) else {
+            return self.early_voids.push(claim.number.clone());
+        };
+        entry.state = state;
+        if state != State::Waiting {
+            entry.decision.clear();
+        }
+    }
+
+    /// Decides the claims that wait or whose coverage has changed. Returns the rule that applied to each line.
+    pub(super) fn decide(&mut self, plans: &[Plan], next_year: Day) -> Vec<&'static str> {
+        let mut rules = Vec::new();
+        for at in 0..self.claims.len() {
+            let Entry { claim, state, received, decision } = self.claims[at].clone();
+            let has_changed = |it: &Priced| {
+                self.gap(claim.plan, &it.line) != UNCOVERED.contains(&it.rule).then_some(it.rule)
+            };
+            if decision.iter().any(has_changed) {
+                rules.push("coverage changed after the decision");
+            } else if state != State::Waiting {
+                continue;
+            }
+            self.claims[at].state = State::Decided;
+            self.claims[at].decision.clear();
+            for (line, received) in claim.lines.iter().zip(received) {
+                let priced = self.price(&plans[claim.plan], &claim, line, received, next_year);
+                rules.push(priced.rule);
+                self.claims[at].decision.push(priced);
+            }
+        }
+        rules
+    }
+
+    pub(super) fn plan_on(&self, day: Day) -> Option<usize> {
+        self.covers.iter().find(|it| it.from <= day && day <= it.until).map(|it| it.plan)
+    }
+
+    /// Why the plan does not cover the line's days, if it does not.
+    pub(super) fn gap(&self, plan: usize, line: &Line) -> Option<&'static str> {
+        let has_gap = || (line.from..=line.until).any(|day| self.plan_on(day) != Some(plan));
+        match self.plan_on(line.from) {
+            None => Some("no coverage"),
+            Some(other) if other != plan => Some("other plan"),
+            _ => (line.units > 1 && has_gap()).then_some("partly covered"),
+        }
+    }
+
+    fn price(
+        &self,
+        plan: &Plan,
+        claim: &Claim,
+        line: &Line,
+        received: Day,
+        next_year: Day,
+    ) -> Priced {
+        let fee = plan.fees.iter().find(|fee| fee.code == line.code);
+        let authorised = fee.filter(|it| it.authorisation).map(|_| self.free_units(claim, line));
+        let (rule, patient) = match self.gap(claim.plan, line) {
+            Some("no coverage") => ("no coverage", line.charge),
+            Some(rule) => (rule, 0),
+            _ if self.is_duplicate(claim, line) => ("duplicate", 0),
+            _ if received > line.until + plan.filing_days => ("late", 0),
+            _ if fee.is_some_and(|it| it.excluded) => ("excluded", line.charge),
+            _ if fee.is_none() && !plan.covers_unscheduled => ("not in the schedule", line.charge),
+            _ if authorised.as_ref().is_some_and(Vec::is_empty) => ("unauthorised", 0),
+            _ => return self.share(plan, fee, line, authorised, next_year),
+        };
+        let (line, authorised) = (line.clone(), Vec::new());
+        Priced { line, rule, insurer: 0, patient, deductible: 0, out_of_pocket: 0, authorised }
+    }
+
+    fn share(
+        &self,
+        plan: &Plan,
+        fee: Option<&Fee>,
+        line: &Line,
+        authorised: Option<Vec<usize>>,
+        next_year: Day,
+    ) -> Priced {
+        let used = |part: fn(&Priced) -> i64| -> i64 {
+            let same_year = |it: &&Priced| (it.line.from < next_year) == (line.from < next_year);
+            self.decided().filter(same_year).map(part).sum()
+        };
+        let deductible_left = (plan.deductible - used(|it| it.deductible)).max(0);
+        let maximum_left = (plan.out_of_pocket_max - used(|it| it.out_of_pocket)).max(0);
+        let units = authorised.as_ref().map_or(line.units, |it| it.len() as i64);
+        let charge = line.charge * units / line.units;
+        let allowed = fee.map_or(charge, |it| charge.min(it.allowed * units));
+        let copay = fee.map_or(0, |it| it.copay.min(allowed));
+        let applies = fee.is_none_or(|it| it.deductible);
+        let deductible = if applies { deductible_left.min(allowed - copay) } else { 0 };
+        let hundredths = (allowed - copay - deductible) * plan.coinsurance_percent;
+        let uncapped = copay + deductible + (hundredths as f64 / 100.0).round_ties_even() as i64;
+        let patient = uncapped.min(maximum_left);
+        let rule = if units < line.units {
+            "units exceeded"
+        } else if patient < uncapped {
+            "out-of-pocket maximum"
+        } else if line.from >= next_year {
+            "covered in the next year"
+        } else {
+            "covered"
+        };
+        Priced {
+            line: line.clone(),
+            rule,
+            insurer: allowed - patient,
+            patient,
+            deductible: (patient - copay).clamp(0, deductible),
+            out_of_pocket: patient,
+            authorised: authorised.unwrap_or_default(),
+        }
+    }
+
+    fn decided(&self) -> impl Iterator<Item = &Priced> {
+        self.claims.iter().flat_map(|entry| &entry.decision)
+    }
+
+    fn is_duplicate(&self, claim: &Claim, line: &Line) -> bool {
+        let is_other =
+            |it: &&Entry| it.claim.hospital == claim.hospital && it.claim.number != claim.number;
+        self.claims.iter().filter(is_other).flat_map(|it| &it.decision).any(|it| {
+            (it.line.code, it.line.modifier, it.line.from) == (line.code, line.modifier, line.from)
+                && !UNCOVERED.contains(&it.rule)
+                && !["duplicate", "late", "unauthorised"].contains(&it.rule)
+        })
+    }
+
+    /// The authorisations that the line's units take, one entry for each unit.
+    fn free_units(&self, claim: &Claim, line: &Line) -> Vec<usize> {
+        let mut free = Vec::new();
+        for (at, it) in self.authorisations.iter().enumerate() {
+            let is_within = it.from <= line.from && line.until <= it.until;
+            if is_within && (it.hospital, it.plan) == (claim.hospital, claim.plan) {
+                let taken = self.decided().flat_map(|it| &it.authorised).filter(|it| **it == at);
+                free.extend(vec![at; it.units as usize - taken.count()]);
+            }
+        }
+        free.sort_by_key(|at| self.authorisations[*at].until);
+        free.truncate(line.units as usize);
+        free
+    }
+
+    /// What the insurer owes a hospital for this member.
+    pub(super) fn due(&self, hospital: usize) -> i64 {
+        self.claims.iter().filter(|it| it.claim.hospital == hospital).map(|it| it.shares().0).sum()
+    }
+}
+
+impl Entry {
+    pub(super) fn rules(&self) -> Vec<&str> {
+        self.decision.iter().map(|it| it.rule).collect()
+    }
+
+    /// The insurer's share and the patient's. A first insurer's payment relieves the patient first.
+    pub(super) fn shares(&self) -> (i64, i64) {
+        let insurer: i64 = self.decision.iter().map(|it| it.insurer).sum();
+        let patient: i64 = self.decision.iter().map(|it| it.patient).sum();
+        let other = self.claim.other_payer.unwrap_or(0);
+        ((insurer + patient - other).clamp(0, insurer), (patient - other).max(0))
+    }
+}

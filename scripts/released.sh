@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# `released.sh COMMIT` prints the path of that commit's program, for checks that measure no speed.
+# It reuses a server build if the cache has one. Otherwise it builds the commit once, without optimisation.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. scripts/env.sh
+program=$CARECORD_CACHE/$1/dist/carecord
+[ -x "$program" ] || program=$CARECORD_CACHE/$1/debug/carecord
+if [ ! -x "$program" ]; then
+  echo "building carecord $1 (minutes, once) ..." >&2
+  sources=$(mktemp -d)
+  trap 'rm -r "$sources"' EXIT
+  # The releases share their dependencies' builds. New file times make cargo rebuild the workspace's own crates.
+  git archive "$1" | tar --extract --touch --directory "$sources"
+  target=$CARECORD_CACHE/released-target
+  (cd "$sources" && scripts/setup.sh >&2 && CARGO_INCREMENTAL=0 cargo build --quiet --locked -p carecord --bin carecord --target-dir "$target" \
+    --config 'profile.dev.debug=false' --config 'profile.dev.package."*".opt-level=0')
+  install -D "$target/debug/carecord" "$program"
+fi
+echo "$program"
