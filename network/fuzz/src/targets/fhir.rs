@@ -1,8 +1,9 @@
-//! FHIR files: the reader, charts, de-identification, consents, claims, dates and amounts.
+//! FHIR files: the reader, charts, de-identification, consents, claims, dates and amounts. Also the CSV files of claims.
 
 mod charts;
 mod claims;
 mod consent;
+mod spreadsheets;
 
 use bytes::Bytes;
 use carecord_health::ids::Id;
@@ -23,6 +24,8 @@ pub const TARGET: Target = Target {
         }),
         Way::new("amount", Flat, money, || texts(&["12.345", "1.5e3"])),
         Way::new("claims", Json, claims::read, claims::seeds),
+        Way::new("members", Flat, spreadsheets::members, || texts(&[spreadsheets::MEMBERS])),
+        Way::new("fees", Flat, spreadsheets::fees, || texts(&[spreadsheets::FEES])),
     ],
 };
 

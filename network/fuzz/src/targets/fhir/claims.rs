@@ -1,4 +1,4 @@
-//! Claims become invoices under a plan's tariff.
+//! Claims become submissions and invoices under a plan's tariff.
 
 use std::sync::LazyLock;
 
@@ -6,7 +6,9 @@ use bytes::Bytes;
 use carecord_health::claims::outcome::{CODES_MAX, DIAGNOSES_MAX, LINES_MAX, UNITS_MAX};
 use carecord_health::claims::terms::{AMOUNT_MAX, Schedule, Service as Rule, tag};
 use carecord_sdk::fhir::amount::Currency;
-use carecord_sdk::fhir::claim::{Filed, Invoice, Tariff, billing, filed};
+use carecord_sdk::fhir::claim::{
+    Action, Filed, Invoice, Payee, Tariff, billing, filed, select_insurer,
+};
 use carecord_sdk::fhir::read::Document;
 use serde_json::Value;
 
@@ -33,7 +35,9 @@ static TARIFF: LazyLock<Tariff> = LazyLock::new(|| {
 pub(super) fn read(file: &Bytes) -> Option<()> {
     taken(billing(str::from_utf8(file).ok()?));
     let document = taken(Document::read(file))?;
-    let invoices: Vec<Invoice> = filed(&document).iter().filter_map(invoice).collect();
+    let claims = filed(&document);
+    taken(select_insurer(&claims, &[]));
+    let invoices: Vec<Invoice> = claims.iter().filter_map(invoice).collect();
     let alone =
         serde_json::from_slice::<Value>(file).ok().filter(|it| it["resourceType"] == "Claim");
     if let (Some(claim), [invoice]) = (alone, &invoices[..]) {
@@ -42,11 +46,30 @@ pub(super) fn read(file: &Bytes) -> Option<()> {
     invoices.first().map(drop)
 }
 
-/// What is taken is within the contract's limits, and hides no code that needs authorisation.
+/// Only a plain claim is also read as an invoice, and then with the same charges.
 fn invoice(claim: &Filed<'_>) -> Option<Invoice> {
-    let _ = (claim.name(), taken(claim.whose()));
+    let _ = (claim.name(), taken(claim.whose()), taken(claim.requested_services(&TARIFF)));
     let to_authorise = taken(claim.to_authorise(&TARIFF));
-    let invoice = taken(claim.invoice(&TARIFF))?;
+    let plain = taken(claim.invoice(&TARIFF)).inspect(|it| check(it, to_authorise.as_deref()));
+    let Some(submission) = taken(claim.submission(&TARIFF)) else { return plain };
+    let (invoice, action) = (submission.invoice(), submission.action);
+    let charged = |of: &Invoice| of.services.iter().map(|it| it.charge).sum::<u64>();
+    let is_plain = (action, submission.payee, submission.other_payer)
+        == (Action::Original, Payee::Provider, None);
+    assert_eq!(plain.as_ref().map(charged), is_plain.then(|| charged(&invoice)));
+    assert!(
+        !submission.number.is_empty() && submission.services.iter().all(|it| it.from <= it.until)
+    );
+    assert!(
+        submission
+            .other_payer
+            .is_none_or(|it| it.paid + it.remaining.unwrap_or(0) <= charged(&invoice))
+    );
+    (action != Action::Void).then_some(invoice).inspect(|it| check(it, to_authorise.as_deref()))
+}
+
+/// What is accepted is within the contract's limits, and hides no code that needs authorisation.
+fn check(invoice: &Invoice, to_authorise: Option<&[String]>) {
     assert!(invoice.from <= invoice.until && (1..=LINES_MAX).contains(&invoice.services.len()));
     for service in &invoice.services {
         assert!(service.charge <= AMOUNT_MAX && (1..=UNITS_MAX).contains(&service.units));
@@ -54,9 +77,8 @@ fn invoice(claim: &Filed<'_>) -> Option<Invoice> {
         assert!(service.diagnoses.len() <= DIAGNOSES_MAX);
     }
     for code in to_authorise.expect("what can be paid can be authorised") {
-        assert!(invoice.services.iter().any(|service| service.codes.contains(&code)), "{code}");
+        assert!(invoice.services.iter().any(|service| service.codes.contains(code)), "{code}");
     }
-    Some(invoice)
 }
 
 /// Each service may be rounded by a cent.
