@@ -68,7 +68,6 @@ pub(crate) async fn fill(
     seeder.step("studies", studies::publish_and_invite(seeder, &portal.path())).await?;
     seeder.step("monitoring", monitoring::measure(seeder)).await?;
     seeder.step("claim", claim::submit_and_adjudicate(seeder, run)).await?;
-    seeder.step("statement", claim::deliver_statement(seeder, &portal.path())).await?;
     progress.done("messages, appointments, studies and a claim");
     Ok(())
 }

@@ -1,16 +1,13 @@
 //! Alice's insurance, and the adjudicated claim for her last check-up.
 
-use std::path::Path;
-
 use futures::channel::oneshot;
 use serde_json::{Value, json};
 
+use super::RunCommand;
 use super::fhir::term;
-use super::seeder::{Seeder, ledger};
-use super::{RunCommand, private};
+use super::seeder::Seeder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::session::Session;
 use crate::state::{read_text, replace_file};
 
 /// As much stack as a command has when it runs by itself.
@@ -28,9 +25,9 @@ const CREATE_PLAN: &str =
 const ENROL: &str = "claim enroll alice --plan @plan.json --back 180 --as insurer-clerk";
 /// Each of these is idempotent.
 const CLAIM: [&str; 4] = [
-    "consent grant --to insurer-clerk --purpose HPAYMT --days 365 --as alice",
+    "consent grant --to Insurer --purpose HPAYMT --days 365 --as alice",
     "claim submit @claim.json --patient alice --plan @plan.json --as doctor-a",
-    "claim adjudicate --plan @plan.json --books @books.json --as insurer-clerk",
+    "claim adjudicate --plan @plan.json --as insurer-clerk",
     "claim clear --all --as insurer-clerk",
 ];
 
@@ -45,27 +42,6 @@ pub(super) async fn submit_and_adjudicate(seeder: &Seeder, run: RunCommand) -> O
     }
     for line in CLAIM {
         seeder.step(line, command(seeder, run, line)).await?;
-    }
-    Ok(())
-}
-
-/// The ledger has only a commitment to the amounts. Alice sees them once she has the insurer's statement.
-pub(super) async fn deliver_statement(seeder: &Seeder, portal: &Path) -> Outcome<()> {
-    let path = seeder.files.join("books.json");
-    let books: Value = serde_json::from_str(&read_text(&path)?)
-        .map_err(|error| Failure::new(Code::File, error).at(path.display()))?;
-    let (outcome, alice) = (&books["decided"][0]["outcome"], seeder.session.file().user("alice")?);
-    // The seeder's session may be older than the claims channel.
-    let session = Session::open(seeder.session.dir().root())?;
-    for (_, member) in session.in_circles(alice, &seeder.channel).await? {
-        let claims = ledger(|| member.claims()).await?;
-        if let Some(claim) = claims.iter().find(|it| outcome["claim"] == it.id.as_str()) {
-            let statement = json!({
-                "claim": claim.id, "outcome": claim.outcome, "currency": "USD",
-                "totals": outcome["totals"], "reasons": outcome["lines"][0]["reasons"],
-            });
-            private::save(seeder, portal, "alice", "claim-statements", &json!([statement]))?;
-        }
     }
     Ok(())
 }
@@ -99,7 +75,8 @@ fn claim(seeder: &Seeder) -> Value {
         json!({"sequence": sequence, "productOrService": service, "servicedDate": date, "net": dollars(price)})
     });
     json!({
-        "resourceType": "Claim", "id": "check-up", "status": "active", "use": "claim",
+        "resourceType": "Claim", "id": "check-up", "identifier": [{"value": "INV-20481"}],
+        "status": "active", "use": "claim",
         "type": term("claim-type", "professional"), "priority": term("processpriority", "normal"),
         "patient": {"reference": format!("Patient/{}", alice.numbers["HospitalA"])},
         "provider": {"display": seeder.catalogue.hospitals["HospitalA"].name},

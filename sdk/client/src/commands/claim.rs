@@ -1,114 +1,142 @@
-//! `carecord claim`: from the plan to the payment.
+//! `carecord claim`: argument parsing and output for [`crate::claims`].
 
+mod accumulators;
+mod adjudication;
 mod authorising;
-mod books;
-mod carrying;
-pub(crate) mod deciding;
-mod insurer;
-pub(crate) mod papers;
-pub(crate) mod paying;
+mod eligibility;
+mod explanation;
+mod listing;
+mod members;
+mod options;
+mod payees;
+mod payments;
+mod plans;
 mod provider;
+mod remittances;
+mod report;
 mod tray;
 
 use clap::{Args, Subcommand};
 
 use crate::commands::Found;
-use crate::commands::acting::{Acting, By, Nothing};
+use crate::commands::acting::By;
 use crate::error::Outcome;
 use crate::output::Output;
-
-/// Who may see a claim beside its two sides.
-#[derive(Debug, Args)]
-struct Witnesses {
-    /// Extra endorser for a plan without a circle, if the policy needs more than insurer and hospital. Its peer sees
-    /// the claim's amounts, dates and blinded codes. Repeatable.
-    #[arg(
-        long = "witness",
-        env = "CARECORD_WITNESS",
-        value_delimiter = ',',
-        value_name = "ORGANISATION"
-    )]
-    names: Vec<String>,
-}
-
-impl Witnesses {
-    fn of(&self, me: &Acting) -> Outcome<Acting> {
-        let witnesses = self.names.iter().map(|name| me.msp_of(name)).collect::<Outcome<_>>()?;
-        Ok(Acting { person: me.person.clone().with_witnesses(witnesses), ..me.clone() })
-    }
-}
 
 /// A command of the group `claim`.
 #[derive(Debug, Args)]
 #[command(subcommand_required = true, arg_required_else_help = true)]
 pub struct Claim {
     #[command(subcommand)]
-    command: Command,
+    command: Box<Command>,
 }
 
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Create an insurance plan, and write the plan file for its hospitals (insurer).
-    Plan(By<insurer::Terms>),
+    Plan(By<plans::NewPlan>),
     /// Enrol a patient as a member of a plan (insurer).
-    Enroll(By<insurer::Enroll>),
+    Enroll(By<members::Enroll>),
+    /// Enrol the members that a CSV file lists (insurer).
+    ImportMembers(By<members::Import>),
+    /// Extend a member's cover (insurer).
+    Renew(By<members::Renew>),
+    /// Move a member to another plan (insurer).
+    ChangePlan(By<members::ChangePlan>),
+    /// End a member's cover, on a past or future day (insurer).
+    Terminate(By<members::Terminate>),
+    /// List a plan's members and their periods of cover (insurer).
+    Members(By<options::Plans>),
+    /// Link one member's identities at several hospitals, so that they share one deductible (insurer).
+    Link(By<accumulators::Link>),
+    /// Show a member's cover, benefits and remaining deductible on a day.
+    Eligibility(By<eligibility::Eligibility>),
+    /// Correct a member's deductible and out-of-pocket total for a benefit year (insurer).
+    Adjust(By<accumulators::Adjust>),
     /// Request prior authorisation for a service (practitioner).
     Ask(By<authorising::Ask>),
     /// Approve or deny a prior-authorisation request (insurer).
     Authorise(By<authorising::Answer>),
-    /// Submit the claims in a FHIR file (practitioner).
+    /// List a member's prior authorisations, with their periods and units.
+    Authorisations(By<authorising::List>),
+    /// Withdraw a prior authorisation (insurer or practitioner).
+    WithdrawAuthorisation(By<authorising::Withdraw>),
+    /// Submit the claims, replacements and voids in a FHIR file (practitioner).
     Submit(By<provider::Submit>),
-    /// List your claims (patient, practitioner or insurer).
-    List(By<Nothing>),
-    /// Adjudicate the submitted claims of a plan (insurer).
-    Adjudicate(By<insurer::BooksAt>),
-    /// Appeal against the decision on a claim.
+    /// Cancel a claim (practitioner or insurer).
+    Void(By<adjudication::Change>),
+    /// Appeal against the decision on a claim (patient or practitioner).
     Appeal(By<provider::Appeal>),
+    /// List your claims (patient, practitioner or insurer).
+    List(By<listing::List>),
+    /// Show a claim's amounts and reasons per line, its payments and its history.
+    Show(By<options::NamedClaim>),
+    /// Export the decision on a claim as a FHIR ClaimResponse or ExplanationOfBenefit.
+    Export(By<explanation::Export>),
+    /// Adjudicate the waiting claims of a plan (insurer).
+    Adjudicate(By<adjudication::Adjudicate>),
+    /// Put a claim on hold until it is reopened (insurer).
+    Pend(By<adjudication::Pend>),
+    /// Deny a claim with a reason (insurer).
+    Deny(By<adjudication::Deny>),
+    /// Queue a pended, denied or adjudicated claim for a new decision (insurer).
+    Reopen(By<adjudication::Change>),
     /// Release a flagged claim for payment, such as one that the patient did not sign (insurer).
-    Clear(By<insurer::Flagged>),
-    /// Pay the adjudicated claims of a plan, in one remittance per practitioner (insurer).
-    Remit(By<insurer::BooksAt>),
-    /// Write a member's deductible and out-of-pocket accumulators for transfer between hospitals (insurer).
-    Carry(By<carrying::Carry>),
-    /// Sign transferred accumulators, so that they count towards your deductible at this hospital (patient).
-    Sign(By<carrying::Sign>),
+    Clear(By<adjudication::Clear>),
+    /// Pay the adjudicated claims of a plan to their payees, and offset overpayments (insurer).
+    Remit(By<payments::Remit>),
+    /// List remittances, or show their claim numbers and amounts, also as CSV.
+    Remittance(By<remittances::Remittances>),
+    /// List what payees owe the insurer.
+    Overpayments(By<options::OptionalPlans>),
+    /// Record that a payee has returned an overpayment (insurer).
+    Refund(By<payments::Refund>),
+    /// Set or list who is paid for your hospital's claims (registrar).
+    Payee(By<payees::Payee>),
+    /// Link a member's identities, and write their accumulators for programs of version 0.2.0 (insurer).
+    Carry(By<accumulators::Carry>),
+    /// Sign the accumulators that `claim carry` wrote. Only programs of version 0.2.0 need this (patient).
+    Sign(By<accumulators::Sign>),
 }
-
-// === impl Claim ===
 
 impl Claim {
     /// Runs it.
     pub async fn run(self, output: Output, found: Found) -> Outcome<()> {
-        match self.command {
+        match *self.command {
             Command::Plan(by) => {
-                by.act(output, async |me, step| insurer::plan(me, step, found).await).await
+                by.act(output, async |me, step| plans::create(me, step, found).await).await
             }
-            Command::Enroll(by) => by.act(output, insurer::enroll).await,
+            Command::Enroll(by) => by.act(output, members::enroll).await,
+            Command::ImportMembers(by) => by.act(output, members::import).await,
+            Command::Renew(by) => by.act(output, members::renew).await,
+            Command::ChangePlan(by) => by.act(output, members::change_plan).await,
+            Command::Terminate(by) => by.act(output, members::terminate).await,
+            Command::Members(by) => by.act(output, members::list).await,
+            Command::Link(by) => by.act(output, accumulators::link).await,
+            Command::Eligibility(by) => by.act(output, eligibility::show).await,
+            Command::Adjust(by) => by.act(output, accumulators::adjust).await,
             Command::Ask(by) => by.act(output, authorising::ask).await,
             Command::Authorise(by) => by.act(output, authorising::authorise).await,
+            Command::Authorisations(by) => by.act(output, authorising::list).await,
+            Command::WithdrawAuthorisation(by) => by.act(output, authorising::withdraw).await,
             Command::Submit(by) => by.act(output, provider::submit).await,
-            Command::List(by) => by.act(output, list).await,
-            Command::Adjudicate(by) => by.act(output, deciding::adjudicate).await,
+            Command::Void(by) => by.act(output, adjudication::void).await,
             Command::Appeal(by) => by.act(output, provider::appeal).await,
-            Command::Clear(by) => by.act(output, insurer::clear).await,
-            Command::Remit(by) => by.act(output, paying::remit).await,
-            Command::Carry(by) => by.act(output, carrying::carry).await,
-            Command::Sign(by) => by.act(output, carrying::sign).await,
+            Command::List(by) => by.act(output, listing::list).await,
+            Command::Show(by) => by.act(output, explanation::show).await,
+            Command::Export(by) => by.act(output, explanation::export).await,
+            Command::Adjudicate(by) => by.act(output, adjudication::adjudicate).await,
+            Command::Pend(by) => by.act(output, adjudication::pend).await,
+            Command::Deny(by) => by.act(output, adjudication::deny).await,
+            Command::Reopen(by) => by.act(output, adjudication::reopen).await,
+            Command::Clear(by) => by.act(output, adjudication::clear).await,
+            Command::Remit(by) => by.act(output, payments::remit).await,
+            Command::Remittance(by) => by.act(output, remittances::show).await,
+            Command::Overpayments(by) => by.act(output, payments::overpayments).await,
+            Command::Refund(by) => by.act(output, payments::refund).await,
+            Command::Payee(by) => by.administer(output, payees::set_or_list).await,
+            Command::Carry(by) => by.act(output, accumulators::carry).await,
+            Command::Sign(by) => by.act(output, accumulators::sign).await,
         }
     }
-}
-
-async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
-    let claims = me.joined(async |person| person.claims().await).await?;
-    let columns = [
-        ("CLAIM", "/id"),
-        ("STATE", "/status"),
-        ("PATIENT", "/patient"),
-        ("PRACTITIONER", "/practitioner"),
-        ("INSURER", "/insurer"),
-        ("FLAGS", "/flags"),
-        ("HANDED IN", "/submitted"),
-    ];
-    me.list("claims", &claims, columns);
-    Ok(())
 }

@@ -7,9 +7,9 @@ mod passing;
 
 use carecord_health::consent::{FOREVER, Grant as Entry, Grantee, NewGrant, NewScope};
 use carecord_health::error as refusal;
-use carecord_health::ids::Id;
+use carecord_health::ids::{Id, MspId};
 use carecord_health::vocabulary::{Effect, Purpose, Role, Verb};
-use carecord_sdk::health::random_id;
+use carecord_sdk::health::{Person, random_id};
 use clap::{Args, Subcommand};
 use serde_json::json;
 
@@ -117,7 +117,8 @@ impl Consent {
 pub(super) struct What {
     #[command(flatten)]
     purpose: Purposeful,
-    /// The grantee: a user name or an id.
+    /// The grantee: a user name or an id. With --purpose HPAYMT it can be an insurer's organisation, which covers all
+    /// its clerks.
     #[arg(long)]
     to: String,
     /// Number of days until the grant expires.
@@ -134,33 +135,49 @@ pub(super) struct What {
     no_circle: bool,
 }
 
-async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
-    let (to, subject, output) = (&what.to, me.id_of(&what.to)?, me.output);
+/// Whom `--to` names, with their role and organisation. An organisation stands for all its present and future clerks.
+async fn reader(me: &Acting, what: &What) -> Outcome<(Grantee, Role, MspId)> {
+    let to = &what.to;
+    let subject = match (me.id_of(to), me.msp_of(to)) {
+        (Err(_), Ok(org)) if what.purpose.purpose(None)? == Purpose::Payment => {
+            let role = Role::Insurer;
+            return Ok((Grantee::Role { role, org: org.clone() }, role, org));
+        }
+        (Err(unknown), Ok(_)) => {
+            return Err(unknown.hint("name a person, or an insurer together with --purpose HPAYMT"));
+        }
+        (subject, _) => subject?,
+    };
     let reader = known_here(&me.person, &me.user, &subject).await?.ok_or_else(|| {
         Failure::foreign(refusal::ABSENT.id, Exit::NotFound, "NOT_FOUND: no such person")
             .at(to)
             .hint(format!("register them first: `carecord identity register {to}`"))
     })?;
-    let new = what.granted(Grantee::Subject { subject }, reader.role)?;
+    Ok((Grantee::Subject { subject }, reader.role, reader.msp))
+}
+
+async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
+    let (to, output) = (&what.to, me.output);
+    let (grantee, role, msp) = reader(me, what).await?;
+    let new = what.granted(grantee, role)?;
     // Records that are named lie on this channel; what is claimed lies with the claims.
     let there = match new.purposes == [Purpose::Payment]
-        && reader.role == Role::Insurer
+        && role == Role::Insurer
         && new.scope.is_none()
         && !what.no_circle
     {
         true => {
-            me.between(
-                [me.session.file().name_of(reader.msp.as_str())?, &me.user.organisation],
-                found,
-            )
-            .await?
+            me.between([me.session.file().name_of(msp.as_str())?, &me.user.organisation], found)
+                .await?
         }
         false => me.clone(),
     };
-    there.enter(&reader.id).await?;
+    if let Grantee::Subject { subject } = &new.grantee {
+        there.enter(subject).await?;
+    }
     let person = &there.person;
     let grant = there.ask(async |person| person.permit_once(&new).await).await?;
-    let keyless = person.hand_on_covered(&grant, Purpose::PatientRequest).await;
+    let keyless = deliver_keys(person, &grant).await;
     let keyless = keyless.map_err(|error| {
         from_sdk(&error)
             .hint("the grant is in force. Run the same command, or `carecord consent complete`, to deliver the missing keys")
@@ -173,6 +190,14 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
     keyless.iter().for_each(|record| output.note(&left_out(record)));
     ending::note_if_lifted(&there, None, &grant).await;
     Ok(())
+}
+
+/// Delivers the keys of the existing records that a grant covers. Returns the records to which the patient has no key.
+async fn deliver_keys(patient: &Person, grant: &Entry) -> Result<Vec<Id>, carecord_sdk::Error> {
+    match grant.grantee {
+        Grantee::Subject { .. } => patient.hand_on_covered(grant, Purpose::PatientRequest).await,
+        _ => patient.deliver_keys(Purpose::PatientRequest).await,
+    }
 }
 
 #[derive(Debug, Args)]
@@ -205,11 +230,16 @@ async fn allow_writing(me: &Acting, step: Hospital) -> Outcome<()> {
 
 async fn complete(me: &Acting, thing: Thing) -> Outcome<()> {
     let mut grants = me.gather(async |person| person.my_grants().await).await?;
-    grants.retain(|(_, it)| permits(it) && matches!(it.grantee, Grantee::Subject { .. }));
+    grants.retain(|(_, it)| {
+        permits(it)
+            && matches!(
+                it.grantee,
+                Grantee::Subject { .. } | Grantee::Role { role: Role::Insurer, .. }
+            )
+    });
     let (me, grant) =
         meant("grant", grants, |(_, grant)| grant.id.to_string(), thing.id.as_deref())?;
-    let own = Purpose::PatientRequest;
-    let keyless = me.ask(async |person| person.hand_on_covered(&grant, own).await).await?;
+    let keyless = me.ask(async |person| deliver_keys(person, &grant).await).await?;
     keyless.iter().for_each(|record| me.note(&left_out(record)));
     me.show("grant", &grant);
     Ok(())

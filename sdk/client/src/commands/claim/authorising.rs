@@ -1,133 +1,226 @@
-//! Before a service is given: the hospital asks whether it will be paid, and the insurer answers.
+//! Prior authorisation: the hospital's request, the insurer's answer, and its withdrawal.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use carecord_health::calendar;
 use carecord_health::claims::Authorisation;
-use carecord_health::claims::terms::tag;
-use carecord_health::error as refusal;
-use carecord_health::ids::Id;
+use carecord_health::claims::api::AuthorisationDetails;
 use carecord_health::vocabulary::Decision;
-use carecord_sdk::fhir::claim::Use;
+use carecord_sdk::fhir::claim::{Intent, RequestedService, Tariff};
+use carecord_sdk::fhir::date::date;
 use carecord_sdk::fhir::folder::is_named_fhir;
-use carecord_sdk::health::Person;
 use clap::Args;
+use serde_json::Value;
 
-use super::books::Books;
-use super::insurer::BooksAt;
-use super::papers::{AskedPaper, PlanPaper};
-use super::tray::{Member, Tray};
-use crate::clock::now_unix_s;
-use crate::codes::Code;
-use crate::commands::acting::Acting;
-use crate::commands::fhir::document;
-use crate::error::{Failure, Outcome};
+use super::options::{OnePlan, OptionalPlans, day, today};
+use super::report::{cell, document, plain, print, print_batch};
+use super::tray::{Selection, Tray};
+use crate::claims::{Batch, Client, Limits, RequestFile};
+use crate::commands::acting::{Acting, meant};
+use crate::commands::fhir;
+use crate::error::Outcome;
+use crate::output::table;
 
 #[derive(Debug, Args)]
-pub(in crate::commands) struct Ask {
+struct LimitOptions {
+    /// First day of service. Default: as in the file, or else today.
+    #[arg(long, value_name = "DATE", value_parser = day)]
+    from: Option<i64>,
+    /// Last day of service. Default: 90 days after the approval, or as in the file if that is later.
+    #[arg(long, value_name = "DATE", value_parser = day)]
+    until: Option<i64>,
+    /// Number of units. Default: as in the file, or else no limit.
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+    units: Option<u32>,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Ask {
     /// The service as `system|code`, or a FHIR file (.json, .ndjson) with claims whose use is preauthorization.
     code: String,
+    /// The patient: a user name or an id.
+    #[arg(long)]
+    patient: String,
     #[command(flatten)]
-    member: Member,
+    selection: Selection,
+    #[command(flatten)]
+    plan: OnePlan,
+    #[command(flatten)]
+    limits: LimitOptions,
     /// File to write the request to, for the insurer.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Debug, Args)]
-pub(in crate::commands) struct Answer {
+pub(super) struct Answer {
     /// The hospital's request file, written by `claim ask`.
     request: PathBuf,
     #[command(flatten)]
-    books: BooksAt,
+    plan: OnePlan,
+    #[command(flatten)]
+    limits: LimitOptions,
     /// Number of days from now for which the authorisation is valid.
-    #[arg(long, default_value_t = 90)]
-    days: u32,
+    #[arg(long, conflicts_with = "until")]
+    days: Option<u32>,
     /// Deny the request.
     #[arg(long)]
     deny: bool,
 }
 
-pub(super) async fn ask(me: &Acting, step: Ask) -> Outcome<()> {
-    let (paper, there) = PlanPaper::at_hospital(&step.member.plan, me).await?;
-    let (me, path) = (&there, Path::new(&step.code));
-    if step.code.contains('|') || !(is_named_fhir(path) || path.exists()) {
-        return ask_for(me, &step, &paper, &[step.code.clone()].into()).await;
+#[derive(Debug, Args)]
+pub(super) struct List {
+    /// The member: a user name or an id.
+    patient: String,
+    #[command(flatten)]
+    plans: OptionalPlans,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Withdraw {
+    /// The authorisation's id, or a unique prefix of it.
+    id: String,
+    /// The member: a user name or an id.
+    #[arg(long)]
+    patient: String,
+    /// First day on which it no longer applies. Default: today.
+    #[arg(long, value_name = "DATE", value_parser = day)]
+    from: Option<i64>,
+    #[command(flatten)]
+    plans: OptionalPlans,
+}
+
+impl LimitOptions {
+    fn or(&self, Limits { from, until, units }: Limits) -> Limits {
+        Limits {
+            from: self.from.or(from),
+            until: self.until.or(until),
+            units: self.units.or(units),
+        }
     }
-    let (document, tariff) = (document(path)?, paper.tariff()?);
-    let (mut tray, mut codes) = (Tray::new(me, path), BTreeSet::new());
-    for filed in tray.sort(&document, &step.member, Use::Authorisation)? {
-        match filed.to_authorise(&tariff) {
+}
+
+pub(super) async fn ask(me: &Acting, step: Ask) -> Outcome<()> {
+    let (client, path) = (step.plan.connect(me)?, Path::new(&step.code));
+    let tariff = client.plan()?.tariff()?;
+    if step.code.contains('|') || !(is_named_fhir(path) || path.exists()) {
+        return step.request(me, &client, named_service(me, &tariff, &step.code)).await;
+    }
+    let (document, patient) = (fhir::document(path)?, me.id_of(&step.patient)?);
+    let (mut tray, mut services) = (Tray::new(me, path), Vec::new());
+    for filed in tray.sort(&document, &patient, &step.selection, Intent::Authorisation)? {
+        match filed.requested_services(&tariff) {
             Ok(all) if all.is_empty() => tray.pass(&filed, "the plan wants none of it authorised"),
-            Ok(all) => codes.extend(all),
+            Ok(all) => services.extend(all.into_iter().map(with_limits)),
             Err(why) => tray.unread(&filed, &why),
         }
     }
-    if !codes.is_empty() {
-        ask_for(me, &step, &paper, &codes).await?;
+    let count = services.len();
+    if count > 0 {
+        step.request(me, &client, services).await?;
     }
-    tray.close(codes.len())
+    tray.close(count)
 }
 
-async fn ask_for(
-    me: &Acting,
-    step: &Ask,
-    paper: &PlanPaper,
-    codes: &BTreeSet<String>,
-) -> Outcome<()> {
-    let (insurance, patient) = (paper.insurance()?, me.id_of(&step.member.patient)?);
-    let (member, mut papers) = (paper.membership(&patient)?, Vec::new());
-    for code in codes {
-        let ask = async |person: &Person| person.ask_authorisation(&insurance, &member, code).await;
-        papers.push(AskedPaper { code: code.clone(), asked: me.change(ask).await? });
+/// The fee schedule's spellings of a code that was typed.
+fn named_service(me: &Acting, tariff: &Tariff, code: &str) -> Vec<(String, Limits)> {
+    let mut codes = tariff.codes_to_authorise(code);
+    if codes.is_empty() {
+        me.output
+            .warning("the plan needs no prior authorisation for this code. Check its spelling");
+        codes.push(code.to_owned());
     }
-    AskedPaper::write(&papers, &step.out)?;
-    show(me, &papers);
-    Ok(())
+    codes.into_iter().map(|code| (code, Limits::default())).collect()
+}
+
+fn with_limits(
+    RequestedService { code, from, until, units }: RequestedService,
+) -> (String, Limits) {
+    (code, Limits { from, until, units: Some(units) })
+}
+
+impl Ask {
+    async fn request(
+        &self,
+        me: &Acting,
+        client: &Client,
+        services: Vec<(String, Limits)>,
+    ) -> Outcome<()> {
+        let (patient, mut batch) = (me.id_of(&self.patient)?, Batch::default());
+        for (number, (code, limits)) in (1_u32..).zip(services) {
+            let request = client.request_authorisation(&patient, &code, self.limits.or(limits));
+            batch.add(&format!("service {number}"), request.await);
+        }
+        if !batch.done.is_empty() {
+            RequestFile::write(&batch.done, &self.out)?;
+        }
+        let value = one_or_more(batch.done.iter().map(|it| &it.asked.authorisation));
+        let row = |it: &RequestFile| [it.asked.authorisation.id.to_string(), plain(&it.code)];
+        print_batch(me, value, &batch, || table(["REQUEST", "SERVICE"], batch.done.iter().map(row)))
+    }
 }
 
 pub(super) async fn authorise(me: &Acting, step: Answer) -> Outcome<()> {
-    let mut plan = PlanPaper::read(&step.books.plan)?;
-    let insurance = plan.insurance()?;
-    let mut books = Books::open(me, &step.books.books)?;
-    let mut papers = AskedPaper::read(&step.request)?;
-    let is_true = |AskedPaper { code, asked }: &AskedPaper| {
-        asked.service.tag == tag(&insurance.tag_key, code) && asked.is_open()
-    };
-    if !papers.iter().all(is_true) {
-        let cause = "the service named in this request file differs from the one on the ledger";
-        return Err(Failure::new(Code::Argument, cause)
-            .at(step.request.display())
-            .hint("have the hospital send a new request with `carecord claim ask`"));
+    let (client, mut batch) = (step.plan.connect(me)?, Batch::default());
+    let decision = if step.deny { Decision::Deny } else { Decision::Permit };
+    let until = step.days.map(|days| today() + i64::from(days));
+    for request in RequestFile::read(&step.request)? {
+        let limits = step.limits.or(Limits { until, ..Limits::default() });
+        let answer = client.answer_authorisation(&request, decision, limits).await;
+        batch.add(&request.asked.authorisation.id, answer);
     }
-    for AskedPaper { asked, .. } in &mut papers {
-        let there = plan.part_for(&asked.authorisation.provider)?.desk_of(me).await?;
-        asked.authorisation = answer(&there, &asked.authorisation.id, &step).await?;
-        books.answer(asked)?;
+    if !step.deny && batch.done.iter().any(|it| it.units.is_none()) {
+        me.output.warning(
+            "an authorisation without --units pays for any number of services in its period",
+        );
     }
-    show(me, &papers);
+    let value = one_or_more(batch.done.iter().map(|it| &it.authorisation));
+    print_batch(me, value, &batch, || details_table(&batch.done))
+}
+
+fn one_or_more<'a>(all: impl Iterator<Item = &'a Authorisation>) -> Value {
+    match Vec::from_iter(all).as_slice() {
+        [one] => document("authorisation", one),
+        all => document("authorisations", &all),
+    }
+}
+
+pub(super) async fn list(me: &Acting, step: List) -> Outcome<()> {
+    let client = step.plans.connect(me)?;
+    let all = client.authorisations(&me.id_of(&step.patient)?).await?;
+    print(me, "authorisations", &all, || details_table(&all));
     Ok(())
 }
 
-async fn answer(me: &Acting, id: &Id, step: &Answer) -> Outcome<Authorisation> {
-    let decision = if step.deny { Decision::Deny } else { Decision::Permit };
-    let until = calendar::day(now_unix_s()) + i64::from(step.days);
-    match me.change(async |person| person.decide_prior_auth(id, decision, until).await).await {
-        Err(failure) if failure.is(refusal::STATE) => {
-            // It was answered before: by this command, which was interrupted, or by another worker.
-            let known = me.ask(async |person| person.authorisation(id).await).await?;
-            if known.decision == Some(decision) { Ok(known) } else { Err(failure) }
-        }
-        answered => answered,
-    }
+fn details_table(all: &[AuthorisationDetails]) -> String {
+    let row = |it: &AuthorisationDetails| {
+        [
+            it.authorisation.id.to_string(),
+            it.withdrawn.map_or_else(|| state(&it.authorisation), |_| "withdrawn").to_owned(),
+            cell(it.from.map(date)),
+            cell(it.until.map(date)),
+            it.units.map_or_else(|| "no limit".to_owned(), |units| units.to_string()),
+            cell(it.used),
+        ]
+    };
+    table(["AUTHORISATION", "STATE", "FROM", "UNTIL", "UNITS", "USED"], all.iter().map(row))
 }
 
-fn show(me: &Acting, papers: &[AskedPaper]) {
-    let all: Vec<&Authorisation> = papers.iter().map(|it| &it.asked.authorisation).collect();
-    let columns = [("AUTHORISATION", "/id"), ("ANSWER", "/decision"), ("UNTIL", "/until")];
-    match all.as_slice() {
-        [one] => me.show("authorisation", one),
-        all => me.list("authorisations", all, columns),
+pub(super) async fn withdraw(me: &Acting, step: Withdraw) -> Outcome<()> {
+    let client = step.plans.connect(me)?;
+    let all = client.authorisations(&me.id_of(&step.patient)?).await?;
+    let ids = all.into_iter().map(|it| it.authorisation.id);
+    let id = meant("authorisation", ids, ToString::to_string, Some(&step.id))?;
+    let withdrawn = client.withdraw_authorisation(&id, step.from).await?;
+    print(me, "authorisation", &withdrawn.authorisation, || {
+        format!("authorisation {id} is withdrawn from {}", date(step.from.unwrap_or_else(today)))
+    });
+    Ok(())
+}
+
+fn state(authorisation: &Authorisation) -> &'static str {
+    match authorisation.decision {
+        None => "requested",
+        Some(Decision::Permit) => "approved",
+        Some(_) => "denied",
     }
 }

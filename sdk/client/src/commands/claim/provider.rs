@@ -1,180 +1,201 @@
-//! The hospital's side, and the patient's.
+//! `claim submit` and `claim appeal`.
 
-use std::cell::Cell;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use carecord_health::calendar;
 use carecord_health::claims::Claim;
-use carecord_health::claims::terms::tag;
-use carecord_health::error as refusal;
-use carecord_health::ids::Commitment;
-use carecord_health::vocabulary::ClaimStatus;
+use carecord_health::claims::api::{ClaimQuery, ClaimState, FilingEffect};
+use carecord_health::ids::{Commitment, Id};
+use carecord_health::vocabulary::Decision;
 use carecord_proto::hash::sha256;
-use carecord_sdk::Error;
-use carecord_sdk::fhir::claim::{Filed, Invoice, Tariff, Use};
-use carecord_sdk::health::claims::{Asked, Insurance, Membership};
-use carecord_sdk::health::{Person, random_id};
+use carecord_sdk::fhir::claim::Intent;
+use carecord_sdk::health::random_id;
 use clap::Args;
-use serde_json::json;
+use serde::Serialize;
 
-use super::Witnesses;
-use super::papers::{AskedPaper, PlanPaper};
-use super::tray::{Member, Tray};
-use crate::clock::now_unix_s;
+use super::options::{OnePlan, OptionalPlans};
+use super::report::{document, plain, print};
+use super::tray::{Selection, Tray};
+use crate::claims::{Client, FilingOptions, Located, RequestFile};
 use crate::codes::Code;
-use crate::commands::acting::{Acting, Thing, meant};
-use crate::commands::fhir::document;
+use crate::commands::acting::{Acting, meant};
+use crate::commands::fhir;
 use crate::error::{Failure, Outcome};
+use crate::output::table;
 use crate::session::from_sdk;
 
 #[derive(Debug, Args)]
-pub(in crate::commands) struct Submit {
+pub(super) struct Submit {
     /// FHIR R4 file with claims: a bundle, a single resource or NDJSON.
     bundle: PathBuf,
+    /// The patient: a user name or an id.
+    #[arg(long)]
+    patient: String,
     #[command(flatten)]
-    member: Member,
-    /// Approved prior-authorisation request, written by `claim ask`. Repeatable.
-    #[arg(long = "authorised", value_name = "FILE")]
+    selection: Selection,
+    #[command(flatten)]
+    plan: OnePlan,
+    /// Number or id of the claim that the file's one claim replaces, if the file does not name it.
+    #[arg(long, value_name = "CLAIM")]
+    replaces: Option<String>,
+    /// Practitioner of your hospital who is paid. Default: the payee that the hospital has registered.
+    #[arg(long, value_name = "USER")]
+    payee: Option<String>,
+    /// Prior-authorisation request that version 0.1.0 or 0.2.0 wrote. Later ones are found automatically. Repeatable.
+    #[arg(long, value_name = "FILE")]
     authorised: Vec<PathBuf>,
-    #[command(flatten)]
-    witnesses: Witnesses,
 }
 
 #[derive(Debug, Args)]
-pub(in crate::commands) struct Appeal {
-    #[command(flatten)]
-    claim: Thing,
+pub(super) struct Appeal {
+    /// The provider's claim number, the claim's id, or a unique prefix of that id. Optional if only one claim is
+    /// decided.
+    id: Option<String>,
     /// File with the reason for the appeal. Only its hash is published, so send the file to the insurer separately.
     #[arg(long, value_name = "FILE")]
     because: PathBuf,
+    /// FHIR file with the corrected claim, whose lines replace the present ones (practitioner).
+    #[arg(long, value_name = "FILE", requires = "plan")]
+    corrected: Option<PathBuf>,
     #[command(flatten)]
-    witnesses: Witnesses,
+    plans: OptionalPlans,
+}
+
+/// A claim of the file that the ledger has accepted.
+#[derive(Serialize)]
+struct Accepted {
+    #[serde(flatten)]
+    claim: Claim,
+    /// How messages name it in the file.
+    filed: String,
+    number: String,
+    effect: FilingEffect,
+}
+
+/// The submission of one file for one member.
+struct Filing<'a> {
+    client: &'a Client,
+    patient: &'a Id,
+    options: FilingOptions,
 }
 
 pub(super) async fn submit(me: &Acting, step: Submit) -> Outcome<()> {
-    let document = document(&step.bundle)?;
-    let (paper, there) = PlanPaper::at_hospital(&step.member.plan, me).await?;
-    let me = &step.witnesses.of(&there)?;
-    let (insurance, tariff) = (paper.insurance()?, paper.tariff()?);
-    let member = paper.membership(&me.id_of(&step.member.patient)?)?;
-    let mut authorised = Vec::new();
+    let (client, patient) = (step.plan.connect(me)?, me.id_of(&step.patient)?);
+    let payee = step.payee.as_deref().map(|name| me.id_of(name)).transpose()?;
+    let mut options = FilingOptions { payee, ..FilingOptions::default() };
+    if let Some(name) = &step.replaces {
+        options.replaces = Some(client.find(name).await?.claim().id.clone());
+    }
     for path in &step.authorised {
-        authorised.extend(AskedPaper::read(path)?.into_iter().map(|paper| paper.asked));
+        options.authorised.extend(RequestFile::read(path)?.into_iter().map(|it| it.asked));
     }
-    // Before anything is stored in the patient's chart.
-    me.ask(async |person| person.check_eligibility(&member.enrolment.id).await).await?;
-    let (mut tray, mut claims) = (Tray::new(me, &step.bundle), Vec::new());
-    for filed in tray.sort(&document, &step.member, Use::Payment)? {
-        let Ok(invoice) = filed.invoice(&tariff).map_err(|why| tray.unread(&filed, &why)) else {
-            continue;
-        };
-        // Somewhere it is tomorrow already.
-        if invoice.from > calendar::day(now_unix_s()) + 1 {
-            let failure = Failure::new(Code::Argument, "its first day of service is in the future");
-            tray.untaken(
-                &filed,
-                failure.hint(
-                    "for a planned service, request prior authorisation with `carecord claim ask`",
-                ),
-            );
-            continue;
-        }
-        match hand_in(me, (&insurance, &member), &invoice, &authorised).await {
-            Err(failure) if failure.is(refusal::TAKEN) => {
-                let hint = "another claim has one of its codes for the same days. Put a service that was given twice on one claim";
-                tray.untaken(&filed, failure.hint(hint));
-            }
-            Err(failure) if failure.is(refusal::ABSENT) => {
-                let place = if me.is_in_circle() { "" } else { " --no-circle" };
-                let hint = format!(
-                    "the patient must consent first: `carecord consent grant --to CLERK --purpose HPAYMT{place}`"
-                );
-                tray.untaken(&filed, failure.hint(hint));
-            }
-            Err(failure) if failure.is_refusal() => tray.untaken(&filed, failure),
-            claim => {
-                let mut claim = json!(claim?);
-                claim["filed"] = filed.name().into();
-                claims.push(claim);
-                warn_of_unauthorised(me, &filed, &tariff, &authorised);
-            }
-        }
-    }
-    if !claims.is_empty() {
-        let columns = [
-            ("CLAIM", "/id"),
-            ("STATE", "/status"),
-            ("RECORD", "/record"),
-            ("IN THE FILE", "/filed"),
-        ];
-        me.list_beside("claims", &claims, columns, tray.json());
+    let filing = Filing { client: &client, patient: &patient, options };
+    let (claims, tray) = filing.send(me, &step.bundle, &step.selection).await?;
+    let row = |Accepted { claim, number, effect, .. }: &Accepted| {
+        [claim.id.to_string(), effect.as_str().to_owned(), claim.record.to_string(), plain(number)]
+    };
+    if !claims.is_empty() || me.output.is_json() {
+        me.output.result(&tray.beside(document("claims", &claims)), || {
+            table(["CLAIM", "EFFECT", "RECORD", "NUMBER"], claims.iter().map(row))
+        });
     }
     tray.close(claims.len())
 }
 
-fn warn_of_unauthorised(me: &Acting, filed: &Filed<'_>, tariff: &Tariff, authorised: &[Asked]) {
-    let is_asked =
-        |code: &String| authorised.iter().any(|it| it.service.tag == tag(&tariff.tag_key, code));
-    if !filed.to_authorise(tariff).unwrap_or_default().iter().all(is_asked) {
-        let name = filed.name();
-        me.note(&format!("{name} has a service that is not paid without an authorisation, and --authorised has none"));
+impl Filing<'_> {
+    async fn send<'a>(
+        &self,
+        me: &'a Acting,
+        path: &'a Path,
+        selection: &Selection,
+    ) -> Outcome<(Vec<Accepted>, Tray<'a>)> {
+        let (document, tariff) = (fhir::document(path)?, self.client.plan()?.tariff()?);
+        let (mut tray, mut accepted) = (Tray::new(me, path), Vec::new());
+        let claims = tray.sort(&document, self.patient, selection, Intent::Payment)?;
+        if self.options.replaces.is_some() && claims.len() > 1 {
+            return Err(Failure::new(Code::Argument, "several claims cannot replace one claim")
+                .at(path.display())
+                .hint("give a file with only the corrected claim"));
+        }
+        let (mut outage, mut needs_authorisation) = (None::<Failure>, false);
+        for filed in &claims {
+            let read = filed.submission(&tariff).map_err(|why| tray.unread(filed, &why));
+            let Ok(submission) = read else { continue };
+            // All claims of one member go to the same peers, so each would wait for the same timeout.
+            let sent = match outage.clone() {
+                Some(failure) => Err(failure),
+                None => self.client.file(self.patient, &submission, &self.options).await,
+            };
+            let number = submission.number;
+            match sent.map(|it| (it.effect, it.claim)) {
+                Ok((effect, Some(claim))) => {
+                    let is_new = matches!(effect, FilingEffect::Created | FilingEffect::Replaced);
+                    needs_authorisation |=
+                        is_new && filed.requested_services(&tariff).is_ok_and(|it| !it.is_empty());
+                    accepted.push(Accepted { claim, filed: filed.name(), number, effect });
+                }
+                Ok((_, None)) => tray.awaiting(filed, number),
+                Err(failure) => {
+                    outage = failure.is_of_network().then(|| failure.clone());
+                    tray.untaken(filed, failure);
+                }
+            }
+        }
+        if needs_authorisation && self.has_no_authorisation().await {
+            me.note("a service needs prior authorisation, and the member has none. Request it with `carecord claim ask`");
+        }
+        Ok((accepted, tray))
     }
-}
 
-/// Hands a claim in, once: another try with the same claim goes on where an earlier one broke off, and what fails leaves nothing.
-async fn hand_in(
-    me: &Acting,
-    (insurance, member): (&Insurance, &Membership),
-    invoice: &Invoice,
-    authorised: &[Asked],
-) -> Outcome<Claim> {
-    let write = async |person: &Person| person.bill(insurance, member, invoice, authorised);
-    let bill = me.ask(write).await?;
-    let handed_in = async |person: &Person| person.handed_in(&bill).await;
-    if let Some(claim) = me.ask(handed_in).await? {
-        return Ok(claim);
+    async fn has_no_authorisation(&self) -> bool {
+        let all = self.client.authorisations(self.patient).await;
+        all.is_ok_and(|all| all.iter().all(|it| it.authorisation.decision == Some(Decision::Deny)))
     }
-    me.ask(async |person| person.check_bill(&bill).await).await?;
-    let unsure = Cell::new(false);
-    let claimed = async {
-        let record = me.change(async |person| person.seal_bill(&bill).await).await?;
-        let submit = async |person: &Person| {
-            let claimed = person.hand_in(&bill, &record).await;
-            unsure.set(claimed.as_ref().is_err_and(Error::is_unsure));
-            claimed
-        };
-        me.change(submit).await
-    };
-    let claimed = claimed.await;
-    let claim = match &claimed {
-        Ok(claim) => Some(claim.clone()),
-        Err(_) => match me.ask(handed_in).await {
-            Ok(None) if unsure.get() => return claimed,
-            Ok(claim) => claim,
-            // It may be ordered yet, and needs its record then: the next try will see.
-            Err(_) => return claimed,
-        },
-    };
-    // What cannot be taken out of the chart now is by the next try.
-    let _ = me.change(async |person| person.clear_up(&bill, claim.as_ref()).await).await;
-    claim.map_or(claimed, Ok)
 }
 
 pub(super) async fn appeal(me: &Acting, step: Appeal) -> Outcome<()> {
-    let claims = me.gather(async |person| person.claims().await).await?;
-    let decided = claims.into_iter().filter(|(_, claim)| claim.status == ClaimStatus::Adjudicated);
-    let (there, claim) =
-        meant("claim", decided, |(_, it)| it.id.to_string(), step.claim.id.as_deref())?;
-    let me = step.witnesses.of(&there)?;
-    let grounds =
-        std::fs::read(&step.because).map_err(|error| Failure::file(&step.because, &error))?;
+    let client = step.plans.connect(me)?;
+    let claim = match &step.id {
+        Some(name) => client.find(name).await?,
+        None => only_decided(&client).await?,
+    };
+    let text = std::fs::read(&step.because).map_err(|it| Failure::file(&step.because, &it))?;
     let salt = random_id().map_err(|error| from_sdk(&error))?;
-    let hash = hex::encode(sha256(&[salt.as_str().as_bytes(), &grounds]));
+    let hash = hex::encode(sha256(&[salt.as_str().as_bytes(), &text]));
     let grounds = Commitment::new(hash).expect("32 bytes are 64 hexadecimal digits");
-    let appeal = async |person: &Person| person.appeal(&claim, grounds.clone(), None).await;
-    me.show("claim", &me.change(appeal).await?);
+    let appealed = match &step.corrected {
+        Some(path) => appeal_corrected(me, &client, claim.claim(), grounds, path).await?,
+        None => client.appeal(&claim, grounds).await?,
+    };
+    print(me, "claim", &appealed, || format!("claim {} is appealed", appealed.id));
     me.note(&format!(
         "the hash of the grounds is that of {salt} and the file: send the insurer both"
     ));
     Ok(())
+}
+
+async fn only_decided(client: &Client) -> Outcome<Located> {
+    let mut claims = client.list(&ClaimQuery::default()).await?;
+    claims.retain(|it| matches!(it.entry.state, ClaimState::Adjudicated | ClaimState::Denied));
+    meant("claim", claims, |it| it.claim().id.to_string(), None)
+}
+
+async fn appeal_corrected(
+    me: &Acting,
+    client: &Client,
+    claim: &Claim,
+    grounds: Commitment,
+    path: &Path,
+) -> Outcome<Claim> {
+    let (replaces, appeal) = (Some(claim.id.clone()), Some(grounds));
+    let options = FilingOptions { replaces, appeal, ..FilingOptions::default() };
+    let filing = Filing { client, patient: &claim.patient, options };
+    let (mut accepted, tray) = filing.send(me, path, &Selection::default()).await?;
+    tray.close(accepted.len())?;
+    let appealed =
+        accepted.pop().map(|it| it.claim).filter(|it| it.appeal == filing.options.appeal);
+    appealed.ok_or_else(|| {
+        Failure::new(Code::Argument, "the file is not a new version of the claim, so no appeal was made")
+            .at(path.display())
+            .hint("`carecord claim show` gives the claim's state. To appeal with the same lines, omit --corrected")
+    })
 }

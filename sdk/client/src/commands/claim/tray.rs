@@ -1,31 +1,30 @@
-//! The claims of a file on a hospital's desk: those that a command is for, and why each other one is left out.
+//! Selects the claims of a FHIR file that a command is for, and reports why each other one is skipped.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use carecord_health::ids::Id;
-use carecord_sdk::fhir::claim::{Filed, Refusal, Use, Whose, filed};
+use carecord_sdk::Effect;
+use carecord_sdk::fhir::claim::{Filed, Intent, Refusal, Whose, filed, select_insurer};
 use carecord_sdk::fhir::folder::LeftOut;
 use carecord_sdk::fhir::read::Document;
 use clap::Args;
 use serde_json::{Value, json};
 
+use super::report::{first_failure, plain};
+use crate::claims::Failed;
 use crate::codes::Code;
 use crate::commands::acting::Acting;
 use crate::error::{Failure, Outcome};
 use crate::wallet::known_id;
 
-/// For whom, and under which plan.
-#[derive(Debug, Args)]
-pub(super) struct Member {
-    /// The patient: a user name or an id.
-    #[arg(long)]
-    pub(super) patient: String,
+#[derive(Debug, Default, Args)]
+pub(super) struct Selection {
     /// Selects the patient in a file with several patients' claims: a reference such as `Patient/17`, or an identifier.
     #[arg(long, value_name = "REFERENCE")]
     only: Option<String>,
-    /// Plan file, as received from the insurer.
-    #[arg(long, value_name = "FILE")]
-    pub(super) plan: PathBuf,
+    /// Selects the insurer in a file with claims for several, by its name or reference in that file. Repeatable.
+    #[arg(long, value_name = "NAME")]
+    insurer: Vec<String>,
 }
 
 /// What is not taken of a file.
@@ -33,8 +32,9 @@ pub(super) struct Tray<'a> {
     me: &'a Acting,
     path: &'a Path,
     left_out: Vec<LeftOut>,
-    /// The first that somebody has to look at.
-    refused: Option<Failure>,
+    refused: Vec<Failed>,
+    /// The numbers of voids whose claims have not arrived.
+    awaiting: Vec<String>,
     /// The first that is no failure beside others that are taken.
     passed: Option<Failure>,
 }
@@ -43,15 +43,23 @@ pub(super) struct Tray<'a> {
 
 impl<'a> Tray<'a> {
     pub(super) fn new(me: &'a Acting, path: &'a Path) -> Self {
-        Self { me, path, left_out: Vec::new(), refused: None, passed: None }
+        Self {
+            me,
+            path,
+            left_out: Vec::new(),
+            refused: Vec::new(),
+            awaiting: Vec::new(),
+            passed: None,
+        }
     }
 
     /// The member's claims that are for `wanted`.
     pub(super) fn sort<'d>(
         &mut self,
         document: &'d Document,
-        member: &Member,
-        wanted: Use,
+        patient: &Id,
+        selection: &Selection,
+        wanted: Intent,
     ) -> Outcome<Vec<Filed<'d>>> {
         if let Some(part) = document.part() {
             self.leave(None, format!("the other pages; this is {part}"));
@@ -59,7 +67,7 @@ impl<'a> Tray<'a> {
         let mut theirs = Vec::new();
         for claim in filed(document) {
             let is_meant = |whose: &Whose| {
-                member.only.as_ref().is_none_or(|only| whose.names().any(|name| name == only))
+                selection.only.as_ref().is_none_or(|only| whose.names().any(|name| name == only))
             };
             match claim.whose().cloned() {
                 Ok(whose) if is_meant(&whose) => theirs.push((claim, whose)),
@@ -67,9 +75,30 @@ impl<'a> Tray<'a> {
                 Err(refusal) => self.unread(&claim, &refusal),
             }
         }
-        self.check_patient(&theirs, &self.me.id_of(&member.patient)?)?;
+        self.check_patient(&theirs, patient)?;
         let theirs = theirs.into_iter().map(|(claim, _)| claim);
-        Ok(theirs.filter(|claim| self.is_for(claim, wanted)).collect())
+        let theirs = theirs.filter(|claim| self.is_for(claim, wanted)).collect();
+        self.for_insurer(theirs, &selection.insurer)
+    }
+
+    fn for_insurer<'d>(
+        &mut self,
+        claims: Vec<Filed<'d>>,
+        names: &[String],
+    ) -> Outcome<Vec<Filed<'d>>> {
+        let selected = select_insurer(&claims, names).map_err(|several| {
+            Failure::new(Code::Argument, plain(&several.to_string()))
+                .at(self.path.display())
+                .hint("name this plan's insurer with --insurer")
+        })?;
+        let mut theirs = Vec::new();
+        for (claim, is_selected) in claims.into_iter().zip(selected) {
+            match is_selected {
+                true => theirs.push(claim),
+                false => self.pass(&claim, "its insurer is not the one that --insurer names"),
+            }
+        }
+        Ok(theirs)
     }
 
     /// A claim that cannot be read.
@@ -77,13 +106,13 @@ impl<'a> Tray<'a> {
         let failure = Failure::new(Code::Argument, format!("{field} {why}"))
             .hint("fix the file and submit it again. Claims that were already submitted are kept and count once");
         let failure = self.named(claim, *line, failure);
-        self.refused.get_or_insert(failure);
+        self.refused.push(Failed { item: claim.name(), failure });
     }
 
     /// A claim that was read, and is refused.
     pub(super) fn untaken(&mut self, claim: &Filed<'_>, failure: Failure) {
         let failure = self.named(claim, claim.line(), failure);
-        self.refused.get_or_insert(failure);
+        self.refused.push(Failed { item: claim.name(), failure });
     }
 
     /// A claim with which there is nothing to do.
@@ -93,9 +122,29 @@ impl<'a> Tray<'a> {
         self.passed.get_or_insert(failure);
     }
 
-    /// What is left out, for programs.
-    pub(super) fn json(&self) -> Value {
-        json!({"leftOut": self.left_out})
+    /// A void that the ledger has stored for a claim that it does not know.
+    pub(super) fn awaiting(&mut self, claim: &Filed<'_>, number: String) {
+        let failure = Failure::new(
+            Code::Argument,
+            "it cancels a claim that the ledger does not have",
+        )
+        .hint(
+            "check the claim number. The void is stored, and that claim will be void if it arrives",
+        );
+        self.passed = Some(self.named(claim, claim.line(), failure).after(Effect::Partial));
+        self.awaiting.push(number);
+    }
+
+    /// Adds what is left out to a JSON result.
+    pub(super) fn beside(&self, mut result: Value) -> Value {
+        result["leftOut"] = json!(self.left_out);
+        if !self.refused.is_empty() {
+            result["failed"] = json!(self.refused);
+        }
+        if !self.awaiting.is_empty() {
+            result["awaiting"] = json!(self.awaiting);
+        }
+        result
     }
 
     /// Says what is left out, and fails if a claim was refused or none is taken.
@@ -103,23 +152,24 @@ impl<'a> Tray<'a> {
         let nothing = Failure::new(Code::Argument, "there is no claim in this file")
             .at(self.path.display())
             .hint("give a FHIR R4 file with Claim resources");
-        let failure = self.refused.or_else(|| (taken == 0).then(|| self.passed.unwrap_or(nothing)));
+        let failure = first_failure(&self.refused, taken)
+            .or_else(|| (taken == 0).then(|| self.passed.unwrap_or(nothing)));
         if failure.is_none() || self.left_out.len() > 1 {
             self.left_out.iter().for_each(|one| self.me.note(&format!("left out: {one}")));
         }
         failure.map_or(Ok(()), Err)
     }
 
-    fn is_for(&mut self, claim: &Filed<'_>, wanted: Use) -> bool {
-        match claim.purpose() {
+    fn is_for(&mut self, claim: &Filed<'_>, wanted: Intent) -> bool {
+        match claim.intent() {
             Ok(purpose) if purpose == wanted => return true,
-            Ok(Use::Payment) => {
+            Ok(Intent::Payment) => {
                 self.pass(claim, "its use is claim: `carecord claim submit` takes it")
             }
-            Ok(Use::Authorisation) => {
+            Ok(Intent::Authorisation) => {
                 self.pass(claim, "its use is preauthorization: `carecord claim ask` takes it");
             }
-            Ok(Use::Nothing(why)) => self.pass(claim, why),
+            Ok(Intent::Skip(why)) => self.pass(claim, why),
             Err(refusal) => self.unread(claim, &refusal),
         }
         false
@@ -148,7 +198,7 @@ impl<'a> Tray<'a> {
     }
 
     fn named(&mut self, claim: &Filed<'_>, line: usize, failure: Failure) -> Failure {
-        let name = claim.name();
+        let name = plain(&claim.name());
         self.leave(Some(line), format!("{name}: {} ({})", failure.cause(), failure.code()));
         failure.at(format!("{}, line {line}: {name}", self.path.display()))
     }

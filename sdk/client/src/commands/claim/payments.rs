@@ -1,0 +1,158 @@
+//! `claim remit`, `claim overpayments` and `claim refund`.
+
+use carecord_health::claims::api::{ClaimQuery, ClaimQueue, Overpayment, RemittanceDetails};
+use carecord_health::ids::Id;
+use clap::Args;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::listing::explanations;
+use super::members::names_of;
+use super::options::{OnePlan, OptionalPlans, Plans};
+use super::report::{cell, document, money, print, print_batch};
+use crate::claims::{Batch, PaymentOptions};
+use crate::clock::moment;
+use crate::commands::acting::Acting;
+use crate::error::Outcome;
+use crate::output::table;
+
+#[derive(Debug, Args)]
+pub(super) struct Remit {
+    #[command(flatten)]
+    plans: Plans,
+    /// Reference of the bank transfer, for a plan in USD or EUR. It is visible in the channel's blocks.
+    #[arg(long)]
+    reference: Option<String>,
+    /// Show the payments, and make none.
+    #[arg(long)]
+    dry_run: bool,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Refund {
+    /// The amount that was returned, in minor units. `claim remit` must have carried it forward.
+    amount: u64,
+    /// Who returned it: a user name or an id.
+    #[arg(long, value_name = "USER")]
+    payee: String,
+    /// Reference of the transfer. It is visible in the channel's blocks.
+    #[arg(long)]
+    reference: Option<String>,
+    #[command(flatten)]
+    plan: OnePlan,
+}
+
+/// An overpaid claim that no remittance has charged back yet, or a balance that was carried forward.
+#[derive(Serialize)]
+struct Debt {
+    plan: Id,
+    /// Several only if a claim was paid to one payee after another.
+    payees: Vec<Id>,
+    /// Absent if the caller cannot open the claim.
+    amount: Option<u64>,
+    claim: Option<Id>,
+    number: Option<String>,
+}
+
+pub(super) async fn remit(me: &Acting, step: Remit) -> Outcome<()> {
+    let client = step.plans.connect(me)?;
+    let options = PaymentOptions { reference: step.reference, ..PaymentOptions::default() };
+    let batch = if step.dry_run {
+        let Batch { done, failed, held } = client.preview_payments().await?;
+        Batch { done: done.into_iter().map(|it| it.details).collect(), failed, held }
+    } else {
+        client.pay_all(&options).await?
+    };
+    let mut value = document("payments", &Vec::from_iter(batch.done.iter().map(payment)));
+    if step.dry_run {
+        value["dryRun"] = true.into();
+        me.output.text("Dry run: nothing is paid.");
+    }
+    print_batch(me, value, &batch, || payments_table(me, &batch.done))
+}
+
+/// The remittance with its details in one object.
+pub(super) fn payment(details: &RemittanceDetails) -> Value {
+    let mut value = json!(details.remittance);
+    value["plan"] = json!(details.plan);
+    value["reference"] = json!(details.reference);
+    value["offset"] = json!(details.offset);
+    value["carriedForward"] = json!(details.carried_forward);
+    value
+}
+
+/// Scripts read the first four columns, so their order and their unit are fixed.
+pub(super) fn payments_table(me: &Acting, payments: &[RemittanceDetails]) -> String {
+    let names = me.session.names();
+    let row = |it: &RemittanceDetails| {
+        [
+            it.remittance.id.to_string(),
+            names.of(&it.remittance.practitioner),
+            it.remittance.total.0.to_string(),
+            moment(it.remittance.at),
+            it.remittance.currency.as_str().to_owned(),
+            it.remittance.claims.len().to_string(),
+            it.offset.to_string(),
+            it.carried_forward.to_string(),
+            cell(it.reference.as_ref()),
+        ]
+    };
+    table(
+        [
+            "PAYMENT",
+            "TO",
+            "TOTAL (MINOR UNITS)",
+            "WHEN",
+            "IN",
+            "CLAIMS",
+            "OFFSET",
+            "CARRIED FORWARD",
+            "REFERENCE",
+        ],
+        payments.iter().map(row),
+    )
+}
+
+pub(super) async fn overpayments(me: &Acting, plans: OptionalPlans) -> Outcome<()> {
+    let client = plans.connect(me)?;
+    let balance = |Overpayment { plan, payee, amount, .. }| Debt {
+        plan,
+        payees: vec![payee],
+        amount: Some(amount),
+        claim: None,
+        number: None,
+    };
+    let mut debts = Vec::from_iter(client.overpayments().await?.into_iter().map(balance));
+    let query = ClaimQuery { queue: Some(ClaimQueue::Overpaid), ..ClaimQuery::default() };
+    let claims = client.list(&query).await?;
+    for (claim, details) in claims.iter().zip(explanations(me, &client, &claims).await?) {
+        let overpaid = claim.entry.unsettled.iter().filter(|it| it.overpaid);
+        debts.push(Debt {
+            plan: claim.claim().plan.clone(),
+            payees: overpaid.map(|it| it.payee.clone()).collect(),
+            amount: details.as_ref().map(|it| it.overpaid),
+            claim: Some(claim.claim().id.clone()),
+            number: details.and_then(|it| it.number),
+        });
+    }
+    let row = |it: &Debt| {
+        let claim = it.number.as_deref().or_else(|| it.claim.as_ref().map(Id::as_str));
+        let amount = it.amount.map(|minor| money(&client.billed(&it.plan), minor));
+        let source = cell(claim.or(Some("(carried forward)")));
+        [names_of(me, &it.payees), cell(amount), source, it.plan.to_string()]
+    };
+    print(me, "overpayments", &debts, || {
+        table(["PAYEE", "OWES", "CLAIM", "PLAN"], debts.iter().map(row))
+    });
+    Ok(())
+}
+
+pub(super) async fn refund(me: &Acting, step: Refund) -> Outcome<()> {
+    let (client, payee) = (step.plan.connect(me)?, me.id_of(&step.payee)?);
+    let left = client.record_refund(&payee, step.amount, step.reference.as_deref()).await?;
+    print(me, "overpayment", &left, || {
+        let owed = money(&client.billed(&left.plan), left.amount);
+        format!("the refund is recorded. {} has a remaining balance of {owed}", step.payee)
+    });
+    Ok(())
+}
