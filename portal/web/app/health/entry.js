@@ -33,8 +33,15 @@ export const entryBody = (view, entry) =>
     entry.reactions?.map((reaction) => h("p", {}, t("Reaction: {reaction}", { reaction }))),
     readings(entry),
     particulars(view, entry),
-    h("small", {}, entry.date && `${writtenDay(entry.date)} · `, sourcesOf(view, entry)),
+    dateAndSources(view, entry),
   );
+
+/** @param {View} view @param {Entry} entry */
+function dateAndSources(view, entry) {
+  const sources = sourcesOf(view, entry);
+  const separator = sources.some(Boolean) ? " · " : "";
+  return h("small", {}, entry.date && `${writtenDay(entry.date)}${separator}`, sources);
+}
 
 /** Attachments and all remaining clinical fields. @param {View} view @param {Entry} entry */
 export function particulars(view, entry) {

@@ -72,7 +72,7 @@ function movement(me, { movement, from, to, amount, at }) {
     mint: t("Funds added"),
     burn: t("Withdrawal"),
     transfer: t("Transfer"),
-    hold: t("Deposit"),
+    hold: t("Deposit paid"),
     payout: t("Payment"),
     refund: t("Refund"),
   };

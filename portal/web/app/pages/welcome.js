@@ -14,7 +14,7 @@ export const page = () => ({
     { class: "welcome" },
     h("p", { class: "lead" }, t("See your results and medications, message your doctors and book visits.")),
     actions(buttonLink("#/sign-up", t("Sign up"), { main: true }), buttonLink("#/sign-in", t("Sign in"))),
-    h("p", { class: "promise" }, icon("lock"), t("Your records are stored encrypted and open on your device.")),
+    h("p", { class: "promise" }, icon("lock"), t("Your records are stored encrypted. Your device decrypts them.")),
   ),
   content: [benefits(), shortcuts(), folded(t("What you still have to trust"), limits())],
 });

@@ -27,7 +27,9 @@ export async function page(me, id, upTo) {
       links.length > 0 &&
         callout(
           undefined,
-          t("This page does not call for help. If you feel unwell, contact your doctor or call your emergency number."),
+          t(
+            "This page is not an emergency service. If you feel unwell, contact your doctor or call your emergency number.",
+          ),
         ),
       alerts.length > 0 && alertCard(me, links, alerts),
       chosen && deferred(readings(me, chosen, Number(upTo), alerts)),

@@ -42,7 +42,11 @@ export async function page(me) {
         rows(lasting, (it) => grantRow(me, it, lasting), t("You have not shared your chart with anyone.")),
         deferred(mandateRows(me).then((shown) => shown.length > 0 && h("ul", { class: "rows" }, shown))),
         lasting.some((it) => it.effect === "permit") &&
-          faint(t("Revoking access also stops that person from adding records and sending you messages.")),
+          faint(
+            t(
+              "Revoking access also stops that person from adding records and sending you messages. If someone cannot open a record that you shared, repair their access.",
+            ),
+          ),
       ),
       card(t("Share with a clinician"), granting(me, chart.filter(isDocument), lasting)),
       folded(t("Block a clinician"), shuttingOut(me)),
