@@ -33,7 +33,7 @@ use invitations::Invitation;
 use pending::Pending;
 
 /// Largest request, and so the largest encrypted details.
-const REQUEST_BYTES: usize = 2 << 10;
+const REQUEST_BYTES: usize = 4 << 10;
 /// How long a change waits for the one before it.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -56,6 +56,9 @@ struct Statement {
     commitment: Commitment,
     /// The name, date of birth, number and salt, encrypted.
     sealed: String,
+    /// The date of birth, encrypted for each user who synchronises.
+    #[serde(default, rename = "birthDates")]
+    birth_dates: Vec<String>,
 }
 
 impl Confirmations {
@@ -79,6 +82,7 @@ pub(crate) fn routes(_portal: &Arc<Portal>) -> Router<Arc<Portal>> {
         .route("/api/confirmations/cancel", signed(invitations::cancel))
         .route("/api/confirmations/redeem", signed(invitations::redeem))
         .route("/api/confirmations/confirm", signed(desk::confirm))
+        .route("/api/confirmations/sync-keys", signed(desk::sync_keys))
         .route("/api/confirmations/undo", signed(desk::undo))
         .route("/api/confirmations/waiting", signed(desk::waiting))
         .route("/api/confirmations/collected", signed(desk::collected))
@@ -115,7 +119,7 @@ impl Statement {
 
     /// Idempotent. The link is written first, so the desk can find and undo whatever is on the ledger.
     fn apply(&self, portal: &Portal, patient: &Id, by: &Id) -> Answer<()> {
-        record_numbers::link(&portal.home, patient, &self.number, by)?;
+        record_numbers::link(&portal.home, patient, &self.number, &self.birth_dates, by)?;
         submit(portal, "identity:ConfirmPatient", &[patient.as_str(), self.commitment.as_str()])
     }
 }

@@ -207,36 +207,70 @@ async function resultsOf({ person }) {
   return entries.filter((it) => it.resource.resourceType === "Observation").map((it) => it.resource.id);
 }
 
+const registered = (id, value, more) => [
+  patient(id, undefined, {
+    name: [{ text: `Sample ${id}` }],
+    birthDate: BORN,
+    identifier: [{ system: SYSTEM, value }],
+    ...more,
+  }),
+  result(`of-${id}`, id),
+];
+
+/** Returns a function that runs one round and returns its report. */
+async function syncing(t, kind, resources, as) {
+  const name = `${kind}-${++count}`;
+  const file = net.file(`${name}.ndjson`, ndjson(resources));
+  utimesSync(`${net.root}/${file}`, 1, 1);
+  const source = kind === "file" ? file : (await ehr(t, resources)).url;
+  return (...more) =>
+    net.text("sync", source, "--name", name, "--once", "--record-number-system", SYSTEM, "--as", as, ...more);
+}
+
+for (const kind of ["server", "file"])
+  test(`sync from a ${kind} copies a chart only if the confirmed date of birth matches`, async (t) => {
+    const [her, own, mistyped, undated] = [await newPatient(), newDetails(), newDetails(), newDetails()];
+    const resources = [
+      ...registered("1", own.recordNumber),
+      ...registered("2", mistyped.recordNumber, { birthDate: "1990-01-02" }),
+      ...registered("3", undated.recordNumber, { birthDate: "1961" }),
+    ];
+    const sync = await syncing(t, kind, resources, (await newUser("practitioner")).name);
+    const refuses = async (reason) => {
+      const report = await sync();
+      assert.match(report, reason);
+      assert.doesNotMatch(report + readFileSync(`${stored}/record-numbers.json`), /1961-07|1990-01/);
+      assert.deepEqual(await resultsOf(her), []);
+    };
+    await connectHospital(her, doctor.person.org);
+    await confirmAtDesk(registrar, her.id, own);
+    await refuses(/confirmed before this user first synchronised/);
+    await confirmAtDesk(registrar, her.id, { ...own, birthDate: "1961-07-24" });
+    await refuses(/another date of birth/);
+    await confirmAtDesk(registrar, her.id, own);
+    await sync();
+    assert.deepEqual(await resultsOf(her), ["of-1"]);
+    await request(registrar, "undo", { patient: her.id });
+    await (await openInvitation(her, (await invite(registrar, mistyped)).secret, BORN)).accept();
+    await refuses(/another date of birth/);
+    await request(registrar, "undo", { patient: her.id });
+    await confirmAtDesk(registrar, her.id, undated);
+    await refuses(/no full date of birth/);
+    await sync("--patients", net.file("list.csv", `${her.id},Patient/3`));
+    assert.deepEqual(await resultsOf(her), ["of-3"]);
+  });
+
 for (const kind of ["server", "file"])
   test(`sync from a ${kind} follows a confirmation, its correction and its undo`, async (t) => {
     const [her, wrong, right] = [await newPatient(), newDetails(), newDetails()];
-    const registered = (id, value, system = SYSTEM) => [
-      patient(id, undefined, { name: [{ text: `Sample ${id}` }], identifier: [{ system, value }] }),
-      result(`of-${id}`, id),
-    ];
     const resources = [
       ...registered("1", wrong.recordNumber),
       ...registered("2", right.recordNumber),
-      ...registered("3", right.recordNumber, "urn:other"),
+      ...registered("3", "", { identifier: [{ system: "urn:other", value: right.recordNumber }] }),
     ];
-    const file = net.file("ehr.ndjson", ndjson(resources));
-    utimesSync(`${net.root}/${file}`, 1, 1);
-    const source = kind === "file" ? file : (await ehr(t, resources)).url;
-    const synced = async (...more) => {
-      await net.run(
-        "sync",
-        source,
-        "--name",
-        kind,
-        "--once",
-        "--record-number-system",
-        SYSTEM,
-        "--as",
-        "doctor-a",
-        ...more,
-      );
-      return resultsOf(her);
-    };
+    const sync = await syncing(t, kind, resources, "doctor-a");
+    const synced = (...more) => sync(...more).then(() => resultsOf(her));
+    await sync();
     await confirmAtDesk(doctor, her.id, wrong);
     assert.deepEqual(await synced(), []);
     await connectHospital(her, doctor.person.org);

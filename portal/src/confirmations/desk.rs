@@ -24,6 +24,13 @@ pub(super) struct Undo {
     patient: Id,
 }
 
+/// The public keys for which the caller's browser encrypts a date of birth.
+pub(super) fn sync_keys(portal: &Portal, caller: &Caller, _: IgnoredAny) -> Answer<Value> {
+    caller.staff()?;
+    let keys = Vec::from_iter(record_numbers::sync_keys(&portal.home)?.into_values());
+    Ok(json!({"keys": keys}))
+}
+
 /// Repeating it with the same number corrects the name or the date of birth.
 pub(super) fn confirm(portal: &Portal, caller: &Caller, request: Confirm) -> Answer<Value> {
     let (by, Confirm { patient, statement }) = (caller.staff()?, request);

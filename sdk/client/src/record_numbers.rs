@@ -1,19 +1,24 @@
 //! Which account belongs to which of a hospital's record numbers. Its portal writes the file, and `carecord sync` reads it.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use carecord_health::ids::Id;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::state::{alone, read_text, replace_secret};
+use crate::state::{alone, read_text, replace_file, replace_secret};
 
 /// Most characters in a record number.
 const NUMBER_CHARACTERS_MAX: usize = 40;
 /// Most links in the file, including those that were undone.
 const LINKS_MAX: usize = 100_000;
+/// Most users who synchronise by one portal's record numbers.
+const SYNC_KEYS_MAX: usize = 8;
+const SYNC_KEYS_FILE: &str = "sync-keys.json";
 
 /// An account and its record number.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -23,6 +28,9 @@ pub struct Link {
     pub patient: Id,
     /// The number, as the EHR spells it.
     pub number: String,
+    /// The confirmed date of birth, encrypted once for each of the [`sync_keys`], in hexadecimal.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub birth_dates: Vec<String>,
     /// The member of staff who confirmed or invited.
     pub by: Id,
     /// When the link was made, in seconds since 1970.
@@ -48,14 +56,30 @@ pub fn is_number(text: &str) -> bool {
 
 /// All links of the portal whose directory is `home`, oldest first, including those that were undone.
 pub fn history(home: &Path) -> Outcome<Vec<Link>> {
-    let path = file(home);
-    if !path.try_exists().map_err(|error| Failure::file(&path, &error))? {
-        return Ok(Vec::new());
+    read(&file(home), "the list of record numbers is damaged")
+}
+
+/// The public key of each user who synchronises, in hexadecimal. Browsers encrypt confirmed dates of birth for them.
+pub fn sync_keys(home: &Path) -> Outcome<BTreeMap<Id, String>> {
+    read(&home.join(SYNC_KEYS_FILE), "the list of synchronisation keys is damaged")
+}
+
+/// Adds or replaces a user's key among the [`sync_keys`]. Writes nothing if it is already there.
+pub fn register_sync_key(home: &Path, user: &Id, key: &str) -> Outcome<()> {
+    if sync_keys(home)?.get(user).is_some_and(|it| it == key) {
+        return Ok(());
     }
-    // The parser's own message could quote a number.
-    serde_json::from_str(&read_text(&path)?).map_err(|_| {
-        Failure::new(Code::File, "the list of record numbers is damaged").at(path.display())
-    })
+    let path = home.join(SYNC_KEYS_FILE);
+    let _alone = alone(&path)?;
+    let mut keys = sync_keys(home)?;
+    keys.insert(user.clone(), key.to_owned());
+    if keys.len() > SYNC_KEYS_MAX {
+        let cause = format!("at most {SYNC_KEYS_MAX} users can synchronise by record number");
+        return Err(Failure::new(Code::Argument, cause)
+            .at(path.display())
+            .hint("remove a user who no longer synchronises from this file"));
+    }
+    replace_file(&path, &serde_json::to_vec_pretty(&keys).expect("it is plain data"))
 }
 
 /// The links that are in force.
@@ -64,7 +88,13 @@ pub fn current(home: &Path) -> Outcome<Vec<Link>> {
 }
 
 /// Links an account to a number. Idempotent. Fails if either is linked otherwise.
-pub fn link(home: &Path, patient: &Id, number: &str, by: &Id) -> Outcome<()> {
+pub fn link(
+    home: &Path,
+    patient: &Id,
+    number: &str,
+    birth_dates: &[String],
+    by: &Id,
+) -> Outcome<()> {
     let refused = |why: &str| Err(Failure::new(Code::Argument, why));
     if !is_number(number) {
         return refused("this is not a valid record number");
@@ -75,12 +105,14 @@ pub fn link(home: &Path, patient: &Id, number: &str, by: &Id) -> Outcome<()> {
         match current.find(|it| it.patient == *patient || it.has_number(number)) {
             Some(it) if it.patient == *patient && it.has_number(number) => {
                 it.number = number.to_owned();
+                it.birth_dates = birth_dates.to_vec();
             }
             Some(_) => return refused("the account or the record number is already linked"),
             None if is_full => return refused("the list of record numbers is full"),
             None => {
                 let (patient, number, by) = (patient.clone(), number.to_owned(), by.clone());
-                links.push(Link { patient, number, by, at: now_unix_s(), undone: None });
+                let (birth_dates, at) = (birth_dates.to_vec(), now_unix_s());
+                links.push(Link { patient, number, birth_dates, by, at, undone: None });
             }
         }
         Ok(())
@@ -95,6 +127,15 @@ pub fn unlink(home: &Path, patient: &Id, by: &Id) -> Outcome<()> {
         }
         Ok(())
     })
+}
+
+fn read<T: Default + DeserializeOwned>(path: &Path, damaged: &str) -> Outcome<T> {
+    if !path.try_exists().map_err(|error| Failure::file(path, &error))? {
+        return Ok(T::default());
+    }
+    // The parser's own message could quote a number.
+    serde_json::from_str(&read_text(path)?)
+        .map_err(|_| Failure::new(Code::File, damaged).at(path.display()))
 }
 
 fn update(home: &Path, change: impl FnOnce(&mut Vec<Link>) -> Outcome<()>) -> Outcome<()> {

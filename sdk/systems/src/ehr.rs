@@ -58,7 +58,8 @@ pub(crate) struct Ehr {
     /// Patient/ID or SYSTEM|VALUE.
     #[arg(long, value_name = "FILE")]
     patients: Option<PathBuf>,
-    /// Identifier system of the EHR's record numbers. Links every account that the hospital has confirmed in its portal.
+    /// Identifier system of the EHR's record numbers. Links every account that the hospital has confirmed in its portal,
+    /// if the date of birth matches.
     #[arg(long, value_name = "URI")]
     record_number_system: Option<String>,
     /// Directory of that portal. Default: portals/ORGANISATION in the network directory.
@@ -155,8 +156,9 @@ impl Ehr {
         let file = self.patients.as_deref();
         let links = file.map_or_else(|| Ok(Links::default()), |it| Links::read(it, session))?;
         let Some(system) = &self.record_number_system else { return Ok(links) };
-        let own = session.dir().root().join("portals").join(&caller.user(session)?.organisation);
-        links.with_confirmed(self.portal_dir.as_ref().unwrap_or(&own), system)
+        let user = caller.user(session)?;
+        let own = session.dir().root().join("portals").join(&user.organisation);
+        links.with_confirmed(self.portal_dir.as_ref().unwrap_or(&own), system, user)
     }
 
     fn is_server(&self) -> bool {

@@ -35,7 +35,7 @@ pub(super) async fn link_numbers(seeder: &Seeder, portal: &Home) -> Outcome<()> 
     for Patient { user, numbers, .. } in &seeder.patients {
         let id = seeder.id_of(user)?;
         if linked.iter().all(|it| it.patient != id) {
-            record_numbers::link(&portal.path(), &id, &numbers[&portal.organisation], &by)?;
+            record_numbers::link(&portal.path(), &id, &numbers[&portal.organisation], &[], &by)?;
         }
     }
     Ok(())

@@ -1,5 +1,6 @@
 // The steps of a confirmation, for staff and for patients. Nothing here needs a page.
 
+import { unhex } from "../../../../sdk/javascript/src/bytes.js";
 import { hmac } from "../../../../sdk/javascript/src/crypto/hash.js";
 import { open, seal } from "../../../../sdk/javascript/src/crypto/hpke.js";
 import { unlessAbsent } from "../../../../sdk/javascript/src/health/refusals.js";
@@ -27,6 +28,7 @@ import { confirmationsOf } from "./evidence.js";
 /** @typedef {Pick<import("../session.js").Session, "person" | "ask">} User */
 
 const CONTEXT = utf8("carecord-confirmation-v1");
+const BIRTH_DATE_CONTEXT = utf8("carecord-confirmed-birth-date-v1");
 /** An invitation's key encrypts one message only. */
 const NONCE = new Uint8Array(NONCE_BYTES);
 const HPKE_KEY_BYTES = 32;
@@ -43,11 +45,27 @@ export async function request(user, step, body = {}) {
   return answer;
 }
 
-/** @param {Salted} details @param {Bytes} sealed */
-const statementOf = async (details, sealed) => ({
+/** Synchronisation compares the date with the EHR's, which catches a mistyped record number. @param {User} staff @param {Details} details */
+async function birthDatesForSync(staff, { birthDate, recordNumber }) {
+  const sealFor = async (/** @type {string} */ key) => {
+    const { enc, ciphertext } = await seal(
+      utf8(birthDate),
+      unhex(key),
+      BIRTH_DATE_CONTEXT,
+      utf8(recordNumber),
+      random(32),
+    );
+    return hex(joined([enc, ciphertext]));
+  };
+  return Promise.all((await request(staff, "sync-keys")).keys.map(sealFor));
+}
+
+/** @param {User} staff @param {Salted} details @param {Bytes} sealed */
+const statementOf = async (staff, details, sealed) => ({
   number: details.recordNumber,
   commitment: await commitmentTo(details),
   sealed: base64url(sealed),
+  birthDates: await birthDatesForSync(staff, details),
 });
 
 /** @param {string} secret from the QR code @param {string} birthDate */
@@ -64,7 +82,7 @@ async function invitationKeys(secret, birthDate) {
 export async function invite(staff, details) {
   const [secret, salted] = [base64url(random(16)), { ...details, salt: randomId() }];
   const { id, proof, key } = await invitationKeys(secret, details.birthDate);
-  const statement = await statementOf(salted, await encrypt(key, NONCE, CONTEXT, packed(salted)));
+  const statement = await statementOf(staff, salted, await encrypt(key, NONCE, CONTEXT, packed(salted)));
   const { until } = await request(staff, "invite", { id, check: hex(await sha256([proof])), statement });
   return { secret, until };
 }
@@ -88,7 +106,7 @@ export async function openInvitation(patient, secret, birthDate) {
 export async function confirmAtDesk(staff, patient, details) {
   const [receiver, salted] = [await staff.person.receiver(patient), { ...details, salt: randomId() }];
   const { enc, ciphertext } = await seal(packed(salted), receiver.public, CONTEXT, utf8(patient), random(32));
-  const statement = await statementOf(salted, joined([enc, ciphertext]));
+  const statement = await statementOf(staff, salted, joined([enc, ciphertext]));
   await request(staff, "confirm", { patient, statement });
   const isStored =
     staff.role !== "hospital-admin" &&

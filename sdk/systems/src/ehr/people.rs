@@ -97,6 +97,9 @@ impl<'a> People<'_, 'a> {
         }
         let family = match self.register.family(person) {
             Some(Ok(family)) => family,
+            Some(Err(Finding::Unclear(why))) if self.has_undone_copy(person, known) => {
+                return Finding::Gone(why);
+            }
             Some(Err(finding)) => return finding,
             None => return self.absent(person, known),
         };
@@ -149,6 +152,13 @@ impl<'a> People<'_, 'a> {
         let Sorted { absences, charts, .. } = self.sorted;
         known.patients.iter().all(|id| !charts.contains_key(id))
             && known.patients.iter().any(|id| absences.has_vanished(&format!("Patient/{id}")))
+    }
+
+    /// Whether the person's records were copied under a confirmation that has been undone and not repeated.
+    fn has_undone_copy(&self, person: &Id, known: &Known) -> bool {
+        let links = self.register.links;
+        let mut patients = known.patients.iter().filter_map(|id| self.sorted.patients.get(id));
+        patients.any(|it| links.is_undone(person, Some(it)) && !links.people(it).contains(person))
     }
 
     /// For somebody to whom no Patient is mapped.

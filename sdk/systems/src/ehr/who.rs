@@ -76,7 +76,14 @@ impl<'a> Register<'a> {
             Err(Finding::Gone("they were merged into a patient who has a different Carecord id"))
         } else {
             let all = circle.iter().flat_map(|it| &self.families[it]).copied();
-            Ok([*survivor].into_iter().chain(all.filter(|it| it != survivor)).collect())
+            let born = circle.iter().find_map(|id| self.patients[*id]["birthDate"].as_str());
+            let patients = all.clone().map(|id| &self.patients[id]);
+            match self.links.check_birth_date(person, patients, born.unwrap_or_default()) {
+                Ok(()) => {
+                    Ok([*survivor].into_iter().chain(all.filter(|it| it != survivor)).collect())
+                }
+                Err(why) => Err(Finding::Unclear(why)),
+            }
         })
     }
 

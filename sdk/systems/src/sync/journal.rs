@@ -47,7 +47,7 @@ pub(super) struct Page {
     /// See [`LAYOUT`].
     #[serde(default)]
     pub(super) layout: u32,
-    /// By what they were looked for.
+    /// By what they were looked for, and under which confirmation.
     pub(super) marks: Vec<String>,
     pub(super) known: Known,
     /// By the parts' names.

@@ -71,7 +71,8 @@ impl Rounds {
         let allowing = ledger(|| self.writer.me.writable_patients()).await?;
         let now = self.note_changes(&links).await?;
         let is_due = |person: &&Id| {
-            let page = self.journal.pages.get(*person).filter(|it| it.marks == links.marks(person));
+            let page =
+                self.journal.pages.get(*person).filter(|it| it.marks == links.revision(person));
             page.and_then(|it| Some(now.saturating_sub(it.read?) < self.again_s(it))) != Some(true)
                 && self.resting.get(*person).is_none_or(|(since, rest)| since.elapsed() >= *rest)
         };
@@ -202,7 +203,7 @@ impl Rounds {
         let one = async |person: &&Id| {
             let mut page = Page {
                 read: None,
-                marks: links.marks(person),
+                marks: links.revision(person),
                 ..self.journal.pages.get(*person).cloned().unwrap_or_default()
             };
             let update = self.update(person, now);
