@@ -22,6 +22,7 @@ mod folder;
 pub mod handover;
 pub mod http;
 mod issuers;
+mod json_file;
 mod ledger;
 mod limits;
 mod links;

@@ -15,6 +15,7 @@ use serde::de::IgnoredAny;
 
 use crate::Portal;
 use crate::codes::reference;
+use crate::devices::Token;
 use crate::limits::{APPLICANTS, NAME_LETTERS, RENEWAL_SECONDS, REPLACED_CERTIFICATES};
 use crate::members::{Member, State};
 use crate::refusal::{Answer, Refusal};
@@ -25,6 +26,8 @@ pub(crate) struct SignUp {
     signup_reference_id: String,
     role: Role,
     name: Option<String>,
+    /// The recovery phrase's token. Older clients send none.
+    recovery: Option<Token>,
 }
 
 /// May be repeated: the key is what counts.
@@ -51,7 +54,7 @@ impl Portal {
         if let Some(known) = self.members.find(&key.hash)? {
             return Ok(known);
         }
-        let SignUp { signup_reference_id, role, name } = asked;
+        let SignUp { signup_reference_id, role, name, recovery } = asked;
         let name = self.checked(role, name)?;
         let number = self.codes.lock().spend(&signup_reference_id, now_unix_s())?;
         self.members.check_quota(&number)?;
@@ -66,6 +69,9 @@ impl Portal {
             role,
             name,
         };
+        if let Some(token) = recovery {
+            self.devices.create(&key.hash, token)?;
+        }
         self.members.count(&number)?;
         self.members.keep(&member)?;
         Ok(member)

@@ -5,6 +5,7 @@ import { after, test } from "node:test";
 import { all, Portal, randomId, spkiOf } from "../../sdk/javascript/src/index.js";
 import { fromFolder } from "../../sdk/javascript/src/node/index.js";
 import { network } from "../../sdk/javascript/test/network.js";
+import { fund } from "../checks/stories/cast.js";
 
 const net = await network("alice", "doctor-a", "doctor-b");
 after(net.down);
@@ -15,6 +16,7 @@ for (const side of ["a", "b"]) {
 }
 const people = await Promise.all(["alice", "ben", "doctor-a", "doctor-b"].map((it) => fromFolder(net.dir, it)));
 const [alice, ben, doctor, colleague] = people.map((it) => ({ ...it.contracts.appointments, id: it.id, person: it }));
+const portal = await Portal.at(net.url);
 const NOW = Math.floor(Date.now() / 1000);
 const slotAt = (hour) => ({ id: randomId(), start: NOW + 3600 * hour, end: NOW + 3600 * hour + 1800, mode: "video" });
 
@@ -61,16 +63,40 @@ test("bookings and batch matching keep to their own slots and limits", async () 
   await assert.rejects(alice.book(randomId(), pooled.id), { code: "CR-CC-030" });
 });
 
+const ask = async ({ person }, question) => {
+  const { certificate, key } = person.gateway.identity;
+  return (
+    await portal.ask("directory", { locations: { of: doctor.id, ...question } }, { spki: spkiOf(certificate), key })
+  ).locations;
+};
+
+test("each visit has its own video room, which only its patient and its clinician get", async () => {
+  const [id, visit] = [randomId(), { id: randomId(), patient: alice.id }];
+  const save = (text) => ask(doctor, { save: { [id]: { mode: "video", text } } });
+  await assert.rejects(save("https://video.example/everyone"), { code: "CR-POR-001" });
+  await save("https://video.example/{room}");
+  const linkOf = async (caller, visit) => (await ask(caller, { ids: [id], visit }))[id]?.text;
+  const link = await linkOf(alice, visit);
+  assert.match(link, /^https:\/\/video\.example\/[0-9a-f]{32}$/);
+  assert.equal(await linkOf(doctor, visit), link);
+  for (const other of [ben, colleague]) assert.equal(await linkOf(other, visit), undefined);
+  assert.equal(await linkOf(alice), undefined);
+  assert.notEqual(await linkOf(ben, { ...visit, patient: ben.id }), link);
+  assert.notEqual(await linkOf(alice, { ...visit, id: randomId() }), link);
+});
+
+test("a slot with a fee is offered only if it can be booked", async () => {
+  const [last, late] = [slotAt(364 * 24 - 1), slotAt(364 * 24 + 1)];
+  await assert.rejects(doctor.offerSlots([last, late], { rate: 1 }), /must end within 364 days/);
+  await doctor.offerSlots([last], { rate: 1 });
+  await doctor.offerSlots([late], { rate: 0 });
+  await fund({ net }, alice.person, 30);
+  for (const { id } of [last, late]) assert.equal((await alice.book(randomId(), id)).status, "confirmed");
+});
+
 test("only its clinician changes a location, and others need its id", async () => {
-  const portal = await Portal.at(net.url);
-  const ask = async ({ person }, question) => {
-    const { certificate, key } = person.gateway.identity;
-    return (
-      await portal.ask("directory", { locations: { of: doctor.id, ...question } }, { spki: spkiOf(certificate), key })
-    ).locations;
-  };
-  const location = (text) => [randomId(), { mode: "video", text }];
-  const save = Object.fromEntries([location("https://video.example/a")]);
+  const location = (text) => [randomId(), { mode: "in-person", text }];
+  const save = Object.fromEntries([location("1 Example Street")]);
   await ask(doctor, { save });
   for (const other of [alice, colleague]) {
     assert.deepEqual([await ask(other, {}), await ask(other, { ids: Object.keys(save) })], [{}, save]);

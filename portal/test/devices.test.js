@@ -25,10 +25,10 @@ const portal = await Portal.at(net.url);
 const [SIGNED_OUT, MALFORMED] = [{ code: "CR-POR-013" }, { code: "CR-POR-001" }];
 let lastPhone = 300;
 
-async function newAccount(who = { role: "patient" }) {
+async function newAccount(who = { role: "patient" }, overrides = {}) {
   const [words, { reference }] = [await makeWords(), await verified(portal, net.url, `+447700900${++lastPhone}`)];
   const secrets = await secretsOf(words);
-  const member = await portal.signUp(reference, secrets, who);
+  const member = await portal.signUp(reference, { ...secrets, ...overrides }, who);
   const file = `${net.dir}/portals/HospitalA/devices/${member.key}.json`;
   return { secrets, member, file, proof: await recoveryProof(words) };
 }
@@ -105,6 +105,19 @@ test("an ordinary sign-out leaves passkeys and clients without a token alone", a
   for (const token of [passkey, second.token, account.proof.recovery]) assert.ok(!stored.includes(token));
   await second.ask("passkeys/remove", (await second.ask("devices/list")).passkeys[0]);
   await assert.rejects(openPasskey(account, passkey), SIGNED_OUT);
+});
+
+test("the first device needs the recovery token from sign-up, which a repeated sign-up does not replace", async () => {
+  const [account, recovery] = [await newAccount(), newDeviceToken()];
+  await portal.signUp("", { ...account.secrets, recovery: async () => recovery }, { role: "patient" });
+  await assert.rejects(newDevice({ ...account, proof: { recovery } }, "Wrong"), SIGNED_OUT);
+  assert.deepEqual(await namesAt(await newDevice(account, "Own")), ["Own"]);
+});
+
+test("an account from a client without recovery tokens registers one with its first device", async () => {
+  const account = await newAccount({ role: "patient" }, { recovery: undefined });
+  await newDevice(account, "Own");
+  await assert.rejects(newDevice({ ...account, proof: { recovery: newDeviceToken() } }, "Wrong"), SIGNED_OUT);
 });
 
 test("of two devices that sign each other out, one remains", async () => {

@@ -5,7 +5,7 @@ import { all, randomId } from "../../../sdk/javascript/src/index.js";
 import { fund } from "./cast.js";
 import { newDoctor, newPatient, whileFailing } from "./clinic.js";
 
-const [ROOM, VIDEO] = ["Room 12, 1 Example Street", "https://video.example/waiting-room"];
+const [ROOM, VIDEO] = ["Room 12, 1 Example Street", "https://video.example/{room}"];
 const DATE = new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10);
 
 export async function visits(stage) {
@@ -129,7 +129,10 @@ async function paid(cast) {
   await patient.sees("Your balance is too low.");
   await fund(stage, ada.person, 10_000);
   await patient.click("Book this visit");
-  assert.equal(await patient.page.getByRole("link", { name: "Join the video call" }).getAttribute("href"), VIDEO);
+  const linkOf = ({ page }) => page.getByRole("link", { name: "Join the video call" }).getAttribute("href");
+  assert.match(await linkOf(patient), /^https:\/\/video\.example\/[0-9a-f]{32}$/);
+  await cast.doctor.go("#/visits");
+  assert.equal(await linkOf(cast.doctor), await linkOf(patient));
   assert.equal(await balance(cast), "8200");
   await patient.click("Cancel visit");
   await patient.sees(/18\.00\sCARE refunded/);

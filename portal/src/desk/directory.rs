@@ -76,8 +76,7 @@ pub(crate) async fn directory(
         let access = |path| caller.reader.check(path).map_err(|_| ENDED);
         if let Some(question) = wanted.locations {
             let is_staff = access(ReadPath::StaffNames)? == Access::Full;
-            let found =
-                locations::answer(portal, caller.id.as_ref().filter(|_| is_staff), question)?;
+            let found = locations::answer(portal, caller.id.as_ref(), is_staff, question)?;
             return Ok(Json(json!({"locations": found})));
         }
         let mut staff = staff(portal, &view)?;

@@ -15,7 +15,7 @@ use crate::refusal::{Answer, Refusal};
 /// Devices and passkeys are stored under the hashes of their tokens.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Account {
-    /// The hash of the recovery phrase's token. The first enrolment sets it.
+    /// The hash of the recovery phrase's token. Sign-up sets it. If an older client signed up, the first enrolment does.
     recovery: Option<String>,
     /// Set for good when a lost device is signed out: the signing key alone is no longer enough.
     requires_device: bool,
@@ -96,6 +96,11 @@ impl Account {
         Ok(secret)
     }
 
+    /// Returns the hash of the account's recovery token, which never changes once it is set.
+    pub(super) fn register_recovery(&mut self, token: &Token) -> &str {
+        self.recovery.get_or_insert_with(|| token.hash.clone())
+    }
+
     /// Notes the use, and returns the device's secret.
     pub(super) fn resume(&mut self, token: &Token, now: i64) -> Answer<String> {
         let device = self.devices.get_mut(&token.hash).filter(|it| it.is_active(now));
@@ -167,10 +172,9 @@ impl Account {
 
     fn verify(&mut self, proof: &Proof, now: i64) -> Answer<()> {
         match proof {
-            Proof::Recovery(token) => {
-                let known = self.recovery.get_or_insert_with(|| token.hash.clone());
-                (*known == token.hash).then_some(()).ok_or(Refusal::SignedOut)
-            }
+            Proof::Recovery(token) => (self.register_recovery(token) == token.hash)
+                .then_some(())
+                .ok_or(Refusal::SignedOut),
             Proof::Passkey(token) => {
                 self.passkeys.get_mut(&token.hash).ok_or(Refusal::SignedOut)?.last_used = Some(now);
                 Ok(())

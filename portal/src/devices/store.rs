@@ -1,21 +1,18 @@
 //! One file for each account in `devices/`, behind a cache, because every relayed request is checked against it.
 
 use std::collections::HashMap;
-use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use carecord_client::clock::now_unix_s;
-use carecord_client::codes::Code;
-use carecord_client::error::{Failure, Outcome};
-use carecord_client::state::replace_secret;
 use carecord_health::ids::KeyHash;
 use parking_lot::Mutex;
 
 use super::Token;
 use super::account::Account;
+use crate::json_file;
 use crate::limits::CACHED_DEVICE_LISTS;
-use crate::refusal::{Answer, Refusal};
+use crate::refusal::Answer;
 
 /// Accounts are spread over this many locks, so that one disk write does not delay every sign-in.
 const LOCKS: usize = 32;
@@ -36,13 +33,21 @@ impl Devices {
         self.read(key)?.admit(token, now_unix_s())
     }
 
+    /// Starts a new account's list, so that only this recovery token can enrol its first device.
+    pub(crate) fn create(&self, key: &KeyHash, recovery: Token) -> Answer<()> {
+        self.change(key, |account| {
+            account.register_recovery(&recovery);
+            Ok(())
+        })
+    }
+
     pub(super) fn read(&self, key: &KeyHash) -> Answer<Arc<Account>> {
         // The file is read under the lock, so that an old version cannot replace a newer one in the cache.
         let mut cache = self.cache.lock();
         if let Some(account) = cache.get(key) {
             return Ok(Arc::clone(account));
         }
-        let account = Arc::new(load(&self.path(key))?);
+        let account = Arc::new(json_file::read_or_default::<Account>(&self.path(key))?);
         if cache.len() >= CACHED_DEVICE_LISTS {
             cache.clear();
         }
@@ -62,8 +67,7 @@ impl Devices {
         let mut account = Account::clone(&before);
         let result = edit(&mut account)?;
         if account != *before {
-            let text = serde_json::to_vec(&account).map_err(|_| Refusal::Broken)?;
-            let written = replace_secret(&self.path(key), &text);
+            let written = json_file::write(&self.path(key), &account);
             self.cache.lock().remove(key);
             written?;
         }
@@ -85,14 +89,5 @@ impl Devices {
 
     fn path(&self, key: &KeyHash) -> PathBuf {
         self.folder.join(format!("{key}.json"))
-    }
-}
-
-fn load(path: &Path) -> Outcome<Account> {
-    match std::fs::read(path) {
-        Ok(text) => serde_json::from_slice(&text)
-            .map_err(|error| Failure::new(Code::File, error).at(path.display())),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(Account::default()),
-        Err(error) => Err(Failure::file(path, &error)),
     }
 }

@@ -6,14 +6,12 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use carecord_client::clock::now_unix_s;
-use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
-use carecord_client::state::{read_text, replace_secret};
 use parking_lot::Mutex;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::codes::Number;
+use crate::json_file::{read_or_default, write};
 use crate::limits::ACCOUNTS_PER_NUMBER;
 use crate::refusal::{Answer, Refusal};
 
@@ -56,7 +54,7 @@ impl Numbers {
     /// Reads the file, and moves the directories of an earlier version into it.
     pub(super) fn open(home: &Path) -> Outcome<Self> {
         let (path, old) = (home.join(FILE), home.join(OLD_DIRECTORY));
-        let mut counts: Counts = read(&path)?;
+        let mut counts: Counts = read_or_default(&path)?;
         if old.exists() {
             let failed = |error| Failure::file(&old, &error);
             // The larger count wins, so an interrupted migration can run again.
@@ -67,7 +65,7 @@ impl Numbers {
             write(&path, &counts)?;
             std::fs::remove_dir_all(&old).map_err(failed)?;
         }
-        let recent = Mutex::new(read(&home.join(RECENT_FILE))?);
+        let recent = Mutex::new(read_or_default(&home.join(RECENT_FILE))?);
         Ok(Self { path, counts: Mutex::new(counts), recent })
     }
 
@@ -110,20 +108,10 @@ fn old_counts(directory: &Path) -> std::io::Result<Counts> {
     Ok(counts)
 }
 
-fn read<T: Default + DeserializeOwned>(path: &Path) -> Outcome<T> {
-    if !path.exists() {
-        return Ok(T::default());
-    }
-    serde_json::from_str(&read_text(path)?)
-        .map_err(|error| Failure::new(Code::File, error).at(path.display()))
-}
-
-fn write(path: &Path, counts: &impl Serialize) -> Outcome<()> {
-    replace_secret(path, &serde_json::to_vec(counts).expect("it is plain data"))
-}
-
 #[cfg(test)]
 mod tests {
+    use carecord_client::state::replace_secret;
+
     use super::*;
 
     fn stored_after(numbers: &[&str]) -> BTreeMap<std::ffi::OsString, Vec<u8>> {

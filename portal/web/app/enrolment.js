@@ -2,7 +2,7 @@
 
 import { browserName } from "./browser.js";
 import { portal } from "./portal.js";
-import { base64, enrolDevice, newDeviceToken, recoveryProof, secretsOf } from "./sdk.js";
+import { base64, enrolDevice, newDeviceToken, secretsOf } from "./sdk.js";
 import { connected } from "./session.js";
 import { t } from "./texts.js";
 import { Mistake } from "./trouble.js";
@@ -13,8 +13,8 @@ import { Mistake } from "./trouble.js";
 
 /** @param {string[]} words @returns {Promise<Credentials>} */
 export async function credentialsOf(words) {
-  const [{ signing, spki, encryption }, proof] = await Promise.all([secretsOf(words), recoveryProof(words)]);
-  return { signing, spki, encryption: [base64(await encryption(0))], proof };
+  const { signing, spki, encryption, recovery } = await secretsOf(words);
+  return { signing, spki, encryption: [base64(await encryption(0))], proof: { recovery: await recovery() } };
 }
 
 /** Returns a session whose `kept` can be passed to `signIn`. @param {Credentials} credentials @param {boolean} stays */

@@ -1,9 +1,8 @@
 // An account's devices at a portal (decision 51).
 
 import { hex, random } from "./bytes.js";
-import { hkdf } from "./crypto/hash.js";
 import { signingKey } from "./crypto/signature.js";
-import { seedOfWords } from "./words.js";
+import { secretsOf } from "./words.js";
 
 /** @import { Member, Portal } from "./portal.js" */
 /** @import { Secrets } from "./words.js" */
@@ -16,8 +15,7 @@ export const newDeviceToken = () => hex(random(TOKEN_BYTES));
 
 /** Cannot be computed from the account's keys, nor they from it. @param {string[]} words @param {string} [passphrase] @returns {Promise<Proof>} */
 export async function recoveryProof(words, passphrase) {
-  const expand = await hkdf(await seedOfWords(words, passphrase));
-  return { recovery: hex(await expand(["carecord/portal/recovery/0"], TOKEN_BYTES)) };
+  return { recovery: await (await secretsOf(words, passphrase)).recovery() };
 }
 
 /**

@@ -100,7 +100,11 @@ export class Portal {
 
   /** A patient is admitted at once, staff by a registrar. @param {string} reference @param {Secrets} secrets @param {{ role: string, name?: string }} who @returns {Promise<Member>} */
   signUp = async (reference, secrets, who) =>
-    this.ask("signup", { signup_reference_id: reference, ...who }, await askerOf(secrets));
+    this.ask(
+      "signup",
+      { signup_reference_id: reference, recovery: await secrets.recovery?.(), ...who },
+      await askerOf(secrets),
+    );
 
   /** What a new device needs beside the twelve words. @param {Secrets} secrets @returns {Promise<Member>} */
   member = async (secrets) => this.ask("me", {}, await askerOf(secrets));

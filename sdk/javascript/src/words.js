@@ -1,6 +1,6 @@
 // Twelve words that stand for 128 random bits (BIP-39), and the keys that follow from them (decision 13).
 
-import { bigEndian, bigint, random, utf8 } from "./bytes.js";
+import { bigEndian, bigint, hex, random, utf8 } from "./bytes.js";
 import { hkdf, sha256 } from "./crypto/hash.js";
 import { p256 } from "./crypto/p256.js";
 import { CarecordError } from "./error.js";
@@ -12,6 +12,7 @@ import { WORDLIST } from "./wordlist.js";
  * @property {Bytes} signing the key of the person's certificate, PKCS#8
  * @property {Bytes} spki its public part
  * @property {(generation: number) => Promise<Bytes>} encryption the first key is that of generation 0
+ * @property {() => Promise<string>} [recovery] the token that enrols a device at a portal
  */
 
 export const WORDS = 12;
@@ -44,11 +45,16 @@ export async function seedOfWords(words, passphrase = "") {
   return new Uint8Array(await crypto.subtle.deriveBits(how, key, 512));
 }
 
-/** @param {string[]} words @param {string} [passphrase] @returns {Promise<Secrets>} */
+/** @param {string[]} words @param {string} [passphrase] @returns {Promise<Required<Secrets>>} */
 export async function secretsOf(words, passphrase) {
   const expand = await hkdf(await seedOfWords(words, passphrase));
   const { pkcs8, spki } = p256(await expand(["carecord/sig/p256/0"], 32));
-  return { signing: pkcs8, spki, encryption: (generation) => expand([`carecord/enc/x25519/${generation}`], 32) };
+  return {
+    signing: pkcs8,
+    spki,
+    encryption: (generation) => expand([`carecord/enc/x25519/${generation}`], 32),
+    recovery: async () => hex(await expand(["carecord/portal/recovery/0"], 32)),
+  };
 }
 
 /** @param {string} cause @param {string} pointer */

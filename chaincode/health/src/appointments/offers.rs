@@ -4,11 +4,13 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     appointments::{
+        confirm::SETTLE_SECONDS,
         lists,
         model::{Match, NewSlot, Slot},
         profile, slots, store,
         words::{Mode, SlotStatus, Specialty},
     },
+    channels::LIFE_SECONDS_MAX,
     ids::{Id, MspId},
     page::{self, Page},
     person,
@@ -69,6 +71,12 @@ pub(super) fn offer(
     let practitioner = person::caller(context)?;
     if offer.rate > profile::RATE_MAX {
         return Err(codes::VALUE.because("a minute costs at most 1,000,000,000").at("/offer/rate"));
+    }
+    // The payment channel of a booking that is made now must last until the visit is settled.
+    let latest = context.now().saturating_add(LIFE_SECONDS_MAX - SETTLE_SECONDS);
+    if let Some(index) = new.iter().position(|slot| offer.rate > 0 && slot.end > latest) {
+        let reason = "a slot with a fee must end within 364 days";
+        return Err(codes::VALUE.because(reason).at(format!("/slots/{index}")));
     }
     slots::families(context, &practitioner.id)?;
     let key = store::offering(&practitioner.id);

@@ -41,7 +41,7 @@ const CLINICS: [Clinic; 2] = [
         specialty: "internal",
         rate: 100,
         mode: "video",
-        location: "https://video.hospital-b.example/dr-muster",
+        location: "https://video.hospital-b.example/{room}",
     },
 ];
 

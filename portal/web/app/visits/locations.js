@@ -8,16 +8,18 @@ import { MODES, said } from "../words.js";
 /** @import { Slot } from "../model.js" */
 /** @import { Session } from "../session.js" */
 /** @typedef {{ mode: Slot["mode"], text: string }} Location */
-/** @typedef {{ practitioner: string, org: string, mode: Slot["mode"], location?: string | null }} Located */
+/** @typedef {{ practitioner: string, org: string, mode: Slot["mode"], location?: string | null, id?: string, patient?: string }} Located */
 
 /** A clinician's own locations by id, after saving `save`. @param {Session} me @param {Record<string, Location>} [save] @returns {Promise<Record<string, Location>>} */
 export const ownLocations = async (me, save) =>
   (await me.ask("directory", { locations: { of: me.id, save } })).locations;
 
-/** Empty if this portal does not have it. @param {Session} me @param {Located} visit @returns {Promise<string>} */
-export async function locationText(me, { practitioner, location }) {
+/** Empty if this portal does not have it. A video link leads to a room for this visit only. @param {Session} me @param {Located} visit @returns {Promise<string>} */
+export async function locationText(me, { practitioner, location, id, patient }) {
   if (!location) return "";
-  const { locations } = await me.ask("directory", { locations: { of: practitioner, ids: [location] } });
+  const { locations } = await me.ask("directory", {
+    locations: { of: practitioner, ids: [location], visit: patient && { id, patient } },
+  });
   return locations[location]?.text ?? "";
 }
 

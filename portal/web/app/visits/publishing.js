@@ -27,6 +27,8 @@ const AHEAD_DAYS_MAX = 360;
 const WEEKS_MAX = 26;
 const LOCATION_CHARS_MAX = 500;
 const MINUTES_A_DAY = 480;
+/** The portal replaces this in a video link with a name for each visit. */
+const ROOM = "{room}";
 
 /** @param {Session} me */
 export async function timesPage(me) {
@@ -69,8 +71,10 @@ function locationRow(me, id, location) {
 
 /** @param {Session} me @param {string} id @param {Location} [old] */
 function locationForm(me, id, old) {
-  const help = t(
-    "This is not encrypted and goes into patients' calendars, so leave out department names. For video, use a link with a waiting room.",
+  const help = t("This is not encrypted and goes into patients' calendars, so leave out department names.");
+  const roomHelp = t(
+    "In a video link, write {placeholder} in place of the room name, as in https://video.example/{placeholder}. Each visit then gets its own room.",
+    { placeholder: ROOM },
   );
   const fields = [
     old
@@ -80,12 +84,13 @@ function locationForm(me, id, old) {
       t("Address, video link or phone number"),
       "place",
       { maxlength: LOCATION_CHARS_MAX, value: old?.text, dir: "auto" },
-      help,
+      `${help} ${roomHelp}`,
     ),
   ];
   return form(fields, old ? t("Save") : t("Add location"), async (typed) => {
     const [mode, text] = [old?.mode ?? /** @type {Location["mode"]} */ (typed.text("mode")), typed.text("place")];
     if (mode === "video" && !httpsLink(text)) throw new Mistake(t("Enter a video link that starts with https://."));
+    if (mode === "video" && !text.includes(ROOM)) throw new Mistake(roomHelp);
     await ownLocations(me, { [id]: { mode, text } });
     go(t("Location saved."));
   });
