@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { conversationsIn, parseMessage, RECORD_SYSTEM } from "../web/app/messages/format.js";
-import { isMarked, withMarks } from "../web/app/messages/marks.js";
+import { bounded, unmarked, withMarks } from "../web/app/messages/marks.js";
 
 const DAY = 86_400;
 const item = (number, created) => ({ id: `${number}`.padEnd(32, "f"), created });
@@ -30,24 +30,35 @@ test("malformed messages stay in the general conversation", () => {
 
 test("merging old marks never marks an unread message", () => {
   const items = [item(1, DAY), item(2, 2 * DAY), item(3, 2 * DAY), item(4, 3 * DAY)];
-  const marks = withMarks(undefined, items, [items[0], items[1], items[3]], 100 * DAY);
-  assert.deepEqual(
-    items.map((it) => isMarked(marks, it)),
-    [true, true, false, true],
-  );
-  assert.deepEqual(withMarks(marks, items, [items[2]], 100 * DAY), { before: 3 * DAY + 1, ids: [] });
+  const marks = withMarks(undefined, items, [items[1], items[3]], [items[0]]);
+  assert.deepEqual(unmarked(marks, items), [items[2]]);
+  assert.deepEqual(unmarked(withMarks(marks, items, [items[2]], []), items), []);
 });
 
-test("a message that arrives late is unread, and a device that has not listed it keeps its mark", () => {
-  const [now, late, read] = [100 * DAY, item(1, 99 * DAY), item(2, 100 * DAY)];
-  const marks = withMarks(undefined, [read], [read], now);
-  assert.equal(isMarked(marks, late), false);
-  assert.equal(isMarked(withMarks(withMarks(marks, [late, read], [late], now), [read], [], now), late), true);
+test("a message that arrives months late is unread, and a device that has not listed it keeps its mark", () => {
+  const [late, hidden, read] = [item(1, DAY), item(2, 2 * DAY), item(3, 100 * DAY)];
+  const marks = withMarks(undefined, [hidden, read], [hidden, read], []);
+  for (const items of [
+    [late, hidden, read],
+    [late, read],
+  ]) {
+    assert.deepEqual(unmarked(marks, items), [late]);
+    assert.deepEqual(unmarked(withMarks(marks, items, [], []), items), [late]);
+  }
+  const later = withMarks(withMarks(marks, [late, read], [late], []), [read], [], []);
+  assert.deepEqual(unmarked(later, [late, hidden, read]), []);
 });
 
 test("the marks of a large import stay small", () => {
   const items = Array.from({ length: 1000 }, (_, at) => item(at, 100 * DAY + at));
-  const marks = withMarks(undefined, items, items, 101 * DAY);
-  assert.equal(marks.ids.length, 200);
-  assert.ok(items.every((it) => isMarked(marks, it)));
+  const marks = withMarks(undefined, items, [], items);
+  assert.deepEqual([marks.ids, unmarked(marks, items)], [[], []]);
+});
+
+test("the marks of many patients fit into the private store, and their messages stay read", () => {
+  const items = Array.from({ length: 20 }, (_, at) => item(at, 20_000 * DAY + at));
+  const marks = withMarks(undefined, items, items, []);
+  const all = bounded(new Map(Array.from({ length: 5000 }, (_, at) => [item(at).id, marks])));
+  assert.ok(JSON.stringify(all).length < 511 << 10);
+  assert.deepEqual(unmarked(all[item(4999).id], items), []);
 });

@@ -27,7 +27,8 @@ export async function clinician(stage) {
     await doctor.page.locator(".banner").innerText(),
     /Omar Sample.*23 Nov 1958.*A-0815.*Confirmed by HospitalA.*Penicillin/s,
   );
-  for (const part of [notes, prescribing, referring]) await part({ stage, doctor, author, patient, other });
+  for (const part of [notes, prescribing, earlierVersions, referring])
+    await part({ stage, doctor, author, patient, other });
 }
 
 async function notes({ stage, doctor, patient, other }) {
@@ -76,6 +77,18 @@ async function prescribing({ doctor, author, patient }) {
   await doctor.click("Save the correction");
   await doctor.sees("Stopped or completed (1)");
   assert.doesNotMatch(await listed(), /Ibuprofen/);
+}
+
+/** The note was corrected and then withdrawn. The prescription was only stopped. */
+async function earlierVersions({ stage }) {
+  const patient = await stage.visitor("charted");
+  await patient.go("#/records");
+  const rows = (hasText) => patient.page.locator("main li", { hasText });
+  const titles = async (tag) => (await rows(tag).getByRole("link").allInnerTexts()).sort();
+  assert.deepEqual(await titles("Earlier version"), ["Ibuprofen 400 mg", "Progress note"]);
+  assert.deepEqual(await titles("Withdrawn"), ["Progress note"]);
+  await patient.go(await rows("Earlier version").getByRole("link", { name: "Ibuprofen" }).getAttribute("href"));
+  await patient.sees("Earlier version");
 }
 
 async function referring({ stage, doctor }) {

@@ -13,6 +13,7 @@ import { messages } from "./messages.js";
 import { monitoring } from "./monitoring.js";
 import { notifications } from "./notifications.js";
 import { link, passports } from "./passports.js";
+import { renaming } from "./renaming.js";
 import { numberOf, signIn, signUp } from "./sign-up.js";
 import { studies } from "./studies.js";
 import { visits } from "./visits.js";
@@ -22,6 +23,7 @@ const WITH_CAST = [money, admission, accessRequest, emergencyRole, passports, li
 const STANDALONE = [
   health,
   doubts,
+  renaming,
   clinician,
   emergency,
   visits,

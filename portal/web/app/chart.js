@@ -1,7 +1,9 @@
 // A patient's records as their owner and their clinicians see them: the timeline, and the form that adds to it.
 
 import { filled, h } from "./dom.js";
+import { isReplaced } from "./entries/replacing.js";
 import { choice, field, form, lines } from "./forms.js";
+import { titlesRevision } from "./health/titles.js";
 import { faint, link, row, rows, tag } from "./parts.js";
 import { all, CONTENT_BYTES_MAX, utf8 } from "./sdk.js";
 import { inside, plain } from "./search.js";
@@ -23,7 +25,7 @@ const SERVICE_KINDS = ["appointment", "confirmation", "study", "telemetry"];
 export async function chartOf(me, patient) {
   const records =
     patient === me.id
-      ? await all(me.contracts.records.listMine)
+      ? (await Promise.all([all(me.contracts.records.listMine), titlesRevision(me)]))[0]
       : (await me.readable()).filter((it) => it.owner === patient);
   const chart = sorted(await me.withCards(records));
   await learnNames(me, patient, chart);
@@ -66,23 +68,24 @@ export const isMessage = ({ card, retitled, version }) => card?.kind === MESSAGE
 export const isDocument = (record) =>
   !isMessage(record) && !isProfile(record) && (record.retitled || !SERVICE_KINDS.includes(record.card?.kind ?? ""));
 
-/** What a reader should know before they believe it. @param {Listed} record */
-export const marksOf = ({ status, hidden, version, retitled }) => [
-  status !== "active" && tag(t("Withdrawn"), "warn"),
-  version > 1 && tag(t("Updated"), "plain"),
-  retitled && tag(t("Renamed by the patient"), "plain"),
-  hidden && tag(t("Hidden"), "plain"),
+/** What a reader should know before they believe it. @param {Listed} record @param {Listed[]} [chart] */
+export const marksOf = (record, chart = []) => [
+  record.status !== "active" &&
+    (isReplaced(record, chart) ? tag(t("Earlier version"), "plain") : tag(t("Withdrawn"), "warn")),
+  record.version > 1 && tag(t("Updated"), "plain"),
+  record.retitled && tag(t("Renamed by the patient"), "plain"),
+  record.hidden && tag(t("Hidden"), "plain"),
 ];
 
 /** @param {Listed} record */
 export const titleOf = (record) =>
   record.card?.title ?? t("Untitled document from {day}", { day: day(record.created) });
 
-/** @param {Session} me @param {Listed} record */
-export function recordRow(me, record) {
+/** @param {Session} me @param {Listed} record @param {Listed[]} [chart] */
+export function recordRow(me, record, chart) {
   const { id, card } = record;
   const beneath = [day(recordDay(record)), said(ALL_KINDS, card?.kind), apart(card?.source ?? ""), me.authorOf(record)];
-  return row(link(`#/record/${id}`, titleOf(record)), beneath, marksOf(record));
+  return row(link(`#/record/${id}`, titleOf(record)), beneath, marksOf(record, chart));
 }
 
 /** @param {Session} me @param {Listed[]} chart @param {string} none */
@@ -91,7 +94,7 @@ export function timeline(me, chart, none) {
   const show = (/** @type {Listed[]} */ some, /** @type {string} */ otherwise, unread = 0, unopened = 0) =>
     filled(
       found,
-      rows(some, (record) => recordRow(me, record), otherwise),
+      rows(some, (record) => recordRow(me, record, chart), otherwise),
       unread > 0 && faint(t("Images, PDFs and large files that were not searched: {count}", { count: unread })),
       unopened > 0 &&
         faint(t("Documents that could not be opened and were not searched: {count}", { count: unopened })),

@@ -40,7 +40,7 @@ function sentenceOf({ act, decision, object, patient, purpose }, name) {
     addVersion: t("{name} changed a record", who),
     hide: t("{name} hid a record", who),
     unhide: t("{name} unhid a record", who),
-    retract: t("{name} withdrew a record", who),
+    retract: t("{name} replaced or withdrew a record", who),
     erase: t("{name} erased a record", who),
     grant: t("{name} granted access", who),
     revoke: t("{name} revoked access", who),

@@ -115,17 +115,19 @@ export class Session {
 
   /** The records with their cards; only new ones cost an entry in the trail. @param {Listed[]} records @returns {Promise<Listed[]>} */
   async withCards(records) {
-    const key = (/** @type {Listed} */ { id, version }) => `${id}/${version}`;
-    const unknown = records.filter((record) => !this.#cards.get(key(record))?.card);
+    const unknown = records.filter((record) => !this.knownCard(record)?.card);
     for (const record of await this.person.records.withCards(unknown, this.purpose))
-      this.#cards.set(key(record), {
+      this.#cards.set(cardKey(record), {
         id: record.id,
         owner: record.owner,
         card: record.card,
         retitled: record.retitled,
       });
-    return records.map((record) => ({ ...record, ...this.#cards.get(key(record)) }));
+    return records.map((record) => ({ ...record, ...this.knownCard(record) }));
   }
+
+  /** What this session has already fetched. @param {Listed} record */
+  knownCard = (record) => this.#cards.get(cardKey(record));
 
   forgetCards = () => this.#cards.clear();
 
@@ -152,3 +154,6 @@ export class Session {
     if (this.kept.stays && localStorage.getItem(MARK) === this.mark) await keep(this.kept);
   }
 }
+
+/** @param {Listed} record */
+const cardKey = ({ id, version }) => `${id}/${version}`;

@@ -3,10 +3,11 @@
 import { oneLine } from "../chart.js";
 import { explained } from "../explained.js";
 import { plainText } from "../files.js";
-import { hex, jsonIn, object, randomId, sha256, utf8 } from "../sdk.js";
+import { hex, jsonIn, object, sha256, utf8 } from "../sdk.js";
 import { t } from "../texts.js";
 import { Mistake } from "../trouble.js";
 import { contextOf, KINDS } from "./kinds.js";
+import { newEntryId } from "./replacing.js";
 
 /** @import { Health } from "../health/load.js" */
 /** @import { Listed } from "../sdk.js" */
@@ -27,7 +28,11 @@ export async function sign({ me, patient }, drafts, key, draft) {
     throw new Mistake(
       t("The entry that you are correcting is no longer in the chart. Copy your text, and discard this draft."),
     );
-  const attempt = (isRetry && draft.attempt) || { id: randomId(), at: contextOf(me, patient, values.at).at, text };
+  const attempt = (isRetry && draft.attempt) || {
+    id: newEntryId(replaces),
+    at: contextOf(me, patient, values.at).at,
+    text,
+  };
   drafts.set(key, { ...draft, attempt });
   await drafts.save();
   const resource = {

@@ -5,7 +5,7 @@ import { aesKey, decrypt, encrypt, joined, NONCE_BYTES, random, sha256, textOf, 
 
 /** @import { Bytes, Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
-/** @typedef {Pick<Listed, "card" | "retitled"> & { content?: Bytes }} Cached */
+/** @typedef {Pick<Listed, "card" | "retitled"> & { content?: Bytes, revision?: string }} Cached `revision` is that of the titles */
 
 const [CACHE, RECORDS] = ["chart", "/chart"];
 /** Contents beyond this are fetched from the vaults each time. */

@@ -93,5 +93,5 @@ function fileName(record, content, number) {
   const title = [...titleOf(record).replace(/[^\p{L}\p{M}\p{N}]+/gu, " ")].slice(0, NAME_LETTERS_MAX).join("").trim();
   const [found, source] = [endingOf(content), record.card?.source ?? ""];
   const ending = found === "bin" && hasEnding(source) ? source.split(".").pop() : found;
-  return `${record.status === "active" ? "records" : "withdrawn"}/${recordDay(record)} ${title} (${number}).${ending}`;
+  return `${record.status === "active" ? "records" : "replaced or withdrawn"}/${recordDay(record)} ${title} (${number}).${ending}`;
 }

@@ -5,6 +5,7 @@ import { all, CONTENT_BYTES_MAX } from "../sdk.js";
 import { readCache, versionOf, writeCache } from "./cache.js";
 import { contentsOf } from "./contents.js";
 import { dropSnapshot, isSettled, snapshotOr } from "./snapshot.js";
+import { recheckLater, titlesRevision } from "./titles.js";
 
 /** @import { Purpose } from "../model.js" */
 /** @import { Chart } from "./model.js" */
@@ -68,12 +69,19 @@ function cachedOf(me) {
 
 /** @param {Session} me @returns {Promise<Loaded>} */
 async function loadOwn(me) {
-  const [listed, cached] = await Promise.all([all(me.contracts.records.listMine), cachedOf(me)]);
+  const [listed, cached, revision] = await Promise.all([
+    all(me.contracts.records.listMine),
+    cachedOf(me),
+    titlesRevision(me),
+  ]);
   const known = (/** @type {Listed} */ record) => cached.get(versionOf(record)) ?? {};
+  const usesCachedTitle = (/** @type {Listed} */ it) =>
+    known(it).card && known(it).revision === revision && !me.knownCard(it)?.card;
   const titled = listed
-    .filter((it) => known(it).card)
+    .filter(usesCachedTitle)
     .map((it) => ({ ...it, card: known(it).card, retitled: known(it).retitled }));
-  const records = sorted([...titled, ...(await me.withCards(listed.filter((it) => !known(it).card)))]);
+  const records = sorted([...titled, ...(await me.withCards(listed.filter((it) => !usesCachedTitle(it))))]);
+  if (titled.length) recheckLater(me, titled);
   const wanted = withinLimits(records, me.purpose);
   const [contents] = await Promise.all([
     contentsOf(
@@ -86,6 +94,7 @@ async function loadOwn(me) {
   const entryOf = (/** @type {Listed} */ { id, card, retitled }) => ({
     card,
     retitled,
+    revision,
     content: contents.get(id)?.content,
   });
   const isStale = (/** @type {Listed} */ it) => known(it).card !== it.card || known(it).content !== entryOf(it).content;

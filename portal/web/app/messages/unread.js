@@ -4,14 +4,12 @@ import { byKeepers, grouped, idsOf } from "../../../../sdk/javascript/src/health
 import { needed } from "../../../../sdk/javascript/src/health/keepers.js";
 import { isMessage } from "../chart.js";
 import { readPrivate, updatePrivate } from "../private-store.js";
-import { isMarked, withMarks } from "./marks.js";
+import { bounded, unmarked, withMarks } from "./marks.js";
 
 /** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
 
 const STORE = "read-messages";
-/** Beyond this, the marks of the patient who was listed longest ago are forgotten. */
-const MARKED_PATIENTS_MAX = 4000;
 
 /** What a colleague writes in a chart is addressed to the patient. @param {Session} me @param {Listed[]} records */
 function incoming(me, records) {
@@ -26,23 +24,29 @@ function incoming(me, records) {
 export async function unseenRecords(me, records) {
   const candidates = incoming(me, records);
   const marks = candidates.length ? await readPrivate(me, STORE) : undefined;
-  return candidates.filter((it) => !isMarked(marks?.[it.owner], it));
+  return [...grouped(candidates, (it) => it.owner)].flatMap(([patient, items]) => unmarked(marks?.[patient], items));
 }
 
-/** @param {Session} me @param {Listed[]} records with their metadata */
-export const unreadMessages = (me, records) => unseenRecords(me, records.filter(isMessage));
+/** @param {Session} me @param {Listed[]} records a whole chart, with its metadata */
+export const unreadMessages = async (me, records) => (await unseenRecords(me, records)).filter(isMessage);
 
-/** @param {Session} me @param {Listed[]} records all visible records of the patients concerned @param {Listed[]} done */
+/** @param {Session} me @param {Listed[]} records all visible records of the patients concerned @param {Listed[]} done with their metadata */
 export function markSeen(me, records, done) {
   const doneOf = grouped(incoming(me, done), (it) => it.owner);
   return updatePrivate(me, STORE, (old) => {
     const marks = new Map(Object.entries(old ?? {}));
     for (const [patient, items] of grouped(incoming(me, records), (it) => it.owner)) {
-      const next = withMarks(marks.get(patient), items, doneOf.get(patient) ?? [], me.now());
+      const own = doneOf.get(patient) ?? [];
+      const next = withMarks(
+        marks.get(patient),
+        items,
+        own.filter(isMessage),
+        own.filter((it) => !isMessage(it)),
+      );
       marks.delete(patient);
       marks.set(patient, next);
     }
-    return Object.fromEntries([...marks].slice(-MARKED_PATIENTS_MAX));
+    return bounded(marks);
   });
 }
 

@@ -23,7 +23,7 @@ export async function page(me, patient = me.id, id) {
   const { messages, others, unknown } = await sortOut(me, chart);
   const [opened, unread] = await Promise.all([
     openMessages(me, messages),
-    unreadMessages(me, messages).catch(() => undefined),
+    unreadMessages(me, chart).catch(() => undefined),
   ]);
   const conversations = conversationsIn(opened);
   const shown = conversations.find((it) => it.id === id);

@@ -6,9 +6,10 @@ import { h } from "../dom.js";
 import { endingOf, hasEnding, noteText, plainText } from "../files.js";
 import { button, choice, field, form, lines } from "../forms.js";
 import { forgetRecord } from "../health/load.js";
+import { announceRename } from "../health/titles.js";
 import { messageIn, send } from "../message.js";
 import { actions, card, download, facts, faint, folded, link } from "../parts.js";
-import { jsonIn, object, text } from "../sdk.js";
+import { all, jsonIn, object, text } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
 import { withdrawing } from "../withdrawing.js";
@@ -28,6 +29,8 @@ export async function page(me, id, how) {
   /** @type {Listed[]} */
   const [record] = how === "emergency" ? [entry] : await me.withCards([entry]);
   const changed = record.version > 1 ? (await me.contracts.records.history(id, purpose)).at(-1) : undefined;
+  const isOwnRetracted = record.status !== "active" && record.owner === me.id;
+  const marks = marksOf(record, isOwnRetracted ? await all(me.contracts.records.listMine) : []);
   const about = facts([
     [t("Patient"), record.owner !== me.id && patientLink(me, record.owner, how)],
     [t("Type"), !isMessage(record) && said(ALL_KINDS, record.card?.kind)],
@@ -46,7 +49,7 @@ export async function page(me, id, how) {
   return {
     title: isMessage(record) ? t("Message") : titleOf(record),
     content: [
-      marksOf(record).some(Boolean) && actions(marksOf(record)),
+      marks.some(Boolean) && actions(marks),
       content ? await opened(me, record, content) : keyless,
       h("div", { class: "card" }, about),
       content && purpose === "TREAT" && (await (await import("./clinician/issuing.js")).issuing(me, record, content)),
@@ -140,6 +143,7 @@ function retitle(me, record) {
     await me.person.records.setCard(id, { ...card, title: typed.text("title"), kind: typed.text("kind") }, me.purpose);
     me.forgetCards();
     await forgetRecord(me, record);
+    await announceRename(me);
     go(t("Saved."), "#/records");
   });
 }
