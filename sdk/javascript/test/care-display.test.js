@@ -119,6 +119,7 @@ for (const name of OUTSIDE)
 
 test("every phrase, status and flag has a German text", () => {
   const code = readdirSync(new URL("../src/care", import.meta.url))
+    .filter((it) => it.endsWith(".js"))
     .map((it) => read(`../src/care/${it}`))
     .join();
   const phrases = new Set([

@@ -35,6 +35,8 @@ const DOSAGE_PARTS = ["doseAndRate", "timing", "route", "text", "asNeededBoolean
 const differ = (facts, aspect) => facts.length > 1 && distinct(facts.map(aspect).filter(Boolean)).length > 1;
 /** @param {Fact[]} facts */
 const systemsOf = (facts) => new Set(facts.flatMap((it) => it.items).map((it) => it.system));
+/** @param {Fact[]} facts */
+const firstAndRest = ([first, ...rest]) => [[first], rest];
 
 /** Among the allergies, the problems or the medications. @param {Fact[]} facts */
 export function disagreements(facts) {
@@ -73,8 +75,9 @@ function disagreement(said) {
   const dosesDiffer =
     open[0].topic === "Medication" && (dosagesDiffer(open) || differ(open, strength) || differ(open, restriction));
   const risksDiffer = differ(open, (it) => it.detail("criticality").replaceAll("unable-to-assess", ""));
+  const sides = opposed.length ? [open, opposed] : firstAndRest(open);
   return dosesDiffer || risksDiffer || opposed.length
-    ? [conflict(dosesDiffer ? "high" : "moderate", [...open, ...opposed], stance)]
+    ? [conflict(dosesDiffer ? "high" : "moderate", sides, stance)]
     : [];
 }
 
@@ -105,10 +108,10 @@ function contradictedDenials(facts) {
     facts.filter((it) => it.mayApply),
     deniedScope,
   );
-  return [...byScope].flatMap(([scope, [first, ...others]]) => {
+  return [...byScope].flatMap(([scope, denials]) => {
     const against = byScope.get(undefined)?.filter((it) => scope && covers(scope, it)) ?? [];
     return against.length
-      ? [conflict(first.topic === "Allergy" ? "high" : "moderate", [first, ...against, ...others], stance)]
+      ? [conflict(denials[0].topic === "Allergy" ? "high" : "moderate", [denials, against], stance)]
       : [];
   });
 }
@@ -124,7 +127,10 @@ export function resultAlerts({ latest }) {
     .reverse()
     .filter((said) => systemsOf(said).size > 1 && distinct(said.map((it) => values(it, PLAIN))).length > 1);
   const critical = latest.filter((it) => it.isCritical && it.status !== "cancelled");
-  return [...critical.map(criticalResult), ...differing.map((said) => conflict("moderate", said, values))];
+  return [
+    ...critical.map(criticalResult),
+    ...differing.map((said) => conflict("moderate", firstAndRest(said), values)),
+  ];
 }
 
 /** @param {Fact} fact @returns {Finding} */
@@ -144,7 +150,9 @@ export function retractions(facts, inError) {
   for (const name of facts.flatMap(resultsOf)) retracted.delete(name);
   return facts.flatMap((fact) => {
     const other = [...fact.items.map((it) => it.name), ...copyKeys(fact)].map((it) => retracted.get(it)).find(Boolean);
-    return other ? [conflict("moderate", [fact, other], (it, w) => joined([values(it, w), stance(it, w)], ", "))] : [];
+    return other
+      ? [conflict("moderate", [[fact], [other]], (it, w) => joined([values(it, w), stance(it, w)], ", "))]
+      : [];
   });
 }
 
@@ -174,17 +182,27 @@ function values(fact, w) {
   return joined([value, ...components.map((it) => it.value)], " / ");
 }
 
-/** `Gout: active at A, but resolved at B`. @param {Finding["severity"]} severity @param {Fact[]} said @param {typeof stance} quote @returns {Finding} */
-function conflict(severity, said, quote) {
+/** FHIR does not say when an order was stopped, so this is the entry's own date. @param {Fact} fact @param {Wording} w */
+const dateIfEnded = ({ topic, mayApply, bestDate }, w) =>
+  topic === "Medication" && !mayApply && bestDate ? w.say("(entry dated {0})", w.date(day(bestDate))) : "";
+
+/**
+ * `Gout: active at A, but resolved at B and refuted at C`.
+ * @param {Finding["severity"]} severity @param {Fact[][]} sides the two that disagree @param {typeof stance} describe
+ * @returns {Finding}
+ */
+function conflict(severity, sides, describe) {
+  const shown = sides.map((it) => it.slice(0, QUOTED_MAX));
+  const [all, quoted] = [sides.flat(), shown.flat()];
   const text = (/** @type {Wording} */ w) => {
-    const quotes = said.slice(0, QUOTED_MAX).map((fact, place) => {
-      const isNamed = place === 0 || asciiLower(fact.name) !== asciiLower(said[0].name);
-      return `${isNamed ? `${w.entry(fact).name}: ` : ""}${quote(fact, w)} ${fact.whence(w)}`;
-    });
-    const listed = quotes.join(w.say(", but "));
-    return said.length > QUOTED_MAX
-      ? w.say("{0}, but {1} more entries differ", listed, said.length - QUOTED_MAX)
-      : listed;
+    const quote = (/** @type {Fact} */ fact) => {
+      const last = quoted[quoted.indexOf(fact) - 1];
+      const label = last && asciiLower(fact.name) === asciiLower(last.name) ? "" : `${w.entry(fact).name}:`;
+      return joined([label, describe(fact, w), fact.whence(w), dateIfEnded(fact, w)], " ");
+    };
+    const listed = shown.map((it) => it.map(quote).join(w.say(" and "))).join(w.say(", but "));
+    const more = all.length - quoted.length;
+    return more ? w.say("{0}. Other entries that differ: {1}", listed, more) : listed;
   };
-  return { kind: "conflict", severity, text, items: said.flatMap((it) => it.items) };
+  return { kind: "conflict", severity, text, items: all.flatMap((it) => it.items) };
 }

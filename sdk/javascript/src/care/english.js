@@ -17,7 +17,6 @@ export const PHRASES = {
     "The {0} is {1}. Check that all records belong to the same person.",
   "{0}: {1} {2}": "{0}: {1} ({2})",
   "criticality {0}": "risk of a serious reaction: {0}",
-  "{0}, but {1} more entries differ": "{0}. Other entries that differ: {1}",
   "allergy or intolerance ({0})": "allergy or intolerance – {0}",
   "{0} is taken, and {1} noted: {2}": "{0} is being taken, but {1} recorded: {2}",
   "{0} is ordered, and {1} noted: {2}": "The order for {0} conflicts with what {1} recorded: {2}",

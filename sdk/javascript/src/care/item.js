@@ -26,7 +26,7 @@ function addressOf(sheet, { type, id, fullUrl, json }) {
 
 /**
  * The value with its references replaced, sharing the parts that do not change. Throws if it is malformed.
- * @param {Fhir} value @param {(reference: string) => string} lead @returns {Fhir}
+ * @param {Fhir} value @param {(field: string, text: string) => string} lead @returns {Fhir}
  */
 function withReferences(value, lead, depth = 1) {
   if (value === Infinity || value === -Infinity) throw new RangeError("a number is out of range");
@@ -39,8 +39,7 @@ function withReferences(value, lead, depth = 1) {
   let copy = value;
   for (const name in value) {
     const old = value[name];
-    const next =
-      typeof old !== "string" ? withReferences(old, lead, depth + 1) : name === "reference" ? lead(old) : old;
+    const next = typeof old !== "string" ? withReferences(old, lead, depth + 1) : lead(name, old);
     if (next === old) continue;
     if (copy === value) copy = { ...value };
     copy[name] = next;
@@ -76,7 +75,7 @@ export class Item {
 
   /** Resolves its references, once the names of all items are known. Throws if the resource is malformed. */
   link() {
-    const linked = withReferences(this.#resource.json.value, (it) => this.#lead(it));
+    const linked = withReferences(this.#resource.json.value, (field, it) => this.#linked(field, it));
     this.value = Object.assign({ ...linked }, this.#ownFields());
   }
 
@@ -87,10 +86,10 @@ export class Item {
     for (const [name] of own) rest.delete(name);
     const text = `{${[...own.map(([name, value]) => `"${name}":${sortedJson(value)}`), ...inKeyOrder(rest)]}}`
       .replace(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, "$1")
-      .replace(
-        /([{,]"reference":)("[^"\\]*(?:\\.[^"\\]*)*")/g,
-        (_, name, it) => name + JSON.stringify(this.#lead(JSON.parse(it))),
-      );
+      .replace(/([{,]"(reference|url)":)("[^"\\]*(?:\\.[^"\\]*)*")/g, (whole, key, field, it) => {
+        const linked = this.#linked(field, JSON.parse(it));
+        return linked === JSON.parse(it) ? whole : key + JSON.stringify(linked);
+      });
     this.id = this.sheet.prefix + digest(text, 18);
     this.name = `${this.type}/${this.id}`;
     this.value.id = this.id;
@@ -112,6 +111,13 @@ export class Item {
     const [label, { meta }] = [LAY_LABELS[role], this.#resource.json.value];
     const others = items(meta?.security).filter((it) => it?.code !== label.code);
     return { id: this.id, meta: { ...meta, security: [...others, { system: PROVENANCE_LABELS, ...label }] } };
+  }
+
+  /** An attachment refers to its Binary by `url`. @param {string} field @param {string} text */
+  #linked(field, text) {
+    if (field !== "reference" && field !== "url") return text;
+    const name = this.#lead(text);
+    return field === "reference" || name.startsWith("Binary/") ? name : text;
   }
 
   /** @param {string} reference */

@@ -92,11 +92,12 @@ function difference(all, field) {
     const said = given.map(
       ({ value, item }) => `${field === "gender" ? w.term(value) : w.date(value)} ${w.whence(item.sheet.author)}`,
     );
+    const [first, ...others] = distinct(said).sort();
     const label = field === "gender" ? w.say("gender") : w.say("date of birth");
     return w.say(
       "The patient's {0} is {1}. Check that all records are of one person.",
       label,
-      distinct(said).sort().join(w.say(", but ")),
+      first + w.say(", but ") + others.join(w.say(" and ")),
     );
   };
   return [{ kind: "identity", severity: "high", text, items: given.map((it) => it.item) }];

@@ -17,8 +17,8 @@ use crate::resource::{at, word};
 pub(super) use denials::{denials, is_denial};
 pub(super) use retractions::retractions;
 
-/// The most entries that one alert quotes. It implicates all of them.
-const QUOTED_MAX: usize = 10;
+/// The most entries that one alert quotes for each side. It implicates all of them.
+const QUOTED_MAX: usize = 5;
 
 /// Among the allergies, the problems or the medication orders and statements.
 pub(super) fn standing<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
@@ -71,8 +71,8 @@ fn disagreement<'a>(said: &[&Entry<'a>]) -> Option<Alert<'a>> {
             }));
     let risks_differ = differ(&|it| it.detail("criticality").replace("unable-to-assess", ""));
     let severity = if doses_differ { Severity::High } else { Severity::Moderate };
-    (doses_differ || risks_differ || !opposed.is_empty())
-        .then(|| alert(severity, &[open.clone(), opposed].concat(), stance))
+    let sides = if opposed.is_empty() { open.split_at(1) } else { (&open[..], &opposed[..]) };
+    (doses_differ || risks_differ || !opposed.is_empty()).then(|| alert(severity, sides, stance))
 }
 
 /// An illness that ended, or a course of treatment that was ordered and completed, before the open entries `start`.
@@ -149,7 +149,9 @@ pub(super) fn of_results<'a>(series: &Series<'a>) -> Vec<Alert<'a>> {
             BTreeSet::from_iter(said.iter().flat_map(|it| it.items()).map(|it| &it.source));
         sources.len() > 1 && BTreeSet::from_iter(said.iter().map(|it| value(it))).len() > 1
     });
-    critical.chain(differing.map(|said| alert(Severity::Moderate, &said, value))).collect()
+    critical
+        .chain(differing.map(|said| alert(Severity::Moderate, said.split_at(1), value)))
+        .collect()
 }
 
 fn value(entry: &Entry<'_>) -> String {
@@ -157,22 +159,35 @@ fn value(entry: &Entry<'_>) -> String {
     joined([entry.measurement.value.clone()].into_iter().chain(parts), " / ")
 }
 
-/// `Gout: active at A, but resolved at B`.
+/// `Gout: active at A, but resolved at B and refuted at C`.
 fn alert<'a>(
     severity: Severity,
-    said: &[&Entry<'a>],
+    (one, other): (&[&Entry<'a>], &[&Entry<'a>]),
     stance: impl Fn(&Entry<'a>) -> String,
 ) -> Alert<'a> {
-    let quote = |(place, entry): (usize, &&Entry<'a>)| {
-        let is_named = place == 0 || !entry.name.eq_ignore_ascii_case(&said[0].name);
-        let name = if is_named { format!("{}: ", entry.name) } else { String::new() };
-        format!("{name}{} {}", stance(entry), Source::whence(&entry.sources))
-    };
-    let more = said
-        .len()
-        .checked_sub(QUOTED_MAX)
-        .filter(|it| *it > 0)
-        .map(|it| format!("{it} more entries differ"));
-    let text = joined(said.iter().take(QUOTED_MAX).enumerate().map(quote).chain(more), ", but ");
-    Alert::new(Kind::Conflict, severity, text, said.iter().flat_map(|it| it.items()))
+    let (mut sides, mut last_name, mut more) = (Vec::new(), None, 0);
+    for side in [one, other] {
+        let mut quotes = Vec::new();
+        for entry in side.iter().copied().take(QUOTED_MAX) {
+            let name = Some(entry.name.to_ascii_lowercase());
+            let label = if name == last_name { String::new() } else { format!("{}:", entry.name) };
+            last_name = name;
+            let whence = Source::whence(&entry.sources);
+            quotes.push(joined([label, stance(entry), whence, date_if_ended(entry)], " "));
+        }
+        more += side.len() - quotes.len();
+        sides.push(quotes.join(" and "));
+    }
+    let more = (more > 0).then(|| format!(". Other entries that differ: {more}"));
+    let text = sides.join(", but ") + &more.unwrap_or_default();
+    Alert::new(Kind::Conflict, severity, text, one.iter().chain(other).flat_map(|it| it.items()))
+}
+
+/// Tells an old order from a recent one. FHIR does not say when an order was stopped, so this is the entry's own date.
+fn date_if_ended(entry: &Entry<'_>) -> String {
+    let date = entry.best_date();
+    if entry.topic != Topic::Medication || entry.status.may_apply() || date.is_empty() {
+        return String::new();
+    }
+    format!("(entry dated {})", day(date))
 }

@@ -106,12 +106,13 @@ impl<'a> Person<'a> {
             Vec::from_iter(self.registrations.iter().filter(|it| !field(&it.said).is_empty()));
         let longest = given.iter().map(|it| field(&it.said)).max_by_key(|it| it.len())?;
         let differs = given.iter().any(|it| !longest.starts_with(field(&it.said)));
-        let said = BTreeSet::from_iter(
+        let mut said = BTreeSet::from_iter(
             given.iter().map(|it| format!("{} {}", field(&it.said), it.whence("at"))),
         );
         let text = format!(
-            "The patient's {label} is {}. Check that all records are of one person.",
-            joined(said, ", but ")
+            "The patient's {label} is {}, but {}. Check that all records are of one person.",
+            said.pop_first().unwrap_or_default(),
+            joined(said, " and ")
         );
         differs.then(|| {
             Alert::new(Kind::Identity, Severity::High, text, given.iter().map(|it| it.source.item))

@@ -117,7 +117,7 @@ pub(super) fn item(
     };
     let id = served_as(sheet, resource).split_off(resource.kind.len() + 1);
     let fields = Vec::from_iter([("id", id.into())].into_iter().chain(labelled(sheet, &own)));
-    let text = text::with_references(&text::with_fields(resource.text, &fields), lead);
+    let text = with_links(&text::with_fields(resource.text, &fields), &lead);
     let system = server
         .map(str::to_owned)
         .or_else(|| is_native.then(String::new))
@@ -131,6 +131,15 @@ pub(super) fn item(
         source,
         is_native,
     }
+}
+
+/// The text with its references leading into the chart. An attachment refers to its Binary by `url`.
+fn with_links(text: &str, lead: &dyn Fn(&str) -> Option<String>) -> String {
+    let text = text::with_references(text, lead);
+    if !text.contains("\"url\":") {
+        return text;
+    }
+    text::with_strings(&text, "url", |url| lead(url).filter(|it| it.starts_with("Binary/")))
 }
 
 /// The `meta` of a resource that no practitioner wrote. Its security label lets apps tell it from a hospital's.

@@ -40,14 +40,23 @@ pub(crate) fn with_change(
 
 /// The resource in one line, with each reference that `change` has another for.
 pub(crate) fn with_references(text: &str, change: impl Fn(&str) -> Option<String>) -> String {
+    with_strings(text, "reference", change)
+}
+
+/// The same for the strings in all fields with this name.
+pub(crate) fn with_strings(
+    text: &str,
+    field: &str,
+    change: impl Fn(&str) -> Option<String>,
+) -> String {
+    let keys = ['{', ','].map(|before| format!("{before}\"{field}\":"));
     let (mut written, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(begin) = rest.find('"') {
         written.extend(rest[..begin].split_whitespace());
         let (string, after) = rest[begin..].split_at(string_length(&rest[begin..]));
-        let is_reference =
-            ["{\"reference\":", ",\"reference\":"].iter().any(|it| written.ends_with(it));
+        let is_wanted = keys.iter().any(|it| written.ends_with(it.as_str()));
         let changed =
-            is_reference.then(|| change(&serde_json::from_str::<String>(string).ok()?)).flatten();
+            is_wanted.then(|| change(&serde_json::from_str::<String>(string).ok()?)).flatten();
         written.push_str(&changed.map_or_else(|| string.to_owned(), |it| json!(it).to_string()));
         rest = after;
     }

@@ -102,7 +102,7 @@ pub(in crate::care) fn denials<'a>(entries: &[Entry<'a>]) -> Vec<Alert<'a>> {
         } else {
             Severity::Moderate
         };
-        Some(alert(severity, &[&denials[..1], &against, &denials[1..]].concat(), stance))
+        Some(alert(severity, (&denials[..], &against[..]), stance))
     };
     by_scope.into_iter().filter_map(conflict).collect()
 }

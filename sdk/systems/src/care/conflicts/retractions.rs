@@ -23,7 +23,9 @@ pub(in crate::care) fn retractions<'a>(
     let conflict = |entry: &Entry<'a>| {
         let names = entry.sources.iter().map(|it| it.resource.clone());
         let other = *names.chain(copy_keys(entry)).find_map(|it| retracted.get(&it))?;
-        Some(alert(Severity::Moderate, &[entry, other], |it| joined([value(it), stance(it)], ", ")))
+        Some(alert(Severity::Moderate, [entry, other].split_at(1), |it| {
+            joined([value(it), stance(it)], ", ")
+        }))
     };
     entries.iter().filter_map(conflict).collect()
 }
