@@ -2,7 +2,6 @@
 
 pub(crate) mod acting;
 pub mod audit;
-mod circling;
 pub mod claim;
 pub mod consent;
 pub mod emergency;
@@ -19,4 +18,4 @@ pub mod study;
 pub mod target;
 pub mod visit;
 
-pub use circling::Found;
+pub use crate::acting::Found;

@@ -3,10 +3,12 @@
 //! Every call may be repeated, by this program or another: the ledger decides and pays each claim once. While nodes are away a call tries
 //! again by itself, for as long as [`Options::patience`] says.
 
+mod batch;
 mod claims;
 mod error;
 mod events;
 mod keys;
+mod members;
 mod payments;
 mod records;
 mod sample;
@@ -23,19 +25,24 @@ pub use carecord_health::{
     model::Record,
     vocabulary::{ClaimStatus, Flag},
 };
-use tokio::sync::Mutex;
 
+use crate::acting::Acting;
+use crate::claims::Client;
+pub use crate::claims::CoverChanged;
+pub use crate::claims::api::{
+    Benefits, ClaimExplanation, ClaimState, Overpayment, RemittanceAdvice, RemittanceDetails,
+};
 use crate::codes::Code;
-use crate::commands::acting::Acting;
-use crate::commands::claim::{deciding::Desk, papers::PlanPaper};
 use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
 use crate::session::Session;
 use crate::wallet::known_id;
+pub use batch::{Batch, Failed};
 pub use claims::{Bill, BillLine, Claims};
 pub use error::Error;
 pub use events::{Event, Events};
 pub use keys::Keys;
+pub use members::{EnrolOptions, Members};
 pub use payments::Payments;
 pub use records::Records;
 pub use sample::{SampleNetwork, start_network};
@@ -62,8 +69,7 @@ pub struct Options {
 /// A clerk at work.
 pub struct Insurer {
     me: Acting,
-    /// One for each plan in each circle.
-    desks: Vec<(Id, Mutex<Desk>)>,
+    client: Client,
     patience: Duration,
 }
 
@@ -82,18 +88,11 @@ pub async fn connect(options: Options) -> Result<Insurer, Error> {
             .hint("`carecord claim plan` creates a plan file")
             .into());
     }
-    let mut insurer =
-        Insurer { me: acting(&options)?, desks: Vec::new(), patience: options.patience };
-    insurer.patiently(async || check_key(&insurer.me).await).await?;
-    for plan in &options.plans {
-        for part in PlanPaper::read(plan)?.parts() {
-            let desk =
-                insurer.patiently(async || Desk::of_program(&insurer.me, &part).await).await?;
-            if insurer.desks.iter().all(|(plan, _)| *plan != desk.insurance.plan.id) {
-                insurer.desks.push((desk.insurance.plan.id.clone(), Mutex::new(desk)));
-            }
-        }
-    }
+    let me = acting(&options)?;
+    let client = options.plans.iter().try_fold(Client::of(&me), |it, plan| it.with_plan(plan))?;
+    let insurer = Insurer { me, client, patience: options.patience };
+    insurer.patiently(|| check_key(&insurer.me)).await?;
+    insurer.patiently(|| insurer.client.channels()).await?;
     Ok(insurer)
 }
 
@@ -140,23 +139,38 @@ impl Insurer {
         Records(self)
     }
 
-    fn desk(&self, claim: &Claim) -> Outcome<&Mutex<Desk>> {
-        let found = self.desks.iter().find(|(plan, _)| *plan == claim.plan).map(|(_, desk)| desk);
-        found.ok_or_else(|| {
-            Failure::missing(Missing::Plan, "the claim is on another plan")
-                .hint("name that plan's file when you connect")
-        })
+    /// The members of the plans, and their cover.
+    pub fn members(&self) -> Members<'_> {
+        Members(self)
     }
 
-    async fn patiently<T>(&self, call: impl AsyncFn() -> Outcome<T>) -> Result<T, Error> {
+    /// Remarks on the calls since the last time, such as a claim that was reopened under another plan.
+    pub fn take_warnings(&self) -> Vec<String> {
+        self.client.take_warnings()
+    }
+
+    async fn patiently<T, F: Future<Output = Outcome<T>>>(
+        &self,
+        call: impl Fn() -> F,
+    ) -> Result<T, Error> {
         let begun = Instant::now();
         loop {
-            match Box::pin(call()).await.map_err(Error::from) {
-                Err(error) if error.retryable && begun.elapsed() < self.patience => {
-                    tokio::time::sleep(PAUSE).await
-                }
-                ended => return ended,
+            let error = match Box::pin(call()).await {
+                Ok(value) => return Ok(value),
+                Err(failure) => Error::from(failure),
+            };
+            if !error.retryable || !self.wait_to_retry(begun).await {
+                return Err(error);
             }
         }
+    }
+
+    /// Pauses and returns true, unless the time for retries is over.
+    async fn wait_to_retry(&self, begun: Instant) -> bool {
+        let has_time = begun.elapsed() < self.patience;
+        if has_time {
+            tokio::time::sleep(PAUSE).await;
+        }
+        has_time
     }
 }

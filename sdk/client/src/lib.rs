@@ -4,14 +4,20 @@
 //! DIR ─▶ state (network.json) ─▶ session (connections) ─▶ wallet (keys) ─▶ Person ─▶ commands ─▶ output, error
 //! ```
 //!
-//! An insurer's program begins with [`insurer::connect`].
+//! An insurer's program begins with [`insurer::connect`]. [`claims::Client`] serves hospitals and members too.
 //!
 //! Place in the flow: on top of the SDK. It speaks to nodes over the wire only, and links none of them.
 
+// Some internal helpers are used only by the commands.
+#![cfg_attr(not(feature = "cli"), allow(dead_code))]
+
+mod acting;
 pub mod chain;
 pub mod circles;
+pub mod claims;
 pub mod clock;
 pub mod codes;
+#[cfg(feature = "cli")]
 pub mod commands;
 pub mod contacts;
 pub mod error;

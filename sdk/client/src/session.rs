@@ -44,6 +44,7 @@ pub struct Session {
 }
 
 /// A user whose keys are in no file.
+#[derive(Clone)]
 pub(crate) struct Held {
     pub(crate) user: UserEntry,
     pub(crate) signer: Arc<dyn Signer>,

@@ -215,12 +215,16 @@ impl Session {
 
     /// The keys under which an insurer's clerk decides, the one for new decisions first: that of their wallet, if it has a key.
     pub(crate) fn decision_keys(&self, user: &UserEntry) -> Outcome<Vec<DecisionKey>> {
-        let wallet = self.wallet(user)?;
         let has_file =
             [DECISIONS_FILE, ENCRYPTION_FILE].iter().any(|name| folder(user).join(name).exists());
-        let agreed =
-            wallet.keys().map(|key| DecisionKey::agreed(key).map_err(|error| from_sdk(&error)));
+        let agreed = self.agreed_keys(user)?.into_iter().map(Ok);
         has_file.then(|| Wallet::decisions(user)).into_iter().chain(agreed).collect()
+    }
+
+    /// The decision keys that are the same for a key file, an HSM and a browser.
+    pub(crate) fn agreed_keys(&self, user: &UserEntry) -> Outcome<Vec<DecisionKey>> {
+        let wallet = self.wallet(user)?;
+        wallet.keys().map(|key| DecisionKey::agreed(key).map_err(|it| from_sdk(&it))).collect()
     }
 
     fn wallet(&self, user: &UserEntry) -> Outcome<Wallet> {
@@ -263,7 +267,7 @@ pub fn key_hash_of(certificate: &[u8]) -> Outcome<KeyHash> {
 }
 
 /// Beside the folders `msp` and `tls` of the person.
-fn folder(user: &UserEntry) -> PathBuf {
+pub(crate) fn folder(user: &UserEntry) -> PathBuf {
     let member = user.certificate_file.ancestors().nth(3).unwrap_or_else(|| Path::new("."));
     member.join(FOLDER)
 }

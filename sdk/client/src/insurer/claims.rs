@@ -1,12 +1,15 @@
 //! Claims: listed, opened, decided.
 
+use std::time::Instant;
+
 use carecord_health::claims::outcome::Line;
 use carecord_health::error::ABSENT;
 use serde::Serialize;
 
-use super::{Claim, ClaimFilter, ClaimStatus, Decision, Error, Id, Insurer};
+use super::{Batch, Claim, ClaimExplanation, ClaimFilter, Decision, Error, Id, Insurer};
+use crate::claims::api::ClaimQueue;
+use crate::claims::{Client, Located, pended, queue};
 use crate::codes::Code;
-use crate::commands::claim::deciding::Desk;
 use crate::error::{Failure, Outcome};
 
 /// See [`Insurer::claims`].
@@ -38,14 +41,12 @@ impl Claims<'_> {
     /// Those that a filter takes, the oldest first.
     pub async fn list(&self, filter: &ClaimFilter) -> Result<Vec<Claim>, Error> {
         let mut all = Vec::new();
-        for (plan, desk) in &self.0.desks {
-            let me = desk.lock().await.me.clone();
-            let listed = self
-                .0
-                .patiently(async || me.ask(async |it| it.claims_where(filter).await).await)
-                .await?;
-            all.extend(listed.into_iter().filter(|claim| claim.plan == *plan));
+        for there in self.0.patiently(|| self.0.client.channels()).await? {
+            all.extend(
+                self.0.patiently(|| there.ask(async |it| it.claims_where(filter).await)).await?,
+            );
         }
+        all.retain(|claim| self.0.client.lists(&claim.plan));
         all.sort_by_key(|claim| claim.submitted);
         Ok(all)
     }
@@ -55,32 +56,26 @@ impl Claims<'_> {
         let id = Id::new(id).ok_or_else(|| {
             Failure::new(Code::Argument, "a claim's id has 32 hexadecimal digits")
         })?;
-        for (plan, desk) in &self.0.desks {
-            let me = desk.lock().await.me.clone();
-            match self.0.patiently(async || me.ask(async |it| it.claim(&id).await).await).await {
-                Ok(claim) if claim.plan == *plan => return Ok(Some(claim)),
-                Err(error) if error.code != ABSENT.id => return Err(error),
-                _ => {}
-            }
+        match self.0.patiently(|| self.0.client.get(&id)).await {
+            Err(error) if error.code == ABSENT.id => Ok(None),
+            found => Ok(Some(found?.entry.claim).filter(|it| self.0.client.lists(&it.plan))),
         }
-        Ok(None)
     }
 
-    /// Those that are to be decided.
+    /// The claims to decide, in the order of receipt. It first reopens claims whose coverage has changed.
     pub async fn waiting(&self) -> Result<Vec<Claim>, Error> {
-        let states = Some(vec![ClaimStatus::Submitted, ClaimStatus::Appealed]);
-        self.list(&ClaimFilter { states, ..ClaimFilter::default() }).await
+        self.0.patiently(|| self.0.client.waiting()).await.map(headers)
     }
 
-    /// Those that are decided and not paid; one with flags is paid once it is cleared.
+    /// The decided claims that are not settled, including overpaid ones. One with flags is paid once it is cleared.
     pub async fn unpaid(&self) -> Result<Vec<Claim>, Error> {
-        let states = Some(vec![ClaimStatus::Adjudicated]);
-        self.list(&ClaimFilter { states, unpaid: Some(true), ..ClaimFilter::default() }).await
+        let query = queue(ClaimQueue::Unsettled);
+        self.0.patiently(|| self.0.client.list(&query)).await.map(headers)
     }
 
     /// Opens the sealed claim, which stands in its patient's trail.
     pub async fn open(&self, claim: &Claim) -> Result<Bill, Error> {
-        let bill = self.at_desk(claim, async |desk, claim| desk.bill(&claim).await).await?;
+        let bill = self.with_current(claim, async |client, it| client.open(it).await).await?;
         let (written, line) = (bill.lines.lines, |(it, code): (&Line, _)| BillLine {
             code,
             charge: it.charge,
@@ -95,47 +90,85 @@ impl Claims<'_> {
 
     /// Who pays what, as it is decided or would be now; no decision is sent.
     pub async fn propose(&self, claim: &Claim) -> Result<Decision, Error> {
-        self.at_desk(claim, async |desk, claim| desk.propose(&claim).await).await
+        decision(self.preview(claim).await?)
+    }
+
+    /// Like [`Self::propose`], with the dates and exact reasons of each line.
+    pub async fn preview(&self, claim: &Claim) -> Result<ClaimExplanation, Error> {
+        self.with_current(claim, async |client, it| client.preview(it).await).await
     }
 
     /// Decides it, or answers what is decided.
     pub async fn decide(&self, claim: &Claim) -> Result<Decision, Error> {
-        let decide = async |desk: &mut Desk, claim: Claim| match claim.status {
-            ClaimStatus::Adjudicated => desk.propose(&claim).await,
-            _ => desk.decide(claim).await,
-        };
-        self.at_desk(claim, decide).await
+        decision(self.with_current(claim, async |client, it| client.decide(it).await).await?)
+    }
+
+    /// Decides all waiting claims in the order of receipt.
+    pub async fn decide_all(&self) -> Result<Batch<ClaimExplanation>, Error> {
+        let (mut done, mut first_failure) = (Vec::new(), None);
+        loop {
+            let mut batch =
+                Batch::from(self.0.patiently(|| self.0.client.decide_all(false)).await?);
+            done.append(&mut batch.done);
+            if !batch.is_retryable()
+                || !self.0.wait_to_retry(*first_failure.get_or_insert_with(Instant::now)).await
+            {
+                return Ok(Batch { done, ..batch });
+            }
+        }
+    }
+
+    /// A claim's state, amounts, reasons, payments and history.
+    pub async fn explanation(&self, claim: &Claim) -> Result<ClaimExplanation, Error> {
+        self.with_current(claim, async |client, it| client.explanation(it).await).await
+    }
+
+    /// Denies a claim. The provider bears the charge, unless `member_pays`.
+    pub async fn deny(
+        &self,
+        claim: &Claim,
+        reason: &str,
+        member_pays: bool,
+    ) -> Result<Claim, Error> {
+        self.with_current(claim, async |client, it| client.deny(it, reason, member_pays).await)
+            .await
+    }
+
+    /// Puts a claim on hold until it is reopened.
+    pub async fn pend(&self, claim: &Claim, reason: &str) -> Result<Claim, Error> {
+        self.with_current(claim, async |client, it| client.pend(it, reason).await).await
+    }
+
+    /// Makes a claim wait for a new decision.
+    pub async fn reopen(&self, claim: &Claim, reason: &str) -> Result<Claim, Error> {
+        self.with_current(claim, async |client, it| client.reopen(it, reason).await).await
+    }
+
+    /// Cancels a claim. What was paid for it becomes an overpayment.
+    pub async fn void(&self, claim: &Claim, reason: &str) -> Result<Claim, Error> {
+        self.with_current(claim, async |client, it| client.void(it, reason).await).await
     }
 
     /// Lets it be paid although it has flags.
     pub async fn clear(&self, claim: &Claim) -> Result<Claim, Error> {
-        let clear = async |desk: &mut Desk, claim: Claim| match claim.flags.is_empty() {
-            true => Ok(claim),
-            false => desk.me.change(async |person| person.clear_flags(&claim.id).await).await,
-        };
-        self.at_desk(claim, clear).await
+        self.with_current(claim, async |client, it| client.clear(it).await).await
     }
 
-    /// Works on the claim as the ledger has it now, and again if another worker has changed it meanwhile.
-    async fn at_desk<T>(
+    /// Works on the claim as the ledger has it now.
+    async fn with_current<T>(
         &self,
         claim: &Claim,
-        work: impl AsyncFn(&mut Desk, Claim) -> Outcome<T>,
+        work: impl AsyncFn(&Client, &Located) -> Outcome<T>,
     ) -> Result<T, Error> {
-        let now =
-            async |desk: &Desk| desk.me.ask(async |person| person.claim(&claim.id).await).await;
-        let call = async || {
-            let mut desk = self.0.desk(claim)?.lock().await;
-            let before = now(&desk).await?;
-            match work(&mut desk, before.clone()).await {
-                Err(failure) => {
-                    let after =
-                        Some(now(&desk).await?).filter(|after| *after != before).ok_or(failure)?;
-                    work(&mut desk, after).await
-                }
-                done => done,
-            }
-        };
-        self.0.patiently(call).await
+        let client = &self.0.client;
+        self.0.patiently(|| async { work(client, &client.refresh(claim).await?).await }).await
     }
+}
+
+fn headers(claims: Vec<Located>) -> Vec<Claim> {
+    claims.into_iter().map(|it| it.entry.claim).collect()
+}
+
+fn decision(explanation: ClaimExplanation) -> Result<Decision, Error> {
+    explanation.outcome.ok_or_else(|| pended(&explanation.entry.claim.id).into())
 }

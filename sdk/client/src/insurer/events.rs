@@ -14,8 +14,8 @@ use serde::{Deserialize, Serialize};
 use tokio::time::{sleep, timeout};
 
 use super::{Error, Insurer, PAUSE};
+use crate::acting::Acting;
 use crate::codes::Code;
-use crate::commands::acting::Acting;
 use crate::error::{Exit, Failure, Outcome};
 use crate::session::from_sdk;
 use crate::state::{read_text, replace_file};

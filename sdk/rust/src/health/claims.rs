@@ -8,6 +8,7 @@ mod carry;
 mod insurer;
 mod openings;
 mod provider;
+mod record;
 mod sealed;
 
 use std::collections::BTreeSet;
@@ -29,6 +30,7 @@ use crate::fhir::claim::Tariff;
 
 pub use bill::Bill;
 pub use openings::{DecisionKey, Openings};
+pub use record::{ClaimRecord, RecordDetails};
 pub use sealed::OpenedBill;
 
 /// A plan with what insurer and providers keep to themselves.

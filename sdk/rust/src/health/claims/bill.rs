@@ -17,7 +17,7 @@ use crate::{Error, operation};
 
 const DOMAIN: &[u8] = b"carecord-bill-v1";
 /// Most records that tries which broke off can have left of one claim.
-const TRIES_MAX: u32 = 100;
+pub(super) const TRIES_MAX: u32 = 100;
 
 /// A claim on its way to the insurer; the same each time for the same practitioner, member, resource and authorisations.
 #[derive(Clone, Debug)]
@@ -92,15 +92,7 @@ impl Person {
     /// Seals the claim as a record of the patient.
     pub async fn seal_bill(&self, bill: &Bill) -> Result<Record, Error> {
         let Enrolment { member: patient, insurer, .. } = &bill.member.enrolment;
-        let (content, tags) = (bill.text.as_bytes(), [record_tag(insurer)]);
-        for id in &bill.records {
-            match self.add_named_record(id, patient, content, &tags).await {
-                // Of a try that broke off; it may have no keys.
-                Err(error) if error.is_refused(refusal::TAKEN.id) => {}
-                stored => return stored,
-            }
-        }
-        Err(Error::Untrusted("too many tries to hand this claim in have broken off"))
+        self.add_under_free_id(&bill.records, patient, &bill.text, record_tag(insurer)).await
     }
 
     /// Hands the claim in with its record. While the insurer's peer is away, witnesses take its place as far as the chaincode's policy lets them.

@@ -1,6 +1,7 @@
 //! A claim on its way from hospital to insurer: codes and lines in one sealed record.
 
 use carecord_health::claims::opening::AuthorisedService;
+use carecord_health::claims::outcome::ClaimLines;
 use carecord_health::claims::terms::tag;
 use carecord_health::claims::{Claim, record_tag};
 use carecord_health::ids::Id;
@@ -10,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Asked, Insurance, Lines};
 use crate::Error;
-use crate::fhir::claim::{Claim as FhirClaim, Invoice};
+use crate::fhir::claim::{Claim as FhirClaim, Invoice, ServiceLine};
 use crate::health::{Person, json, random_id};
 
 /// A claim as its insurer reads it.
@@ -26,7 +27,7 @@ pub struct OpenedBill {
 
 /// What is sealed: the codes in the clear, and the lines as the ledger has the commitment of them.
 #[derive(Serialize, Deserialize)]
-struct Sealed {
+pub(super) struct Sealed {
     /// Code, diagnoses and charge of each line.
     items: Vec<(String, Vec<String>, u64)>,
     lines: String,
@@ -37,11 +38,42 @@ struct Sealed {
 
 /// The text that is sealed for a claim whose lines are written down already.
 pub(super) fn text(claim: &Invoice, lines: &Lines, authorised: &[Asked]) -> Result<String, Error> {
-    let lines = String::from_utf8(lines.bytes.clone()).map_err(|_| Error::Answer("lines"))?;
-    let authorised = authorised.iter().map(|asked| asked.service.clone()).collect();
-    let items =
-        claim.clear_lines().map(|(code, of, charge, _)| (code.into(), of.into(), charge)).collect();
-    Ok(json(&Sealed { items, lines, authorised }))
+    Ok(json(&Sealed::new(claim, lines, authorised)?))
+}
+
+impl Sealed {
+    pub(super) fn new(claim: &Invoice, lines: &Lines, authorised: &[Asked]) -> Result<Self, Error> {
+        let lines = String::from_utf8(lines.bytes.clone()).map_err(|_| Error::Answer("lines"))?;
+        let authorised = authorised.iter().map(|asked| asked.service.clone()).collect();
+        let items = claim
+            .clear_lines()
+            .map(|(code, of, charge, _)| (code.into(), of.into(), charge))
+            .collect();
+        Ok(Self { items, lines, authorised })
+    }
+
+    /// The services, each with the dates of the whole claim. A line without units is another code of the one before.
+    pub(super) fn services(self) -> serde_json::Result<Vec<ServiceLine>> {
+        let ClaimLines { from, until, lines, .. } = serde_json::from_str(&self.lines)?;
+        let mut services = Vec::<ServiceLine>::new();
+        for ((code, diagnoses, charge), line) in self.items.into_iter().zip(lines) {
+            let sequence = services.last().map_or(1, |last| last.sequence + 1);
+            match services.last_mut() {
+                Some(last) if line.units == 0 => last.codes.push(code),
+                _ => services.push(ServiceLine {
+                    sequence,
+                    codes: vec![code],
+                    modifiers: Vec::new(),
+                    diagnoses,
+                    from,
+                    until,
+                    units: line.units,
+                    charge,
+                }),
+            }
+        }
+        Ok(services)
+    }
 }
 
 impl Person {

@@ -11,9 +11,9 @@ use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 use futures::future::{LocalBoxFuture, try_join_all};
 
+use crate::acting::Acting;
 use crate::circles::known_here;
 use crate::codes::Code;
-use crate::commands::acting::Acting;
 use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
 use crate::session::Session;
@@ -29,7 +29,7 @@ const ON_ITS_WAY: &str = "the money has left the main channel and is pending. Ru
 
 impl Acting {
     /// The same person on another channel.
-    pub(super) fn on(&self, channel: &str) -> Outcome<Self> {
+    pub(crate) fn on(&self, channel: &str) -> Outcome<Self> {
         if channel == self.channel {
             return Ok(self.clone());
         }
@@ -50,7 +50,7 @@ impl Acting {
     }
 
     /// They on this channel, and in every circle of their organisation: a guardian or a registrar need not be entered.
-    pub(super) fn with_all_circles(&self) -> Outcome<Vec<Self>> {
+    pub(crate) fn with_all_circles(&self) -> Outcome<Vec<Self>> {
         let circles = self.session.ready_circles(&self.channel, &self.user.organisation);
         std::iter::once(Ok(self.clone()))
             .chain(circles.map(|circle| self.on(&circle.name)))
@@ -72,7 +72,7 @@ impl Acting {
     }
 
     /// The entries alone.
-    pub(super) async fn joined<T>(
+    pub(crate) async fn joined<T>(
         &self,
         list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
     ) -> Outcome<Vec<T>> {
@@ -81,7 +81,7 @@ impl Acting {
 
     /// They in the circle of an insurer and a hospital, which `found` makes if need be. A channel of these two alone
     /// is as good as one.
-    pub(super) async fn between(
+    pub(crate) async fn between(
         &self,
         [insurer, hospital]: [&str; 2],
         found: Found,
@@ -107,7 +107,7 @@ impl Acting {
     }
 
     /// Somebody as the parent channel knows them.
-    pub(super) async fn at_home(&self, id: &Id) -> Outcome<PublicSubject> {
+    pub(crate) async fn at_home(&self, id: &Id) -> Outcome<PublicSubject> {
         let known = known_here(&self.on(self.parent())?.person, &self.user, id).await?;
         known.filter(|it| it.active).ok_or_else(|| {
             let name = self.session.names().of(id);
@@ -120,7 +120,7 @@ impl Acting {
     }
 
     /// Makes sure that this channel knows somebody, if it is a circle.
-    pub(super) async fn enter(&self, id: &Id) -> Outcome<()> {
+    pub(crate) async fn enter(&self, id: &Id) -> Outcome<()> {
         match self.is_in_circle() {
             true => self.session.enter(&self.channel, &self.at_home(id).await?, &self.user).await,
             false => Ok(()),
@@ -128,7 +128,7 @@ impl Acting {
     }
 
     /// Brings `amount` from the parent into this circle. If just so much waits from a try that broke off, that is it.
-    pub(super) async fn bring_in(&self, amount: Amount) -> Outcome<()> {
+    pub(crate) async fn bring_in(&self, amount: Amount) -> Outcome<()> {
         let parent = self.on(self.parent())?;
         if self.redeem().await? == Some(amount) {
             self.note("this sum was on its way already; for another, give the command again");
@@ -151,12 +151,12 @@ impl Acting {
     }
 
     /// CARE that has left the channel for this circle, and is not here yet.
-    pub(super) async fn on_its_way(&self) -> Outcome<Option<Amount>> {
+    pub(crate) async fn on_its_way(&self) -> Outcome<Option<Amount>> {
         self.on(self.parent())?.ask(async |person| person.waiting_note(&self.person).await).await
     }
 
     /// Makes sure that they have `due` here, if this is a circle and they have enough outside it.
-    pub(super) async fn cover(&self, due: u128) -> Outcome<()> {
+    pub(crate) async fn cover(&self, due: u128) -> Outcome<()> {
         let balance = async |it: &Self| {
             it.ask(async |person| person.balance(Currency::Care).await).await.map(|it| it.0)
         };
@@ -177,7 +177,7 @@ impl Acting {
         }
     }
 
-    pub(super) fn is_in_circle(&self) -> bool {
+    pub(crate) fn is_in_circle(&self) -> bool {
         circle::parent(&self.channel).is_some()
     }
 
@@ -185,7 +185,7 @@ impl Acting {
         self.change(async |person| person.redeem_note().await).await
     }
 
-    pub(super) fn parent(&self) -> &str {
+    pub(crate) fn parent(&self) -> &str {
         circle::parent(&self.channel).unwrap_or(&self.channel)
     }
 }
