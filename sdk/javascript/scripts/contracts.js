@@ -65,10 +65,13 @@ class Model {
 
   /** @param {Declared} call */
   #call(call) {
+    const hasOptions = call["x-transient"].length > 0;
+    // TypeScript allows no required parameter after an optional one.
+    const optional = hasOptions ? ": undefined |" : "?:";
     const parameters = call.parameters.map(
-      (it) => `${it.name}${it.required ? "" : "?"}: ${this.#type(it.schema, it.name)}`,
+      (it) => `${it.name}${it.required ? ":" : optional} ${this.#type(it.schema, it.name)}`,
     );
-    if (call["x-transient"].length) parameters.push("options: Options");
+    if (hasOptions) parameters.push("options: Options");
     const roles = call["x-roles"].join(", ") || "any member";
     const orNull = call.returns?.type?.includes("null") ? " | null" : "";
     const answer = call.returns ? this.#type(call.returns, call.name) + orNull : "void";
