@@ -116,7 +116,12 @@ impl Session {
         match own.filter(|_| known.is_none_or(|it| it.encryption_key.is_none())) {
             Some(user) => {
                 let person = self.person(user, circle)?;
-                self.once(circle, retry(|| person.register_key()).await).await
+                let registered = match retry(|| person.register_key()).await {
+                    // Another process of the same user has registered the key meanwhile.
+                    Err(error) if error.is_refused(refusal::STATE.id) => Ok(()),
+                    registered => registered,
+                };
+                self.once(circle, registered).await
             }
             None => Ok(()),
         }
