@@ -2,7 +2,17 @@
 
 /** @import { Metadata, Schema } from "./contracts.js" */
 
-const ROOTS = ["Claim", "ClaimFilter", "Outcome", "Record", "Remittance"];
+const ROOTS = [
+  "Claim",
+  "ClaimFilter",
+  "Outcome",
+  "Record",
+  "Remittance",
+  "Benefits",
+  "ClaimExplanation",
+  "Overpayment",
+  "RemittanceAdvice",
+];
 const PLAIN = { string: "str", integer: "int", boolean: "bool" };
 const HEAD = `"""Written by sdk/javascript/scripts/generate.js from the contracts' metadata."""
 

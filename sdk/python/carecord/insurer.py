@@ -7,8 +7,20 @@ from os import PathLike
 from typing import Any, Protocol, Self, TypedDict, cast
 
 from . import _native
+from ._calls import Batch, _Calls
 from .error import natively
-from .model import Claim, ClaimFilter, Outcome, Record, Remittance
+from .members import Members
+from .model import (
+    Claim,
+    ClaimExplanation,
+    ClaimFilter,
+    Outcome,
+    Overpayment,
+    Record,
+    Remittance,
+    RemittanceAdvice,
+    RemittanceDetails,
+)
 
 Path = str | PathLike[str]
 ClaimList = list[Claim]
@@ -47,15 +59,6 @@ class Event(TypedDict):
     txId: str
 
 
-class _Calls:
-    def __init__(self, native: _native.Insurer) -> None:
-        self._native = native
-
-    def _call(self, call: object) -> object:
-        with natively():
-            return json.loads(self._native.call(json.dumps(call)))
-
-
 class Claims(_Calls):
     """The claims on the plans."""
 
@@ -68,11 +71,11 @@ class Claims(_Calls):
         return cast(Claim | None, self._call({"get": id}))
 
     def waiting(self) -> ClaimList:
-        """Those that are to be decided."""
+        """The claims to decide, in the order of receipt. It first reopens claims whose coverage has changed."""
         return cast(ClaimList, self._call("waiting"))
 
     def unpaid(self) -> ClaimList:
-        """Those that are decided and not paid; one with flags is paid once it is cleared."""
+        """The decided claims that are not settled, including overpaid ones. One with flags is paid once it is cleared."""
         return cast(ClaimList, self._call("unpaid"))
 
     def open(self, claim: Claim) -> Bill:
@@ -87,6 +90,34 @@ class Claims(_Calls):
         """Decides it, or answers what is decided."""
         return cast(Outcome, self._call({"decide": claim}))
 
+    def decide_all(self) -> Batch[ClaimExplanation]:
+        """Decides all waiting claims in the order of receipt."""
+        return cast(Batch[ClaimExplanation], self._batch("decide_all"))
+
+    def preview(self, claim: Claim) -> ClaimExplanation:
+        """Like `propose`, with the dates and exact reasons of each line."""
+        return cast(ClaimExplanation, self._call({"preview": claim}))
+
+    def explanation(self, claim: Claim) -> ClaimExplanation:
+        """A claim's state, amounts, reasons, payments and history."""
+        return cast(ClaimExplanation, self._call({"explanation": claim}))
+
+    def deny(self, claim: Claim, reason: str, *, member_pays: bool = False) -> Claim:
+        """Denies a claim. The provider bears the charge, unless `member_pays`."""
+        return cast(Claim, self._call({"deny": [claim, reason, member_pays]}))
+
+    def pend(self, claim: Claim, reason: str) -> Claim:
+        """Puts a claim on hold until it is reopened."""
+        return cast(Claim, self._call({"pend": [claim, reason]}))
+
+    def reopen(self, claim: Claim, reason: str) -> Claim:
+        """Makes a claim wait for a new decision."""
+        return cast(Claim, self._call({"reopen": [claim, reason]}))
+
+    def void(self, claim: Claim, reason: str) -> Claim:
+        """Cancels a claim. What was paid for it becomes an overpayment."""
+        return cast(Claim, self._call({"void": [claim, reason]}))
+
     def clear(self, claim: Claim) -> Claim:
         """Lets it be paid although it has flags."""
         return cast(Claim, self._call({"clear": claim}))
@@ -95,8 +126,20 @@ class Claims(_Calls):
 class Payments(_Calls):
     """What is paid for claims."""
 
+    def pay(self, claims: Iterable[Claim], *, idempotency_key: str, reference: str | None = None) -> Batch[RemittanceDetails]:
+        """Pays what is due, less overpayments. With the same key and claims it returns the same payments again."""
+        return cast(Batch[RemittanceDetails], self._batch({"pay": [list(claims), idempotency_key, reference]}))
+
+    def advice(self, id: str) -> RemittanceAdvice:
+        """A remittance with the provider's number and the amount of each claim."""
+        return cast(RemittanceAdvice, self._call({"advice": id}))
+
+    def overpayments(self) -> list[Overpayment]:
+        """What payees still owe after the remittances so far."""
+        return cast(list[Overpayment], self._call("overpayments"))
+
     def remit(self, claims: Iterable[Claim], *, idempotency_key: str) -> list[Remittance]:
-        """Pays what is due, each practitioner's together. With the same key and claims it answers the same again."""
+        """Like `pay` without a bank reference. It pays all that it can, and then raises the first failure."""
         return cast(list[Remittance], self._call({"remit": [list(claims), idempotency_key]}))
 
 
@@ -132,12 +175,17 @@ class Events:
             self._native.save()
 
 
-class Insurer:
+class Insurer(_Calls):
     """What `connect` gives. A call blocks its own thread only."""
 
     def __init__(self, native: _native.Insurer) -> None:
-        self._native = native
+        super().__init__(native)
+        self.members = Members(native)
         self.claims, self.payments, self.records = Claims(native), Payments(native), Records(native)
+
+    def take_warnings(self) -> list[str]:
+        """Remarks on the calls since the last time, such as a claim that was reopened under another plan."""
+        return cast(list[str], self._call("take_warnings"))
 
     def events(self, names: Iterable[str] = (), *, checkpoint: Path | None = None) -> Events:
         """Those of these names, or all: from now on, or from where a checkpoint says, which at first is the chain's start."""

@@ -1,10 +1,10 @@
 //! The calls whose arguments and answers are JSON.
 
-use carecord_client::insurer::{Claim, ClaimFilter, Error, Insurer};
+use carecord_client::insurer::{Claim, ClaimFilter, EnrolOptions, Error, Id, Insurer};
 use serde::{Deserialize, Serialize};
 
 #[derive(Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[serde(rename_all = "snake_case")]
 pub(crate) enum Call {
     List(ClaimFilter),
     Get(String),
@@ -12,15 +12,32 @@ pub(crate) enum Call {
     Unpaid,
     Open(Claim),
     Propose(Claim),
+    Preview(Claim),
     Decide(Claim),
+    DecideAll,
+    Explanation(Claim),
+    Deny(Claim, String, bool),
+    Pend(Claim, String),
+    Reopen(Claim, String),
+    Void(Claim, String),
     Clear(Claim),
     Remit(Vec<Claim>, String),
+    Pay(Vec<Claim>, String, Option<String>),
+    Advice(Id),
+    Overpayments,
+    Enrol(Id, i64, i64, Option<String>, Option<Id>),
+    Renew(Id, i64),
+    ChangePlan(Id, Id, i64),
+    Terminate(Id, i64),
+    Link(Vec<Id>),
+    Eligibility(Id, i64),
     Records,
+    TakeWarnings,
 }
 
 impl Call {
     pub(crate) async fn of(self, insurer: &Insurer) -> Result<String, Error> {
-        let claims = insurer.claims();
+        let (claims, payments, members) = (insurer.claims(), insurer.payments(), insurer.members());
         match self {
             Self::List(filter) => claims.list(&filter).await.map(json),
             Self::Get(id) => claims.get(&id).await.map(json),
@@ -28,10 +45,36 @@ impl Call {
             Self::Unpaid => claims.unpaid().await.map(json),
             Self::Open(claim) => claims.open(&claim).await.map(json),
             Self::Propose(claim) => claims.propose(&claim).await.map(json),
+            Self::Preview(claim) => claims.preview(&claim).await.map(json),
             Self::Decide(claim) => claims.decide(&claim).await.map(json),
+            Self::DecideAll => claims.decide_all().await.map(json),
+            Self::Explanation(claim) => claims.explanation(&claim).await.map(json),
+            Self::Deny(claim, reason, member_pays) => {
+                claims.deny(&claim, &reason, member_pays).await.map(json)
+            }
+            Self::Pend(claim, reason) => claims.pend(&claim, &reason).await.map(json),
+            Self::Reopen(claim, reason) => claims.reopen(&claim, &reason).await.map(json),
+            Self::Void(claim, reason) => claims.void(&claim, &reason).await.map(json),
             Self::Clear(claim) => claims.clear(&claim).await.map(json),
-            Self::Remit(claims, key) => insurer.payments().remit(&claims, &key).await.map(json),
+            Self::Remit(claims, key) => payments.remit(&claims, &key).await.map(json),
+            Self::Pay(claims, key, reference) => {
+                payments.pay(&claims, &key, reference.as_deref()).await.map(json)
+            }
+            Self::Advice(id) => payments.advice(&id).await.map(json),
+            Self::Overpayments => payments.overpayments().await.map(json),
+            Self::Enrol(patient, from, until, member_number, plan) => {
+                let options = EnrolOptions { member_number, plan };
+                members.enrol(&patient, from, until, &options).await.map(json)
+            }
+            Self::Renew(patient, until) => members.renew(&patient, until).await.map(json),
+            Self::ChangePlan(patient, plan, from) => {
+                members.change_plan(&patient, &plan, from).await.map(json)
+            }
+            Self::Terminate(patient, day) => members.terminate(&patient, day).await.map(json),
+            Self::Link(patients) => members.link(&patients).await.map(json),
+            Self::Eligibility(patient, day) => members.eligibility(&patient, day).await.map(json),
             Self::Records => insurer.records().list().await.map(json),
+            Self::TakeWarnings => Ok(json(insurer.take_warnings())),
         }
     }
 }
