@@ -72,6 +72,8 @@ const figures = await withOffice(async (office) => {
   await office.up();
   const lanes = [];
   for (const name of Object.keys(CLIENTS)) lanes.push(await prepare(office, name));
+  // JavaScript does not enter the doctor in the circle. Several processes must be able to do so at once.
+  await Promise.all(lanes.map(() => office.text("circle enter doctor-a --with Insurer")));
   return Promise.all(lanes.map(playAll));
 });
 report(`right of ${Object.keys(CASES).length} cases: ${figures.join(", ")}`, wrong);

@@ -81,11 +81,13 @@ export const CASES = {
     claim("denied", [line(X_RAY, "2008-03-01", 30000, FIRST_300)]),
     command("deny CLAIM --reason unnecessary"),
     claim("meanwhile", [line(X_RAY, "2008-04-01", 4000, "0 4000 0 0 deductible")]),
-    command("reopen denied --patient MEMBER"),
+    command("reopen denied"),
     again("denied", "19200 10800 0 0 deductible coinsurance"),
   ],
   "second insurer": [
-    claim("second", [line(STAY, "2009-03-01", 100000, "20000 0 0 80000 otherPayer")], { otherPayer: 80000 }),
+    claim("second", [line(STAY, "2009-03-01", 100000, "20000 0 0 80000 deductible coinsurance otherPayer")], {
+      otherPayer: 80000,
+    }),
   ],
   "stay over New Year": [
     claim("stay", [

@@ -16,7 +16,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use super::scenario::{Claim, HOSPITALS};
 use super::{broken, fhir};
 use crate::Context;
-use crate::checks::privacy::town::Town;
+use crate::checks::privacy::town::{Town, topology};
 use crate::registered::{enrol, register_on};
 use crate::trial::CHANNEL;
 
@@ -37,7 +37,8 @@ pub(super) struct Office {
 impl Office {
     /// Starts a network with so many patients at each hospital.
     pub(super) async fn open(context: &Context, name: &str, patients: &[usize]) -> Outcome<Self> {
-        let town = Town::up(context, name, &HOSPITAL_NAMES, &["I"]).await?;
+        let town =
+            Town::of(context, name, &topology(&HOSPITAL_NAMES, &["I"], &["orderer"])).await?;
         let role = Some("insurer".to_owned());
         let clerk = Person { name: CLERKS[1].to_owned(), role, admin: false, key: KeyKind::P256 };
         enrol_all(town.trial.session().dir(), "I", &[clerk])?;

@@ -13,7 +13,7 @@ use carecord::error::Outcome;
 use super::broken;
 use crate::{Context, Finding};
 use compare::{Tally, wrong_payments};
-use generator::{Settings, generate};
+use generator::{Settings, Year, generate};
 use memory::{Fault, Ledgers};
 
 const MEMBERS: usize = 200;
@@ -30,9 +30,9 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let members = context.scaled(MEMBERS, BUSY_IN_MEMORY + 2);
     let settings = Settings { seed: first_seed, members, busy_members: BUSY_IN_MEMORY, ..SMALL };
     let memory = in_memory(settings, context.scaled(MEMORY_SEEDS, 2))?;
-    context.output.note(&format!("in memory: {memory} {}", memory.problems(true).join("\n")));
     let missed = missed_faults()?;
     let caught = Fault::ALL.len() - missed.len();
+    context.output.note(&format!("in memory: {memory}; {caught} planted faults caught"));
     let network = Box::pin(on_network(context, settings)).await?;
     // One short year cannot have every kind of event.
     let problems = [memory.problems(true), network.problems(context.scale >= 1.0), missed].concat();
@@ -86,17 +86,21 @@ async fn on_network(context: &Context, first: Settings) -> Outcome<Tally> {
     let office = network::open(context, first.members).await?;
     let mut tally = Tally::default();
     for later in 0..context.scaled(NETWORK_SEEDS, 1) {
-        let year = generate(Settings {
-            seed: first.seed + later as u64,
-            busy_members: BUSY_ON_NETWORK,
-            calendar_year: 2018 + 2 * later as i32,
-            today: Some(now_unix_s() / 86_400),
-            ..first
-        });
+        let year = past_year(first, later);
         tally.add(&year, Box::pin(network::play(&office, &year.scenario)).await);
         context.output.note(&format!("on a network: {tally}"));
     }
     Ok(tally)
+}
+
+fn past_year(first: Settings, later: usize) -> Year {
+    generate(Settings {
+        seed: first.seed + later as u64,
+        busy_members: BUSY_ON_NETWORK,
+        calendar_year: 2018 + 2 * later as i32,
+        today: Some(now_unix_s() / 86_400),
+        ..first
+    })
 }
 
 #[cfg(test)]
@@ -106,6 +110,17 @@ mod tests {
     #[test]
     fn a_small_benefit_year_is_paid_as_the_reference_calculator_says() {
         assert_eq!(in_memory(SMALL, 1).unwrap().problems(true), [""; 0]);
+    }
+
+    #[test]
+    fn the_years_for_the_network_have_every_kind_of_event() {
+        let first = Settings { members: MEMBERS, ..SMALL };
+        let years = Vec::from_iter((0..NETWORK_SEEDS).map(|later| past_year(first, later)));
+        let missing = compare::REQUIRED
+            .iter()
+            .filter(|kind| !years.iter().any(|it| it.counts.contains_key(*kind)));
+        // These are counted while a year is played.
+        assert_eq!(Vec::from_iter(missing.copied()), ["recovery", "two clerks at once", "kill"]);
     }
 
     #[test]

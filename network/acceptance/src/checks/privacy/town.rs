@@ -27,9 +27,14 @@ impl Town {
         hospitals: &[&str],
         insurers: &[&str],
     ) -> Outcome<Self> {
+        let orderers = ["orderer1", "orderer2", "orderer3"];
+        Self::of(context, name, &topology(hospitals, insurers, &orderers)).await
+    }
+
+    pub(crate) async fn of(context: &Context, name: &str, topology: &str) -> Outcome<Self> {
         let desk = context.work.join(format!("{name}-desk"));
         std::fs::create_dir_all(&desk).map_err(|error| Failure::file(&desk, &error))?;
-        Ok(Self { trial: Trial::up(context, name, &topology(hospitals, insurers)).await?, desk })
+        Ok(Self { trial: Trial::up(context, name, topology).await?, desk })
     }
 
     /// What a command answers.
@@ -46,12 +51,11 @@ impl Town {
     }
 }
 
-fn topology(hospitals: &[&str], insurers: &[&str]) -> String {
-    let (members, orderers) =
-        ([hospitals, insurers].concat(), ["orderer1", "orderer2", "orderer3"]);
+pub(crate) fn topology(hospitals: &[&str], insurers: &[&str], orderers: &[&str]) -> String {
+    let members = [hospitals, insurers].concat();
     let mut text = format!("name = 'town'\n{}", organisation("Orderer", "orderer"));
     text.extend(members.iter().map(|name| organisation(name, "peer")));
-    text.extend(orderers.map(|name| node(name, "Orderer")));
+    text.extend(orderers.iter().map(|name| node(name, "Orderer")));
     text.extend(members.iter().map(|name| node(&name.to_lowercase(), name)));
     for (names, user, role) in [
         (&members[..], "registrar", "hospital-admin"),

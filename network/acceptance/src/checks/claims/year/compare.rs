@@ -10,7 +10,7 @@ use super::reference::State;
 use crate::checks::claims::scenario::{HOSPITALS, hospitals_of};
 
 /// A run fails unless each of these has occurred.
-const REQUIRED: &[&str] = &[
+pub(super) const REQUIRED: &[&str] = &[
     "claim at a second hospital",
     "plan change",
     "renewal",

@@ -144,7 +144,13 @@ impl Draw<'_> {
     }
 
     fn correct(&mut self) -> Option<()> {
-        let entry = self.pick(&[State::Waiting, State::Decided, State::Denied])?;
+        let is_under_wrong_plan = |it: &&Entry| {
+            it.state == State::Decided
+                && self.member.gap(it.claim.plan, &it.claim.lines[0]) == Some("other plan")
+        };
+        let entry = self.member.claims.iter().find(is_under_wrong_plan).cloned();
+        let entry =
+            entry.or_else(|| self.pick(&[State::Waiting, State::Decided, State::Denied]))?;
         let kind = if entry.shares().0 > 0 { "correction after payment" } else { "correction" };
         let mut claim = entry.claim;
         claim.version += 1;

@@ -36,14 +36,18 @@ impl Run {
     }
 
     pub(super) fn submit(&mut self, member: usize, claim: &Claim) -> Outcome<()> {
+        if self.fault == Some(Fault::CorrectionPaidAgain) && claim.version > 1 {
+            // The modifier gets the copy past the rule on duplicates. The contract may still refuse it for its dates.
+            let mut copy =
+                Claim { number: format!("{}-again", claim.number), version: 1, ..claim.clone() };
+            copy.lines.iter_mut().for_each(|line| line.modifier = Some("76"));
+            let _ = self.submit(member, &copy);
+        }
         let record = self.add_record(member, claim.hospital)?;
         let PlanFile { tag_key, schedule, .. } = &self.plans[claim.plan];
-        let mut filing = self.filing("original", claim);
-        // Under a new number alone, the contract would find the lines to be duplicates.
-        let disguise = (self.fault == Some(Fault::CorrectionPaidAgain) && claim.version > 1)
-            .then(|| claim.version.to_string());
+        let mut filing = filing("original", claim);
         filing["lines"] = Value::from_iter(claim.lines.iter().zip(1..).map(|(line, sequence)| {
-            let modifiers = Vec::from_iter(disguise.as_deref().or(line.modifier).map(|it| tag(tag_key, it)));
+            let modifiers = Vec::from_iter(line.modifier.map(|it| tag(tag_key, it)));
             json!({"sequence": sequence, "modifiers": modifiers, "from": line.from, "until": line.until})
         }));
         if self.fault != Some(Fault::FirstInsurerIgnored) {
@@ -65,7 +69,7 @@ impl Run {
     }
 
     pub(super) fn void(&mut self, member: usize, claim: &Claim) -> Outcome<()> {
-        let call = self.file(member, claim, None).with("filing", &self.filing("void", claim));
+        let call = self.file(member, claim, None).with("filing", &filing("void", claim));
         self.by_doctor(claim.hospital, &call).map(drop)
     }
 
@@ -73,17 +77,6 @@ impl Run {
         let (plan, patient) = (&self.plans[claim.plan].id, self.patient(member, claim.hospital));
         let new = json!([{"id": random_id(), "plan": plan, "patient": patient, "record": record}]);
         Call::new("claims:File", new).with("keys", &[self.keys(claim.hospital, &patient, plan)])
-    }
-
-    fn filing(&self, action: &str, claim: &Claim) -> Value {
-        let number = match self.fault {
-            Some(Fault::CorrectionPaidAgain) => format!("{}-{}", claim.number, claim.version),
-            _ => claim.number.clone(),
-        };
-        json!({
-            "action": action, "number": number, "aliases": [], "replaces": [], "currency": "USD", "lines": [],
-            "payMember": false, "providers": [], "authorised": [],
-        })
     }
 
     /// The ledger's entry for a claim's record. There is no vault in memory.
@@ -96,4 +89,11 @@ impl Run {
         }]);
         self.by_doctor(hospital, &Call::new("records:Add", record)).map(|_| id)
     }
+}
+
+fn filing(action: &str, claim: &Claim) -> Value {
+    json!({
+        "action": action, "number": claim.number, "aliases": [], "replaces": [], "currency": "USD", "lines": [],
+        "payMember": false, "providers": [], "authorised": [],
+    })
 }
