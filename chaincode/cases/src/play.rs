@@ -30,7 +30,7 @@ pub(crate) struct Play<'w> {
 pub(crate) type Answers = [Value; 2];
 
 /// Transient fields of a call.
-type Fields = Vec<(&'static str, Vec<u8>)>;
+pub(crate) type Fields = Vec<(&'static str, Vec<u8>)>;
 
 /// A step that is being described.
 pub(crate) struct Step<'p, 'w> {

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::claims::opening::{AuthorisedService, MemberSecret, Salts};
 use crate::claims::outcome::{Accumulators, ClaimLines, EncounterFacts, Outcome};
-use crate::claims::{events::*, terms::Schedule};
+use crate::claims::{api, events::*, terms::Schedule};
 use crate::page::PAGE_MAX;
 use crate::questions::{QUESTION_CHANGED, QuestionChange};
 use crate::{consent::ReferralChange, events::*, records::ListAccess, research::events::*};
@@ -71,15 +71,7 @@ const ENDORSERS: [(&str, &str, &[&str]); 5] = [
     (
         "only-both-sides",
         "the call has private values: name the claim's `insurer` and `provider` as endorsing organisations, and nobody else",
-        &[
-            "claims:CheckClaim",
-            "claims:Submit",
-            "claims:Adjudicate",
-            "claims:Appeal",
-            "claims:ReportOverlap",
-            "claims:Remit",
-            "claims:CreatePlan",
-        ],
+        &["claims:*transient"],
     ),
 ];
 
@@ -135,6 +127,17 @@ fn transients() -> Vec<(&'static str, Value)> {
         Outcome: "outcome";
         Salts: "salts";
         EncounterFacts: "other";
+        Vec<api::MemberKeys>: "keys";
+        Vec<api::MemberKey>: "groups";
+        api::AccountUpdate: "account";
+        api::AccumulatorAdjustment: "adjustment";
+        api::Filing: "filing";
+        Vec<api::YearUsage>: "elsewhere";
+        Vec<AuthorisedService>: "services";
+        api::ClaimNote: "reason";
+        String: "number";
+        Vec<api::ClaimEvidence>: "evidence";
+        api::ClaimAdoption: "adoption";
         Raw: "block";
     };
     all.extend(["outcomes", "paid"].map(|name| (name, texts_of(Outcome::schema()))));
@@ -151,7 +154,9 @@ fn limits() -> Vec<(&'static str, i64)> {
         token: FOLD_MAX, WAITING_MAX;
         channels: WINDOW_SECONDS_MIN, WINDOW_SECONDS_MAX, WINDOW_BLOCKS_MIN, WINDOW_BLOCKS_MAX, LIFE_SECONDS_MAX;
         claims: CLAIMS_MAX, NETWORK_MAX, CARRIED_MAX, AUTHORISATIONS_MAX, APPEAL_SECONDS_MAX, DAYS_MAX, PAST_MAX, LINES_MAX, CODES_MAX,
-            DIAGNOSES_MAX, UNITS_MAX, AMOUNT_MAX, SERVICES_MAX, EXCLUDED_MAX, INSTALMENTS_MAX, OPENING_BYTES_MAX;
+            DIAGNOSES_MAX, UNITS_MAX, AMOUNT_MAX, SERVICES_MAX, EXCLUDED_MAX, INSTALMENTS_MAX, OPENING_BYTES_MAX, KEYS_MAX, MEMBERS_MAX,
+            HISTORY_MAX, ENROLMENTS_MAX, GROUPS_MAX, PAYEES_MAX, OFFSET_PLANS_MAX, EVIDENCE_MAX, NAMES_MAX, REFERENCE_BYTES_MAX,
+            TEXT_BYTES_MAX, ELSEWHERE_MAX, VERSIONS_MAX;
         research: PLACES_MAX, SMALLEST_MIN, LIFE_SECONDS_MAX, SEARCHES_MAX;
         appointments: PUBLISHED_MAX, DECLINES_MAX, OPEN_MAX, UPCOMING_MAX;
         telemetry: SAMPLES_MAX, BATCH_MS_MAX, AHEAD_MS_MAX, LEVEL_MAX, LINK_SECONDS_MAX;

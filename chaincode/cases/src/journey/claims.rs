@@ -19,12 +19,12 @@ use crate::{
     play::{Answers, Play, args},
 };
 
-fn id() -> Id {
+pub(super) fn id() -> Id {
     Id::new(random_id()).expect("32 hex digits")
 }
 
 /// Holds the bytes that a commitment opens to; answers the commitment.
-fn seal<T: serde::Serialize>(c: &mut Cast, name: &str, kind: Kind, value: &T) -> String {
+pub(super) fn seal<T: serde::Serialize>(c: &mut Cast, name: &str, kind: Kind, value: &T) -> String {
     let Ok((bytes, commitment)) = opening::seal(kind, value) else { return String::new() };
     c.hold(name, bytes);
     commitment.to_string()
@@ -66,9 +66,12 @@ fn insure(play: &mut Play<'_>) -> Result<(), String> {
     let plan = play.by("insurer").own().call("claims:RegisterPlan", |c| {
         let schedule = Schedule { salt: id(), services: vec![], excluded: vec![] };
         let schedule = seal(c, "schedule", Kind::Schedule, &schedule);
-        args![json!({"id": c.new_id("plan"), "schedule": schedule, "network": [c.org("patient")],
+        args![
+            json!({"id": c.new_id("plan"), "schedule": schedule, "network": [c.org("patient")],
             "terms": {"currency": "CARE", "deductible": 0, "coinsuranceBps": 2000,
-                      "unscheduled": "charge", "filingDays": 365}})]
+                      "unscheduled": "charge", "filingDays": 365}}),
+            json!({"billed": "USD"})
+        ]
     })?;
     hold_answers(play, "plan", &plan);
     play.by("insurer").org().free(&["patient"]).call("claims:Enroll", |c| {

@@ -9,6 +9,7 @@ mod emergency;
 mod identity;
 mod keeping;
 mod links;
+mod member_accounts;
 mod passport;
 mod payments;
 mod people;
@@ -46,6 +47,7 @@ const PARTS: &[Part] = &[
     appointments::arrange,
     visits::take_place,
     claims::hand_in,
+    member_accounts::work,
     people::relate,
     payments::pay,
     storage::keep,

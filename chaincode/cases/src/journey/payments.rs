@@ -29,6 +29,7 @@ pub(super) fn pay(play: &mut Play<'_>) -> Result<(), String> {
         args![json!({"plan": c.id("instalments"), "number": 1, "amount": 100})]
     })?;
     play.by("insurer").org().call("claims:PaymentPlan", plan)?;
+    play.by("insurer").org().call("claims:InstalmentCredit", plan)?;
     play.by("insurer").org().own().call("claims:PaymentPlans", |_| args!["", "10"])?;
     play.pass(6 * DAY)?;
     for number in 2..=4 {

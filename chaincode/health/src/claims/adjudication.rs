@@ -66,9 +66,18 @@ pub struct Plan<'a> {
 
 /// What a member has paid before a line.
 #[derive(Clone, Copy, Debug)]
-struct Paid {
-    deductible: u64,
-    out_of_pocket: u64,
+pub(super) struct Paid {
+    pub deductible: u64,
+    pub out_of_pocket: u64,
+}
+
+/// What decides a line besides its service and its charge.
+#[derive(Clone, Copy)]
+pub(super) struct LineFacts {
+    pub late: bool,
+    pub in_network: bool,
+    /// Whether the plan excludes one of its diagnoses.
+    pub excluded: bool,
 }
 
 /// The sums do not fit, which checked input never leads to.
@@ -87,8 +96,11 @@ pub fn adjudicate(
     let mut paid = start;
     let mut outcomes = Vec::with_capacity(lines.len());
     for (line, codes) in services(lines) {
-        let service = strictest(plan.schedule, &facts, codes);
-        let outcome = adjudicate_line(plan, &facts, line, service.as_ref(), paid);
+        let rules = codes.iter().filter_map(|code| plan.schedule.service(&code.tag));
+        let service = strictest(rules, |tag| facts.authorised.contains(tag));
+        let excluded = plan.schedule.excludes(&line.diagnoses);
+        let known = LineFacts { late: facts.late, in_network: facts.in_network, excluded };
+        let outcome = adjudicate_line(plan.terms, known, line, service.as_ref(), paid);
         let cost = outcome.copay.checked_add(outcome.deductible).ok_or(Overflow)?;
         let cost = cost.checked_add(outcome.coinsurance).ok_or(Overflow)?;
         paid.deductible = paid.deductible.checked_add(outcome.deductible).ok_or(Overflow)?;
@@ -127,10 +139,12 @@ pub fn take_back(now: &Accumulators, outcome: &Outcome) -> Result<Accumulators, 
 }
 
 /// The rules for all codes of a service as one, which wants an authorisation only if one is still missing.
-fn strictest(schedule: &Schedule, facts: &Facts, codes: &[Line]) -> Option<Service> {
-    let rules = codes.iter().filter_map(|code| schedule.service(&code.tag));
+pub(super) fn strictest<'a>(
+    rules: impl Iterator<Item = &'a Service>,
+    is_authorised: impl Fn(&Id) -> bool,
+) -> Option<Service> {
     let unmet = |rule: &Service| Service {
-        authorisation: rule.authorisation && !facts.authorised.contains(&rule.tag),
+        authorisation: rule.authorisation && !is_authorised(&rule.tag),
         ..rule.clone()
     };
     rules.map(unmet).reduce(|one, other| Service {
@@ -143,18 +157,17 @@ fn strictest(schedule: &Schedule, facts: &Facts, codes: &[Line]) -> Option<Servi
     })
 }
 
-fn adjudicate_line(
-    plan: Plan<'_>,
-    facts: &Facts,
+pub(super) fn adjudicate_line(
+    terms: &Terms,
+    facts: LineFacts,
     line: &Line,
     service: Option<&Service>,
     paid: Paid,
 ) -> LineOutcome {
-    let Plan { terms, schedule } = plan;
     if facts.late {
         return written_off(line, Reason::Late);
     }
-    if service.is_some_and(|s| s.excluded) || schedule.excludes(&line.diagnoses) {
+    if service.is_some_and(|s| s.excluded) || facts.excluded {
         return uncovered(line, Reason::Excluded);
     }
     if service.is_none() && terms.unscheduled == Unscheduled::None {
@@ -170,7 +183,7 @@ fn adjudicate_line(
 
 fn covered(
     terms: &Terms,
-    facts: &Facts,
+    facts: LineFacts,
     line: &Line,
     service: Option<&Service>,
     bps: u32,

@@ -106,7 +106,7 @@ fn of_party(
     }
 }
 
-fn stored(context: &mut Context<'_>, enrolment: &Id) -> Result<Carried, ContractError> {
+pub(super) fn stored(context: &mut Context<'_>, enrolment: &Id) -> Result<Carried, ContractError> {
     Ok(context
         .get(&keys::carried(enrolment))?
         .unwrap_or(Carried { agreed: Vec::new(), proposed: None }))

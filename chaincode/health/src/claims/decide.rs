@@ -10,8 +10,9 @@ use crate::{
     claims::{
         Authorisation, Claim, Plan, Sums,
         adjudication::{self, Facts, Overflow, accumulate, take_back},
-        carry,
+        carry, compatibility,
         events::{CLAIM_CHANGED, change},
+        header::Header,
         keys,
         lookup::claim_of,
         opening::{self, AuthorisedService, Kind, Salts},
@@ -31,7 +32,7 @@ pub const ADJUDICATE_TRANSIENT: &[&str] =
 /// `Adjudicate(claimId)`.
 pub(super) fn adjudicate(context: &mut Context<'_>, id: Id) -> Result<Claim, ContractError> {
     let clerk = person::caller(context)?;
-    let (key, mut claim) = claim_of(context, &id, &clerk)?;
+    let (_, mut claim) = claim_of(context, &id, &clerk)?;
     if claim.status == ClaimStatus::Adjudicated {
         return Err(error::STATE.because("the claim is adjudicated already"));
     }
@@ -41,6 +42,8 @@ pub(super) fn adjudicate(context: &mut Context<'_>, id: Id) -> Result<Claim, Con
     let lines: ClaimLines = opening::open(context, "claim", Kind::Claim, &claim.lines)?;
     let schedule: Schedule = opening::open(context, "schedule", Kind::Schedule, &plan.schedule)?;
     schedule.check()?;
+    let header = Header::of(context, claim.clone())?;
+    compatibility::check_adjudicate(context, &header, &lines)?;
     let salts: Salts = opening::plain(context, "salts")?;
     let sums_key = keys::sums(&claim.enrolment, lines.year());
     let sums: Option<Sums> = context.get(&sums_key)?;
@@ -61,7 +64,7 @@ pub(super) fn adjudicate(context: &mut Context<'_>, id: Id) -> Result<Claim, Con
     claim.outcome = Some(opening::seal(Kind::Outcome, &outcome)?.1);
     claim.status = ClaimStatus::Adjudicated;
     claim.decided = Some(context.now());
-    context.put(&key, &claim)?;
+    compatibility::save_adjudicated(context, &header.tracking, claim.clone())?;
     let count = sums.as_ref().map_or(0, |sums| sums.count) + 1;
     let paid = opening::seal(Kind::Accumulators, &after)?.1;
     context.put(&sums_key, &Sums { paid, count })?;

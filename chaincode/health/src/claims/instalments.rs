@@ -40,6 +40,27 @@ pub fn instalments(
     Some(all)
 }
 
+/// Spreads what is left of `total` over the unpaid instalments, each up to its `agreed` amount. Those with nothing left are dropped.
+pub(super) fn reschedule(
+    present: &[Instalment],
+    agreed: &[Instalment],
+    total: u64,
+) -> Vec<Instalment> {
+    let (mut left, mut all) = (total, Vec::new());
+    for (position, agreed) in agreed.iter().enumerate() {
+        let mut instalment = present.get(position).unwrap_or(agreed).clone();
+        if instalment.paid.is_none() {
+            if left == 0 {
+                break;
+            }
+            instalment.amount = agreed.amount.min(left);
+        }
+        left = left.saturating_sub(instalment.amount);
+        all.push(instalment);
+    }
+    all
+}
+
 /// Whether a payment at this moment is too late for an instalment.
 pub fn is_late(instalment: &Instalment, grace_days: u32, at: i64) -> bool {
     at > instalment.due.saturating_add(i64::from(grace_days) * DAY_SECONDS)

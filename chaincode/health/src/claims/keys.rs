@@ -14,14 +14,49 @@
 //! | `payplan` id | [`super::PaymentPlan`] |
 //! | `payplanof` `p`/`i`, patient or msp, plan | a mark |
 //! | `remittance` id | [`super::Remittance`] |
+//! | `claimindexed`  | a mark: the indexes are complete |
+//! | `claimmigration`  | how far `Migrate` has come |
+//! | `claimoptions` plan | [`super::api::PlanOptions`] |
+//! | `claimcover` patient, enrolment | a mark |
+//! | `claimreview` insurer, patient | the last claim that `Review` has checked |
+//! | `claimstate` claim | the claim's life cycle |
+//! | `claimqueue` insurer, queue, claim | a mark |
+//! | `claimrecord` patient, record, claim | a mark |
+//! | `claimnumber` blinded | the id of the claim with this number |
+//! | `claimaccount` insurer, patient | a mark: the account exists |
+//! | `claimcounted` insurer, patient | a mark: the account has accumulators that `claimsum` lacks |
+//! | `claimslot` blinded | an account's key, encrypted |
+//! | `claimdata` blinded | a value of an account, encrypted |
+//! | `claimgroup` blinded, patient | a mark |
+//! | `claimauthlimits` id | [`super::api::AuthorisationDetails`] |
+//! | `claimauthof` patient, id | a mark |
+//! | `claimpayees` hospital | a list of [`super::api::ProviderPayee`] |
+//! | `claimremittance` id | [`super::api::RemittanceDetails`] |
+//! | `claimoverpaid` plan, payee | [`super::api::Overpayment`] |
+//! | `claimrefund` id | [`super::api::OverpaymentRefund`] |
+//! | `claimauthend` patient, plan, provider, last day, id | a mark, unless it is denied |
 //!
 //! Attributes are random ids, MSP ids, years, and marks: hashes that nobody can guess without the member's secret.
 
 use crate::{
+    calendar,
+    claims::api::{AuthorisationDetails, ClaimQueue},
     ids::{Commitment, Id, MspId},
-    store::build,
+    store::{build, padded},
 };
 
+pub(super) const COVER: &str = "claimcover";
+pub(super) const REVIEW: &str = "claimreview";
+pub(super) const QUEUE: &str = "claimqueue";
+pub(super) const CLAIM_OF_RECORD: &str = "claimrecord";
+pub(super) const GROUP: &str = "claimgroup";
+pub(super) const AUTHORISATION_OF: &str = "claimauthof";
+pub(super) const OVERPAYMENT: &str = "claimoverpaid";
+pub(super) const ENROLMENT: &str = "enrolment";
+pub(super) const AUTHORISATION: &str = "claimauth";
+pub(super) const CLAIM: &str = "claim";
+pub(super) const REMITTANCE: &str = "remittance";
+pub(super) const AUTHORISATION_BY_END: &str = "claimauthend";
 pub(super) const CLAIM_OF: &str = "claimof";
 pub(super) const SUMS: &str = "claimsum";
 pub(super) const PAYMENT_PLAN_OF: &str = "payplanof";
@@ -31,7 +66,7 @@ pub(super) fn plan(id: &Id) -> String {
 }
 
 pub(super) fn enrolment(id: &Id) -> String {
-    build("enrolment", &[id.as_str()])
+    build(ENROLMENT, &[id.as_str()])
 }
 
 pub(super) fn encounter(id: &Id) -> String {
@@ -39,11 +74,11 @@ pub(super) fn encounter(id: &Id) -> String {
 }
 
 pub(super) fn authorisation(id: &Id) -> String {
-    build("claimauth", &[id.as_str()])
+    build(AUTHORISATION, &[id.as_str()])
 }
 
 pub(super) fn claim(id: &Id) -> String {
-    build("claim", &[id.as_str()])
+    build(CLAIM, &[id.as_str()])
 }
 
 pub(super) fn once(mark: &Commitment) -> String {
@@ -83,5 +118,105 @@ pub(super) fn payment_plan_of_insurer(msp: &MspId, plan: &Id) -> String {
 }
 
 pub(super) fn remittance(id: &Id) -> String {
-    build("remittance", &[id.as_str()])
+    build(REMITTANCE, &[id.as_str()])
+}
+
+pub(super) fn indexed() -> String {
+    build("claimindexed", &[])
+}
+
+pub(super) fn migration() -> String {
+    build("claimmigration", &[])
+}
+
+pub(super) fn plan_options(plan: &Id) -> String {
+    build("claimoptions", &[plan.as_str()])
+}
+
+pub(super) fn cover(patient: &Id, enrolment: &Id) -> String {
+    build(COVER, &[patient.as_str(), enrolment.as_str()])
+}
+
+pub(super) fn review(insurer: &MspId, patient: &Id) -> String {
+    build(REVIEW, &[insurer.as_str(), patient.as_str()])
+}
+
+pub(super) fn tracking(claim: &Id) -> String {
+    build("claimstate", &[claim.as_str()])
+}
+
+pub(super) fn queue(insurer: &MspId, queue: ClaimQueue, claim: &Id) -> String {
+    build(QUEUE, &[insurer.as_str(), queue.as_str(), claim.as_str()])
+}
+
+pub(super) fn claim_of_record(patient: &Id, record: &Id, claim: &Id) -> String {
+    build(CLAIM_OF_RECORD, &[patient.as_str(), record.as_str(), claim.as_str()])
+}
+
+pub(super) fn number(blinded: &Id) -> String {
+    build("claimnumber", &[blinded.as_str()])
+}
+
+pub(super) fn account(insurer: &MspId, patient: &Id) -> String {
+    build("claimaccount", &[insurer.as_str(), patient.as_str()])
+}
+
+pub(super) fn counted(insurer: &MspId, patient: &Id) -> String {
+    build("claimcounted", &[insurer.as_str(), patient.as_str()])
+}
+
+pub(super) fn slot(blinded: &Id) -> String {
+    build("claimslot", &[blinded.as_str()])
+}
+
+pub(super) fn account_value(blinded: &Id) -> String {
+    build("claimdata", &[blinded.as_str()])
+}
+
+pub(super) fn group(blinded: &Id, patient: &Id) -> String {
+    build(GROUP, &[blinded.as_str(), patient.as_str()])
+}
+
+pub(super) fn authorisation_details(id: &Id) -> String {
+    build("claimauthlimits", &[id.as_str()])
+}
+
+pub(super) fn authorisation_of(patient: &Id, id: &Id) -> String {
+    build(AUTHORISATION_OF, &[patient.as_str(), id.as_str()])
+}
+
+pub(super) fn payees(hospital: &MspId) -> String {
+    build("claimpayees", &[hospital.as_str()])
+}
+
+pub(super) fn remittance_details(id: &Id) -> String {
+    build("claimremittance", &[id.as_str()])
+}
+
+pub(super) fn overpayment(plan: &Id, payee: &Id) -> String {
+    build(OVERPAYMENT, &[plan.as_str(), payee.as_str()])
+}
+
+pub(super) fn refund(id: &Id) -> String {
+    build("claimrefund", &[id.as_str()])
+}
+
+pub(super) fn authorisation_by_end(details: &AuthorisationDetails) -> String {
+    let AuthorisationDetails { authorisation, patient, plan, until, .. } = details;
+    let end = day(until.unwrap_or(calendar::DAY_MAX));
+    build(
+        AUTHORISATION_BY_END,
+        &[
+            patient.as_str(),
+            plan.as_str(),
+            authorisation.provider.as_str(),
+            &end,
+            authorisation.id.as_str(),
+        ],
+    )
+}
+
+/// A day in a form that sorts.
+pub(super) fn day(day: i64) -> String {
+    padded(day.max(calendar::DAY_MIN).abs_diff(calendar::DAY_MIN))
 }

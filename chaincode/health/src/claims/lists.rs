@@ -3,17 +3,14 @@
 use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
-    claims::{Claim, keys},
+    claims::{Claim, index, keys},
     error,
-    ids::Id,
+    ids::{Id, MspId},
     model::Subject,
-    page::{self, Page},
+    page::Page,
     person,
     vocabulary::{ClaimStatus, Role},
 };
-
-/// Most claims that one call looks at; then its page ends, however short.
-const SCAN_MAX: usize = 10_000;
 
 json_object! {
     /// Which claims are listed; what is left out does not restrict.
@@ -41,25 +38,16 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Claim, ContractEr
 /// `Statement(after, limit, filter)`: the claims of the calling patient, or of the caller's insurer or hospital.
 pub(super) fn statement(
     context: &mut Context<'_>,
-    mut after: String,
+    after: String,
     limit: u32,
     filter: Option<ClaimFilter>,
 ) -> Result<Page<Claim>, ContractError> {
     let caller = person::caller(context)?;
-    let (limit, (kind, whose)) = (page::limit(limit)?, side(&caller));
-    let (mut items, mut looked_at) = (Vec::new(), 0);
-    loop {
-        let listed =
-            page::index(context, keys::CLAIM_OF, &[kind, &whose], &after, limit - items.len())?;
-        for id in listed.items.iter().filter_map(|a| Id::new(a.first()?.as_str())) {
-            let claim = context.get::<Claim>(&keys::claim(&id))?;
-            items.extend(claim.filter(|claim| filter.as_ref().is_none_or(|it| it.takes(claim))));
-        }
-        (after, looked_at) = (listed.next, looked_at + listed.items.len());
-        if after.is_empty() || items.len() == limit || looked_at >= SCAN_MAX {
-            return Ok(Page { items, next: after });
-        }
-    }
+    let (kind, whose) = side(&caller);
+    index::scan(context, (keys::CLAIM_OF, &[kind, &whose]), after, limit, |context, ids| {
+        let claim = context.get::<Claim>(&keys::claim(&ids[0]))?;
+        Ok(claim.filter(|claim| filter.as_ref().is_none_or(|it| it.takes(claim))))
+    })
 }
 
 impl ClaimFilter {
@@ -82,10 +70,15 @@ pub(super) fn side(caller: &Subject) -> (&'static str, String) {
     }
 }
 
-fn is_party(caller: &Subject, claim: &Claim) -> bool {
+pub(super) fn is_party(caller: &Subject, claim: &Claim) -> bool {
+    is_among(caller, &claim.patient, &claim.insurer, &claim.provider)
+}
+
+/// Whether the caller is this patient, or works for this insurer or provider.
+pub(super) fn is_among(caller: &Subject, patient: &Id, insurer: &MspId, provider: &MspId) -> bool {
     match caller.role {
-        Role::Patient => caller.id == claim.patient,
-        Role::Insurer => caller.msp == claim.insurer,
-        _ => caller.msp == claim.provider,
+        Role::Patient => caller.id == *patient,
+        Role::Insurer => caller.msp == *insurer,
+        _ => caller.msp == *provider,
     }
 }

@@ -1,69 +1,118 @@
 //! Contract `claims`: plans, claims and who pays what of them.
 //!
-//! The ledger knows of a claim who, whose, where it stands, and commitments. Its codes and diagnoses lie sealed in the
-//! vault, as a record that the patient lets the insurer read. Its lines, with tags in place of codes, are handed to the
-//! peers of insurer and provider when a call needs them, and are checked against the commitments: see [`opening`]. Both
-//! then run the pure function of [`adjudication`], so neither can decide otherwise, and both must endorse each change.
+//! A claim's `header` is public. Its codes and diagnoses are an encrypted record in the vault. Its lines, decisions and
+//! payments are in the member's encrypted `account`, which the peers of insurer and provider open during a call.
+//! Both run the same `pricing`, and both must endorse each change. The path of a claim is `filing`, `deciding`, `payment`.
+//!
+//! `Submit`, `Adjudicate` and `Remit` work on commitments alone: see [`opening`]. `adoption` moves their data into accounts.
 
+mod account;
 pub mod adjudication;
+mod adoption;
+mod amounts;
+pub mod api;
+mod authorisations;
+mod benefits;
 mod carry;
+mod case;
+mod cipher;
+mod compatibility;
+mod cover_change;
+mod coverage;
 mod decide;
+mod deciding;
 mod decisions;
+mod details;
+mod duplicates;
 pub mod encounters;
 pub mod events;
+mod explanation;
+mod filing;
+mod functions;
+pub(crate) mod header;
+mod index;
 pub mod instalments;
 mod keys;
+mod lifecycle;
 mod lists;
 mod lookup;
+pub mod member_keys;
+mod members;
+mod migration;
 mod model;
+mod names;
 pub mod opening;
 pub mod outcome;
+mod overpayments;
+mod payees;
+mod payment;
+mod payment_consent;
 mod payplan;
+mod permits;
+mod plan_options;
 mod plans;
+mod pricing;
+mod queues;
 pub(crate) mod record;
 mod remit;
+mod remittances;
+mod replay;
+mod review;
 pub mod rounding;
+mod submission;
 mod submit;
 pub mod terms;
+mod text;
+mod usage;
+mod version;
 
 use carecord_chaincode::{Contract, Function, codes};
 
 use crate::error::*;
 use events::*;
+use functions::{INSURER, PARTIES, PROVIDER, SIDES};
 
+pub use account::{KEYS_MAX, MEMBERS_MAX};
+pub use authorisations::AUTHORISATIONS_MAX;
 pub use carry::{CARRIED_MAX, Carried, Carry};
+pub use case::HISTORY_MAX;
+pub use coverage::ENROLMENTS_MAX;
 pub use decide::{ADJUDICATE_TRANSIENT, facts};
 pub use decisions::{DecidedYear, PAST_MAX, PastDecision};
 pub(crate) use instalments::INSTALMENTS_MAX;
 pub use lists::ClaimFilter;
+pub use members::GROUPS_MAX;
 pub use model::{Authorisation, Claim, Encounter, Enrolment, Plan, Sums};
 pub(crate) use opening::OPENING_BYTES_MAX;
 pub(crate) use outcome::{CODES_MAX, DIAGNOSES_MAX, LINES_MAX, UNITS_MAX};
+pub use payees::PAYEES_MAX;
+pub use payment::OFFSET_PLANS_MAX;
 pub use payplan::{DAYS_MAX, NewPaymentPlan, Payment, PaymentPlan};
 pub use plans::{Eligibility, NETWORK_MAX, NewAuthorisation, NewEnrolment, NewPlan};
 pub(crate) use record::Claimed;
 pub use record::record_tag;
 pub use remit::{CLAIMS_MAX, NewRemittance, Remittance};
-pub use submit::{APPEAL_SECONDS_MAX, AUTHORISATIONS_MAX, NewAppeal, NewClaim};
+pub use replay::EVIDENCE_MAX;
+pub use submission::NAMES_MAX;
+pub use submit::{APPEAL_SECONDS_MAX, NewAppeal, NewClaim};
 pub(crate) use terms::{AMOUNT_MAX, EXCLUDED_MAX, SERVICES_MAX};
+pub use text::{REFERENCE_BYTES_MAX, TEXT_BYTES_MAX};
+pub use usage::ELSEWHERE_MAX;
+pub use version::VERSIONS_MAX;
 
-const INSURER: &[&str] = &["insurer"];
-const PROVIDER: &[&str] = &["practitioner"];
 const PATIENT: &[&str] = &["patient"];
-const PARTIES: &[&str] = &["patient", "practitioner", "insurer"];
-const SIDES: &[&str] = &["practitioner", "insurer"];
 const APPELLANTS: &[&str] = &["patient", "practitioner"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("claims", "insurance plans, claims, adjudication and payments");
-    carrying(reading(paying(flagging(claiming(planning(contract))))))
+    functions::declare(carrying(reading(paying(flagging(claiming(planning(contract)))))))
 }
 
 fn planning(contract: Contract) -> Contract {
     contract
         .function(
-            Function::submit("RegisterPlan", "registers an insurance plan", &["plan"], plans::register)
+            Function::submit("RegisterPlan", "registers an insurance plan", &["plan", "options"], plans::register)
                 .roles(INSURER)
                 .errors(&[PERSON, ABSENT, TAKEN, codes::VALUE])
                 .events(&[CLAIM_PLAN_CHANGED]),
@@ -71,7 +120,7 @@ fn planning(contract: Contract) -> Contract {
         .function(
             Function::submit("Enroll", "enrols a patient as a member of a plan", &["enrolment"], plans::enroll)
                 .roles(INSURER)
-                .errors(&[PERSON, ABSENT, TAKEN, codes::VALUE])
+                .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE])
                 .events(&[CLAIM_PLAN_CHANGED]),
         )
         .function(
@@ -100,7 +149,7 @@ fn planning(contract: Contract) -> Contract {
                 "DecidePriorAuth",
                 "denies a prior authorisation, or approves it until a day given in days since 1970",
                 &["authorisationId", "decision", "until"],
-                plans::decide_prior_auth,
+                authorisations::decide,
             )
             .roles(INSURER)
             .errors(&[PERSON, ABSENT, STATE, codes::VALUE])

@@ -3,7 +3,7 @@
 //! Insurer and provider hold what a claim is about; the ledger holds commitments to it. A call that needs the content
 //! is sent it as transient data, to peers of insurer and provider only, and checks it against the commitment. What the
 //! peers see for the length of a call is amounts, days and tags: codes and diagnoses are never sent to a peer.
-//! `docs/decisions/0010-claims.md` tells why, and what changes when this moves to a private data collection.
+//! `docs/decisions/0010-claims.md` explains why.
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 use serde::{Serialize, de::DeserializeOwned};
@@ -144,6 +144,19 @@ pub(super) fn plain<T: DeserializeOwned>(
     parse(field, &bytes)
 }
 
+/// A transient value that may be left out.
+pub(super) fn optional<T: DeserializeOwned>(
+    context: &mut Context<'_>,
+    field: &str,
+) -> Result<Option<T>, ContractError> {
+    if context.stub().transient().contains_key(field) { plain(context, field) } else { Ok(None) }
+}
+
+/// Whether a value is what a commitment was made to.
+pub(super) fn opens<T: Serialize>(kind: Kind, value: &T, expected: &Commitment) -> bool {
+    seal(kind, value).is_ok_and(|(_, commitment)| commitment == *expected)
+}
+
 fn check(
     field: &str,
     kind: Kind,
@@ -157,7 +170,10 @@ fn check(
     Err(error::OPENING.because(reason).at(format!("/{field}")))
 }
 
-fn transient(context: &mut Context<'_>, field: &str) -> Result<bytes::Bytes, ContractError> {
+pub(super) fn transient(
+    context: &mut Context<'_>,
+    field: &str,
+) -> Result<bytes::Bytes, ContractError> {
     let refuse = |reason: &str| codes::VALUE.because(reason).at(format!("/{field}"));
     let found = context.stub().transient().get(field).cloned();
     let bytes = found.ok_or_else(|| refuse("this transient field is missing"))?;
@@ -168,7 +184,7 @@ fn transient(context: &mut Context<'_>, field: &str) -> Result<bytes::Bytes, Con
 }
 
 /// A refusal does not quote the value: refusals are shown and logged.
-fn parse<T: DeserializeOwned>(field: &str, bytes: &[u8]) -> Result<T, ContractError> {
+pub(super) fn parse<T: DeserializeOwned>(field: &str, bytes: &[u8]) -> Result<T, ContractError> {
     serde_json::from_slice(bytes).map_err(|e| {
         let reason = format!("not of the expected form, at byte {}", e.column());
         codes::TYPE.because(reason).at(format!("/{field}"))

@@ -56,7 +56,7 @@ json_object! {
         pub salt: Id,
         /// The first day of service, days since 1970.
         pub from: i64,
-        /// The last day of service, in the same benefit year, days since 1970.
+        /// The last day of service, days since 1970. For `Submit` it is in the same calendar year.
         pub until: i64,
         /// In the order in which they are adjudicated.
         pub lines: Vec<Line>,
@@ -144,8 +144,19 @@ pub(crate) fn services(lines: &[Line]) -> impl Iterator<Item = (&Line, &[Line])>
 }
 
 impl ClaimLines {
-    /// Refuses lines that make no sense.
+    /// Refuses lines that `Adjudicate` cannot count in one year, or that make no sense.
     pub(crate) fn check(&self) -> Result<(), ContractError> {
+        self.check_services()?;
+        if calendar::year(self.from) != calendar::year(self.until) {
+            return Err(codes::VALUE
+                .because("the period of service is not within one benefit year")
+                .at("/claim"));
+        }
+        Ok(())
+    }
+
+    /// Refuses lines that make no sense.
+    pub(crate) fn check_services(&self) -> Result<(), ContractError> {
         let refuse = |reason: &str| Err(codes::VALUE.because(reason).at("/claim"));
         if self.lines.is_empty() || services(&self.lines).count() > LINES_MAX {
             return refuse("a claim has 1 to 100 lines");
@@ -155,9 +166,6 @@ impl ClaimLines {
             return refuse(
                 "the period of service ends before it begins, or is not from 1900 to 9999",
             );
-        }
-        if calendar::year(self.from) != calendar::year(self.until) {
-            return refuse("the period of service is not within one benefit year");
         }
         let bad = |(line, codes): (&Line, &[Line])| {
             codes.len() > CODES_MAX

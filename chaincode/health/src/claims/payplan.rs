@@ -9,8 +9,12 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use crate::{
     claims::{
         Claim,
+        api::InstalmentCredit,
         events::{CLAIM_PAYMENT, ThingChange},
-        instalments::{INSTALMENTS_MAX, Instalment, in_default, instalments, is_late, owed},
+        header::Header,
+        instalments::{
+            INSTALMENTS_MAX, Instalment, in_default, instalments, is_late, owed, reschedule,
+        },
         keys, lists,
         lookup::{claim_of, untaken},
         opening::{self, Kind},
@@ -210,7 +214,7 @@ fn proposed_to_caller(
 ) -> Result<(String, PaymentPlan), ContractError> {
     let patient = person::caller(context)?;
     let key = keys::payment_plan(id);
-    let found: Option<PaymentPlan> = context.get(&key)?;
+    let found = current(context, id)?;
     let found = found.filter(|plan| plan.terms.patient == patient.id);
     let plan = found.ok_or_else(|| error::ABSENT.because("no such plan of the caller"))?;
     if plan.status != PlanStatus::Proposed {
@@ -226,12 +230,13 @@ pub(super) fn pay_installment(
 ) -> Result<PaymentPlan, ContractError> {
     let patient = person::caller(context)?;
     let key = keys::payment_plan(&payment.plan);
-    let found: Option<PaymentPlan> = context.get(&key)?;
+    let found = current(context, &payment.plan)?;
     let found = found.filter(|plan| plan.terms.patient == patient.id);
     let mut plan = found.ok_or_else(|| error::ABSENT.because("no such plan of the caller"))?;
     if !matches!(plan.status, PlanStatus::Active | PlanStatus::Defaulted) {
         return Err(error::STATE.because("nothing is due under the plan"));
     }
+    check_known(context, &plan)?;
     let next = plan.instalments.iter().position(|i| i.paid.is_none());
     let next = next.ok_or_else(|| error::STATE.because("all is paid"))?;
     if u32::try_from(next + 1).ok() != Some(payment.number) {
@@ -307,20 +312,21 @@ fn running_of_caller(
 ) -> Result<(String, PaymentPlan), ContractError> {
     let clerk = person::caller(context)?;
     let key = keys::payment_plan(id);
-    let found: Option<PaymentPlan> = context.get(&key)?;
+    let found = current(context, id)?;
     let found = found.filter(|plan| plan.insurer == clerk.msp);
     let plan =
         found.ok_or_else(|| error::ABSENT.because("no such plan of the caller's insurer"))?;
     if !matches!(plan.status, PlanStatus::Active | PlanStatus::Defaulted) {
         return Err(error::STATE.because("nothing is due under the plan"));
     }
+    check_known(context, &plan)?;
     Ok((key, plan))
 }
 
 /// `PaymentPlan(planId)`.
 pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PaymentPlan, ContractError> {
     let caller = person::caller(context)?;
-    let found: Option<PaymentPlan> = context.get(&keys::payment_plan(&id))?;
+    let found = current(context, &id)?;
     let found = found.filter(|p| p.terms.patient == caller.id || p.insurer == caller.msp);
     found.ok_or_else(|| error::ABSENT.because("no such plan of the caller"))
 }
@@ -337,9 +343,71 @@ pub(super) fn list(
     let listed = page::index(context, keys::PAYMENT_PLAN_OF, &[kind, &whose], &after, limit)?;
     let mut items = Vec::with_capacity(listed.items.len());
     for id in listed.items.iter().filter_map(|a| Id::new(a.first()?.as_str())) {
-        items.extend(context.get::<PaymentPlan>(&keys::payment_plan(&id))?);
+        items.extend(current(context, &id)?);
     }
     Ok(Page { items, next: listed.next })
+}
+
+/// `InstalmentCredit(planId)`.
+pub(super) fn credit(context: &mut Context<'_>, id: Id) -> Result<InstalmentCredit, ContractError> {
+    let plan = get(context, id)?;
+    let total = total_due(context, &plan)?;
+    let paid: u64 =
+        plan.instalments.iter().filter(|it| it.paid.is_some()).map(|it| it.amount).sum();
+    Ok(InstalmentCredit {
+        reduction: plan.terms.principal + plan.terms.fee - total,
+        refund_due: paid.saturating_sub(total),
+    })
+}
+
+/// A plan with its unpaid instalments fitted to the present decisions on its claims.
+///
+/// This happens on reading, because a plan and its claims can have different endorsers.
+fn current(context: &mut Context<'_>, id: &Id) -> Result<Option<PaymentPlan>, ContractError> {
+    let Some(mut plan) = context.get::<PaymentPlan>(&keys::payment_plan(id))? else {
+        return Ok(None);
+    };
+    let total = total_due(context, &plan)?;
+    if plan.status == PlanStatus::Declined
+        || total == plan.instalments.iter().map(|it| it.amount).sum::<u64>()
+    {
+        return Ok(Some(plan));
+    }
+    let terms = &plan.terms;
+    let agreed =
+        instalments(terms.principal + terms.fee, terms.count, terms.first_due, terms.interval_days)
+            .ok_or_else(too_much)?;
+    plan.instalments = reschedule(&plan.instalments, &agreed, total);
+    if plan.instalments.iter().all(|it| it.paid.is_some()) {
+        plan.status = PlanStatus::Paid;
+    } else if plan.status == PlanStatus::Paid {
+        plan.status = PlanStatus::Active;
+    }
+    Ok(Some(plan))
+}
+
+/// Principal and fee, less what the member's shares have fallen by. Without a principal there is no fee.
+fn total_due(context: &mut Context<'_>, plan: &PaymentPlan) -> Result<u64, ContractError> {
+    let mut principal = plan.terms.principal;
+    for id in plan.terms.claims.iter().filter(|_| plan.status != PlanStatus::Declined) {
+        let Header { claim, tracking } = Header::load(context, id)?;
+        if claim.billed != claim.outcome {
+            principal = principal.saturating_sub(tracking.billed_reduction);
+        }
+    }
+    Ok(if principal == 0 { 0 } else { principal + plan.terms.fee })
+}
+
+/// Refuses to collect while a claim of the earlier format is cancelled or denied, and its amount is unknown.
+fn check_known(context: &mut Context<'_>, plan: &PaymentPlan) -> Result<(), ContractError> {
+    for id in &plan.terms.claims {
+        let Header { claim, tracking } = Header::load(context, id)?;
+        if claim.billed != claim.outcome && tracking.needs_account && tracking.unadopted.is_some() {
+            return Err(error::STATE
+                .because("a claim of this plan has changed, and the insurer must adopt it first"));
+        }
+    }
+    Ok(())
 }
 
 fn announce(context: &mut Context<'_>, id: &Id) -> Result<(), ContractError> {

@@ -6,6 +6,8 @@ use crate::{
     calendar,
     claims::{
         Authorisation, Enrolment, Plan,
+        api::PlanOptions,
+        cover_change,
         events::{CLAIM_PLAN_CHANGED, ThingChange},
         keys,
         lookup::untaken,
@@ -14,8 +16,8 @@ use crate::{
     error, identity,
     ids::{Commitment, Id, MspId},
     model::Org,
-    person, policy,
-    vocabulary::{Decision, OrgKind, Role},
+    person, policy, store,
+    vocabulary::{OrgKind, Role},
 };
 
 /// Most organisations in a plan's network.
@@ -79,8 +81,12 @@ json_object! {
     }
 }
 
-/// `RegisterPlan(plan)`.
-pub(super) fn register(context: &mut Context<'_>, new: NewPlan) -> Result<Plan, ContractError> {
+/// `RegisterPlan(plan, options)`.
+pub(super) fn register(
+    context: &mut Context<'_>,
+    new: NewPlan,
+    options: Option<PlanOptions>,
+) -> Result<Plan, ContractError> {
     let clerk = person::caller(context)?;
     new.terms.check()?;
     if new.network.len() > NETWORK_MAX || !new.network.windows(2).all(|pair| pair[0] < pair[1]) {
@@ -108,6 +114,16 @@ pub(super) fn register(context: &mut Context<'_>, new: NewPlan) -> Result<Plan, 
     };
     context.put(&key, &plan)?;
     policy::protect(context, &clerk.msp, &[key])?;
+    if let Some(options) = options {
+        options.check()?;
+        let key = keys::plan_options(&plan.id);
+        context.put(&key, &options)?;
+        policy::protect(context, &clerk.msp, &[key])?;
+    }
+    // A channel without enrolments has nothing to migrate.
+    if context.composite_range(keys::ENROLMENT, &[], 1)?.is_empty() {
+        context.put_bytes(&keys::indexed(), store::MARK)?;
+    }
     context.event(CLAIM_PLAN_CHANGED, &ThingChange { id: plan.id.clone() })?;
     Ok(plan)
 }
@@ -132,10 +148,9 @@ pub(super) fn enroll(
     let key = keys::enrolment(&new.id);
     untaken(context, &key, "/enrolment/id")?;
     let NewEnrolment { id, plan, member, secret, from, until } = new;
-    let (insurer, registered) = (clerk.msp.clone(), context.now());
+    let (insurer, registered) = (clerk.msp, context.now());
     let enrolment = Enrolment { id, plan, insurer, member, secret, from, until, registered };
-    context.put(&key, &enrolment)?;
-    policy::protect(context, &clerk.msp, &[key])?;
+    cover_change::add(context, &enrolment)?;
     context.event(CLAIM_PLAN_CHANGED, &ThingChange { id: enrolment.id.clone() })?;
     Ok(enrolment)
 }
@@ -188,35 +203,10 @@ pub(super) fn prior_auth(
         asked: context.now(),
     };
     context.put(&key, &authorisation)?;
+    context
+        .put_bytes(&keys::authorisation_of(&enrolment.member, &authorisation.id), store::MARK)?;
     policy::protect_both(context, &enrolment.insurer, &practitioner.msp, &[key])?;
     context.event(CLAIM_PLAN_CHANGED, &ThingChange { id: authorisation.id.clone() })?;
-    Ok(authorisation)
-}
-
-/// `DecidePriorAuth(authorisationId, decision, until)`.
-pub(super) fn decide_prior_auth(
-    context: &mut Context<'_>,
-    id: Id,
-    decision: Decision,
-    until: i64,
-) -> Result<Authorisation, ContractError> {
-    let clerk = person::caller(context)?;
-    let absent = || error::ABSENT.because("no such authorisation");
-    let key = keys::authorisation(&id);
-    let mut authorisation: Authorisation = context.get(&key)?.ok_or_else(absent)?;
-    if authorisation.insurer != clerk.msp {
-        return Err(absent());
-    }
-    if authorisation.decision.is_some() {
-        return Err(error::STATE.because("the authorisation is decided already"));
-    }
-    if until > calendar::DAY_MAX {
-        return Err(codes::VALUE.because("the day lies after the year 9999").at("/until"));
-    }
-    authorisation.until = (decision == Decision::Permit).then_some(until);
-    authorisation.decision = Some(decision);
-    context.put(&key, &authorisation)?;
-    context.event(CLAIM_PLAN_CHANGED, &ThingChange { id })?;
     Ok(authorisation)
 }
 

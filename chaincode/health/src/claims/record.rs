@@ -5,16 +5,12 @@ use std::collections::BTreeMap;
 use carecord_chaincode::{Context, ContractError};
 use sha2::{Digest, Sha256};
 
-use super::{Claim, keys};
+use super::{Claim, index, keys};
 use crate::{
     consent::decision::Facts,
-    error,
     ids::{Id, MspId},
     page,
 };
-
-/// Most claims of one patient that are looked through.
-const CLAIMS_MAX: usize = 10_000;
 
 /// The tag of records that are claims on an insurer: consent to payment opens these to it.
 pub fn record_tag(insurer: &MspId) -> Id {
@@ -32,15 +28,44 @@ pub(crate) struct Claimed(BTreeMap<Id, Vec<Id>>);
 impl Claimed {
     /// Reads all of a patient's claims.
     pub(crate) fn of(context: &mut Context<'_>, patient: &Id) -> Result<Self, ContractError> {
-        let prefix = ["p", patient.as_str()];
-        let listed = page::index(context, keys::CLAIM_OF, &prefix, "", CLAIMS_MAX)?;
-        if !listed.next.is_empty() {
-            return Err(error::LIMIT.because("the patient has too many claims to look through"));
+        Self::read(context, &[patient.as_str()])
+    }
+
+    /// Reads the claims that name one record.
+    pub(crate) fn of_record(
+        context: &mut Context<'_>,
+        patient: &Id,
+        record: &Id,
+    ) -> Result<Self, ContractError> {
+        Self::read(context, &[patient.as_str(), record.as_str()])
+    }
+
+    /// `prefix` is a patient, and optionally a record. The index also has the records of replaced versions.
+    fn read(context: &mut Context<'_>, prefix: &[&str]) -> Result<Self, ContractError> {
+        let mut named = Vec::new();
+        for attributes in page::whole(context, keys::CLAIM_OF_RECORD, prefix)? {
+            let mut ids = prefix[1..]
+                .iter()
+                .copied()
+                .chain(attributes.iter().map(String::as_str))
+                .filter_map(Id::new);
+            let record = ids.next();
+            named.extend(ids.next().map(|claim| (record, claim)));
+        }
+        if !index::is_complete(context)? {
+            named.extend(
+                index::ids(context, keys::CLAIM_OF, &["p", prefix[0]])?
+                    .into_iter()
+                    .map(|claim| (None, claim)),
+            );
         }
         let mut records = BTreeMap::<Id, Vec<Id>>::new();
-        for id in listed.items.into_iter().flatten().filter_map(Id::new) {
+        for (record, id) in named {
             if let Some(claim) = context.get::<Claim>(&keys::claim(&id))? {
-                records.entry(claim.record).or_default().push(record_tag(&claim.insurer));
+                records
+                    .entry(record.unwrap_or(claim.record))
+                    .or_default()
+                    .push(record_tag(&claim.insurer));
             }
         }
         Ok(Self(records))

@@ -4,7 +4,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     claims::{
-        Claim, Plan,
+        Claim, Plan, compatibility,
         events::{CLAIM_PAYMENT, ThingChange},
         keys,
         lookup::{claim_of, untaken},
@@ -97,9 +97,8 @@ pub(super) fn remit(
         purpose: &new.id,
     };
     pay(context, &due, new.receipt.as_ref(), "/remittance/receipt")?;
-    for mut claim in claims {
-        claim.remitted = claim.outcome.clone();
-        context.put(&keys::claim(&claim.id), &claim)?;
+    for claim in claims {
+        compatibility::save_remitted(context, claim)?;
     }
     let remittance = Remittance {
         id: new.id,
@@ -151,6 +150,7 @@ fn payable(
             let reason = "the claim's record was withdrawn as misfiled";
             return Err(error::STATE.because(reason).at(format!("/remittance/claims/{index}")));
         }
+        compatibility::check_remit(context, &claim, format!("/remittance/claims/{index}"))?;
         claims.push(claim);
     }
     Ok(claims)

@@ -7,27 +7,25 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use crate::{
     audit::{self, Act},
     claims::{
-        Authorisation, Claim, Enrolment, Plan, encounters,
+        Claim, Enrolment, Plan,
+        api::ClaimState,
+        authorisations::check_named,
+        encounters,
         events::{CLAIM_CHANGED, change},
+        header::Header,
         keys,
         lookup::untaken,
         opening::{self, Kind, MemberSecret},
         outcome::ClaimLines,
-        record_tag,
-    },
-    consent::{
-        decision::{Facts, Question, Reader, decide},
-        lookup,
+        payment_consent,
     },
     error,
     ids::{Commitment, Id},
-    model::{Record, Subject},
-    person, policy, records, store,
-    vocabulary::{ClaimStatus, Decision, Flag, Purpose, Role, Verb},
+    model::Subject,
+    person, policy,
+    vocabulary::{ClaimStatus, Flag, Role},
 };
 
-/// Most authorisations that a claim refers to.
-pub const AUTHORISATIONS_MAX: usize = 20;
 /// How long after a decision it can be appealed against.
 pub const APPEAL_SECONDS_MAX: i64 = 180 * 24 * 3600;
 
@@ -77,18 +75,15 @@ struct Sound {
 ///
 /// So a claim that is refused leaves nothing in the patient's chart.
 pub(super) fn check(context: &mut Context<'_>, new: NewClaim) -> Result<(), ContractError> {
-    let (id, created) = (new.record.clone(), context.now());
-    let record = Facts { id, tags: Vec::new(), created, withdrawn: false };
-    let Sound { practitioner, enrolment, lines, .. } = sound(context, &new, Some(record))?;
+    let Sound { practitioner, enrolment, lines, .. } = sound(context, &new, true)?;
     unclaimed(context, &new.id, &enrolment, &practitioner, &lines).map(drop)
 }
 
 /// `Submit(claim)`; transient `claim` and `member`.
 pub(super) fn submit(context: &mut Context<'_>, new: NewClaim) -> Result<Claim, ContractError> {
     let Sound { practitioner, patient, enrolment, plan, lines, flags } =
-        sound(context, &new, None)?;
+        sound(context, &new, false)?;
     mark_services(context, &new.id, &enrolment, &practitioner, &lines)?;
-    let key = keys::claim(&new.id);
     let authorisations = new.authorisations.unwrap_or_default();
     let claim = Claim {
         id: new.id,
@@ -112,43 +107,29 @@ pub(super) fn submit(context: &mut Context<'_>, new: NewClaim) -> Result<Claim, 
         submitted: context.now(),
         decided: None,
     };
-    context.put(&key, &claim)?;
-    policy::protect_both(context, &claim.insurer, &claim.provider, &[key])?;
-    for index in [
-        keys::claim_of_patient(&claim.patient, &claim.id),
-        keys::claim_of_insurer(&claim.insurer, &claim.id),
-        keys::claim_of_provider(&claim.provider, &claim.id),
-    ] {
-        context.put_bytes(&index, store::MARK)?;
-    }
+    let header = Header::received(context, claim.clone());
+    header.save(context)?;
+    header.index(context)?;
     audit::record(context, &practitioner, Act::Claim, &claim.id, Some(&patient))?;
     context.event(CLAIM_CHANGED, &change(&claim))?;
     Ok(claim)
 }
 
-/// Checks a claim by all but the marks of its services; `record` is what its record will be, if that is not stored yet.
+/// Checks a claim by all but the marks of its services; with `is_draft` its record need not be stored yet.
 fn sound(
     context: &mut Context<'_>,
     new: &NewClaim,
-    record: Option<Facts>,
+    is_draft: bool,
 ) -> Result<Sound, ContractError> {
     let practitioner = person::caller(context)?;
     let absent = || error::ABSENT.because("no such enrolment or record, or no consent to claim");
     let enrolment: Enrolment = context.get(&keys::enrolment(&new.enrolment))?.ok_or_else(absent)?;
     let plan: Plan = context.get(&keys::plan(&enrolment.plan))?.ok_or_else(absent)?;
     let patient = person::find(context, &enrolment.member)?.ok_or_else(absent)?;
-    let stored: Option<Record> = context.get(&records::keys::record(&new.record))?;
-    let own = |it: &Record| it.owner == enrolment.member && it.org == practitioner.msp;
-    if !stored.as_ref().is_none_or(own) {
-        return Err(absent());
-    }
-    let record = record.or_else(|| stored.as_ref().map(Facts::from)).ok_or_else(absent)?;
-    if !claimable(context, &enrolment, &plan, &record)? {
-        return Err(absent());
-    }
+    payment_consent::check(context, &practitioner, &plan, &patient.id, &new.record, is_draft)?;
     untaken(context, &keys::claim(&new.id), "/claim/id")?;
     let authorisations = new.authorisations.as_deref().unwrap_or_default();
-    check_authorisations(context, authorisations, &enrolment, &practitioner)?;
+    check_named(context, authorisations, &enrolment, &practitioner.msp)?;
     let lines: ClaimLines = opening::open(context, "claim", Kind::Claim, &new.lines)?;
     let encounter = new.encounter.as_ref();
     let flags = encounters::flags(context, &practitioner, &patient.id, encounter, &lines)?;
@@ -159,36 +140,35 @@ fn sound(
 pub(super) fn appeal(context: &mut Context<'_>, new: NewAppeal) -> Result<Claim, ContractError> {
     let caller = person::caller(context)?;
     let absent = || error::ABSENT.because("no such claim of the caller");
-    let key = keys::claim(&new.claim);
-    let mut claim: Claim = context.get(&key)?.ok_or_else(absent)?;
-    let provider = caller.role == Role::Practitioner && caller.msp == claim.provider;
-    if !provider && caller.id != claim.patient {
-        return Err(absent());
-    }
-    if claim.status != ClaimStatus::Adjudicated {
-        return Err(error::STATE.because("there is no decision to appeal against"));
-    }
-    let decided = claim.decided.unwrap_or(claim.submitted);
-    if context.now() > decided.saturating_add(APPEAL_SECONDS_MAX) {
-        return Err(error::STATE.because("an appeal comes within 180 days of the decision"));
-    }
+    let mut header = Header::for_party(context, &caller, &new.claim)?;
+    let provider = caller.role == Role::Practitioner;
+    check_appealable(&header, context.now())?;
+    header.await_decision(ClaimState::Appealed);
+    let Header { claim, tracking } = &mut header;
     if !provider && (new.lines.is_some() || new.authorisations.is_some()) {
         return Err(codes::VALUE.because("only the provider corrects a claim").at("/appeal/lines"));
     }
     let enrolment: Enrolment =
         context.get(&keys::enrolment(&claim.enrolment))?.ok_or_else(absent)?;
     if let Some(authorisations) = new.authorisations {
-        check_authorisations(context, &authorisations, &enrolment, &caller)?;
+        check_named(context, &authorisations, &enrolment, &caller.msp)?;
+        tracking.pinned = true;
         claim.authorisations = authorisations;
     }
     if let Some(commitment) = new.lines {
+        if tracking.needs_account {
+            let reason = "this claim must be corrected with claims:File; upgrade the client";
+            return Err(error::STATE.because(reason).at("/appeal/lines"));
+        }
         let lines: ClaimLines = opening::open(context, "claim", Kind::Claim, &commitment)?;
-        correct(context, &mut claim, &enrolment, &caller, &lines)?;
+        correct(context, claim, &enrolment, &caller, &lines)?;
         claim.lines = commitment;
+        (tracking.unadopted, tracking.has_lines) = (Some(claim.clone()), false);
     }
     claim.appeal = Some(new.grounds);
-    claim.status = ClaimStatus::Appealed;
-    context.put(&key, &claim)?;
+    tracking.appealed = Some(context.now());
+    header.save(context)?;
+    let claim = header.claim;
     let patient = person::find(context, &claim.patient)?;
     audit::record(context, &caller, Act::Claim, &claim.id, patient.as_ref())?;
     context.event(CLAIM_CHANGED, &change(&claim))?;
@@ -229,45 +209,14 @@ fn correct(
     mark_services(context, &claim_id, enrolment, provider, lines)
 }
 
-/// Whether the patient lets the insurer read the record to pay.
-fn claimable(
-    context: &mut Context<'_>,
-    enrolment: &Enrolment,
-    plan: &Plan,
-    record: &Facts,
-) -> Result<bool, ContractError> {
-    let owner = &enrolment.member;
-    let groups = lookup::groups_of(context, &plan.clerk, owner)?;
-    let (id, msp) = (plan.clerk.clone(), plan.insurer.clone());
-    let reader = Reader { id, role: Role::Insurer, msp, groups };
-    // Read, so that a withdrawal that is ordered first makes the claim invalid.
-    lookup::epoch(context, owner)?;
-    let grants = lookup::grants_for(context, owner, &reader)?;
-    // It is about to be one of the insurer's claims, whether or not it was sealed as one.
-    let mut record = record.clone();
-    record.tags.push(record_tag(&plan.insurer));
-    let (record, verb, purpose, now) = (&record, Verb::Read, Purpose::Payment, context.now());
-    let question = Question { reader: &reader, owner, record, verb, purpose, now };
-    Ok(decide(&question, &grants).decision == Decision::Permit)
-}
-
-fn check_authorisations(
-    context: &mut Context<'_>,
-    ids: &[Id],
-    enrolment: &Enrolment,
-    provider: &Subject,
-) -> Result<(), ContractError> {
-    if ids.len() > AUTHORISATIONS_MAX {
-        let reason = "a claim refers to at most 20 authorisations";
-        return Err(codes::VALUE.because(reason).at("/authorisations"));
+/// Refuses an appeal without a decision, or after the deadline.
+pub(super) fn check_appealable(header: &Header, now: i64) -> Result<(), ContractError> {
+    if !header.is_decided() || header.is_cancelled() {
+        return Err(error::STATE.because("there is no decision to appeal against"));
     }
-    for id in ids {
-        let found: Option<Authorisation> = context.get(&keys::authorisation(id))?;
-        let fits = |a: &Authorisation| a.enrolment == enrolment.id && a.provider == provider.msp;
-        if !found.as_ref().is_some_and(fits) {
-            let reason = "no such authorisation of the provider for this member";
-            return Err(error::ABSENT.because(reason).at("/authorisations"));
-        }
+    let decided = header.claim.decided.unwrap_or(header.claim.submitted);
+    if now > decided.saturating_add(APPEAL_SECONDS_MAX) {
+        return Err(error::STATE.because("an appeal comes within 180 days of the decision"));
     }
     Ok(())
 }

@@ -67,7 +67,7 @@ pub(super) fn recipients_of(
 ) -> Result<Vec<Recipient>, ContractError> {
     let (record, owner) = of_caller(context, &id)?;
     let record = Facts { withdrawn: false, ..Facts::from(&record) };
-    let billed = Claimed::of(context, &owner.id)?.mark(record.clone());
+    let billed = Claimed::of_record(context, &owner.id, &id)?.mark(record.clone());
     readers(context, owner, &record, &billed)
 }
 

@@ -166,7 +166,6 @@ pub(crate) struct Consents {
     owner: Id,
     epoch: u64,
     grants: Option<Vec<Grant>>,
-    claimed: Option<Claimed>,
 }
 
 impl Consents {
@@ -177,7 +176,7 @@ impl Consents {
     ) -> Result<Self, ContractError> {
         let (reader, epoch) = (reader(context, person, owner)?, epoch(context, owner)?);
         let grants = (reader.id == *owner).then(Vec::new);
-        Ok(Self { reader, owner: owner.clone(), epoch, grants, claimed: None })
+        Ok(Self { reader, owner: owner.clone(), epoch, grants })
     }
 
     /// The verdict on one of the patient's records, and the consent epoch. A record that its hospital withdrew is closed to everybody.
@@ -205,11 +204,7 @@ impl Consents {
             return Ok((found, epoch));
         }
         // Claims may name records that were not sealed as claims.
-        let claimed = match &mut self.claimed {
-            Some(claimed) => claimed,
-            unread => unread.insert(Claimed::of(context, owner)?),
-        };
-        let record = claimed.mark(record.clone());
+        let record = Claimed::of_record(context, owner, &record.id)?.mark(record.clone());
         Ok((verdict(&record), epoch))
     }
 }

@@ -8,6 +8,7 @@ use carecord_chaincode::{Context, ContractError};
 use super::{add::change, derived, retention};
 use crate::{
     audit,
+    claims::header::queue_misfiled,
     consent::lookup,
     error,
     events::RECORD_RETRACTED,
@@ -63,6 +64,7 @@ fn close(
     context.delete(&keys::owned(&record.owner, &record.id))?;
     context.put_bytes(&mark, store::MARK)?;
     policy::protect(context, &record.org, &[mark])?;
+    queue_misfiled(context, &record)?;
     audit::record_withdrawal(context, actor, &record.id, patient)?;
     Ok(record)
 }

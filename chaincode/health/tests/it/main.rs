@@ -7,6 +7,7 @@ mod adjudication;
 mod appointments;
 mod attacks;
 mod audit;
+mod benefit_year;
 mod channel_lives;
 mod channel_model;
 mod channels;

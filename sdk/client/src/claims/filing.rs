@@ -277,6 +277,9 @@ fn warning(warning: FilingWarning, number: &str) -> String {
         FilingWarning::DuplicateLines => {
             "has lines that are on another claim, and they are paid only once"
         }
+        FilingWarning::NumberInUse => {
+            "has the number of another member's claim. Void that one if it named the wrong member"
+        }
         FilingWarning::OriginalMissing => {
             "replaces a claim that is unknown, so it is filed as a new one"
         }

@@ -1,0 +1,134 @@
+//! Queries about members and their eligibility.
+
+use carecord_chaincode::{Context, ContractError};
+
+use crate::{
+    claims::{
+        account::Account,
+        api::Benefits,
+        coverage::{self, Covers},
+        index, keys,
+        model::Enrolment,
+        plan_options,
+        usage::Usage,
+    },
+    ids::Id,
+    page::Page,
+    person,
+    vocabulary::Role,
+};
+
+/// `Members(planId, after, limit)`.
+pub(super) fn members(
+    context: &mut Context<'_>,
+    plan: Id,
+    after: String,
+    limit: u32,
+) -> Result<Page<Enrolment>, ContractError> {
+    let clerk = person::caller(context)?;
+    plan_options::of_clerk(context, &clerk, &plan)?;
+    index::scan(context, (keys::ENROLMENT, &[]), after, limit, |context, ids| {
+        Ok(Some(coverage::enrolment(context, &ids[0])?)
+            .filter(|it| it.plan == plan && it.has_days()))
+    })
+}
+
+/// `Coverage(patientId)`. A practitioner sees it for their hospital's patients, and for plans with their hospital in the network.
+pub(super) fn coverage(
+    context: &mut Context<'_>,
+    patient: Id,
+) -> Result<Vec<Enrolment>, ContractError> {
+    let caller = person::caller(context)?;
+    let is_home = person::find(context, &patient)?.is_some_and(|it| it.msp == caller.msp);
+    let mut visible = Vec::new();
+    for cover in coverage::of_patient(context, &patient)? {
+        let may_read = match caller.role {
+            Role::Patient => caller.id == patient,
+            Role::Insurer => caller.msp == cover.insurer,
+            _ => {
+                is_home || plan_options::load(context, &cover.plan)?.0.network.contains(&caller.msp)
+            }
+        };
+        if may_read && cover.has_days() {
+            visible.push(cover);
+        }
+    }
+    Ok(visible)
+}
+
+/// `Benefits(patientId, day)`.
+pub(super) fn benefits(
+    context: &mut Context<'_>,
+    patient: Id,
+    day: i64,
+) -> Result<Vec<Benefits>, ContractError> {
+    let covers = coverage(context, patient.clone())?;
+    coverage::check_period(day, day, "/day")?;
+    let mut all = Vec::new();
+    for cover in covers.into_iter().filter(|it| it.overlaps(day, day)) {
+        all.push(covered(context, cover, day)?);
+    }
+    if all.is_empty() {
+        all.push(Benefits {
+            patient,
+            day,
+            covered: false,
+            enrolment: None,
+            plan: None,
+            currency: None,
+            in_network: false,
+            year_start: None,
+            year_end: None,
+            complete: true,
+            deductible_left: None,
+            out_of_pocket_left: None,
+            elsewhere_as_of: None,
+        });
+    }
+    Ok(all)
+}
+
+fn covered(
+    context: &mut Context<'_>,
+    cover: Enrolment,
+    day: i64,
+) -> Result<Benefits, ContractError> {
+    let (plan, options) = plan_options::load(context, &cover.plan)?;
+    let start = options.year_start(day);
+    let covers = Covers::load(context, &cover.insurer, &cover.member)?;
+    let (usage, is_readable) = match Account::try_open(context, &cover.insurer, &cover.member)? {
+        Some(account) => (Usage::load(context, &account)?, true),
+        None => (
+            Usage::default(),
+            context.bytes(&keys::counted(&cover.insurer, &cover.member))?.is_none(),
+        ),
+    };
+    let currency = options.billed.or_else(|| usage.currency_of(&plan.id));
+    let complete = is_readable && usage.unadopted(context, &covers, Some(start))?.is_empty();
+    let used = usage.used(context, &covers, start, currency.as_deref().unwrap_or_default())?;
+    let caller = person::caller(context)?;
+    let at = if caller.role == Role::Practitioner {
+        Some(caller)
+    } else {
+        person::find(context, &cover.member)?
+    };
+    Ok(Benefits {
+        patient: cover.member.clone(),
+        day,
+        covered: true,
+        currency,
+        in_network: at.is_some_and(|it| plan.network.contains(&it.msp)),
+        year_start: Some(start),
+        year_end: Some(plan_options::year_end(start)),
+        complete,
+        deductible_left: complete.then_some(plan.terms.deductible.saturating_sub(used.deductible)),
+        out_of_pocket_left: plan
+            .terms
+            .out_of_pocket_max
+            .filter(|_| complete)
+            .map(|max| max.saturating_sub(used.out_of_pocket)),
+        elsewhere_as_of: usage.elsewhere_as_of,
+        enrolment: Some(cover),
+        plan: Some(plan),
+    })
+}

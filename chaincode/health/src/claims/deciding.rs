@@ -1,0 +1,177 @@
+//! Deciding a claim from the member's account.
+//!
+//! Nothing is atomic across channels. A decision that depends on other accounts is therefore provisional at first:
+//! it counts, so that others see it. It becomes final if usage that was read afterwards gives the same decision.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use carecord_chaincode::{Context, ContractError};
+
+use crate::{
+    claims::{
+        amounts,
+        api::{ClaimEntry, ClaimExplanation, ClaimState, LineReason, YearUsage},
+        case::Case,
+        coverage::Covers,
+        duplicates::Stage,
+        explanation,
+        header::Header,
+        lifecycle,
+        opening::{self, AuthorisedService},
+        permits::{self, Permits},
+        plan_options,
+        pricing::{Permit, PricedLine, Pricer, ServiceLine},
+        usage::{self, Usage},
+    },
+    error,
+    ids::Id,
+    person,
+};
+
+/// `Decide(claimId, confirms)`.
+pub(super) fn decide(
+    context: &mut Context<'_>,
+    id: Id,
+    confirms: Option<Id>,
+) -> Result<ClaimEntry, ContractError> {
+    let clerk = person::caller(context)?;
+    let header = Header::for_party(context, &clerk, &id)?;
+    let entry = header.entry(context)?;
+    if !entry.waiting {
+        return Err(error::STATE
+            .because(format!("the claim is {} already", entry.state.as_str()))
+            .at("/claimId"));
+    }
+    let mut case = Case::open(context, header)?;
+    case.account.add_slots(context, &case.account.keys)?;
+    if close_if_due(context, &mut case)? {
+        return case.announce(context, &clerk);
+    }
+    let earlier = case.details.decision.clone();
+    let is_linked = price(context, &mut case)?;
+    usage::mark_counted(context, &case.account)?;
+    let is_unchanged = entry.provisional.is_some() && earlier == case.details.decision;
+    if !is_linked || (is_unchanged && confirms == entry.provisional) {
+        conclude(context, &mut case)?;
+        return case.announce(context, &clerk);
+    }
+    if is_unchanged {
+        // This caller may have read the other accounts before the provisional decision was written.
+        return Ok(entry);
+    }
+    case.header.tracking.provisional = Some(case.account.blind(&["provisional", context.tx_id()]));
+    case.header.tracking.needs_account = true;
+    case.save(context)
+}
+
+/// `Preview(claimId)`. The entry and the history are those of the claim as it is stored.
+pub(super) fn preview(
+    context: &mut Context<'_>,
+    id: Id,
+) -> Result<ClaimExplanation, ContractError> {
+    let clerk = person::caller(context)?;
+    let header = Header::for_party(context, &clerk, &id)?;
+    let entry = header.entry(context)?;
+    let mut case = Case::open(context, header)?;
+    let history = case.details.history.clone();
+    if !close_if_due(context, &mut case)? && !case.header.is_decided() {
+        price(context, &mut case)?;
+        conclude(context, &mut case)?;
+    }
+    Ok(ClaimExplanation { entry, history, ..explanation::explain(context, case)? })
+}
+
+fn close_if_due(context: &mut Context<'_>, case: &mut Case) -> Result<bool, ContractError> {
+    let is_due = case.header.must_close(context)?;
+    if is_due {
+        lifecycle::stop(context, case, ClaimState::Closed)?;
+        case.log(context.now(), None);
+    }
+    Ok(is_due)
+}
+
+fn conclude(context: &Context<'_>, case: &mut Case) -> Result<(), ContractError> {
+    case.header.tracking.decided_version = case.header.tracking.version;
+    case.publish(ClaimState::Adjudicated, context.now())?;
+    case.log(context.now(), None);
+    Ok(())
+}
+
+/// Replaces the claim's decision. Returns whether the caller gave the usage of other accounts.
+fn price(context: &mut Context<'_>, case: &mut Case) -> Result<bool, ContractError> {
+    case.require_adopted()?;
+    if case.details.lines.is_empty() {
+        let reason = "the claim's lines are unknown, because its record could not be opened; the provider must replace it";
+        return Err(error::STATE.because(reason).at("/adopt"));
+    }
+    case.reverse(context)?;
+    let mut usage = Usage::load(context, &case.account)?;
+    let elsewhere: Option<Vec<YearUsage>> = opening::optional(context, "elsewhere")?;
+    if let Some(rows) = &elsewhere {
+        usage.set_elsewhere(rows, context.now())?;
+        usage.store(&mut case.account)?;
+    }
+    let services: Vec<AuthorisedService> =
+        opening::optional(context, "services")?.unwrap_or_default();
+    permits::remember(&mut case.details, &services)?;
+    let mut decision = price_lines(context, case, &usage)?;
+    amounts::coordinate(&mut decision, case.details.other_payer.as_ref());
+    let lines = case.details.lines.clone();
+    case.apply(context, &lines, decision)?;
+    case.mark_filed(context, true)?;
+    Ok(elsewhere.is_some())
+}
+
+fn price_lines(
+    context: &mut Context<'_>,
+    case: &Case,
+    usage: &Usage,
+) -> Result<Vec<PricedLine>, ContractError> {
+    let (claim, lines) = (&case.header.claim, &case.details.lines);
+    let (plan, options) = plan_options::load(context, &claim.plan)?;
+    let covers = Covers::load(context, &claim.insurer, &claim.patient)?;
+    let mut used = BTreeMap::new();
+    for start in BTreeSet::from_iter(lines.iter().map(|it| options.year_start(it.from))) {
+        if !usage.unadopted(context, &covers, Some(start))?.is_empty() {
+            let reason = "the member has decisions of this benefit year in the earlier format; adopt them, or adjust the accumulators if they are lost";
+            return Err(error::STATE.because(reason).at("/adopt"));
+        }
+        used.insert(start, usage.used(context, &covers, start, &case.details.currency)?);
+    }
+    let Permits { approved, unanswered } = permits::find(context, case)?;
+    let mut pricer = Pricer {
+        terms: &plan.terms,
+        in_network: plan.network.contains(&claim.provider),
+        used,
+        permits: approved,
+    };
+    let mut decision = Vec::with_capacity(lines.len());
+    for line in lines {
+        let is_duplicate = !Stage::Decided.others(context, &case.account, claim, line)?.is_empty();
+        let refusal =
+            covers.gap(&plan.id, line).or_else(|| is_duplicate.then_some(LineReason::Duplicate));
+        let priced = pricer.price(line, options.year_start(line.from), refusal);
+        check_answered(line, &priced, &unanswered)?;
+        decision.push(priced);
+    }
+    Ok(decision)
+}
+
+/// Refuses to write off a line that an open request may still authorise.
+fn check_answered(
+    line: &ServiceLine,
+    priced: &PricedLine,
+    unanswered: &[Permit],
+) -> Result<(), ContractError> {
+    let lacks_units = priced
+        .reasons
+        .iter()
+        .any(|it| matches!(it, LineReason::Unauthorised | LineReason::UnitsExceeded));
+    let open = unanswered
+        .iter()
+        .find(|it| lacks_units && line.tags_to_authorise().any(|tag| it.matches(line, tag)));
+    let Some(open) = open else { return Ok(()) };
+    Err(error::STATE
+        .because(format!("the claim waits for the answer to prior authorisation {}", open.id))
+        .at("/authorisation"))
+}

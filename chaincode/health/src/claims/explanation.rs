@@ -1,0 +1,82 @@
+//! A claim's amounts and reasons, for its three parties.
+
+use carecord_chaincode::{Context, ContractError};
+
+use crate::{
+    claims::{
+        amounts,
+        api::{ClaimAmounts, ClaimExplanation, ExplainedLine},
+        case::Case,
+        details::Details,
+        header::Header,
+        plan_options,
+        pricing::{PricedLine, ServiceLine},
+    },
+    ids::Id,
+    person,
+};
+
+/// `Explanation(claimId)`.
+pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<ClaimExplanation, ContractError> {
+    let caller = person::caller(context)?;
+    let header = Header::for_party(context, &caller, &id)?;
+    let case = Case::open(context, header)?;
+    explain(context, case)
+}
+
+pub(super) fn explain(
+    context: &mut Context<'_>,
+    case: Case,
+) -> Result<ClaimExplanation, ContractError> {
+    case.require_adopted()?;
+    let overpaid = case.balances().into_values().filter(|it| *it < 0).map(i64::unsigned_abs).sum();
+    let Case { header, mut details, .. } = case;
+    let decided = header.is_decided();
+    if !decided {
+        details.decision = details.lines.iter().map(undecided).collect();
+    }
+    if details.currency.is_empty() {
+        // It was cancelled before it was adopted, and has no amounts.
+        let (plan, options) = plan_options::load(context, &header.claim.plan)?;
+        details.currency =
+            options.billed.unwrap_or_else(|| plan.terms.currency.as_str().to_owned());
+    }
+    Ok(ClaimExplanation {
+        entry: header.entry(context)?,
+        decided,
+        reason: details.history.last().and_then(|it| it.reason.clone()),
+        lines: lines(&details),
+        totals: amounts::total(&details.decision),
+        paid: details.paid().into_values().sum::<i64>().unsigned_abs(),
+        overpaid,
+        number: details.number,
+        currency: details.currency,
+        settlements: details.settlements,
+        history: details.history,
+        outcome: details.outcome.filter(|_| decided),
+    })
+}
+
+fn undecided(line: &ServiceLine) -> PricedLine {
+    PricedLine {
+        amounts: ClaimAmounts { submitted: line.charge, ..ClaimAmounts::default() },
+        ..PricedLine::default()
+    }
+}
+
+fn lines(details: &Details) -> Vec<ExplainedLine> {
+    let mut services = details.lines.iter();
+    let explain = |(priced, position): (&PricedLine, u32)| {
+        let line = services.next();
+        ExplainedLine {
+            sequence: line.map_or(position, |it| it.sequence),
+            from: line.map(|it| it.from),
+            until: line.map(|it| it.until),
+            units: line.map_or(0, |it| it.units),
+            amounts: priced.amounts.clone(),
+            reasons: priced.reasons.clone(),
+            authorisations: priced.authorised.iter().map(|(id, _)| id.clone()).collect(),
+        }
+    };
+    details.decision.iter().zip(1..).map(explain).collect()
+}

@@ -1,0 +1,78 @@
+//! Whether a member consents to a claim. Consent to the insurer, or to any of its clerks, is enough.
+
+use carecord_chaincode::{Context, ContractError};
+
+use crate::consent::{
+    decision::{Facts, Question, Reader, decide},
+    lookup as grants,
+};
+use crate::{
+    claims::{index, model::Plan, record},
+    error,
+    ids::Id,
+    model::{Record, Subject},
+    person, records,
+    vocabulary::{Decision, Purpose, Role, Verb},
+};
+
+/// Refuses a record that is not the provider's for this patient, or that nobody at the insurer may read for payment.
+///
+/// With `is_draft`, the record need not be stored yet.
+pub(super) fn check(
+    context: &mut Context<'_>,
+    practitioner: &Subject,
+    plan: &Plan,
+    patient: &Id,
+    id: &Id,
+    is_draft: bool,
+) -> Result<(), ContractError> {
+    let absent = || error::ABSENT.because("no such enrolment or record, or no consent to claim");
+    let stored: Option<Record> = context.get(&records::keys::record(id))?;
+    if stored.as_ref().is_some_and(|it| it.owner != *patient || it.org != practitioner.msp) {
+        return Err(absent());
+    }
+    let draft = is_draft.then(|| Facts {
+        id: id.clone(),
+        tags: Vec::new(),
+        created: context.now(),
+        withdrawn: false,
+    });
+    let mut facts = draft.or_else(|| stored.as_ref().map(Facts::from)).ok_or_else(absent)?;
+    // It is about to be one of the insurer's claims, whether or not it was labelled as one.
+    facts.tags.push(record::record_tag(&plan.insurer));
+    // Read, so that a withdrawal that is ordered first makes the claim invalid.
+    grants::epoch(context, patient)?;
+    if may_read(context, plan, &plan.clerk, patient, &facts)? {
+        return Ok(());
+    }
+    for member in index::ids(context, "member", &[plan.insurer.as_str()])? {
+        let is_clerk =
+            person::find(context, &member)?.is_some_and(|it| it.active && it.role == Role::Insurer);
+        if is_clerk && may_read(context, plan, &member, patient, &facts)? {
+            return Ok(());
+        }
+    }
+    Err(absent())
+}
+
+fn may_read(
+    context: &mut Context<'_>,
+    plan: &Plan,
+    clerk: &Id,
+    owner: &Id,
+    record: &Facts,
+) -> Result<bool, ContractError> {
+    let groups = grants::groups_of(context, clerk, owner)?;
+    let reader =
+        Reader { id: clerk.clone(), role: Role::Insurer, msp: plan.insurer.clone(), groups };
+    let given = grants::grants_for(context, owner, &reader)?;
+    let question = Question {
+        reader: &reader,
+        owner,
+        record,
+        verb: Verb::Read,
+        purpose: Purpose::Payment,
+        now: context.now(),
+    };
+    Ok(decide(&question, &given).decision == Decision::Permit)
+}

@@ -1,0 +1,96 @@
+//! Lists of claims with their life cycle.
+
+use std::collections::BTreeMap;
+
+use carecord_chaincode::{Context, ContractError};
+
+use crate::{
+    claims::{
+        account::{self, Account},
+        api::{ClaimEntry, ClaimQuery},
+        header::Header,
+        index, keys, lists,
+        names::{NameKind, Named, Names},
+        opening, text,
+    },
+    identity,
+    ids::{Id, MspId},
+    model::Orgs,
+    page::Page,
+    person,
+    vocabulary::Role,
+};
+
+/// `ClaimEntry(claimId)`.
+pub(super) fn entry(context: &mut Context<'_>, id: Id) -> Result<ClaimEntry, ContractError> {
+    let caller = person::caller(context)?;
+    Header::for_party(context, &caller, &id)?.entry(context)
+}
+
+/// `Claims(after, limit, filter)`. An insurer's queues are indexes, so settled claims cost nothing.
+pub(super) fn list(
+    context: &mut Context<'_>,
+    after: String,
+    limit: u32,
+    filter: Option<ClaimQuery>,
+) -> Result<Page<ClaimEntry>, ContractError> {
+    let (caller, filter) = (person::caller(context)?, filter.unwrap_or_default());
+    let (kind, whose) = lists::side(&caller);
+    let has_queues = caller.role == Role::Insurer && index::is_complete(context)?;
+    let (table, prefix) = match (filter.queue, &filter.patient) {
+        (Some(queue), _) if has_queues => (keys::QUEUE, [whose.as_str(), queue.as_str()]),
+        (_, Some(patient)) if caller.role != Role::Patient => {
+            (keys::CLAIM_OF, ["p", patient.as_str()])
+        }
+        _ => (keys::CLAIM_OF, [kind, whose.as_str()]),
+    };
+    index::scan(context, (table, &prefix), after, limit, |context, ids| {
+        let entry = Header::load(context, &ids[0])?.entry(context)?;
+        let is_listed = lists::is_party(&caller, &entry.claim)
+            && filter.queue.is_none_or(|queue| entry.is_in(queue))
+            && filter.plan.as_ref().is_none_or(|plan| *plan == entry.claim.plan)
+            && filter.patient.as_ref().is_none_or(|patient| *patient == entry.claim.patient);
+        Ok(is_listed.then_some(entry))
+    })
+}
+
+/// `FindClaims()`.
+pub(super) fn find(context: &mut Context<'_>) -> Result<Vec<ClaimEntry>, ContractError> {
+    let caller = person::caller(context)?;
+    let number: String = opening::plain(context, "number")?;
+    text::check_name(&number, "/number")?;
+    let orgs = context.get::<Orgs>(&identity::keys::orgs())?.map(|it| it.msps).unwrap_or_default();
+    let mut found = BTreeMap::new();
+    for member in account::given_keys(context)? {
+        for insurer in &orgs {
+            let Some(account) = Account::unlock(context, insurer, &member.patient, &member.keys)?
+            else {
+                continue;
+            };
+            for provider in
+                orgs.iter().filter(|it| lists::is_among(&caller, &member.patient, insurer, it))
+            {
+                if let Some(Named::Claim(id)) =
+                    (Names { provider }).get(context, &account, NameKind::Number, &number)?
+                {
+                    let entry = Header::load(context, &id)?.entry(context)?;
+                    found.insert(id, entry);
+                }
+            }
+        }
+    }
+    Ok(found.into_values().collect())
+}
+
+/// All of a member's claims on one insurer.
+pub(super) fn of_member(
+    context: &mut Context<'_>,
+    insurer: &MspId,
+    patient: &Id,
+) -> Result<Vec<Header>, ContractError> {
+    let mut all = Vec::new();
+    for id in index::ids(context, keys::CLAIM_OF, &["p", patient.as_str()])? {
+        all.extend(Some(Header::load(context, &id)?).filter(|it| it.claim.insurer == *insurer));
+    }
+    Ok(all)
+}
