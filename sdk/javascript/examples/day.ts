@@ -1,6 +1,6 @@
 // An insurer's day: node day.js NETWORK CLERK PLAN. It can be killed at any point, and started again.
 
-import { type Claim, connect } from "carecord/insurer";
+import { CarecordError, type Claim, connect } from "carecord/insurer";
 
 const [network, user, plan] = process.argv.slice(2);
 const { claims, payments, events } = await connect({ network, user, plans: [plan] });
@@ -8,21 +8,28 @@ const { claims, payments, events } = await connect({ network, user, plans: [plan
 async function settle(some: Claim[]): Promise<void> {
   const due: Claim[] = [];
   for (const claim of some) {
-    const bill = await claims.open(claim);
-    if ((await claims.propose(claim)).totals.insurer > 100_000_000) {
-      console.error(`${claim.id} with ${bill.lines.length} lines waits for a person`);
-      continue;
+    try {
+      if ((await claims.preview(claim)).totals.insurer > 100_000_000) {
+        console.error(`${claim.id} waits for a person`);
+        continue;
+      }
+      console.log(JSON.stringify(await claims.decide(claim)));
+      // A flag says that the patient has not signed for the visit, say. This insurer pays all the same.
+      due.push(await claims.clear(claim));
+    } catch (error) {
+      if (!(error instanceof CarecordError)) throw error;
+      console.error(`${claim.id} failed: ${error.code} ${error.message}`);
     }
-    console.log(JSON.stringify(await claims.decide(claim)));
-    // A flag says that the patient has not signed for the visit, say. This insurer pays all the same.
-    due.push(await claims.clear(claim));
   }
-  for (const { total } of await payments.remit(due, { idempotencyKey: "the day's" })) console.error(`paid ${total}`);
+  const { done, failed, held } = await payments.pay(due, { idempotencyKey: "the day's" });
+  for (const { remittance } of done) console.error(`paid ${remittance.total}`);
+  for (const { item, error } of [...failed, ...held]) console.error(`${item} is not paid: ${error.message}`);
 }
 
 const news = await events(["ClaimChanged"], { checkpoint: "checkpoint.json" });
-await settle([...(await claims.unpaid()), ...(await claims.waiting())]);
+const work = async () => settle([...(await claims.unpaid()), ...(await claims.waiting())]);
+await work();
 for await (const { payload } of news) {
   const claim = await claims.get(`${payload.claim}`);
-  if (claim && claim.status !== "adjudicated") await settle([claim]);
+  if (claim && (claim.status !== "adjudicated" || claim.remitted !== claim.outcome)) await work();
 }

@@ -1,11 +1,28 @@
-// Both sides of a claim. The peers decide each claim too, so whatever is decided here is decided as in Rust.
+// Each side of a claim, from enrolment to the recovery of an overpayment.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
-import { askAuthorisation, atPlan, Desk, enroll, handIn, makePlan, readPlans } from "../src/claims/index.js";
+import {
+  appealClaim,
+  askAuthorisation,
+  atPlan,
+  authorisations,
+  Desk,
+  eligibility,
+  enroll,
+  fileClaim,
+  handIn,
+  makePlan,
+  ownExplanation,
+  readPlans,
+  remittanceAdvice,
+  voidClaim,
+  withdrawAuthorisation,
+} from "../src/claims/index.js";
 import { all } from "../src/index.js";
 import { fromFolder } from "../src/node/index.js";
+import { storedEarlier } from "./earlier-claims.js";
 import { network } from "./network.js";
 
 const DAY = new Date().toISOString().slice(0, 10);
@@ -28,6 +45,34 @@ let net, alice, doctor, clerk, commands;
 const byClerk = (...step) => net.run("claim", ...step, "--as", "insurer-clerk");
 const bill = (paper, items, more) => handIn(doctor, paper, alice.id, { day: DAY, items, ...more });
 const earned = async () => Number((await net.run("money", "balance", "--as", "doctor-a")).balance.amount);
+const inDays = (days) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+const one = (code, charge, more) => [{ code: `s|${code}`, charge, ...more }];
+const shares = ({ done }) => done.map((it) => it.totals.insurer);
+const totals = ({ done }) => done.map((it) => it.remittance.total);
+const newPlan = (terms) =>
+  makePlan(atPlan(clerk, commands), { hospital: doctor.org, terms: { ...TERMS, ...terms }, services: SERVICES });
+
+async function newPatient(name, organisation = "HospitalA") {
+  await net.run("identity", "register", name, "--organisation", organisation, "--role", "patient");
+  await net.run("circle", "enter", name, "--with", "Insurer");
+  await net.run("consent", "grant", "--to", "insurer-clerk", "--purpose", "HPAYMT", "--as", name);
+  return fromFolder(net.dir, name);
+}
+
+/** A new member of a new plan. */
+async function insured(name, terms) {
+  const [member, paper] = [await newPatient(name), await newPlan(terms)];
+  const desk = new Desk(clerk, paper);
+  await desk.members.enrol(member.id, inDays(-400), inDays(30));
+  const file = (number, items, more) => fileClaim(doctor, paper, member.id, { number, day: DAY, items, ...more });
+  return { member, paper, desk, file };
+}
+
+async function cleared(desk) {
+  const claims = await desk.claims();
+  for (const { id, flags } of claims) if (flags.length) await desk.contract.clearFlags(id);
+  return claims;
+}
 
 before(async () => {
   net = await network("alice", "doctor-a", "insurer-clerk");
@@ -65,14 +110,13 @@ test("commands and JavaScript go on from each other's decisions, without books, 
   assert.equal(await earned(), was + 880);
 });
 
-test("each rule of a plan decides as the peers do", async () => {
-  const made = await makePlan(atPlan(clerk, commands), { hospital: doctor.org, terms: TERMS, services: SERVICES });
-  const paper = await enroll(clerk, made, alice.id, { back: 400 });
-  const [desk, request] = [new Desk(clerk, paper), await askAuthorisation(doctor, paper, alice.id, "s|asked")];
+test("each rule of a plan gives the same preview and decision", async () => {
+  const { member, paper, desk, file } = await insured("rules");
+  const request = await askAuthorisation(doctor, paper, member.id, "s|asked");
   await assert.rejects(desk.answer({ ...request, code: "s|capped" }, "permit"), /another service/);
   await desk.answer(request, "permit");
   const item = (code, charge, units) => ({ code: `s|${code}`, charge, units });
-  const ago = (days) => ({ day: new Date(Date.now() - days * 86_400_000).toISOString().slice(0, 10) });
+  const ago = (days) => ({ day: inDays(-days) });
   const bills = [
     [[item("capped", 5000, 2), item("excluded", 70), item("other", 1502), item("half", 6)]],
     [[item("asked", 20_000)], { requests: [request] }],
@@ -80,8 +124,12 @@ test("each rule of a plan decides as the peers do", async () => {
     [[item("old", 50)], ago(40)],
   ];
   const reasons = [];
-  for (const [items, more] of bills)
-    reasons.push(...(await desk.decide(await bill(paper, items, more))).lines.flatMap((it) => it.reasons));
+  for (const [items, more] of bills) {
+    const { claim } = await file(undefined, items, more);
+    const proposed = await desk.propose(claim);
+    assert.deepEqual(await desk.decide(claim), proposed);
+    reasons.push(...proposed.lines.flatMap((it) => it.reasons));
+  }
   assert.equal(
     `${[...new Set(reasons)].sort()}`,
     "aboveAllowed,coinsurance,copay,covered,deductible,excluded,late,maximum,unauthorised",
@@ -97,6 +145,119 @@ test("a service that was claimed before is refused, and leaves nothing in the ch
 });
 
 test("a member gets no second cover, by the newest file or an older one", async () => {
-  await assert.rejects(enroll(clerk, commands, alice.id, { days: 400 }), /a member already/);
-  await assert.rejects(enroll(clerk, { ...commands, members: {} }, alice.id), /has claims on this plan/);
+  const desk = new Desk(clerk, commands);
+  await enroll(clerk, commands, alice.id, { days: 400 });
+  await enroll(clerk, { ...commands, members: {} }, alice.id);
+  await assert.rejects(desk.members.enrol(alice.id, DAY, inDays(500)), { code: "CR-CC-050" });
+  assert.deepEqual(
+    (await desk.members.list()).map((it) => it.until - it.from),
+    [401],
+  );
+  assert.equal((await eligibility(doctor, commands, alice.id)).deductibleLeft, 0);
+});
+
+test("a correction pays the difference, and a void is recovered from later payments", async () => {
+  const { member, paper, desk, file } = await insured("corrected", { deductible: 0 });
+  const settle = async () => (await desk.decideAll()) && totals(await desk.settle(await cleared(desk)));
+  const { claim } = await file("N-1", one("a", 1000));
+  assert.deepEqual(await settle(), ["750"]);
+  const effects = [];
+  for (const charge of [1000, 2000, 1000]) effects.push((await file("N-1", one("a", charge))).effect);
+  assert.deepEqual([effects, await settle()], [["unchanged", "replaced", "superseded"], ["750"]]);
+  await file(undefined, one("a", 1000), { claim: claim.id });
+  assert.deepEqual([await settle(), (await desk.overpayments())[0].amount], [["0"], 750]);
+  await voidClaim(doctor, paper, member.id, { number: "N-1" });
+  const next = await file("N-2", one("b", 4000));
+  await desk.decideAll().then(() => cleared(desk));
+  const [payment] = await desk.remit([next.claim]);
+  const { lines } = await remittanceAdvice(doctor, paper, payment.id);
+  assert.deepEqual(
+    [payment.total, lines.map((it) => [it.number, it.amount])],
+    [
+      "1500",
+      [
+        ["N-1", -750],
+        ["N-2", 3000],
+      ],
+    ],
+  );
+  assert.equal((await voidClaim(doctor, paper, member.id, { number: "N-3" })).effect, "awaitingClaim");
+  assert.equal((await file("N-3", one("c", 100))).effect, "voided");
+});
+
+test("lines have their own dates and modifiers, and a second insurer pays the member what is left", async () => {
+  const { member, paper, desk, file } = await insured("lines", { deductible: 0, currency: "USD" });
+  const knee = (side, from) => one("knee", 400, { modifiers: [side], from })[0];
+  await file("1", [knee("LT")]);
+  await file("2", [knee("lt"), knee("RT"), knee("LT", inDays(-1))]);
+  const { claim } = await file("3", one("x", 1000), { otherPayer: { paid: 800 }, payee: "member" });
+  assert.deepEqual(shares(await desk.decideAll()), [300, 600, 200]);
+  const unreferenced = await desk.settle(await cleared(desk));
+  assert.deepEqual([unreferenced.done, unreferenced.failed.length], [[], 3]);
+  const { remittance } = await desk.recordPayment((await desk.previewPayment([claim])).done[0], "ACH-1");
+  const own = await ownExplanation(atPlan(member, paper), claim);
+  assert.deepEqual([remittance.practitioner, own.paid, own.totals.patient], [member.id, 200, 0]);
+  for (const bad of [{ from: "2026-02-30" }, { from: inDays(3) }, { charge: 1.5 }, { units: 0 }])
+    await assert.rejects(file("4", one("y", 1, bad)), { class: "INVALID_ARGUMENT" });
+});
+
+test("a batch reports each claim, whatever happened to the others", async () => {
+  const { member, paper, desk, file } = await insured("batch", { deductible: 0 });
+  const request = await askAuthorisation(doctor, paper, member.id, "s|asked", { units: 1 });
+  const claims = [];
+  for (const code of ["asked", "erased", "pended", "denied", "plain"])
+    claims.push((await file(code, one(code, 1400, { units: 2 }))).claim);
+  await atPlan(member, paper).records.erase(claims[1].record);
+  await desk.pend(claims[2], "Send the report");
+  await desk.deny(claims[3], "Not necessary");
+  await net.run("consent", "revoke", "--as", "batch");
+  const decided = await desk.decideAll();
+  assert.deepEqual(
+    [shares(decided), decided.held.map((it) => it.item), decided.failed],
+    [[0, 1050], [claims[0].id], []],
+  );
+  const paid = await desk.settle(await cleared(desk));
+  assert.deepEqual([totals(paid), paid.held.length, paid.failed], [["1050"], 2, []]);
+  await desk.answer(request, "permit");
+  await desk.reopen(claims[2]);
+  await appealClaim(doctor, paper, claims[3].id, "It was necessary");
+  assert.deepEqual(shares(await desk.decideAll()), [300, 1050, 1050]);
+  await withdrawAuthorisation(doctor, paper, request.asked.authorisation.id);
+  assert.deepEqual(
+    (await authorisations(doctor, paper, member.id)).map((it) => [it.used, it.withdrawn > 0]),
+    [[1, true]],
+  );
+});
+
+test("claims of an earlier release are adopted, counted, corrected and paid", async () => {
+  const [member, paper] = [await newPatient("earlier"), await newPlan()];
+  const { plan, decided } = await storedEarlier({ clerk, doctor, member }, paper, [1900, 400]);
+  const desk = new Desk(clerk, plan);
+  assert.deepEqual(shares(await desk.decideAll()), [300]);
+  assert.deepEqual(totals(await desk.settle(await cleared(desk))), ["600"]);
+  await handIn(doctor, plan, member.id, { claim: decided.id, day: DAY, items: one("1900", 2300) });
+  assert.deepEqual(shares(await desk.decideAll()), [600]);
+  assert.deepEqual(totals(await desk.settle(await cleared(desk))), ["300"]);
+});
+
+test("two hospitals' claims, decided at once, share one deductible and one end of cover", async () => {
+  await byClerk("plan", "--hospital", "HospitalA", "--hospital", "HospitalB", "--deductible", "500", "--out", "both");
+  await net.run("identity", "register", "doctor-b");
+  await net.run("circle", "enter", "doctor-b", "--with", "Insurer");
+  const plans = readPlans(readFileSync(`${net.root}/both`, "utf8"));
+  const desks = plans.map((it) => new Desk(clerk, it, [], { plans }));
+  const members = [await newPatient("at-a"), await newPatient("at-b", "HospitalB")];
+  const doctors = [doctor, await fromFolder(net.dir, "doctor-b")];
+  await byClerk("enroll", "at-a", "--plan", "both", "--back", "9", "--member-number", "M-7");
+  await desks[0].members.enrol(members[1].id, inDays(-9), inDays(9), { memberNumber: "M-7" });
+  await assert.rejects(
+    desks[0].members.enrol(members[1].id, inDays(10), inDays(20), { memberNumber: "M-8" }),
+    /another member number/,
+  );
+  for (const at of [0, 1]) await handIn(doctors[at], plans[at], members[at].id, { day: DAY, items: one("a", 1000) });
+  const decide = async () => (await Promise.all(desks.map((it) => it.decideAll()))).flatMap(shares).sort();
+  assert.deepEqual(await decide(), [400, 800]);
+  for (const at of [0, 1]) assert.equal((await eligibility(doctors[at], plans[at], members[at].id)).deductibleLeft, 0);
+  await desks[0].members.terminate(members[0].id, inDays(-1));
+  assert.deepEqual(await decide(), [0, 0]);
 });

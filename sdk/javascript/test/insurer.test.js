@@ -86,10 +86,13 @@ test("a claim whose record was withdrawn is not paid, and the others are", async
   const waiting = await claims.waiting();
   for (const claim of waiting) await claims.decide(claim).then(() => claims.clear(claim));
   await net.run("record", "withdraw", waiting[1].record, "--as", "doctor-a");
-  await payments.remit(waiting, { idempotencyKey: "one" });
+  const { done, failed, held } = await payments.pay(waiting, { idempotencyKey: "one" });
+  assert.deepEqual(done.flatMap((it) => it.remittance.claims).sort(), [waiting[0].id, waiting[2].id].sort());
+  assert.deepEqual([failed, held.map((it) => it.item)], [[], [waiting[1].id]]);
+  const [closed] = (await claims.decideAll()).done;
   assert.deepEqual(
-    (await claims.unpaid()).map((it) => it.id),
-    [waiting[1].id],
+    [closed.entry.state, closed.paid, (await payments.advice(done[0].remittance.id)).lines.length],
+    ["closed", 0, 2],
   );
 });
 

@@ -1,167 +1,138 @@
-// An insurer's clerk at work on one plan. Whatever is broken off can be repeated: the ledger decides and pays each claim once.
+// An insurer's work on one plan. Every call can be repeated: the ledger decides and pays each claim once.
 
-import { pieces, randomId } from "../bytes.js";
-import { hasCode, untrusted } from "../error.js";
-import { grouped } from "../health/chart.js";
 import { all } from "../health/contracts.js";
-import { Decisions } from "./decisions.js";
-import { commitment, openings, tagOf } from "./opening.js";
-import { among, atPlan, today } from "./plan.js";
+import { adopt } from "./adoption.js";
+import { answerAuthorisation } from "./authorisations.js";
+import { orThrow } from "./batch.js";
+import { Clerk } from "./clerk.js";
+import { Members } from "./coverage.js";
+import { dayText, today } from "./days.js";
+import {
+  changeState,
+  decide,
+  decideAll,
+  entryOf,
+  explain,
+  outcomeOf,
+  preview,
+  queued,
+  reviewCover,
+} from "./deciding.js";
+import { commitment } from "./opening.js";
+import { payAll, previewPayment, recordPayment } from "./paying.js";
+import { sendRemittance } from "./remittance.js";
 
-/** @import { Claim, ClaimFilter } from "../health/model.js" */
+/** @import { Claim, ClaimFilter, RemittanceDetails } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
-/** @import { Request } from "./hospital.js" */
+/** @import { Limits, Request } from "./authorisations.js" */
+/** @import { ClerkOptions } from "./clerk.js" */
+/** @import { PaymentOptions } from "./paying.js" */
 /** @import { Paper } from "./plan.js" */
 
-export const CLAIMS_AT_ONCE = 50;
-/** A circle that lacks money gets at least this share of what is outside, so that the sum tells nothing of a payment. */
-const LOT_SHARE = 16n;
-
-/** @param {Claim} claim */
-export const isDue = ({ status, flags, outcome, remitted }) =>
-  status === "adjudicated" && !flags.length && remitted !== outcome;
-
 export class Desk {
-  #home;
-  #me;
-  #decisions;
-  #witnesses;
+  #clerk;
+  #plan;
 
-  /** @param {Person} clerk on the channel @param {Paper} paper @param {string[]} [witnesses] who else may see claims, where the plan lies in no circle */
-  constructor(clerk, paper, witnesses = []) {
+  /** @param {Person} clerk on the main channel @param {Paper} paper @param {string[]} [witnesses] extra endorsers, for a plan outside a circle @param {ClerkOptions} [options] */
+  constructor(clerk, paper, witnesses = [], { plans = [], circles } = {}) {
     this.paper = paper;
-    this.#home = clerk;
-    this.#me = atPlan(clerk, paper);
-    this.#decisions = new Decisions(this.#me, paper);
-    this.#witnesses = witnesses;
-    this.contract = this.#me.contracts.claims;
+    this.#plan = paper.plan.id;
+    this.#clerk = new Clerk(clerk, { plans: [...plans, paper], circles }, witnesses);
+    this.contract = this.#clerk.at(this.#plan).contracts.claims;
+    this.members = new Members(this.#clerk, this.#plan);
   }
 
   /** Oldest first. @param {ClaimFilter} [filter] */
   claims = async (filter) =>
     (await all((after, limit) => this.contract.statement(after, limit, filter)))
-      .filter((it) => it.plan === this.paper.plan.id)
+      .filter((it) => it.plan === this.#plan)
       .sort((a, b) => a.submitted - b.submitted);
 
-  waiting = async () => (await this.claims()).filter((it) => it.status !== "adjudicated");
+  /** Reopens decided claims whose cover has changed, and returns the failures. */
+  review = () => reviewCover(this.#clerk, [this.#plan]);
+
+  /** The claims to decide, in order of receipt. A claim whose review failed is reported when it is to be paid. */
+  waiting = async () => {
+    await this.review();
+    return (await queued(this.#clerk, "waiting", [this.#plan])).map((it) => it.claim);
+  };
+
+  /** The claim's codes. `services` are the authorisations that it names, and `authorised` the approved ones' tags. @param {Claim} claim */
+  open = async (claim) => {
+    const { text, from, until, lines, authorised: services } = await this.#clerk.open(claim);
+    const named = await Promise.all(claim.authorisations.map((id) => this.contract.authorisation(id)));
+    const approved = named
+      .filter((it) => it.decision === "permit" && until <= Number(it.until))
+      .map((it) => it.service);
+    const commitments = await Promise.all(services.map((it) => commitment("authorisation", it)));
+    const authorised = services.filter((_, at) => approved.includes(commitments[at])).map((it) => it.tag);
+    return { text, year: Number.parseInt(dayText(from), 10), from, until, lines, services, authorised };
+  };
+
+  /** The lines with their codes, if the clerk may still read the record. @param {Claim} claim */
+  linesIfAllowed = async (claim) => (await this.#clerk.openIfAllowed(claim))?.lines;
 
   /** @param {Claim} claim */
-  open = (claim) => this.#decisions.open(claim);
+  explanation = (claim) => explain(this.#clerk, claim);
 
-  /** Who pays what, as it is decided or would be now; nothing is sent. @param {Claim} claim */
+  /** The explanation as it would be after a decision now. @param {Claim} claim */
+  preview = (claim) => preview(this.#clerk, claim);
+
+  /** The `outcome` of the preview. @param {Claim} claim */
   async propose(claim) {
-    const isDecided = claim.status === "adjudicated";
-    return (
-      isDecided ? await this.#decisions.of(claim, claim.outcome ?? "") : (await this.#decisions.next(claim)).decision
-    ).outcome;
+    return outcomeOf(await this.preview(claim));
   }
 
-  /** Again if another worker has decided for the member meanwhile. @param {Claim} claim @returns {Promise<import("./decisions.js").Outcome>} */
+  /** Decides it, or returns the existing decision. @param {Claim} claim */
   async decide(claim) {
-    const sums = async () => `${(await this.contract.decisions(claim.enrolment)).map((it) => it.sums.paid)}`;
-    const before = await sums();
-    return this.#decide(claim).catch(async (error) =>
-      (await sums()) === before ? Promise.reject(error) : this.decide(claim),
-    );
+    return outcomeOf(await decide(this.#clerk, claim));
   }
+
+  decideAll = () => decideAll(this.#clerk, [this.#plan]);
+
+  /** The provider bears the charge unless `memberPays` is set. @param {Claim} claim @param {string} text */
+  deny = (claim, text, { memberPays = false } = {}) => changeState(this.#clerk, "deny", claim, { text, memberPays });
+
+  /** Puts it on hold until it is reopened. @param {Claim} claim @param {string} text */
+  pend = (claim, text) => changeState(this.#clerk, "pend", claim, { text });
 
   /** @param {Claim} claim */
-  async #decide({ id }) {
-    const claim = await this.contract.get(id);
-    if (claim.status === "adjudicated") return this.propose(claim);
-    const { opened, paid, earlier, decision } = await this.#decisions.next(claim);
-    const transient = {
-      claim: opened.text,
-      schedule: this.paper.schedule,
-      salts: JSON.stringify({ outcome: decision.outcome.salt, accumulators: decision.paid.salt }),
-      authorisations: openings(opened.services),
-      ...(paid && { accumulators: JSON.stringify(paid) }),
-      ...(earlier && { outcome: JSON.stringify(earlier) }),
-    };
-    const decided = await this.contract.adjudicate(id, { transient, endorsers: this.#endorsers(claim) });
-    if (decided.outcome !== (await commitment("outcome", decision.outcome)))
-      throw untrusted("the decision on the ledger is another one");
-    return decision.outcome;
-  }
+  reopen = (claim, text = "") => changeState(this.#clerk, "reopen", claim, { text });
 
-  /** Pays in CARE what is due of these, each practitioner's together; answers the payments. @param {Claim[]} claims */
+  /** @param {Claim} claim */
+  void = (claim, text = "") => changeState(this.#clerk, "void", claim, { text });
+
+  /** Pays what is due, and reports each claim that is not paid. @param {Claim[]} claims @param {PaymentOptions} [options] */
+  settle = (claims, options = {}) => payAll(this.#clerk, claims, options);
+
+  /** The next remittance for these claims, so that its total can be transferred at the bank. @param {Claim[]} claims */
+  previewPayment = (claims) => previewPayment(this.#clerk, claims);
+
+  /** @param {RemittanceDetails} previewed @param {string} [reference] the bank's */
+  recordPayment = (previewed, reference) => recordPayment(this.#clerk, previewed, reference);
+
+  /** Pays all that it can, and then throws the first failure. @param {Claim[]} claims */
   async remit(claims) {
-    const now = await Promise.all(claims.map((it) => this.contract.get(it.id)));
-    return this.#home.operation(async (clerk) => {
-      const payments = [];
-      for (const theirs of grouped(now.filter(isDue), (it) => it.practitioner).values())
-        for (const some of pieces(theirs, CLAIMS_AT_ONCE))
-          payments.push(await this.payExceptWithdrawn(randomId(), some, clerk));
-      return payments.filter((it) => it !== null);
-    });
+    return orThrow(await this.settle(claims)).map((it) => it.remittance);
   }
 
-  /** Answers a hospital's request, if its code is what was asked for. @param {Request} request @param {"permit" | "deny"} decision */
-  async answer({ code, asked }, decision, days = 90) {
-    const { id, service } = await this.contract.authorisation(asked.authorisation.id);
-    if (
-      service !==
-      (await commitment("authorisation", { salt: asked.service.salt, tag: await tagOf(this.paper.tagKey, code) }))
-    )
-      throw untrusted("the request names another service than it asks for, or is of another plan");
-    return this.contract.decidePriorAuth(id, decision, today(this.#me) + days);
+  /** One remittance with this id, for exactly these claims of one payee. @param {string} id @param {Claim[]} claims */
+  async pay(id, claims) {
+    const clerk = this.#clerk;
+    for (const patient of new Set(claims.map((it) => it.patient))) await adopt(clerk, clerk.at(this.#plan), patient);
+    const { payee } = await entryOf(clerk, claims[0]);
+    return (await clerk.me.operation((home) => sendRemittance(clerk, home, { id, payee, claims }))).remittance;
   }
 
-  /** One payment, for due claims of one practitioner; of one that was paid before an appeal, only the rest. @param {string} id @param {Claim[]} claims @param {Person} [clerk] of the operation that it is a part of */
-  async pay(id, claims, clerk = this.#home) {
-    const [outcomes, paid] = [
-      /** @type {import("./decisions.js").Outcome[]} */ ([]),
-      /** @type {import("./decisions.js").Outcome[]} */ ([]),
-    ];
-    for (const claim of claims) {
-      outcomes.push(await this.propose(claim));
-      if (claim.remitted) paid.push((await this.#decisions.of(claim, claim.remitted)).outcome);
-    }
-    const [owed, given] = [outcomes, paid].map((some) => some.reduce((sum, it) => sum + BigInt(it.totals.insurer), 0n));
-    const options = {
-      transient: { outcomes: openings(outcomes), paid: openings(paid) },
-      endorsers: this.#endorsers(claims[0]),
-    };
-    return clerk.operation(async (home) => {
-      if (this.paper.circle && this.paper.plan.terms.currency === "CARE") await this.#cover(home, owed - given);
-      return atPlan(home, this.paper).contracts.claims.remit({ id, claims: claims.map((it) => it.id) }, options);
-    });
-  }
+  remittances = async () => (await all(this.contract.remittances)).filter((it) => it.plan === this.#plan);
 
-  /**
-   * The same, without the claims that the ledger refuses because their records were withdrawn. Null if it refuses all.
-   * @param {string} id @param {Claim[]} claims @param {Person} [clerk]
-   */
-  async payExceptWithdrawn(id, claims, clerk) {
-    const due = [...claims];
-    while (due.length) {
-      try {
-        return await this.pay(id, due, clerk);
-      } catch (error) {
-        const { pointer } = /** @type {import("../error.js").CarecordError} */ (error);
-        const refused = due.findIndex((_, at) => pointer === `/remittance/claims/${at}`);
-        if (refused < 0 || !hasCode(error, "CR-CC-050")) throw error;
-        due.splice(refused, 1);
-      }
-    }
-    return null;
-  }
+  /** What payees still owe after their last remittance. */
+  overpayments = async () => (await all(this.contract.overpayments)).filter((it) => it.plan === this.#plan);
 
-  /** Brings money into the circle, if it has too little and there is enough outside. @param {Person} home @param {bigint} due */
-  async #cover(home, due) {
-    const [inside, outside] = [atPlan(home, this.paper).contracts.token, home.contracts.token];
-    const balance = async (/** @type {typeof inside} */ token) =>
-      BigInt((await token.balanceOf(this.#me.id, "CARE")).amount);
-    const redeem = () => inside.redeemNote().catch((error) => hasCode(error, "CR-CC-030") || Promise.reject(error));
-    if ((await balance(inside)) < due) await redeem();
-    const [lacking, spare] = [due - (await balance(inside)), await balance(outside)];
-    if (lacking <= 0n || spare < lacking) return;
-    const [share, round] = [spare / LOT_SHARE, 1n << BigInt(lacking.toString(2).length)];
-    const lot = share > round ? share : round < spare ? round : spare;
-    await outside.writeNote(await inside.nextNote(), `${lot}`);
-    await redeem();
+  /** Answers a request for prior authorisation. @param {Request} request @param {"permit" | "deny"} decision @param {number | Limits} [limits] or a number of days from today */
+  answer(request, decision, limits = {}) {
+    const { me } = this.#clerk;
+    const period = typeof limits === "number" ? { until: today(me) + limits } : limits;
+    return answerAuthorisation(me, this.paper, request, decision, period);
   }
-
-  /** @param {Claim} claim */
-  #endorsers = (claim) => among(this.#me, [claim.provider], this.#witnesses);
 }

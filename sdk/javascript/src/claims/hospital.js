@@ -1,110 +1,133 @@
-// A hospital's side: it asks for a service to be authorised, and hands claims in.
+// A hospital files, replaces, voids and appeals claims.
 
-import { randomId, utf8 } from "../bytes.js";
-import { invalid } from "../error.js";
-import { hasCome, isDay } from "../formats/date.js";
-import { jsonIn, object } from "../formats/json.js";
-import { unlessAbsent } from "../health/refusals.js";
+import { hex, randomId, utf8 } from "../bytes.js";
+import { sha256 } from "../crypto/hash.js";
+import { CarecordError, invalid } from "../error.js";
+import { STATE } from "../health/refusals.js";
 import { attempt } from "../wire/patience.js";
-import { commitment, recordTag, tagOf } from "./opening.js";
-import { among, atPlan, membership } from "./plan.js";
+import { blind } from "./bill.js";
+import { numberTag, privately } from "./keys.js";
+import { recordTag } from "./opening.js";
+import { among, atPlan, planKey, planKeys, secretOf } from "./plan.js";
+import { explanation, unlessUnadopted } from "./queries.js";
 
-/** @import { Authorisation } from "../health/model.js" */
+/** @import { FilingCheck } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
+/** @import { Bill } from "./bill.js" */
 /** @import { Paper } from "./plan.js" */
-/** @typedef {{ salt: string, tag: string }} Authorised */
-/** @typedef {{ code: string, asked: { authorisation: Authorisation, service: Authorised } }} Request as in the file of `carecord claim ask` */
-/**
- * @typedef {object} Bill
- * @property {string} day of the services, `YYYY-MM-DD`
- * @property {{ code: string, charge: number, units?: number, diagnoses?: string[] }[]} items codes as `system|code`, charges in minor units
- * @property {Request[]} [requests] that the insurer has answered
- * @property {string[]} [witnesses] who else may see it, where the plan lies in no circle
- */
+/** @typedef {{ id: string, record: string, salt: string }} Ids kept when an interrupted call is repeated */
+/** @typedef {Pick<FilingCheck, "effect" | "claim" | "warnings">} Filed */
 
-/** @param {string} file @returns {Request[]} */
-export function readRequests(file) {
-  const all = [jsonIn(file)].flat().map(object);
-  if (
-    !all.every(
-      ({ code, asked }) =>
-        typeof code === "string" && object(object(asked).service).salt && object(object(asked).authorisation).id,
-    )
-  )
-    throw invalid("this is not the file of a request to authorise a service");
-  return /** @type {Request[]} */ (all);
-}
-
-/** The insurer needs what it answers, and so does the claim. @param {Person} me @param {Paper} paper @param {string} patient @param {string} code @returns {Promise<Request>} */
-export async function askAuthorisation(me, paper, patient, code) {
-  const service = { salt: randomId(), tag: await tagOf(paper.tagKey, code) };
-  const wish = {
-    id: randomId(),
-    enrolment: membership(paper, patient).enrolment.id,
-    service: await commitment("authorisation", service),
-  };
-  return { code, asked: { authorisation: await atPlan(me, paper).contracts.claims.priorAuth(wish), service } };
-}
+const BLANK = { aliases: [], replaces: [], lines: [], payMember: false, providers: [], authorised: [] };
 
 /**
- * The ledger takes a service of one day once. What it would refuse leaves nothing in the chart.
+ * Files a claim or its replacement. A refused claim leaves nothing in the chart.
  * After an error with an effect, the same call in this process finishes that claim.
- * @param {Person} me @param {Paper} paper @param {string} patient @param {Bill} bill
+ * @param {Person} me @param {Paper} paper @param {string} patient @param {Bill} bill @returns {Promise<Filed>}
  */
-export function handIn(me, paper, patient, bill) {
-  const makePlan = () => ({ id: randomId(), record: randomId(), salt: randomId() });
-  return me.resumable("claim", [paper.plan.id, patient, JSON.stringify(bill)], makePlan, async (me, plan, isRepeat) => {
-    const there = atPlan(me, paper);
-    const handedIn = () => there.contracts.claims.get(plan.id).catch(unlessAbsent);
-    if (!isRepeat) return submit(there, paper, patient, bill, plan);
-    // If the repeat is refused, the earlier transaction may have been on its way.
-    const orHandedIn = async (/** @type {unknown} */ error) => (await attempt(handedIn)) ?? Promise.reject(error);
-    return (await handedIn()) ?? submit(there, paper, patient, bill, plan).catch(orHandedIn);
-  });
+export function fileClaim(me, paper, patient, bill) {
+  const makeIds = () => ({ id: randomId(), record: randomId(), salt: randomId() });
+  return me.resumable("claim", [paper.plan.id, patient, JSON.stringify(bill)], makeIds, (me, ids) =>
+    file(atPlan(me, paper), paper, patient, bill, ids),
+  );
 }
 
-/** @param {Person} me where the plan lies @param {Paper} paper @param {string} patient @param {Bill} bill @param {{ id: string, record: string, salt: string }} plan */
-async function submit(me, paper, patient, bill, plan) {
-  const { items, requests = [], witnesses = [] } = bill;
-  const [{ contracts, records }, { enrolment, secret }] = [me, membership(paper, patient)];
-  const lines = await linesOf(me, paper, bill, plan.salt);
-  const authorisations = requests.map((it) => it.asked.authorisation.id);
-  const claim = {
-    id: plan.id,
-    enrolment: enrolment.id,
-    record: plan.record,
-    lines: await commitment("claim", lines),
-    authorisations,
+/** As `fileClaim`, but returns only the claim, and fails if the bill is out of date. @param {Person} me @param {Paper} paper @param {string} patient @param {Bill} bill */
+export async function handIn(me, paper, patient, bill) {
+  const { effect, claim } = await fileClaim(me, paper, patient, bill);
+  if (claim && effect !== "superseded" && effect !== "voided") return claim;
+  const hint = "to replace the present version, give its ledger id as `claim`";
+  throw new CarecordError(STATE, `this version of the claim is ${effect}`, { class: "FAILED_PRECONDITION", hint });
+}
+
+/**
+ * Voids a claim by its number or its ledger id. An unknown number gives the effect `awaitingClaim`.
+ * @param {Person} me @param {Paper} paper @param {string} patient @param {Pick<Bill, "number" | "claim" | "witnesses">} which
+ */
+export async function voidClaim(me, paper, patient, which) {
+  const number = await numberOf(me, paper, patient, which);
+  if (!number) throw invalid("the claim to void is not named", "give its `number`, or its ledger id as `claim`");
+  const filing = { ...BLANK, action: "void", number, currency: paper.billed };
+  const endorsers = among(me, [paper.plan.insurer], which.witnesses ?? []);
+  return atPlan(me, paper).contracts.claims.file(
+    { id: randomId(), plan: paper.plan.id, patient, replaces: which.claim },
+    privately({ keys: await planKeys(me, paper, [patient]), filing }, endorsers),
+  );
+}
+
+/**
+ * Appeals with unchanged lines. The ledger gets only the SHA-256 of the grounds, so send the text to the insurer.
+ * @param {Person} me @param {Paper} paper @param {string} claim its id @param {string} grounds
+ */
+export const appealClaim = async (me, paper, claim, grounds) =>
+  atPlan(me, paper).contracts.claims.appeal({ claim, grounds: await digest(grounds) }, privately({}));
+
+const digest = async (/** @type {string} */ grounds) => hex(await sha256([grounds]));
+
+/** A claim that is named by its ledger id keeps its number. @param {Person} me @param {Paper} paper @param {string} patient @param {Pick<Bill, "number" | "claim">} which */
+async function numberOf(me, paper, patient, { number, claim }) {
+  if (number || !claim) return number;
+  return (await explanation(me, paper, { id: claim, patient }).catch(unlessUnadopted))?.number ?? claim;
+}
+
+/** @param {Person} me on the plan's channel @param {Paper} paper @param {string} patient @param {Bill} bill @param {Ids} ids @returns {Promise<Filed>} */
+async function file(me, paper, patient, bill, ids) {
+  const { claims, records } = me.contracts;
+  const { header, options, record } = await prepare(me, paper, patient, bill, ids);
+  const { needsRecord, needsSubmit, ...checked } = await claims.checkFiling(header, options);
+  // A correction that names the ledger id is no late copy, even if it returns to an earlier version.
+  if (checked.effect === "superseded" && bill.claim && bill.created === undefined)
+    return file(me, paper, patient, { ...bill, created: Math.ceil(me.gateway.transport.now() / 1000) }, ids);
+  if (!needsSubmit) return checked;
+  if (!needsRecord) return { ...checked, ...(await claims.file({ ...header, record: undefined }, options)) };
+  await me.records.add(record, { id: ids.record, patient, tags: [await recordTag(paper.plan.insurer)] });
+  const discard = async () => {
+    await attempt(() => records.retract(ids.record));
+    ids.record = randomId();
   };
-  const options = {
-    transient: { claim: lines, member: JSON.stringify(secret) },
-    endorsers: among(me, [enrolment.insurer], witnesses),
-  };
-  await contracts.claims.checkClaim(claim, options);
-  const clear = items.map(({ code, diagnoses = [], charge }) => [code, diagnoses, charge]);
-  const sealed = JSON.stringify({ items: clear, lines, authorised: requests.map((it) => it.asked.service) });
-  await records.add(utf8(sealed), { id: plan.record, patient, tags: [await recordTag(enrolment.insurer)] });
-  return contracts.claims.submit(claim, options).catch(async (error) => {
-    // After an interruption the record stays for the repeat, and so it does if an earlier try has become the claim.
-    if (error.unsure || error.transient || (await contracts.claims.get(plan.id).catch(unlessAbsent))) throw error;
-    await attempt(() => contracts.records.retract(plan.record));
-    plan.record = randomId();
+  const result = await claims.file(header, options).catch(async (error) => {
+    // After an interruption, the record stays for the repeat.
+    if (!error.unsure && !error.transient) await discard();
     throw error;
   });
+  if (result.claim?.record !== ids.record) await discard();
+  return { ...checked, ...result };
 }
 
-/** @param {Person} me @param {Paper} paper @param {Bill} bill @param {string} salt */
-async function linesOf(me, { tagKey }, { day, items }, salt) {
-  const from = Date.parse(day) / 86_400_000;
-  if (!items.every(({ code }) => typeof code === "string" && code.trim())) throw invalid("each item has a code");
-  if (!isDay(day) || !hasCome(day, me.gateway.transport.now() / 1000))
-    throw invalid("the day of service is written YYYY-MM-DD, and is not still to come");
-  const tagged = items.map(async ({ code, diagnoses = [], charge, units = 1 }) => ({
-    tag: await tagOf(tagKey, code),
-    diagnoses: await Promise.all(diagnoses.map((it) => tagOf(tagKey, it))),
-    charge,
-    units,
-    minutes: 0,
-  }));
-  return JSON.stringify({ salt, from, until: from, lines: await Promise.all(tagged) });
+/** @param {Person} me @param {Paper} paper @param {string} patient @param {Bill} bill @param {Ids} ids */
+async function prepare(me, paper, patient, bill, ids) {
+  const { requests = [], witnesses = [], providers = [], payee, replaces } = bill;
+  const { details, ...clear } = await blind(paper, bill, ids.salt);
+  const number = (await numberOf(me, paper, patient, bill)) || replaces || ids.id;
+  const common = { number, currency: paper.billed, authorised: requests.map((it) => it.asked.service) };
+  const filing = {
+    ...BLANK,
+    ...common,
+    action: replaces || bill.claim ? "replace" : "original",
+    numberTag: number === ids.id ? undefined : await numberTag(paper.tagKey, me.org, number),
+    replaces: replaces ? [replaces] : [],
+    created: bill.created,
+    lines: details,
+    otherPayer: bill.otherPayer,
+    payMember: payee === "member",
+    providers,
+    secret: await secretOf(me, paper, patient),
+  };
+  const header = {
+    id: ids.id,
+    plan: paper.plan.id,
+    patient,
+    record: ids.record,
+    replaces: bill.claim,
+    appeal: bill.appeal === undefined ? undefined : await digest(bill.appeal),
+    authorisations: requests.length ? requests.map((it) => it.asked.authorisation.id) : undefined,
+    payee: payee === "member" ? undefined : payee,
+  };
+  const key = await planKey(me, paper, patient);
+  const transient = { keys: [{ patient, keys: [key] }], filing, claim: clear.lines, schedule: paper.schedule };
+  return {
+    header,
+    options: privately(transient, among(me, [paper.plan.insurer], witnesses)),
+    record: utf8(JSON.stringify({ ...clear, ...common, key, decimals: paper.decimals ?? 2 })),
+  };
 }

@@ -1,8 +1,14 @@
-// `carecord/claims`: plans, and both sides of a claim.
+// `carecord/claims`: plans, coverage, and each side of a claim.
 
-export { services } from "./adjudication.js";
-export { Desk, isDue } from "./desk.js";
-export { askAuthorisation, handIn, readRequests } from "./hospital.js";
-export { atPlan, enroll, makePlan, readPlans } from "./plan.js";
+export { askAuthorisation, authorisations, readRequests, withdrawAuthorisation } from "./authorisations.js";
+export { enroll } from "./coverage.js";
+export { Desk } from "./desk.js";
+export { appealClaim, fileClaim, handIn, voidClaim } from "./hospital.js";
+export { isDue } from "./paying.js";
+export { atPlan, makePlan, readPlans } from "./plan.js";
+export { eligibility, explanation, listClaims, ownExplanation, remittanceAdvice } from "./queries.js";
+export { reasonText } from "./reasons.js";
+export { services } from "./record.js";
 
+/** @typedef {import("./bill.js").Bill} Bill */
 /** @typedef {import("./plan.js").Paper} Paper */

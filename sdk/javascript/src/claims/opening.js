@@ -5,16 +5,13 @@ import { hmac, sha256 } from "../crypto/hash.js";
 
 /** @import { Bytes } from "../bytes.js" */
 
-const KINDS = { schedule: 1, claim: 2, accumulators: 4, outcome: 5, authorisation: 6, member: 7 };
+const KINDS = { schedule: 1, claim: 2, authorisation: 6, member: 7 };
 
 /** @param {keyof KINDS} kind @param {object | string} value with its fields in the contracts' order, or its text */
 export async function commitment(kind, value) {
   const text = typeof value === "string" ? value : JSON.stringify(value);
   return hex(await sha256(["carecord-claims-v1", Uint8Array.of(0, KINDS[kind]), text]));
 }
-
-/** What opens several, as a call takes it. @param {object[]} values */
-export const openings = (values) => JSON.stringify(values.map((it) => JSON.stringify(it)));
 
 /** @param {string} key a plan's, in hexadecimal @param {string} code `system|code` */
 export const tagOf = async (key, code) => idOf(await hmac(unhex(key), ["carecord-claim-tag-v1\0", code]));

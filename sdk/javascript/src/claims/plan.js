@@ -1,14 +1,16 @@
 // A plan as insurer and hospitals keep it beside the ledger: the file of `carecord claim plan`. Who has it can tell codes from tags.
 
 import { hex, random, randomId } from "../bytes.js";
-import { CarecordError, invalid } from "../error.js";
+import { invalid } from "../error.js";
 import { jsonIn, list, object } from "../formats/json.js";
-import { all } from "../health/contracts.js";
+import { canonicalCode } from "./codes.js";
+import { currency } from "./currencies.js";
+import { memberKey, memberSecret } from "./keys.js";
 import { commitment, tagOf } from "./opening.js";
 
 /** @import { Terms, Enrolment, Plan } from "../health/model.js" */
 /** @import { Person } from "../health/person.js" */
-/** @import { Service } from "./adjudication.js" */
+/** @typedef {{ allowed: number, copay: number, deductible: boolean, authorisation: boolean, excluded: boolean }} Service */
 /**
  * @typedef {object} Paper
  * @property {Plan} plan
@@ -16,11 +18,9 @@ import { commitment, tagOf } from "./opening.js";
  * @property {string} tagKey
  * @property {string} billed the currency of the claims that it pays
  * @property {number | null} [decimals] of that currency
- * @property {Record<string, { enrolment: Enrolment, secret: { secret: string } }>} members by patient
+ * @property {Record<string, { enrolment: Enrolment, secret: { secret: string } }>} members by patient, for earlier releases. Coverage is on the ledger
  * @property {string} [circle] where it lies, if not on the channel
  */
-
-const DAY_MS = 86_400_000;
 
 /** A file's part for each circle. @param {string} file @returns {Paper[]} */
 export function readPlans(file) {
@@ -45,63 +45,61 @@ export function atPlan(me, { circle, plan }) {
 /** Who sees a claim's amounts, days and tags. @param {Person} me @param {string[]} sides @param {string[]} witnesses */
 export const among = (me, sides, witnesses) => [...new Set([me.org, ...sides, ...witnesses])];
 
-/** Days since 1970. @param {Person} me */
-export const today = (me) => Math.floor(me.gateway.transport.now() / DAY_MS);
+/** The plan's key to a member's account. @param {Person} me @param {Paper} paper @param {string} patient */
+export const planKey = (me, { tagKey, circle }, patient) =>
+  memberKey(tagKey, circle ?? me.gateway.transport.channel, patient);
+
+/** The transient field `keys`. @param {Person} me @param {Paper} paper @param {string[]} patients */
+export const planKeys = (me, paper, patients) =>
+  Promise.all(patients.map(async (patient) => ({ patient, keys: [await planKey(me, paper, patient)] })));
+
+/** An enrolment of an earlier release has a random secret, which is in the file. @param {Person} me @param {Paper} paper @param {string} patient */
+export const secretOf = async (me, { members, tagKey, circle }, patient) =>
+  members[patient]?.secret?.secret ?? memberSecret(tagKey, circle ?? me.gateway.transport.channel, patient);
+
+/**
+ * @typedef {object} NewPlan
+ * @property {string} hospital its MSP id
+ * @property {Terms} terms
+ * @property {Record<string, Service>} [services] the fee schedule, by `system|code`
+ * @property {string[]} [excludedDiagnoses]
+ * @property {string} [billed] the currency of claims. The default is EUR for a plan that pays in EUR, and USD otherwise
+ * @property {string} [yearStarts] the first day of the benefit year, `MM-DD`
+ */
 
 /**
  * Keep what it answers: nobody else has the plan's key.
- * @param {Person} clerk in the circle with the hospital
- * @param {{ hospital: string, terms: Terms, services?: Record<string, Omit<Service, "tag">>, billed?: string }} wish services by `system|code`
- * @returns {Promise<Paper>}
+ * @param {Person} clerk in the circle with the hospital @param {NewPlan} wish @returns {Promise<Paper>}
  */
-export async function makePlan(clerk, { hospital, terms, services = {}, billed = "USD" }) {
-  if (!/^[A-Z]{3}$/.test(billed)) throw invalid("a currency is written with its three capitals of ISO 4217");
+export async function makePlan(clerk, wish) {
+  const { hospital, terms, yearStarts = "01-01" } = wish;
+  const { code: billed, decimals } = currency(wish.billed ?? (terms.currency === "EUR" ? "EUR" : "USD"));
+  if (["USD", "EUR"].includes(terms.currency) && terms.currency !== billed)
+    throw invalid(`a plan that pays in ${terms.currency} cannot be billed in ${billed}`, "amounts are never converted");
+  if (!/^\d\d-\d\d$/.test(yearStarts)) throw invalid("the start of the benefit year is written MM-DD");
+  const [yearStartMonth, yearStartDay] = yearStarts.split("-").map(Number);
   const tagKey = hex(random(32));
-  const tagged = await Promise.all(
-    Object.entries(services).map(async ([code, it]) => ({ tag: await tagOf(tagKey, code), ...it })),
+  const schedule = await scheduleOf(tagKey, wish);
+  const plan = await clerk.contracts.claims.registerPlan(
+    { id: randomId(), terms, schedule: await commitment("schedule", schedule), network: [hospital] },
+    { yearStartMonth, yearStartDay, billed, decimals },
   );
-  const schedule = JSON.stringify({
-    salt: randomId(),
-    services: tagged.sort((a, b) => (a.tag < b.tag ? -1 : 1)),
-    excluded: [],
-  });
-  const wish = { id: randomId(), terms, schedule: await commitment("schedule", schedule), network: [hospital] };
   const { channel } = clerk.gateway.transport;
   const circle = /-circle-[0-9a-f]{32}$/.test(channel) ? channel : undefined;
-  const decimals = new Intl.NumberFormat("en", { style: "currency", currency: billed }).resolvedOptions()
-    .maximumFractionDigits;
-  return {
-    plan: await clerk.contracts.claims.registerPlan(wish),
-    schedule,
-    tagKey,
-    billed,
-    decimals,
-    members: {},
-    circle,
-  };
+  return { plan, schedule, tagKey, billed, decimals, members: {}, circle };
 }
 
-/** Answers the paper with its new member. @param {Person} clerk @param {Paper} paper @param {string} member @param {{ back?: number, days?: number }} [cover] @returns {Promise<Paper>} */
-export async function enroll(clerk, paper, member, { back = 0, days = 365 } = {}) {
-  const [known, { claims }] = [paper.members[member]?.enrolment, atPlan(clerk, paper).contracts];
-  // Two covers of one day would pay for its services twice, and a file has one cover of each member.
-  if (known && known.until >= today(clerk))
-    throw invalid("the patient is a member already", "enrol them again when this cover has ended");
-  if (!known && (await all(claims.statement)).some((it) => it.plan === paper.plan.id && it.patient === member))
-    throw invalid("the patient has claims on this plan, and is not in this file", "take the plan's newest file");
-  const from = Math.max(today(clerk) - back, (known?.until ?? -1) + 1);
-  const [until, secret] = [today(clerk) + days, { secret: randomId() }];
-  const wish = { id: randomId(), plan: paper.plan.id, member, secret: await commitment("member", secret), from, until };
-  const enrolment = await claims.enroll(wish);
-  return { ...paper, members: { ...paper.members, [member]: { enrolment, secret } } };
-}
-
-/** @param {Paper} paper @param {string} patient */
-export function membership({ members }, patient) {
-  if (Object.hasOwn(members, patient)) return members[patient];
-  const hint = "the insurer enters members, and sends the file again";
-  throw new CarecordError("CR-CLI-002", "the patient is no member of the plan in this file", {
-    class: "NOT_FOUND",
-    hint,
+/** @param {string} tagKey @param {NewPlan} wish */
+async function scheduleOf(tagKey, { services = {}, excludedDiagnoses = [] }) {
+  const tag = (/** @type {string} */ code) => tagOf(tagKey, canonicalCode(code));
+  const tagged = await Promise.all(
+    Object.entries(services).map(async ([code, it]) => ({ tag: await tag(code), ...it })),
+  );
+  if (new Set(tagged.map((it) => it.tag)).size < tagged.length)
+    throw invalid("the fee schedule lists a service twice, under two names of its code system");
+  return JSON.stringify({
+    salt: randomId(),
+    services: tagged.sort((a, b) => (a.tag < b.tag ? -1 : 1)),
+    excluded: [...new Set(await Promise.all(excludedDiagnoses.map(tag)))].sort(),
   });
 }

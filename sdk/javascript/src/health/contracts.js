@@ -28,7 +28,8 @@ export function contracts(run) {
 /** Texts go as they are, all else as JSON; a last argument with `transient` goes beside them, to its `endorsers` alone if it names any. @param {string} name @param {unknown[]} args @returns {Call} */
 export function call(name, args) {
   const { transient, endorsers } = Object(args.at(-1));
-  const given = transient || args.at(-1) === undefined ? args.slice(0, -1) : args;
+  const given = transient ? args.slice(0, -1) : [...args];
+  while (given.length && given.at(-1) === undefined) given.pop();
   return {
     chaincode: CHAINCODE,
     args: [name, ...given.map((it) => (typeof it === "string" ? it : JSON.stringify(it)))],

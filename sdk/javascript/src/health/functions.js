@@ -14,8 +14,8 @@ export const FUNCTIONS = {
     evaluate: "Get Beats ListMine",
   },
   claims: {
-    submit: "RegisterPlan Enroll PriorAuth DecidePriorAuth Submit Adjudicate Appeal SignEncounter ConfirmEncounter ReportOverlap ClearFlags Remit CreatePlan MarkLate Default AcceptPlan DeclinePlan PayInstallment CarrySums",
-    evaluate: "CheckEligibility Authorisation CheckClaim PaymentPlan PaymentPlans Remittance Get Statement Decisions Carried",
+    submit: "RegisterPlan Enroll PriorAuth DecidePriorAuth Submit Adjudicate Appeal SignEncounter ConfirmEncounter ReportOverlap ClearFlags Remit CreatePlan MarkLate Default AcceptPlan DeclinePlan PayInstallment CarrySums Migrate SetCover Review UpdateAccount AdjustAccumulators Adopt RequestAuthorisation AnswerAuthorisation WithdrawAuthorisation File Decide Deny Pend Reopen Void SetPayee Pay RecordRefund",
+    evaluate: "CheckEligibility Authorisation CheckClaim PaymentPlan PaymentPlans Remittance Get Statement Decisions Carried PlanDetails Coverage Members Benefits Reviews Account Usage Unadopted Replay Authorisations CheckFiling Preview Explanation ClaimEntry Claims FindClaims Payees PreviewPayment RemittanceAdvice Remittances Overpayments InstalmentCredit",
   },
   consent: {
     submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",

@@ -170,7 +170,7 @@ export interface Contracts {
     claim(requestId: string, slotId: string): Promise<Match>;
     /** Picks any open request for one of the caller's slots, with a stated reason. For practitioner. */
     claimBecause(requestId: string, slotId: string, reason: AppointmentsReason): Promise<Match>;
-    /** Freezes the open requests and slots of a pool as a batch for matching. For hospital-admin. */
+    /** Freezes the open requests and slots of a pool as a batch for matching; `before` is in seconds since 1970. For hospital-admin. */
     freezeBatch(batchId: string, specialty: Specialty, before: number): Promise<BatchHead>;
     /** Computes the matching of a frozen batch. For hospital-admin. */
     runMatching(batchId: string): Promise<BatchResult>;
@@ -210,7 +210,7 @@ export interface Contracts {
     getMatch(matchId: string): Promise<Match>;
     /** Returns a practitioner's profile. For any member. */
     getProfile(practitionerId: string): Promise<Profile>;
-    /** Returns statistics of how a practitioner's time is used. For practitioner, hospital-admin. */
+    /** Returns statistics of how a practitioner's time is used between two times, in seconds since 1970. For practitioner, hospital-admin. */
     stats(practitionerId: string, from: number, until: number): Promise<Stats>;
     /** Publishes slots that patients can book, with a fee and a location. For practitioner. */
     offerSlots(slots: NewSlot[], offer: SlotOffer): Promise<void>;
@@ -259,7 +259,7 @@ export interface Contracts {
   };
   claims: {
     /** Registers an insurance plan. For insurer. */
-    registerPlan(plan: NewPlan): Promise<Plan>;
+    registerPlan(plan: NewPlan, options?: PlanOptions): Promise<Plan>;
     /** Enrols a patient as a member of a plan. For insurer. */
     enroll(enrolment: NewEnrolment): Promise<Enrolment>;
     /** Returns whether a member is covered today and the caller is in-network. For patient, practitioner, insurer. */
@@ -316,6 +316,86 @@ export interface Contracts {
     carrySums(carry: Carry): Promise<Carried>;
     /** Returns the transferred accumulators to the member and the insurer. For patient, insurer. */
     carried(enrolmentId: string): Promise<Carried>;
+    /** Returns a plan with its benefit year and billing currency. For patient, practitioner, insurer. */
+    planDetails(planId: string): Promise<PlanDetails>;
+    /** Indexes a batch of the data that earlier releases stored. For insurer. */
+    migrate(): Promise<MigrationProgress>;
+    /** Enrols a member, or renews, changes or terminates their cover. For insurer. */
+    setCover(change: CoverChange, options: Options): Promise<CoverResult>;
+    /** Returns a member's periods of cover. For patient, practitioner, insurer. */
+    coverage(patientId: string): Promise<Enrolment[]>;
+    /** Lists the enrolments in a plan. For insurer. */
+    members(planId: string, after: string, limit: number): Promise<Page<Enrolment>>;
+    /** Returns a member's benefits on a day, given in days since 1970. For patient, practitioner, insurer. */
+    benefits(patientId: string, day: number, options: Options): Promise<Benefits[]>;
+    /** Lists the members whose past cover has changed. For insurer. */
+    reviews(after: string, limit: number): Promise<Page<CoverReview>>;
+    /** Reopens a batch of the claims that a change of cover affects. For insurer. */
+    review(patientId: string, options: Options): Promise<ReviewProgress>;
+    /** Sets a member's number, linked accounts and usage elsewhere. For insurer. */
+    updateAccount(patientId: string, options: Options): Promise<void>;
+    /** Returns a member's account with its accumulators. For insurer. */
+    account(patientId: string, options: Options): Promise<MemberAccount>;
+    /** Returns the accounts that belong to one person. For insurer. */
+    usage(options: Options): Promise<MemberAccount[]>;
+    /** Corrects a member's accumulators for a benefit year. For insurer. */
+    adjustAccumulators(patientId: string, options: Options): Promise<void>;
+    /** Returns a member's claims whose details are not in the account. For insurer. */
+    unadopted(patientId: string): Promise<Claim[]>;
+    /** Rebuilds the decisions that Adjudicate made for a member. For insurer. */
+    replay(patientId: string, planId: string, currency: string, options: Options): Promise<ReplayResult>;
+    /** Stores a claim of the earlier format in the member's account. For insurer. */
+    adopt(claimId: string, options: Options): Promise<ClaimEntry>;
+    /** Requests prior authorisation for a period and a number of units. For practitioner. */
+    requestAuthorisation(request: AuthorisationRequest): Promise<AuthorisationDetails>;
+    /** Approves or denies a request for prior authorisation. For insurer. */
+    answerAuthorisation(answer: AuthorisationAnswer): Promise<AuthorisationDetails>;
+    /** Withdraws a prior authorisation from a day, given in days since 1970. For practitioner, insurer. */
+    withdrawAuthorisation(authorisationId: string, from?: number): Promise<AuthorisationDetails>;
+    /** Lists a member's prior authorisations. For patient, practitioner, insurer. */
+    authorisations(patientId: string, after: string, limit: number, options: Options): Promise<Page<AuthorisationDetails>>;
+    /** Returns what File would do, before the claim's record is stored. For practitioner. */
+    checkFiling(claim: NewFiling, options: Options): Promise<FilingCheck>;
+    /** Files, replaces or voids a claim by the provider's claim number. For practitioner. */
+    file(claim: NewFiling, options: Options): Promise<FilingResult>;
+    /** Returns the decision that Decide would make. For insurer. */
+    preview(claimId: string, options: Options): Promise<ClaimExplanation>;
+    /** Decides a claim from the member's account. For insurer. */
+    decide(claimId: string, confirms: undefined | string, options: Options): Promise<ClaimEntry>;
+    /** Denies a claim with a reason. For insurer. */
+    deny(claimId: string, options: Options): Promise<ClaimEntry>;
+    /** Puts a claim on hold with a reason. For insurer. */
+    pend(claimId: string, options: Options): Promise<ClaimEntry>;
+    /** Queues a decided or pended claim for a new decision. For insurer. */
+    reopen(claimId: string, options: Options): Promise<ClaimEntry>;
+    /** Cancels a claim. For practitioner, insurer. */
+    void(claimId: string, options: Options): Promise<ClaimEntry>;
+    /** Returns a claim's amounts and reasons for each line. For patient, practitioner, insurer. */
+    explanation(claimId: string, options: Options): Promise<ClaimExplanation>;
+    /** Returns a claim with its state and payee. For patient, practitioner, insurer. */
+    claimEntry(claimId: string): Promise<ClaimEntry>;
+    /** Lists the caller's claims, or those that need work. For patient, practitioner, insurer. */
+    claims(after: string, limit: number, filter?: ClaimQuery): Promise<Page<ClaimEntry>>;
+    /** Returns the claims that have a provider's claim number. For patient, practitioner, insurer. */
+    findClaims(options: Options): Promise<ClaimEntry[]>;
+    /** Sets who is paid for a billing provider's claims. For hospital-admin. */
+    setPayee(payee: ProviderPayee): Promise<ProviderPayee[]>;
+    /** Returns the payees of the caller's hospital. For hospital-admin, practitioner. */
+    payees(): Promise<ProviderPayee[]>;
+    /** Returns the remittance that Pay would make. For insurer. */
+    previewPayment(payment: ClaimPayment, options: Options): Promise<RemittanceAdvice>;
+    /** Pays claims, and offsets what was paid too much. For insurer. */
+    pay(payment: ClaimPayment, options: Options): Promise<RemittanceDetails>;
+    /** Returns a remittance with its claim numbers and amounts. For patient, practitioner, insurer. */
+    remittanceAdvice(remittanceId: string, options: Options): Promise<RemittanceAdvice>;
+    /** Lists the caller's remittances. For patient, practitioner, insurer. */
+    remittances(after: string, limit: number): Promise<Page<RemittanceDetails>>;
+    /** Lists what payees owe the insurer. For patient, practitioner, insurer. */
+    overpayments(after: string, limit: number): Promise<Page<Overpayment>>;
+    /** Records that a payee has returned an overpayment. For insurer. */
+    recordRefund(refund: OverpaymentRefund): Promise<Overpayment>;
+    /** Returns how corrected claims have lowered an instalment plan. For patient, insurer. */
+    instalmentCredit(planId: string): Promise<InstalmentCredit>;
   };
   governance: {
     /** Sets a retention period for records, once two organisations have submitted the same values. For hospital-admin. */
@@ -508,7 +588,7 @@ export interface Contracts {
     collect(studyId: string, after: string, limit: number): Promise<Page<Contribution>>;
     /** Asks the hospitals how many patients match a search. For researcher. */
     search(search: NewSearch): Promise<Search>;
-    /** Answers a search for the caller's hospital. For practitioner. */
+    /** Answers a search for the caller's hospital; a count below the study's minimum must be given as 0. For practitioner. */
     answerSearch(searchId: string, count: number): Promise<ResearchAnswer>;
     /** Lists the hospitals' answers to a search. For researcher. */
     answers(searchId: string, after: string, limit: number): Promise<Page<ResearchAnswer>>;
@@ -598,7 +678,7 @@ export interface Contracts {
     burn(currency: Currency, amount: string): Promise<void>;
     /** Transfers the caller's tokens to another person. For patient, practitioner, insurer, researcher, storage-provider. */
     transfer(to: string, currency: Currency, amount: string): Promise<void>;
-    /** Allows another person to spend up to an amount of the caller's tokens. For patient, practitioner, insurer, researcher, storage-provider. */
+    /** Allows another person to spend up to an amount of the caller's tokens, if the current allowance is the expected one. For patient, practitioner, insurer, researcher, storage-provider. */
     approve(allowance: NewAllowance): Promise<void>;
     /** Transfers another person's tokens within their allowance to the caller. For patient, practitioner, insurer, researcher, storage-provider. */
     transferFrom(transfer: TransferFrom): Promise<void>;
@@ -649,6 +729,7 @@ export type Acted = {
   answer?: string | null;
   done: boolean;
 };
+export type Action = "enrol" | "renew" | "changePlan" | "extend" | "terminate";
 export type Alert = {
   acknowledged?: number | null;
   at: number;
@@ -723,6 +804,36 @@ export type Authorisation = {
   service: string;
   until?: number | null;
 };
+export type AuthorisationAnswer = {
+  decision: ("permit" | "deny");
+  from?: number | null;
+  id: string;
+  units?: number | null;
+  until?: number | null;
+};
+export type AuthorisationDetails = {
+  authorisation: Authorisation;
+  from?: number | null;
+  patient: string;
+  plan: string;
+  units?: number | null;
+  until?: number | null;
+  used?: number | null;
+  withdrawn?: number | null;
+};
+export type AuthorisationRequest = {
+  from?: number | null;
+  id: string;
+  patient: string;
+  plan: string;
+  service: string;
+  units?: number | null;
+  until?: number | null;
+};
+export type AuthorisedService = {
+  salt: string;
+  tag: string;
+};
 export type Balance = {
   amount: string;
   currency: Currency;
@@ -754,6 +865,21 @@ export type BatchResult = {
 };
 export type Beats = {
   count: number;
+};
+export type Benefits = {
+  complete: boolean;
+  covered: boolean;
+  currency?: string | null;
+  day: number;
+  deductibleLeft?: number | null;
+  elsewhereAsOf?: number | null;
+  enrolment?: Enrolment | null;
+  inNetwork: boolean;
+  outOfPocketLeft?: number | null;
+  patient: string;
+  plan?: Plan | null;
+  yearEnd?: number | null;
+  yearStart?: number | null;
 };
 export type BlockProof = {
   challenge: string;
@@ -853,12 +979,85 @@ export type Claim = {
   status: ("submitted" | "adjudicated" | "appealed");
   submitted: number;
 };
+export type ClaimAdoption = {
+  authorised: AuthorisedService[];
+  claim: string;
+  currency: string;
+  lines?: string | null;
+  outcomes: Outcome[];
+  year?: number | null;
+};
+export type ClaimAmounts = {
+  allowed: number;
+  coinsurance: number;
+  copay: number;
+  deductible: number;
+  insurer: number;
+  otherPayer: number;
+  patient: number;
+  submitted: number;
+  uncovered: number;
+  writeOff: number;
+};
+export type ClaimEntry = {
+  claim: Claim;
+  needsAdoption: boolean;
+  payee: string;
+  provisional?: string | null;
+  receivedMicros: number;
+  state: ClaimsState;
+  unsettled: UnsettledPayee[];
+  version: number;
+  waiting: boolean;
+};
+export type ClaimExplanation = {
+  currency: string;
+  decided: boolean;
+  entry: ClaimEntry;
+  history: ClaimStep[];
+  lines: ExplainedLine[];
+  number?: string | null;
+  outcome?: Outcome | null;
+  overpaid: number;
+  paid: number;
+  reason?: string | null;
+  settlements: ClaimSettlement[];
+  totals: ClaimAmounts;
+};
 export type ClaimFilter = {
   from?: number | null;
   states?: ("submitted" | "adjudicated" | "appealed")[] | null;
   unpaid?: boolean | null;
   until?: number | null;
 };
+export type ClaimPayment = {
+  claims: string[];
+  id: string;
+  offsetPlans: string[];
+  payee: string;
+  plan: string;
+  reference?: string | null;
+};
+export type ClaimQuery = {
+  patient?: string | null;
+  plan?: string | null;
+  queue?: ("waiting" | "unsettled" | "overpaid") | null;
+};
+export type ClaimSettlement = {
+  amount: number;
+  at?: number | null;
+  payee: string;
+  remittance?: string | null;
+};
+export type ClaimStep = {
+  at: number;
+  reason?: string | null;
+  state: ClaimsState;
+  version: number;
+};
+export type ClaimsReason = "late" | "excluded" | "notCovered" | "outside" | "unauthorised" | "covered" | "aboveAllowed" | "copay" | "deductible" | "coinsurance" | "maximum";
+export type ClaimsReason143 = "late" | "excluded" | "notCovered" | "outside" | "unauthorised" | "covered" | "aboveAllowed" | "copay" | "deductible" | "coinsurance" | "maximum" | "noCoverage" | "otherPlan" | "partlyCovered" | "duplicate" | "unitsExceeded" | "otherPayer" | "denied" | "voided" | "closed";
+export type ClaimsState = "submitted" | "pended" | "adjudicated" | "denied" | "appealed" | "reopened" | "voided" | "closed";
 export type Close = {
   pending?: boolean | null;
   state?: SignedState | null;
@@ -885,6 +1084,25 @@ export type Contribution = {
   patient: string;
   record: string;
   study: string;
+};
+export type CoverChange = {
+  action: Action;
+  from?: number | null;
+  id: string;
+  patient: string;
+  plan: string;
+  secret: string;
+  until?: number | null;
+};
+export type CoverResult = {
+  enrolment: Enrolment;
+  previousPlan?: string | null;
+  review: boolean;
+};
+export type CoverReview = {
+  patient: string;
+  plans: string[];
+  providers: string[];
 };
 export type Currency = "CARE" | "CREDIT" | "USD" | "EUR";
 export type Custodian = {
@@ -931,6 +1149,7 @@ export type Duty = {
   challenge?: Challenge | null;
   object: Object;
 };
+export type Effect = "created" | "replaced" | "voided" | "unchanged" | "superseded" | "awaitingClaim";
 export type Eligibility = {
   covered: boolean;
   inNetwork: boolean;
@@ -1003,6 +1222,15 @@ export type Entry = {
   purpose?: Purpose | null;
   tx: string;
 };
+export type ExplainedLine = {
+  amounts: ClaimAmounts;
+  authorisations: string[];
+  from?: number | null;
+  reasons: ClaimsReason143[];
+  sequence: number;
+  units: number;
+  until?: number | null;
+};
 export type Explanation = {
   decision: ("permit" | "deny");
   grants: string[];
@@ -1015,6 +1243,17 @@ export type Fairness = {
   longestLeft: number;
   matched: number;
   requests: number;
+};
+export type FilingCheck = {
+  claim?: Claim | null;
+  effect: Effect;
+  needsRecord: boolean;
+  needsSubmit: boolean;
+  warnings: Warning[];
+};
+export type FilingResult = {
+  claim?: Claim | null;
+  effect: Effect;
 };
 export type Fold = {
   currency: Currency;
@@ -1091,6 +1330,10 @@ export type Instalment = {
   late: boolean;
   paid?: number | null;
 };
+export type InstalmentCredit = {
+  reduction: number;
+  refundDue: number;
+};
 export type Intended = {
   disease?: string | null;
   keeps: Keep[];
@@ -1131,6 +1374,18 @@ export type LegalHold = {
   by: string[];
   order: string;
   released: string[];
+};
+export type LineOutcome = {
+  allowed: number;
+  coinsurance: number;
+  copay: number;
+  deductible: number;
+  insurer: number;
+  patient: number;
+  reasons: ClaimsReason[];
+  submitted: number;
+  uncovered: number;
+  writeOff: number;
 };
 export type Link = {
   device: string;
@@ -1211,6 +1466,17 @@ export type Match = {
   stopped?: number | null;
 };
 export type MatchStatus = "offered" | "accepted" | "confirmed" | "checked-in" | "running" | "done" | "declined" | "released" | "cancelled" | "patient-absent" | "doctor-absent";
+export type MemberAccount = {
+  elsewhere: YearUsage[];
+  groups: string[];
+  memberNumber?: string | null;
+  needsAdoption: boolean;
+  patient: string;
+  years: YearUsage[];
+};
+export type MigrationProgress = {
+  done: boolean;
+};
 export type Motion = {
   approvals: string[];
   content: string;
@@ -1318,6 +1584,17 @@ export type NewEnrolment = {
   plan: string;
   secret: string;
   until: number;
+};
+export type NewFiling = {
+  appeal?: string | null;
+  authorisations?: string[] | null;
+  encounter?: string | null;
+  id: string;
+  patient: string;
+  payee?: string | null;
+  plan: string;
+  record?: string | null;
+  replaces?: string | null;
 };
 export type NewGrant = {
   delegate?: number | null;
@@ -1562,6 +1839,28 @@ export type Org = {
   msp: string;
   registered: number;
 };
+export type Outcome = {
+  claim: string;
+  deductible: number;
+  lines: LineOutcome[];
+  outOfPocket: number;
+  round: number;
+  salt: string;
+  totals: Totals;
+};
+export type Overpayment = {
+  amount: number;
+  insurer: string;
+  payee: string;
+  plan: string;
+};
+export type OverpaymentRefund = {
+  amount: number;
+  id: string;
+  payee: string;
+  plan: string;
+  reference?: string | null;
+};
 export type Part = {
   numbers: string;
   org: string;
@@ -1634,6 +1933,17 @@ export type Plan = {
   schedule: string;
   terms: Terms;
 };
+export type PlanDetails = {
+  migrated: boolean;
+  options: PlanOptions;
+  plan: Plan;
+};
+export type PlanOptions = {
+  billed?: string | null;
+  decimals?: number | null;
+  yearStartDay?: number | null;
+  yearStartMonth?: number | null;
+};
 export type Pool = {
   budget: number;
   exact: boolean;
@@ -1663,6 +1973,10 @@ export type Provider = {
   facts: Attested[];
   org: string;
   provider: string;
+};
+export type ProviderPayee = {
+  payee?: string | null;
+  provider?: string | null;
 };
 export type PublicSubject = {
   active: boolean;
@@ -1774,6 +2088,34 @@ export type Remittance = {
   receipt?: string | null;
   total: string;
 };
+export type RemittanceAdvice = {
+  details: RemittanceDetails;
+  lines: RemittanceLine[];
+  missing: string[];
+};
+export type RemittanceDetails = {
+  carriedForward: number;
+  offset: number;
+  patients: string[];
+  plan: string;
+  provider: string;
+  reference?: string | null;
+  remittance: Remittance;
+};
+export type RemittanceLine = {
+  amount: number;
+  claim: string;
+  number?: string | null;
+  paidBefore: number;
+  patient: string;
+  reasons: ClaimsReason143[];
+  state: ClaimsState;
+  totals: ClaimAmounts;
+};
+export type ReplayResult = {
+  adoptions: ClaimAdoption[];
+  lost: string[];
+};
 export type Replica = {
   cost: string;
   failed: number;
@@ -1820,6 +2162,10 @@ export type Review = {
   by: string;
   org: string;
   outcome: ("justified" | "unjustified");
+};
+export type ReviewProgress = {
+  done: boolean;
+  reopened: string[];
 };
 export type Role = "patient" | "practitioner" | "hospital-admin" | "insurer" | "researcher" | "auditor" | "device" | "storage-provider" | "regulator";
 export type Rule = {
@@ -2006,11 +2352,21 @@ export type Tombstone = {
   status: ("active" | "retracted" | "erased");
   versions: number;
 };
+export type Totals = {
+  insurer: number;
+  patient: number;
+  submitted: number;
+  writeOff: number;
+};
 export type TransferFrom = {
   amount: string;
   currency: Currency;
   from: string;
   to: string;
+};
+export type UnsettledPayee = {
+  overpaid: boolean;
+  payee: string;
 };
 export type Verb = "read" | "submit" | "forward" | "notify";
 export type Verification = {
@@ -2041,4 +2397,11 @@ export type Waiting = {
 export type WardCall = {
   args: string[];
   function: string;
+};
+export type Warning = "uncoveredLines" | "duplicateLines" | "originalMissing" | "payeeNotRegistered";
+export type YearUsage = {
+  currency: string;
+  deductible: number;
+  outOfPocket: number;
+  yearStart: number;
 };

@@ -29,7 +29,7 @@ export class Person extends Caller {
   inCircle(channel, members) {
     const { transport, identity, patienceMs, tally } = this.gateway;
     const peers = Object.fromEntries(Object.entries(transport.peers).filter(([org]) => members.includes(org)));
-    return this.through(new Gateway({ ...transport, channel, peers }, identity, patienceMs, tally));
+    return this.through(new Gateway({ ...transport, channel, peers, circles: undefined }, identity, patienceMs, tally));
   }
 
   /** @override @param {Gateway} gateway @returns {this} */

@@ -26,8 +26,19 @@ export async function fromFolder(dir, name, options = {}) {
   const folder = new Folder(dir);
   const [user, channel] = [folder.user(name), folder.channel(options.channel)];
   const tls = { cert: folder.text(user.tls_certificate_file), key: folder.text(user.tls_key_file) };
-  return connect(direct(channel.name, folder.peers(channel), tls), await walletOf(folder, user, options.keys), options);
+  const transport = direct(channel.name, folder.peers(channel), tls);
+  // Read at each use, because a circle can be created while a program runs.
+  if (!channel.name.includes("-circle-"))
+    transport.circles = () => circlesOf(new Folder(dir), channel.name, user.msp_id);
+  return connect(transport, await walletOf(folder, user, options.keys), options);
 }
+
+/** @param {Folder} folder @param {string} parent @param {string} org */
+const circlesOf = (folder, parent, org) =>
+  folder
+    .circles(parent)
+    .map((it) => ({ channel: it.name, members: Object.keys(folder.peers(it)) }))
+    .filter((it) => it.members.includes(org));
 
 /** An administrator acts by the certificate alone, and has neither id nor encryption key. @param {Folder} folder @param {Entry} user @param {Keys} [held] */
 async function walletOf(folder, user, held) {

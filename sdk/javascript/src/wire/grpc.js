@@ -13,6 +13,7 @@ import { Message, malformed } from "./protobuf.js";
  * @property {(org: string, method: string, messages: Bytes[]) => Promise<Answer>} call
  * @property {(org: string, method: string, message: Bytes, signal: AbortSignal) => AsyncIterable<Bytes>} [stream] where answers can come one by one
  * @property {import("../endorsement/roots.js").TrustRoots} [roots] where the way leads through a portal: whose signatures count
+ * @property {() => { channel: string, members: string[] }[]} [circles] those of the caller's organisation, if this is the main channel
  * @property {() => number} now milliseconds since 1970
  */
 /** @typedef {{ messages: Bytes[], headers: Record<string, string> }} Answer */

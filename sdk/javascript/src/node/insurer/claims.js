@@ -1,5 +1,6 @@
 // Claims: listed, opened, decided.
 
+import { decide, decideAll, queued, reviewCover } from "../../claims/deciding.js";
 import { CarecordError, hasCode } from "../../error.js";
 
 /** @import { Desk } from "../../claims/desk.js" */
@@ -16,8 +17,7 @@ export class Claims {
 
   /** Those that a filter takes, the oldest first. @param {ClaimFilter} [filter] */
   async list(filter) {
-    const lists = [...this.#office.desks.values()].map((desk) => this.#office.patiently(() => desk.claims(filter)));
-    return (await Promise.all(lists)).flat().sort((a, b) => a.submitted - b.submitted);
+    return (await this.#office.fromEachDesk((desk) => desk.claims(filter))).sort((a, b) => a.submitted - b.submitted);
   }
 
   /** The one that an event names; none if it is on another plan. @param {string} id */
@@ -30,11 +30,11 @@ export class Claims {
     return undefined;
   }
 
-  /** Those that are to be decided. */
-  waiting = () => this.list({ states: ["submitted", "appealed"] });
+  /** Those to decide, in order of receipt. It first reopens claims whose cover has changed. */
+  waiting = () => this.#office.patiently(() => reviewCover(this.#office.clerk)).then(() => this.#queued("waiting"));
 
-  /** Those that are decided and not paid; one with flags is paid once it is cleared. */
-  unpaid = () => this.list({ states: ["adjudicated"], unpaid: true });
+  /** Those that are decided and not settled, including overpaid ones. One with flags is paid once it is cleared. */
+  unpaid = () => this.#queued("unsettled");
 
   /** Opens the sealed claim, which stands in its patient's trail: days since 1970, codes, and charges in minor units. @param {Claim} claim */
   async open(claim) {
@@ -48,9 +48,40 @@ export class Claims {
   /** Decides it, or answers what is decided. @param {Claim} claim */
   decide = (claim) => this.#atDesk(claim, (desk, now) => desk.decide(now));
 
+  /** Decides all waiting claims in order of receipt, and reports each. */
+  decideAll() {
+    const { clerk } = this.#office;
+    return this.#office.patiently(() =>
+      decideAll(clerk, undefined, (claim) => this.#office.atDesk(claim, () => decide(clerk, claim))),
+    );
+  }
+
+  /** Its state, amounts and reasons, line by line. @param {Claim} claim */
+  explanation = (claim) => this.#office.atDesk(claim, (desk) => desk.explanation(claim));
+
+  /** The explanation as it would be after a decision now. @param {Claim} claim */
+  preview = (claim) => this.#office.atDesk(claim, (desk) => desk.preview(claim));
+
+  /** @param {Claim} claim @param {string} reason @param {{ memberPays?: boolean }} [options] by default the provider bears the charge */
+  deny = (claim, reason, options) => this.#office.atDesk(claim, (desk) => desk.deny(claim, reason, options));
+
+  /** Puts it on hold until it is reopened. @param {Claim} claim @param {string} reason */
+  pend = (claim, reason) => this.#office.atDesk(claim, (desk) => desk.pend(claim, reason));
+
+  /** @param {Claim} claim @param {string} [reason] */
+  reopen = (claim, reason) => this.#office.atDesk(claim, (desk) => desk.reopen(claim, reason));
+
+  /** @param {Claim} claim @param {string} [reason] */
+  void = (claim, reason) => this.#office.atDesk(claim, (desk) => desk.void(claim, reason));
+
   /** Lets it be paid although it has flags. @param {Claim} claim */
   clear = (claim) =>
     this.#atDesk(claim, async (desk, now) => (now.flags.length ? desk.contract.clearFlags(now.id) : now));
+
+  /** @param {"waiting" | "unsettled"} queue */
+  async #queued(queue) {
+    return (await this.#office.patiently(() => queued(this.#office.clerk, queue))).map((it) => it.claim);
+  }
 
   /**
    * Works on the claim as the ledger has it now, and again if another worker has changed it meanwhile.

@@ -4,13 +4,13 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { savedText } from "../../bytes.js";
-import { Desk } from "../../claims/desk.js";
 import { readPlans } from "../../claims/plan.js";
 import { CarecordError, invalid } from "../../error.js";
 import { fromFolder } from "../folder.js";
-import { Folder, unknown } from "../network.js";
+import { unknown } from "../network.js";
 import { Claims } from "./claims.js";
 import { Events } from "./events.js";
+import { membersOf } from "./members.js";
 import { Office } from "./office.js";
 import { Payments } from "./payments.js";
 import { Records } from "./records.js";
@@ -35,8 +35,7 @@ export async function connect({ network, user, plans, keys, channel, patienceMs 
   if (typeof network !== "string" || !Array.isArray(plans) || !plans.length)
     throw invalid("connect takes `network`, a folder, and `plans`, a list of files");
   const me = await fromFolder(network, user, { channel, keys, patienceMs: Math.min(patienceMs, 10_000) });
-  const desks = plans.flatMap(papersIn).map((paper) => new Desk(me, paper));
-  const office = new Office(me, new Folder(network), desks, patienceMs);
+  const office = new Office(me, plans.flatMap(papersIn), patienceMs);
   const known = await office.patiently(() => me.contracts.identity.me());
   if (known.encryptionKey?.registration.kid !== me.kid) {
     const hint = "give the key that `carecord identity register` has registered";
@@ -45,6 +44,7 @@ export async function connect({ network, user, plans, keys, channel, patienceMs 
   }
   return {
     claims: new Claims(office),
+    members: membersOf(office),
     payments: new Payments(office),
     records: new Records(office),
     /**
