@@ -133,7 +133,7 @@ fn outside_a_circle_a_claim_goes_to_no_third_unless_one_is_named() {
 }
 
 #[test]
-fn what_a_member_has_paid_at_another_hospital_counts_once_she_has_signed_it() {
+fn what_a_member_has_paid_at_another_hospital_is_not_counted_twice_when_she_signs_it() {
     let network = insured("--hospital HospitalB --deductible 7000", "");
     network.run("identity register alice-b --organisation HospitalB --role patient");
     enrol(&network, "alice-b", "");
@@ -250,7 +250,8 @@ fn a_deductible_that_two_circles_have_taken_is_given_back_in_one() {
         assert_eq!(decided(&network, ""), 2_000);
     }
     network.run(&format!("claim carry alice alice-b --year 2024 --out sums.json {CLERK}"));
-    for (patient, _, paid) in visits {
+    // The claim that is decided again first gets the deductible back.
+    for (patient, _, paid) in visits.into_iter().rev() {
         network.run(&format!("claim sign sums.json --as {patient}"));
         network.run(&format!("claim appeal --because sums.json --as {patient}"));
         assert_eq!(decided(&network, ""), paid);

@@ -5,6 +5,8 @@ use serde_json::{Value, json};
 
 use crate::support::Running;
 
+mod life_cycle;
+
 const HOSPITAL: &str = "--patient alice --plan plan.json --as doctor-a";
 const INSURER: &str = "--plan plan.json --books books.json --as insurer-clerk";
 
@@ -14,11 +16,11 @@ fn network() -> Running {
     network
 }
 
-/// A new plan that pays all, and has covered alice for decades.
-fn plan(network: &Running, rules: &str) {
+/// A new plan that pays all, and has covered `member` for decades.
+fn plan(network: &Running, member: &str, rules: &str) {
     let terms = "--hospital HospitalA --share 0 --filing-days 20000";
     network.run(&format!("claim plan {terms} {rules} --out plan.json --as insurer-clerk"));
-    network.run("claim enroll alice --back 20000 --plan plan.json --as insurer-clerk");
+    network.run(&format!("claim enroll {member} --back 20000 {INSURER}"));
 }
 
 /// What the insurer pays of each claim that waits.
@@ -39,7 +41,7 @@ fn claim(id: &str, patient: &str, codes: &[&str]) -> Value {
 #[test]
 fn of_a_wards_file_a_patient_gets_her_own_sound_claims_once() {
     let network = network();
-    plan(&network, "");
+    plan(&network, "alice", "");
     let (bad, good) = (claim("bad", "Patient/1", &[]), claim("good", "Patient/1", &["a"]));
     network.write(
         "ward.ndjson",
@@ -58,7 +60,7 @@ fn of_a_wards_file_a_patient_gets_her_own_sound_claims_once() {
 #[test]
 fn a_preauthorization_asks_for_each_code_that_needs_it_and_the_lowest_allowance_is_paid() {
     let network = network();
-    plan(&network, "--authorise s|a=900 --authorise s|b=700");
+    plan(&network, "alice", "--authorise s|a=900 --authorise s|b=700");
     let mut file = claim("c", "Patient/1", &["own", "a", "b"]);
     network.write("given.json", &file);
     file["use"] = "preauthorization".into();
@@ -71,7 +73,7 @@ fn a_preauthorization_asks_for_each_code_that_needs_it_and_the_lowest_allowance_
 }
 
 #[test]
-fn hl7s_example_claims_are_paid_but_for_the_one_that_asks_for_an_authorisation() {
+fn hl7s_example_claims_are_paid_or_refused_by_the_name_of_a_field() {
     let Some(folder) = testdata::path("fhir-r4-examples") else {
         return testdata::skipped("HL7's example claims");
     };
@@ -79,17 +81,19 @@ fn hl7s_example_claims_are_paid_but_for_the_one_that_asks_for_an_authorisation()
     let files = std::fs::read_dir(folder).unwrap().map(Result::unwrap);
     for file in files.filter(|file| file.file_name().as_encoded_bytes().starts_with(b"Claim-")) {
         network.write("claim.json", &std::fs::read_to_string(file.path()).unwrap());
-        // Several are for one service on one day, which one plan pays once.
-        plan(&network, "");
-        match network.attempt(&format!("claim submit claim.json {HOSPITAL}")) {
+        // Several share a claim number, or a service and its day, so each needs its own member and plan.
+        let member = format!("member-{}", taken.len() + refused.len());
+        network.run(&format!("identity register {member} --organisation HospitalA --role patient"));
+        network.run(&format!("consent grant --to Insurer --purpose HPAYMT --as {member}"));
+        plan(&network, &member, "");
+        let hospital = HOSPITAL.replace("alice", &member);
+        match network.attempt(&format!("claim submit claim.json {hospital}")) {
             Ok(_) => taken.extend(paid(&network)),
             Err(said) => refused.push(said),
         }
     }
-    assert!(
-        matches!(&refused[..], [one] if one.contains("its use is preauthorization")),
-        "{refused:?}"
-    );
-    assert_eq!((taken.len(), taken.iter().sum()), (16, 1_779_725));
-    println!("HL7's claims: {} taken, {} sent to `claim ask`", taken.len(), refused.len());
+    for cause in ["its use is preauthorization", "Claim.payee", "Claim.insurance"] {
+        assert!(refused.iter().any(|said| said.contains(cause)), "{cause}: {refused:?}");
+    }
+    assert_eq!((refused.len(), taken.len(), taken.iter().sum()), (3, 14, 1_530_685), "{refused:?}");
 }

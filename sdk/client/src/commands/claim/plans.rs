@@ -45,7 +45,7 @@ pub(super) struct NewPlan {
     #[arg(long, default_value = "charge", value_parser = spelt::<Unscheduled>)]
     unscheduled: Unscheduled,
     /// Diagnosis whose treatment is not covered, as `system|code`. Repeatable.
-    #[arg(long, value_name = "CODE")]
+    #[arg(long, value_name = "CODE", value_parser = coded)]
     exclude_diagnosis: Vec<String>,
     /// Currency of payments: CARE, which `claim remit` pays on the ledger, or USD or EUR, which are paid by bank
     /// transfer.
@@ -119,13 +119,18 @@ fn month_and_day(text: &str) -> Result<(u32, u32), String> {
         .ok_or_else(|| "expected a day that every year has, as MM-DD".to_owned())
 }
 
+/// `system|code`.
+fn coded(text: &str) -> Result<String, &'static str> {
+    let code = text.split('|').map(str::trim).collect::<Vec<_>>().join("|");
+    let is_code = code.rsplit('|').next().is_some_and(|it| !it.is_empty() && !it.contains("://"));
+    is_code.then_some(code).ok_or("expected `system|code`")
+}
+
 /// `system|code=amount`.
 fn priced(text: &str) -> Result<(String, u64), String> {
     let (code, amount) = text.rsplit_once('=').unwrap_or_default();
-    let code = code.split('|').map(str::trim).collect::<Vec<_>>().join("|");
-    let is_code = code.rsplit('|').next().is_some_and(|it| !it.is_empty() && !it.contains("://"));
-    match amount.trim().parse() {
-        Ok(amount @ 0..=AMOUNT_MAX) if is_code => Ok((code, amount)),
+    match (coded(code), amount.trim().parse()) {
+        (Ok(code), Ok(amount @ 0..=AMOUNT_MAX)) => Ok((code, amount)),
         _ => Err(format!(
             "expected `system|code=amount`, with an amount of at most {AMOUNT_MAX} minor units"
         )),

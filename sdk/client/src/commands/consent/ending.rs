@@ -7,8 +7,8 @@ use std::sync::Arc;
 use carecord_health::consent::{EndedAccess, Grant, Grantee};
 use carecord_health::error as refusal;
 use carecord_health::identity::PublicSubject;
-use carecord_health::ids::Id;
-use carecord_health::vocabulary::{Effect, Role};
+use carecord_health::ids::{Id, MspId};
+use carecord_health::vocabulary::{Effect, Purpose, Role};
 use carecord_sdk::health::Person;
 use clap::Args;
 use serde::de::DeserializeOwned;
@@ -32,6 +32,7 @@ pub(in crate::commands) struct Revoked {
     /// Id of the one grant to revoke. It may be left out if only one permit is in force.
     grant: Option<String>,
     /// End all access of this person (a user name or a ledger id): every grant, the right to add records, and messages.
+    /// With an insurer's organisation, revoke all consent to payment for it and its clerks.
     #[arg(long, value_name = "PERSON", conflicts_with = "grant")]
     from: Option<String>,
 }
@@ -61,7 +62,10 @@ pub(in crate::commands) async fn revoke(
 ) -> Outcome<()> {
     let patient = Patient { me, ward };
     match what.from {
-        Some(name) => patient.end_access(&name).await,
+        Some(name) => match (me.id_of(&name), me.msp_of(&name)) {
+            (Err(_), Ok(insurer)) => patient.revoke_payment(&name, &insurer).await,
+            _ => patient.end_access(&name).await,
+        },
         None => patient.revoke_one(what.grant.as_deref()).await,
     }
 }
@@ -148,6 +152,41 @@ impl Patient<'_> {
             ));
         }
         Ok(())
+    }
+
+    /// Revokes every permit for payment to an insurer or to one of its clerks.
+    async fn revoke_payment(&self, name: &str, insurer: &MspId) -> Outcome<()> {
+        let (mut grants, mut revoked, mut is_done) = (self.grants().await?, Vec::new(), true);
+        grants.retain(|(_, it)| permits(it) && it.purposes.contains(&Purpose::Payment));
+        for (there, grant) in &grants {
+            if self.organisation_of(&grant.grantee).await?.as_ref() == Some(insurer) {
+                is_done &= self.end_grant(there, grant).await?.is_some();
+                revoked.push(&grant.id);
+            }
+        }
+        if revoked.is_empty() {
+            let cause = format!("no consent to payment is in force for {name}");
+            return Err(Failure::missing(Missing::Candidate, cause)
+                .hint("revoke another grant by its id, which `carecord consent list` shows"));
+        }
+        if !is_done {
+            return self.waiting();
+        }
+        let value = json!({"schema": "carecord.revocations/v1", "revoked": revoked});
+        self.me.output.result(&value, || {
+            format!("consent to payment for {name} has ended. Submitted claims are still settled")
+        });
+        Ok(())
+    }
+
+    async fn organisation_of(&self, grantee: &Grantee) -> Outcome<Option<MspId>> {
+        Ok(match grantee {
+            Grantee::Org { org } | Grantee::Role { org, .. } => Some(org.clone()),
+            Grantee::Subject { subject } => {
+                known_here(&self.me.person, &self.me.user, subject).await?.map(|it| it.msp)
+            }
+            Grantee::Group { .. } => None,
+        })
     }
 
     async fn end_grant(&self, there: &Acting, grant: &Grant) -> Outcome<Option<()>> {
