@@ -1,23 +1,27 @@
 // What a patient owes: visit invoices, instalments, and their share of claims. An unknown amount is never estimated.
 
-import { savedStatements, statementOf } from "./bills/statements.js";
+import { pieces } from "../../../sdk/javascript/src/bytes.js";
+import { isAbout } from "../../../sdk/javascript/src/claims/batch.js";
+import { today } from "../../../sdk/javascript/src/claims/days.js";
+import { ownKeys } from "./bills/keys.js";
+import { paymentNotes } from "./bills/notes.js";
 import { circlesOf, ifEntered } from "./circles.js";
+import { billedMoney, isFinal } from "./claim.js";
 import { all } from "./sdk.js";
-import { money } from "./texts.js";
 
-/** @import { Statement } from "./bills/statements.js" */
-/** @import { Claim, PaymentPlan, Record } from "./model.js" */
+/** @import { ClaimEntry, ClaimExplanation, Options, PaymentPlan } from "./model.js" */
 /** @import { Person } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
-/** @typedef {{ claim: Claim, there: Person, record?: Record, plan?: PaymentPlan, statement?: Statement }} Bill without a record if that was withdrawn or erased */
+/** @typedef {ClaimEntry & { there: Person, hasRecord: boolean, plan?: PaymentPlan, explanation?: ClaimExplanation, noted: number }} Bill `noted` is what she says she has paid */
 /** @typedef {Awaited<ReturnType<typeof billsOf>>} Bills */
 
 const DAY_SECONDS = 86_400;
+const QUERIES_AT_ONCE = 6;
 
 /** @param {Session} me */
 export const amountsOwed = async (me) => totalOf(await billsOf(me), me.now());
 
-/** Uses queries only, and opens no record. @param {Session} me */
+/** Opens a record only to find the key to her account. @param {Session} me */
 export async function billsOf(me) {
   let hasFailed = Boolean(me.directory.incomplete);
   const failed = () => {
@@ -27,12 +31,13 @@ export async function billsOf(me) {
   const places = [me.person, ...circlesOf(me).map((it) => it.person)];
   const [channels, found] = await Promise.all([
     all(me.contracts.channels.listMine).catch(failed),
-    Promise.all(places.map((it) => insuranceAt(it).catch(failed))).then((it) => it.flat()),
+    Promise.all(places.map((it) => insuranceAt(me, it, failed).catch(failed))).then((it) => it.flat()),
   ]);
-  const bills = found.flatMap((it) => it.bills).sort((a, b) => b.claim.submitted - a.claim.submitted);
-  const saved = bills.length ? await savedStatements(me).catch(failed) : [];
+  const bills = found.flatMap((it) => it.bills).sort((a, b) => b.receivedMicros - a.receivedMicros);
+  const notes = bills.length ? await paymentNotes(me).catch(failed) : [];
   return {
-    bills: bills.map((it) => ({ ...it, statement: statementOf(saved, it.claim) })),
+    bills: bills.map((it) => ({ ...it, noted: notes.find((note) => note.claim === it.claim.id)?.paid ?? 0 })),
+    benefits: async () => (await Promise.all(found.map((it) => it.benefits()))).flat().filter((it) => it.covered),
     plans: found.flatMap((it) => it.plans),
     invoices: channels.flatMap((it) =>
       it.payer === me.id && it.invoice && !it.paidPayee ? [{ ...it, amount: it.invoice.total }] : [],
@@ -41,32 +46,67 @@ export async function billsOf(me) {
   };
 }
 
-/** @param {Person} there on the main channel or in a circle */
-async function insuranceAt(there) {
-  const { statement, paymentPlans } = there.contracts.claims;
-  const [claims, offered] = await Promise.all([ifEntered(all(statement)), ifEntered(all(paymentPlans))]);
-  const records = claims.length ? await all(there.contracts.records.listMine) : [];
+/** @param {Session} me @param {Person} there on the main channel or in a circle @param {() => void} failed */
+async function insuranceAt(me, there, failed) {
+  const { claims, paymentPlans, benefits } = there.contracts.claims;
+  const [entries, offered] = await Promise.all([ifEntered(all(claims)), ifEntered(all(paymentPlans))]);
+  const records = entries.length ? await all(there.contracts.records.listMine) : [];
   const plans = offered.filter((it) => it.status !== "declined");
-  const bills = claims.map((claim) => ({
-    claim,
-    there,
-    record: records.find((it) => it.id === claim.record && it.status === "active"),
-    plan: plans.find((it) => it.terms.claims.includes(claim.id)),
-  }));
-  return { bills, plans };
+  const listed = entries
+    .sort((a, b) => b.receivedMicros - a.receivedMicros)
+    .map((entry) => ({
+      ...entry,
+      there,
+      hasRecord: records.some((it) => it.id === entry.claim.record && it.status === "active"),
+      plan: plans.find((it) => it.terms.claims.includes(entry.claim.id)),
+    }));
+  const readable = listed.filter((it) => it.hasRecord && !it.needsAdoption).map((it) => it.claim);
+  const keys = entries.length ? await ownKeys(me, there, readable) : { transient: {} };
+  const bills = [];
+  for (const some of pieces(listed, QUERIES_AT_ONCE))
+    bills.push(...(await Promise.all(some.map((it) => explained(it, keys, failed)))));
+  return { bills, plans, benefits: () => ifEntered(benefits(me.id, today(there), keys)) };
 }
+
+/** @param {Omit<Bill, "noted">} bill @param {Options} keys @param {() => void} failed @returns {Promise<Omit<Bill, "noted">>} */
+async function explained(bill, keys, failed) {
+  try {
+    const explanation = await bill.there.contracts.claims.explanation(bill.claim.id, keys);
+    return { ...bill, ...explanation.entry, explanation };
+  } catch (error) {
+    if (!isAbout(error, "/adopt") && !isAbout(error, "/keys")) failed();
+    return bill;
+  }
+}
+
+/** If the insurer pays the patient, she owes the hospital that share too. @param {ClaimExplanation} explanation */
+export const shareOf = ({ entry, totals }) =>
+  totals.patient + (entry.payee === entry.claim.patient ? totals.insurer : 0);
 
 /** @param {PaymentPlan} [plan] */
 export const isAgreed = (plan) => plan !== undefined && plan.status !== "proposed";
 
 /** What is left to pay outside an agreed plan, if that is known. Negative after an overpayment. @param {Bill} bill */
-export function balanceOf({ claim, record, plan, statement }) {
-  if (claim.status !== "adjudicated" || !record) return undefined;
+export function balanceOf(bill) {
+  const { claim, plan, explanation, noted, state } = bill;
+  if (!isFinal(bill)) return undefined;
   const terms = claim.billed === claim.outcome ? plan?.terms : undefined;
+  if (explanation) {
+    const financed = plan && isAgreed(plan) ? financedOf(plan, explanation) : 0;
+    return financed === undefined
+      ? undefined
+      : { amount: shareOf(explanation) - financed - noted, currency: explanation.currency };
+  }
+  if (state === "voided" || state === "closed") return { amount: 0, currency: "" };
   if (isAgreed(plan)) return terms && { amount: 0, currency: terms.currency };
-  if (statement) return { amount: statement.totals.patient - (statement.paid ?? 0), currency: statement.currency };
   // The contract checks that a plan's principal is the patient's share of its claims.
   return terms?.claims.length === 1 ? { amount: terms.principal, currency: terms.currency } : undefined;
+}
+
+/** The part of her share that instalments cover. They fall with a corrected claim, but never rise. @param {PaymentPlan} plan @param {ClaimExplanation} explanation */
+function financedOf({ terms }, { entry: { claim }, totals }) {
+  if (claim.billed === claim.outcome || !totals.patient) return totals.patient;
+  return terms.claims.length === 1 ? Math.min(totals.patient, terms.principal) : undefined;
 }
 
 /** With the late fees that the contract charges. @param {PaymentPlan} plan @param {number} now */
@@ -89,7 +129,7 @@ export function totalOf({ bills, plans, invoices, hasFailed }, now) {
   for (const sum of [...invoices, ...unpaid, ...balances])
     if (sum && BigInt(sum.amount) > 0n) totals.set(sum.currency, (totals.get(sum.currency) ?? 0n) + BigInt(sum.amount));
   return {
-    amounts: Array.from(totals, ([currency, amount]) => money(amount, currency)),
+    amounts: Array.from(totals, ([currency, amount]) => billedMoney(amount, currency)),
     isIncomplete: hasFailed || balances.includes(undefined),
   };
 }

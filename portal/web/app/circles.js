@@ -2,7 +2,6 @@
 
 import { fileText } from "./forms.js";
 import { download } from "./parts.js";
-import { readPlans } from "./sdk/claims.js";
 import { moment, t } from "./texts.js";
 import { Mistake } from "./trouble.js";
 
@@ -42,6 +41,7 @@ export const ifEntered = (listing) =>
 
 /** This device keeps the parts that concern the own organisation. @param {Session} me @param {Typed} typed */
 export async function loadPlans(me, typed) {
+  const { readPlans } = await import("./sdk/claims.js");
   const own = readPlans(await fileText(typed, "plan")).filter(({ plan }) =>
     [plan.insurer, ...plan.network].includes(me.person.org),
   );
@@ -65,16 +65,16 @@ export function keepPlan(me, paper) {
 }
 
 /** @param {Paper} paper */
-export const savePlan = (paper) =>
-  download(
-    `plan-${paper.plan.id.slice(0, 8)}-members-${Object.keys(paper.members).length}.json`,
-    JSON.stringify(paper, null, 2),
-  );
+export const savePlan = (paper) => download(`plan-${paper.plan.id.slice(0, 8)}.json`, JSON.stringify(paper, null, 2));
 
 /** @param {Session} me @param {Paper} paper */
 export function planName(me, { plan }) {
   const others = [plan.insurer, ...plan.network].filter((it) => it !== me.person.org).map(me.organisation);
-  return t("{organisation}, created {moment}", { moment: moment(plan.registered), organisation: others.join(", ") });
+  const name = t("{organisation}, created {moment}", {
+    moment: moment(plan.registered),
+    organisation: others.join(", "),
+  });
+  return `${name} (${plan.id.slice(0, 8)})`;
 }
 
 /** `system|code`, as claims and plans name a service. @param {string} typed */

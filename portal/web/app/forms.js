@@ -89,10 +89,10 @@ export async function fileText(typed, name) {
 }
 
 /** In minor units. Nothing is guessed of "1,000". @param {string} typed */
-export function amount(typed) {
-  const [, whole, cents = ""] = /^(\d{1,12})(?:[.,](\d{1,2}))?$/.exec(typed) ?? [];
-  if (!whole) throw new Mistake(t("Enter an amount such as 12.50, without thousands separators."));
-  return `${BigInt(whole + cents.padEnd(2, "0"))}`;
+export function amount(typed, decimals = 2) {
+  const [, whole, cents = ""] = /^(\d{1,12})(?:[.,](\d+))?$/.exec(typed) ?? [];
+  if (!whole || cents.length > decimals) throw new Mistake(t("Enter an amount such as 12.50, without thousands separators."));
+  return `${BigInt(whole + cents.padEnd(decimals, "0"))}`;
 }
 
 /** A person's number, as it is shown or not. @param {string} typed */

@@ -1,13 +1,11 @@
 // Which insurers may read a patient's bills. This access does not include the chart.
 
 import { circlesOf, enterWith, ifEntered } from "../circles.js";
-import { explained } from "../explained.js";
-import { button, form } from "../forms.js";
+import { button, choice, form } from "../forms.js";
 import { card, deferred, faint, folded, onDemand, row, rows } from "../parts.js";
 import { ended, inForce } from "../permissions.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
-import { staffPicker } from "../staff.js";
 import { day, t } from "../texts.js";
 import { trailRow } from "../trail.js";
 
@@ -44,7 +42,7 @@ async function accessLog(me) {
   return rows(views, (it) => trailRow(me, it), t("Nobody has viewed your bills."));
 }
 
-/** Ends all of a clerk's permissions. If the insurer's peer is down, the main channel takes the revocations. @param {Session} me @param {Person} there @param {Grant} grant @param {Grant[]} permits */
+/** Ends all of a grantee's permissions. If the insurer's peer is down, the main channel takes the revocations. @param {Session} me @param {Person} there @param {Grant} grant @param {Grant[]} permits */
 async function endAll(me, there, { grantee }, permits) {
   const alike = permits.filter((it) => JSON.stringify(it.grantee) === JSON.stringify(grantee));
   try {
@@ -56,7 +54,8 @@ async function endAll(me, there, { grantee }, permits) {
 
 /** @param {Session} me @param {Person} there @param {Grant} grant @param {Grant[]} permits */
 function grantRow(me, there, grant, permits) {
-  const name = "subject" in grant.grantee ? me.nameOf(grant.grantee.subject) : "";
+  const { grantee } = grant;
+  const name = "subject" in grantee ? me.nameOf(grantee.subject) : "org" in grantee ? me.organisation(grantee.org) : "";
   const end = () => endAll(me, there, grant, permits).then(() => go(ended()));
   return row(
     t("{name} can see your bills until {day}", { name, day: day(grant.until) }),
@@ -69,37 +68,27 @@ function grantRow(me, there, grant, permits) {
 function allowing(me) {
   const { names } = me.portal.network;
   const insurers = Object.keys(names).filter((org) => me.directory.partners.includes(names[org]));
-  const clerks = () =>
-    insurers.flatMap((org) =>
-      me
-        .staff("insurer", org)
-        .map(([id, name]) => /** @type {[string, string]} */ ([`${org} ${id}`, `${name} (${me.organisation(org)})`])),
-    );
   if (!insurers.length) return faint(t("Your hospital is not connected to an insurer in Carecord yet."));
   const fields = [
-    ...staffPicker(me, t("Your contact at the insurer"), clerks),
+    choice(
+      t("Insurer"),
+      "who",
+      insurers.map((org) => [org, me.organisation(org)]),
+    ),
     faint(
       t(
-        "For one year, they can see your hospital's bills, including service and diagnosis codes. They cannot see your chart.",
+        "For one year, the insurer's claims handlers can see your hospital's bills, including service and diagnosis codes. They cannot see your chart. If you remove access, claims already submitted are still settled.",
       ),
     ),
   ];
   return form(fields, t("Give access"), async (typed) => {
-    const [org, subject] = typed.text("who").split(" ");
-    await (await enterWith(me, org)).consent
-      .give({
-        grantee: { subject },
-        verbs: ["read"],
-        purposes: ["HPAYMT"],
-        until: me.now() + YEAR_SECONDS,
-      })
-      .catch(
-        // A clerk is registered in a circle when they first create or import one of its plans.
-        explained(
-          "CR-CC-030",
-          t("This person does not handle your hospital's bills yet. Ask your insurer whom to choose."),
-        ),
-      );
+    const org = typed.text("who");
+    await (await enterWith(me, org)).consent.give({
+      grantee: { org, role: "insurer" },
+      verbs: ["read"],
+      purposes: ["HPAYMT"],
+      until: me.now() + YEAR_SECONDS,
+    });
     go(t("Your insurer now has access."));
   });
 }

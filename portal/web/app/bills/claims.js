@@ -1,41 +1,37 @@
-// A patient's claims: billed, insurer paid, you owe.
+// A patient's claims: billed, insurer paid, you owe, and why.
 
-import { commitment } from "../../../../sdk/javascript/src/claims/opening.js";
-import { balanceOf, isAgreed } from "../bills.js";
-import { isRemitted, reasonsText, serviceName, stateOf } from "../claim.js";
+import { balanceOf, isAgreed, shareOf } from "../bills.js";
+import { billedMoney, isFinal, reasonsText, serviceDates, serviceNames, stateOf } from "../claim.js";
 import { h } from "../dom.js";
 import { button } from "../forms.js";
 import { longTable } from "../long-table.js";
-import { deferred, faint, tag } from "../parts.js";
-import { jsonIn, list, object, text, textOf } from "../sdk.js";
+import { deferred, faint, link } from "../parts.js";
 import { go } from "../shell.js";
-import { day, money, t } from "../texts.js";
-import { saveStatement } from "./statements.js";
+import { day, t } from "../texts.js";
+import { recordOf } from "./keys.js";
+import { notePayment } from "./notes.js";
 
 /** @import { Bill } from "../bills.js" */
 /** @import { Session } from "../session.js" */
-
-/** By the commitment to the lines, because opening a bill takes a transaction. @type {Map<string, { total: number, codes: string[] }>} */
-const opened = new Map();
 
 const unknown = () => faint(t("Not known"));
 const small = (/** @type {string} */ words) => h("small", {}, words);
 
 /** @param {Session} me @param {Bill[]} bills */
 export function claimTable(me, bills) {
-  const headings = [t("Submitted"), t("Status"), t("Billed"), t("Insurer paid"), t("You owe")];
+  const headings = [t("Bill"), t("Status"), t("Billed"), t("Insurer paid"), t("You owe")];
   return longTable(t("Insurance claims"), headings, bills, (bill) => {
-    const { claim, statement, record } = bill;
+    const { claim, explanation } = bill;
+    const hasReasons = bill.state === "adjudicated" && isFinal(bill) && explanation;
+    const why = hasReasons ? reasonsText(explanation.lines.flatMap((it) => it.reasons)) : explanation?.reason;
     return [
       [
-        h("strong", {}, day(claim.submitted)),
+        link(`#/bill/${claim.id}`, (explanation && serviceDates(explanation)) || day(claim.submitted)),
+        deferred(linesOf(bill).then((it) => small(it ? serviceNames(it).join(", ") : unreadable(bill)))),
         small(`${me.nameOf(claim.practitioner)} · ${me.organisation(claim.provider)}`),
-        small(me.organisation(claim.insurer)),
       ],
-      record
-        ? [stateOf(claim, statement), statement && small(reasonsText(statement.reasons))]
-        : tag(t("Bill withdrawn or deleted"), "plain"),
-      record ? deferred(billed(bill)) : unknown(),
+      [stateOf(bill, explanation), why && small(why)],
+      explanation ? billedMoney(explanation.totals.submitted, explanation.currency) : unknown(),
       insurerPaid(bill),
       owed(me, bill),
     ];
@@ -43,48 +39,43 @@ export function claimTable(me, bills) {
 }
 
 /** @param {Bill} bill */
-async function billed(bill) {
-  const charges = await chargesOf(bill).catch(() => undefined);
-  const total = bill.statement?.totals.submitted ?? charges?.total;
-  const currency = bill.plan?.terms.currency ?? bill.statement?.currency ?? "";
-  const services = charges?.codes.map(serviceName).join(", ") ?? t("The bill could not be opened.");
-  return h("div", {}, total !== undefined && money(total, currency).trim(), small(services));
-}
-
-/** Undefined if the record differs from what was claimed. @param {Bill} bill */
-async function chargesOf({ claim, there }) {
-  if (opened.has(claim.lines)) return opened.get(claim.lines);
-  const { items, lines } = object(jsonIn(textOf((await there.records.open(claim.record, "PATRQT")).content)));
-  if ((await commitment("claim", text(lines))) !== claim.lines) return undefined;
-  const total = list(object(jsonIn(text(lines))).lines).reduce((sum, it) => sum + Number(it.charge), 0);
-  opened.set(claim.lines, { total, codes: list(items).map((it) => text(it[0])) });
-  return opened.get(claim.lines);
-}
+export const linesOf = async ({ there, claim, hasRecord }) =>
+  hasRecord ? (await recordOf(there, claim).catch(() => undefined))?.lines : undefined;
 
 /** @param {Bill} bill */
-function insurerPaid({ claim, statement }) {
-  const soFar = claim.remitted ? unknown() : faint(t("Nothing so far"));
-  if (!statement) return soFar;
-  const amount = money(statement.totals.insurer, statement.currency);
-  if (isRemitted(claim) || (!claim.remitted && !statement.totals.insurer)) return amount;
-  return [soFar, small(t("{amount} approved", { amount }))];
+export const unreadable = ({ hasRecord }) =>
+  hasRecord ? t("The bill could not be opened.") : t("Bill withdrawn or deleted");
+
+/** @param {Bill} bill */
+function insurerPaid(bill) {
+  if (!bill.explanation) return bill.claim.remitted ? unknown() : faint(t("Nothing so far"));
+  const { paid, overpaid, totals, currency } = bill.explanation;
+  const isPending = isFinal(bill) && totals.insurer > paid;
+  return [
+    paid || (isFinal(bill) && !isPending) ? billedMoney(paid, currency) : faint(t("Nothing so far")),
+    isPending && small(t("{amount} approved", { amount: billedMoney(totals.insurer, currency) })),
+    overpaid > 0 && small(t("{amount} to be returned to the insurer", { amount: billedMoney(overpaid, currency) })),
+  ];
 }
 
 /** @param {Session} me @param {Bill} bill */
-function owed(me, bill) {
-  const [balance, { statement, plan }] = [balanceOf(bill), bill];
-  if (!balance) return unknown();
-  if (isAgreed(plan)) return t("See your payment plan");
-  const figure = h("p", {}, h("strong", {}, money(Math.max(0, balance.amount), balance.currency)));
-  if (!statement) return figure;
-  const { totals, currency, paid = 0 } = statement;
-  const note = (/** @type {number} */ paid) => () => saveStatement(me, { ...statement, paid }).then(() => go());
+export function owed(me, bill) {
+  const [balance, { claim, explanation, plan, noted }] = [balanceOf(bill), bill];
+  if (!balance) return isFinal(bill) ? unknown() : faint(t("Not decided yet"));
+  if (isAgreed(plan) && !balance.amount) return t("See your payment plan");
+  const amount = (/** @type {number} */ minor) => ({ amount: billedMoney(minor, balance.currency) });
+  const figure = h("p", {}, h("strong", {}, billedMoney(Math.max(0, balance.amount), balance.currency)));
+  if (!explanation) return figure;
+  const { writeOff, patient, insurer } = explanation.totals;
+  const note = (/** @type {number} */ paid) => () => notePayment(me, claim.id, paid).then(() => go());
   return [
     figure,
-    totals.writeOff > 0 &&
-      small(t("{amount} written off by the hospital", { amount: money(totals.writeOff, currency) })),
-    paid > 0 && small(t("You noted a payment of {amount}", { amount: money(paid, currency) })),
+    shareOf(explanation) > patient && small(t("Includes {amount} that the insurer pays to you", amount(insurer))),
+    writeOff > 0 && small(t("{amount} written off by the hospital", amount(writeOff))),
+    noted > 0 && small(t("You noted a payment of {amount}", amount(noted))),
     balance.amount < 0 && small(t("Ask the hospital about a refund.")),
-    balance.amount > 0 ? button(t("I have paid this"), note(totals.patient)) : paid > 0 && button(t("Undo"), note(0)),
+    balance.amount > 0
+      ? button(t("I have paid this"), note(noted + balance.amount))
+      : noted > 0 && button(t("Undo"), note(0)),
   ];
 }

@@ -48,6 +48,10 @@ export class Members {
   /** The periods of cover under a plan. */
   list = (plan = this.#plan) => all(this.#clerk.at(plan).contracts.claims.members, plan);
 
+  /** A member's number and accumulators. @param {string} patient */
+  account = async (patient, plan = this.#plan) =>
+    this.#clerk.at(plan).contracts.claims.account(patient, await this.#clerk.options({ plan, patient }));
+
   /**
    * Overlapping cover is refused. Patients with the same member number share one deductible.
    * @param {string} patient @param {Day} from @param {Day} until @param {{ memberNumber?: string, plan?: string }} [options]

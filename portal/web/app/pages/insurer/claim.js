@@ -1,76 +1,91 @@
-// One claim: its services, and who pays what and why. Opening it appears in the patient's access log.
+// One claim: who pays what and why, and the insurer's next steps. Opening it appears in the patient's access log.
 
-import { downloadStatement, summaryOf } from "../../bills/statements.js";
-import { claimName, deskOf, flagsOf, reasonsText, serviceName, stateOf } from "../../claim.js";
-import { h } from "../../dom.js";
-import { button } from "../../forms.js";
-import { actions, callout, card, facts, faint, link, table } from "../../parts.js";
-import { services } from "../../sdk/claims.js";
+import { claimName, flagsOf, isFinal, serviceNames } from "../../claim.js";
+import { deskOf } from "../../claims/desks.js";
+import { claimFacts, historyCard, lineTable } from "../../claims/explanation.js";
+import { inPlainWords, plainly } from "../../claims/refusals.js";
+import { box, button, form, lines } from "../../forms.js";
+import { actions, callout, card, faint, folded, link } from "../../parts.js";
 import { go } from "../../shell.js";
-import { day, moment, money, t } from "../../texts.js";
-import { Mistake } from "../../trouble.js";
+import { t } from "../../texts.js";
+import { Mistake, told } from "../../trouble.js";
 
-/** @import { Outcome } from "../../../../../sdk/javascript/src/claims/decisions.js" */
-/** @import { Claim } from "../../model.js" */
-/** @import { Desk, Paper } from "../../sdk/claims.js" */
+/** @import { ClaimEntry, ClaimExplanation } from "../../model.js" */
+/** @import { Desk } from "../../sdk/claims.js" */
+/** @import { CarecordError } from "../../sdk.js" */
+
+const REASON_MAX = 400;
 
 /** @param {import("../../session.js").Session} me @param {string} plan @param {string} id */
 export async function page(me, plan, id) {
   const desk = deskOf(me, plan);
-  if (!desk) throw new Mistake(t("Import this claim's plan file under Plans first."));
-  const claim = await desk.contract.get(id);
-  const [{ lines, until }, outcome] = [await desk.open(claim), await desk.propose(claim)];
-  const names = services(lines).map((codes) => codes.map((it) => serviceName(it.code)).join(", "));
-  const details = facts([
-    [t("Status"), stateOf(claim, summaryOf(outcome))],
-    [t("Patient"), me.nameOf(claim.patient)],
-    [t("Clinician"), `${me.nameOf(claim.practitioner)} · ${me.organisation(claim.provider)}`],
-    [t("Date of service"), day(new Date(86_400_000 * until).toISOString().slice(0, 10))],
-    [t("Submitted"), moment(claim.submitted)],
-  ]);
+  if (!desk) throw new Mistake(t("Import this claim's plan file first."));
+  await me.learnNames();
+  const unreviewed = await desk.review();
+  const entry = await desk.contract.claimEntry(id);
+  const { claim } = entry;
+  /** A claim that cannot be previewed can still be denied or put on hold. @type {HTMLElement[]} */
+  const problems = [];
+  const note = (/** @type {CarecordError} */ error) => void problems.push(callout("warn", told(plainly(error))));
+  for (const { item, error } of unreviewed) if (item === claim.patient) note(error);
+  const coded = await desk.linesIfAllowed(claim).catch(note);
+  const present = await desk.explanation(claim).catch(note);
+  const preview = entry.waiting && present ? await desk.preview(claim).catch(note) : undefined;
+  const shown = preview ?? present;
   return {
-    title: claimName(claim),
+    title: claimName(claim, present),
     wide: true,
     content: [
-      actions(link("#/", t("All claims"))),
+      actions(link("#/", t("All claims")), link(`#/member/${plan}/${claim.patient}`, t("Insurance cover"))),
+      problems,
       claim.flags.length > 0 && callout("warn", flagsOf(claim)),
-      h("div", { class: "card" }, details),
-      card(t("Services"), shares(desk.paper, names, outcome), nextStep(desk, claim, outcome)),
+      claimFacts(me, entry, present),
+      shown &&
+        card(
+          preview ? t("Preview of the decision") : t("Services"),
+          lineTable(shown, { names: coded && serviceNames(coded), isPreview: Boolean(preview) }),
+          !coded && faint(t("The service codes are not available to you.")),
+          preview && confirming(desk, preview),
+        ),
+      otherSteps(desk, entry),
+      present && historyCard(me, present),
     ],
   };
 }
 
-/** @param {Paper} paper @param {string[]} names of the services @param {Outcome} outcome */
-function shares({ plan, decimals }, names, { lines, totals }) {
-  const { currency } = plan.terms;
-  const amounts = (/** @type {Outcome["totals"]} */ it) =>
-    [it.submitted, it.insurer, it.patient, it.writeOff].map((minor) =>
-      money(minor, currency, currency === "CARE" ? 2 : (decimals ?? 2)),
-    );
-  return table(
-    t("Services"),
-    [t("Service"), t("Billed"), t("Insurer's share"), t("Patient's share"), t("Written off")],
-    [
-      ...lines.map((it, at) => [[names[at], h("small", {}, reasonsText(it.reasons))], ...amounts(it)]),
-      [t("Total"), ...amounts(totals)].map((it) => h("strong", {}, it)),
-    ],
-  );
-}
+const recorded = (/** @type {Promise<unknown>} */ step) =>
+  step.then(() => go(t("Your decision was recorded.")), inPlainWords);
 
-/** @param {Desk} desk @param {Claim} claim @param {Outcome} outcome */
-function nextStep(desk, claim, outcome) {
-  if (claim.status === "adjudicated")
-    return [
-      faint(t("Send the statement to the patient and the hospital. They cannot see this result without it.")),
-      actions(
-        button(t("Download statement"), () => downloadStatement(outcome, desk.paper.plan.terms.currency), {
-          main: true,
-        }),
-      ),
-    ];
-  const verb = summaryOf(outcome).reasons.includes("covered") ? t("Approve") : t("Confirm denial");
+/** @param {Desk} desk @param {ClaimExplanation} preview */
+function confirming(desk, { entry, lines }) {
+  const verb = lines.some((it) => it.reasons.includes("covered")) ? t("Approve") : t("Confirm denial");
+  const decide = async () => {
+    if ((await desk.contract.claimEntry(entry.claim.id)).version === entry.version)
+      return recorded(desk.decide(entry.claim));
+    go(t("The hospital has corrected this claim in the meantime. Review it again."));
+  };
   return [
     faint(t("The amounts are calculated from the plan and cannot be edited.")),
-    actions(button(verb, () => desk.decide(claim).then(() => go(t("Your decision was recorded."))), { main: true })),
+    actions(button(verb, decide, { main: true })),
+  ];
+}
+
+/** @param {Desk} desk @param {ClaimEntry} entry */
+function otherSteps(desk, entry) {
+  const { claim, state } = entry;
+  if (state === "voided" || state === "closed") return [];
+  const reason = (required = true) => [
+    lines(t("Reason"), "reason", { required, maxlength: REASON_MAX }),
+    faint(t("The patient and the hospital can read this.")),
+  ];
+  const reopening = form(reason(false), t("Reopen"), ({ text }) => recorded(desk.reopen(claim, text("reason"))));
+  const pending = form(reason(), t("Put on hold"), ({ text }) => recorded(desk.pend(claim, text("reason"))));
+  const denying = form([reason(), box(t("The hospital may bill the patient"), "member")], t("Deny"), ({ text, has }) =>
+    recorded(desk.deny(claim, text("reason"), { memberPays: has("member") })),
+  );
+  return [
+    (isFinal(entry) || state === "pended") && folded(t("Reopen this claim"), reopening),
+    state !== "pended" && state !== "denied" && folded(t("Put this claim on hold"), pending),
+    state !== "denied" && folded(t("Deny this claim"), denying),
   ];
 }

@@ -1,100 +1,95 @@
 // An insurer's claims, on the main channel and in its circles, grouped by their next step.
 
+import { byReceipt } from "../../../../../sdk/javascript/src/claims/batch.js";
 import { circlesOf, ifEntered } from "../../circles.js";
-import { claimName, deskOf, flagsOf, isRemitted, stateOf } from "../../claim.js";
+import { flagsOf, isFinal, isSettled } from "../../claim.js";
+import { failureList } from "../../claims/batch.js";
+import { claimCells } from "../../claims/cells.js";
+import { deskOf, desksOf } from "../../claims/desks.js";
+import { isPayable, paymentForms } from "../../claims/paying.js";
 import { h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { longTable } from "../../long-table.js";
-import { actions, buttonLink, callout, card, empty, faint, link } from "../../parts.js";
-import { isDue } from "../../sdk/claims.js";
-import { all } from "../../sdk.js";
+import { buttonLink, callout, card, empty, link } from "../../parts.js";
+import { listClaims } from "../../sdk/claims.js";
 import { go } from "../../shell.js";
-import { moment, money, t } from "../../texts.js";
+import { t } from "../../texts.js";
 
 /** @import { Child } from "../../dom.js" */
-/** @import { Claim } from "../../model.js" */
+/** @import { ClaimEntry } from "../../model.js" */
 /** @import { Person } from "../../sdk.js" */
 /** @import { Session } from "../../session.js" */
-/** @typedef {Claim & { where: Person }} Found */
+/** @typedef {ClaimEntry & { where: Person }} Found */
 
 /** @param {Session} me */
 export async function page(me) {
   await me.learnNames();
+  const unreviewed = [];
+  for (const desk of desksOf(me)) unreviewed.push(...(await desk.review()));
   const lists = [me.person, ...circlesOf(me).map((it) => it.person)].map(async (where) =>
-    (await ifEntered(all(where.contracts.claims.statement))).map((claim) => ({ ...claim, where })),
+    (await ifEntered(listClaims(where))).map((entry) => ({ ...entry, where })),
   );
-  const claims = (await Promise.all(lists)).flat().sort((a, b) => a.submitted - b.submitted);
-  const payable = claims.filter((it) => isDue(it) && deskOf(me, it.plan)?.paper.plan.terms.currency === "CARE");
-  const waiting = claims.filter((it) => it.status !== "adjudicated");
-  const closed = claims.filter((it) => isRemitted(it) && !isHeld(it)).reverse();
+  const entries = (await Promise.all(lists)).flat().sort(byReceipt);
+  const payable = entries.filter(isPayable);
   return {
     title: t("Claims"),
     wide: true,
     content: [
-      !claims.length &&
+      !entries.length &&
         empty(
           "bill",
           t("No claims yet"),
           t("Create a plan and enrol patients, so that hospitals can submit claims."),
           buttonLink("#/plans", t("Manage plans")),
         ),
-      claims.some((it) => !deskOf(me, it.plan) && !isRemitted(it)) &&
+      entries.some((it) => !deskOf(me, it.claim.plan) && !isSettled(it)) &&
         callout("warn", link("#/plans", t("Some claims cannot be opened until you import their plan file."))),
-      group(me, t("To review"), waiting),
-      group(me, t("On hold"), claims.filter(isHeld)),
+      unreviewed.length > 0 &&
+        callout(
+          "warn",
+          t("Some claims could not be checked against changed cover."),
+          failureList(unreviewed, (id) => me.nameOf(id)),
+        ),
       group(
         me,
-        t("Ready to settle"),
-        claims.filter(isDue),
-        payable.length > 0 && actions(button(t("Pay and close"), () => pay(me, payable), { main: true })),
+        t("To review"),
+        entries.filter((it) => it.waiting),
       ),
       group(
         me,
-        t("Closed claims"),
-        closed,
-        faint(t("Includes claims that were closed without a payment. Open a claim to see its amounts.")),
+        t("On hold"),
+        entries.filter((it) => !it.waiting && !isPayable(it) && !isSettled(it)),
       ),
+      group(me, t("Ready to settle"), payable, paymentForms(me, payable)),
+      group(me, t("Closed claims"), entries.filter(isSettled).reverse()),
     ],
   };
 }
 
-/** @param {Claim} claim */
-const isHeld = ({ status, flags }) => status === "adjudicated" && flags.length > 0;
-
-/** @param {Session} me @param {string} title @param {Found[]} claims @param {Child} [footer] */
-function group(me, title, claims, footer) {
-  const headings = [t("Claim"), t("Submitted"), t("Hospital"), t("Status")];
+/** @param {Session} me @param {string} title @param {Found[]} entries @param {Child} [footer] */
+function group(me, title, entries, footer) {
+  const headings = [t("Claim"), t("Hospital"), t("Status"), t("Billed"), t("Insurer's share")];
   return (
-    claims.length > 0 &&
+    entries.length > 0 &&
     card(
-      `${title} (${claims.length})`,
-      longTable(title, headings, claims, (it) => cellsOf(me, it)),
+      `${title} (${entries.length})`,
+      longTable(title, headings, entries, (it) => cellsOf(me, it)),
       footer,
     )
   );
 }
 
-/** @param {Session} me @param {Claim[]} claims */
-async function pay(me, claims) {
-  const payments = [];
-  for (const plan of new Set(claims.map((it) => it.plan)))
-    payments.push(...((await deskOf(me, plan)?.remit(claims.filter((it) => it.plan === plan))) ?? []));
-  const amount = money(payments.reduce((sum, it) => sum + BigInt(it.total), 0n));
-  const count = payments.flatMap((it) => it.claims).length;
-  go([
-    t("Claims closed: {count}. Amount transferred: {amount}.", { count, amount }),
-    count < claims.length && h("small", {}, t("The others were skipped, because they were withdrawn or have changed.")),
-  ]);
-}
-
-/** @param {Session} me @param {Found} claim */
-function cellsOf(me, claim) {
-  const { id, plan, submitted, provider, practitioner, where } = claim;
-  const clear = () => where.contracts.claims.clearFlags(id).then(() => go(t("The claim is ready to settle.")));
+/** @param {Session} me @param {Found} entry */
+function cellsOf(me, entry) {
+  const { claim, where } = entry;
+  const paper = deskOf(me, claim.plan)?.paper;
+  const { name, status, amount } = claimCells(me, entry, paper);
+  const clear = () => where.contracts.claims.clearFlags(claim.id).then(() => go(t("The claim is ready to settle.")));
   return [
-    deskOf(me, plan) ? link(`#/claim/${plan}/${id}`, claimName(claim)) : claimName(claim),
-    moment(submitted),
-    [me.organisation(provider), h("small", {}, me.nameOf(practitioner))],
-    [stateOf(claim), flagsOf(claim), isHeld(claim) && button(t("Release hold"), clear)],
+    [name, h("small", {}, me.nameOf(claim.patient))],
+    [me.organisation(claim.provider), h("small", {}, me.nameOf(claim.practitioner))],
+    [status, flagsOf(claim), isFinal(entry) && claim.flags.length > 0 && button(t("Release hold"), clear)],
+    amount("submitted"),
+    amount("insurer"),
   ];
 }

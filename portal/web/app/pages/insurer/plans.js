@@ -1,20 +1,24 @@
 // An insurer's plans. Each is a file that its hospital gets, too; the ledger has only its terms.
 
+import { dayText, today } from "../../../../../sdk/javascript/src/claims/days.js";
+import { unlessAbsent } from "../../../../../sdk/javascript/src/health/refusals.js";
 import { circlesOf, enter, keepPlan, loadPlans, planName, savePlan, serviceCode } from "../../circles.js";
-import { deskOf, serviceName } from "../../claim.js";
+import { billedMoney, datesOf, serviceName } from "../../claim.js";
+import { UNITS_MAX } from "../../claims/bill-form.js";
+import { desksOf } from "../../claims/desks.js";
 import { filled, h } from "../../dom.js";
-import { explained } from "../../explained.js";
 import { amount, amountField, button, choice, countField, field, fileField, fileText, form } from "../../forms.js";
-import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { actions, card, empty, facts, faint, folded, table } from "../../parts.js";
-import { enroll, makePlan, readRequests } from "../../sdk/claims.js";
+import { authorisations, makePlan, readRequests } from "../../sdk/claims.js";
 import { go } from "../../shell.js";
-import { money, t } from "../../texts.js";
+import { t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { Paper } from "../../sdk/claims.js" */
 /** @import { Session } from "../../session.js" */
+
+const AUTHORISED_DAYS = 90;
 
 /** @param {Session} me */
 export async function page(me) {
@@ -26,12 +30,9 @@ export async function page(me) {
       card(
         t("On this device"),
         planTable(me, plans),
-        faint(t("Keep the latest file of each plan. You need it to process claims.")),
+        faint(t("Keep the file of each plan. You need it to process claims.")),
       ),
-      plans.length > 0 && [
-        folded(t("Enrol a patient"), enrolling(me, plans)),
-        folded(t("Review a prior authorisation request"), answering(me, plans)),
-      ],
+      plans.length > 0 && folded(t("Review a prior authorisation request"), answering(me)),
       folded(
         t("Import a plan file"),
         form([fileField(t("Plan file"), "plan")], t("Import"), (typed) =>
@@ -49,12 +50,12 @@ function planTable(me, plans) {
     return empty("shield", t("No plans on this device"), t("Create a plan, or import the file of an existing one."));
   return table(
     t("Plans"),
-    [t("Plan"), t("Annual deductible"), t("Coinsurance (%)"), t("Members"), t("Plan file")],
+    [t("Plan"), t("Annual deductible"), t("Coinsurance (%)"), t("Payment method"), t("Plan file")],
     plans.map((it) => [
       planName(me, it),
-      money(it.plan.terms.deductible, it.plan.terms.currency),
+      billedMoney(it.plan.terms.deductible, it.billed),
       `${it.plan.terms.coinsuranceBps / 100}`,
-      `${Object.keys(it.members).length}`,
+      it.plan.terms.currency === "CARE" ? "CARE" : t("Bank transfer"),
       button(t("Download"), () => savePlan(it)),
     ]),
   );
@@ -75,13 +76,21 @@ function making(me) {
       "circle",
       circles.map((it) => [it.channel, me.organisation(it.other)]),
     ),
+    choice(t("Currency"), "billed", [
+      ["USD", "USD"],
+      ["EUR", "EUR"],
+    ]),
+    choice(t("Payment method"), "method", [
+      ["CARE", "CARE"],
+      ["bank", t("Bank transfer")],
+    ]),
     countField(t("Coinsurance (%)"), "share", 20, 0, 100),
     amountField(t("Annual deductible"), "deductible", "0"),
     field(
       t("Service that needs prior authorisation (optional)"),
       "code",
       { required: false },
-      t("A SNOMED CT code, or system|code"),
+      t("A SNOMED CT code, or another code with its system, such as cpt|99213"),
     ),
     amountField(t("Allowed amount for this service"), "allowed", "0"),
   ];
@@ -96,9 +105,11 @@ function planIn({ text }) {
   const [deductible, allowed] = [text("deductible"), text("allowed")].map((it) => Number(amount(it)));
   if (text("code") && !allowed) throw new Mistake(t("Enter the allowed amount for the service."));
   const service = { allowed, copay: 0, deductible: true, authorisation: true, excluded: false };
+  const billed = text("billed") === "EUR" ? "EUR" : "USD";
   return {
+    billed,
     terms: /** @type {const} */ ({
-      currency: "CARE",
+      currency: text("method") === "bank" ? billed : "CARE",
       deductible,
       coinsuranceBps: 100 * Number(text("share")),
       unscheduled: "charge",
@@ -108,29 +119,6 @@ function planIn({ text }) {
   };
 }
 
-/** @param {Session} me @param {Paper[]} plans */
-function enrolling(me, plans) {
-  const fields = [
-    choice(
-      t("Plan"),
-      "which",
-      plans.map((it, at) => [`${at}`, planName(me, it)]),
-    ),
-    patientField(me, t("Patient"), "id"),
-    faint(t("The patient must first give you access on their Bills page. Cover lasts one year from today.")),
-  ];
-  const unknown = explained(
-    "CR-CC-030",
-    t("This patient has not given you access yet. They can do so on their Bills page."),
-  );
-  return form(fields, t("Enrol"), async ({ text }) =>
-    enroll(me.person, plans[Number(text("which"))], await patientFrom(me, text("id"))).then(
-      (paper) => kept(me, paper),
-      unknown,
-    ),
-  );
-}
-
 /** @param {Session} me @param {Paper} paper */
 async function kept(me, paper) {
   savePlan(paper);
@@ -138,34 +126,48 @@ async function kept(me, paper) {
   go(t("The plan file was downloaded. It is confidential: send it only to the hospital."));
 }
 
-/** @param {Session} me @param {Paper[]} plans */
-function answering(me, plans) {
+/** @param {Session} me */
+function answering(me) {
   const asked = h("div", { class: "stack" });
   const read = form([fileField(t("Request file"), "request")], t("Open request"), async (typed) => {
-    filled(
-      asked,
-      readRequests(await fileText(typed, "request")).map((it) => requestOf(me, plans, it)),
-    );
+    filled(asked, await Promise.all(readRequests(await fileText(typed, "request")).map((it) => requestOf(me, it))));
   });
   return h("div", { class: "stack" }, read, asked);
 }
 
-/** @param {Session} me @param {Paper[]} plans @param {ReturnType<typeof readRequests>[0]} request */
-function requestOf(me, plans, request) {
-  const { enrolment } = request.asked.authorisation;
-  const member = plans
-    .flatMap((it) => Object.values(it.members))
-    .find((it) => it.enrolment.id === enrolment)?.enrolment;
-  const desk = member && deskOf(me, member.plan);
-  if (!member || !desk)
-    throw new Mistake(t("The patient in this request is not in any plan on this device. Import the latest plan file."));
-  const answer = (/** @type {"permit" | "deny"} */ decision) => () =>
-    desk.answer(request, decision).then(() => go(t("Your decision was recorded.")));
+/** The ledger's details of a request, and the plan that it is for. @param {Session} me @param {string} id */
+async function findRequest(me, id) {
+  for (const desk of desksOf(me)) {
+    const asked = await desk.contract.authorisation(id).catch(unlessAbsent);
+    const cover = asked && (await desk.members.list()).find((it) => it.id === asked.enrolment);
+    if (!cover) continue;
+    const details = (await authorisations(me.person, desk.paper, cover.member)).find(
+      (it) => it.authorisation.id === id,
+    );
+    if (details) return { desk, details };
+  }
+  throw new Mistake(t("The patient in this request is not in any plan on this device. Import the latest plan file."));
+}
+
+/** @param {Session} me @param {ReturnType<typeof readRequests>[0]} request */
+async function requestOf(me, request) {
+  const { desk, details } = await findRequest(me, request.asked.authorisation.id);
+  const answer = (/** @type {"permit" | "deny"} */ decision, limits = {}) =>
+    desk.answer(request, decision, limits).then(() => go(t("Your decision was recorded.")));
+  const until = details.until ?? Math.max(details.from ?? 0, today(me.person)) + AUTHORISED_DAYS;
+  const fields = [
+    field(t("Authorised until"), "until", { type: "date", value: dayText(until) }),
+    countField(t("Number of units"), "units", details.units ?? 1, 1, UNITS_MAX),
+  ];
   return [
     facts([
-      [t("Patient"), me.nameOf(member.member)],
+      [t("Patient"), me.nameOf(details.patient)],
       [t("Service"), serviceName(request.code)],
+      [t("First day"), datesOf(details.from)],
     ]),
-    actions(button(t("Authorise for 90 days"), answer("permit"), { main: true }), button(t("Deny"), answer("deny"))),
+    form(fields, t("Authorise service"), ({ text }) =>
+      answer("permit", { until: text("until"), units: Number(text("units")) }),
+    ),
+    actions(button(t("Deny"), () => answer("deny"))),
   ];
 }

@@ -2,11 +2,11 @@
 
 import { insurerAccess } from "../../bills/access.js";
 import { claimTable } from "../../bills/claims.js";
-import { statementForm } from "../../bills/statements.js";
 import { billsOf, instalmentsOf, isAgreed, totalOf } from "../../bills.js";
+import { benefitFacts } from "../../claims/explanation.js";
 import { h } from "../../dom.js";
 import { longTable } from "../../long-table.js";
-import { buttonLink, callout, empty, faint, panel, tag } from "../../parts.js";
+import { buttonLink, callout, deferred, empty, faint, panel, tag } from "../../parts.js";
 import { day, money, t } from "../../texts.js";
 import { told } from "../../trouble.js";
 
@@ -21,7 +21,6 @@ export async function page(me) {
     billsOf(me),
     insurerAccess(me).catch((error) => callout("warn", told(error))),
   ]);
-  const claims = found.bills.map((it) => it.claim);
   await me.lookUp(found.invoices.map((it) => it.payee));
   return {
     title: t("Bills"),
@@ -32,11 +31,18 @@ export async function page(me) {
       totalCard(totalOf(found, me.now())),
       found.invoices.length > 0 && invoiceCard(me, found.invoices),
       claimCard(me, found.bills),
-      claims.some((it) => it.outcome) && statementForm(me, claims),
+      panel({ icon: "shield", title: t("Insurance cover") }, deferred(cover(me, found))),
       found.plans.map((it) => planCard(me, it)),
       access,
     ],
   };
+}
+
+/** @param {Session} me @param {Bills} found */
+async function cover(me, { benefits, hasFailed }) {
+  const covers = await benefits();
+  if (covers.length) return covers.map((it) => benefitFacts(me, it));
+  return faint(hasFailed ? t("Not known") : t("No insurance cover is recorded for today."));
 }
 
 /** @param {ReturnType<typeof totalOf>} total */
@@ -77,17 +83,10 @@ function claimCard(me, bills) {
     );
   return panel(
     head,
-    bills.some((it) => it.claim.status === "adjudicated" && !it.statement) &&
-      callout(
-        undefined,
-        t(
-          "Your insurer may cover all, part or none of a processed claim. To see the amounts, ask your insurer for the statement and add it below.",
-        ),
-      ),
     claimTable(me, bills),
     faint(
       t(
-        "Amounts are in your plan's currency. Carecord cannot see what you pay the hospital directly. You can note such payments for yourself.",
+        "Open a bill to see each service. Carecord cannot see what you pay the hospital directly. You can note such payments for yourself.",
       ),
     ),
   );
@@ -107,6 +106,8 @@ function planCard(me, plan) {
       [money(it.amount, it.currency), it.isLate && plan.terms.lateFee > 0 && h("small", {}, t("Includes a late fee"))],
       it.paid ? tag(t("You paid on {day}", { day: day(it.paid) }), "good") : open(it.due),
     ]),
+    plan.terms.fee > 0 &&
+      faint(t("The instalments include a fee of {amount}.", { amount: money(plan.terms.fee, plan.terms.currency) })),
     plan.status !== "paid" &&
       faint(t("Payment plans cannot be accepted or paid in this portal. Contact your insurer.")),
   );

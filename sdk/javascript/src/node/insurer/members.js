@@ -7,6 +7,7 @@ export function membersOf(office) {
   const members = new Members(office.clerk, [...office.desks.keys()][0]);
   return {
     list: (...args) => office.patiently(() => members.list(...args)),
+    account: (...args) => office.patiently(() => members.account(...args)),
     enrol: (...args) => office.patiently(() => members.enrol(...args)),
     renew: (...args) => office.patiently(() => members.renew(...args)),
     changePlan: (...args) => office.patiently(() => members.changePlan(...args)),

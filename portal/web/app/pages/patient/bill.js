@@ -1,0 +1,43 @@
+// One claim, line by line: billed, insurer paid, you owe, and why.
+
+import { linesOf, owed, unreadable } from "../../bills/claims.js";
+import { billsOf } from "../../bills.js";
+import { claimName, isFinal, serviceNames } from "../../claim.js";
+import { claimFacts, historyCard, lineTable } from "../../claims/explanation.js";
+import { h } from "../../dom.js";
+import { actions, callout, card, faint, link } from "../../parts.js";
+import { t } from "../../texts.js";
+import { Mistake } from "../../trouble.js";
+
+/** @param {import("../../session.js").Session} me @param {string} id */
+export async function page(me, id) {
+  await me.learnNames();
+  const bill = (await billsOf(me)).bills.find((it) => it.claim.id === id);
+  if (!bill) throw new Mistake(t("The bill could not be opened."));
+  const [{ claim, explanation }, lines] = [bill, await linesOf(bill)];
+  const help = isFinal(bill)
+    ? t(
+        "You pay the deductible each benefit year before the insurer contributes. Coinsurance is your percentage of the rest. You do not owe amounts that are written off.",
+      )
+    : t("Your share appears here when the insurer has decided.");
+  return {
+    title: claimName(claim, explanation),
+    wide: true,
+    content: [
+      actions(link("#/insurance", t("All bills"))),
+      claimFacts(me, bill, explanation),
+      explanation
+        ? [
+            card(
+              t("Services"),
+              lineTable(explanation, { names: lines && serviceNames(lines), isOwn: true }),
+              !lines && faint(unreadable(bill)),
+              faint(help),
+            ),
+            isFinal(bill) && card(t("Left to pay"), h("div", { class: "long-table" }, owed(me, bill))),
+            historyCard(me, explanation),
+          ]
+        : callout("warn", t("The amounts of this claim are not available here. Ask the insurer for them.")),
+    ],
+  };
+}
