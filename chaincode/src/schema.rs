@@ -5,7 +5,8 @@ use serde_json::{Map, Value, json};
 use crate::camel_case;
 
 /// How documentation names a number's unit; the first that it has counts.
-const UNITS: [&str; 11] = [
+const UNITS: [&str; 12] = [
+    "microseconds since 1970",
     "milliseconds since 1970",
     "seconds since 1970",
     "days since 1970",

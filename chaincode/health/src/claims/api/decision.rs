@@ -122,7 +122,7 @@ json_object! {
         pub version: u32,
         /// Who is paid.
         pub payee: Id,
-        /// When the first version arrived, as Unix time in µs. Claims are decided in this order.
+        /// When the first version arrived, microseconds since 1970. Claims are decided in this order.
         pub received_micros: i64,
         /// Whether it needs `Decide`.
         pub waiting: bool,
