@@ -200,6 +200,10 @@ impl<'a> Tray<'a> {
     fn named(&mut self, claim: &Filed<'_>, line: usize, failure: Failure) -> Failure {
         let name = plain(&claim.name());
         self.leave(Some(line), format!("{name}: {} ({})", failure.cause(), failure.code()));
+        // An outage keeps its own place, which is the node that is down.
+        if failure.is_of_network() && failure.has_place() {
+            return failure;
+        }
         failure.at(format!("{}, line {line}: {name}", self.path.display()))
     }
 
