@@ -150,7 +150,7 @@ ClaimEntry = TypedDict("ClaimEntry", {
     "needsAdoption": bool,  # Whether its details must first be stored with `Adopt`.
     "payee": str,  # Who is paid.
     "provisional": NotRequired[str | None],  # Set while the decision is provisional. Pass it to the next `Decide`.
-    "receivedMicros": int,  # When the first version arrived, as Unix time in µs. Claims are decided in this order.
+    "receivedMicros": int,  # When the first version arrived, microseconds since 1970. Claims are decided in this order.
     "state": Literal["submitted", "pended", "adjudicated", "denied", "appealed", "reopened", "voided", "closed"],  # Its state.
     "unsettled": list[UnsettledPayee],  # The claim needs one `Pay` for each of these.
     "version": int,  # 1 for the original, and one more for each replacement.

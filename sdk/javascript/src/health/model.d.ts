@@ -2398,7 +2398,7 @@ export type WardCall = {
   args: string[];
   function: string;
 };
-export type Warning = "uncoveredLines" | "duplicateLines" | "originalMissing" | "payeeNotRegistered";
+export type Warning = "uncoveredLines" | "duplicateLines" | "originalMissing" | "numberInUse" | "payeeNotRegistered";
 export type YearUsage = {
   currency: string;
   deductible: number;
