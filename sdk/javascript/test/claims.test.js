@@ -1,8 +1,10 @@
 // Each side of a claim, from enrolment to the recovery of an overpayment.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
+import ts from "typescript";
 import {
   appealClaim,
   askAuthorisation,
@@ -227,6 +229,25 @@ test("a batch reports each claim, whatever happened to the others", async () => 
     (await authorisations(doctor, paper, member.id)).map((it) => [it.used, it.withdrawn > 0]),
     [[1, true]],
   );
+});
+
+test("the example reports a claim that fails, and pays the next", async (t) => {
+  const { member, paper, file } = await insured("example", { deductible: 0 });
+  await askAuthorisation(doctor, paper, member.id, "s|asked");
+  const { claim } = await file("1", one("asked", 100));
+  await file("2", one("plain", 1000));
+  const source = readFileSync(new URL("../examples/day.ts", import.meta.url), "utf8");
+  const program = ts.transpile(source, { module: "esnext", target: "esnext" });
+  writeFileSync(`${net.root}/day.mjs`, program.replace("carecord/insurer", import.meta.resolve("carecord/insurer")));
+  const args = ["day.mjs", net.dir, "insurer-clerk", net.file("example", JSON.stringify(paper))];
+  const worker = spawn(process.execPath, args, { cwd: net.root });
+  t.after(() => worker.kill());
+  let said = "";
+  for await (const chunk of worker.stderr) {
+    said += chunk;
+    if (said.includes("paid")) break;
+  }
+  assert.match(said, new RegExp(`${claim.id} failed.*paid 750`, "s"));
 });
 
 test("claims of an earlier release are adopted, counted, corrected and paid", async () => {
