@@ -85,6 +85,7 @@ await check(async (stage) => {
     wrong.push(...findings.filter((it) => !wrong.some((known) => known.startsWith(it))).map((it) => `${it} (${name})`));
     files.push(net.file(`${name}.html`, html));
   };
+  wrong.push(...policyFindings((await fetch(net.url)).headers.get("content-security-policy")));
   await firstDay(stage);
   await mishaps(stage);
   await days(stage);
@@ -93,7 +94,6 @@ await check(async (stage) => {
     encoding: "utf8",
   });
   if (vnu.status !== 0) wrong.push(`vnu: ${`${vnu.error ?? vnu.stderr}`.slice(0, 900)}`);
-  wrong.push(...policyFindings((await fetch(net.url)).headers.get("content-security-policy")));
   const [findings, score] = [wrong.length, await lowestScore(stage)];
   if (score < SCORE_MIN) wrong.push("Lighthouse gives too little");
   return `${new Set(files).size / 2} pages, wide and narrow: ${findings} findings; Lighthouse at least ${score}`;
