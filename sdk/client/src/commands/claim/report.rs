@@ -50,7 +50,9 @@ pub(super) fn print_batch<T>(
 /// The first failure of a batch, with the effect of the whole batch.
 pub(super) fn first_failure(failed: &[Failed], done: usize) -> Option<Failure> {
     let Failed { item, failure } = failed.first()?.clone();
-    let failure = if failure.has_place() { failure } else { failure.at(plain(&item)) };
+    // The place of an outage is the node that is down, which the caller adds.
+    let keeps_place = failure.has_place() || failure.is_of_network();
+    let failure = if keeps_place { failure } else { failure.at(plain(&item)) };
     let tracked = failed.iter().filter(|it| it.failure.effect_line().is_some());
     let effects = tracked.map(|it| it.failure.effect());
     Some(effects.chain((done > 0).then_some(Effect::Partial)).fold(failure, Failure::after))

@@ -201,7 +201,7 @@ impl<'a> Tray<'a> {
         let name = plain(&claim.name());
         self.leave(Some(line), format!("{name}: {} ({})", failure.cause(), failure.code()));
         // An outage keeps its own place, which is the node that is down.
-        if failure.is_of_network() && failure.has_place() {
+        if failure.is_of_network() || (failure.has_place() && !failure.is_refusal()) {
             return failure;
         }
         failure.at(format!("{}, line {line}: {name}", self.path.display()))
