@@ -19,7 +19,12 @@ export const nameField = (value, help) =>
 
 /** @param {Partial<Profile>} profile */
 export const profileFields = ({ name, birthDate }) => [
-  nameField(name, t("Only people you share your records with can see your name and date of birth.")),
+  nameField(
+    name,
+    t(
+      "People you share your records with or book a visit with can see your name and date of birth. So can an authorised clinician in an emergency.",
+    ),
+  ),
   field(t("Date of birth"), "birthDate", { type: "date", min: EARLIEST_BIRTH, value: birthDate }),
 ];
 

@@ -5,7 +5,8 @@ import { h } from "./dom.js";
 import { contextOf } from "./entries/kinds.js";
 import { button, choice, form, lines, person } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
-import { faint, link, row, tag } from "./parts.js";
+import { faint, row, tag } from "./parts.js";
+import { patientLabel } from "./patient-label.js";
 import { all, hex, jsonIn, list, object, sha256, text, textOf, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { day, isoDay, t } from "./texts.js";
@@ -84,9 +85,7 @@ export async function referralRows(me) {
   const rows = referrals.map(async (referral) => {
     const chart = records.filter((it) => it.owner === referral.grant.patient);
     const isOver = !chart.length || chart.some((it) => it.author === me.id && it.created > referral.at);
-    return referral.status === "accepted" && isOver
-      ? []
-      : [referralRow(me, referral, await requestOf(me, referral, chart))];
+    return referral.status === "accepted" && isOver ? [] : [await referralRow(me, referral, chart)];
   });
   return (await Promise.all(rows)).flat();
 }
@@ -104,8 +103,10 @@ async function requestOf(me, { from, grant }, chart) {
   return requests.find((it) => object(list(it.performer)[0]?.identifier).value === me.id);
 }
 
-/** @param {Session} me @param {Referral} referral @param {import("./sdk.js").Json} [request] */
-function referralRow(me, { from, grant, status, at }, request) {
+/** @param {Session} me @param {Referral} referral @param {Listed[]} chart */
+async function referralRow(me, referral, chart) {
+  const { from, grant, status, at } = referral;
+  const request = await requestOf(me, referral, chart);
   const { acceptReferral, endReferral } = me.contracts.consent;
   const isOffer = status === "offered";
   const unknown = isOffer
@@ -113,9 +114,7 @@ function referralRow(me, { from, grant, status, at }, request) {
     : t("No reason is available.");
   return row(
     [
-      isOffer && !request
-        ? h("strong", {}, t("New referral"))
-        : link(`#/patient/${grant.patient}`, me.nameOf(grant.patient)),
+      isOffer && !request ? h("strong", {}, t("New referral")) : await patientLabel(me, grant.patient, chart),
       request ? h("p", { class: "written", dir: "auto" }, text(list(request.reasonCode)[0]?.text)) : faint(unknown),
     ],
     [t("From {name}", { name: me.nameOf(from) }), day(at)],

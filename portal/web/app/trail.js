@@ -14,7 +14,8 @@ export function trailRow(me, entry, title) {
     decision === "deny"
       ? t("Someone entered a wrong passcode for a shared link")
       : t("Someone opened a record through a shared link");
-  const sentence = grants[0] === actor ? withLink : sentenceOf(entry, me.nameOf(actor, org));
+  const name = actor === entry.patient && actor !== me.id ? t("The patient") : me.nameOf(actor, org);
+  const sentence = grants[0] === actor ? withLink : sentenceOf(entry, name);
   const isAlarming = decision === "deny" || purpose === "ETREAT" || entry.act === "breakGlass";
   return row(
     [sentence, title && [": ", link(`#/record/${object}`, title)]],

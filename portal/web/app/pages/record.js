@@ -118,7 +118,9 @@ function owners(me, record) {
   const state =
     record.hidden || record.status !== "active"
       ? t("Only you can open it.")
-      : t("The people you share your chart with can open it.");
+      : t(
+          "The people you share your chart with can open it. So can an authorised clinician in an emergency, unless you have restricted emergency access.",
+        );
   const sharing =
     !record.hidden &&
     record.status === "active" &&
