@@ -5,6 +5,7 @@ use carecord_chaincode::json_object;
 use crate::{
     claims::terms::Terms,
     ids::{Commitment, Id, MspId},
+    token::{Amount, words::Currency},
     vocabulary::{ClaimStatus, Decision, Flag},
 };
 
@@ -147,5 +148,29 @@ json_object! {
         pub paid: Commitment,
         /// How many adjudications it stands after.
         pub count: u64,
+    }
+}
+
+json_object! {
+    /// A payment of an insurer to a practitioner for claims.
+    pub struct Remittance {
+        /// Its id.
+        pub id: Id,
+        /// The insurer.
+        pub insurer: MspId,
+        /// Who paid.
+        pub clerk: Id,
+        /// Who was paid.
+        pub practitioner: Id,
+        /// For what.
+        pub claims: Vec<Id>,
+        /// In which currency.
+        pub currency: Currency,
+        /// How much in all.
+        pub total: Amount,
+        /// The receipt, for money outside the ledger.
+        pub receipt: Option<Id>,
+        /// When, seconds since 1970.
+        pub at: i64,
     }
 }

@@ -4,7 +4,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     claims::{
-        Claim, Plan, compatibility,
+        Claim, Plan, Remittance, compatibility,
         events::{CLAIM_PAYMENT, ThingChange},
         keys,
         lookup::{claim_of, untaken},
@@ -12,7 +12,7 @@ use crate::{
         outcome::Outcome,
     },
     error,
-    ids::{Commitment, Id, MspId},
+    ids::{Commitment, Id},
     model::Subject,
     person, policy, records,
     token::{
@@ -36,30 +36,6 @@ json_object! {
         pub claims: Vec<Id>,
         /// The receipt of the payment, if the currency is none of the ledger.
         pub receipt: Option<Id>,
-    }
-}
-
-json_object! {
-    /// A payment of an insurer to a practitioner for claims.
-    pub struct Remittance {
-        /// Its id.
-        pub id: Id,
-        /// The insurer.
-        pub insurer: MspId,
-        /// Who paid.
-        pub clerk: Id,
-        /// Who was paid.
-        pub practitioner: Id,
-        /// For what.
-        pub claims: Vec<Id>,
-        /// In which currency.
-        pub currency: Currency,
-        /// How much in all.
-        pub total: Amount,
-        /// The receipt, for money outside the ledger.
-        pub receipt: Option<Id>,
-        /// When, seconds since 1970.
-        pub at: i64,
     }
 }
 

@@ -9,7 +9,7 @@ use crate::{
         header::Header,
         index, keys, lists,
         model::Claim,
-        remit::Remittance,
+        model::Remittance,
     },
     error,
     ids::Id,

@@ -5,7 +5,7 @@ use carecord_chaincode::json_object;
 use crate::{
     claims::{
         api::decision::{ClaimAmounts, ClaimState, LineReason},
-        remit::Remittance,
+        model::Remittance,
     },
     ids::{Id, MspId},
 };
