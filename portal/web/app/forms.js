@@ -91,7 +91,8 @@ export async function fileText(typed, name) {
 /** In minor units. Nothing is guessed of "1,000". @param {string} typed */
 export function amount(typed, decimals = 2) {
   const [, whole, cents = ""] = /^(\d{1,12})(?:[.,](\d+))?$/.exec(typed) ?? [];
-  if (!whole || cents.length > decimals) throw new Mistake(t("Enter an amount such as 12.50, without thousands separators."));
+  if (!whole || cents.length > decimals)
+    throw new Mistake(t("Enter an amount such as 12.50, without thousands separators."));
   return `${BigInt(whole + cents.padEnd(decimals, "0"))}`;
 }
 
