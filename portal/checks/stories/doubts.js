@@ -45,7 +45,7 @@ export async function doubts(stage) {
   await patient.go("#/health/medications");
   await doctor.contracts.records.retract(first.id);
   await patient.page.reload();
-  await patient.sees("No current medication is recorded.");
+  await patient.sees("No current medication is in the available records.");
 }
 
 async function marks(patient) {

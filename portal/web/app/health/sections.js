@@ -20,7 +20,10 @@ const SECTIONS = {
     const { current, forbidden, past, supplied } = medicationsOf(view.health.chart);
     return (
       view.health.chart.medications.length > 0 && [
-        card(t("Current medications"), wholeList(view, current, t("No current medication is recorded."))),
+        card(
+          t("Current medications"),
+          wholeList(view, current, t("No current medication is in the available records.")),
+        ),
         listCard(view, t("Do not take"), forbidden),
         foldedList(view, t("Stopped or completed"), past),
         foldedList(view, t("Dispensed or given"), supplied),
@@ -34,7 +37,7 @@ const SECTIONS = {
       view,
       view.health.chart.problems,
       t("Current conditions"),
-      t("No current condition is recorded."),
+      t("No current condition is in the available records."),
       t("Past conditions"),
     ),
   results: (view) => view.health.chart.results.length + view.health.chart.vitalSigns.length > 0 && allResults(view),

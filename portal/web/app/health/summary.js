@@ -40,13 +40,16 @@ export function summary(full, base) {
     ),
     topic(
       "medications",
-      wholeList(view, current, t("No current medication is recorded.")),
+      wholeList(view, current, t("No current medication is in the available records.")),
       mention(t("Dispensed or given"), supplied),
     ),
   ];
   const second = [
     optional("file", t("Advance directives"), chart.directives),
-    topic("conditions", wholeList(view, currentOf(chart.problems), t("No current condition is recorded."))),
+    topic(
+      "conditions",
+      wholeList(view, currentOf(chart.problems), t("No current condition is in the available records.")),
+    ),
     topic("results", recentResults(view, base ? RECENT_RESULTS : Number.POSITIVE_INFINITY)),
     optional("pulse", t("Implants and devices"), currentOf(chart.devices)),
   ];

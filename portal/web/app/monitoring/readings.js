@@ -17,10 +17,10 @@ export const BATCHES_AT_ONCE = 100;
 const BATCH_BYTES_MAX = 256 << 10;
 
 const GAPS = {
-  power: t("The device was switched off before this time."),
-  network: t("The device had no connection before this time."),
-  sensor: t("The sensor was not working before this time."),
-  "taken-off": t("The device was not worn before this time."),
+  power: t("The device was switched off during the gap just before this time."),
+  network: t("The device had no connection during the gap just before this time."),
+  sensor: t("The sensor was not working during the gap just before this time."),
+  "taken-off": t("The device was not worn during the gap just before this time."),
   clock: t("The device's clock was changed."),
 };
 
