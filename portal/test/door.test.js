@@ -125,7 +125,7 @@ test("another site can post nothing, and only people's calls are relayed", async
 test("verify takes the portal's own pages and names one that was changed on the way", async (t) => {
   assert.ok((await net.run("portal", "verify", url)).files > 50);
   const changed = await listening(t, async (request, response) => {
-    response.end((await (await fetch(url + request.url)).text()) + (request.url === "/app/device.js" ? " " : ""));
+    response.end((await (await fetch(url + request.url)).text()) + (request.url.includes("/app/device.js") ? " " : ""));
   });
   await assert.rejects(net.run("portal", "verify", changed), /program: \/app\/device.js"/);
 });

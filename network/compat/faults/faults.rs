@@ -167,9 +167,9 @@ pub const ALL: &[Fault] = &[
     },
     Fault {
         name: "consent not asked",
-        file: "claims/submit.rs",
-        function: "claimable",
-        right: "decide(&question, &grants).decision == Decision::Permit",
+        file: "claims/payment_consent.rs",
+        function: "may_read",
+        right: "decide(&question, &given).decision == Decision::Permit",
         wrong: "true",
         tests: &["claims::without_the_patients_consent"],
     },
