@@ -233,7 +233,12 @@ test("a summary loses nothing that has a general code, and calls nothing active 
 
 test("each read is in the trail, and none is answered from memory once the consent has ended", async () => {
   const [{ id }] = await found("AllergyIntolerance");
-  const opened = async () => (await all(alice.contracts.audit.listMine)).filter((it) => it.act === "open").length;
+  const opened = async () => {
+    // The doctor uses another peer. Once a transaction of Alice's is committed, her peer has caught up.
+    await alice.noted("records:Browse", alice.id, "PATRQT");
+    return (await all(alice.contracts.audit.listMine)).filter((it) => it.act === "open" && it.actor !== alice.id)
+      .length;
+  };
   const was = await opened();
   for (const _ of [1, 2]) assert.equal((await call(`AllergyIntolerance/${id}`)).status, 200);
   assert.equal(await opened(), was + 2);
