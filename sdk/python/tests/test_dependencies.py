@@ -4,7 +4,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-TERMINAL = {"anstream", "anstyle", "clap", "comfy-table", "console", "indicatif", "terminal_size"}
+TERMINAL = {"anstream", "anstyle", "clap", "comfy-table", "console", "indicatif", "nu-ansi-term", "terminal_size"}
 
 
 def dependencies(package: str) -> set[str]:
