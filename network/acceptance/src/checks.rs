@@ -48,6 +48,7 @@ mod log_after_restart;
 mod main_job;
 mod manual;
 mod onboarding;
+mod operations;
 mod operator_mistakes;
 mod orderer_faults;
 mod osnadmin;
@@ -145,6 +146,7 @@ pub(super) fn all() -> Vec<Check> {
         chart::CHECKS,
         chart_growth::CHECKS,
         claims::CHECKS,
+        operations::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];
