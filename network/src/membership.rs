@@ -4,13 +4,12 @@ use carecord_ca::client::{Client, ClientError, Credential, EnrollOptions, MspNam
 use carecord_ca::client::{read_msp, write_msp};
 
 use crate::bringup::{ca_registrar, now_unix_s};
+use crate::certificates::Certificate;
 use crate::codes::Code;
 use crate::error::{Exit, Failure, Outcome};
 use crate::node::ca::failure;
 use crate::state::{NetworkFile, NodeEntry, read_credential, read_text};
 
-/// A registrar's certificate that ends sooner than this is replaced before it is used.
-const FRESH_S: i64 = 7 * 86_400;
 /// Fabric-CA's number for a proof that does not hold.
 const AUTHENTICATION: u64 = 20;
 
@@ -33,8 +32,12 @@ pub fn client(node: &NodeEntry) -> Outcome<Client> {
 /// The first registrar of the CA `node`, enrolled when it is first needed and again before its certificate ends.
 pub fn registrar(node: &NodeEntry) -> Outcome<Credential> {
     let folder = ca_registrar::msp(node.here()?);
+    // Nodes and commands share the directory, whose certificate and key are not replaced in one step.
+    let _lock =
+        std::fs::File::open(ca_registrar::secret(node)).and_then(|file| file.lock().map(|()| file));
     if let Ok(credential) = read_msp(&folder)
-        && credential.expires_at().is_ok_and(|end| end > now_unix_s() + FRESH_S)
+        && let Some(own) = Certificate::of_pem(credential.certificate_pem.as_bytes()).first()
+        && now_unix_s() < crate::renewal::renews_at(own)
     {
         return Ok(credential);
     }

@@ -4,29 +4,37 @@
 
 mod issuer;
 mod revocation;
+mod shared;
+mod tls;
 
 use std::fs::OpenOptions;
-use std::net::{SocketAddr, TcpStream};
+use std::net::SocketAddr;
 use std::os::unix::process::CommandExt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use carecord_comm::{ClientAuth, ServerTls, TlsIdentity};
-use carecord_monitoring::operations::{TlsSource, serve_within};
-use carecord_portal::{CONNECTIONS, Config, Portal, Tls};
+use carecord_monitoring::Registry;
+use carecord_monitoring::operations::{Probe, serve_within};
+use carecord_portal::standby::Active;
+use carecord_portal::{CONNECTIONS, Config, Portal};
 
 use crate::bringup;
+use crate::catch_up::CatchUp;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::process::{Process, SUPERVISOR};
-use crate::session::unusable;
-use crate::state::{NetworkDir, NetworkFile, read_credential};
+use crate::process::Process;
+use crate::services::Service;
+use crate::state::{NetworkDir, NetworkFile, read_text, replace_secret};
+use crate::supervisor;
 
 pub(crate) use revocation::PortalAccount;
 
 const CONFIG_FILE: &str = "portal.toml";
 const PATIENCE: Duration = Duration::from_secs(10);
+/// A supervisor may wait before it restarts a process.
+const RESTART_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL: Duration = Duration::from_millis(10);
 /// Connections that wait to be accepted.
 const BACKLOG: u32 = 4_096;
@@ -77,6 +85,26 @@ impl Home {
         Ok(home)
     }
 
+    /// Adds the portal or reconfigures it, with a copy of the configuration file `source`.
+    pub(crate) fn install(
+        (dir, file): (&NetworkDir, &NetworkFile),
+        organisation: &str,
+        source: &Path,
+    ) -> Outcome<Self> {
+        file.registrar(organisation)?;
+        let config = Config::load(source)?;
+        file.channel(Some(&config.channel))?;
+        if config.organisation != organisation {
+            let cause = format!("this configures the portal of {}", config.organisation);
+            return Err(Failure::new(Code::NodeConfig, cause)
+                .at(source.display())
+                .hint(format!("set organisation = {organisation:?}")));
+        }
+        let home = Self { dir: dir.clone(), organisation: organisation.to_owned() };
+        replace_secret(&home.config_file(), read_text(source)?.as_bytes())?;
+        Ok(home)
+    }
+
     /// Where it lies.
     pub fn path(&self) -> PathBuf {
         self.dir.root().join("portals").join(&self.organisation)
@@ -84,7 +112,11 @@ impl Home {
 
     /// What its operator has said.
     pub fn config(&self) -> Outcome<Config> {
-        Config::load(&self.config_file())
+        let config = Config::load(&self.config_file())?;
+        match self.instance()?.and_then(|it| it.listen) {
+            Some(listen) => config.listening_on(listen),
+            None => Ok(config),
+        }
     }
 
     /// Starts its process, unless that runs, and waits until it listens.
@@ -99,9 +131,10 @@ impl Home {
         let said_before = std::fs::read_to_string(&log).map_or(0, |said| said.len());
         let (mut child, deadline) =
             (self.spawn().map_err(|it| Failure::file(&log, &it))?, Instant::now() + PATIENCE);
-        Process::running(child.id()).map(|process| process.write(&self.pid_file())).transpose()?;
-        while TcpStream::connect(listen).is_err() {
+        while !self.runs() {
             if child.try_wait().is_ok_and(|it| it.is_some()) || Instant::now() > deadline {
+                // A restored portal may still be catching up, and commands must be able to stop it.
+                Process::running(child.id()).map(|it| it.write(&self.pid_file())).transpose()?;
                 let said = std::fs::read_to_string(&log).unwrap_or_default();
                 let failure = Failure::read(said.get(said_before..).unwrap_or_default());
                 return Err(failure.unwrap_or_else(|| {
@@ -113,13 +146,44 @@ impl Home {
         Ok(())
     }
 
-    /// Whether its process runs.
+    /// Whether its process runs. A portal writes its pid file once it listens, or waits as a standby.
     pub fn runs(&self) -> bool {
         self.process().is_some()
     }
 
-    /// Ends its process.
+    /// Like [`Self::start`], but a supervised portal is left to its supervisor.
+    pub(crate) fn ensure_running(&self) -> Outcome<()> {
+        if supervisor::manages(&self.pid_file()) {
+            self.wait_for_supervisor()
+        } else {
+            self.start()
+        }
+    }
+
+    /// Replaces its process, through its supervisor if it has one.
+    pub(crate) fn restart(&self) -> Outcome<()> {
+        self.config()?;
+        let is_supervised = supervisor::manages(&self.pid_file());
+        self.process().map(|process| process.stop("portal", PATIENCE)).transpose()?;
+        if is_supervised { self.wait_for_supervisor() } else { self.start() }
+    }
+
+    fn wait_for_supervisor(&self) -> Outcome<()> {
+        let deadline = Instant::now() + RESTART_TIMEOUT;
+        while !self.runs() {
+            if Instant::now() > deadline {
+                return Err(supervisor::not_restarted(&self.unit()).at("the portal"));
+            }
+            std::thread::sleep(POLL);
+        }
+        Ok(())
+    }
+
+    /// Ends its process, unless a supervisor would restart it.
     pub fn stop(&self) -> Outcome<()> {
+        if supervisor::would_restart(&self.pid_file()) {
+            return Err(supervisor::cannot_stop(&self.unit()).at("the portal"));
+        }
         self.process().map(|process| process.stop("portal", PATIENCE)).transpose()?;
         Process::forget(&self.pid_file());
         Ok(())
@@ -127,14 +191,65 @@ impl Home {
 
     /// Serves for as long as this process lives.
     pub async fn serve(&self) -> Outcome<()> {
+        self.serve_observed(&Registry::new(), None).await
+    }
+
+    /// The same, with the metrics of `registry` at the address `operations`.
+    pub(crate) async fn serve_observed(
+        &self,
+        registry: &Registry,
+        operations: Option<SocketAddr>,
+    ) -> Outcome<()> {
+        if self.is_shared() {
+            return Box::pin(self.serve_shared(registry, operations)).await;
+        }
+        self.listen(registry, None, |probe| self.announce(registry, operations, probe)).await
+    }
+
+    /// Opens the directory and serves. Calls `ready` with the health check once it listens.
+    async fn listen(
+        &self,
+        registry: &Registry,
+        active: Option<&Arc<Active>>,
+        ready: impl FnOnce(Probe) -> Outcome<()>,
+    ) -> Outcome<()> {
         let config = self.config()?;
-        let (listen, tls) = (config.listen, config.tls.as_ref().map(shown).transpose()?);
+        let (listen, tls) = (config.listen, config.tls.as_ref().map(tls::shown).transpose()?);
+        CatchUp::new(&self.config_file())?.portal(&self.dir, &self.organisation).await;
         let issuer = issuer::Issuer::new(&config);
         let portal = Portal::open(self.dir.root(), &self.path(), config, issuer)?;
         let listener =
             listener(listen).map_err(|error| Failure::new(Code::NodeConfig, error).at(listen))?;
+        let (routes, probe) = portal.observed_routes(registry);
+        let ((https, tls), file) = (tls.unzip(), self.dir.read()?);
+        let users = [file.admin(&self.organisation)?, file.registrar(&self.organisation)?];
+        crate::services::expiry::report(registry, users.map(Clone::clone).into(), https);
+        let routes = match active {
+            Some(active) => active.fence(routes),
+            None => routes,
+        };
+        ready(probe)?;
         tracing::info!(%listen, "portal serves");
-        serve_within(CONNECTIONS, listener, tls, portal.routes()).await;
+        serve_within(CONNECTIONS, listener, tls, routes).await;
+        Ok(())
+    }
+
+    /// Makes this process known to monitoring, to commands and to its supervisor.
+    fn announce(
+        &self,
+        registry: &Registry,
+        operations: Option<SocketAddr>,
+        probe: Probe,
+    ) -> Outcome<()> {
+        registry.tell_disk(&self.path());
+        let service = Service::portal(&self.dir, &self.organisation);
+        match service.operations(operations, registry, probe) {
+            Ok(serving) => drop(tokio::spawn(serving)),
+            Err(failure) if operations.is_some() => return Err(failure),
+            Err(failure) => tracing::warn!(%failure, "running without monitoring"),
+        }
+        supervisor::record(&self.pid_file());
+        supervisor::notify_ready();
         Ok(())
     }
 
@@ -144,7 +259,8 @@ impl Home {
         Command::new(std::env::current_exe()?)
             .args(["portal", "run", &self.organisation, "--dir"])
             .arg(self.dir.root())
-            .env_remove(SUPERVISOR)
+            .env_remove(supervisor::NOTIFY_SOCKET)
+            .env_remove(supervisor::SUPERVISED)
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
@@ -160,8 +276,15 @@ impl Home {
         self.path().join(CONFIG_FILE)
     }
 
-    fn pid_file(&self) -> PathBuf {
-        self.path().join("pid")
+    fn unit(&self) -> String {
+        format!("carecord-portal@{}", self.organisation)
+    }
+
+    pub(crate) fn pid_file(&self) -> PathBuf {
+        match self.is_shared() {
+            true => Service::portal(&self.dir, &self.organisation).pid_file(),
+            false => self.path().join("pid"),
+        }
     }
 
     fn log_file(&self) -> PathBuf {
@@ -187,11 +310,4 @@ fn listener(address: SocketAddr) -> std::io::Result<tokio::net::TcpListener> {
     socket.set_reuseaddr(true)?;
     socket.bind(address)?;
     socket.listen(BACKLOG)
-}
-
-fn shown(Tls { certificate, key }: &Tls) -> Outcome<TlsSource> {
-    let identity = TlsIdentity::from_pem(&read_credential(certificate)?, &read_credential(key)?);
-    let tls =
-        identity.and_then(|identity| ServerTls::http::<&[u8]>(identity, ClientAuth::Off, &[]));
-    Ok(tls.map_err(|error| unusable(certificate, error))?.source())
 }

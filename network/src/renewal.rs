@@ -8,18 +8,29 @@
 //! At each step the files and the configuration in force fit together, so a node may start again at any moment, and a run
 //! that was cut short is begun anew.
 //!
-//! Place in the flow: `carecord cert renew`.
+//! Automatic renewal keeps all keys, so it only replaces certificate files: see [`due`].
+//!
+//! Place in the flow: `carecord cert renew`, and a thread in every node.
 
 mod at_ca;
 mod authority;
+pub(crate) mod automatic;
 mod consenter;
 mod files;
+mod holder;
 mod host;
+mod issuers;
 mod issuing;
+mod leaf;
+mod pass;
 mod person;
 mod replaced;
 mod revoked;
+mod schedule;
+mod settings;
 mod taken;
+#[cfg(test)]
+mod tests;
 
 use carecord_ca::Organisation;
 use carecord_ca::layout::{MemberFolder, OrganisationFolder};
@@ -35,12 +46,20 @@ use crate::state::NodeEntry;
 use crate::topology::OrganisationRole;
 
 pub use consenter::exchange;
+pub(crate) use consenter::{
+    administrators as ordering_administrators, healthy as wait_for_orderers,
+};
 pub use files::signing;
+pub use holder::Holder;
 pub use host::propose;
 pub use issuing::Issuer;
+pub use pass::{due, lock};
+pub(crate) use pass::{is_on, revocation_lists};
 pub use person::user;
 pub use replaced::is_replaced;
 pub use revoked::{Revoked, revoke};
+pub use schedule::renews_at;
+pub(crate) use settings::Settings;
 
 /// Days that a renewed certificate holds, as one of bring-up.
 pub const DAYS: u32 = 365;
@@ -115,7 +134,7 @@ pub fn organisation(session: &Session, name: &str) -> Outcome<(OrganisationFolde
 }
 
 /// The folder of an organisation; what lies in it was not looked at.
-fn folder_of(session: &Session, name: &str) -> Outcome<OrganisationFolder> {
+pub(crate) fn folder_of(session: &Session, name: &str) -> Outcome<OrganisationFolder> {
     let entry = session.file().organisation(name)?;
     let role = match entry.role.as_str() {
         ORDERER => OrganisationRole::Orderer,
@@ -137,5 +156,8 @@ fn hosts(node: &NodeEntry) -> Outcome<Vec<String>> {
 }
 
 fn failed(error: carecord_ca::Error) -> Failure {
+    if crate::hsm::is_cause(&error) {
+        return crate::hsm::failure(error);
+    }
     Failure::new(Code::Renew, error)
 }

@@ -9,7 +9,7 @@ use super::in_runtime;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::founding::{self, Member};
-use crate::output::table;
+use crate::output::{Output, table};
 use crate::session::Session;
 use crate::state::{NetworkFile, UserEntry};
 use crate::{configuring, members};
@@ -37,10 +37,15 @@ impl Host {
 }
 
 /// Runs a command. Before it, a host learns who the members are; if it fails for want of orderers, it says who is missing.
-pub(super) fn around(host: Option<Host>, command: impl FnOnce() -> Outcome<()>) -> Outcome<()> {
+pub(super) fn around(
+    host: Option<Host>,
+    output: Output,
+    command: impl FnOnce() -> Outcome<()>,
+) -> Outcome<()> {
     let Some(session) = host.as_ref().and_then(Host::open) else { return command() };
     in_runtime(async {
         configuring::follow(&session).await;
+        crate::renewal::automatic::start_in_command(&session, output).await;
         Ok(())
     })?;
     command().map_err(|failure| {

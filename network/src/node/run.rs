@@ -12,6 +12,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use super::config::NodeConfig;
 use super::operations::Observed;
 use super::{ca, lost, orderer, peer};
+use crate::catch_up::CatchUp;
 use crate::chaincodes;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -45,15 +46,18 @@ pub fn run_with(
     built_in: impl FnOnce() -> Vec<Arc<dyn Chaincode>>,
 ) -> Outcome<()> {
     let config = NodeConfig::load(path)?;
-    let observed = Observed::new(&config)?;
+    let observed = Observed::new(&config, path)?;
+    super::started::begin(&config, path);
     let config = if kind == Kind::Orderer { lost::forget(config)? } else { config };
     carecord_comm::Introduction::tell_version(crate::version::text());
     let runtime = runtime(config.threads)
         .map_err(|error| Failure::new(Code::NodeConfig, error).at(path.display()))?;
+    crate::renewal::automatic::start_in_node(path);
+    let catch_up = CatchUp::new(path)?;
     let ended = runtime.block_on(match kind {
-        Kind::Orderer => orderer::run(&config, &observed).boxed_local(),
-        Kind::Peer => peer::run(&config, &observed, built_in()).boxed_local(),
-        Kind::Ca => ca::run(&config, &observed).boxed_local(),
+        Kind::Orderer => catch_up.orderer(&config).then(|()| orderer::run(&config, &observed)).boxed_local(),
+        Kind::Peer => peer::run(&config, &observed, built_in(), &catch_up).boxed_local(),
+        Kind::Ca => ca::run(&config, &observed, &catch_up).boxed_local(),
     });
     drop(runtime);
     logging::tend();

@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use carecord_ca::client::Registration;
 use carecord_ca::client::{Client, ClientError, Credential, EnrollOptions, Enrollment, KeptKey};
-use carecord_ca::{Attribute, Issued, make_secret};
+use carecord_ca::{Attribute, Issued, NodeRole, make_secret};
 
 use super::failed;
+use super::leaf::Leaf;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::membership::{ca_of, client, registrar, said};
@@ -25,6 +26,8 @@ const TLS: &str = "tls";
 const ONCE: i64 = 1;
 /// Every number of enrolments, for an identity that has used its own up.
 const ANY: i64 = -1;
+/// Prefix of the attributes that a CA sets by itself.
+const RESERVED: &str = "hf.";
 
 /// Who wants certificates, as the CA knows them or shall know them.
 pub(super) struct Asked {
@@ -40,6 +43,10 @@ pub(super) struct Asked {
     pub(super) hosts: Vec<String>,
     /// Whether the signing key stays.
     pub(super) keep_key: bool,
+    /// The new signing key, if it was generated in a token.
+    pub(super) token_key: Option<KeptKey>,
+    /// The TLS key, if it stays.
+    pub(super) tls_key: Option<KeptKey>,
 }
 
 /// The CA of `organisation`, if it runs.
@@ -95,15 +102,38 @@ pub(super) async fn apart<T: Send + 'static>(
 // === impl Asked ===
 
 impl Asked {
+    /// The holder of a signing certificate as that describes them. The signing key stays.
+    pub(super) fn like(signing: &Leaf) -> Outcome<Self> {
+        let kinds = [NodeRole::Client, NodeRole::Admin, NodeRole::Peer, NodeRole::Orderer]
+            .map(NodeRole::ou);
+        let kind = signing.certificate.units.iter().find(|unit| kinds.contains(&unit.as_str()));
+        let attributes = signing.attributes().unwrap_or_default();
+        let own = attributes.iter().filter(|(name, _)| !name.starts_with(RESERVED));
+        Ok(Self {
+            id: signing.certificate.common_name.clone(),
+            kind: kind.cloned().unwrap_or_else(|| NodeRole::Client.ou().to_owned()),
+            attributes: own
+                .map(|(name, value)| Attribute { ecert: true, ..Attribute::new(name, value) })
+                .collect(),
+            current: Some(signing.credential()?),
+            hosts: Vec::new(),
+            keep_key: true,
+            token_key: None,
+            tls_key: None,
+        })
+    }
+
     /// A signing certificate and one for TLS.
     pub(super) fn both(&self, ca: &NodeEntry) -> Outcome<(Issued, Issued)> {
         let client = client(ca)?;
-        let signing = match self.again(&client)? {
-            Some(enrolled) => enrolled,
-            None => self.first(&client, &registrar(ca)?, &self.signing())?,
-        };
+        let signing = self.enrol(&client, ca)?;
         let tls = client.reenroll(&signing.credential, &self.tls()).map_err(said)?;
         Ok((issued(signing), issued(tls)))
+    }
+
+    /// One for signing alone.
+    pub(super) fn signing_only(&self, ca: &NodeEntry) -> Outcome<Issued> {
+        self.enrol(&client(ca)?, ca).map(issued)
     }
 
     /// One for TLS alone.
@@ -114,22 +144,23 @@ impl Asked {
     fn signing(&self) -> EnrollOptions {
         let kept = self.current.as_ref().filter(|_| self.keep_key);
         let keep = kept.map(|current| KeptKey(current.key_pem.clone()));
-        EnrollOptions { keep, ..EnrollOptions::default() }
+        EnrollOptions { keep: keep.or_else(|| self.token_key.clone()), ..EnrollOptions::default() }
     }
 
     fn tls(&self) -> EnrollOptions {
         let (profile, hosts) = (Some(TLS.to_owned()), self.hosts.clone());
-        EnrollOptions { profile, hosts, ..EnrollOptions::default() }
+        EnrollOptions { profile, hosts, keep: self.tls_key.clone(), ..EnrollOptions::default() }
     }
 
-    /// By the certificate in force; nothing if the CA does not take it.
-    fn again(&self, client: &Client) -> Outcome<Option<Enrollment>> {
-        let Some(current) = &self.current else { return Ok(None) };
-        match client.reenroll(current, &self.signing()) {
-            Ok(enrolled) => Ok(Some(enrolled)),
-            Err(ClientError::Refused { status: 401, .. }) => Ok(None),
-            Err(error) => Err(said(error)),
+    /// By the certificate in force. If the CA does not accept it, by the registrar, whom only the CA's host has.
+    fn enrol(&self, client: &Client, ca: &NodeEntry) -> Outcome<Enrollment> {
+        if let Some(current) = &self.current {
+            match client.reenroll(current, &self.signing()) {
+                Err(ClientError::Refused { status: 401, .. }) if ca.is_here() => {}
+                answer => return answer.map_err(said),
+            }
         }
+        self.first(client, &registrar(ca)?, &self.signing())
     }
 
     /// By a secret that the registrar gives. Who is registered already, by a run that was cut short or before a

@@ -11,6 +11,20 @@ use crate::state::NodeEntry;
 /// What the service is registered as: a unit that no MSP gives a role to.
 const KIND: &str = "ca-server";
 
+/// The service as its own CA knows it.
+pub(super) fn asked(node: &NodeEntry) -> Outcome<Asked> {
+    Ok(Asked {
+        id: node.tls_server_name.clone(),
+        kind: KIND.to_owned(),
+        attributes: Vec::new(),
+        current: None,
+        hosts: hosts(node)?,
+        keep_key: false,
+        token_key: None,
+        tls_key: None,
+    })
+}
+
 /// Gives the service another TLS certificate: its own, if it runs, else one made with the CA's keys.
 pub(super) async fn renew(
     session: &Session,
@@ -21,14 +35,7 @@ pub(super) async fn renew(
     let (issued, from) = match at_ca::running(session, &node.organisation) {
         Some(ca) => {
             at_ca::refuse_days(&ca, &node.name, days)?;
-            let asked = Asked {
-                id: node.tls_server_name.clone(),
-                kind: KIND.to_owned(),
-                attributes: Vec::new(),
-                current: None,
-                hosts: hosts(node)?,
-                keep_key: false,
-            };
+            let asked = asked(node)?;
             (at_ca::apart(move || asked.tls_only(&ca)).await?, Issuer::Ca)
         }
         None => {

@@ -124,7 +124,10 @@ async fn votes(
 }
 
 /// Administrators of the organisations that order the channel: they decide who orders.
-fn administrators<'a>(session: &'a Session, channel: &ChannelEntry) -> Outcome<Vec<&'a UserEntry>> {
+pub(crate) fn administrators<'a>(
+    session: &'a Session,
+    channel: &ChannelEntry,
+) -> Outcome<Vec<&'a UserEntry>> {
     let mut organisations: Vec<&str> = Vec::new();
     for name in &channel.orderers {
         let organisation = session.file().node(name)?.organisation.as_str();
@@ -183,7 +186,7 @@ fn consensus(root: &mut ConfigGroup) -> Outcome<&mut ConfigValue> {
 
 /// Waits until the channel has a leader that reaches all its orderers, so that the next one may be touched. Followers talk to
 /// each other only when they elect, so what they reach says nothing.
-async fn healthy(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
+pub(crate) async fn healthy(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
     let wanted = channel.orderers.len() as f64;
     let gauge = |node: &NodeEntry, name: &str| taken::gauge(node, name, &channel.name);
     let deadline = Instant::now() + PATIENCE;

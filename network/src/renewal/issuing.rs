@@ -1,15 +1,17 @@
 //! Who issues a node's new certificates: the organisation's CA, so that they stand in its log, or whoever has its keys.
 
 use carecord_ca::client::{Credential, read_msp};
-use carecord_ca::layout::MemberFolder;
+use carecord_ca::layout::{MemberFolder, OrganisationFolder};
 use carecord_ca::{Issued, NodeRole, Validity};
 use carecord_msp::SigningIdentity;
+use carecord_msp::keystore::pkcs11::Token;
 
 use super::at_ca::{self, Asked};
 use super::{ORDERER, failed, folder_of, hosts, organisation};
 use crate::certificates::Certificate;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
+use crate::hsm;
 use crate::session::Session;
 use crate::state::NodeEntry;
 
@@ -54,6 +56,7 @@ pub(super) async fn of(
         return with_keys(session, node, &hosts, days.unwrap_or(super::DAYS));
     };
     at_ca::refuse_days(&ca, &node.name, days)?;
+    let token = token_for(&folder, &member)?;
     let asked = Asked {
         id: member.full_name().to_owned(),
         kind: role_of(node).ou().to_owned(),
@@ -61,6 +64,8 @@ pub(super) async fn of(
         current: read_msp(&member.msp()).ok().filter(|pair| is_own(pair, &member)),
         hosts,
         keep_key: false,
+        token_key: token.map(|it| hsm::generate(&it, member.full_name())).transpose()?,
+        tls_key: None,
     };
     let (signing, tls) = at_ca::apart(move || asked.both(&ca)).await?;
     Ok((member, New { signing, tls, from: Issuer::Ca }))
@@ -73,6 +78,13 @@ fn is_own(pair: &Credential, member: &MemberFolder) -> bool {
         && Certificate::of_pem(certificate)
             .first()
             .is_some_and(|it| it.common_name == member.full_name())
+}
+
+/// A node's new key is generated in the token of its current key, or else in that of its CA.
+fn token_for(folder: &OrganisationFolder, member: &MemberFolder) -> Outcome<Option<Token>> {
+    let [ca, _] = folder.root_keys();
+    let uri = hsm::uri_in(&member.key()).or_else(|| hsm::uri_in(&ca.active));
+    hsm::token_for(uri.as_deref().as_slice())
 }
 
 fn role_of(node: &NodeEntry) -> NodeRole {
@@ -88,7 +100,9 @@ fn with_keys(
     let (folder, authority) = organisation(session, &node.organisation)?;
     let member = folder.node(&node.name).map_err(failed)?;
     let validity = Validity::days_from(now_unix_s(), days);
-    let signing = authority.node(member.full_name(), role_of(node), validity).map_err(failed)?;
+    let token = token_for(&folder, &member)?;
+    let signing = authority.node_in(token.as_ref(), member.full_name(), role_of(node), validity);
+    let signing = signing.map_err(failed)?;
     let tls = authority.tls(member.full_name(), hosts, validity).map_err(failed)?;
     Ok((member, New { signing, tls, from: Issuer::Keys }))
 }

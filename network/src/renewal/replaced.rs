@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::leaf::Leaf;
 use crate::certificates::{self, Certificate};
 use crate::error::{Failure, Outcome};
 use crate::state::{UserEntry, read_credential, replace_file};
@@ -10,8 +11,8 @@ use crate::state::{UserEntry, read_credential, replace_file};
 /// Folder beside the MSP; an MSP that is loaded does not look at it.
 const FOLDER: &str = "replaced";
 
-fn folder(user: &UserEntry) -> PathBuf {
-    let home = user.certificate_file.ancestors().nth(3);
+fn folder(certificate_file: &Path) -> PathBuf {
+    let home = certificate_file.ancestors().nth(3);
     home.map(|home| home.join(FOLDER)).unwrap_or_else(|| FOLDER.into())
 }
 
@@ -21,15 +22,16 @@ pub fn is_replaced(path: &Path) -> bool {
 }
 
 /// Keeps the certificate that is about to be replaced.
-pub(super) fn keep(user: &UserEntry, certificate: &Certificate, pem: &str) -> Outcome<()> {
-    replace_file(&folder(user).join(format!("{}.pem", certificate.fingerprint)), pem.as_bytes())
+pub(super) fn keep(leaf: &Leaf) -> Outcome<()> {
+    let name = format!("{}.pem", leaf.certificate.fingerprint);
+    replace_file(&folder(&leaf.slot.certificate).join(name), leaf.pem.as_bytes())
 }
 
 /// Every signing certificate that the person has, as far as this folder knows: the one in force first.
 pub(super) fn certificates_of(user: &UserEntry) -> Outcome<Vec<Certificate>> {
     let text = read_credential(&user.certificate_file)?;
     let mut found: Vec<_> = Certificate::of_pem(&text).into_iter().take(1).collect();
-    let folder = folder(user);
+    let folder = folder(&user.certificate_file);
     match certificates::below(&folder) {
         Ok(older) => found.extend(older.into_iter().map(|(_, one)| one)),
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}

@@ -45,8 +45,13 @@ impl Links {
                 .chain(msp.tls_intermediate_certs())
                 .map(|root| root.to_vec())
         });
-        if let Err(error) = self.own.trust(channel, roots.collect()) {
-            tracing::error!(channel, %error, "TLS roots of the channel were not taken over");
+        match self.own.trust(channel, roots.collect()) {
+            // A cached connection would reconnect with the previous roots.
+            Ok(true) => self.forget(),
+            Ok(false) => {}
+            Err(error) => {
+                tracing::error!(channel, %error, "TLS roots of the channel were not taken over");
+            }
         }
     }
 

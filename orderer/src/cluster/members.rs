@@ -4,6 +4,7 @@ use carecord_consensus::NodeId;
 use carecord_proto::common::Block;
 use carecord_proto::etcdraft;
 
+use super::certificate;
 use crate::Error;
 
 /// One consenter, as the channel's configuration names it.
@@ -14,6 +15,8 @@ pub(crate) struct Member {
     pub(crate) address: String,
     /// The certificate it shows when it dials, DER.
     client_certificate: Vec<u8>,
+    /// The public key of that certificate.
+    client_key: Vec<u8>,
     /// The certificate it shows when it is dialled, DER.
     server_certificate: Vec<u8>,
 }
@@ -53,9 +56,12 @@ impl Members {
         Self::new(consenters, &ids)
     }
 
-    /// The consenter that shows this certificate when it dials.
+    /// The consenter that shows this certificate when it dials: the configured one, or a renewed one for the same key.
     pub(crate) fn by_certificate(&self, der: &[u8]) -> Option<&Member> {
-        self.all().find(|member| member.client_certificate == der)
+        self.all().find(|member| member.client_certificate == der).or_else(|| {
+            let key = certificate::public_key(der);
+            self.all().find(|member| member.client_key == key)
+        })
     }
 
     /// The consenter that this node is, known by a TLS certificate of its own.
@@ -109,14 +115,10 @@ impl FromIterator<Member> for Members {
 // === impl Member ===
 
 impl Member {
-    /// When the first of its certificates expires, in seconds since 1970.
+    /// When the first of its configured certificates expires, in seconds since 1970.
     pub(crate) fn certificate_expires_at(&self) -> Option<i64> {
         let both = [&self.client_certificate, &self.server_certificate];
-        let expires = |der: &Vec<u8>| {
-            let (_, certificate) = x509_parser::parse_x509_certificate(der).ok()?;
-            Some(certificate.validity().not_after.timestamp())
-        };
-        both.into_iter().filter_map(expires).min()
+        both.into_iter().filter_map(|der| certificate::expires_at(der)).min()
     }
 
     /// The certificate by which the configuration knows it when it dials.
@@ -125,10 +127,12 @@ impl Member {
     }
 
     fn new(consenter: &etcdraft::Consenter, id: NodeId) -> Result<Self, Error> {
+        let client_certificate = der(&consenter.client_tls_cert)?;
         Ok(Self {
             id,
             address: format!("{}:{}", consenter.host, consenter.port),
-            client_certificate: der(&consenter.client_tls_cert)?,
+            client_key: certificate::public_key(&client_certificate).to_vec(),
+            client_certificate,
             server_certificate: der(&consenter.server_tls_cert)?,
         })
     }

@@ -3,6 +3,7 @@
 //! Place in the flow: the owner of a channel hands messages to one [`Link`] for each other consenter; the
 //! [`service`] takes what the others send, checks by their TLS certificate who they are, and feeds the owner.
 
+mod certificate;
 mod fetch;
 mod greeting;
 mod link;

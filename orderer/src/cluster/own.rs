@@ -2,7 +2,7 @@
 //!
 //! While a certificate is being exchanged, a channel's configuration names the old one until the block that changes it,
 //! each orderer in its own time. So this node keeps all it has the keys of, and shows what its own configuration names
-//! first and another where that is refused.
+//! first and another where that is refused. Certificates are matched by their keys, so a renewed one replaces its predecessor.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,6 +10,7 @@ use std::sync::Arc;
 use carecord_comm::{ClientTls, HandshakeClock, ServerTls, TlsIdentity};
 use parking_lot::RwLock;
 
+use super::certificate::{is_current, public_key};
 use crate::Error;
 
 /// Certificates kept beside those that files hold: those that a channel may still name.
@@ -35,6 +36,7 @@ struct Held {
 #[derive(Debug)]
 struct One {
     der: Vec<u8>,
+    key: Vec<u8>,
     identity: TlsIdentity,
     tls: ClientTls,
 }
@@ -58,8 +60,8 @@ impl OwnCertificates {
         let mut held = self.0.write();
         let mut all = identities.to_vec();
         for before in &held.identities {
-            if all.len() < identities.len() + KEPT && all.iter().all(|i| i.leaf_der() != before.der)
-            {
+            let is_renewed = all.iter().any(|it| public_key(&it.leaf_der()) == before.key);
+            if all.len() < identities.len() + KEPT && !is_renewed {
                 all.push(before.identity.clone());
             }
         }
@@ -74,38 +76,48 @@ impl OwnCertificates {
     }
 
     /// Trusts the TLS roots of a channel's organisations from now on, at the listeners and at nodes that are dialled; those
-    /// who have left the channel are no longer trusted for it.
-    pub(crate) fn trust(&self, channel: &str, roots: Vec<Vec<u8>>) -> Result<(), Error> {
+    /// who have left the channel are no longer trusted for it. Returns whether the set of trusted roots has changed.
+    pub(crate) fn trust(&self, channel: &str, roots: Vec<Vec<u8>>) -> Result<bool, Error> {
         let mut held = self.0.write();
         if held.of_channels.get(channel) == Some(&roots) {
-            return Ok(());
+            return Ok(false);
         }
+        let before = held.trusted(&held.roots);
         held.of_channels.insert(channel.to_owned(), roots.clone());
         let all: Vec<_> = held.identities.iter().map(|one| one.identity.clone()).collect();
         held.identities = made(&all, &held.trusted(&held.roots), held.clock)?;
         for listener in &held.listeners {
             listener.trust(channel, roots.clone())?;
         }
-        Ok(())
+        Ok(held.trusted(&held.roots) != before)
     }
 
     /// Whether this node has the key of this certificate.
     pub(crate) fn has(&self, der: &[u8]) -> bool {
-        self.0.read().identities.iter().any(|one| one.der == der)
+        let key = public_key(der);
+        self.0.read().identities.iter().any(|one| one.key == key)
     }
 
     /// TLS for the `attempt`th try to reach somebody who knows this node by `named`, and what it shows.
     pub(crate) fn for_attempt(&self, named: &[u8], attempt: usize) -> Option<(Vec<u8>, ClientTls)> {
-        let held = self.0.read();
+        let (held, key) = (self.0.read(), public_key(named));
         let mut order: Vec<_> = held.identities.iter().collect();
-        order.sort_by_key(|one| one.der != named);
-        let one = order.get(attempt % order.len().max(1))?;
-        Some((one.der.clone(), one.tls.clone()))
+        order.sort_by_key(|one| one.key != key);
+        // Orderers of earlier releases accept only the very certificate that the configuration names.
+        let renewed =
+            order.first().filter(|it| it.key == key && it.der != named && is_current(named));
+        let choices = order.len() + usize::from(renewed.is_some());
+        if let Some(one) = order.get(attempt % choices.max(1)) {
+            return Some((one.der.clone(), one.tls.clone()));
+        }
+        let identity = renewed?.identity.with_leaf(named);
+        let tls = ClientTls::with_clock(&held.trusted(&held.roots), Some(identity), held.clock);
+        Some((named.to_vec(), tls.ok()?))
     }
 
-    /// How many certificates there are to try.
+    /// How many certificates there are to try at most: this node's, and the one that the configuration names.
     pub(crate) fn count(&self) -> usize {
-        self.0.read().identities.len()
+        self.0.read().identities.len() + 1
     }
 }
 
@@ -135,7 +147,70 @@ fn made(
         }
         let frozen = identity.frozen();
         let tls = ClientTls::with_clock(roots, Some(frozen.clone()), clock)?;
-        all.push(Arc::new(One { der, identity: frozen, tls }));
+        all.push(Arc::new(One { key: public_key(&der).to_vec(), der, identity: frozen, tls }));
     }
     Ok(all)
+}
+
+#[cfg(test)]
+mod tests {
+    use carecord_ca::{Content, Issuing, Organisation, Purpose, Validity};
+    use carecord_proto::etcdraft::Consenter;
+
+    use super::*;
+    use crate::cluster::Members;
+
+    const VALID: Validity = Validity { not_before: 1_600_000_000, not_after: 4_000_000_000 };
+    const EXPIRED: Validity = Validity { not_after: 1_700_000_000, ..VALID };
+
+    /// A certificate (DER) that a channel lists, and a node that has renewed it.
+    fn renewed(validity: Validity) -> (Vec<u8>, OwnCertificates) {
+        let cas = Organisation::create("a.test", None, VALID).unwrap();
+        let hosts = vec!["orderer".to_owned()];
+        let old = cas.tls("orderer", &hosts, validity).unwrap();
+        let pair =
+            |pem: &str| TlsIdentity::from_pem(pem.as_bytes(), old.key_pem.as_bytes()).unwrap();
+        let listed = pair(&old.certificate_pem).leaf_der();
+        let content = Content {
+            common_name: "orderer".to_owned(),
+            units: Vec::new(),
+            anonymous: false,
+            public_key: public_key(&listed).to_vec(),
+            hosts,
+            attributes: None,
+            purpose: Purpose::Tls { server: true },
+            validity: VALID,
+        };
+        let ca = Issuing::new(cas.tls_ca().certificate_pem(), "", cas.tls_ca().key_pem()).unwrap();
+        let clock = HandshakeClock::default();
+        let own = OwnCertificates::new(&[pair(&old.certificate_pem)], Vec::new(), clock).unwrap();
+        own.replace(&[pair(&ca.sign(&content).unwrap().pem)], Vec::new()).unwrap();
+        (listed, own)
+    }
+
+    #[test]
+    fn a_consenter_is_known_by_its_key() {
+        let ((listed, own), (namesake, _)) = (renewed(EXPIRED), renewed(VALID));
+        let pem = bytes::Bytes::from(carecord_msp::encode_pem("CERTIFICATE", &listed));
+        let consenter = Consenter {
+            client_tls_cert: pem.clone(),
+            server_tls_cert: pem,
+            ..Consenter::default()
+        };
+        let members = Members::new(&[consenter], &[]).unwrap();
+        assert!(members.by_certificate(&own.for_attempt(&listed, 0).unwrap().0).is_some());
+        assert!(members.by_certificate(&namesake).is_none());
+        assert!(own.has(&listed) && !own.has(&namesake));
+    }
+
+    #[test]
+    fn the_listed_certificate_is_the_second_choice_until_it_expires() {
+        for (validity, expected) in [(VALID, [false, true]), (EXPIRED, [false, false])] {
+            let (listed, own) = renewed(validity);
+            assert_eq!(
+                [0, 1].map(|it| own.for_attempt(&listed, it).unwrap().0 == listed),
+                expected
+            );
+        }
+    }
 }

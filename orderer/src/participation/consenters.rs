@@ -48,7 +48,7 @@ pub struct ConsenterView {
     pub matched: Option<u64>,
     /// How far that is behind the furthest; the leader alone knows.
     pub lag: Option<u64>,
-    /// When its TLS certificates expire, in seconds since 1970; the earlier one.
+    /// When the earlier of its TLS certificates in the configuration expires, in Unix seconds. It may use renewed ones.
     pub certificate_expires_unix_s: Option<i64>,
 }
 

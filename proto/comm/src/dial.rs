@@ -24,6 +24,14 @@ pub struct Endpoint {
 
 /// A channel to `endpoint`. Nothing is sent yet; a call fails with `Unavailable` while the node cannot be reached.
 pub fn dial(endpoint: &Endpoint) -> Result<Channel, Error> {
+    dial_reloading(endpoint, || None)
+}
+
+/// Like [`dial`], but asks `reload` for the current certificates at each connection. If it has none, the endpoint's apply.
+pub fn dial_reloading(
+    endpoint: &Endpoint,
+    reload: impl Fn() -> Option<ClientTls> + Send + Sync + 'static,
+) -> Result<Channel, Error> {
     let address = host_and_port(&endpoint.address)?;
     let scheme = if endpoint.tls.is_some() { "https" } else { "http" };
     let bad_address = |_| Error::Address(endpoint.address.clone());
@@ -35,7 +43,7 @@ pub fn dial(endpoint: &Endpoint) -> Result<Channel, Error> {
     let tls = endpoint.tls.clone();
     let target = origin.clone();
     let connector = service_fn(move |_: Uri| {
-        let (target, tls, name) = (target.clone(), tls.clone(), name.clone());
+        let (target, tls, name) = (target.clone(), reload().or_else(|| tls.clone()), name.clone());
         async move {
             tokio::time::timeout(limits::CONNECT_TIMEOUT, connect(target, tls, name))
                 .await

@@ -52,6 +52,16 @@ impl TlsIdentity {
         Self { current: Arc::new(ArcSwap::new(self.current.load_full())) }
     }
 
+    /// The same key and intermediates under another certificate (DER) for that key.
+    #[must_use]
+    pub fn with_leaf(&self, der: &[u8]) -> Self {
+        let mut certified = CertifiedKey::clone(&self.current.load_full());
+        if let Some(leaf) = certified.cert.first_mut() {
+            *leaf = CertificateDer::from(der.to_vec());
+        }
+        Self { current: Arc::new(ArcSwap::from_pointee(certified)) }
+    }
+
     /// The node's own certificate.
     pub fn leaf_der(&self) -> Vec<u8> {
         self.current.load().cert.first().map(|leaf| leaf.to_vec()).unwrap_or_default()

@@ -2,8 +2,10 @@
 //!
 //! Place in the flow: every command that talks to a running network begins with [`Session::open`].
 
+mod failover;
 mod failure;
 mod fault;
+mod renewed;
 mod retry;
 
 use std::collections::BTreeMap;
@@ -12,8 +14,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use carecord_comm::dial::dial_reloading;
 use carecord_comm::tls::TlsIdentity;
-use carecord_comm::{ClientTls, Endpoint, dial};
+use carecord_comm::{ClientTls, Endpoint};
 use carecord_msp::{Signer, SigningIdentity};
 use carecord_sdk::Gateway;
 use carecord_sdk::wrap::EncryptionKey;
@@ -22,6 +25,7 @@ use tonic::transport::Channel;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::state::{NetworkDir, NetworkFile, NodeEntry, UserEntry, read_credential};
+use renewed::RenewedSigner;
 
 pub use failure::from_sdk;
 pub use fault::issuer;
@@ -38,6 +42,8 @@ pub struct Session {
     dir: NetworkDir,
     file: NetworkFile,
     connections: Mutex<BTreeMap<(String, PathBuf), Channel>>,
+    /// Of organisations with several peers.
+    gateways: Mutex<BTreeMap<(String, PathBuf), Gateway>>,
     /// By organisation.
     carriers: Mutex<BTreeMap<String, Vec<UserEntry>>>,
     pub(crate) held: Option<Held>,
@@ -63,7 +69,14 @@ impl Session {
 
     /// The folder `dir` as if it held `file`.
     pub fn of(dir: NetworkDir, file: NetworkFile) -> Self {
-        Self { dir, file, connections: Mutex::default(), carriers: Mutex::default(), held: None }
+        Self {
+            dir,
+            file,
+            connections: Mutex::default(),
+            gateways: Mutex::default(),
+            carriers: Mutex::default(),
+            held: None,
+        }
     }
 
     /// Its folder.
@@ -107,10 +120,13 @@ impl Session {
         self.held.as_ref().filter(|held| held.user == *user)
     }
 
-    /// The keys of `user`.
+    /// The keys of `user`. The signer picks up a renewed certificate by itself.
     pub fn signer(&self, user: &UserEntry) -> Outcome<Arc<dyn Signer>> {
         if let Some(held) = self.held(user) {
-            return Ok(Arc::clone(&held.signer));
+            return Ok(Arc::new(RenewedSigner::new(
+                Arc::clone(&held.signer),
+                &user.certificate_file,
+            )));
         }
         let certificate = read_credential(&user.certificate_file)?;
         let key = read_credential(&user.key_file)?;
@@ -118,20 +134,13 @@ impl Session {
             SigningIdentity::from_pem(&user.msp_id, &certificate, &key).map_err(|error| {
                 Failure::new(Code::Certificate, error).at(user.certificate_file.display())
             })?;
-        Ok(Arc::new(identity))
+        Ok(Arc::new(RenewedSigner::new(Arc::new(identity), &user.certificate_file)))
     }
 
     /// `user` at the gateway of `node`, or of whichever peer of the user's own organisation answers.
     pub fn gateway(&self, user: &UserEntry, node: Option<&str>) -> Outcome<Gateway> {
-        let at = |node| Ok(Gateway::new(self.shared(node, user)?, self.signer(user)?));
-        if let Some(name) = node {
-            return at(self.file.node(name)?);
-        }
-        let first = self.file.peer_of(&user.organisation)?;
-        self.file
-            .peers()
-            .filter(|peer| peer.organisation == first.organisation && peer.name != first.name)
-            .try_fold(at(first)?, |gateway, peer| Ok(gateway.or_at(self.shared(peer, user)?)))
+        let Some(name) = node else { return self.gateway_of(&user.organisation, user) };
+        Ok(Gateway::new(self.shared(self.file.node(name)?, user)?, self.signer(user)?))
     }
 }
 
@@ -141,20 +150,25 @@ pub fn takes_connections(node: &NodeEntry) -> bool {
     addresses.any(|address| TcpStream::connect_timeout(&address, PROBE).is_ok())
 }
 
+/// Each reconnection reads the files again, so it uses renewed certificates and rotated roots.
 fn dial_as(node: &NodeEntry, user: &UserEntry) -> Outcome<Channel> {
+    let endpoint = Endpoint {
+        address: node.dialled().to_owned(),
+        tls: Some(client_tls(node, user)?),
+        server_name: Some(node.tls_server_name.clone()),
+    };
+    let (server, client) = (node.clone(), user.clone());
+    dial_reloading(&endpoint, move || client_tls(&server, &client).ok())
+        .map_err(|error| Failure::new(Code::Argument, error).at(&node.address))
+}
+
+fn client_tls(node: &NodeEntry, user: &UserEntry) -> Outcome<ClientTls> {
     let roots = [read_credential(&node.tls_ca_file)?];
     let certificate = read_credential(&user.tls_certificate_file)?;
     let key = read_credential(&user.tls_key_file)?;
     let identity = TlsIdentity::from_pem(&certificate, &key)
         .map_err(|error| unusable(&user.tls_certificate_file, error))?;
-    let tls = ClientTls::new(&roots, Some(identity))
-        .map_err(|error| unusable(&node.tls_ca_file, error))?;
-    dial(&Endpoint {
-        address: node.dialled().to_owned(),
-        tls: Some(tls),
-        server_name: Some(node.tls_server_name.clone()),
-    })
-    .map_err(|error| Failure::new(Code::Argument, error).at(&node.address))
+    ClientTls::new(&roots, Some(identity)).map_err(|error| unusable(&node.tls_ca_file, error))
 }
 
 /// A certificate or key that is there and cannot be used.

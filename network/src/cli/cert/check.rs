@@ -79,7 +79,7 @@ impl Check {
             format!("{ending} of {total} certificates have expired or will within this time");
         let dir = self.dir.display();
         let hint = format!(
-            "`carecord cert renew --dir {dir} --all` renews the nodes' certificates, and `--user NAME` a user's"
+            "`carecord cert renew --dir {dir} --all` renews the nodes' certificates, `--user NAME` a user's, and `--due` all that are due"
         );
         Err(Failure::new(Code::Expiring, cause).at(dir).hint(hint))
     }

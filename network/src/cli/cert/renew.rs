@@ -19,6 +19,9 @@ pub(in crate::cli) struct Renew {
     /// Renew the certificates of every node, one node at a time.
     #[arg(long, conflicts_with = "node")]
     all: bool,
+    /// Renew every certificate that is due and keep the keys, as automatic renewal does.
+    #[arg(long, conflicts_with_all = ["all", "node", "user", "days", "out"])]
+    due: bool,
     /// Node whose certificates are renewed. Repeatable.
     #[arg(long, value_name = "NODE")]
     node: Vec<String>,
@@ -39,6 +42,9 @@ pub(in crate::cli) struct Renew {
 impl Renew {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
+        if self.due {
+            return renew_due(&session, output).await;
+        }
         let file = session.file();
         let nodes: Vec<_> = match self.all {
             true => file.nodes.iter().collect(),
@@ -50,6 +56,7 @@ impl Renew {
                 "give --all for every node, --node NAME for one node, or --user NAME for a user",
             ));
         }
+        let _lock = renewal::lock(session.dir())?;
         if let Some(out) = &self.out {
             host::required(file, "omit --out: all required signers are in this network directory")?;
             let ([node], true) = (&nodes[..], nodes.iter().all(|it| it.role == "orderer")) else {
@@ -73,6 +80,15 @@ impl Renew {
         tally.show(output);
         tally.verdict()
     }
+}
+
+async fn renew_due(session: &Session, output: Output) -> Outcome<()> {
+    let mut tally = Tally::default();
+    for (name, result) in renewal::due(session).await? {
+        tally.add("--due".to_owned(), &name, result, output.step(&name));
+    }
+    tally.show(output);
+    tally.verdict()
 }
 
 /// What has come of each who was named: one who fails keeps nobody from new certificates.
@@ -120,6 +136,9 @@ impl Tally {
             .collect();
         let value = json!({"schema": "carecord.renewed/v1", "renewed": rows, "failed": failed});
         if self.renewed.is_empty() {
+            if self.failed.is_empty() {
+                output.result(&value, || "no certificate is due for renewal".to_owned());
+            }
             return;
         }
         output.result(&value, || {
@@ -143,7 +162,8 @@ impl Tally {
             let (code, why) = (one.failure.code(), one.failure.cause());
             cause.push_str(&format!("\n  {}: {code}: {why}", one.name));
         }
-        let again: Vec<&str> = self.failed.iter().map(|one| one.argument.as_str()).collect();
+        let mut again: Vec<&str> = self.failed.iter().map(|one| one.argument.as_str()).collect();
+        again.dedup();
         Err(Failure::new(Code::Renew, cause).hint(format!(
             "fix that, then renew the rest: `carecord cert renew {}`",
             again.join(" ")

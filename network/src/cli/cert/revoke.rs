@@ -17,7 +17,7 @@ use crate::error::{Failure, Missing, Outcome};
 use crate::output::{Output, table};
 use crate::renewal;
 use crate::session::Session;
-use crate::state::{ChannelEntry, UserEntry, read_credential};
+use crate::state::{UserEntry, read_credential};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -52,6 +52,8 @@ impl Revoke {
         let users = self.user.iter().map(|name| session.file().user(name));
         let users = users.collect::<Outcome<Vec<_>>>()?;
         let admin = self.admin(session, &users)?;
+        // A renewal between here and the update would issue a certificate that the list lacks.
+        let _lock = renewal::lock(session.dir())?;
         let source = self.source(session, &users).await?;
         // From here on nothing may be asked as somebody who is revoked.
         hand_over(session, &users, admin)?;
@@ -118,7 +120,7 @@ pub(in crate::cli) async fn put_in_force(
     let (organisation, mut done) = (&admin.organisation, Vec::new());
     for channel in &session.file().channels {
         let named = only.is_empty() || only.contains(&channel.name);
-        if !named || !is_on(session, channel, organisation) {
+        if !named || !renewal::is_on(session, channel, organisation) {
             continue;
         }
         let nodes = configuring::nodes_of(session, channel);
@@ -190,11 +192,4 @@ impl Source {
             Self::People(people) => people.list(session, root),
         }
     }
-}
-
-/// Whether the organisation is a member of the channel, or orders it.
-fn is_on(session: &Session, channel: &ChannelEntry, organisation: &str) -> bool {
-    let of =
-        |node: &String| session.file().node(node).is_ok_and(|n| n.organisation == organisation);
-    channel.organisations.iter().any(|name| name == organisation) || channel.orderers.iter().any(of)
 }

@@ -1,0 +1,31 @@
+//! When a certificate is due for renewal.
+
+use sha2::{Digest, Sha256};
+
+use crate::certificates::Certificate;
+
+/// Part of a certificate's validity period that passes before the earliest renewal.
+const EARLIEST_PERCENT: i64 = 50;
+/// Part of the validity period over which the renewal dates of different subjects are spread.
+const SPREAD_PERCENT: i64 = 20;
+/// Certificates with a shorter validity period are meant to expire, and are not renewed automatically.
+const MIN_LIFETIME_S: i64 = 86_400;
+
+/// Length of the validity period.
+pub(super) fn lifetime_s(certificate: &Certificate) -> i64 {
+    certificate.not_after_unix_s - certificate.not_before_unix_s
+}
+
+/// The renewal date, in Unix seconds. It depends on the subject, so certificates issued together are renewed apart.
+pub fn renews_at(certificate: &Certificate) -> i64 {
+    let hash = Sha256::digest(&certificate.common_name);
+    let position = i64::from(u16::from_be_bytes([hash[0], hash[1]]));
+    let part = |percent| lifetime_s(certificate) * percent / 100;
+    let offset = part(SPREAD_PERCENT) * position / i64::from(u16::MAX);
+    certificate.not_before_unix_s + part(EARLIEST_PERCENT) + offset
+}
+
+/// Whether automatic renewal applies. Only an operator brings an expired certificate back.
+pub(super) fn is_renewable(certificate: &Certificate, now: i64) -> bool {
+    lifetime_s(certificate) >= MIN_LIFETIME_S && certificate.lasts_s(now) >= 0
+}
