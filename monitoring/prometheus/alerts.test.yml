@@ -9,6 +9,10 @@ tests:
   - name: one of three orderers gone
     interval: 1m
     input_series:
+      - {series: 'carecord_raft_has_leader{channel="care", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_active_nodes{channel="care", node="o1"}', values: 3x5 2x85}
+      - {series: 'participation_consensus_relation{channel="care", node="o1"}', values: 1x90}
+      - {series: 'participation_status{channel="care", node="o1"}', values: 1x90}
       - {series: 'up{job="orderer", node="o1"}', values: 1x90}
       - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 1x90}
       - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x90}
@@ -32,6 +36,10 @@ tests:
   - name: two gone, so nothing is at risk any more
     interval: 1m
     input_series:
+      - {series: 'carecord_raft_has_leader{channel="care", node="o1"}', values: 1x5 0x85}
+      - {series: 'consensus_etcdraft_active_nodes{channel="care", node="o1"}', values: 3x5 1x85}
+      - {series: 'participation_consensus_relation{channel="care", node="o1"}', values: 1x90}
+      - {series: 'participation_status{channel="care", node="o1"}', values: 1x90}
       - {series: 'up{job="orderer", node="o1"}', values: 1x90}
       - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 0x90}
       - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x90}
@@ -52,6 +60,9 @@ tests:
   - name: all three gone, for more than an hour
     interval: 1m
     input_series:
+      - {series: 'carecord_raft_has_leader{channel="care", node="o1"}', values: 1x5 stale}
+      - {series: 'carecord_raft_has_leader{channel="care", node="o2"}', values: 1x5 stale}
+      - {series: 'carecord_raft_has_leader{channel="care", node="o3"}', values: 1x5 stale}
       - {series: 'up{job="orderer", node="o1"}', values: 1x5 0x85}
       - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 1x5 stale}
       - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x5 stale}
@@ -78,6 +89,102 @@ tests:
           - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
           - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
 
+  - name: one organisation scrapes its follower, while the others fail in turn
+    interval: 1m
+    input_series:
+      - {series: 'carecord_raft_has_leader{channel="care", node="o1"}', values: 1x40 0x20}
+      - {series: 'consensus_etcdraft_active_nodes{channel="care", node="o1"}', values: 3x20 2x19 1x20}
+      - {series: 'participation_consensus_relation{channel="care", node="o1"}', values: 1x90}
+      - {series: 'participation_status{channel="care", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x90}
+      - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 0x90}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 30m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordOrdererQuorumAtRisk"}'}
+      - expr: *firing
+        eval_time: 50m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+
+  - name: its own orderer is down, and the other two may still have a leader
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orderer", node="o1"}', values: 1x5 0x85}
+      - {series: 'carecord_raft_has_leader{channel="care", node="o1"}', values: 1x5 stale}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x5 stale}
+      - {series: 'ledger_blockchain_height{channel="care", node="a"}', values: 9x90}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o1"}'}
+
+  - name: its own orderer is down, and a circle needs both
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orderer", node="o1"}', values: 1x5 0x85}
+      - {series: 'carecord_raft_has_leader{channel="care", node="o1"}', values: 1x5 stale}
+      - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 2x5 stale}
+      - {series: 'ledger_blockchain_height{channel="care", node="a"}', values: 9x90}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o1"}'}
+          - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+
+  - name: an orderer without a vote knows no leader
+    interval: 1m
+    input_series:
+      - {series: 'carecord_raft_has_leader{channel="care", node="o1"}', values: 0x20}
+      - {series: 'participation_consensus_relation{channel="care", node="o1"}', values: 2x20}
+      - {series: 'participation_status{channel="care", node="o1"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: []
+
+  - name: all three were down before Prometheus started
+    interval: 1m
+    input_series:
+      - {series: 'up{job="orderer", node="o1"}', values: 0x20}
+      - {series: 'up{job="orderer", node="o2"}', values: 0x20}
+      - {series: 'up{job="orderer", node="o3"}', values: 0x20}
+      - {series: 'ledger_blockchain_height{channel="care", node="a"}', values: 9x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o1"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o2"}'}
+          - {value: 1, labels: '{alertname="CarecordNodeDown", node="o3"}'}
+          - {value: 1, labels: '{alertname="CarecordOrdererNoLeader"}'}
+
+  - name: portals and synchronisations
+    interval: 1m
+    input_series:
+      - {series: 'up{job="portal", node="a"}', values: 0x140}
+      - {series: 'carecord_service_healthy{node="b"}', values: 0x140}
+      - {series: 'carecord_portal_requests_total{node="c", outcome="served"}', values: 0+90x140}
+      - {series: 'carecord_portal_requests_total{node="c", outcome="failed"}', values: 0+10x140}
+      - {series: 'carecord_sync_waiting_patients{node="d"}', values: 2x140}
+      - {series: 'carecord_sync_round_start_timestamp_seconds{node="d"}', values: 0+60x140}
+      - {series: 'carecord_sync_round_start_timestamp_seconds{node="e"}', values: 0x140}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 130m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordServiceDown", node="a"}'}
+          - {value: 1, labels: '{alertname="CarecordServiceUnhealthy", node="b"}'}
+          - {value: 1, labels: '{alertname="CarecordPortalRequestsFailing", node="c"}'}
+          - {value: 1, labels: '{alertname="CarecordSyncPatientsWaiting", node="d"}'}
+          - {value: 1, labels: '{alertname="CarecordSyncStalled", node="e"}'}
+
   - name: two orderers that lead, elections, and one that has halted
     interval: 1m
     input_series:
@@ -103,6 +210,10 @@ tests:
   - name: a bad minute fires nothing later, bad minutes do
     interval: 1m
     input_series:
+      - {series: 'carecord_raft_has_leader{channel="care", node="o1"}', values: 1x90}
+      - {series: 'consensus_etcdraft_active_nodes{channel="care", node="o1"}', values: 3x90}
+      - {series: 'participation_consensus_relation{channel="care", node="o1"}', values: 1x90}
+      - {series: 'participation_status{channel="care", node="o1"}', values: 1x90}
       - {series: 'up{job="orderer", node="o1"}', values: 1x90}
       - {series: 'consensus_etcdraft_is_leader{channel="care", node="o1"}', values: 1x90}
       - {series: 'consensus_etcdraft_cluster_size{channel="care", node="o1"}', values: 3x90}
@@ -270,6 +381,7 @@ tests:
     input_series:
       - {series: 'carecord_certificate_not_after_timestamp_seconds{role="tls", subject="a"}', values: 432000x20}
       - {series: 'carecord_certificate_not_after_timestamp_seconds{role="tls", subject="b"}', values: 1728000x20}
+      - {series: 'carecord_certificate_not_after_timestamp_seconds{role="ca", subject="r"}', values: 17280000x20}
       - {series: 'carecord_certificate_refused{node="c"}', values: 1x20}
       - {series: 'carecord_crl_next_update_timestamp_seconds{node="d"}', values: 1x20}
     promql_expr_test:
@@ -278,8 +390,31 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordCertificateExpires7d"}'}
           - {value: 1, labels: '{alertname="CarecordCertificateExpires30d"}'}
+          - {value: 1, labels: '{alertname="CarecordRootExpires"}'}
           - {value: 1, labels: '{alertname="CarecordCertificateRefused", node="c"}'}
           - {value: 1, labels: '{alertname="CarecordCrlStale", node="d"}'}
+
+  - name: one of two nodes has lost its PKCS#11 token
+    interval: 1m
+    input_series:
+      - {series: 'carecord_hsm_unavailable{node="a"}', values: 1x5}
+      - {series: 'carecord_hsm_unavailable{node="b"}', values: 0x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordHsmUnavailable", node="a"}'}
+
+  - name: a peer cannot open one of its ledgers
+    interval: 1m
+    input_series:
+      - {series: 'ledger_blockchain_height{job="peer", node="a", channel="claims"}', values: 0x5}
+      - {series: 'ledger_blockchain_height{job="peer", node="b", channel="care"}', values: 1x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordChannelNotServed", node="a"}'}
 
   - name: an alert names its node, by its address if it has no name
     interval: 1m

@@ -2,6 +2,8 @@
 #
 # A rule that waits (`for`) waits longer than the shortest window that it looks at: else one bad moment would fire it, and only when
 # it is over. Each links to its section of the runbook, which `carecord explain NAME` prints.
+#
+# The rules hold whether Prometheus scrapes all nodes of a channel or only those of one organisation.
 
 groups:
   - name: carecord-nodes
@@ -25,7 +27,7 @@ groups:
           runbook_url: docs/operate/runbook.md#carecordnodeunreachable
 
       - alert: CarecordNodeRestarting
-        expr: changes(process_start_time_seconds{job=~"orderer.*|peer.*"}[15m]) > 2
+        expr: changes(process_start_time_seconds{job=~"orderer.*|peer.*|portal|sync"}[15m]) > 2
         labels: {severity: warning}
         annotations:
           summary: "{{ or $labels.node $labels.instance }} starts again and again"
@@ -109,15 +111,63 @@ groups:
           description: "The node, or one that it needs, is unavailable or too slow."
           runbook_url: docs/operate/runbook.md#carecordcallsfailing
 
+  - name: carecord-services
+    rules:
+      - alert: CarecordServiceDown
+        expr: up{job=~"portal|sync"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} does not answer"
+          description: "Without the portal, browsers cannot reach the network. Without sync, charts become outdated."
+          runbook_url: docs/operate/runbook.md#carecordservicedown
+
+      - alert: CarecordServiceUnhealthy
+        expr: carecord_service_healthy == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} is running, but cannot do its work"
+          description: "`carecord network status` gives the reason."
+          runbook_url: docs/operate/runbook.md#carecordserviceunhealthy
+
+      - alert: CarecordPortalRequestsFailing
+        expr: |-
+          sum by (node, instance) (rate(carecord_portal_requests_total{outcome!="served"}[2m]))
+          / sum by (node, instance) (rate(carecord_portal_requests_total[2m])) > 0.05
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests to {{ or $labels.node $labels.instance }} fail"
+          description: "The portal is overloaded, or cannot reach a peer, its disk or its text message provider."
+          runbook_url: docs/operate/runbook.md#carecordportalrequestsfailing
+
+      - alert: CarecordSyncPatientsWaiting
+        expr: carecord_sync_waiting_patients > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} cannot update the charts of {{ $value }} patients"
+          description: "Its log lists each with the reason."
+          runbook_url: docs/operate/runbook.md#carecordsyncpatientswaiting
+
+      - alert: CarecordSyncStalled
+        expr: time() - carecord_sync_round_start_timestamp_seconds > 2 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a round of {{ or $labels.node $labels.instance }} has been running for {{ $value | humanizeDuration }}"
+          description: "Newer changes in the EHR wait until it ends."
+          runbook_url: docs/operate/runbook.md#carecordsyncstalled
+
   - name: carecord-ordering
     rules:
-      # Counts the nodes that tell of the channel: the leader alone knows consensus_etcdraft_active_nodes, and may be gone.
+      # Every orderer counts the consenters that it is connected to, whether it leads or follows.
       - alert: CarecordOrdererQuorumAtRisk
         expr: |-
-          count by (channel) (consensus_etcdraft_is_leader)
-          == floor(max by (channel) (consensus_etcdraft_cluster_size) / 2) + 1
-          and count by (channel) (consensus_etcdraft_is_leader)
-          < max by (channel) (consensus_etcdraft_cluster_size)
+          max by (channel) (consensus_etcdraft_active_nodes and carecord_raft_has_leader == 1)
+          == floor(max by (channel) (consensus_etcdraft_cluster_size and carecord_raft_has_leader == 1) / 2) + 1
+          < max by (channel) (consensus_etcdraft_cluster_size and carecord_raft_has_leader == 1)
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -125,18 +175,25 @@ groups:
           description: "One more failure stops ordering."
           runbook_url: docs/operate/runbook.md#carecordordererquorumatrisk
 
-      # What is dead exports nothing: so the channels of the last hour count, and with all orderers down those that peers know.
+      # One of three signs: a consenter reports no leader; the scraped orderers that are down are half of the channel's or more;
+      # or the channel's size is unknown, and all of at least three scraped orderers are down.
       - alert: CarecordOrdererNoLeader
         expr: |-
           (
-            max by (channel) (last_over_time(consensus_etcdraft_cluster_size[1h]))
-            or max by (channel) (ledger_blockchain_height) and on () max(up{job=~"orderer.*"}) == 0
-          ) unless on (channel) sum by (channel) (consensus_etcdraft_is_leader) > 0
+            max by (channel) (carecord_raft_has_leader and participation_consensus_relation == 1 and participation_status == 1)
+            or
+              2 * count by (channel) (last_over_time(carecord_raft_has_leader[24h]) and on (instance, node) up == 0)
+              >= max by (channel) (last_over_time(consensus_etcdraft_cluster_size[24h]))
+            or
+              max by (channel) (ledger_blockchain_height)
+              and on () max(up{job=~"orderer.*"}) == 0 and on () count(up{job=~"orderer.*"}) >= 3
+              unless on (channel) last_over_time(consensus_etcdraft_cluster_size[24h])
+          ) unless on (channel) carecord_raft_has_leader == 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "channel {{ $labels.channel }} has no leader"
-          description: "Nothing is ordered. A majority of the orderers must be up and reach each other."
+          description: "No orderer that this Prometheus scrapes knows one. A majority of the orderers must be up and reach each other."
           runbook_url: docs/operate/runbook.md#carecordorderernoleader
 
       - alert: CarecordOrdererSplitLeader
@@ -159,7 +216,7 @@ groups:
       - alert: CarecordProposalFailures
         expr: |-
           rate(consensus_etcdraft_proposal_failures[2m]) > 0
-          and on (channel) sum by (channel) (consensus_etcdraft_is_leader) > 0
+          and on (channel) carecord_raft_has_leader == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -212,6 +269,15 @@ groups:
           summary: "{{ or $labels.node $labels.instance }} does not catch up on channel {{ $labels.channel }}"
           description: "It lacks {{ $value }} blocks that others had a minute ago."
           runbook_url: docs/operate/runbook.md#carecordledgerheightdiverged
+
+      - alert: CarecordChannelNotServed
+        expr: ledger_blockchain_height{job=~"peer.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} cannot open its ledger of channel {{ $labels.channel }}"
+          description: "It is running with its other channels."
+          runbook_url: docs/operate/runbook.md#carecordchannelnotserved
 
       - alert: CarecordLedgerStalled
         expr: |-
@@ -278,6 +344,15 @@ groups:
 
   - name: carecord-certificates
     rules:
+      - alert: CarecordRootExpires
+        expr: min by (subject, msp) (carecord_certificate_not_after_timestamp_seconds{role="ca"}) - time() < 365 * 86400 >= 30 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the CA certificate {{ $labels.subject }} expires in {{ $value | humanizeDuration }}"
+          description: "A root rotation is manual, and takes weeks."
+          runbook_url: docs/operate/runbook.md#carecordrootexpires
+
       - alert: CarecordCertificateExpires30d
         expr: min by (role, subject, msp) (carecord_certificate_not_after_timestamp_seconds) - time() < 30 * 86400 >= 7 * 86400
         for: 5m
@@ -304,6 +379,15 @@ groups:
           summary: "the {{ $labels.kind }} certificate in the files of {{ or $labels.node $labels.instance }} is not in force"
           description: "It goes on with the old one, and would not start again."
           runbook_url: docs/operate/runbook.md#carecordcertificaterefused
+
+      - alert: CarecordHsmUnavailable
+        expr: carecord_hsm_unavailable == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} cannot sign with its PKCS#11 token"
+          description: "It cannot endorse, cut blocks or issue certificates until the token is back."
+          runbook_url: docs/operate/runbook.md#carecordhsmunavailable
 
       - alert: CarecordCrlStale
         expr: carecord_crl_next_update_timestamp_seconds - time() < 0

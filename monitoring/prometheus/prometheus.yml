@@ -1,6 +1,6 @@
-# How Prometheus reads nodes whose ports are those of Fabric's own samples: the pattern for networks over several hosts.
-# `carecord network up` writes a file like this one, with the ports it chose and the certificates it made, into the
-# network's folder: use that one for a network of this machine.
+# How Prometheus reads nodes whose ports are those of Fabric's own samples, with client certificates.
+# `carecord network up` writes a file like this one, with the ports it chose and a metrics token, into the
+# network's folder: use that one if you have it.
 #
 # Dashboards made for Fabric group by `job` and expect these names. /metrics opens to client certificates of the node's
 # own organisation alone, so each organisation is a job with files of its own. Our dashboard and alerts name a node by the label `node`.

@@ -6,9 +6,11 @@
 mod certificates;
 mod endorser;
 mod grpc;
+mod leaders;
 mod ledger;
 mod orderer;
 mod private_data;
+mod services;
 mod vault;
 
 use std::{
@@ -28,6 +30,7 @@ pub use grpc::{DeliverMetrics, GrpcMetrics};
 pub use ledger::LedgerMetrics;
 pub use orderer::OrdererMetrics;
 pub use private_data::PrivateDataMetrics;
+pub use services::{PortalMetrics, ServiceMetrics, SyncMetrics};
 pub use vault::VaultMetrics;
 
 /// The level of Hyperledger Fabric whose interfaces and verdicts these nodes keep to; dashboards read it as

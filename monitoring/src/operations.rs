@@ -5,7 +5,9 @@
 //! certificate. Plain HTTP knows nobody and answers everything.
 
 mod addresses;
+mod service;
 mod serving;
+mod token;
 
 use std::sync::Arc;
 
@@ -20,7 +22,9 @@ use axum::{
 use serde::{Deserialize, Serialize};
 use tokio::net::TcpListener;
 
+pub use service::{Probe, service_routes};
 pub use serving::{Bounds, serve, serve_within};
+pub use token::with_metrics_token;
 
 use crate::{Registry, logging::LogSpec, stages};
 
@@ -167,8 +171,12 @@ pub fn administered(routes: Router, any_certificate: bool) -> Router {
 }
 
 async fn metrics(State(operations): State<Arc<Operations>>) -> Response {
+    metrics_response(&operations.registry)
+}
+
+fn metrics_response(registry: &Registry) -> Response {
     let content_type = [(CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")];
-    (content_type, operations.registry.render()).into_response()
+    (content_type, registry.render()).into_response()
 }
 
 async fn healthz(State(operations): State<Arc<Operations>>) -> Response {
@@ -180,6 +188,10 @@ async fn healthz(State(operations): State<Arc<Operations>>) -> Response {
             Some(FailedCheck { component: component.clone(), reason })
         })
         .collect();
+    health_response(failed_checks)
+}
+
+fn health_response(failed_checks: Vec<FailedCheck>) -> Response {
     let (code, status) = if failed_checks.is_empty() {
         (StatusCode::OK, "OK")
     } else {

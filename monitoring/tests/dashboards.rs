@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, path::Path, process::Command};
 
+use carecord_monitoring::metrics::{PortalMetrics, ServiceMetrics, SyncMetrics};
 use carecord_monitoring::{CertificateMetrics, OrdererMetrics, PeerMetrics, Registry};
 use serde_json::Value;
 
@@ -101,7 +102,7 @@ fn the_alerts_go_off_as_their_tests_say() {
     }
 }
 
-/// The names under which a peer and an orderer register metrics, also those that have no series yet.
+/// The names under which nodes and services register metrics, also those that have no series yet.
 fn registered() -> BTreeSet<String> {
     let registry = Registry::new();
     PeerMetrics::new(registry.clone());
@@ -109,6 +110,11 @@ fn registered() -> BTreeSet<String> {
     let registry = Registry::new();
     OrdererMetrics::new(registry.clone());
     CertificateMetrics::new(&registry);
+    CertificateMetrics::hsm_unavailable(&registry);
+    ServiceMetrics::new(&registry);
+    PortalMetrics::new(&registry);
+    SyncMetrics::new(&registry);
+    registry.tell_leaders(Vec::new);
     registry.tell_disk(Path::new("."));
     registry.tell_build("", "", "");
     names.extend(registry.names());

@@ -25,7 +25,7 @@ mod ports;
 mod ready;
 mod restart;
 mod retire;
-mod scrape;
+pub(crate) mod scrape;
 mod start;
 mod status;
 mod stop;
@@ -34,12 +34,14 @@ pub use crate::clock::now_unix_s;
 pub use cas::{add as add_ca, add_all as add_cas};
 pub(crate) use cas::{registrar as ca_registrar, tls as ca_tls};
 pub(crate) use credentials::{
-    enrol, failure as ca_failure, hosts as tls_hosts, load as load_cas, tree as tree_of,
+    CA_DAYS, enrol, failure as ca_failure, hosts as tls_hosts, load as load_cas,
+    passphrase as ca_passphrase, tree as tree_of,
 };
 pub use deploy::deploy;
 pub(crate) use files::user_entry;
 pub(crate) use genesis::settings as genesis_settings;
 pub use health::get as http_get;
+pub(crate) use health::{degraded, healthy, responds, service_healthy};
 pub use init::init;
 pub(crate) use init::{init_demo, refuse_old_folder};
 pub use newcomer::{add_nodes, add_organisation};

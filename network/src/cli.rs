@@ -23,10 +23,13 @@ mod network;
 mod node;
 mod orderer;
 mod org;
+mod peer;
 mod portal;
 mod private;
 mod snapshot;
+mod sync;
 mod tx;
+mod vault;
 
 use std::process::ExitCode;
 
@@ -77,6 +80,9 @@ enum Command {
     /// Create organisations and manage their membership of a channel.
     #[command(subcommand)]
     Org(org::Org),
+    /// Run further peers of your organisation on other hosts, for failover.
+    #[command(subcommand)]
+    Peer(peer::Peer),
     /// Manage the ordering service: consenters, leadership and disaster recovery.
     #[command(subcommand)]
     Orderer(orderer::Orderer),
@@ -122,7 +128,7 @@ enum Command {
     /// Run federated count queries across hospitals, with differential privacy.
     Question(carecord_systems::Question),
     /// Synchronise patients' records from a hospital's EHR (FHIR server or directory).
-    Sync(Box<carecord_systems::Sync>),
+    Sync(Box<sync::SyncService>),
     /// Serve the records that you may read as a local FHIR R4 API.
     Fhir(carecord_systems::Fhir),
     /// Package, install, approve, commit and call chaincode.
@@ -140,6 +146,9 @@ enum Command {
     /// Export a chain, or verify, roll back or rebuild a stopped node's ledger.
     #[command(subcommand)]
     Ledger(ledger::Ledger),
+    /// Verify and repair the encrypted records in a peer's vault.
+    #[command(subcommand)]
+    Vault(vault::Vault),
     /// Create and verify ledger snapshots, and join a channel from one.
     #[command(subcommand)]
     Snapshot(snapshot::Snapshot),
@@ -174,6 +183,7 @@ pub fn main() -> ExitCode {
     }
     let matches = command.try_get_matches_from_mut(std::env::args_os());
     let host = matches.as_ref().ok().and_then(host::Host::of);
+    let permitted = matches.as_ref().map_or(Ok(()), crate::ownership::check);
     let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
         Ok(arguments) => arguments,
         Err(error) => {
@@ -192,7 +202,7 @@ pub fn main() -> ExitCode {
         }
     };
     let output = Output::new(arguments.output, arguments.quiet);
-    match host::around(host, || traced(arguments, output)) {
+    match permitted.and_then(|()| host::around(host, output, || traced(arguments, output))) {
         // Only nodes log, and their last words are a line of that.
         Ok(()) => {
             tracing::info!("the node has ended, as it was told to");
@@ -293,6 +303,7 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Demo(command) => in_runtime(command.run(output)),
         Command::Network(command) => in_runtime(command.run(output)),
         Command::Channel(command) => in_runtime(command.run(output)),
+        Command::Peer(command) => in_runtime(command.run(output)),
         Command::Org(command) => in_runtime(command.run(output)),
         Command::Orderer(command) => in_runtime(command.run(output)),
         Command::Portal(command) => command.run(output),
@@ -324,6 +335,7 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Tx(command) => in_runtime(command.run(output)),
         Command::Block(command) => in_runtime(command.run(output)),
         Command::Ledger(command) => in_runtime(command.run(output)),
+        Command::Vault(command) => in_runtime(command.run(output)),
         Command::Snapshot(command) => in_runtime(command.run(output)),
         Command::Backup(command) => command.run(output),
         Command::Cert(command) => in_runtime(command.run(output)),

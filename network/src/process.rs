@@ -8,17 +8,17 @@ use std::time::{Duration, Instant};
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::state;
+use crate::{state, supervisor};
 
 /// Fields of `/proc/PID/stat` after the command's name, counted from zero.
 const STATE: usize = 0;
+const GROUP: usize = 2;
+const SESSION: usize = 3;
 const USER_TICKS: usize = 11;
 const SYSTEM_TICKS: usize = 12;
 const THREADS: usize = 17;
 const START_TICKS: usize = 19;
 const POLL: Duration = Duration::from_millis(20);
-/// The variable by which systemd tells a service where to report.
-pub(crate) const SUPERVISOR: &str = "NOTIFY_SOCKET";
 /// Of the file beside the pid file.
 const START_EXTENSION: &str = "start";
 
@@ -59,6 +59,7 @@ impl Process {
 
     /// Writes the pid file, and the start time beside it.
     pub fn write(self, path: &Path) -> Outcome<()> {
+        let _ = std::fs::remove_file(supervisor::marker(path));
         state::replace_file(&start_file(path), format!("{}\n", self.start_ticks).as_bytes())?;
         state::replace_file(path, format!("{}\n", self.pid).as_bytes())
     }
@@ -67,6 +68,7 @@ impl Process {
     pub fn forget(path: &Path) {
         let _ = std::fs::remove_file(path);
         let _ = std::fs::remove_file(start_file(path));
+        let _ = std::fs::remove_file(supervisor::marker(path));
     }
 
     /// Its number.
@@ -83,11 +85,21 @@ impl Process {
         same && fields.get(STATE).is_some_and(|state| has_threads || state != "Z" && state != "X")
     }
 
-    /// Whether systemd has started it, and starts it again when it ends.
+    /// Whether a supervisor such as systemd has started it, and starts it again when it exits.
     pub fn is_supervised(self) -> bool {
-        let environment = std::fs::read(format!("/proc/{}/environ", self.pid)).unwrap_or_default();
-        let set = format!("{SUPERVISOR}=");
-        environment.split(|byte| *byte == 0).any(|variable| variable.starts_with(set.as_bytes()))
+        match std::fs::read(format!("/proc/{}/environ", self.pid)) {
+            Ok(environment) => {
+                environment.split(|byte| *byte == 0).any(|it| supervisor::is_named_by(it, self.pid))
+            }
+            // A sandbox hides the environment, as systemd's `PrivateUsers=yes` does.
+            Err(_) => stat(self.pid).is_some_and(|fields| !self.is_job(&fields)),
+        }
+    }
+
+    /// Whether it leads a process group but no session, like the processes that our commands start. A systemd service leads both.
+    fn is_job(self, fields: &[String]) -> bool {
+        let leads = |index: usize| fields.get(index).is_some_and(|it| it.parse() == Ok(self.pid));
+        leads(GROUP) && !leads(SESSION)
     }
 
     /// CPU time it has used so far, all its threads together.

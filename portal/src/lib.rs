@@ -20,6 +20,7 @@ mod devices;
 pub mod files;
 mod folder;
 pub mod handover;
+mod health;
 pub mod http;
 mod issuers;
 mod json_file;
@@ -33,7 +34,9 @@ mod passports;
 mod private_store;
 mod refusal;
 mod relay;
+pub mod restored;
 mod signed;
+pub mod standby;
 mod trust;
 mod visitor;
 
@@ -48,6 +51,7 @@ use carecord_client::error::Outcome;
 use carecord_client::session::Session;
 use carecord_health::ids::{Id, KeyHash};
 use carecord_health::vocabulary::Role;
+use carecord_monitoring::{Registry, operations::Probe};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
@@ -60,6 +64,10 @@ pub trait Organisation: Send + Sync + 'static {
     fn roles(&self, session: &Session) -> Outcome<Vec<Role>>;
     /// A certificate for somebody's key, PEM, and until when it holds; a patient's has no name.
     fn certify(&self, session: &Session, spki: &[u8], role: Role) -> Outcome<(String, i64)>;
+    /// Whether a certificate's root has been replaced, so that it must be renewed early.
+    fn is_superseded(&self, _session: &Session, _certificate_pem: &str) -> bool {
+        false
+    }
     /// Enters a patient on the ledger, unless they are.
     fn enter(&self, session: &Session, id: &Id, key: &KeyHash) -> Outcome<()>;
     /// How its nodes and certificates fare.
@@ -121,7 +129,16 @@ impl Portal {
 
     /// All that it answers; called in a runtime.
     pub fn routes(self) -> Router {
+        self.observed_routes(&Registry::default()).0
+    }
+
+    /// The same, with metrics in `registry`. Also returns the portal's health check.
+    pub fn observed_routes(self, registry: &Registry) -> (Router, Probe) {
         let portal = Arc::new(self);
+        health::observe(Arc::clone(&portal), Self::router(portal), registry)
+    }
+
+    fn router(portal: Arc<Self>) -> Router {
         tokio::spawn(links::sweep(Arc::downgrade(&portal)));
         tokio::spawn(passports::revoke_lapsed(Arc::downgrade(&portal)));
         let for_any_site = Router::new()

@@ -59,6 +59,14 @@ pub(crate) const CACHED_DEVICE_LISTS: usize = 4_096;
 pub(crate) const HANDOVER: Duration = Duration::from_secs(300);
 /// How old the portal's idea of the network's folder may be.
 pub(crate) const FOLDER_AGE: Duration = Duration::from_secs(1);
+/// How often a standby portal tries to lock the shared directory.
+pub(crate) const STANDBY_POLL: Duration = Duration::from_millis(100);
+/// How often an idle active portal checks that no other has taken over.
+pub(crate) const ACTIVE_CHECK: Duration = Duration::from_secs(1);
+/// How long the result of a health check is reused.
+pub(crate) const HEALTH_AGE: Duration = Duration::from_millis(250);
+/// How long a health check waits for the ledger.
+pub(crate) const HEALTH_TIMEOUT: Duration = Duration::from_secs(5);
 /// How old its idea of the issuers and their revocations may be.
 pub(crate) const TRUST_AGE: Duration = Duration::from_secs(2);
 /// The request that leaves a link's files: 8 MiB of records, written in base64 twice.

@@ -1,18 +1,25 @@
-//! Where lines go: to standard error, each event as one line whatever its texts hold.
+//! Where lines go: to standard error or on request to standard output, each event as one line whatever its texts hold.
 
 use std::io::{self, Write};
+use std::sync::LazyLock;
 
 use rustix::fs::{FallocateFlags, fallocate, fstat};
 
 /// Room that is kept behind the end of a log file: a node that ends for a full disk must be able to say so.
 const RESERVE_BYTES: u64 = 256 << 10;
 
+static TO_STDOUT: LazyLock<bool> =
+    LazyLock::new(|| std::env::var_os("CARECORD_LOG_STDOUT").is_some());
+
 /// Takes a whole event with each write.
 pub(super) struct OneLine;
 
 impl Write for OneLine {
     fn write(&mut self, event: &[u8]) -> io::Result<usize> {
-        io::stderr().write_all(&one_line(event)).map(|()| event.len())
+        let line = one_line(event);
+        let written =
+            if *TO_STDOUT { io::stdout().write_all(&line) } else { io::stderr().write_all(&line) };
+        written.map(|()| event.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {

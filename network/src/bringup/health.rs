@@ -1,16 +1,19 @@
 //! Asking a node's operations service.
 
 use std::io::{self, Read, Write};
-use std::net::{TcpStream, ToSocketAddrs};
+use std::net::{SocketAddr, TcpStream, ToSocketAddrs};
 use std::time::Duration;
 
 use carecord_comm::{HttpsClient, TlsIdentity};
 
-use crate::error::Outcome;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
 use crate::session::unusable;
 use crate::state::{NodeEntry, OperationsTls, read_credential};
 
 const TIMEOUT: Duration = Duration::from_secs(2);
+/// A portal's health check itself waits for the ledger.
+const SERVICE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Metrics of a busy node are some 100 KB.
 const ANSWER_BYTES_MAX: u64 = 16 << 20;
 /// What a node tells everybody.
@@ -23,8 +26,31 @@ pub fn get(node: &NodeEntry, path: &str) -> io::Result<(u16, String)> {
 }
 
 /// Whether the node says that it is healthy; if not, why.
-pub(super) fn healthy(node: &NodeEntry) -> Result<(), String> {
-    match ask(node, HEALTH, None) {
+pub(crate) fn healthy(node: &NodeEntry) -> Result<(), String> {
+    verdict(ask(node, HEALTH, None))
+}
+
+/// The failure of a peer that runs without some of its channels, if that is the `reason` why it is unhealthy.
+pub(crate) fn degraded(reason: &str) -> Option<Failure> {
+    let cause = reason.strip_prefix(Code::LedgerDamaged.text())?;
+    Some(Failure::new(Code::LedgerDamaged, cause.trim()).hint(
+        "the peer is running with its other channels. `carecord explain CR-LED-002` describes the repair",
+    ))
+}
+
+/// Whether the node answers its health check at all.
+pub(crate) fn responds(node: &NodeEntry) -> Result<(), String> {
+    ask(node, HEALTH, None).map(drop).map_err(|error| error.to_string().to_lowercase())
+}
+
+/// Whether the portal or synchronisation with this operations address is healthy; if not, why.
+pub(crate) fn service_healthy(address: SocketAddr) -> Result<(), String> {
+    let address = address.to_string();
+    verdict(connect(&address, SERVICE_TIMEOUT).and_then(|it| exchange(it, &address, HEALTH)))
+}
+
+fn verdict(answer: io::Result<(u16, String)>) -> Result<(), String> {
+    match answer {
         Ok((200, _)) => Ok(()),
         Ok((status, body)) => {
             Err(reason(&body)
@@ -37,30 +63,34 @@ pub(super) fn healthy(node: &NodeEntry) -> Result<(), String> {
 /// Shows the client certificate of `shows`, if any.
 fn ask(node: &NodeEntry, path: &str, shows: Option<&OperationsTls>) -> io::Result<(u16, String)> {
     let address = &node.operations_address;
-    let target = address.to_socket_addrs()?.next().ok_or(io::ErrorKind::AddrNotAvailable)?;
-    let stream = TcpStream::connect_timeout(&target, TIMEOUT)?;
-    stream.set_read_timeout(Some(TIMEOUT))?;
-    stream.set_write_timeout(Some(TIMEOUT))?;
-    let request = format!("GET {path} HTTP/1.0\r\nHost: {address}\r\nConnection: close\r\n\r\n");
-    let answer = match &node.operations_tls {
-        None => exchange(stream, &request)?,
+    let stream = connect(address, TIMEOUT)?;
+    match &node.operations_tls {
+        None => exchange(stream, address, path),
         Some(tls) => {
             let client = client(tls, shows).map_err(io::Error::other)?;
-            exchange(client.connect(stream, &tls.server_name)?, &request)?
+            exchange(client.connect(stream, &tls.server_name)?, address, path)
         }
-    };
+    }
+}
+
+fn connect(address: &str, timeout: Duration) -> io::Result<TcpStream> {
+    let target = address.to_socket_addrs()?.next().ok_or(io::ErrorKind::AddrNotAvailable)?;
+    let stream = TcpStream::connect_timeout(&target, timeout)?;
+    stream.set_read_timeout(Some(timeout))?;
+    stream.set_write_timeout(Some(timeout))?;
+    Ok(stream)
+}
+
+fn exchange(mut stream: impl Read + Write, host: &str, path: &str) -> io::Result<(u16, String)> {
+    let request = format!("GET {path} HTTP/1.0\r\nHost: {host}\r\nConnection: close\r\n\r\n");
+    stream.write_all(request.as_bytes())?;
+    let mut answer = Vec::new();
+    stream.take(ANSWER_BYTES_MAX).read_to_end(&mut answer)?;
     let answer = String::from_utf8_lossy(&answer);
     let status = answer.split(' ').nth(1).and_then(|status| status.parse().ok());
     let body = answer.split_once("\r\n\r\n").map_or("", |(_, body)| body);
     let status = status.ok_or_else(|| io::Error::other("not an HTTP answer"))?;
     Ok((status, body.to_owned()))
-}
-
-fn exchange(mut stream: impl Read + Write, request: &str) -> io::Result<Vec<u8>> {
-    stream.write_all(request.as_bytes())?;
-    let mut answer = Vec::new();
-    stream.take(ANSWER_BYTES_MAX).read_to_end(&mut answer)?;
-    Ok(answer)
 }
 
 fn client(tls: &OperationsTls, shows: Option<&OperationsTls>) -> Outcome<HttpsClient> {

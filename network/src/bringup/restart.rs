@@ -9,7 +9,7 @@ use crate::output::{Format, Output};
 use crate::process::Process;
 use crate::session::Session;
 use crate::state::{NetworkFile, NodeEntry};
-use crate::{configuring, members};
+use crate::{configuring, members, supervisor};
 
 const POLL: Duration = Duration::from_millis(50);
 
@@ -57,24 +57,26 @@ pub async fn renew_process(
     node: &NodeEntry,
     patience: Duration,
 ) -> Outcome<()> {
+    let is_supervised = supervisor::manages(&node.pid_file);
     if let Some(process) = Process::of_file(&node.pid_file) {
-        let is_supervised = process.is_supervised();
         process.stop(&node.name, stop::PATIENCE)?;
-        if is_supervised {
-            return back(node, Instant::now() + patience).await;
-        }
+    }
+    if is_supervised {
+        return back(node, Instant::now() + patience).await;
     }
     start::start_node(file, node, patience, Output::new(Format::Table, true))
 }
 
-/// Waits until systemd has started it.
+/// Waits until its supervisor has started it.
 async fn back(node: &NodeEntry, deadline: Instant) -> Outcome<()> {
     while Process::of_file(&node.pid_file).is_none() || health::healthy(node).is_err() {
+        if let Some(failure) = health::healthy(node).err().and_then(|it| health::degraded(&it)) {
+            return Err(failure.at(&node.name));
+        }
         if Instant::now() >= deadline {
-            let hint = format!("`journalctl -u carecord@{}` says why", node.name);
-            return Err(Failure::new(Code::NodeSlow, "systemd has not restarted the node")
-                .at(&node.name)
-                .hint(hint));
+            return Err(
+                supervisor::not_restarted(&format!("carecord@{}", node.name)).at(&node.name)
+            );
         }
         tokio::time::sleep(POLL).await;
     }

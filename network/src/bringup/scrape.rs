@@ -1,18 +1,22 @@
-//! `prometheus.yml` of a network: the ports that were chosen, and the certificates that its operations services ask for.
+//! `prometheus.yml` of a network directory, and the files that it names. Its paths are relative, so it can be moved.
 
 use std::fmt::Write;
+use std::path::{Path, PathBuf};
 
-use crate::error::Outcome;
-use crate::state::{NetworkDir, NetworkFile, NodeEntry, OrganisationEntry, replace_file};
+use crate::error::{Failure, Outcome};
+use crate::state::{
+    NetworkDir, NetworkFile, NodeEntry, OrganisationEntry, read_text, replace_file, replace_secret,
+};
+use crate::{metrics_token, services};
 
-const FILE: &str = "prometheus.yml";
+pub(crate) const FILE: &str = "prometheus.yml";
 const ALERTS_FILE: &str = "alerts.yml";
 const ALERTS: &str = include_str!("../../../monitoring/prometheus/alerts.yml");
 const HEADING: &str = "\
 # Scrapes this network: `prometheus --config.file=prometheus.yml` in this folder.
 #
-# One scrape configuration for each organisation, because its nodes open /metrics to its own certificates alone. The
-# label `job` is what Fabric's dashboards group by: `orderer` for all orderers, one of its own for each peer.
+# Each organisation has its own token, which opens /metrics of its nodes and services and nothing else.
+# The label `job` is what Fabric's dashboards group by: `orderer` for all orderers, one of its own for each peer.
 
 global:
   scrape_interval: 10s
@@ -30,35 +34,70 @@ alerting:
 scrape_configs:
 ";
 
-/// Writes the scrape file and, beside it, the alerts that it names.
-pub(super) fn write(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
-    replace_file(&dir.root().join(ALERTS_FILE), ALERTS.as_bytes())?;
-    replace_file(&dir.root().join(FILE), config(&dir.own_part(file)).as_bytes())
+/// Writes the configuration and the alert rules into the network directory, and generates missing tokens.
+pub(crate) fn write(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
+    write_to(dir.root(), dir, &dir.own_part(file))
 }
 
-fn config(file: &NetworkFile) -> String {
-    let jobs = file.organisations.iter().map(|organisation| {
-        let nodes = file.nodes.iter().filter(|node| node.organisation == organisation.name);
-        job(organisation, &nodes.collect::<Vec<_>>())
-    });
-    HEADING.to_owned() + &jobs.collect::<Vec<_>>().join("\n")
+/// Writes them to `out`, with copies of all files that they name.
+pub(crate) fn export(dir: &NetworkDir, file: &NetworkFile, out: &Path) -> Outcome<()> {
+    let (root, own) = (dir.root(), dir.own_part(file));
+    write_to(out, dir, &own)?;
+    let copy = |path: &Path| match path.strip_prefix(root) {
+        Ok(relative) => replace_file(&out.join(relative), read_text(path)?.as_bytes()),
+        Err(_) => Ok(()),
+    };
+    for tls in own.nodes.iter().filter_map(|node| node.operations_tls.as_ref()) {
+        copy(&tls.ca_file)?;
+    }
+    for OrganisationEntry { name, msp_id, .. } in &own.organisations {
+        let token = read_text(&metrics_token::file(root, msp_id))?;
+        replace_secret(&metrics_token::file(out, msp_id), token.as_bytes())?;
+        let targets = services::target_files(root, name);
+        targets.iter().try_for_each(|path| copy(path))?;
+        let is_retired = |old: &PathBuf| targets.iter().all(|it| it.file_name() != old.file_name());
+        for old in services::target_files(out, name).into_iter().filter(is_retired) {
+            std::fs::remove_file(&old).map_err(|error| Failure::file(&old, &error))?;
+        }
+    }
+    Ok(())
+}
+
+fn write_to(out: &Path, dir: &NetworkDir, own: &NetworkFile) -> Outcome<()> {
+    let mut text = HEADING.to_owned();
+    for organisation in &own.organisations {
+        metrics_token::ensure(dir.root(), &organisation.msp_id)?;
+        // Prometheus can only watch a directory that exists.
+        let targets = services::directory(out, &organisation.name);
+        std::fs::create_dir_all(&targets).map_err(|error| Failure::file(&targets, &error))?;
+        let nodes = own.nodes.iter().filter(|node| node.organisation == organisation.name);
+        text += &nodes_job(dir, organisation, &Vec::from_iter(nodes));
+        text += &services_job(organisation);
+    }
+    replace_file(&out.join(ALERTS_FILE), ALERTS.as_bytes())?;
+    replace_file(&out.join(FILE), text.as_bytes())
 }
 
 /// Names of a network have no character that YAML gives a meaning; paths may.
-fn job(organisation: &OrganisationEntry, nodes: &[&NodeEntry]) -> String {
+fn job(name: &str, organisation: &OrganisationEntry) -> String {
+    let token = metrics_token::file(Path::new(""), &organisation.msp_id);
+    let token = quoted(&token.to_string_lossy());
+    format!("  - job_name: {name}\n    authorization:\n      credentials_file: {token}\n")
+}
+
+fn services_job(organisation: &OrganisationEntry) -> String {
+    let files = services::directory(Path::new(""), &organisation.name).join("*.json");
+    let job = job(&format!("{}/services", organisation.name), organisation);
+    format!("{job}    file_sd_configs:\n      - files: [{}]\n", quoted(&files.to_string_lossy()))
+}
+
+fn nodes_job(dir: &NetworkDir, organisation: &OrganisationEntry, nodes: &[&NodeEntry]) -> String {
     let Some(first) = nodes.first() else { return String::new() };
-    let mut text =
-        format!("  - job_name: {}\n    scheme: {}\n", organisation.name, first.operations_scheme);
+    let mut text = job(&organisation.name, organisation);
+    line(&mut text, format_args!("    scheme: {}", first.operations_scheme));
     if let Some(tls) = &first.operations_tls {
-        text.push_str("    tls_config:\n");
-        let files = [
-            ("ca_file", &tls.ca_file),
-            ("cert_file", &tls.client_certificate_file),
-            ("key_file", &tls.client_key_file),
-        ];
-        for (key, path) in files {
-            line(&mut text, format_args!("      {key}: {}", quoted(&path.display().to_string())));
-        }
+        let ca = tls.ca_file.strip_prefix(dir.root()).unwrap_or(&tls.ca_file).to_string_lossy();
+        line(&mut text, format_args!("    tls_config:\n      ca_file: {}", quoted(&ca)));
     }
     text.push_str("    static_configs:\n");
     for node in nodes {

@@ -14,8 +14,9 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
 use crate::output::Output;
-use crate::process::{Process, SUPERVISOR};
+use crate::process::Process;
 use crate::state::{NetworkFile, NodeEntry};
+use crate::supervisor;
 
 const POLL: Duration = Duration::from_millis(20);
 /// Lines of a log that a failure shows.
@@ -120,7 +121,8 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
         .args(["node", "run", &node.role, "--config"])
         .arg(&node.config_file)
         .args(otlp::address().into_iter().flat_map(|address| ["--otlp", address]))
-        .env_remove(SUPERVISOR)
+        .env_remove(supervisor::NOTIFY_SOCKET)
+        .env_remove(supervisor::SUPERVISED)
         .stdin(Stdio::null())
         .stdout(log)
         .stderr(errors)
@@ -151,6 +153,9 @@ impl<'a> Started<'a> {
                 Ok(()) => return Ok(()),
                 Err(reason) => reason,
             };
+            if let Some(failure) = health::degraded(&reason) {
+                return Err(failure.at(&node.name));
+            }
             if let Ok(Some(status)) = self.child.try_wait() {
                 return Err(stopped(node, self.log_begin, &status.to_string()));
             }

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::Outcome;
 use crate::process::{End, Process};
 use crate::state::{NetworkFile, NodeEntry};
+use crate::supervisor;
 
 /// How long a node may take to finish what is under way.
 pub(super) const PATIENCE: Duration = Duration::from_secs(10);
@@ -17,18 +17,8 @@ pub fn stop(file: &NetworkFile) -> Outcome<usize> {
 
 /// The same for some of the nodes.
 pub fn stop_nodes(nodes: &[&NodeEntry]) -> Outcome<usize> {
-    let is_supervised =
-        |node: &&&NodeEntry| Process::of_file(&node.pid_file).is_some_and(Process::is_supervised);
-    if let Some(node) = nodes.iter().find(is_supervised) {
-        return Err(Failure::new(
-            Code::NodeRuns,
-            "systemd manages this node, and would restart it",
-        )
-        .at(&node.name)
-        .hint(format!(
-            "`systemctl stop carecord@{}` stops it, `systemctl stop carecord.target` all of them",
-            node.name
-        )));
+    if let Some(node) = nodes.iter().find(|node| supervisor::would_restart(&node.pid_file)) {
+        return Err(supervisor::cannot_stop(&format!("carecord@{}", node.name)).at(&node.name));
     }
     let mut running = Vec::new();
     for role in ["peer", "orderer", "ca"] {

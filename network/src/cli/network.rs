@@ -5,6 +5,7 @@ mod check;
 mod down;
 mod init;
 mod join;
+mod prometheus;
 mod sample;
 mod status;
 mod up;
@@ -38,6 +39,8 @@ pub(super) enum Network {
     Export(charter::Export),
     /// Check all members' DNS names, ports, certificates, clocks and genesis blocks from this host.
     Check(check::Check),
+    /// Write the Prometheus configuration and alert rules for this directory's nodes and services.
+    Prometheus(prometheus::Prometheus),
 }
 
 // === impl Network ===
@@ -54,6 +57,7 @@ impl Network {
             Self::Join(command) => command.run(output).await,
             Self::Show(command) => command.run(output),
             Self::Export(command) => command.run(output).await,
+            Self::Prometheus(command) => command.run(output),
             Self::Check(command) => command.run(output).await,
         }
     }

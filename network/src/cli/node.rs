@@ -1,5 +1,6 @@
 //! `carecord node`.
 
+mod health;
 mod restart;
 
 use std::os::unix::process::CommandExt;
@@ -24,6 +25,8 @@ pub(super) enum Node {
     Run(Run),
     /// Do a rolling restart: restart each node after the previous one has caught up.
     Restart(restart::Restart),
+    /// Check the health of one node of this directory, for scripts and container probes.
+    Health(health::Health),
 }
 
 #[derive(Debug, Args)]
@@ -39,6 +42,7 @@ impl Node {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         match self {
             Self::Run(command) => command.run(),
+            Self::Health(command) => command.run(output),
             Self::Restart(command) => super::in_runtime(command.run(output)),
         }
     }

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use carecord_monitoring::{Registry, logging};
 use carecord_portal::http::Url;
 use carecord_portal::{files, handover};
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 use serde_json::json;
 
 use super::in_runtime;
@@ -26,15 +26,7 @@ pub(super) enum Portal {
     /// for new links.
     Demo(demo::Demo),
     /// Add a portal to an organisation and start it. `network up` and `network down` then start and stop it too.
-    Add {
-        #[command(flatten)]
-        chain: Chain,
-        /// Organisation that runs the portal.
-        organisation: String,
-        /// Address on which the portal listens. Default: a free local port.
-        #[arg(long, value_name = "IP:PORT")]
-        listen: Option<SocketAddr>,
-    },
+    Add(Add),
     /// Restart an organisation's portal, for example after editing portal.toml. The nodes keep running.
     Restart {
         #[command(flatten)]
@@ -42,12 +34,32 @@ pub(super) enum Portal {
         /// Organisation that runs the portal.
         organisation: String,
     },
+    /// Stop an organisation's portal on this host. The nodes keep running.
+    Stop {
+        #[command(flatten)]
+        folder: Folder,
+        /// Organisation that runs the portal.
+        organisation: String,
+    },
+    /// Set this host up for a portal whose directory is on a shared volume. One host's portal is active, the others stand by.
+    Share {
+        #[command(flatten)]
+        folder: Folder,
+        /// Organisation that runs the portal.
+        organisation: String,
+        /// Address on which this host's portal listens. Default: `listen` in portal.toml.
+        #[arg(long, value_name = "IP:PORT")]
+        listen: Option<SocketAddr>,
+    },
     /// Run an organisation's portal in the foreground.
     Run {
         #[command(flatten)]
         folder: Folder,
         /// Organisation that runs the portal.
         organisation: String,
+        /// Address for /healthz and /metrics, over plain HTTP. Default: a local port, which later runs reuse.
+        #[arg(long, value_name = "IP:PORT")]
+        operations: Option<SocketAddr>,
     },
     /// Print a sign-in link for a browser on this machine. It works once, within five minutes.
     Open(Caller),
@@ -61,36 +73,77 @@ pub(super) enum Portal {
     },
 }
 
+#[derive(Debug, Args)]
+pub(super) struct Add {
+    #[command(flatten)]
+    chain: Chain,
+    /// Organisation that runs the portal.
+    organisation: String,
+    /// Address on which the portal listens. Default: a free local port.
+    #[arg(long, value_name = "IP:PORT")]
+    listen: Option<SocketAddr>,
+    /// Copy this file to the portal's portal.toml, replacing an existing one.
+    #[arg(long, value_name = "FILE", conflicts_with = "listen")]
+    config: Option<PathBuf>,
+    /// Do not start the portal, because a supervisor will.
+    #[arg(long)]
+    no_start: bool,
+}
+
 impl Portal {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         match self {
             Self::Demo(demo) => in_runtime(demo.run(output)),
-            Self::Add { chain, organisation, listen } => add(&chain, &organisation, listen, output),
+            Self::Add(add) => add.run(output),
             Self::Restart { folder, organisation } => {
                 let home = home_of(&folder, &organisation)?;
-                home.config().and_then(|_| home.stop()).and_then(|()| start(&home, output))
+                home.restart().and_then(|()| show(&home, output))
             }
-            Self::Run { folder, organisation } => run(&folder, &organisation),
+            Self::Run { folder, organisation, operations } => {
+                run(&folder, &organisation, operations)
+            }
+            Self::Stop { folder, organisation } => {
+                home_of(&folder, &organisation)?.stop()?;
+                let value =
+                    json!({"schema": "carecord.portal-stopped/v1", "organisation": organisation});
+                output.result(&value, || format!("the portal of {organisation} is stopped"));
+                Ok(())
+            }
+            Self::Share { folder, organisation, listen } => {
+                let home = home_of(&folder, &organisation).map_err(|it| {
+                    it.hint(format!("mount the shared volume at portals/{organisation} first"))
+                })?;
+                home.share(listen)?;
+                let value = json!({"schema": "carecord.portal-shared/v1", "folder": home.path()});
+                output.result(&value, || {
+                    format!("{} is shared. Start the portal now", home.path().display())
+                });
+                Ok(())
+            }
             Self::Open(caller) => in_runtime(open(&caller, output)),
             Self::Verify { url, ca } => verify(&url, ca, output),
         }
     }
 }
 
-fn add(
-    chain: &Chain,
-    organisation: &str,
-    listen: Option<SocketAddr>,
-    output: Output,
-) -> Outcome<()> {
-    let session = chain.open()?;
-    let home =
-        Home::add((session.dir(), session.file()), organisation, chain.channel(&session)?, listen)?;
-    start(&home, output)
+impl Add {
+    fn run(self, output: Output) -> Outcome<()> {
+        let session = self.chain.open()?;
+        let (network, organisation) = ((session.dir(), session.file()), &self.organisation);
+        let home = match &self.config {
+            Some(source) => Home::install(network, organisation, source)?,
+            None => Home::add(network, organisation, self.chain.channel(&session)?, self.listen)?,
+        };
+        match (self.no_start, &self.config) {
+            (true, _) => {}
+            (false, Some(_)) => home.restart()?,
+            (false, None) => home.ensure_running()?,
+        }
+        show(&home, output)
+    }
 }
 
-fn start(home: &Home, output: Output) -> Outcome<()> {
-    home.start()?;
+fn show(home: &Home, output: Output) -> Outcome<()> {
     let url = home.config()?.url();
     let value = json!({"schema": "carecord.portal/v1", "url": url, "folder": home.path()});
     output.result(&value, || format!("the portal of {} is at {url}", home.organisation));
@@ -102,12 +155,16 @@ fn home_of(folder: &Folder, organisation: &str) -> Outcome<Home> {
     homes.find(|home| home.organisation == organisation).ok_or_else(|| none(organisation))
 }
 
-fn run(folder: &Folder, organisation: &str) -> Outcome<()> {
+fn run(folder: &Folder, organisation: &str, operations: Option<SocketAddr>) -> Outcome<()> {
     let home = home_of(folder, organisation)?;
     let failed = |cause: String| Failure::new(Code::NodeConfig, cause);
-    logging::init("info", logging::Format::Text, &Registry::new())
-        .map_err(|it| failed(it.to_string()))?;
-    tokio::runtime::Runtime::new().map_err(|it| failed(it.to_string()))?.block_on(home.serve())
+    let registry = Registry::new();
+    logging::init("info", logging::Format::Text, &registry).map_err(|it| failed(it.to_string()))?;
+    let runtime = tokio::runtime::Runtime::new().map_err(|it| failed(it.to_string()))?;
+    let ended = runtime.block_on(home.serve_observed(&registry, operations));
+    // A portal that has lost its directory must not finish its writes.
+    runtime.shutdown_background();
+    ended
 }
 
 /// At the portal of the user's organisation; any other one relays for them, too.
@@ -128,7 +185,12 @@ async fn open(caller: &Caller, output: Output) -> Outcome<()> {
             .into_iter()
             .collect::<Outcome<()>>()?;
     }
-    home.start()?;
+    home.ensure_running()?;
+    if home.is_standby() {
+        return Err(Failure::new(Code::Argument, "this host's portal is a standby").hint(
+            "run this on the host of the active portal, or restart that portal to hand over",
+        ));
+    }
     let link = handover::leave(&home.path(), &config, user)?;
     output.result(&json!({"schema": "carecord.link/v1", "link": link}), || link.clone());
     Ok(())

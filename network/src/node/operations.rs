@@ -1,8 +1,10 @@
 //! The operations service of a node: metrics, health, log levels, version.
 
+use std::path::{Path, PathBuf};
+
 use carecord_comm::{ClientAuth, TlsIdentity};
 use carecord_monitoring::logging::{self, Format, LogSpec};
-use carecord_monitoring::operations::{administered, serve};
+use carecord_monitoring::operations::{administered, serve, with_metrics_token};
 use carecord_monitoring::{CertificateMetrics, HealthCheck, Operations, Registry, Version};
 use tokio::net::TcpListener;
 
@@ -10,6 +12,7 @@ use super::config::{NodeConfig, OperationsTlsConfig};
 use super::listener::ListenerTls;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::metrics_token;
 use crate::version::revision;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -21,13 +24,14 @@ pub(super) struct Observed {
     pub(super) registry: Registry,
     pub(super) certificates: CertificateMetrics,
     logspec: LogSpec,
+    token_file: Option<PathBuf>,
 }
 
 // === impl Observed ===
 
 impl Observed {
     /// Sets up logging as the configuration says.
-    pub(super) fn new(config: &NodeConfig) -> Outcome<Self> {
+    pub(super) fn new(config: &NodeConfig, config_file: &Path) -> Outcome<Self> {
         let registry = Registry::new();
         registry.tell_build(VERSION, revision(), RUSTC);
         registry.tell_disk(&config.data_dir);
@@ -43,7 +47,8 @@ impl Observed {
         let logspec = logging::init(&config.log.spec, format, &registry)
             .map_err(|error| Failure::new(Code::NodeConfig, error).at(&config.name))?;
         let certificates = CertificateMetrics::new(&registry);
-        Ok(Self { registry, certificates, logspec })
+        let token_file = metrics_token::of_node(config_file, &config.msp_id);
+        Ok(Self { registry, certificates, logspec, token_file })
     }
 
     /// Serves with the node's certificate on the configured address while the process lives; without an address nothing is
@@ -57,10 +62,11 @@ impl Observed {
     ) -> Outcome<Option<ListenerTls>> {
         let Some(address) = &config.operations_address else { return Ok(None) };
         let listener = TcpListener::bind(address).await.map_err(|error| listen(address, &error))?;
+        let hsm = super::hsm_probe::start(config, &self.registry);
         let operations = Operations {
             registry: self.registry.clone(),
             logspec: self.logspec.clone(),
-            health: vec![(component.to_owned(), health)],
+            health: vec![(component.to_owned(), health), ("hsm".to_owned(), hsm)],
             version: Version { commit: revision().to_owned(), version: VERSION.to_owned() },
         };
         // A certificate is asked for; what needs one is refused without.
@@ -68,7 +74,10 @@ impl Observed {
             ListenerTls::new(identity, ClientAuth::IfGiven, &tls.client_roots)
         };
         let tls = config.operations_tls.as_ref().map(of).transpose()?;
-        let routes = administered(operations.routes(), config.any_certificate_administers);
+        let mut routes = administered(operations.routes(), config.any_certificate_administers);
+        if let Some(file) = &self.token_file {
+            routes = with_metrics_token(routes, file.clone());
+        }
         tokio::spawn(serve(listener, tls.as_ref().map(ListenerTls::source), routes));
         Ok(tls)
     }

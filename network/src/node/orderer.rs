@@ -30,7 +30,10 @@ pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()>
     let mut orderer = Orderer::start(orderer_config(config, &identity)?, &genesis, metrics)
         .await
         .map_err(|error| failed(config, &error))?;
-    let statuses = orderer.statuses();
+    let (statuses, leaders) = (orderer.statuses(), orderer.statuses());
+    observed.registry.tell_leaders(move || {
+        leaders.channels().into_iter().map(|it| (it.name, it.leader.is_some())).collect()
+    });
     let health = Arc::new(move || {
         let channels = statuses.channels();
         match channels.into_iter().find_map(|channel| Some((channel.name, channel.failure?))) {

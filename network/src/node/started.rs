@@ -1,32 +1,29 @@
-//! A node that serves says so: to the commands of its host, and to systemd.
+//! A node makes itself known to the commands of its host, and to its supervisor.
 
-use std::os::linux::net::SocketAddrExt;
-use std::os::unix::net::{SocketAddr, UnixDatagram};
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use super::config::NodeConfig;
-use crate::process::{Process, SUPERVISOR};
+use crate::process::Process;
+use crate::supervisor;
 
-/// Whoever has started it, commands find it by its pid file from now on.
-pub(super) fn tell(config: &NodeConfig) {
-    if let (Some(_), Some(own)) = (&config.root, Process::running(std::process::id())) {
-        let pid_file = config.data_dir.with_file_name("pid");
-        if Process::of_file(&pid_file) != Some(own)
-            && let Err(failure) = own.write(&pid_file)
-        {
-            tracing::warn!(%failure, "commands will not find this node's process");
-        }
+static PID_FILE: OnceLock<PathBuf> = OnceLock::new();
+
+/// Opening the data can take long. A supervised node is recorded before that, so that no command starts a second process.
+pub(super) fn begin(config: &NodeConfig, config_file: &Path) {
+    if config.root.is_none() && !supervisor::is_present() {
+        return;
     }
-    if let Ok(socket) = std::env::var(SUPERVISOR)
-        && let Err(error) = notify(&socket)
-    {
-        tracing::warn!(%error, "systemd was not told that the node is ready");
+    let pid_file = PID_FILE.get_or_init(|| config_file.with_file_name("pid"));
+    if supervisor::is_present() && Process::of_file(pid_file).is_none() {
+        supervisor::record(pid_file);
     }
 }
 
-fn notify(socket: &str) -> std::io::Result<usize> {
-    let address = match socket.strip_prefix('@') {
-        Some(name) => SocketAddr::from_abstract_name(name),
-        None => SocketAddr::from_pathname(socket),
-    };
-    UnixDatagram::unbound()?.send_to_addr(b"READY=1", &address?)
+/// The node holds its data and its ports.
+pub(super) fn tell() {
+    if let Some(pid_file) = PID_FILE.get() {
+        supervisor::record(pid_file);
+    }
+    supervisor::notify_ready();
 }

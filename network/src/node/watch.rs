@@ -19,7 +19,7 @@ pub(super) async fn until_end(
     channels: &Channels,
     metrics: &CertificateMetrics,
 ) -> Outcome<()> {
-    super::started::tell(config);
+    super::started::tell();
     let (reloading, taken) = (Reloading { config, node, shown, beside }, Notify::new());
     tokio::select! {
         ended = wait_for_end() => ended,

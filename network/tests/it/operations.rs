@@ -74,6 +74,7 @@ fn metrics_and_log_levels_need_a_certificate_of_the_nodes_organisation() {
             "{scrape}"
         );
     }
+    assert!(!scrape.contains("key_file"), "Prometheus needs no private key: {scrape}");
     assert_eq!(scrape.matches("scheme: https").count(), file.organisations.len());
 }
 

@@ -20,7 +20,7 @@ use carecord_client::session::{from_sdk, retry};
 
 pub use facade::{Admit, Fhir};
 pub use question::Question;
-pub use sync::Sync;
+pub use sync::{Sync, SyncObserver, SyncRound};
 
 /// A call of the ledger, again while its failure is a passing one.
 async fn ledger<T, F: Future<Output = Result<T, carecord_sdk::Error>>>(

@@ -8,6 +8,7 @@ mod copy;
 mod inlining;
 mod journal;
 mod notice;
+mod observer;
 mod parts;
 mod placing;
 mod report;
@@ -30,6 +31,7 @@ use crate::ehr::{Ehr, Source};
 use crate::resource::structure::is_id;
 use copy::CopyKey;
 use journal::Journal;
+pub use observer::{SyncObserver, SyncRound};
 use round::{Options, Rounds};
 use writing::Writer;
 
@@ -69,10 +71,15 @@ pub struct Sync {
 impl Sync {
     /// Runs it.
     pub async fn run(self, output: Output) -> Outcome<()> {
-        self.caller.placed(self.follow(output).await)
+        self.run_observed(output, &()).await
     }
 
-    async fn follow(&self, output: Output) -> Outcome<()> {
+    /// Runs it, and reports its progress to `observer`.
+    pub async fn run_observed(self, output: Output, observer: &impl SyncObserver) -> Outcome<()> {
+        self.caller.placed(self.follow(output, observer).await)
+    }
+
+    async fn follow(&self, output: Output, observer: &impl SyncObserver) -> Outcome<()> {
         if !is_id(&self.name) {
             return Err(Failure::new(
                 Code::Argument,
@@ -105,8 +112,17 @@ impl Sync {
             every_s: self.every,
         };
         let (mut rounds, mut last) = (Rounds::new(source, writer, journal, options), String::new());
+        if !self.once {
+            observer.started(&session, self.caller.user(&session)?, &self.name)?;
+        }
         for number in 0_u64.. {
             let round = async { rounds.next(self.ehr.links(&session, &self.caller)?).await }.await;
+            if !self.once {
+                let waiting_patients = rounds.waiting_patients();
+                let figures =
+                    round.as_ref().map(|it| SyncRound { records: it.records, waiting_patients });
+                observer.round_ended(figures, every);
+            }
             match round {
                 Ok(report) if self.once => return report.show(&session, output).verdict(),
                 Ok(report) => {

@@ -55,6 +55,9 @@ const OTHER_VARIABLES: &str = "These variables have no option:
 
 | Variable | Description |
 |---|---|
+| `CARECORD_SUPERVISED` | If set, a supervisor other than systemd restarts this node, portal or synchronisation. |
+| `CARECORD_LOG_STDOUT` | If set, nodes and portals log to standard output instead of standard error. |
+| `CARECORD_PKCS11_TOKEN` | URI of the PKCS#11 token in which new signing keys of CAs and nodes are generated. |
 | `CARECORD_CA_PASSPHRASE` | Passphrase of a CA's encrypted keys, if its configuration names no `passphrase_file`. |
 | `CARECORD_CACHE` | Directory for builds, and for the temporary network of `carecord demo`. Default: `~/.cache/carecord`. |
 | `CARECORD_BIN` | Path of the `carecord` program, for SDK functions that start a sample network. |

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use carecord_monitoring::metrics::Description;
+use carecord_monitoring::metrics::{Description, PortalMetrics, ServiceMetrics, SyncMetrics};
 use carecord_monitoring::{CertificateMetrics, OrdererMetrics, PeerMetrics, Registry, logging};
 
 use super::{code_list, table};
@@ -20,8 +20,18 @@ pub(super) fn page() -> String {
     let peer = PeerMetrics::new(Registry::default()).registry;
     let orderer = Registry::default();
     OrdererMetrics::new(orderer.clone());
+    orderer.tell_leaders(Vec::new);
+    let services = Registry::default();
+    ServiceMetrics::new(&services);
+    PortalMetrics::new(&services);
+    SyncMetrics::new(&services);
     let mut page = format!("{INTRODUCTION}\n");
-    for (title, registry) in [("All nodes", &common()), ("Peers", &peer), ("Orderers", &orderer)] {
+    for (title, registry) in [
+        ("All nodes", &common()),
+        ("Peers", &peer),
+        ("Orderers", &orderer),
+        ("Portal and EHR synchronisation", &services),
+    ] {
         let rows = registry.descriptions().into_iter().map(row);
         page +=
             &format!("## {title}\n\n{}", table(["Metric", "Type", "Labels", "Description"], rows));
@@ -35,6 +45,7 @@ fn common() -> Registry {
     registry.tell_build("", "", "");
     registry.tell_disk(Path::new("."));
     CertificateMetrics::new(&registry);
+    CertificateMetrics::hsm_unavailable(&registry);
     logging::register_metrics(&registry);
     registry
 }

@@ -12,7 +12,9 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::members::{self, Seen};
 use crate::output::{Output, table};
+use crate::services::{self, ServiceStatus};
 use crate::session::Session;
+use crate::supervisor;
 
 const HASH_SHOWN: usize = 12;
 /// In the place of a channel, for a peer whose organisation is not yet, or no longer, on any.
@@ -29,6 +31,7 @@ pub(in crate::cli) struct Status {
 struct Shown<'a> {
     #[serde(flatten)]
     own: bringup::Status,
+    services: Vec<ServiceStatus>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     members: BTreeMap<&'a str, Vec<Seen>>,
 }
@@ -57,20 +60,30 @@ impl Status {
         let may_lack = session.file().is_host() && !problems.is_empty();
         let lack = if may_lack { host::lack_of_orderers(&session).await } else { None };
         problems.extend(lack.clone());
+        let are_nodes_healthy = problems.is_empty();
+        let services = services::status(session.dir(), session.file());
+        problems.extend(
+            services.iter().filter_map(|it| Some(format!("{}: {}", it.name, it.problem.as_ref()?))),
+        );
         let shown = Shown {
             own: bringup::Status { healthy: problems.is_empty(), ..status.clone() },
+            services,
             members,
         };
         output.result(&shown, || shown.tables());
         if problems.is_empty() {
             return Ok(());
         }
-        let hint = if lack.is_some() {
+        let hint = if are_nodes_healthy {
+            "the nodes are healthy. Look at the service's log, and see `carecord explain CarecordServiceDown`"
+        } else if lack.is_some() {
             "`carecord network up` starts this host's nodes; if most orderers are lost for good, docs/operate/recovery.md has the way back"
         } else if status.nodes.iter().all(|node| node.problem.is_none()) {
             "this host is healthy. `carecord network check` tests the connections to the others"
         } else if status.nodes.iter().all(|node| node.pid.is_some()) {
-            "fix the problems listed above, then run `carecord network down` and `carecord network up`"
+            "fix the problems listed above, then run `carecord node restart NODE`"
+        } else if session.file().nodes.iter().any(|node| supervisor::manages(&node.pid_file)) {
+            "start the nodes through their supervisor, such as `systemctl start carecord@NODE`"
         } else {
             "`carecord network up` starts nodes that are down"
         };
@@ -84,8 +97,9 @@ impl Shown<'_> {
     fn tables(&self) -> String {
         let heading =
             ["NODE", "ROLE", "PID", "HEALTH", "MEMORY", "CHANNEL", "HEIGHT", "COMMIT HASH"];
-        let own = (!self.own.nodes.is_empty())
-            .then(|| table(heading, self.own.nodes.iter().flat_map(rows)));
+        let nodes = self.own.nodes.iter().flat_map(rows);
+        let own = Vec::from_iter(nodes.chain(self.services.iter().map(service_row)));
+        let own = (!own.is_empty()).then(|| table(heading, own));
         let members = self.members.iter().map(|(channel, seen)| {
             let first = format!("ON {channel}");
             table(
@@ -95,6 +109,14 @@ impl Shown<'_> {
         });
         Vec::from_iter(own.into_iter().chain(members)).join("\n\n")
     }
+}
+
+fn service_row(service: &ServiceStatus) -> [String; 8] {
+    let dash = || "-".to_owned();
+    let pid = service.pid.map_or_else(dash, |pid| pid.to_string());
+    let memory = service.memory_bytes.map_or_else(dash, |bytes| format!("{} MB", bytes >> 20));
+    let (role, health) = (service.role.to_owned(), service.health.to_owned());
+    [service.name.clone(), role, pid, health, memory, dash(), dash(), dash()]
 }
 
 fn member_row(seen: &Seen) -> [String; 7] {
@@ -115,7 +137,11 @@ fn rows(node: &NodeStatus) -> Vec<[String; 8]> {
     let dash = || "-".to_owned();
     let start = || {
         let memory = node.memory_bytes.map_or_else(dash, |bytes| format!("{} MB", bytes >> 20));
-        let health = if node.healthy { "ok" } else { "down" };
+        let health = match node.problem.as_deref().and_then(bringup::degraded) {
+            Some(_) => "degraded",
+            None if node.healthy => "ok",
+            None => "down",
+        };
         (node.pid.map_or_else(dash, |pid| pid.to_string()), health.to_owned(), memory)
     };
     let row = |channel: String, height: String, hash: String| {

@@ -103,11 +103,17 @@ impl Rounds {
         }
         self.options.is_all_due = false;
         let allowing = BTreeSet::from_iter(&allowing);
+        self.resting.retain(|person, _| allowing.contains(person));
         for person in self.journal.pages.keys().filter(|it| !allowing.contains(it)) {
             self.journal.remove_copy(person)?;
         }
         let not_allowing = links.listed().filter(|it| !allowing.contains(it)).cloned().collect();
         Ok(Report { patients: allowing.len(), not_allowing, ..report })
+    }
+
+    /// The number of patients whose last update failed.
+    pub(super) fn waiting_patients(&self) -> usize {
+        self.resting.len()
     }
 
     /// After how many seconds a patient is read again without a listed change.

@@ -1,0 +1,39 @@
+//! `carecord node health`.
+
+use clap::Args;
+use serde_json::json;
+
+use crate::bringup;
+use crate::cli::target::Folder;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::output::Output;
+use crate::state::NetworkDir;
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Health {
+    #[command(flatten)]
+    folder: Folder,
+    /// Node to check.
+    node: String,
+    /// Succeed if the node responds at all, even with a halted channel. Use this for liveness probes.
+    #[arg(long)]
+    live: bool,
+}
+
+impl Health {
+    pub(super) fn run(self, output: Output) -> Outcome<()> {
+        let file = NetworkDir::new(&self.folder.dir)?.read()?;
+        let node = file.own_node(&self.node)?;
+        let (checked, state) = match self.live {
+            true => (bringup::responds(node), "live"),
+            false => (bringup::healthy(node), "healthy"),
+        };
+        checked.map_err(|reason| {
+            Failure::new(Code::Unhealthy, reason).at(&node.name).hint("look at the node's log")
+        })?;
+        let value = json!({"schema": "carecord.node-health/v1", "node": node.name, "state": state});
+        output.result(&value, || format!("{} is {state}", node.name));
+        Ok(())
+    }
+}

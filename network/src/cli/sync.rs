@@ -1,0 +1,100 @@
+//! `carecord sync` as a service, with metrics and a health check.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use carecord_monitoring::Registry;
+use carecord_monitoring::metrics::SyncMetrics;
+use carecord_monitoring::operations::Probe;
+use carecord_systems::{SyncObserver, SyncRound};
+use clap::Args;
+use futures::FutureExt;
+use parking_lot::Mutex;
+
+use crate::clock::now_unix_s;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::output::Output;
+use crate::process::Process;
+use crate::services::Service;
+use crate::session::Session;
+use crate::state::UserEntry;
+use crate::supervisor;
+
+#[derive(Debug, Args)]
+pub(super) struct SyncService {
+    #[command(flatten)]
+    sync: carecord_systems::Sync,
+    /// Address for /healthz and /metrics, over plain HTTP. Default: a local port, which later runs reuse.
+    #[arg(long, value_name = "IP:PORT", conflicts_with = "once")]
+    operations: Option<SocketAddr>,
+}
+
+struct Monitor {
+    address: Option<SocketAddr>,
+    registry: Registry,
+    metrics: SyncMetrics,
+    health: Arc<Mutex<Result<(), String>>>,
+    output: Output,
+}
+
+impl SyncService {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        let registry = Registry::new();
+        let monitor = Monitor {
+            address: self.operations,
+            metrics: SyncMetrics::new(&registry),
+            registry,
+            health: Arc::new(Mutex::new(Ok(()))),
+            output,
+        };
+        self.sync.run_observed(output, &monitor).await
+    }
+}
+
+impl Monitor {
+    fn serve(&self, service: &Service) -> Outcome<()> {
+        if Process::of_file(&service.pid_file()).is_some() {
+            let cause = "another synchronisation with this name is running";
+            return Err(Failure::new(Code::SyncTaken, cause).at(&service.name));
+        }
+        let health = Arc::clone(&self.health);
+        let probe: Probe = Arc::new(move || std::future::ready(health.lock().clone()).boxed());
+        let serving = service.operations(self.address, &self.registry, probe)?;
+        // A round can block its thread for a long time while it parses an export.
+        std::thread::spawn(move || super::in_runtime(serving.map(Ok)));
+        supervisor::record(&service.pid_file());
+        Ok(())
+    }
+}
+
+impl SyncObserver for Monitor {
+    fn started(&self, session: &Session, user: &UserEntry, name: &str) -> Outcome<()> {
+        self.metrics.round_start.set(now_unix_s());
+        crate::services::expiry::report(&self.registry, vec![user.clone()], None);
+        match self.serve(&Service::sync(session.dir(), &user.organisation, name)) {
+            // With --journal, the network directory may be read-only.
+            Err(failure) if self.address.is_none() => {
+                self.output
+                    .note(&format!("running without monitoring: {}", failure.placed_cause()));
+            }
+            served => served?,
+        }
+        supervisor::notify_ready();
+        Ok(())
+    }
+
+    fn round_ended(&self, round: Result<SyncRound, &Failure>, pause_s: u64) {
+        let (metrics, now) = (&self.metrics, now_unix_s());
+        metrics.round_start.set(now.saturating_add_unsigned(pause_s));
+        metrics.rounds.with_label_values(&[round.map_or("failed", |_| "completed")]).inc();
+        if let Ok(round) = round {
+            metrics.last_success.set(now);
+            metrics.records.inc_by(round.records as u64);
+            metrics.waiting_patients.set(round.waiting_patients as i64);
+        }
+        // Only the code: a cause can quote a request that names a patient.
+        *self.health.lock() =
+            round.map(|_| ()).map_err(|it| format!("the last round failed with {}", it.code()));
+    }
+}
