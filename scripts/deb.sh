@@ -9,18 +9,22 @@ root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 
 cp -r network/pack/debian/. "$root"
-install -D "$program" "$root/usr/bin/carecord"
+install -D --strip "$program" "$root/usr/bin/carecord"
 "$program-pack" "$root/usr/share"
 gzip -9n "$root"/usr/share/man/man1/*
-install -D -m 644 LICENSE "$root/usr/share/doc/carecord/copyright"
 cp -r docs/. "$root/usr/share/doc/carecord"
-chmod -R u=rwX,go=rX "$root"
 
 # The commit's time orders packages of one version.
 read -r _ version _ < <("$program" --version)
 version+=+$(TZ=UTC git log -1 --date=format-local:%Y%m%d.%H%M%S --format=%cd)
+maintainer="${DEBFULLNAME:-The Carecord project} <${DEBEMAIL:-$(git log -1 --format=%ae)}>"
+printf 'carecord (%s) unstable; urgency=medium\n\n  * See NEWS.gz for the changes.\n\n -- %s  %s\n' \
+  "$version" "$maintainer" "$(git log -1 --format=%cD)" | gzip -9n > "$root/usr/share/doc/carecord/changelog.gz"
+gzip -9n < CHANGELOG.md > "$root/usr/share/doc/carecord/NEWS.gz"
+(cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2 > DEBIAN/md5sums)
+chmod -R u=rwX,go=rX "$root"
 glibc=$(objdump -T "$program" | grep -oP 'GLIBC_\K[0-9.]+' | sort -V | tail -n 1)
 sed -i -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$(dpkg --print-architecture)/" \
-  -e "s/@GLIBC@/$glibc/; s/@KIB@/$(du -sk "$root" | cut -f 1)/" "$root/DEBIAN/control"
+  -e "s|@MAINTAINER@|${maintainer//&/\\&}|; s/@GLIBC@/$glibc/; s/@KIB@/$(du -sk "$root" | cut -f 1)/" "$root/DEBIAN/control"
 dpkg-deb --root-owner-group -Zgzip --build "$root" "$out" >/dev/null
 echo "$out"

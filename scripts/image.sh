@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # image.sh PROGRAM OUT.tar: an OCI image of a carecord that is built, made without a container engine and without being root.
-# It holds the program, the libraries that it loads, and a user: no shell, no package manager.
+# It holds the program, the libraries that it loads, the public CA roots and a user: no shell, no package manager.
 set -euo pipefail
 umask 022
 program=$(realpath "$1") out=$(realpath "$2")
@@ -13,7 +13,9 @@ install -D "$program" root/usr/bin/carecord
 for library in $(ldd "$program" | grep -oE '/[^ ]+'); do
   install -D "$library" "root$library"
 done
-mkdir -p root/etc root/proc root/dev "root$home"
+mkdir -p root/etc/ssl/certs root/proc root/dev "root$home"
+# Mozilla's roots only: the build machine's own bundle may also trust private CAs.
+awk 1 /usr/share/ca-certificates/mozilla/*.crt > root/etc/ssl/certs/ca-certificates.crt
 install -d -m 1777 root/tmp
 echo "carecord:x:$user:$user::$home:" > root/etc/passwd
 echo "carecord:x:$user:" > root/etc/group

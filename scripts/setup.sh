@@ -30,17 +30,19 @@ ls /usr/lib/*/libclang-[0-9]*.so* /usr/lib/llvm-*/lib/libclang*.so* 2>/dev/null 
 case ${1:-} in
   lint) tools=(shellcheck) ;;
   compat) tools=(jq) ;;
-  image) tools=(umoci) ;;
-  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci curl unzip chromium firefox-esr default-jre-headless) ;;
+  image) tools=(umoci ca-certificates) ;;
+  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci ca-certificates lintian openssl softhsm2 opensc curl unzip chromium firefox-esr default-jre-headless) ;;
   *) tools=() ;;
 esac
 for package in "${tools[@]}"; do
   dpkg -s "$package" >/dev/null 2>&1 || missing+=("$package")
 done
+fetch_nginx=false
 fetch_prometheus=false
 if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
   . "$(dirname "$0")/env.sh"
   { command -v prometheus && command -v promtool; } >/dev/null || fetch_prometheus=true
+  [ "$1" = test ] || PATH=$PATH:/usr/sbin:$CARECORD_CACHE/nginx/usr/sbin command -v nginx >/dev/null || fetch_nginx=true
   command -v protoc >/dev/null || missing+=(protobuf-compiler)
   dpkg -s libprotobuf-dev >/dev/null 2>&1 || missing+=(libprotobuf-dev)
   command -v jq >/dev/null || missing+=(jq)
@@ -50,27 +52,28 @@ case ${1:-} in lint | test | acceptance | compat)
   python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
   ;;
 esac
-[ ${#missing[@]} -eq 0 ] && ! $fetch_prometheus && exit 0
+[ ${#missing[@]} -eq 0 ] && ! $fetch_prometheus && ! $fetch_nginx && exit 0
 
 run=()
 if [ "$(id -u)" -ne 0 ]; then
   command -v sudo >/dev/null || {
-    echo "carecord: missing packages: ${missing[*]:-prometheus}; install them as root, then run this again" >&2
+    echo "carecord: missing packages: ${missing[*]:-prometheus nginx}; install them as root, then run this again" >&2
     exit 1
   }
   run=(sudo)
 fi
 "${run[@]}" apt-get update -qq
-if $fetch_prometheus; then
-  # Unpacked into the cache: installing the package would start a server. Newer releases have promtool in a package of its own.
-  echo "fetching prometheus ..." >&2
-  mkdir -p "$CARECORD_CACHE/prometheus"
-  (
-    cd "$CARECORD_CACHE/prometheus"
-    apt-cache pkgnames prom | grep -xE 'prometheus|promtool' | xargs apt-get -qq -o APT::Sandbox::User="$(id -un)" download
-    for package in *.deb; do dpkg --extract "$package" . && rm "$package"; done
-  )
-fi
+# `unpack NAME PATTERN` unpacks the matching packages into the cache: installing them would start a server.
+unpack() (
+  echo "fetching $1 ..." >&2
+  mkdir -p "$CARECORD_CACHE/$1"
+  cd "$CARECORD_CACHE/$1"
+  apt-cache pkgnames | grep -xE "$2" | xargs apt-get -qq -o APT::Sandbox::User="$(id -un)" download
+  for package in *.deb; do dpkg --extract "$package" . && rm "$package"; done
+)
+# Newer releases have promtool in a package of its own.
+if $fetch_prometheus; then unpack prometheus 'prometheus|promtool'; fi
+if $fetch_nginx; then unpack nginx nginx; fi
 [ ${#missing[@]} -eq 0 ] && exit 0
 echo "installing ${missing[*]} ..." >&2
 # Debian names libclang by its version: 14 is the one that is tried, else the newest that this release has.

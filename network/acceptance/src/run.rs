@@ -22,7 +22,9 @@ const REPORT: &str = "CARECORD_REPORT";
 const STATUS: &str = "CARECORD_STATUS";
 const REPORT_FILE: &str = "acceptance.json";
 /// Checks that `GROUP` also selects under a second name: check, group.
-const SECOND_GROUPS: [(&str, &str); 5] = [
+const SECOND_GROUPS: [(&str, &str); 7] = [
+    ("alerts-live", "operations"),
+    ("hosts-upgrade", "operations"),
     ("released", "access"),
     ("claims-released", "privacy"),
     ("insurers-day", "claims"),

@@ -13,7 +13,7 @@ use crate::{Check, Context};
 
 const DOCUMENT: &str = "docs/operate/hosts.md";
 /// The first three order.
-const FOUNDERS: [&str; 4] = ["hospital-a", "hospital-b", "insurer", "research"];
+pub(super) const FOUNDERS: [&str; 4] = ["hospital-a", "hospital-b", "insurer", "research"];
 
 pub(super) const CHECKS: &[Check] = &[
     Check {
@@ -41,25 +41,31 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "hosts-upgrade",
         group: "hosts",
-        goal: "In a rolling upgrade from 0.1.0 under load, no call on other hosts fails and the chains are equal",
-        work: |it| Box::pin(upgrade::check(it)),
+        goal: "In a rolling upgrade from 0.2.0 (145e6ad) under load, no call on other hosts fails and the chains are equal",
+        work: |it| Box::pin(upgrade::check(it, "hosts-upgrade", super::released::PREVIOUS)),
+    },
+    Check {
+        name: "hosts-upgrade-oldest",
+        group: "hosts",
+        goal: "The same from 0.1.0 (543fc2c)",
+        work: |it| Box::pin(upgrade::check(it, "hosts-upgrade-oldest", crate::checkout::RELEASED)),
     },
     Check {
         name: "package-deb",
         group: "hosts",
-        goal: "The package installs on a clean Debian and runs `carecord demo`, and its units pass `systemd-analyze verify`",
+        goal: "The package has no `lintian` errors, installs with CA roots on a clean Debian and runs `carecord demo`, and its units pass `systemd-analyze verify`",
         work: |it| Box::pin(packages::deb(it)),
     },
     Check {
         name: "package-image",
         group: "hosts",
-        goal: "The image's own files run `carecord demo` as the image's user",
+        goal: "The image's own files run `carecord demo` as the image's user, and include CA roots",
         work: |it| Box::pin(packages::image(it)),
     },
 ];
 
 /// The founders on their channel, with the chaincode that writers call.
-async fn founded(context: &Context) -> Outcome<Lab> {
+pub(super) async fn founded(context: &Context) -> Outcome<Lab> {
     let mut lab = Lab::up(context).await?;
     lab.follow(DOCUMENT, "Bootstrap the network").await?;
     lab.follow(DOCUMENT, "Deploy chaincode").await?;

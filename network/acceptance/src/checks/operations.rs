@@ -1,10 +1,88 @@
 //! Group `operations`: restore, certificate renewal, failover and supervision.
 
-use crate::{Check, fault_cases};
+mod deployment;
+mod peer_failover;
+mod restore_drill;
 
-pub(super) const CHECKS: &[Check] = &[Check {
-    name: "faults-operations",
-    group: "operations",
-    goal: "9 of 9 cases are right",
-    work: |context| Box::pin(fault_cases::run(context, "operations", 9)),
-}];
+use crate::{Check, fault_cases};
+pub(crate) use peer_failover::patient_if_asked;
+
+pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: "faults-operations",
+        group: "operations",
+        goal: "9 of 9 cases are right",
+        work: |context| Box::pin(fault_cases::run(context, "operations", 9)),
+    },
+    Check {
+        name: "restore-drill",
+        group: "operations",
+        goal: "With a circle, portals and sync, each host in turn is backed up, used further, wiped and restored by the manual's \
+               steps. Everything from before the backup works, and nothing that was revoked, erased or deleted comes back",
+        work: |it| {
+            Box::pin(crate::lab::apart(it, "restore-drill", Box::pin(restore_drill::check(it))))
+        },
+    },
+    Check {
+        name: "twelve-years",
+        group: "operations",
+        goal: "On three hosts with a portal, sync and the FHIR API, the clock advances through twelve years. No call fails, \
+               and only the roots are rotated by hand. The network comes back after two years off",
+        work: |context| Box::pin(deployment::twelve_years(context)),
+    },
+    Check {
+        name: "peer-failover",
+        group: "operations",
+        goal: "Under load from commands, both SDKs and a portal, each of a hospital's two hosts is killed and cut off for 30 s. \
+               No store, open, grant or revoke fails or takes over 3 s, and both vaults end with the same data",
+        work: |context| Box::pin(peer_failover::check(context)),
+    },
+    Check {
+        name: "root-rotation",
+        group: "operations",
+        goal: "In one directory and on several hosts, roots are rotated despite interruptions, and the network comes back \
+               after its roots have expired. Users keep their records, and revoked users stay out",
+        work: |context| Box::pin(deployment::root_rotation(context)),
+    },
+    Check {
+        name: "supervised-restart",
+        group: "operations",
+        goal: "Under a supervisor that gives each process its own user namespace, an upgrade from 0.2.0 and a further restart \
+               leave every node supervised. The portal and sync run by their units, with health checks and metrics",
+        work: |context| Box::pin(deployment::supervised_restart(context)),
+    },
+    Check {
+        name: "helm",
+        group: "operations",
+        goal: "A Kubernetes API server accepts the chart and its pod under the Pod Security level `restricted`. The pod's \
+               commands and probes work as local processes",
+        work: |context| Box::pin(deployment::helm(context)),
+    },
+    Check {
+        name: "nginx",
+        group: "operations",
+        goal: "Behind the manual's nginx configuration, a patient signs up, and stores and opens a large record",
+        work: |context| Box::pin(deployment::with_node(context, "nginx")),
+    },
+    Check {
+        name: "portal-failover",
+        group: "operations",
+        goal: "Two hosts' portals run behind nginx. With either host killed, patients sign in, store, open, grant and revoke. \
+               A device that was signed out at one portal is refused at the other",
+        work: |context| Box::pin(deployment::with_node(context, "portal-failover")),
+    },
+    Check {
+        name: "damaged-data",
+        group: "operations",
+        goal: "Damaged and missing records open by command, in batches and through the portal, and are repaired. A peer with \
+               a damaged ledger reports it, and runs with its other channel",
+        work: |context| Box::pin(deployment::with_node(context, "damaged-data")),
+    },
+    Check {
+        name: "pkcs11",
+        group: "operations",
+        goal: "A network orders and endorses with no signing key of a node or CA on disk. Renewal, CRLs, root rotation and \
+               a restore work, no backup or log has the PIN, and nodes outlast a token outage",
+        work: |context| Box::pin(deployment::pkcs11(context)),
+    },
+];

@@ -14,6 +14,8 @@ use crate::suite::{self, Suite};
 use crate::trial::{BENCH, Trial};
 use crate::{Check, Context, Finding};
 
+/// The first release with commands for hosts, 0.2.0.
+pub(super) const PREVIOUS: &str = "145e6ad";
 const ROUNDS: usize = 5;
 const SECONDS: usize = 10;
 const IN_FLIGHT: usize = 256;
@@ -70,6 +72,12 @@ pub(super) async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outco
 /// The released commit's program for servers, built once.
 pub(super) async fn released_program(context: &Context) -> Outcome<PathBuf> {
     program_of(context, RELEASED).await
+}
+
+/// A release's program for checks that measure no speed.
+pub(super) async fn any_build_of(commit: &str) -> Outcome<PathBuf> {
+    let build = Program::new(suite::sources().join("scripts/released.sh")).args([commit]);
+    Ok(build.succeed(BUILD_PATIENCE).await?.out.trim().into())
 }
 
 /// A release's program for servers, built once.

@@ -1,5 +1,6 @@
 //! Group `watch`: what operators see in Prometheus, on the dashboard, in traces and logs, while things are broken on purpose.
 
+mod alerts_hosts;
 mod alerts_live;
 mod certificate_guards;
 mod collector;
@@ -10,15 +11,17 @@ mod prometheus;
 mod tracing;
 
 use crate::Check;
+use crate::lab;
 use crate::namespace::apart;
 
 pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "alerts-live",
         group: "watch",
-        goal: "Each fault fires its alerts in time and no others, and they resolve. An hour of ordinary load fires none",
+        goal: "Each fault fires its alerts in time and no others, and they resolve. An hour of ordinary load fires none. On \
+               several hosts, each organisation's alerts are right with its own metrics alone",
         work: |context| {
-            Box::pin(apart(context, "alerts-live", Box::pin(alerts_live::check(context))))
+            Box::pin(lab::apart(context, "alerts-live", Box::pin(alerts_live::check(context))))
         },
     },
     Check {

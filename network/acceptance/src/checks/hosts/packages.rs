@@ -18,13 +18,14 @@ const ENTER: &str =
 /// Debian as this machine has it, with an init system; kept in the cache.
 const BOOTSTRAP: &str = r#"[ -f "$1" ] || {
   read -r mirror suite < <(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Component: main' | grep -v -e '-[a-z]*$')
-  debootstrap --variant=minbase --include=systemd,man-db "$suite" "$2.new" "$mirror"
+  debootstrap --variant=minbase --include=systemd,man-db,ca-certificates "$suite" "$2.new" "$mirror"
   tar -C "$2.new" --exclude='*.deb' -cf "$1.part" . && mv "$1.part" "$1"
 }
 mkdir "$2"; tar -C "$2" -xf "$1""#;
 const IN_DEBIAN: &str = r#"dpkg --install /carecord.deb
 runuser -u carecord -- env -C /var/lib/carecord HOME=/var/lib/carecord carecord demo
-systemd-analyze verify carecord@peer.service carecord.target 2>&1 | { ! grep . >&2; }
+systemd-analyze verify carecord@peer.service carecord-portal@A.service carecord-sync@EHR.service carecord.target 2>&1 | { ! grep . >&2; }
+dpkg-query --showformat='${Depends}' --show carecord | grep ca-certificates
 man carecord-network-join > /dev/null
 bash -c 'source /usr/share/bash-completion/completions/carecord; complete -p carecord'
 carecord --version
@@ -38,16 +39,20 @@ pub(super) async fn deb(context: &Context) -> Outcome<Finding> {
     }
     let (package, root) =
         (made(context, "deb", "carecord.deb").await?, context.work.join("debian"));
+    Program::new("lintian").args(["--fail-on", "error"]).args([&package]).succeed(PATIENCE).await?;
     let bootstrap =
         Program::new("unshare").args(["--mount", "bash", "-ec", BOOTSTRAP, "bootstrap"]);
-    bootstrap.args([&crate::run::cache().join("debian.tar"), &root]).succeed(PATIENCE).await?;
+    bootstrap
+        .args([&crate::run::cache().join("debian-with-ca-roots.tar"), &root])
+        .succeed(PATIENCE)
+        .await?;
     let bytes = std::fs::copy(&package, root.join("carecord.deb"));
     let bytes = bytes.map_err(|error| Failure::file(&package, &error))?;
     let said = within(&root, "0:0", &["bash", "-eo", "pipefail", "-c", IN_DEBIAN]).await?;
     let score =
         said.out.split("carecord@peer.service: ").nth(1).and_then(|it| it.split(' ').next());
     let figure = format!(
-        "{} MB, {}; the demonstration ran as the service's user; units verified, exposure {} of 10",
+        "{} MB, {}; no lintian errors; the demonstration ran as the service's user; units verified, exposure {} of 10",
         bytes / 1_000_000,
         version(&said)?,
         score.unwrap_or("unknown")
@@ -62,6 +67,7 @@ pub(super) async fn image(context: &Context) -> Outcome<Finding> {
     let archive = made(context, "image", "carecord.tar").await?;
     let unpack = "mkdir layout; tar -C layout -xf carecord.tar
         umoci unpack --image \"layout:$(umoci list --layout layout)\" bundle
+        grep -q 'BEGIN CERTIFICATE' bundle/rootfs/etc/ssl/certs/ca-certificates.crt
         jq -r '.process | \"\\(.user.uid):\\(.user.gid)\", .cwd, .args[0]' bundle/config.json";
     let told =
         Program::new("bash").args(["-ec", unpack]).within(&context.work).succeed(PATIENCE).await?;

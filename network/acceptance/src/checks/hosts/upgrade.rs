@@ -1,6 +1,6 @@
-//! Hosts whose nodes are of the released commit, and go to this one in turn while all write.
+//! Hosts that run a release, and upgrade to this commit in turn while all write.
 //!
-//! That commit has no commands for hosts. So today's found the network, and every block and store is written by the released nodes.
+//! 0.1.0 has no commands for hosts. For it, today's commands bootstrap the network, and its nodes write every block and store.
 
 use std::path::Path;
 use std::time::{Duration, SystemTime};
@@ -12,7 +12,7 @@ use carecord::state::{NetworkDir, replace_file};
 
 use super::{DOCUMENT, FOUNDERS};
 use crate::checkout::RELEASED;
-use crate::checks::released::released_program;
+use crate::checks::released::any_build_of;
 use crate::document::Document;
 use crate::lab::{self, Lab, NETWORK_DIR, Writers};
 use crate::{Context, Finding};
@@ -20,7 +20,7 @@ use crate::{Context, Finding};
 const UPGRADING: (&str, &str) = ("docs/operate/upgrades.md", "Upgrade one host");
 /// How long both versions work together after each host's turn.
 const MIXED: Duration = Duration::from_secs(5);
-/// What today's commands must do at a hospital at every stage.
+/// What a hospital's installed commands must do at every stage.
 const CARE: &str = r#"patient=patient$RANDOM doctor=doctor$RANDOM
 carecord identity register $patient --role patient
 carecord identity register $doctor --role practitioner
@@ -34,18 +34,22 @@ carecord key rotate --as $patient
 carecord record open --as $patient | cmp ~/r
 carecord record erase $record --as $patient"#;
 
-pub(super) async fn check(context: &Context) -> Outcome<Finding> {
-    let released = released_program(context).await?;
-    lab::apart(context, "hosts-upgrade", Box::pin(inside(context, &released))).await
+pub(super) async fn check(context: &Context, name: &str, commit: &str) -> Outcome<Finding> {
+    let released = any_build_of(commit).await?;
+    lab::apart(context, name, Box::pin(inside(context, commit, &released))).await
 }
 
-async fn inside(context: &Context, released: &Path) -> Outcome<Finding> {
-    let lab = founded_by(context, released).await?;
+async fn inside(context: &Context, commit: &str, released: &Path) -> Outcome<Finding> {
+    let lab = match commit {
+        RELEASED => Box::pin(founded_by(context, released)).await?,
+        _ => Box::pin(bootstrapped_by(context, released)).await?,
+    };
     let upgrade = Document::section(UPGRADING.0, UPGRADING.1)?.blocks().concat();
     let writers = Writers::start(&lab, &FOUNDERS).await?;
-    let (mut turns, mut old) = (Vec::new(), vec![released_nodes(&lab).await?]);
+    let (mut turns, mut old) = (Vec::new(), vec![released_nodes(&lab, released).await?]);
     for host in FOUNDERS {
         let begun = SystemTime::now();
+        install(&lab, host, &context.binary).await?;
         lab.run(host, &upgrade).await?;
         for hospital in &FOUNDERS[..2] {
             lab.run(hospital, CARE)
@@ -54,7 +58,7 @@ async fn inside(context: &Context, released: &Path) -> Outcome<Finding> {
         }
         tokio::time::sleep(MIXED).await;
         turns.push((host, begun..SystemTime::now()));
-        old.push(released_nodes(&lab).await?);
+        old.push(released_nodes(&lab, released).await?);
     }
     let calls = writers.stop(&lab).await?;
     let verdict = lab.judge(&FOUNDERS, &calls.promises()).await?;
@@ -62,11 +66,26 @@ async fn inside(context: &Context, released: &Path) -> Outcome<Finding> {
     let failed = Vec::from_iter(fared.iter().flat_map(|it| it.failed.iter().cloned()));
     let longest = fared.iter().map(|it| it.longest).max().unwrap_or_default().as_secs_f64();
     let figure = format!(
-        "nodes of {RELEASED}: {old:?}; {} calls of the other hosts failed, the longest took {longest:.1} s; {verdict}",
+        "nodes of {commit}: {old:?}; {} calls of the other hosts failed, the longest took {longest:.1} s; {verdict}",
         failed.len()
     );
     let finding = Finding::new(figure, old == [7, 5, 3, 1, 0] && failed.is_empty() && verdict.ok());
     Ok(failed.into_iter().take(3).chain(verdict.wrong()).fold(finding, Finding::remark))
+}
+
+/// Replaces the host's program, as a package does.
+async fn install(lab: &Lab, host: &str, program: &Path) -> Outcome<()> {
+    lab.run(host, &format!("ln -sf '{}' ~/bin/carecord", program.display())).await.map(drop)
+}
+
+async fn bootstrapped_by(context: &Context, released: &Path) -> Outcome<Lab> {
+    let mut lab = Lab::up(context).await?;
+    for host in FOUNDERS {
+        install(&lab, host, released).await?;
+    }
+    lab.follow(DOCUMENT, "Bootstrap the network").await?;
+    lab.follow(DOCUMENT, "Deploy chaincode").await?;
+    Ok(lab)
 }
 
 async fn founded_by(context: &Context, released: &Path) -> Outcome<Lab> {
@@ -113,10 +132,15 @@ async fn start_released(lab: &Lab, host: &str, released: &Path) -> Outcome<()> {
     dir.write(&file)
 }
 
-/// How many nodes tell no version.
-async fn released_nodes(lab: &Lab) -> Outcome<usize> {
-    let status = lab.run(FOUNDERS[0], "carecord network status -o json || true").await?;
-    let status: serde_json::Value = serde_json::from_str(&status.out).unwrap_or_default();
-    let nodes = status["members"]["care"].as_array().into_iter().flatten();
-    Ok(nodes.filter(|node| node["version"].is_null() && !node["tip"].is_null()).count())
+/// How many peers and orderers run the program `released`.
+async fn released_nodes(lab: &Lab, released: &Path) -> Outcome<usize> {
+    let list = format!(
+        "for pid in $(cat $CARECORD_DIR/nodes/[po]*/pid); do [ ! /proc/$pid/exe -ef '{}' ] || echo $pid; done",
+        released.display()
+    );
+    let mut count = 0;
+    for host in FOUNDERS {
+        count += lab.run(host, &list).await?.out.lines().count();
+    }
+    Ok(count)
 }

@@ -40,13 +40,24 @@ struct Watch<'a> {
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     mount(&["-t", "tmpfs", "-o", ROOMY, "disk"], &context.work).await?;
     let dir = context.work.join("alerts");
-    let finding = watch(context, &dir).await;
+    let on_hosts = Box::pin(super::alerts_hosts::watch(context)).await;
+    let on_one_machine = Box::pin(watch(context, &dir)).await;
     end_all(&dir);
     Program::new("umount").args(["--lazy"]).args([&context.work]).succeed(PATIENCE).await?;
-    finding
+    let or_failure = |part: Outcome<Vec<(String, bool)>>| {
+        part.unwrap_or_else(|it| vec![(it.placed_cause(), false)])
+    };
+    let seen = [on_hosts, on_one_machine].map(or_failure).concat();
+    let right = seen.iter().filter(|(_, is_right)| *is_right).count();
+    let figure = format!(
+        "{right} of {} as they should be, with all times shortened {FACTOR} times",
+        seen.len()
+    );
+    let texts = Vec::from_iter(seen.iter().map(|(text, _)| text.as_str()));
+    Ok(Finding::new(figure, right == seen.len()).remark(texts.join("; ")))
 }
 
-async fn watch(context: &Context, dir: &Path) -> Outcome<Finding> {
+async fn watch(context: &Context, dir: &Path) -> Outcome<Vec<(String, bool)>> {
     Program::new(&context.binary)
         .args(["network", "init", "--dir"])
         .args([dir])
@@ -64,13 +75,7 @@ async fn watch(context: &Context, dir: &Path) -> Outcome<Finding> {
     watch.disks(cramped).await?;
     watch.certificates().await?;
     watch.overload().await?;
-    let right = watch.seen.iter().filter(|(_, is_right)| *is_right).count();
-    let figure = format!(
-        "{right} of {} as they should be, with all times shortened {FACTOR} times",
-        watch.seen.len()
-    );
-    let seen = Vec::from_iter(watch.seen.iter().map(|(text, _)| text.as_str()));
-    Ok(Finding::new(figure, right == seen.len()).remark(seen.join("; ")))
+    Ok(watch.seen)
 }
 
 impl Watch<'_> {

@@ -11,6 +11,7 @@ use carecord::state::{read_text, replace_file};
 use serde::Deserialize;
 use tokio::process::{Child, Command};
 
+use crate::lab::Lab;
 use crate::program::Program;
 
 /// How many times faster than in life the clock of rules and scrapes goes.
@@ -25,7 +26,8 @@ const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Ends when it is dropped.
 pub(super) struct Prometheus {
-    _process: Child,
+    _process: Option<Child>,
+    address: String,
 }
 
 /// One series of an answer; seconds since 1970 and values.
@@ -46,9 +48,7 @@ pub(super) fn minutes(count: u32) -> Duration {
 impl Prometheus {
     /// Returns when it has scraped `nodes` nodes.
     pub(super) async fn over(dir: &Path, nodes: usize) -> Outcome<Self> {
-        for name in ["prometheus.yml", "alerts.yml"] {
-            replace_file(&dir.join(name), shortened(&read_text(&dir.join(name))?).as_bytes())?;
-        }
+        shorten_files(dir)?;
         let process = Command::new("prometheus")
             .args(["--config.file=prometheus.yml", "--storage.tsdb.path=series"])
             .arg(format!("--web.listen-address={ADDRESS}"))
@@ -56,12 +56,30 @@ impl Prometheus {
             .stderr(Stdio::null())
             .kill_on_drop(true)
             .spawn();
-        let started = Self {
-            _process: process.map_err(|it| Failure::new(Code::Short, it).at("prometheus"))?,
-        };
+        let process = process.map_err(|it| Failure::new(Code::Short, it).at("prometheus"))?;
+        let started = Self { _process: Some(process), address: ADDRESS.to_owned() };
+        started.scraping(r#"up{job=~"orderer.*|peer.*"} == 1"#, nodes).await
+    }
+
+    /// Runs on a test host from an exported configuration, and cannot see the network directory. It exits with the host.
+    pub(super) async fn on_host(lab: &Lab, host: &str, targets: usize) -> Outcome<Self> {
+        lab.run(
+            host,
+            "carecord network prometheus --out ~/prometheus; ! grep -r 'PRIVATE KEY' ~/prometheus",
+        )
+        .await?;
+        shorten_files(&lab.disk(host).join("prometheus"))?;
+        let start = "cd ~/prometheus; unshare --mount sh -ec 'mount -t tmpfs none $CARECORD_DIR
+            exec prometheus --config.file=prometheus.yml --storage.tsdb.path=series' &> log &";
+        lab.run(host, start).await?;
+        let started = Self { _process: None, address: format!("ledger.{host}.example:9090") };
+        started.scraping("up == 1", targets).await
+    }
+
+    async fn scraping(self, query: &str, targets: usize) -> Outcome<Self> {
         for _ in 0..START_TRIES {
-            if started.now("up == 1").await.is_ok_and(|up| up.len() == nodes) {
-                return Ok(started);
+            if self.now(query).await.is_ok_and(|up| up.len() == targets) {
+                return Ok(self);
             }
             tokio::time::sleep(Duration::from_millis(200)).await;
         }
@@ -69,12 +87,12 @@ impl Prometheus {
     }
 
     pub(super) async fn now(&self, query: &str) -> Outcome<Vec<Series>> {
-        ask(&["instant"], query).await
+        ask(&self.address, &["instant"], query).await
     }
 
     pub(super) async fn since(&self, begun: SystemTime, query: &str) -> Outcome<Vec<Series>> {
         let start = format!("--start={:.3}", unix_s(begun));
-        ask(&["range", &start, "--step=500ms"], query).await
+        ask(&self.address, &["range", &start, "--step=500ms"], query).await
     }
 }
 
@@ -95,9 +113,18 @@ pub(super) fn unix_s(at: SystemTime) -> f64 {
     at.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default().as_secs_f64()
 }
 
-async fn ask(how: &[&str], query: &str) -> Outcome<Vec<Series>> {
-    let promtool = Program::new("promtool").args(["query"]).args(how).args(["--format=json"]);
-    let said = promtool.args([&format!("http://{ADDRESS}"), query]).succeed(PATIENCE).await?;
+fn shorten_files(dir: &Path) -> Outcome<()> {
+    let files = ["prometheus.yml", "alerts.yml"].map(|name| dir.join(name));
+    files.iter().try_for_each(|it| replace_file(it, shortened(&read_text(it)?).as_bytes()))
+}
+
+async fn ask(address: &str, how: &[&str], query: &str) -> Outcome<Vec<Series>> {
+    let promtool = Program::new("promtool")
+        .env("NO_PROXY", "*")
+        .args(["query"])
+        .args(how)
+        .args(["--format=json"]);
+    let said = promtool.args([&format!("http://{address}"), query]).succeed(PATIENCE).await?;
     serde_json::from_str(&said.out).map_err(|error| Failure::new(Code::Short, error).at(query))
 }
 

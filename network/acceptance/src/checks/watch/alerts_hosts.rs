@@ -1,0 +1,152 @@
+//! Alerts on several hosts, where each organisation's Prometheus scrapes only its own nodes and services.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant, SystemTime};
+
+use carecord::error::Outcome;
+use tokio::time::sleep;
+
+use super::prometheus::{Prometheus, minutes};
+use crate::Context;
+use crate::checks::hosts::{FOUNDERS, founded};
+use crate::lab::{Lab, Line};
+
+/// The scrape targets of each founder. The first has a portal and a synchronisation, and the last has no orderer.
+const TARGETS: [usize; 4] = [5, 3, 3, 2];
+/// Includes the 80 s in which an orderer notices that an idle connection is dead. Nothing shortens those.
+const TIMEOUT: Duration = Duration::from_secs(150);
+/// Minutes for which a state is held, so that a wrong alert has time to fire.
+const HOLD: u32 = 6;
+const FIRING: &str = r#"ALERTS{alertstate="firing"}"#;
+
+const ADD_SERVICES: &str = "carecord identity register ehr --role practitioner
+carecord identity register alice --role patient
+mkdir ~/ehr; echo alice,Patient/1 > ~/patients.csv
+echo '{\"resourceType\": \"Patient\", \"id\": \"1\"}' > ~/ehr/all.ndjson
+carecord portal add HospitalA";
+const START_SERVICES: &str = "carecord network up --detach
+carecord sync ~/ehr --patients ~/patients.csv --as ehr &>> ~/sync.log &
+until grep -qsx $! $CARECORD_DIR/services/HospitalA/sync-EHR.pid; do sleep 1; done";
+const KILL_SERVICES: &str =
+    "cd $CARECORD_DIR; kill $(cat portals/HospitalA/pid services/HospitalA/sync-EHR.pid)";
+const ORDERER: (&str, &str) =
+    ("carecord network down --node orderer", "carecord network up --detach");
+
+enum Cause {
+    /// The commands that cause and repair the fault on each of these hosts.
+    Commands(&'static [&'static str], (&'static str, &'static str)),
+    Partition(&'static str),
+}
+
+/// Each fault, and all the alerts that it must fire: host, alert and node.
+const FAULTS: [(&str, Cause, &[&str]); 6] = [
+    ("no fault", Cause::Commands(&[], ("", "")), &[]),
+    (
+        "one orderer",
+        Cause::Commands(&["insurer"], ORDERER),
+        &[
+            "hospital-a OrdererQuorumAtRisk",
+            "hospital-b OrdererQuorumAtRisk",
+            "insurer NodeDown orderer",
+        ],
+    ),
+    (
+        "two orderers",
+        Cause::Commands(&["hospital-b", "insurer"], ORDERER),
+        &["hospital-a OrdererNoLeader", "hospital-b NodeDown orderer", "insurer NodeDown orderer"],
+    ),
+    (
+        "portal and sync",
+        Cause::Commands(&["hospital-a"], (KILL_SERVICES, START_SERVICES)),
+        &["hospital-a ServiceDown portal-HospitalA", "hospital-a ServiceDown sync-EHR"],
+    ),
+    (
+        "a failing sync",
+        Cause::Commands(&["hospital-a"], ("mv ~/patients.csv ~/lost", "mv ~/lost ~/patients.csv")),
+        &["hospital-a ServiceUnhealthy sync-EHR"],
+    ),
+    (
+        "a partition",
+        Cause::Partition("insurer"),
+        &[
+            "hospital-a OrdererQuorumAtRisk",
+            "hospital-b OrdererQuorumAtRisk",
+            "insurer OrdererNoLeader",
+        ],
+    ),
+];
+
+struct Consortium {
+    lab: Lab,
+    servers: Vec<Prometheus>,
+}
+
+/// What fired for each fault, and whether that was right.
+pub(super) async fn watch(context: &Context) -> Outcome<Vec<(String, bool)>> {
+    let (lab, mut servers) = (founded(context).await?, Vec::new());
+    lab.run(FOUNDERS[0], ADD_SERVICES).await?;
+    lab.run(FOUNDERS[0], START_SERVICES).await?;
+    for (host, targets) in FOUNDERS.into_iter().zip(TARGETS) {
+        servers.push(Prometheus::on_host(&lab, host, targets).await?);
+    }
+    let (consortium, mut seen) = (Consortium { lab, servers }, Vec::new());
+    for (what, cause, expected) in &FAULTS {
+        let expected = BTreeSet::from_iter(expected.iter().map(|it| (*it).to_owned()));
+        let begun = SystemTime::now();
+        consortium.set(cause, true).await?;
+        let in_time = consortium.reaches(&expected).await?;
+        sleep(minutes(HOLD)).await;
+        consortium.set(cause, false).await?;
+        let is_resolved = consortium.reaches(&BTreeSet::new()).await?;
+        let fired = consortium.fired(Some(begun)).await?;
+        let is_right = in_time && is_resolved && fired == expected;
+        let (mark, fired) = (if is_right { "" } else { " (WRONG)" }, Vec::from_iter(fired));
+        seen.push((format!("on hosts, {what}{mark}: [{}]", fired.join(", ")), is_right));
+    }
+    Ok(seen)
+}
+
+impl Consortium {
+    async fn set(&self, cause: &Cause, is_broken: bool) -> Outcome<()> {
+        match cause {
+            Cause::Partition(host) => {
+                self.lab.set(host, if is_broken { Line::Cut } else { Line::Whole })
+            }
+            Cause::Commands(hosts, (fault, repair)) => {
+                let script: &str = if is_broken { fault } else { repair };
+                futures::future::try_join_all(hosts.iter().map(|host| self.lab.run(host, script)))
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether exactly the alerts `expected` fire before the timeout.
+    async fn reaches(&self, expected: &BTreeSet<String>) -> Outcome<bool> {
+        let begun = Instant::now();
+        while begun.elapsed() < TIMEOUT {
+            if self.fired(None).await? == *expected {
+                return Ok(true);
+            }
+            sleep(minutes(1)).await;
+        }
+        Ok(false)
+    }
+
+    /// The alerts that have fired since `begun`, or that fire now.
+    async fn fired(&self, begun: Option<SystemTime>) -> Outcome<BTreeSet<String>> {
+        let mut fired = BTreeSet::new();
+        for (host, server) in FOUNDERS.iter().zip(&self.servers) {
+            let alerts = match begun {
+                Some(begun) => server.since(begun, FIRING).await?,
+                None => server.now(FIRING).await?,
+            };
+            for alert in alerts {
+                let name = alert.label("alertname").trim_start_matches("Carecord");
+                fired
+                    .insert(format!("{host} {name} {}", alert.label("node")).trim_end().to_owned());
+            }
+        }
+        Ok(fired)
+    }
+}
