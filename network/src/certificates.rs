@@ -11,6 +11,8 @@ use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::FromDer;
 use x509_parser::revocation_list::CertificateRevocationList;
 
+use crate::state::{UserEntry, read_credential};
+
 /// Larger files are no certificates.
 const MAX_FILE_BYTES: u64 = 1 << 20;
 /// Files that one walk looks at.
@@ -70,6 +72,16 @@ impl Certificate {
         let blocks = pem::parse_many(text).unwrap_or_default();
         let certificates = blocks.iter().filter(|block| block.tag() == "CERTIFICATE");
         certificates.filter_map(|block| Self::of_der(block.contents())).collect()
+    }
+
+    /// Every certificate in a file. There are none if it cannot be read.
+    pub(crate) fn in_file(path: &Path) -> Vec<Self> {
+        Self::of_pem(&read_credential(path).unwrap_or_default())
+    }
+
+    /// A user's signing certificate and TLS certificate.
+    pub(crate) fn of_user(user: &UserEntry) -> Vec<Self> {
+        [Self::in_file(&user.certificate_file), Self::in_file(&user.tls_certificate_file)].concat()
     }
 
     /// Seconds that it lasts from `now` on; negative once it has expired.

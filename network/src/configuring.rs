@@ -18,6 +18,7 @@ mod files;
 mod follow;
 mod join;
 mod kept;
+pub(crate) mod msps;
 pub mod organisation;
 mod read;
 pub mod recovery;
@@ -47,6 +48,7 @@ pub use follow::{everywhere, find, settle, settled};
 pub use join::{call, join_peer};
 pub use kept::{keep, tls_cas};
 pub use read::{Current, current, follow, genesis, history, join_block};
+pub(crate) use revoke::crl_entries;
 pub use revoke::{is_listed, lists, put_list, revocation_list};
 pub use submit::{broadcast, submit};
 

@@ -132,9 +132,8 @@ impl Orderers {
                 tls_roots: Vec::new(),
                 server_name: None,
             });
-            if node.tls_roots.is_empty() {
-                node.tls_roots = tls_roots(bundle, &organization.msp_id);
-            }
+            // The organisation may have added a root since this peer started.
+            node.tls_roots.extend(tls_roots(bundle, &organization.msp_id));
             nodes.push(node);
         }
         for node in &self.configured {

@@ -106,6 +106,13 @@ impl Portal {
             self.organisation.enter(session, &member.id, &member.key)?;
             member.state = State::Admitted;
         }
+        let is_due = |member: &Member| {
+            is_due(member)
+                || member
+                    .certificate
+                    .iter()
+                    .any(|it| self.organisation.is_superseded(session, &it.0))
+        };
         if member.state == State::Admitted && is_due(&member) {
             member = self.certified(session, &member.key, is_due)?;
         }
@@ -126,7 +133,7 @@ impl Portal {
         &self,
         session: &Session,
         key: &KeyHash,
-        is_wanted: fn(&Member) -> bool,
+        is_wanted: impl Fn(&Member) -> bool,
     ) -> Answer<Member> {
         let _alone = self.members.alone();
         let stored = || self.members.find(key)?.ok_or(Refusal::Stranger);

@@ -7,7 +7,7 @@ use super::Registry;
 /// The certificates of a node and of those it deals with.
 #[derive(Clone, Debug)]
 pub struct CertificateMetrics {
-    /// Last second of a certificate's life {role, subject, msp}; role is tls, sign, ca or consenter.
+    /// Last second of a certificate's life {role, subject, msp}; role is tls, sign, ca, user or https.
     pub not_after: IntGaugeVec,
     /// When the newest revocation list of an organisation should be followed by another {msp}.
     pub crl_next_update: IntGaugeVec,
@@ -22,14 +22,27 @@ pub struct CertificateMetrics {
 // === impl CertificateMetrics ===
 
 impl CertificateMetrics {
+    /// Registers only [`Self::not_after`], for a process that is not a node.
+    pub fn expiry(registry: &Registry) -> IntGaugeVec {
+        registry.int_gauge_vec(
+            "carecord_certificate_not_after_timestamp_seconds",
+            "Expiry time of a certificate, in Unix seconds.",
+            &["role", "subject", "msp"],
+        )
+    }
+
+    /// Registers the result of a node's test signatures.
+    pub fn hsm_unavailable(registry: &Registry) -> IntGauge {
+        registry.int_gauge(
+            "carecord_hsm_unavailable",
+            "Whether the node's last test signature with its keys in a PKCS#11 token failed.",
+        )
+    }
+
     /// Registers the metrics of certificates.
     pub fn new(registry: &Registry) -> Self {
         let metrics = Self {
-            not_after: registry.int_gauge_vec(
-                "carecord_certificate_not_after_timestamp_seconds",
-                "Expiry time of a certificate, in Unix seconds.",
-                &["role", "subject", "msp"],
-            ),
+            not_after: Self::expiry(registry),
             crl_next_update: registry.int_gauge_vec(
                 "carecord_crl_next_update_timestamp_seconds",
                 "Next-update time of an organisation's CRL, in Unix seconds.",

@@ -11,6 +11,8 @@ pub const ATTRIBUTE_EXTENSION: [u64; 9] = [1, 2, 3, 4, 5, 6, 7, 8, 1];
 pub const ROLE: &str = "carecord.role";
 /// The last second, since 1970, at which the one secret of an invitation serves.
 pub const INVITED_UNTIL: &str = "carecord.invited-until";
+/// `SERIAL:UNTIL`: a certificate that may be used to re-enrol until that second, even if it has expired or its root is retired.
+pub(crate) const RENEWAL_PERMIT: &str = "carecord.renewal-permit";
 /// The id under which somebody who was invited is still to be entered on the ledger.
 pub const SUBJECT: &str = "carecord.subject";
 /// Fabric-CA's attribute with the name a person enrolled under.
@@ -34,6 +36,14 @@ pub const ROLES: [&str; 10] = [
     "auditor",
     "regulator",
 ];
+
+/// The attribute by which a registrar lets an expired certificate re-enrol until `until_unix_s`.
+pub fn renewal_permit(serial: &str, until_unix_s: i64) -> crate::Attribute {
+    crate::Attribute::new(
+        RENEWAL_PERMIT,
+        &format!("{}:{until_unix_s}", serial.trim_start_matches('0')),
+    )
+}
 
 #[derive(Serialize)]
 struct Content<'a> {

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use carecord_msp::keystore::pkcs11::Token;
 use rcgen::{
     BasicConstraints, Certificate, CertificateParams, DistinguishedName, DnType,
-    ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose, SerialNumber,
+    ExtendedKeyUsagePurpose, IsCa, Issuer, KeyUsagePurpose, PublicKeyData, SerialNumber,
 };
 use zeroize::Zeroizing;
 
@@ -12,7 +13,7 @@ use crate::key::private_pem;
 use crate::low_s::LowSKey;
 use crate::organisation::Subject;
 use crate::pseudonym::random;
-use crate::{Error, KeyKind, Validity, attributes};
+use crate::{Error, Issuing, KeyKind, Validity, attributes};
 
 /// Random bytes of a serial number: RFC 5280 allows 20 and wants it positive.
 const SERIAL_BYTES: usize = 16;
@@ -56,7 +57,7 @@ pub struct Request {
 pub struct Issued {
     /// The certificate, PEM.
     pub certificate_pem: String,
-    /// The private key, PKCS#8 PEM.
+    /// The private key, PKCS#8 PEM, or its PKCS#11 URI.
     pub key_pem: Zeroizing<String>,
 }
 
@@ -89,6 +90,15 @@ impl NodeRole {
 impl Authority {
     /// A new self-signed CA named `common_name`.
     pub fn create(common_name: &str, subject: &Subject, validity: Validity) -> Result<Self, Error> {
+        Self::create_in(None, common_name, subject, validity)
+    }
+
+    pub(crate) fn create_in(
+        token: Option<&Token>,
+        common_name: &str,
+        subject: &Subject,
+        validity: Validity,
+    ) -> Result<Self, Error> {
         let failed = |source| Error::Issue { subject: common_name.to_owned(), source };
         let mut params = base_params(common_name, None, subject, validity)?;
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -97,9 +107,7 @@ impl Authority {
             KeyUsagePurpose::KeyCertSign,
             KeyUsagePurpose::CrlSign,
         ];
-        let key = KeyKind::P256.generate(common_name)?;
-        let key_pem = private_pem(&key);
-        let key = LowSKey(key);
+        let (key, key_pem) = LowSKey::generate(token, common_name)?;
         let certificate = params.self_signed(&key).map_err(failed)?;
         Ok(Self {
             name: common_name.to_owned(),
@@ -117,8 +125,8 @@ impl Authority {
         let der = pem::parse(certificate_pem).map_err(|error| unusable(error.to_string()))?;
         let (_, parsed) = x509_parser::parse_x509_certificate(der.contents())
             .map_err(|error| unusable(error.to_string()))?;
-        let key = KeyPair::from_pem(key_pem).map_err(|error| unusable(error.to_string()))?;
-        if parsed.public_key().subject_public_key.data.as_ref() != key.public_key_raw() {
+        let key = LowSKey::read(key_pem).map_err(unusable)?;
+        if parsed.public_key().subject_public_key.data.as_ref() != key.der_bytes() {
             return Err(unusable("the key does not belong to the certificate".to_owned()));
         }
         let validity = Validity {
@@ -126,7 +134,7 @@ impl Authority {
             not_after: parsed.validity().not_after.timestamp(),
         };
         let subject = Subject::of_name(parsed.subject());
-        let issuer = Issuer::from_ca_cert_pem(certificate_pem, LowSKey(key))
+        let issuer = Issuer::from_ca_cert_pem(certificate_pem, key)
             .map_err(|error| unusable(error.to_string()))?;
         Ok(Self {
             name: name.to_owned(),
@@ -136,6 +144,28 @@ impl Authority {
             key_pem: Zeroizing::new(key_pem.to_owned()),
             issuer,
         })
+    }
+
+    /// A new root with a new key. Its name gets the next generation number: `ca.example G2`, then `G3`.
+    pub(crate) fn successor(&self, validity: Validity) -> Result<Self, Error> {
+        let name = successor_name(&self.certificate_pem).ok_or_else(|| Error::Authority {
+            name: self.name.clone(),
+            reason: "its certificate has no common name".to_owned(),
+        })?;
+        Self::create_in(self.token_for_new_key()?.as_ref(), &name, &self.subject, validity)
+    }
+
+    /// A CA in a token passes that on to its successor and to its nodes.
+    pub(crate) fn token_for_new_key(&self) -> Result<Option<Token>, Error> {
+        Token::for_new_key(&[self.key_pem()]).map_err(|error| Error::Authority {
+            name: self.name.clone(),
+            reason: error.to_string(),
+        })
+    }
+
+    /// The same CA, to sign CRLs and certificates for existing keys.
+    pub fn issuing(&self) -> Result<Issuing, Error> {
+        Issuing::new(&self.certificate_pem, "", &self.key_pem)
     }
 
     /// Common name of the CA.
@@ -148,7 +178,7 @@ impl Authority {
         &self.certificate_pem
     }
 
-    /// The CA's private key, PKCS#8 PEM, for its folder.
+    /// The CA's private key, PKCS#8 PEM or a PKCS#11 URI, for its folder.
     pub fn key_pem(&self) -> &str {
         &self.key_pem
     }
@@ -160,9 +190,19 @@ impl Authority {
         Ok(Issued { certificate_pem: certificate.pem(), key_pem: private_pem(&key) })
     }
 
-    fn certify(&self, request: &Request, key: &KeyPair) -> Result<Certificate, Error> {
+    /// Like [`Self::issue`] for a P-256 key, which is generated in `token` if there is one.
+    pub(crate) fn issue_in(
+        &self,
+        token: Option<&Token>,
+        request: &Request,
+    ) -> Result<Issued, Error> {
+        let (key, key_pem) = LowSKey::generate(token, &request.common_name)?;
+        Ok(Issued { certificate_pem: self.certify(request, &key)?.pem(), key_pem })
+    }
+
+    fn certify(&self, request: &Request, key: &impl PublicKeyData) -> Result<Certificate, Error> {
         let failed = |source| Error::Issue { subject: request.common_name.clone(), source };
-        let validity = request.validity.within(self.validity);
+        let validity = request.validity.under(self.validity)?;
         let nobody = Subject::default();
         let subject = if request.anonymous { &nobody } else { &self.subject };
         let mut params = base_params(&request.common_name, request.role, subject, validity)?;
@@ -178,6 +218,16 @@ impl Authority {
         params.custom_extensions.extend(attributes::extension(&request.attributes));
         params.signed_by(key, &self.issuer).map_err(failed)
     }
+}
+
+fn successor_name(certificate_pem: &str) -> Option<String> {
+    let block = pem::parse(certificate_pem).ok()?;
+    let (_, parsed) = x509_parser::parse_x509_certificate(block.contents()).ok()?;
+    let name = parsed.subject().iter_common_name().last()?.as_str().ok()?;
+    let numbered =
+        name.rsplit_once(" G").and_then(|(stem, it)| Some((stem, it.parse::<u32>().ok()?)));
+    let (stem, generation) = numbered.unwrap_or((name, 1));
+    Some(format!("{stem} G{}", generation.checked_add(1)?))
 }
 
 fn base_params(

@@ -3,13 +3,14 @@
 //! Place in the flow: the service has decided what a certificate says ([`Content`]); here it becomes X.509. Subjects
 //! are laid out as Fabric-CA lays them out, all organizational units in one relative distinguished name.
 
+mod extend;
 mod extensions;
 mod revocation_list;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use rcgen::{KeyPair, SigningKey};
+use rcgen::PublicKeyData;
 use sha2::{Digest, Sha256};
 use x509_cert::attr::{AttributeTypeAndValue, AttributeValue};
 use x509_cert::certificate::{Certificate, TbsCertificate, Version};
@@ -112,13 +113,13 @@ impl Issuing {
         let unusable = |reason: String| Error::Authority { name: "CA".to_owned(), reason };
         let certificate = Certificate::from_pem(certificate_pem)
             .map_err(|error| unusable(format!("its certificate cannot be read: {error}")))?;
-        let key = KeyPair::from_pem(key_pem)
+        let key = LowSKey::read(key_pem)
             .map_err(|error| unusable(format!("its key cannot be read: {error}")))?;
         if key.algorithm() != &rcgen::PKCS_ECDSA_P256_SHA256 {
             return Err(unusable("its key must be ECDSA on P-256".to_owned()));
         }
         let tbs = &certificate.tbs_certificate;
-        if tbs.subject_public_key_info.subject_public_key.raw_bytes() != key.public_key_raw() {
+        if tbs.subject_public_key_info.subject_public_key.raw_bytes() != key.der_bytes() {
             return Err(unusable("the key does not belong to the certificate".to_owned()));
         }
         let key_id = extensions::authority(tbs).map_err(|reason| unusable(reason.to_owned()))?;
@@ -130,7 +131,7 @@ impl Issuing {
             name: tbs.subject.clone(),
             place: tbs.subject.0.iter().filter(is_place).cloned().collect(),
             key_id,
-            key: LowSKey(key),
+            key,
             validity: Validity {
                 not_before: seconds(tbs.validity.not_before),
                 not_after: seconds(tbs.validity.not_after),
@@ -177,7 +178,7 @@ impl Issuing {
         };
         let mut serial = random::<SERIAL_BYTES>()?;
         serial[0] = serial[0] & 0x7f | 0x40;
-        let validity = content.validity.within(self.validity);
+        let validity = content.validity.under(self.validity)?;
         let public_key =
             SubjectPublicKeyInfoOwned::from_der(&content.public_key).map_err(failed)?;
         let subject_key = key_id(&public_key);
@@ -206,7 +207,7 @@ impl Issuing {
 
     fn signature(&self, bytes: &[u8]) -> Result<BitString, Error> {
         let failed = |reason: String| Error::Authority { name: "CA".to_owned(), reason };
-        let signature = self.key.sign(bytes).map_err(|error| failed(error.to_string()))?;
+        let signature = self.key.signature(bytes).map_err(failed)?;
         BitString::from_bytes(&signature).map_err(|error| failed(error.to_string()))
     }
 

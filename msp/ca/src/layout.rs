@@ -9,12 +9,17 @@
 //!   users/<name>@<domain>/{msp,tls}
 //! ```
 
+mod rotation;
+
 use std::fs;
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use crate::{Authority, Error, Issued, Organisation, sealed_key};
+
+pub use rotation::RootKeys;
+pub(crate) use rotation::{PREVIOUS_KEY_FILE, from_bundle};
 
 /// Permissions of a private key's file.
 pub(crate) const KEY_MODE: u32 = 0o600;
@@ -127,10 +132,10 @@ impl OrganisationFolder {
 
     /// The same; keys that are encrypted need their passphrase.
     pub fn load_sealed(&self, passphrase: Option<&str>) -> Result<Organisation, Error> {
-        let load = |folder: &str, file: String| {
+        let load = |folder: &str, file: String, key_file: &str| {
             let folder = self.root.join(folder);
             let certificate = read(&folder.join(&file))?;
-            let path = folder.join(KEY_FILE);
+            let path = folder.join(key_file);
             let key = zeroize::Zeroizing::new(read(&path)?);
             let key = sealed_key::open(&key, passphrase).map_err(|error| match error {
                 Error::Authority { reason, .. } => {
@@ -138,11 +143,19 @@ impl OrganisationFolder {
                 }
                 other => other,
             })?;
-            Authority::load(&folder.join(file).display().to_string(), &certificate, &key)
+            let name = folder.join(file).display().to_string();
+            from_bundle(&certificate, |pem| Authority::load(&name, pem, &key))
         };
-        let ca = load("ca", ca_file(&self.domain))?;
-        let tls_ca = load("tlsca", tls_ca_file(&self.domain))?;
-        Ok(Organisation::from_authorities(&self.domain, ca, tls_ca))
+        let previous = |folder: &str, file: String| {
+            let exists = self.root.join(folder).join(PREVIOUS_KEY_FILE).exists();
+            exists.then(|| load(folder, file, PREVIOUS_KEY_FILE)).transpose()
+        };
+        let ca = load("ca", ca_file(&self.domain), KEY_FILE)?;
+        let tls_ca = load("tlsca", tls_ca_file(&self.domain), KEY_FILE)?;
+        let mut organisation = Organisation::from_authorities(&self.domain, ca, tls_ca);
+        organisation.previous_ca = previous("ca", ca_file(&self.domain))?;
+        organisation.previous_tls_ca = previous("tlsca", tls_ca_file(&self.domain))?;
+        Ok(organisation)
     }
 }
 

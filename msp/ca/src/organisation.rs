@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use carecord_msp::keystore::pkcs11::Token;
 use rcgen::{DistinguishedName, DnType};
 use x509_parser::x509::X509Name;
 
@@ -37,6 +38,9 @@ pub struct Organisation {
     domain: String,
     ca: Authority,
     tls_ca: Authority,
+    /// The roots that a rotation is phasing out.
+    pub(crate) previous_ca: Option<Authority>,
+    pub(crate) previous_tls_ca: Option<Authority>,
 }
 
 // === impl Subject ===
@@ -100,6 +104,16 @@ impl Person {
 impl Organisation {
     /// A new organisation named by its `domain`.
     pub fn create(domain: &str, country: Option<&str>, validity: Validity) -> Result<Self, Error> {
+        Self::create_in(None, domain, country, validity)
+    }
+
+    /// Like [`Self::create`], with both CA keys generated in `token` if there is one.
+    pub fn create_in(
+        token: Option<&Token>,
+        domain: &str,
+        country: Option<&str>,
+        validity: Validity,
+    ) -> Result<Self, Error> {
         let subject = Subject {
             country: country.map(str::to_owned),
             locality: None,
@@ -107,14 +121,16 @@ impl Organisation {
         };
         Ok(Self {
             domain: domain.to_owned(),
-            ca: Authority::create(&format!("ca.{domain}"), &subject, validity)?,
-            tls_ca: Authority::create(&format!("tlsca.{domain}"), &subject, validity)?,
+            ca: Authority::create_in(token, &format!("ca.{domain}"), &subject, validity)?,
+            tls_ca: Authority::create_in(token, &format!("tlsca.{domain}"), &subject, validity)?,
+            previous_ca: None,
+            previous_tls_ca: None,
         })
     }
 
     /// An organisation whose CAs exist already.
     pub fn from_authorities(domain: &str, ca: Authority, tls_ca: Authority) -> Self {
-        Self { domain: domain.to_owned(), ca, tls_ca }
+        Self { domain: domain.to_owned(), ca, tls_ca, previous_ca: None, previous_tls_ca: None }
     }
 
     /// The name that stands in all its certificates and folders.
@@ -132,18 +148,42 @@ impl Organisation {
         &self.tls_ca
     }
 
-    /// The signing certificate of the node `name` (full name, with the domain).
+    /// The CA for identities, followed by its predecessor during a root rotation.
+    pub fn signing_cas(&self) -> impl Iterator<Item = &Authority> {
+        std::iter::once(&self.ca).chain(&self.previous_ca)
+    }
+
+    /// The CA for TLS, followed by its predecessor during a root rotation.
+    pub fn tls_cas(&self) -> impl Iterator<Item = &Authority> {
+        std::iter::once(&self.tls_ca).chain(&self.previous_tls_ca)
+    }
+
+    /// The signing certificate of the node `name` (full name, with the domain). [`Token::for_new_key`] decides where its key is.
     pub fn node(&self, name: &str, role: NodeRole, validity: Validity) -> Result<Issued, Error> {
-        self.ca.issue(&Request {
-            common_name: name.to_owned(),
-            role: Some(role),
-            tls: false,
-            attributes: BTreeMap::new(),
-            hosts: Vec::new(),
-            anonymous: false,
-            key: KeyKind::P256,
-            validity,
-        })
+        self.node_in(self.ca.token_for_new_key()?.as_ref(), name, role, validity)
+    }
+
+    /// Like [`Self::node`], with the key generated in `token` if there is one.
+    pub fn node_in(
+        &self,
+        token: Option<&Token>,
+        name: &str,
+        role: NodeRole,
+        validity: Validity,
+    ) -> Result<Issued, Error> {
+        self.ca.issue_in(
+            token,
+            &Request {
+                common_name: name.to_owned(),
+                role: Some(role),
+                tls: false,
+                attributes: BTreeMap::new(),
+                hosts: Vec::new(),
+                anonymous: false,
+                key: KeyKind::P256,
+                validity,
+            },
+        )
     }
 
     /// A TLS certificate, for both ends of a connection, that answers for `hosts`.

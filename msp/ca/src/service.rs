@@ -6,6 +6,7 @@
 
 mod affiliations;
 mod caller;
+mod catch_up;
 mod certificates;
 mod config;
 mod enroll;
@@ -48,6 +49,9 @@ pub struct Ca {
     limits: Limits,
     signing: Issuing,
     tls: Option<Issuing>,
+    /// The roots that a rotation is phasing out. They sign only CRLs.
+    previous_signing: Option<Issuing>,
+    previous_tls: Option<Issuing>,
     secrets: Secrets,
     store: Store,
     turns: turns::Turns,
@@ -79,6 +83,12 @@ impl Ca {
             limits: config.limits.clone(),
             signing,
             tls,
+            previous_signing: config.signing.load_previous(passphrase)?,
+            previous_tls: config
+                .tls
+                .as_ref()
+                .unwrap_or(&config.signing)
+                .load_previous(passphrase)?,
             secrets,
             store,
             turns: turns::Turns::new(),
@@ -115,6 +125,15 @@ impl Ca {
     /// Who signs certificates of the profile.
     fn issuer(&self, tls: bool) -> &Issuing {
         self.tls.as_ref().filter(|_| tls).unwrap_or(&self.signing)
+    }
+
+    /// That issuer, followed by its predecessor during a root rotation.
+    fn issuers(&self, tls: bool) -> impl Iterator<Item = &Issuing> {
+        std::iter::once(self.issuer(tls)).chain(if tls {
+            &self.previous_tls
+        } else {
+            &self.previous_signing
+        })
     }
 
     /// Adds what the configuration wants to be there and is not; what is there stays as it is.

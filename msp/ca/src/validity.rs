@@ -34,6 +34,15 @@ impl Validity {
         }
     }
 
+    /// Like [`Self::within`], but fails if the CA has expired, because the certificate would never be valid.
+    pub(crate) fn under(self, ca: Self) -> Result<Self, Error> {
+        if self.not_before > ca.not_after {
+            let reason = "its certificate has expired, and must be replaced".to_owned();
+            return Err(Error::Authority { name: "CA".to_owned(), reason });
+        }
+        Ok(self.within(ca))
+    }
+
     pub(crate) fn start(self) -> Result<OffsetDateTime, Error> {
         moment(self.not_before)
     }

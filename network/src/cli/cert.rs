@@ -1,8 +1,10 @@
 //! `carecord cert`: how long certificates last, what they say, and new ones in their place.
 
 mod check;
+mod recover;
 mod renew;
 mod revoke;
+mod root;
 mod show;
 
 pub(super) use revoke::put_in_force;
@@ -22,6 +24,11 @@ pub(super) enum Cert {
     Renew(renew::Renew),
     /// Revoke certificates on the channels. Their holders lose all rights, and their open streams are closed.
     Revoke(revoke::Revoke),
+    /// Extend expired certificates offline, so that the network can start and renew them.
+    Recover(recover::Recover),
+    /// Rotate an organisation's root CAs while the network runs.
+    #[command(subcommand)]
+    Root(root::Root),
 }
 
 // === impl Cert ===
@@ -30,6 +37,8 @@ impl Cert {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         match self {
             Self::Check(command) => command.run(output),
+            Self::Recover(command) => command.run(output),
+            Self::Root(command) => command.run(output).await,
             Self::Show(command) => command.run(output),
             Self::Renew(command) => command.run(output).await,
             Self::Revoke(command) => command.run(output).await,

@@ -6,17 +6,16 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use carecord_ca::{Edition, IssuedRecord, Issuing, Organisation, Revocation};
+use carecord_ca::{Authority, Edition, IssuedRecord, Organisation, Revocation};
 use carecord_proto::common::ConfigGroup;
-use carecord_proto::msp::{FabricMspConfig, MspConfig};
-use prost::Message;
 use x509_parser::certificate::X509Certificate;
 use x509_parser::prelude::FromDer;
 use x509_parser::revocation_list::CertificateRevocationList;
 
+use super::msps;
 use crate::certificates::Certificate;
 use crate::codes::Code;
-use crate::error::{Failure, Missing, Outcome};
+use crate::error::{Failure, Outcome};
 
 /// RFC 5280: a reason that is not told.
 const UNSPECIFIED: u8 = 0;
@@ -39,15 +38,27 @@ struct Entry {
 }
 
 /// A list, PEM, by the organisation's own CA: of these certificates and of all that its lists `before` have.
+///
+/// During a root rotation the text has one list from each root.
 pub fn revocation_list(
     authority: &Organisation,
     revoked: &[Certificate],
     before: &[Bytes],
     now_unix_s: i64,
 ) -> Outcome<String> {
+    let before = Vec::from_iter(before.iter().flat_map(|it| split(it)));
+    authority.signing_cas().map(|ca| list_by(ca, revoked, &before, now_unix_s)).collect()
+}
+
+/// Serial numbers are random, so listing another root's certificate harms nobody.
+fn list_by(
+    ca: &Authority,
+    revoked: &[Certificate],
+    before: &[Bytes],
+    now_unix_s: i64,
+) -> Outcome<String> {
     let failed = |error| Failure::new(Code::Authority, error);
-    let ca = authority.ca();
-    let issuing = Issuing::new(ca.certificate_pem(), "", ca.key_pem()).map_err(failed)?;
+    let issuing = ca.issuing().map_err(failed)?;
     let own = [Bytes::copy_from_slice(ca.certificate_pem().as_bytes())];
     let mut known = BTreeSet::new();
     let mut records = Vec::new();
@@ -71,7 +82,16 @@ pub fn revocation_list(
 /// Whether the list has this certificate.
 pub fn is_listed(list: &[u8], certificate: &Certificate) -> bool {
     let serial = plain(&certificate.serial);
-    read(list).is_some_and(|list| list.entries.iter().any(|entry| entry.serial == serial))
+    split(list)
+        .iter()
+        .filter_map(|it| read(it))
+        .any(|list| list.entries.iter().any(|entry| entry.serial == serial))
+}
+
+/// The serial numbers on a CRL, without leading zeros, each with its revocation.
+pub(crate) fn crl_entries(list: &[u8]) -> Vec<(String, Revocation)> {
+    let entries = read(list).into_iter().flat_map(|list| list.entries);
+    entries.map(|entry| (entry.serial, entry.revocation)).collect()
 }
 
 /// The lists in force of an organisation, PEM.
@@ -80,7 +100,7 @@ pub fn lists(root: &ConfigGroup, organisation: &str) -> Outcome<Vec<Bytes>> {
     for section in root.groups.values() {
         let group = section.groups.get(organisation);
         let Some(value) = group.and_then(|group| group.values.get("MSP")) else { continue };
-        let (_, fabric) = msp(&value.value, organisation)?;
+        let (_, fabric) = msps::decode(&value.value, organisation)?;
         for list in fabric.revocation_list {
             if !found.contains(&list) {
                 found.push(list);
@@ -93,35 +113,25 @@ pub fn lists(root: &ConfigGroup, organisation: &str) -> Outcome<Vec<Bytes>> {
 /// Puts a revocation list, PEM, into an organisation's MSP wherever the channel names it, in the place of those that it
 /// covers. Fails if it is no list of one of the organisation's CAs: an MSP would leave it aside.
 pub fn put_list(root: &mut ConfigGroup, organisation: &str, list: &Bytes) -> Outcome<()> {
-    let mut found = false;
-    for section in root.groups.values_mut() {
-        let group = section.groups.get_mut(organisation);
-        let Some(value) = group.and_then(|group| group.values.get_mut("MSP")) else { continue };
-        let (mut outer, mut fabric) = msp(&value.value, organisation)?;
+    msps::edit(root, organisation, |fabric| {
         let cas = [fabric.root_certs.as_slice(), &fabric.intermediate_certs].concat();
-        let new = vouched(list, &cas).ok_or_else(|| strange(list, organisation))?;
-        if !fabric.revocation_list.contains(list) {
-            fabric.revocation_list.retain(|old| read(old).is_none_or(|old| !new.covers(&old)));
-            fabric.revocation_list.push(list.clone());
+        for list in split(list) {
+            let new = vouched(&list, &cas).ok_or_else(|| strange(&list, organisation))?;
+            if !fabric.revocation_list.contains(&list) {
+                fabric.revocation_list.retain(|old| read(old).is_none_or(|old| !new.covers(&old)));
+                fabric.revocation_list.push(list);
+            }
         }
-        outer.config = fabric.encode_to_vec().into();
-        value.value = outer.encode_to_vec().into();
-        found = true;
-    }
-    if found {
-        return Ok(());
-    }
-    Err(Failure::missing(
-        Missing::Member,
-        format!("the channel has no organisation {organisation:?}"),
-    ))
+        Ok(())
+    })
 }
 
-fn msp(value: &Bytes, organisation: &str) -> Outcome<(MspConfig, FabricMspConfig)> {
-    let unreadable = |error| Failure::new(Code::ConfigSame, error).at(organisation);
-    let outer = MspConfig::decode(value.clone()).map_err(unreadable)?;
-    let fabric = FabricMspConfig::decode(outer.config.clone()).map_err(unreadable)?;
-    Ok((outer, fabric))
+/// Each list of a PEM text. An MSP reads only one from each entry.
+fn split(text: &[u8]) -> Vec<Bytes> {
+    match pem::parse_many(text) {
+        Ok(blocks) if blocks.len() > 1 => blocks.iter().map(|it| pem::encode(it).into()).collect(),
+        _ => vec![Bytes::copy_from_slice(text)],
+    }
 }
 
 fn strange(list: &[u8], organisation: &str) -> Failure {
@@ -194,8 +204,10 @@ fn record(serial: String, revocation: Revocation) -> IssuedRecord {
 
 #[cfg(test)]
 mod tests {
-    use carecord_ca::{NodeRole, Validity};
+    use carecord_ca::{Issuing, NodeRole, Validity};
     use carecord_proto::common::ConfigValue;
+    use carecord_proto::msp::{FabricMspConfig, MspConfig};
+    use prost::Message;
 
     use super::*;
 

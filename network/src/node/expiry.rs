@@ -7,9 +7,6 @@ use std::time::Duration;
 use carecord_channel::Bundle;
 use carecord_comm::TlsIdentity;
 use carecord_monitoring::CertificateMetrics;
-use carecord_proto::common::ConfigGroup;
-use carecord_proto::msp::{FabricMspConfig, MspConfig};
-use prost::Message;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout};
 
@@ -17,6 +14,8 @@ use super::config::NodeConfig;
 use super::guard;
 use crate::certificates::{self, Certificate, next_update_of_crl};
 use crate::clock::now_unix_s;
+use crate::configuring::{is_listed, msps};
+use crate::state::NetworkDir;
 
 /// How often certificates are looked at.
 const INTERVAL: Duration = Duration::from_secs(30);
@@ -43,6 +42,8 @@ pub(super) async fn follow(
         let (mut seen, bundles) = (own.clone(), channels());
         note(&mut seen, "tls", &config.msp_id, guard::shown(shown));
         note_channels(&mut seen, &bundles);
+        note_roots(&mut seen, config);
+        note_users(&mut seen, config, &bundles);
         metrics.not_after.reset();
         for ((role, subject, msp), not_after) in &seen {
             metrics.not_after.with_label_values(&[*role, subject, msp]).set(*not_after);
@@ -83,7 +84,8 @@ fn warn(seen: &BTreeMap<Series, i64>) {
 /// The certificates of the node's MSP folder.
 fn of_folder(config: &NodeConfig) -> BTreeMap<Series, i64> {
     let mut seen = BTreeMap::new();
-    let cas = ["cacerts", "intermediatecerts", "tlscacerts"].map(|folder| ("ca", folder));
+    let cas = ["cacerts", "intermediatecerts", "tlscacerts", "tlsintermediatecerts"]
+        .map(|folder| ("ca", folder));
     for (role, folder) in cas.into_iter().chain([("sign", "signcerts")]) {
         let found = certificates::below(&config.msp_dir.join(folder)).unwrap_or_default();
         note(&mut seen, role, &config.msp_id, found.into_iter().map(|(_, found)| found));
@@ -91,18 +93,45 @@ fn of_folder(config: &NodeConfig) -> BTreeMap<Series, i64> {
     seen
 }
 
+/// The CA certificates that `node.toml` names: those of a CA node, and the client roots of the node's services.
+fn note_roots(seen: &mut BTreeMap<Series, i64>, config: &NodeConfig) {
+    let issuers = config.cas.iter().flat_map(|ca| ca.tls.iter().chain([&ca.signing]));
+    let issuers = issuers.flat_map(|files| files.chain.iter().chain([&files.certificate]));
+    let operations = config.operations_tls.iter().flat_map(|it| &it.client_roots);
+    for path in issuers.chain(operations).chain(&config.admin_client_roots) {
+        note(seen, "ca", &config.msp_id, Certificate::in_file(path));
+    }
+}
+
+/// The organisation's staff in the node's network directory, as whom commands and portals act. Labelled by role, not by name.
+fn note_users(seen: &mut BTreeMap<Series, i64>, config: &NodeConfig, bundles: &[Arc<Bundle>]) {
+    let mut dirs = config.msp_dir.ancestors().filter_map(|it| NetworkDir::new(it).ok());
+    // Without a channel, the node cannot tell who is revoked.
+    let dir = dirs.find(NetworkDir::has_network).filter(|_| !bundles.is_empty());
+    let Some(file) = dir.and_then(|it| it.read().ok()) else { return };
+    let own = bundles.iter().flat_map(|it| msps::all(it)).filter(|it| it.name == config.msp_id);
+    let crls = Vec::from_iter(own.flat_map(|it| it.revocation_list));
+    for user in file.users.iter().filter(|it| it.msp_id == config.msp_id) {
+        let role = if user.admin { Some("admin") } else { user.role.as_deref() };
+        let Some(role) = role.filter(|it| *it != carecord_ca::attributes::PATIENT) else {
+            continue;
+        };
+        let found = Certificate::of_user(user);
+        if !found.iter().any(|it| crls.iter().any(|crl| is_listed(crl, it))) {
+            let unnamed =
+                found.into_iter().map(|it| Certificate { common_name: role.to_owned(), ..it });
+            note(seen, "user", &config.msp_id, unnamed);
+        }
+    }
+}
+
+/// Consenters' certificates are left out: orderers are matched by public key, so a listed certificate may expire.
 fn note_channels(seen: &mut BTreeMap<Series, i64>, bundles: &[Arc<Bundle>]) {
     for bundle in bundles {
-        for msp in msps(bundle) {
+        for msp in msps::all(bundle) {
             let pems = msp.root_certs.iter().chain(&msp.intermediate_certs);
             for pem in pems.chain(&msp.tls_root_certs).chain(&msp.tls_intermediate_certs) {
                 note(seen, "ca", &msp.name, Certificate::of_pem(pem));
-            }
-        }
-        let raft = bundle.orderer().and_then(|orderer| orderer.raft());
-        for consenter in raft.map(|raft| raft.consenters).unwrap_or_default() {
-            for pem in [&consenter.client_tls_cert, &consenter.server_tls_cert] {
-                note(seen, "consenter", "", Certificate::of_pem(pem));
             }
         }
     }
@@ -125,29 +154,11 @@ fn note(
 /// The newest list of each organisation and when it is to be followed.
 fn lists(bundles: &[Arc<Bundle>]) -> BTreeMap<String, i64> {
     let mut newest = BTreeMap::new();
-    for msp in bundles.iter().flat_map(|bundle| msps(bundle)) {
+    for msp in bundles.iter().flat_map(|bundle| msps::all(bundle)) {
         for next in msp.revocation_list.iter().filter_map(|list| next_update_of_crl(list)) {
             let known = newest.entry(msp.name.clone()).or_insert(next);
             *known = (*known).max(next);
         }
     }
     newest
-}
-
-/// The MSPs of a channel's configuration, as they stand in it.
-fn msps(bundle: &Bundle) -> Vec<FabricMspConfig> {
-    let mut found = Vec::new();
-    if let Some(group) = &bundle.config().channel_group {
-        collect(group, &mut found);
-    }
-    found
-}
-
-fn collect(group: &ConfigGroup, found: &mut Vec<FabricMspConfig>) {
-    let msp = group.values.get("MSP").and_then(|value| {
-        let outer = MspConfig::decode(value.value.clone()).ok()?;
-        FabricMspConfig::decode(outer.config).ok()
-    });
-    found.extend(msp);
-    group.groups.values().for_each(|group| collect(group, found));
 }

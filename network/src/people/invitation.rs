@@ -6,6 +6,8 @@
 //!
 //! The file is sealed under its words, so it tells nothing to a third party, and nobody can put another in its place.
 
+mod again;
+
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
@@ -67,6 +69,9 @@ struct Invitation {
     /// PEM.
     tls_ca: String,
     charter: Written,
+    /// For a registered user: the certificate to re-enrol with, in place of an id and a secret.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    renews: Option<String>,
 }
 
 /// Makes somebody known to the own CA and writes their invitation; answers its words.
@@ -76,42 +81,29 @@ pub async fn invite(
     invited: &Invited<'_>,
     out: &Path,
 ) -> Outcome<String> {
-    let (file, Invited { name, role, until_unix_s }) = (session.file(), invited);
+    let (file, Invited { name, role, .. }) = (session.file(), invited);
     super::check_new_name(file, name).and_then(|()| super::check_role(role))?;
     let admin = file.reader("")?;
-    if let Some(id) = contacts::read(session.dir())?.get(*name) {
-        refuse_registered(session, channel, name, id).await?;
-        withdraw(ca_of(file, &admin.organisation)?.here()?, id)?;
-    }
     let (own, ca) =
         (file.organisation(&admin.organisation)?, ca_of(file, &admin.organisation)?.here()?);
     super::check_fit(role, Card::read(&Card::own_file(session.dir()))?.kind)?;
     let charter = Charter::new(configuring::history(session, channel, admin).await?, Vec::new());
-    let subject = random_id().map_err(|error| from_sdk(&error))?;
-    let attrs = vec![
-        Attribute { ecert: true, ..Attribute::new(ROLE, role) },
-        Attribute::new(SUBJECT, subject.as_str()),
-        Attribute::new(INVITED_UNTIL, &until_unix_s.to_string()),
-    ];
-    // With a part of the id, so that who lets an invitation pass can be given another.
-    let id =
-        (*role != PATIENT).then(|| format!("{name}.{}@{}", &subject.as_str()[..6], own.domain));
-    let registration = Registration {
-        id,
-        kind: Some("client".to_owned()),
-        max_enrollments: 1,
-        attrs,
-        ..Registration::default()
+    let known = contacts::read(session.dir())?.remove(*name);
+    let renews = match &known {
+        Some(id) => invite_again(session, channel, ca, invited, id).await?,
+        None => None,
     };
-    let registered = membership::client(ca)?
-        .register(&membership::registrar(ca)?, &registration)
-        .map_err(said)?;
+    let (subject, enrolment_id, secret) = match known.filter(|_| renews.is_some()) {
+        Some(subject) => (subject, String::new(), String::new()),
+        None => register(ca, &own.domain, invited)?,
+    };
     let invitation = Invitation {
         name: (*name).to_owned(),
         role: (*role).to_owned(),
-        enrolment_id: registered.id.unwrap_or_default(),
+        enrolment_id,
         subject: subject.clone(),
-        secret: registered.secret,
+        secret,
+        renews,
         organisation: own.name.clone(),
         msp_id: own.msp_id.clone(),
         ca_address: ca.address.clone(),
@@ -138,23 +130,51 @@ fn withdraw(ca: &NodeEntry, subject: &Id) -> Outcome<()> {
     Ok(())
 }
 
+/// Registers a new user at the CA. Returns their id on the ledger, their enrolment id and their secret.
+fn register(ca: &NodeEntry, domain: &str, invited: &Invited<'_>) -> Outcome<(Id, String, String)> {
+    let Invited { name, role, until_unix_s } = invited;
+    let subject = random_id().map_err(|error| from_sdk(&error))?;
+    let attrs = vec![
+        Attribute { ecert: true, ..Attribute::new(ROLE, role) },
+        Attribute::new(SUBJECT, subject.as_str()),
+        Attribute::new(INVITED_UNTIL, &until_unix_s.to_string()),
+    ];
+    // With a part of the id, so that who lets an invitation pass can be given another.
+    let id = (*role != PATIENT).then(|| format!("{name}.{}@{domain}", &subject.as_str()[..6]));
+    let registration = Registration {
+        id,
+        kind: Some("client".to_owned()),
+        max_enrollments: 1,
+        attrs,
+        ..Registration::default()
+    };
+    let registered = membership::client(ca)?
+        .register(&membership::registrar(ca)?, &registration)
+        .map_err(said)?;
+    Ok((subject, registered.id.unwrap_or_default(), registered.secret))
+}
+
+/// Returns the certificate that a registered user may renew. For anybody else, withdraws the earlier invitation.
+///
 /// A name that stands for somebody on the ledger must not come to mean another person.
-async fn refuse_registered(
+async fn invite_again(
     session: &Session,
     channel: &ChannelEntry,
-    name: &str,
+    ca: &NodeEntry,
+    invited: &Invited<'_>,
     id: &Id,
-) -> Outcome<()> {
-    let registrar = session.file().registrar(&session.file().reader("")?.organisation)?;
-    match session.person(registrar, &channel.name)?.subject(id).await {
-        Ok(_) => Err(Failure::new(
-            Code::Argument,
-            format!("{name:?} refers to {id}, who is already registered"),
-        )
-        .hint("choose another name")),
-        Err(error) if error.refused().is_some() => Ok(()),
-        Err(error) => Err(from_sdk(&error)),
-    }
+) -> Outcome<Option<String>> {
+    let registrar = session.file().registrar(&ca.organisation)?;
+    let subject = match session.person(registrar, &channel.name)?.subject(id).await {
+        Ok(subject) => subject,
+        Err(error) if error.refused().is_some() => return withdraw(ca, id).map(|()| None),
+        Err(error) => return Err(from_sdk(&error)),
+    };
+    let permit = || again::permit(ca, &subject.key_hash, invited.role, invited.until_unix_s);
+    subject.active.then(permit).transpose()?.flatten().map(Some).ok_or_else(|| {
+Failure::new(Code::Argument, format!("{:?} refers to {id}, who is already registered", invited.name))
+.hint("choose another name. Only an active user who was invited here can be invited again, with the same role")
+})
 }
 
 /// Makes the keys and the folder of who was invited, as far as they are not made; answers their name. `heard` is asked for the words.
@@ -173,6 +193,10 @@ pub fn accept(
         serde_json::from_slice(&opened).map_err(|error| paper::unreadable(path, error))?;
     super::check_name(&invitation.name)?;
     let user = invitation.user(dir);
+    if let Some(certificate) = &invitation.renews {
+        invitation.renew(dir, path, certificate)?;
+        return Ok(invitation.name);
+    }
     if crate::wallet::known_id(&user).as_ref() != Some(&invitation.subject) {
         refuse_old_folder(dir).map_err(|it| {
             it.hint("each user's keys need their own directory. Choose another with --dir")
@@ -238,6 +262,29 @@ impl Invitation {
             tls_key_file: home.join("tls/client.key"),
             tls_ca_file: home.join("tls/ca.crt"),
         }
+    }
+
+    /// Also replaces the roots and the channel configuration, which may have changed while the user was away.
+    fn renew(&self, dir: &NetworkDir, path: &Path, certificate: &str) -> Outcome<()> {
+        let (user, charter) = (self.user(dir), Charter::of(path, self.charter.clone())?);
+        let elsewhere = || {
+            Failure::new(Code::Argument, "this invitation renews an account that is not in this directory")
+.at(dir.root().display()).hint("name the directory that has your keys with --dir. A new user needs an invitation under another name")
+        };
+        if crate::wallet::known_id(&user).as_ref() != Some(&self.subject) {
+            return Err(elsewhere());
+        }
+        let file = dir.read()?;
+        let channel = file.channel(Some(charter.channel()))?;
+        if configuring::genesis(channel)?.header != charter.first().block.header {
+            return Err(elsewhere());
+        }
+        let _lock = crate::renewal::lock(dir)?;
+        let known = carecord_proto::block::number(&host::newest_kept(&channel.genesis_file)?.0);
+        let mut newer = charter.history().iter().filter(|it| it.number > known);
+        newer.try_for_each(|it| configuring::keep(&channel.genesis_file, it))?;
+        crate::roots::follow_channel(&file)?;
+        again::reenrol(&membership::client(ca_of(&file, &user.organisation)?)?, &user, certificate)
     }
 
     /// The secret serves once, so what it has brought is on the disk before the CA is asked for more.

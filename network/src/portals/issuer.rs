@@ -75,6 +75,14 @@ impl Organisation for Issuer {
         signed.map(|signed| (signed.pem, signed.validity.not_after)).map_err(ca_failure)
     }
 
+    fn is_superseded(&self, session: &Session, certificate_pem: &str) -> bool {
+        let folder = crate::renewal::folder_of(session, &self.organisation);
+        let roots = folder.and_then(|it| read_credential(&it.ca_certificate())).unwrap_or_default();
+        let [root, own] = [&roots[..], certificate_pem.as_bytes()]
+            .map(|it| Certificate::of_pem(it).into_iter().next());
+        root.zip(own).is_some_and(|(root, own)| root.subject != own.issuer)
+    }
+
     fn enter(&self, session: &Session, id: &Id, key: &KeyHash) -> Outcome<()> {
         let Self { organisation, channel, .. } = self;
         self.runtime.block_on(async {

@@ -3,6 +3,7 @@
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::Ca;
+use crate::attributes::RENEWAL_PERMIT;
 use crate::refusal::{Code, Refusal};
 use crate::rules::attempts;
 use crate::store::{Change, Identity};
@@ -105,7 +106,8 @@ impl Ca {
         let (aki, serial) = names_of(&verified.certificate).ok_or_else(|| {
             Refusal::authentication(Code::UntrustedCertificate, "no issuer's key")
         })?;
-        if aki != self.signing.key_id() {
+        let is_permitted = reenrolling && self.has_permit(&aki, &serial)?;
+        if !is_permitted && self.issuers(false).all(|it| it.key_id() != aki) {
             let why = format!("Untrusted certificate: its issuer has the key {aki}");
             return Err(Refusal::authentication(Code::UntrustedCertificate, why));
         }
@@ -121,7 +123,8 @@ impl Ca {
             return Err(Refusal::authentication(Code::UntrustedCertificate, why));
         }
         let now = self.now();
-        let late = reenrolling && self.limits.reenroll_ignores_expiry;
+        let ignores_expiry = is_permitted || self.limits.reenroll_ignores_expiry;
+        let late = reenrolling && ignores_expiry;
         if now < issued.not_before || (now > issued.not_after && !late) {
             let why = "The certificate in the authorization header is an expired certificate";
             return Err(Refusal::authentication(Code::CertificateExpired, why));
@@ -137,8 +140,18 @@ impl Ca {
                 format!("'{}' is revoked or removed", issued.id),
             )
         })?;
-        let until = if self.limits.reenroll_ignores_expiry { i64::MAX } else { issued.not_after };
+        let until = if ignores_expiry { i64::MAX } else { issued.not_after };
         Ok(Caller { identity, serial, aki, token: verified.hash, until })
+    }
+
+    /// Whether a registrar currently lets this signing certificate re-enrol.
+    fn has_permit(&self, aki: &str, serial: &str) -> Result<bool, Refusal> {
+        let issued = self.store.certificate(aki, serial)?.filter(|it| it.profile.is_empty());
+        let holder = issued.map(|it| self.store.identity(&it.id)).transpose()?.flatten();
+        let permit = holder.as_ref().and_then(|it| it.attribute(RENEWAL_PERMIT)?.split_once(':'));
+        Ok(permit.is_some_and(|(named, until)| {
+            named == serial && until.parse().is_ok_and(|until: i64| self.now() <= until)
+        }))
     }
 
     /// Puts into `change` that the caller's token has bought it; a token buys one change.
@@ -193,7 +206,7 @@ fn stale(caller: &Caller, what: &str) -> Refusal {
 }
 
 /// Issuer's key identifier and number of a certificate, as the records name them.
-fn names_of(der: &[u8]) -> Option<(String, String)> {
+pub(super) fn names_of(der: &[u8]) -> Option<(String, String)> {
     let (_, certificate) = X509Certificate::from_der(der).ok()?;
     let aki = certificate.extensions().iter().find_map(|extension| {
         match extension.parsed_extension() {

@@ -7,6 +7,7 @@ use zeroize::Zeroizing;
 
 use crate::attributes::ROLES;
 use crate::issuing::Issuing;
+use crate::layout::{PREVIOUS_KEY_FILE, from_bundle};
 use crate::secret::Cost;
 use crate::{Error, sealed_key};
 
@@ -52,7 +53,7 @@ pub struct CaConfig {
 pub struct KeyFiles {
     /// The CA's certificate.
     pub certificate: PathBuf,
-    /// The CA's private key, which may be encrypted.
+    /// The CA's private key, which may be encrypted, or a file with its PKCS#11 URI.
     pub key: PathBuf,
     /// The certificates of the parent CAs, up to the root. A root CA has none.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -164,7 +165,13 @@ impl KeyFiles {
         };
         let stored = Zeroizing::new(read(&self.key)?);
         let key = sealed_key::open(&stored, passphrase).map_err(named)?;
-        Issuing::new(&certificate, &above, &key).map_err(named)
+        from_bundle(&certificate, |pem| Issuing::new(pem, &above, &key)).map_err(named)
+    }
+
+    /// The root that a rotation is phasing out.
+    pub(super) fn load_previous(&self, passphrase: Option<&str>) -> Result<Option<Issuing>, Error> {
+        let previous = Self { key: self.key.with_file_name(PREVIOUS_KEY_FILE), ..self.clone() };
+        previous.key.exists().then(|| previous.load(passphrase)).transpose()
     }
 }
 

@@ -223,12 +223,10 @@ impl Ca {
             let why = "Invalid 'expireafter' value. It must not be a timestamp greater than 'expirebefore'";
             return Err(Refusal::new(400, Code::InvalidExpiredAfter, why));
         }
-        let issuer = self.issuer(request.profile.as_deref() == Some("tls"));
-        let aki = issuer.key_id();
         let mut listed = Vec::new();
         for issued in self.store.certificates() {
             let issued = issued?;
-            let Some(revocation) = issued.revoked.filter(|_| issued.aki == aki) else { continue };
+            let Some(revocation) = issued.revoked else { continue };
             let inside = after.is_none_or(|after| revocation.at > after)
                 && before.is_none_or(|before| revocation.at < before)
                 && expire_after.is_none_or(|after| issued.not_after > after)
@@ -240,7 +238,13 @@ impl Ca {
         let number = self.store.writer().next_crl_number()?;
         let now = self.now();
         let next_at = now + i64::from(self.limits.crl_hours) * HOUR_S;
-        Ok(issuer.revocation_list(&listed, Edition { number, made_at: now, next_at })?)
+        let mut lists = String::new();
+        for issuer in self.issuers(request.profile.as_deref() == Some("tls")) {
+            let aki = issuer.key_id();
+            let own = Vec::from_iter(listed.iter().filter(|it| it.aki == aki).cloned());
+            lists += &issuer.revocation_list(&own, Edition { number, made_at: now, next_at })?;
+        }
+        Ok(lists)
     }
 }
 

@@ -5,6 +5,7 @@
 mod certificates;
 mod folders;
 mod openssl;
+mod rotation;
 mod service;
 mod support;
 

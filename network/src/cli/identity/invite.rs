@@ -87,7 +87,7 @@ impl Invite {
         output.result(&value, || {
             format!(
                 "send {} to {}, and read them its words another way; it serves once, until {until}\nwords: {words}\n\
-                 when they have accepted: carecord identity register --enrolled",
+                 when a new user has accepted: carecord identity register --enrolled",
                 self.out.display(),
                 self.name
             )

@@ -151,3 +151,24 @@ fn of_two_that_make_one_host_at_once_no_card_is_a_wrong_one_and_a_neighbouring_f
     assert_eq!(cards.map(|card| hosts.read(card) == hosts.read("A/own.card")).min(), Some(true));
     assert_eq!(hosts.read("one.new"), "mine");
 }
+
+#[test]
+fn root_is_refused_in_the_service_users_directory() {
+    let hosts = Hosts::with_cards(&["A"]);
+    hosts.run("A", "cert recover");
+    // Only root can give a file away.
+    if rustix::process::geteuid().is_root() {
+        std::fs::create_dir(hosts.path("empty")).unwrap();
+        for name in ["A/network.json", "A/nodes/peer/node.toml", "empty"] {
+            std::os::unix::fs::chown(hosts.path(name), Some(4242), None).unwrap();
+        }
+        for line in [
+            "cert renew --all",
+            "node check --config A/nodes/peer/node.toml",
+            "org new B --host b.example --out B.card --dir empty",
+            "backup restore --from backup --to empty",
+        ] {
+            hosts.refuses("A", line, &["nothing was done", "sudo -u '#4242'"]);
+        }
+    }
+}

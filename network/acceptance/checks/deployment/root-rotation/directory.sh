@@ -72,6 +72,7 @@ one_directory() {
   local record name
   on net network up --demo --detach
   on net circle create HospitalA
+  on net identity register alice
   for name in before during; do on net identity register $name --role practitioner --organisation HospitalA; done
   on net cert revoke --user before
   record=$(stores net alice)

@@ -38,7 +38,7 @@ pub(in crate::commands) struct Prove {
 pub(in crate::commands) struct Verify {
     /// Proof file written by `audit prove`.
     proof: PathBuf,
-    /// A configuration block of the channel. Default: the genesis block in the network directory.
+    /// A configuration block of the channel. Default: those in the network directory.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     #[command(flatten)]
@@ -89,13 +89,22 @@ impl Verify {
                 file.channels.iter().find(is_named).unwrap_or(channel).genesis_file.clone()
             }
         };
-        let bytes = read(&config)?;
+        // Later configurations have the members and root CAs that were added since.
+        let later =
+            if self.config.is_none() { crate::state::host::all_kept(&config) } else { Vec::new() };
+        let proven = self.against(&config).or_else(|failure| {
+            later.iter().rev().find_map(|it| self.against(it).ok()).ok_or(failure)
+        })?;
+        show(output, &proven, &self.proof);
+        Ok(())
+    }
+
+    fn against(&self, config: &Path) -> Outcome<Proven> {
+        let bytes = read(config)?;
         let unusable = |error: String| Failure::new(Code::ConfigFile, error).at(config.display());
         let block = Block::decode(bytes.as_slice()).map_err(|error| unusable(error.to_string()))?;
         let bundle = Bundle::from_block(&block).map_err(|error| unusable(error.to_string()))?;
-        let proven = verified(&read(&self.proof)?, &bundle);
-        show(output, &proven.map_err(|failure| failure.at(self.proof.display()))?, &self.proof);
-        Ok(())
+        verified(&read(&self.proof)?, &bundle).map_err(|failure| failure.at(self.proof.display()))
     }
 }
 

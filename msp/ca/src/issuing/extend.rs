@@ -1,0 +1,36 @@
+//! Extending a certificate's validity, to recover a network whose certificates have expired.
+
+use x509_cert::certificate::Certificate;
+use x509_cert::der::{Decode, Encode, EncodePem, pem::LineEnding};
+
+use super::{Issuing, time};
+use crate::Error;
+
+impl Issuing {
+    /// The same certificate with a later expiry, or `None` if this CA did not issue it.
+    ///
+    /// The serial number stays, so every past and future revocation covers both copies. The start date stays too. An MSP
+    /// validates a chain at that date, so the copy is accepted even if the root has expired since.
+    pub fn extend(&self, certificate_pem: &str, not_after: i64) -> Result<Option<String>, Error> {
+        let failed = |error: x509_cert::der::Error| Error::Authority {
+            name: "certificate".to_owned(),
+            reason: error.to_string(),
+        };
+        let Some(der) = self.own_leaf(certificate_pem) else { return Ok(None) };
+        let mut certificate = Certificate::from_der(&der).map_err(failed)?;
+        certificate.tbs_certificate.validity.not_after = time(not_after)?;
+        certificate.signature =
+            self.signature(&certificate.tbs_certificate.to_der().map_err(failed)?)?;
+        certificate.to_pem(LineEnding::LF).map(Some).map_err(failed)
+    }
+
+    /// The DER of an end-entity certificate that has this CA's signature.
+    fn own_leaf(&self, certificate_pem: &str) -> Option<Vec<u8>> {
+        let (own, block) =
+            (pem::parse(&self.certificate_pem).ok()?, pem::parse(certificate_pem).ok()?);
+        let (_, own) = x509_parser::parse_x509_certificate(own.contents()).ok()?;
+        let (_, leaf) = x509_parser::parse_x509_certificate(block.contents()).ok()?;
+        leaf.verify_signature(Some(own.public_key())).ok()?;
+        (!leaf.is_ca()).then(|| block.contents().to_vec())
+    }
+}

@@ -1,0 +1,20 @@
+//! Rotation of an organisation's signing root and TLS root, with an overlap.
+//!
+//! ```text
+//! add (both roots are trusted) ─▶ activate (the new roots issue) ─▶ retire (only the new roots are trusted)
+//! ```
+//!
+//! Each step records its phase, and then makes the files and the channels match it. An interrupted step is run again.
+
+mod channels;
+mod extend;
+mod leaves;
+mod pending;
+mod record;
+mod steps;
+mod trust;
+
+pub(crate) use extend::{EXTENSION_DAYS, certificate_files, extend_expired};
+pub(crate) use record::Phase;
+pub(crate) use steps::{Retirement, Rotation};
+pub(crate) use trust::follow_channel;

@@ -1,0 +1,80 @@
+//! Recovery after expiry. Certificates are extended offline, for long enough to start the network and renew them.
+
+use std::path::{Path, PathBuf};
+
+use carecord_ca::Issuing;
+
+use super::leaves::{self, Leaves};
+use crate::bringup::ca_failure;
+use crate::clock::now_unix_s;
+use crate::error::Outcome;
+use crate::session::Session;
+use crate::state::read_text;
+use crate::{pairs, renewal};
+
+/// Days for which `cert recover` extends an expired certificate.
+pub(crate) const EXTENSION_DAYS: i64 = 14;
+const DAY_S: i64 = 86_400;
+
+/// The files whose certificates had expired, or would have within a day.
+#[derive(Debug, Default)]
+pub(crate) struct Expired {
+    pub(crate) extended: Vec<PathBuf>,
+    /// The directory does not have their issuer's key.
+    pub(crate) skipped: Vec<PathBuf>,
+}
+
+/// The certificate files of the directory's nodes and users, except users who are excluded from renewal.
+pub(crate) fn certificate_files(session: &Session) -> Outcome<Vec<PathBuf>> {
+    let (file, settings) = (session.file(), renewal::Settings::load(session)?);
+    let mut files = Vec::new();
+    for organisation in &file.organisations {
+        for holder in Leaves::all(file, &organisation.name)? {
+            if file.own_node(&holder.name).is_ok() || !settings.except.contains(&holder.name) {
+                files.extend(holder.files().cloned());
+            }
+        }
+    }
+    Ok(files)
+}
+
+/// Extends the expired certificates among `files`, in place.
+pub(crate) fn extend_expired(session: &Session, files: Vec<PathBuf>) -> Outcome<Expired> {
+    let _lock = renewal::lock(session.dir())?;
+    let (issuers, now, mut expired) = (issuers(session)?, now_unix_s(), Expired::default());
+    for path in files {
+        if leaves::read(&path)?.lasts_s(now) >= DAY_S {
+            continue;
+        }
+        match extend(&issuers, &path, now + EXTENSION_DAYS * DAY_S)? {
+            true => expired.extended.push(path),
+            false => expired.skipped.push(path),
+        }
+    }
+    Ok(expired)
+}
+
+fn extend(issuers: &[Issuing], path: &Path, not_after: i64) -> Outcome<bool> {
+    let pem = read_text(path)?;
+    for issuer in issuers {
+        if let Some(extended) = issuer.extend(&pem, not_after).map_err(ca_failure)? {
+            return pairs::write_public(path, &extended).map(|()| true);
+        }
+    }
+    Ok(false)
+}
+
+/// Every CA whose key is in the directory.
+fn issuers(session: &Session) -> Outcome<Vec<Issuing>> {
+    let mut issuers = Vec::new();
+    for organisation in &session.file().organisations {
+        let keys = renewal::folder_of(session, &organisation.name)?.root_keys();
+        if keys.iter().any(|it| it.active.exists()) {
+            let (_, cas) = renewal::organisation(session, &organisation.name)?;
+            for ca in cas.signing_cas().chain(cas.tls_cas()) {
+                issuers.push(ca.issuing().map_err(ca_failure)?);
+            }
+        }
+    }
+    Ok(issuers)
+}
