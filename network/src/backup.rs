@@ -10,15 +10,19 @@
 //! | ledger `state` | nothing: it is made from the blocks again |
 //! | `snapshots`, uploads under way | nothing |
 //! | any other file | the file |
+//! | a symbolic link | what it points to |
 //!
 //! Logs come first and databases last: a database then holds at least what the log speaks of, and of what was deleted as
 //! little as possible.
 
+mod archive;
 mod collect;
 mod host;
 mod manifest;
+mod pieces;
 mod restore;
 mod rows;
+mod sources;
 
 use std::path::{Path, PathBuf};
 
@@ -45,6 +49,8 @@ const MSP: &str = "msp";
 const TLS: &str = "tls";
 /// First blocks of its channels.
 const CHANNELS: &str = "channels";
+/// The one private key among a peer's data.
+const CUSTODIAN_KEY: &str = "vault/custodian.key";
 /// What a database's file is called behind the database's name.
 const ROWS: &str = "rows";
 
@@ -60,6 +66,7 @@ pub struct Listed {
 /// Copies `node` into a new folder below `parent`; with its private keys only if `with_keys`.
 pub fn create(node: &NodeEntry, parent: &Path, with_keys: bool) -> Outcome<Listed> {
     let config = NodeConfig::load(&node.config_file)?;
+    sources::require_data(node, &config, true)?;
     whole(&node.name, parent, |draft, now| write(node, &config, draft, with_keys, now))
 }
 
@@ -99,9 +106,11 @@ fn write(
     with_keys: bool,
     now: i64,
 ) -> Outcome<Manifest> {
-    let mut collector = Collector::new(draft)?;
+    let pin_files = crate::hsm::pin_files(&crate::hsm::uris_of(config));
+    let mut collector = Collector::new(draft, pin_files)?;
     collector.configuration(&node.config_file, config, with_keys)?;
-    collector.data(&config.data_dir, Path::new(DATA), &[])?;
+    let keys: &[&str] = if with_keys { &[] } else { &[CUSTODIAN_KEY] };
+    collector.data(&config.data_dir, Path::new(DATA), keys)?;
     collector.manifest(node, with_keys, now)
 }
 

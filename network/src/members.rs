@@ -17,6 +17,7 @@ use crate::session::Session;
 use crate::state::{ChannelEntry, NodeEntry};
 
 pub use line::{Line, line, resolves};
+pub(crate) use seen::NO_LEADER;
 pub use seen::{Seen, seen};
 
 /// How long a node may take to answer a probe, its handshake included.

@@ -75,7 +75,7 @@ pub(crate) async fn confirm_parent(peer: Arc<Peer>, channel: String) {
 }
 
 /// A moment at which the orderers had no block that the ledger lacks now.
-async fn confirm(peer: &Peer, channel: &Channel) -> Option<Instant> {
+pub(crate) async fn confirm(peer: &Peer, channel: &Channel) -> Option<Instant> {
     let mut orderers = peer.orderers().of_channel(&channel.bundle());
     orderers.sort_by_cached_key(|orderer| orderer.presence.is_silent());
     for orderer in orderers {

@@ -30,7 +30,10 @@ use tokio::{
     sync::{Semaphore, watch},
     task::JoinHandle,
 };
-use tonic::{service::Routes, transport::Channel as Connection};
+use tonic::{
+    service::{Interceptor, Routes, interceptor::InterceptedService},
+    transport::Channel as Connection,
+};
 
 use crate::{
     Error, PeerConfig,
@@ -58,6 +61,8 @@ const LEDGERS: &str = "ledgers";
 const PACKAGES: &str = "chaincodes";
 /// The folder of joins that are not finished: one genesis block a channel, removed when its ledger is complete.
 const JOINING: &str = "joining";
+/// What the health check and the gateway say about a channel that is not served.
+const UNOPENED: &str = "CR-LED-002 a ledger cannot be opened";
 
 /// A peer: its services share it.
 pub struct Peer {
@@ -66,6 +71,8 @@ pub struct Peer {
     packages: Packages,
     services: Services,
     channels: RwLock<BTreeMap<String, Arc<Channel>>>,
+    /// Channels whose ledgers could not be opened, each with the reason.
+    unopened: RwLock<BTreeMap<String, String>>,
     joining: Mutex<()>,
     joining_by_snapshot: Joining,
     tasks: Mutex<Vec<JoinHandle<()>>>,
@@ -118,6 +125,7 @@ impl Peer {
             membership: Membership::default(),
             chaincodes,
             channels: RwLock::default(),
+            unopened: RwLock::default(),
             joining: Mutex::default(),
             joining_by_snapshot: Joining::default(),
             tasks: Mutex::default(),
@@ -144,19 +152,34 @@ impl Peer {
 
     /// The peer's services; the caller may add its own before [`Peer::serve`].
     pub fn routes(self: &Arc<Self>) -> Routes {
+        self.routes_behind(Ok::<tonic::Request<()>, tonic::Status>)
+    }
+
+    /// The same, but `gate` can refuse calls to the gateway and the endorser.
+    pub fn routes_behind(
+        self: &Arc<Self>,
+        gate: impl Interceptor + Clone + Send + Sync + 'static,
+    ) -> Routes {
         let peer = || Arc::clone(self);
         let gateway = GatewayServer::new(GatewayService { peer: peer() });
         let endorser = EndorserServer::new(EndorserService { peer: peer() });
         let deliver = DeliverServer::new(DeliverService::new(peer()));
         let snapshot = SnapshotServer::new(SnapshotService { peer: peer() });
-        Routes::new(gateway.max_decoding_message_size(MAX_MESSAGE_BYTES))
-            .add_service(endorser.max_decoding_message_size(MAX_MESSAGE_BYTES))
+        let gateway = gateway.max_decoding_message_size(MAX_MESSAGE_BYTES);
+        let endorser = endorser.max_decoding_message_size(MAX_MESSAGE_BYTES);
+        Routes::new(InterceptedService::new(gateway, gate.clone()))
+            .add_service(InterceptedService::new(endorser, gate))
             .add_service(deliver.max_decoding_message_size(MAX_MESSAGE_BYTES))
             .add_service(snapshot.max_decoding_message_size(MAX_MESSAGE_BYTES))
             .add_service(PrivateDataService::server(peer()))
             .add_service(AttestationService::server(peer()))
             .add_service(MembershipService::server(peer()))
             .add_service(DiscoveryService::server(peer()))
+    }
+
+    /// Whether an orderer answers, and the peer gets that orderer's newest block within a few seconds.
+    pub async fn has_newest_block(&self, channel: &Channel) -> bool {
+        freshness::confirm(self, channel).await.is_some()
     }
 
     /// Listens and serves.
@@ -187,7 +210,7 @@ impl Peer {
             ));
         }
         let _one_at_a_time = self.joining.lock();
-        if self.channel(&channel_id).is_some() {
+        if self.has_joined(&channel_id) {
             return Err(Error::AlreadyJoined(channel_id));
         }
         let joining = self.note_joining(&channel_id, genesis)?;
@@ -201,7 +224,7 @@ impl Peer {
             .map_err(|error| failed("", carecord_ledger::Error::from(error)))?;
         let channel = snapshot.channel;
         let _one_at_a_time = self.joining.lock();
-        if self.channel(&channel).is_some() {
+        if self.has_joined(&channel) {
             return Err(Error::AlreadyJoined(channel));
         }
         let ledger = Ledger::join(
@@ -222,6 +245,24 @@ impl Peer {
         self.channels.read().get(channel_id).cloned()
     }
 
+    /// Whether the peer has a ledger of this channel, even one that could not be opened.
+    pub fn has_joined(&self, channel_id: &str) -> bool {
+        self.channel(channel_id).is_some() || self.unopened.read().contains_key(channel_id)
+    }
+
+    /// The channels that are not served, because their ledgers could not be opened.
+    pub fn unopened_channels(&self) -> Vec<String> {
+        self.unopened.read().keys().cloned().collect()
+    }
+
+    /// Tells the clients of such a channel to use another peer.
+    pub(crate) fn refuse_unopened(&self, channel_id: &str) -> Result<(), tonic::Status> {
+        match self.unopened.read().contains_key(channel_id) {
+            true => Err(tonic::Status::unavailable(UNOPENED)),
+            false => Ok(()),
+        }
+    }
+
     /// All channels, by name.
     pub fn channels(&self) -> Vec<Arc<Channel>> {
         self.channels.read().values().cloned().collect()
@@ -234,11 +275,12 @@ impl Peer {
 
     /// Reasons why a channel goes no further; for `/healthz`.
     pub fn health(&self) -> Result<(), String> {
-        let halted = self.channels().into_iter().find_map(|channel| {
+        let halted = self.channels().into_iter().filter_map(|channel| {
             let reason = channel.halted()?;
             Some(format!("channel '{}' halted: {reason}", channel.id()))
         });
-        halted.map_or(Ok(()), Err)
+        let reasons = Vec::from_iter(self.unopened.read().values().cloned().chain(halted));
+        if reasons.is_empty() { Ok(()) } else { Err(reasons.join("; ")) }
     }
 
     /// Waits until a disk has failed, and says how: the process should then end, and recover when it starts again.
@@ -337,19 +379,27 @@ impl Peer {
         }
     }
 
+    /// A ledger that cannot be opened is left as it is. That is an error only if no channel remains.
     fn open_ledgers(self: &Arc<Self>) -> Result<(), Error> {
         self.finish_joins()?;
+        let mut first_error = None;
         for folder in entries(&self.ledgers())? {
             let channel = name(&folder);
             // A name with a dot in front is a ledger that was never finished.
             if channel.starts_with('.') || self.channel(&channel).is_some() {
                 continue;
             }
-            let ledger = Ledger::open(&folder, self.config.ledger_options(&channel))
-                .map_err(|source| Error::Ledger { channel, source })?;
-            self.follow(ledger)?;
+            let opened = Ledger::open(&folder, self.config.ledger_options(&channel))
+                .map_err(|source| Error::Ledger { channel: channel.clone(), source });
+            if let Err(error) = opened.and_then(|ledger| self.follow(ledger)) {
+                tracing::error!(%channel, %error, "the channel is not served");
+                // An open ledger has a block at least, so an alert can tell.
+                self.config.metrics.ledger.height.with_label_values(&[&channel]).set(0);
+                self.unopened.write().insert(channel, format!("{UNOPENED}: {error}"));
+                first_error.get_or_insert(error);
+            }
         }
-        Ok(())
+        first_error.filter(|_| self.channels().is_empty()).map_or(Ok(()), Err)
     }
 
     /// Keeps the genesis block until the ledger is complete, so that a crash in between is made good at the next start.

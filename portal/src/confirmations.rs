@@ -70,6 +70,13 @@ impl Confirmations {
         Ok(Self { stores: Mutex::new(stores), lookups: Mutex::default() })
     }
 
+    /// Removes all invitations, and the details that wait for `patients`.
+    pub(crate) fn cancel_pending(self, patients: &[Id]) -> Outcome<()> {
+        let mut stores = self.stores.into_inner();
+        stores.invitations.remove(|_| true)?;
+        stores.waiting.remove(|it| patients.contains(&it.id))
+    }
+
     fn stores(&self) -> Answer<MutexGuard<'_, Stores>> {
         self.stores.try_lock_for(LOCK_TIMEOUT).ok_or(Refusal::Busy)
     }

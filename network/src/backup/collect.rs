@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use carecord_blocks::record_log;
 
 use super::manifest::{Chain, Manifest, Stored, measure, relative};
-use super::{CHANNELS, MSP, ROWS, TLS, rows};
+use super::sources::{self, Kind, LOST_AND_FOUND};
+use super::{ARCHIVE, CHANNELS, MSP, ROWS, TLS, rows};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
@@ -16,14 +17,14 @@ use crate::state::NodeEntry;
 
 /// Private keys of an MSP folder.
 const KEYSTORE: &str = "keystore";
-/// What can be made again, or was never confirmed, by its place below the data folder; `*` is one name.
-const LEFT_OUT: [&[&str]; 6] = [
-    &["ledgers", "*", "state"],
-    &["ledgers", "*", "state.discarded"],
-    &["ledgers", "*", "verify.tmp"],
-    &["vault", "contents", "incoming"],
-    &["snapshots", "completed"],
-    &["snapshots", "in_progress"],
+/// What can be made again, or was never confirmed.
+const LEFT_OUT: [&str; 6] = [
+    "data/ledgers/*/state",
+    "data/ledgers/*/state.discarded",
+    "data/ledgers/*/verify.tmp",
+    "data/vault/contents/incoming",
+    "data/snapshots/completed",
+    "data/snapshots/in_progress",
 ];
 /// Locks of logs and databases.
 const LOCK: &str = "LOCK";
@@ -33,19 +34,21 @@ const JOIN_BLOCK: &str = "join.block";
 /// Channels that an orderer has left.
 const REMOVED: &str = ".removed";
 /// The file by which a database is known.
-const CURRENT: &str = "CURRENT";
+pub(super) const CURRENT: &str = "CURRENT";
 
 /// A backup in the making.
 pub(super) struct Collector {
     root: PathBuf,
     manifest: Manifest,
+    /// Resolved paths of the PIN files of tokens, which are never copied.
+    pin_files: Vec<PathBuf>,
 }
 
 // === impl Collector ===
 
 impl Collector {
     /// Begins in the new folder `root`, which only its owner may read.
-    pub(super) fn new(root: &Path) -> Outcome<Self> {
+    pub(super) fn new(root: &Path, pin_files: Vec<PathBuf>) -> Outcome<Self> {
         if root.exists() {
             fs::remove_dir_all(root).map_err(|error| Failure::file(root, &error))?;
         }
@@ -54,7 +57,7 @@ impl Collector {
             .mode(0o700)
             .create(root)
             .map_err(|error| Failure::file(root, &error))?;
-        Ok(Self { root: root.to_owned(), manifest: Manifest::new() })
+        Ok(Self { root: root.to_owned(), manifest: Manifest::new(), pin_files })
     }
 
     /// The configuration file and what it names, private keys only if `with_keys`.
@@ -116,9 +119,9 @@ impl Collector {
         Ok(())
     }
 
-    /// What a host has beside its nodes' data.
+    /// One file of a host's encrypted archive.
     pub(super) fn sealed(&mut self, name: &str, bytes: &[u8]) -> Outcome<()> {
-        name.clone_into(&mut self.manifest.config);
+        ARCHIVE.clone_into(&mut self.manifest.config);
         crate::state::replace_secret(&self.root.join(name), bytes)?;
         self.note(Path::new(name), false)
     }
@@ -157,23 +160,18 @@ impl Collector {
         if record_log::is_log(from) {
             return self.log(from, to);
         }
-        let failed = |error| Failure::file(from, &error);
-        let mut entries = match fs::read_dir(from) {
-            Ok(entries) => entries.collect::<Result<Vec<_>, _>>().map_err(failed)?,
-            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
-            Err(error) => return Err(failed(error)),
-        };
-        entries.sort_by_key(fs::DirEntry::file_name);
-        for entry in entries {
-            let (path, to) = (entry.path(), to.join(entry.file_name()));
+        for entry in sources::entries(from)? {
+            let (path, to) = (from.join(&entry), to.join(&entry));
             let own = name(&path);
             let hidden = own.starts_with('.') && own != REMOVED || own == LOCK;
             if hidden || left_out(&to) {
                 continue;
             }
-            match entry.file_type().map_err(failed)?.is_dir() {
-                true => self.walk(&path, &to, left_out, databases)?,
-                false => self.file(&path, &to)?,
+            match sources::kind(&path)? {
+                Kind::Directory => self.walk(&path, &to, left_out, databases)?,
+                Kind::File if sources::is_among(&path, &self.pin_files) => {}
+                Kind::File => self.file(&path, &to)?,
+                Kind::Other => {}
             }
         }
         Ok(())
@@ -230,6 +228,11 @@ impl Collector {
         std::io::copy(&mut source, &mut target)
             .and_then(|_| target.sync_all())
             .map_err(|error| Failure::file(&path, &error))?;
+        if sources::is_damaged_record(&self.root, to)? {
+            return Err(Failure::new(Code::BackupCopy, "this encrypted record is damaged")
+                .at(from.display())
+                .hint("no backup was made. Run `carecord vault verify --repair`, or move the file out of the network directory. Then repeat the backup"));
+        }
         self.note(to, false)
     }
 
@@ -251,10 +254,18 @@ impl Collector {
 
 /// Whether a path, which begins with the data folder, is one of [`LEFT_OUT`].
 fn is_left_out(path: &Path) -> bool {
-    let parts: Vec<_> = path.iter().skip(1).collect();
-    LEFT_OUT.iter().any(|pattern| {
-        pattern.len() == parts.len()
-            && pattern.iter().zip(&parts).all(|(wanted, part)| *wanted == "*" || *part == *wanted)
+    matches_any(&LEFT_OUT, path)
+}
+
+/// Whether a relative path matches one of `patterns`. A `*` stands for the beginning of one name.
+pub(super) fn matches_any(patterns: &[&str], path: &Path) -> bool {
+    let path = path.to_string_lossy();
+    let matches = |(wanted, name): (&str, &str)| {
+        wanted.strip_prefix('*').map_or(wanted == name, |end| name.ends_with(end))
+    };
+    patterns.iter().any(|pattern| {
+        pattern.split('/').count() == path.split('/').count()
+            && pattern.split('/').zip(path.split('/')).all(matches)
     })
 }
 
@@ -266,7 +277,7 @@ fn name(path: &Path) -> String {
 pub(super) fn sync_folders(folder: &Path) -> std::io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
-        if entry.file_type()?.is_dir() {
+        if entry.file_type()?.is_dir() && entry.file_name() != LOST_AND_FOUND {
             sync_folders(&entry.path())?;
         }
     }

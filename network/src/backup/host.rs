@@ -1,24 +1,23 @@
 //! A whole host: its nodes' data as in a node's backup, and all else, keys among it, in one archive under a passphrase.
 
-use std::fs;
-use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use zeroize::Zeroizing;
-
+use super::archive::{Archive, NETWORK_FILE};
 use super::collect::Collector;
-use super::{Listed, whole};
+use super::{CUSTODIAN_KEY, DATA, Listed, pieces, sources, whole};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::sealed;
-use crate::state::{NetworkDir, NodeEntry};
+use crate::hsm;
+use crate::node::config::NodeConfig;
+use crate::state::{NetworkDir, NetworkFile, NodeEntry};
 
 /// The role in the manifest of a host's backup.
 pub const HOST: &str = "host";
 pub(crate) const ARCHIVE: &str = "host.sealed";
-const NETWORK_FILE: &str = "network.json";
-/// What a host's folder has beside its nodes and its logs; whatever else people leave there stays out.
-pub(crate) const PARTS: [&str; 9] = [
+/// Each directory in these belongs to one portal, or to one synchronisation.
+pub(super) const SERVICES: [&str; 2] = ["portals", "sync"];
+/// What is removed before an interrupted restore or set-up is repeated. A backup is not limited to these.
+pub(crate) const PARTS: [&str; 12] = [
     NETWORK_FILE,
     "own.card",
     "contacts.json",
@@ -26,13 +25,12 @@ pub(crate) const PARTS: [&str; 9] = [
     "channels",
     "wallets",
     "users",
+    "portals",
+    "sync",
+    "questions",
     "prometheus.yml",
     "alerts.yml",
 ];
-/// What a node's folder has that is of this machine alone, or copied in another way.
-const OF_A_NODE_LEFT_OUT: [&str; 3] = ["data", "pid", "pid.start"];
-/// The one key among a peer's data.
-const CUSTODIAN_KEY: &str = "vault/custodian.key";
 /// Whoever has the backup can try passphrases for as long as they like.
 const PASSPHRASE_MIN: usize = 12;
 
@@ -52,67 +50,46 @@ pub fn create_host(dir: &NetworkDir, parent: &Path, passphrase: &str) -> Outcome
         msp_id,
         ..NodeEntry::default()
     };
+    let data = data_directories(&file)?;
+    SERVICES.iter().try_for_each(|name| sources::refuse_empty(&dir.root().join(name)))?;
+    if !file.nodes.is_empty() {
+        sources::refuse_empty(&dir.organizations())?;
+    }
     whole(&file.name, parent, |draft, now| {
-        let mut collector = Collector::new(draft)?;
-        for node in &file.nodes {
-            collector.data(
-                &node.data_dir,
-                &Path::new("nodes").join(&node.name).join("data"),
-                &[CUSTODIAN_KEY],
-            )?;
+        let pin_files = hsm::pin_files(&hsm::uris_of_host(&file));
+        let mut collector = Collector::new(draft, pin_files.clone())?;
+        data.iter().try_for_each(|(from, to)| collector.data(from, to, &[CUSTODIAN_KEY]))?;
+        let copied = data.iter().map(|(from, _)| from.as_path()).chain([draft]);
+        let skipped = copied.chain(pin_files.iter().map(PathBuf::as_path));
+        let mut archive = Archive::new(pieces::Writer::new(&mut collector, passphrase), skipped);
+        archive.add_entries(dir.root(), Path::new(""))?;
+        for (from, to) in &data {
+            archive.add(&from.join(CUSTODIAN_KEY), &to.join(CUSTODIAN_KEY))?;
         }
-        let archive =
-            archive(dir, &file.nodes).map_err(|error| Failure::file(dir.root(), &error))?;
-        collector.sealed(ARCHIVE, &sealed::seal(&archive, passphrase)?)?;
+        archive.finish()?;
         collector.manifest(&host, true, now)
     })
 }
 
-/// The archive in the file `path`.
-pub(super) fn open(path: &Path, passphrase: &str) -> Outcome<Zeroizing<Vec<u8>>> {
-    let bytes = fs::read(path).map_err(|error| Failure::file(path, &error))?;
-    sealed::open(&bytes, passphrase).ok_or_else(|| {
-        Failure::new(Code::CaPassphrase, "the passphrase does not decrypt this backup")
-            .at(path.display())
-            .hint("nothing was restored. Use the passphrase with which the backup was created")
-    })
+/// Where a node's data is in a host's backup, and in the restored directory.
+pub(super) fn data_of(node: &NodeEntry) -> PathBuf {
+    Path::new("nodes").join(&node.name).join(DATA)
 }
 
-/// Unpacks all but `network.json`, which it answers.
-pub(super) fn unpack(archive: &[u8], root: &Path) -> io::Result<Vec<u8>> {
-    let mut network_file = Vec::new();
-    for entry in tar::Archive::new(archive).entries()? {
-        let mut entry = entry?;
-        let path = entry.path()?.into_owned();
-        if path == Path::new(NETWORK_FILE) {
-            entry.read_to_end(&mut network_file)?;
-        } else if entry.unpack_in(root)? {
-            fs::File::open(root.join(path))?.sync_all()?;
-        }
-    }
-    Ok(network_file)
-}
-
-fn archive(dir: &NetworkDir, nodes: &[NodeEntry]) -> io::Result<Zeroizing<Vec<u8>>> {
-    let mut paths =
-        Vec::from_iter(PARTS.iter().map(|name| dir.root().join(name)).filter(|path| path.exists()));
-    for node in nodes {
-        paths.extend(Some(node.data_dir.join(CUSTODIAN_KEY)).filter(|path| path.exists()));
-        for entry in fs::read_dir(dir.node(&node.name))? {
-            let entry = entry?;
-            if !OF_A_NODE_LEFT_OUT.iter().any(|name| entry.file_name() == *name) {
-                paths.push(entry.path());
-            }
-        }
-    }
-    let mut archive = tar::Builder::new(Vec::new());
-    for path in paths {
-        let name = path.strip_prefix(dir.root()).unwrap_or(&path);
-        if path.is_dir() {
-            archive.append_dir_all(name, &path)
-        } else {
-            archive.append_path_with_name(&path, name)
-        }?;
-    }
-    archive.into_inner().map(Zeroizing::new)
+/// Each node's data directory, and its name in the backup.
+///
+/// Peers come first. Whatever the other components miss is then in blocks that the backup lacks, where a restore looks for it.
+fn data_directories(file: &NetworkFile) -> Outcome<Vec<(PathBuf, PathBuf)>> {
+    let mut nodes = Vec::from_iter(&file.nodes);
+    nodes.sort_by_key(|node| node.role != "peer");
+    let checked = |node: &NodeEntry| {
+        let config = NodeConfig::load(&node.config_file)?;
+        let is_in_use = file
+            .channels
+            .iter()
+            .any(|it| node.role != "orderer" || it.orderers.contains(&node.name));
+        sources::require_data(node, &config, is_in_use)?;
+        Ok((config.data_dir, data_of(node)))
+    };
+    nodes.into_iter().map(checked).collect()
 }

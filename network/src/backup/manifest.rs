@@ -8,6 +8,7 @@ use std::path::{Component, Path};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
+use super::sources;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -117,14 +118,40 @@ impl Manifest {
         Ok(manifest)
     }
 
+    /// For each channel of which it has a peer's ledger, the number of the next block.
+    pub(crate) fn heights(&self) -> BTreeMap<String, u64> {
+        let height = |chain: &Chain| {
+            let channel = chain.path.strip_suffix("/blocks")?.rsplit_once("/ledgers/")?.1;
+            Some((channel.to_owned(), chain.last?.saturating_add(1)))
+        };
+        self.chains.iter().filter_map(height).collect()
+    }
+
     /// Bytes of all its files.
     pub fn bytes(&self) -> u64 {
         self.files.values().map(|stored| stored.bytes).sum()
     }
 }
 
-/// Compares every file of the backup in `folder` with its manifest, and looks for others.
+/// Compares every file of the backup in `folder` with its manifest, and every encrypted record with its content id.
 pub fn verify(folder: &Path) -> Outcome<Manifest> {
+    let manifest = verify_files(folder)?;
+    for name in manifest.files.keys() {
+        if sources::is_damaged_record(folder, Path::new(name))? {
+            return Err(damaged(
+                &folder.join(name),
+                "this encrypted record was already damaged when it was backed up",
+            )
+            .hint(
+                "the backup can still be restored, without this record. Other vaults send it again",
+            ));
+        }
+    }
+    Ok(manifest)
+}
+
+/// Compares every file of the backup in `folder` with its manifest, and looks for others.
+pub(super) fn verify_files(folder: &Path) -> Outcome<Manifest> {
     let manifest = Manifest::read(folder)?;
     for (name, expected) in &manifest.files {
         let path = folder.join(name);

@@ -5,16 +5,20 @@ use std::io::ErrorKind;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
+use carecord_client::restored::Marker;
 use serde::Serialize;
 
 use super::collect::sync_folders;
-use super::manifest::{Manifest, verify};
-use super::{CHANNELS, DATA, HOST, MSP, ROWS, TLS, host, rows, sync};
+use super::manifest::{Manifest, damaged, verify_files};
+use super::{
+    ARCHIVE, CHANNELS, CUSTODIAN_KEY, DATA, HOST, MSP, ROWS, TLS, archive, host, pieces, rows,
+    sources, sync,
+};
 use crate::bringup;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
-use crate::state::NetworkDir;
+use crate::state::{NetworkDir, NetworkFile};
 
 /// What was restored, schema `carecord.restore/v1`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -52,7 +56,7 @@ pub fn restore(from: &Path, to: &Path) -> Outcome<Restored> {
     if !empty {
         return Err(place("the directory is not empty"));
     }
-    let manifest = verify(from)?;
+    let manifest = verify_files(from)?;
     let parent = to.parent().ok_or_else(|| place("it has no parent directory"))?;
     let name = to.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let draft = parent.join(format!(".{name}.restoring"));
@@ -63,6 +67,7 @@ pub fn restore(from: &Path, to: &Path) -> Outcome<Restored> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(&draft).map_err(failed)?;
     files(from, &draft, &manifest)?;
     configuration(&draft, &to, &manifest)?;
+    mark(&draft, &manifest)?;
     sync_folders(&draft).map_err(failed)?;
     if to.exists() {
         fs::remove_dir(&to).map_err(|error| Failure::file(&to, &error))?;
@@ -75,7 +80,7 @@ pub fn restore(from: &Path, to: &Path) -> Outcome<Restored> {
 
 /// The same of a whole host. Its folder may be a volume, so it is filled where it lies; a try that was cut short is begun anew.
 pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restored> {
-    let (manifest, dir) = (verify(from)?, NetworkDir::new(to)?);
+    let (manifest, dir) = (verify_files(from)?, NetworkDir::new(to)?);
     if manifest.role != HOST {
         return Err(Failure::new(
             Code::Argument,
@@ -83,7 +88,7 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
         )
         .at(from.display()));
     }
-    let archive = host::open(&from.join(&manifest.config), passphrase)?;
+    let archive = pieces::Reader::open(from, passphrase)?;
     let _alone =
         bringup::host::begin(&dir).map_err(|it| match it.code() == Code::OldFolder.text() {
             true => Failure::new(Code::BackupPlace, "the directory is not empty")
@@ -92,15 +97,57 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
         })?;
     files(from, dir.root(), &manifest)?;
     let failed = |error: std::io::Error| Failure::file(dir.root(), &error);
-    fs::remove_file(dir.root().join(&manifest.config)).map_err(failed)?;
-    let file = host::unpack(&archive, dir.root()).map_err(failed)?;
+    let file = archive::unpack(archive, dir.root()).map_err(failed)?;
+    let mut file = serde_json::from_slice(&file).map_err(|error| damaged(from, error))?;
+    prepare_host(&dir, &mut file, &manifest)?;
     sync_folders(dir.root()).map_err(failed)?;
-    crate::state::replace_file(&dir.network_file(), &file)?;
+    dir.write(&file)?;
     bringup::host::end(&dir);
     Ok(Restored::of(manifest, dir.root().to_owned(), dir.network_file()))
 }
 
+/// Points each node to its restored data, and marks every component as having to catch up.
+fn prepare_host(dir: &NetworkDir, file: &mut NetworkFile, manifest: &Manifest) -> Outcome<()> {
+    for node in file.nodes.iter_mut().filter(|node| node.is_here()) {
+        node.data_dir = host::data_of(node);
+        let (path, data) = (dir.root().join(&node.config_file), dir.root().join(&node.data_dir));
+        let mut config = NodeConfig::load(&path)?;
+        if config.data_dir != data {
+            move_data(&mut config, &data);
+            config.save(&path)?;
+        }
+        mark(&dir.node(&node.name), manifest)?;
+    }
+    for parent in host::SERVICES.map(|name| dir.root().join(name)) {
+        let homes = sources::entries(&parent)?.into_iter().map(|name| parent.join(name));
+        homes.filter(|home| home.is_dir()).try_for_each(|home| mark(&home, manifest))?;
+    }
+    Ok(())
+}
+
+fn mark(directory: &Path, manifest: &Manifest) -> Outcome<()> {
+    let mut marker = Marker::default();
+    // A component that was backed up while it was catching up is as old as the backup before.
+    marker.heights = Marker::read(directory)?.map_or_else(|| manifest.heights(), |it| it.heights);
+    marker.write(directory)
+}
+
+/// Changes the data directory, and the paths inside it such as a CA's database.
+fn move_data(config: &mut NodeConfig, to: &Path) {
+    let old = config.data_dir.clone();
+    config.each_path(|path| {
+        if let Ok(inside) = path.strip_prefix(&old) {
+            *path = to.iter().chain(inside).collect();
+        }
+    });
+}
+
 impl Restored {
+    /// Whether this is a peer whose vault will create a new key for break-glass access.
+    pub(crate) fn lacks_custodian_key(&self) -> bool {
+        self.role == "peer" && !self.folder.join(DATA).join(CUSTODIAN_KEY).exists()
+    }
+
     fn of(Manifest { node, role, keys, .. }: Manifest, folder: PathBuf, config: PathBuf) -> Self {
         Self { schema: "carecord.restore/v1", node, role, folder, config, keys }
     }
@@ -108,6 +155,10 @@ impl Restored {
 
 fn files(from: &Path, draft: &Path, manifest: &Manifest) -> Outcome<()> {
     for (name, stored) in &manifest.files {
+        // Earlier releases copied damaged records. Other vaults send a missing one again.
+        if name.starts_with(ARCHIVE) || sources::is_damaged_record(from, Path::new(name))? {
+            continue;
+        }
         let (source, target) = (from.join(name), draft.join(name));
         let folder = target.parent().unwrap_or(draft);
         fs::create_dir_all(folder).map_err(|error| Failure::file(folder, &error))?;
@@ -132,7 +183,12 @@ fn copy(from: &Path, to: &Path) -> std::io::Result<()> {
 fn configuration(draft: &Path, to: &Path, manifest: &Manifest) -> Outcome<()> {
     let path = draft.join(&manifest.config);
     let mut config = NodeConfig::load(&path)?;
-    config.data_dir = to.join(DATA);
+    let (old_key, key) =
+        (config.data_dir.join(CUSTODIAN_KEY), draft.join(DATA).join(CUSTODIAN_KEY));
+    if !key.exists() && old_key.exists() {
+        copy(&old_key, &key).map_err(|error| Failure::file(&old_key, &error))?;
+    }
+    move_data(&mut config, &to.join(DATA));
     let moved = |folder: &str, old: &Path| {
         let name = Path::new(folder).join(old.file_name().unwrap_or_default());
         let there = manifest.files.contains_key(&name.to_string_lossy().into_owned());

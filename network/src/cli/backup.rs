@@ -6,13 +6,16 @@ use clap::Subcommand;
 use serde_json::json;
 
 use crate::backup::{self, Listed, Manifest};
+use crate::catch_up;
 use crate::cli::ca::passphrase;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::clock::moment;
 use crate::error::Outcome;
 use crate::output::{Output, table};
+use crate::portals::Home;
 use crate::session::Session;
+use crate::state::NetworkDir;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Backup {
@@ -23,13 +26,13 @@ pub(super) enum Backup {
         /// Node to back up. It must be on this machine.
         #[arg(long, env = "CARECORD_NODE", required_unless_present = "passphrase_file")]
         node: Option<String>,
-        /// Back up the whole host instead of one node, and encrypt its keys with the passphrase in this file.
+        /// Back up the whole host instead of one node, and encrypt everything except its nodes' data with the passphrase in this file.
         #[arg(long, value_name = "FILE")]
         passphrase_file: Option<PathBuf>,
         /// Directory in which the backup's own directory is created.
         #[arg(long, value_name = "FOLDER")]
         to: PathBuf,
-        /// Include the node's private keys, unencrypted. Protect such a backup as you protect the keys.
+        /// Include the node's private keys and its vault's custodian key, unencrypted. Protect such a backup as you protect the keys.
         #[arg(long)]
         with_keys: bool,
     },
@@ -39,7 +42,7 @@ pub(super) enum Backup {
         #[arg(long = "in", value_name = "FOLDER")]
         parent: PathBuf,
     },
-    /// Verify every file of a backup against its manifest.
+    /// Verify every file of a backup against its manifest, and every encrypted record against its content id.
     Verify {
         /// Directory of the backup.
         folder: PathBuf,
@@ -55,7 +58,13 @@ pub(super) enum Backup {
         /// File with the passphrase, for a backup of a whole host.
         #[arg(long, value_name = "FILE")]
         passphrase_file: Option<PathBuf>,
+        /// Sign out all devices of portal users and remove their passkeys. Users then need their recovery phrases.
+        #[arg(long, requires = "passphrase_file")]
+        sign_out_devices: bool,
     },
+    /// Let restored nodes serve without waiting for members that do not answer. Revocations and blocks that only those
+    /// members have are then missed.
+    Resume(Folder),
 }
 
 // === impl Backup ===
@@ -80,10 +89,20 @@ impl Backup {
             Self::List { parent } => list(output, &backup::list(&parent)?),
             Self::Verify { folder } => {
                 let manifest = backup::verify(&folder)?;
+                let has_nodes = manifest.files.keys().any(|name| name.starts_with("nodes/"));
+                if (has_nodes || manifest.role == "peer") && manifest.heights().is_empty() {
+                    output.note("this backup contains no block of a peer's ledger");
+                }
                 show(output, &Listed { folder, manifest });
             }
-            Self::Restore { from, to, passphrase_file: Some(path) } => {
+            Self::Resume(folder) => resume(output, &folder)?,
+            Self::Restore { from, to, passphrase_file: Some(path), sign_out_devices } => {
                 let restored = backup::restore_host(&from, &to, &passphrase(&path)?)?;
+                if sign_out_devices {
+                    for home in Home::all(&NetworkDir::new(&to)?) {
+                        carecord_portal::restored::sign_out_devices(&home.path())?;
+                    }
+                }
                 let root = restored.folder.display();
                 output.result(&restored, || {
                     format!("start it with `carecord network up --dir {root} --detach`")
@@ -91,6 +110,9 @@ impl Backup {
             }
             Self::Restore { from, to, .. } => {
                 let restored = backup::restore(&from, &to)?;
+                if restored.lacks_custodian_key() {
+                    output.note("the backup has no data/vault/custodian.key. Put your copy there before you start the peer, or register its new key with `carecord identity register`");
+                }
                 output.result(&restored, || {
                     let config = restored.config.display();
                     format!("start it with `carecord node run {} --config {config}`", restored.role)
@@ -99,6 +121,20 @@ impl Backup {
         }
         Ok(())
     }
+}
+
+fn resume(output: Output, folder: &Folder) -> Outcome<()> {
+    let file = NetworkDir::new(&folder.dir)?.read()?;
+    let nodes = catch_up::resume(&file)?;
+    output.result(&json!({"schema": "carecord.resume/v1", "nodes": nodes}), || {
+        match nodes.is_empty() {
+            true => "no node is catching up".to_owned(),
+            false => {
+                format!("no longer waiting for members that do not answer: {}", nodes.join(", "))
+            }
+        }
+    });
+    Ok(())
 }
 
 fn show(output: Output, listed: &Listed) {

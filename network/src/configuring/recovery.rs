@@ -19,11 +19,12 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
 use crate::output::Output;
+use crate::process::Process;
 use crate::session::Session;
 use crate::snapshots::Snapshots;
 use crate::state::host::address_of;
 use crate::state::{ChannelEntry, NodeEntry, UserEntry};
-use crate::{bringup, clock, members};
+use crate::{bringup, clock, members, participation, supervisor};
 
 /// Under this name an update carries its point; signatures cover it, and nobody else reads it.
 const KEY: &str = "carecord.recovery";
@@ -97,13 +98,21 @@ pub async fn carry_out(
         source.ok_or_else(|| refused(format!("no reachable peer has block {}", point.block)))?;
     let config = NodeConfig::load(&orderer.config_file)?;
     let (signer, _) = config.judged_signer()?;
+    let is_supervised = supervisor::manages(&orderer.pid_file);
     bringup::stop_nodes(&[orderer])?;
     let recovery = copied(session, source, (current, point), &config).await?;
     let finished = recovery.finish(&current.bundle, envelope, &signer, clock::now_unix_s());
     let number = finished.map_err(|error: RecoveryError| refused(error).at(&orderer.name))?;
+    let changed = Changed { block: number, sequence: next.sequence() };
+    if is_supervised {
+        output.note(&format!(
+            "the peers get the update once you start the orderer: `systemctl start carecord@{}`",
+            orderer.name
+        ));
+        return Ok(changed);
+    }
     bringup::start_node(session.file(), orderer, patience, output)?;
-    let (changed, deadline) =
-        (Changed { block: number, sequence: next.sequence() }, Instant::now() + patience);
+    let deadline = Instant::now() + patience;
     let peers = super::nodes_of(session, channel).into_iter().filter(|node| node.role == "peer");
     super::everywhere(session, channel, &Vec::from_iter(peers), changed, deadline).await?;
     Ok(changed)
@@ -142,9 +151,10 @@ async fn refuse_unless_lost<'a>(
     last: u64,
 ) -> Outcome<Option<&'a NodeEntry>> {
     let heights = members::heights(session, channel).await;
-    if let Some((node, _)) = heights.iter().find(|(node, _)| node.role == "orderer") {
-        let hint =
-            "while the channel has a quorum, remove a lost orderer with `carecord orderer remove`";
+    if let Some((node, _)) = heights.iter().find(|(node, _)| node.role == "orderer")
+        && may_have_quorum(session, channel).await
+    {
+        let hint = "while the channel has a quorum, remove a lost orderer with `carecord orderer remove`. If this orderer was restored and only follows, stop it first";
         return Err(refused(format!("channel {} has a leader", channel.name))
             .at(&node.name)
             .hint(hint));
@@ -159,6 +169,27 @@ async fn refuse_unless_lost<'a>(
             .hint(hint));
     }
     Ok(heights.iter().find(|(_, height)| height - 1 == last).map(|(node, _)| *node))
+}
+
+/// A restored orderer serves blocks without voting, so an orderer that answers does not prove that there is a leader.
+///
+/// Every orderer counts as a possible member of a quorum, unless it is known not to be in one.
+async fn may_have_quorum(session: &Session, channel: &ChannelEntry) -> bool {
+    let seen = members::seen(session, channel).await;
+    let is_out = |node: &NodeEntry| {
+        let Some(seen) = seen.iter().find(|it| it.node == node.name) else { return false };
+        let is_stopped =
+            || seen.round_trip_ms.is_none() && Process::of_file(&node.pid_file).is_none();
+        let follows = || {
+            participation::standing(session, node, &channel.name)
+                .is_ok_and(|it| it.relation == "follower")
+        };
+        seen.problem.as_deref() == Some(members::NO_LEADER)
+            || (node.is_here() && (is_stopped() || follows()))
+    };
+    let possible =
+        channel.orderers.iter().filter(|name| !session.file().node(name).is_ok_and(is_out));
+    2 * possible.count() > channel.orderers.len()
 }
 
 fn refused(cause: impl std::fmt::Display) -> Failure {

@@ -14,6 +14,8 @@ use crate::{configuring, founding};
 
 /// From here on a clock is a problem: at 15 minutes nodes refuse each other's requests, and consents end at other moments long before.
 const CLOCK_OFF_MAX_MS: u64 = 60_000;
+/// The problem of an orderer that votes and knows no leader.
+pub(crate) const NO_LEADER: &str = "it has no leader";
 
 /// How a node fares, as far as its address tells.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -96,7 +98,7 @@ fn unserved(failure: &Failure) -> String {
                 .to_owned()
         }
         _ if failure.code() == Code::NoBlock.text() => "it is not on the channel".to_owned(),
-        cause if cause.contains("SERVICE_UNAVAILABLE") => "it has no leader".to_owned(),
+        cause if cause.contains("SERVICE_UNAVAILABLE") => NO_LEADER.to_owned(),
         cause => cause.to_owned(),
     }
 }

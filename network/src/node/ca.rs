@@ -13,36 +13,56 @@ use super::files::unusable;
 use super::operations::{Observed, listen};
 use super::reload::Renewable;
 use super::watch;
+use crate::catch_up::CatchUp;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 /// Runs the service until it is told to end.
-pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()> {
+pub(super) async fn run(
+    config: &NodeConfig,
+    observed: &Observed,
+    catch_up: &CatchUp,
+) -> Outcome<()> {
     if config.cas.is_empty() {
         return Err(
             Failure::new(Code::NodeConfig, "a CA node needs a [[cas]] section").at(&config.name)
         );
     }
     let cas = config.cas.iter().map(open).collect::<Outcome<Vec<_>>>()?;
-    let watched = cas.clone();
+    let (watched, progress) = (cas.clone(), catch_up.clone());
     let health = Arc::new(move || {
+        progress.health()?;
         watched.iter().try_for_each(|ca| match ca.store().has_affiliation("") {
             Ok(_) => Ok(()),
             Err(error) => Err(error.to_string()),
         })
     });
-    let server = Server::new(cas).map_err(failure)?;
+    let server = Server::new(cas.clone()).map_err(failure)?;
     let identity = config.identity()?;
     let beside = observed.serve(config, &identity, "ca", health).await?;
     let address = config.client_listen();
     let listener = TcpListener::bind(address).await.map_err(|error| listen(address, &error))?;
     let service = Service { shown: identity.clone() };
     let node = (&service as &dyn Renewable, &service.shown, beside.as_slice());
+    let serving = async {
+        tokio::select! {
+            biased;
+            () = catch_up.cas(&config.msp_id, &cas) => {}
+            () = refuse_all(&listener) => {}
+        }
+        serve(config, listener, server, identity).await
+    };
     tokio::select! {
         ended = watch::until_end(config, node, &Vec::new, &observed.certificates) => ended,
-        ended = serve(config, listener, server, identity) => ended,
+        ended = serving => ended,
     }
+}
+
+/// Closes each connection at once, so that callers do not wait. Never returns.
+async fn refuse_all(listener: &TcpListener) {
+    while listener.accept().await.is_ok() {}
+    std::future::pending().await
 }
 
 /// What of the service can be exchanged while it runs: the certificate of its listeners.
@@ -111,6 +131,7 @@ pub(crate) fn failure(error: carecord_ca::Error) -> Failure {
         Error::Store(reason) => Failure::new(Code::CaStore, reason).hint(
             "check whether another process is using it. If it is damaged, restore the CA's data from a backup",
         ),
+        _ if crate::hsm::is_cause(&error) => crate::hsm::failure(error),
         Error::Config { .. } => Failure::new(Code::CaConfig, error),
         Error::Authority { ref reason, .. } if reason.contains("passphrase") => {
             Failure::new(Code::CaPassphrase, error).hint(format!(

@@ -43,7 +43,7 @@ impl NodeConfig {
     }
 
     /// First blocks of the channels that the node is to be on.
-    pub(super) fn genesis_blocks(&self) -> Outcome<Vec<Block>> {
+    pub(crate) fn genesis_blocks(&self) -> Outcome<Vec<Block>> {
         self.channels.iter().map(|path| genesis_block(path)).collect()
     }
 }
@@ -93,6 +93,9 @@ fn genesis_block(path: &Path) -> Outcome<Block> {
 
 /// A certificate or key that is there and cannot be used.
 pub(super) fn unusable(path: &Path, error: &dyn std::fmt::Display) -> Failure {
+    if crate::hsm::is_cause(error) {
+        return crate::hsm::failure(error).at(path.display());
+    }
     Failure::new(Code::Certificate, error)
         .at(path.display())
         .hint("restore it from a backup. `carecord cert renew --node NAME` issues new key pairs, but an orderer's TLS pair only while the orderer is running")

@@ -10,11 +10,13 @@ use carecord_monitoring::PeerMetrics;
 use carecord_msp::{Msp, Signer};
 use carecord_peer::{Peer, PeerConfig, PeerTls, RemoteNode};
 use carecord_proto::block;
+use futures::FutureExt;
 
 use super::config::NodeConfig;
 use super::operations::Observed;
 use super::reload::Renewable;
 use super::{vault, watch};
+use crate::catch_up::CatchUp;
 use crate::codes::Code;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
@@ -32,6 +34,7 @@ pub(super) async fn run(
     config: &NodeConfig,
     observed: &Observed,
     built_in: Vec<Arc<dyn Chaincode>>,
+    catch_up: &CatchUp,
 ) -> Outcome<()> {
     let identity = config.identity()?;
     let peer = Peer::open(peer_config(config, &identity, observed, built_in)?)
@@ -39,21 +42,22 @@ pub(super) async fn run(
     for genesis in config.genesis_blocks()? {
         let channel = block::channel_id(&genesis)
             .map_err(|error| Failure::new(Code::Genesis, error).at(&config.name))?;
-        if peer.channel(&channel).is_none() {
+        if !peer.has_joined(&channel) {
             peer.join(&genesis).map_err(|error| failed(config, &error))?;
         }
     }
-    let vault = vault::service(config, &peer, &config.data_dir.join(VAULT))?;
-    let routes = peer.routes().add_service(vault);
+    let vault = vault::start(config, &peer, &config.data_dir.join(VAULT))?;
+    let routes = vault::add_to(peer.routes_behind(catch_up.clone()), &vault, catch_up);
     let handle = peer.serve(routes).await.map_err(|error| failed(config, &error))?;
-    let watched = Arc::clone(&peer);
-    let health = Arc::new(move || watched.health());
+    let (watched, progress) = (Arc::clone(&peer), catch_up.clone());
+    let health = Arc::new(move || watched.health().and_then(|()| progress.health()));
     let beside = observed.serve(config, &identity, "peer", health).await?;
     let joined = Arc::clone(&peer);
     let channels = move || joined.channels().iter().map(|channel| channel.bundle()).collect();
     let node = (&*peer as &dyn Renewable, &identity, beside.as_slice());
     let ended = tokio::select! {
         ended = watch::until_end(config, node, &channels, &observed.certificates) => ended,
+        never = catch_up.peer(&peer, &vault).then(|()| std::future::pending()) => never,
         reason = peer.failed() => Err(stopped(&config.name, &std::io::Error::other(reason))),
     };
     handle.stop(GRACE).await;

@@ -8,6 +8,8 @@ use std::time::Duration;
 
 use carecord_channel::Bundle;
 use carecord_comm::MAX_MESSAGE_BYTES;
+use carecord_comm::vault::maintenance_server::MaintenanceServer;
+use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_server::VaultServer;
 use carecord_health::access::{MainChannel, value_in_circle};
 use carecord_health::circle;
@@ -23,8 +25,11 @@ use carecord_vault::limits::{RANGE_MAX, REPAIR_PAUSE};
 use carecord_vault::{
     Committed, Contents, Ledger, Limits, Neighbour, Store, VaultService, custodian_key,
 };
+use tonic::service::Routes;
+use tonic::service::interceptor::InterceptedService;
 
 use super::config::{NodeConfig, VaultConfig};
+use crate::catch_up::CatchUp;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -43,12 +48,8 @@ const BLOCKS_LOOKED_AT: u64 = 100;
 /// What the vault asks of the peer.
 struct OwnLedger(Arc<Peer>);
 
-/// The vault's service over its stores in `dir`, which hold primary data.
-pub(super) fn service(
-    config: &NodeConfig,
-    peer: &Arc<Peer>,
-    dir: &Path,
-) -> Outcome<VaultServer<VaultService>> {
+/// Starts the vault over its stores in `dir`, which hold primary data.
+pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcome<VaultService> {
     let failed = |error: carecord_vault::Error| Failure::new(Code::Vault, error).at(dir.display());
     let store = Store::open(&dir.join(WRAPS), now_unix_s()).map_err(failed)?;
     let settings = config.vault.clone().unwrap_or_default();
@@ -68,8 +69,27 @@ pub(super) fn service(
     let (copying, pause) = (service.clone(), settings.repair_seconds);
     let pause = pause.map_or(REPAIR_PAUSE, |seconds| Duration::from_secs(seconds.max(1).into()));
     tokio::spawn(async move { copying.keep_copies(pause).await });
+    let repairing = service.clone();
+    tokio::spawn(async move { repairing.keep_repairing().await });
     tokio::spawn(follow_erasures(Arc::clone(peer), service.clone()));
-    Ok(VaultServer::new(service).max_decoding_message_size(MAX_MESSAGE_BYTES))
+    let (replicating, joined) = (service.clone(), Arc::clone(peer));
+    let channels = move || Vec::from_iter(joined.channels().iter().map(|it| it.id().to_owned()));
+    tokio::spawn(async move { replicating.keep_replicas(channels).await });
+    Ok(service)
+}
+
+/// Adds the vault's services to `routes`. After a restore they refuse calls until the peer has caught up.
+pub(super) fn add_to(routes: Routes, vault: &VaultService, catch_up: &CatchUp) -> Routes {
+    let clients = VaultServer::new(vault.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
+    let replicas =
+        ReplicationServer::new(vault.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
+    routes
+        .add_service(InterceptedService::new(clients, catch_up.clone()))
+        .add_service(InterceptedService::new(
+            MaintenanceServer::new(vault.clone()),
+            catch_up.clone(),
+        ))
+        .add_service(InterceptedService::new(replicas, catch_up.clone()))
 }
 
 /// Options of the object store, secrets among them: they come by the environment, not by a file.
@@ -156,6 +176,14 @@ impl Ledger for OwnLedger {
         neighbours
             .map(|(msp_id, address, connection)| Neighbour { msp_id, address, connection })
             .collect()
+    }
+
+    fn height(&self, channel: &str) -> u64 {
+        self.0.channel(channel).map_or(0, |channel| *channel.height().borrow())
+    }
+
+    fn is_unopened(&self, channel: &str) -> bool {
+        self.0.unopened_channels().iter().any(|it| it == channel)
     }
 
     fn bundle(&self, channel: &str) -> Option<Arc<Bundle>> {

@@ -1,5 +1,6 @@
 //! Several hosts, each a folder of its own on this machine.
 
+mod backups;
 mod cards;
 mod joining;
 mod members;

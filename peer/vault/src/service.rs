@@ -19,7 +19,9 @@ use tonic::{Code, Request, Response, Status, Streaming};
 
 use crate::limits::{CHUNKS_WAITING, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX};
 use crate::outgoing::Outgoing;
+use crate::repair::Suspects;
 use crate::replicate::Fresh;
+use crate::replication::{Lane, Links};
 use crate::sweep::Swept;
 use crate::transfers::Transfers;
 use crate::{Contents, Error, Ledger, Limits, Store, VaultMetrics};
@@ -47,6 +49,8 @@ pub(crate) struct Inner {
     pub(crate) fresh: Fresh,
     /// Neighbours that fell silent since the last round of copies began, by their addresses.
     pub(crate) silent: Mutex<HashMap<String, Presence>>,
+    pub(crate) links: Links,
+    pub(crate) suspects: Suspects,
     pub(crate) metrics: VaultMetrics,
     /// Told when there is something to sweep before its time.
     due: Notify,
@@ -81,6 +85,8 @@ impl VaultService {
             looked_at: Mutex::default(),
             fresh,
             silent: Mutex::default(),
+            links: Links::default(),
+            suspects: Suspects::default(),
             metrics,
             due,
         }))
@@ -115,6 +121,11 @@ impl VaultService {
         .await
     }
 
+    /// Like [`Self::sweep`], but looks at all wraps instead of the next batch.
+    pub async fn sweep_all(&self, now: i64) -> Result<Swept, Status> {
+        self.blocking(move |inner| inner.drop_all_stale(now).and_then(|()| inner.sweep(now))).await
+    }
+
     /// Runs a check or a disk access beside the runtime's threads.
     pub(crate) async fn blocking<T: Send + 'static>(
         &self,
@@ -134,6 +145,17 @@ impl VaultService {
         let answer = self.blocking(work).await;
         self.count(op, answer.as_ref().err());
         answer.map(Response::new)
+    }
+
+    /// Serves a request that may change key shares, and answers once the replicas have the change.
+    async fn serve_write<T: Send + 'static>(
+        &self,
+        op: &str,
+        work: impl FnOnce(&Inner) -> Result<T, Error> + Send + 'static,
+    ) -> Result<Response<T>, Status> {
+        let answer = self.serve(op, work).await?;
+        self.wait_for_replicas(Lane::Keys).await;
+        Ok(answer)
     }
 
     fn count(&self, op: &str, refusal: Option<&Status>) {
@@ -165,7 +187,9 @@ impl VaultService {
                 })
                 .await?;
         }
-        self.blocking(move |inner| inner.finish_put(incoming, &upload)).await
+        let stored = self.blocking(move |inner| inner.finish_put(incoming, &upload)).await?;
+        self.wait_for_replicas(Lane::Contents).await;
+        Ok(stored)
     }
 
     async fn send_content(
@@ -174,8 +198,10 @@ impl VaultService {
         sender: &mpsc::Sender<Result<GetResponse, Status>>,
     ) {
         loop {
-            let read = self.blocking(move |_| {
-                let chunk = content.next()?;
+            let read = self.blocking(move |inner| {
+                let chunk = content.next().inspect_err(|_| {
+                    content.to_repair().into_iter().for_each(|cid| inner.suspect(cid))
+                })?;
                 Ok((content, chunk))
             });
             let answer = match read.await {
@@ -232,7 +258,7 @@ impl Vault for VaultService {
     ) -> Result<Response<PutWrapsResponse>, Status> {
         let signed = request.into_inner();
         let put = move |inner: &Inner| inner.put_wraps(&signed).map(|()| PutWrapsResponse {});
-        self.serve("put_wraps", put).await
+        self.serve_write("put_wraps", put).await
     }
 
     async fn release_wrap(
@@ -251,7 +277,7 @@ impl Vault for VaultService {
         request: Request<SignedRequest>,
     ) -> Result<Response<DeleteWrapsResponse>, Status> {
         let signed = request.into_inner();
-        self.serve("delete_wraps", move |inner| inner.delete_wraps(&signed)).await
+        self.serve_write("delete_wraps", move |inner| inner.delete_wraps(&signed)).await
     }
 
     async fn cards(
@@ -259,7 +285,7 @@ impl Vault for VaultService {
         request: Request<SignedRequest>,
     ) -> Result<Response<CardsResponse>, Status> {
         let signed = request.into_inner();
-        self.serve("cards", move |inner| inner.cards(&signed)).await
+        self.serve_write("cards", move |inner| inner.cards(&signed)).await
     }
 
     async fn chart(
@@ -267,7 +293,7 @@ impl Vault for VaultService {
         request: Request<SignedRequest>,
     ) -> Result<Response<ChartResponse>, Status> {
         let signed = request.into_inner();
-        self.serve("chart", move |inner| inner.chart(&signed)).await
+        self.serve_write("chart", move |inner| inner.chart(&signed)).await
     }
 
     async fn custodian(

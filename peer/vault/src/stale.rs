@@ -44,13 +44,29 @@ impl Inner {
 
     /// Looks at the next wraps, and drops those that serve nobody; answers how many.
     pub(crate) fn drop_stale(&self, now: i64) -> Result<u64, Error> {
+        self.drop_stale_from(&mut self.looked_at.lock(), now)
+    }
+
+    /// The same for all wraps.
+    pub(crate) fn drop_all_stale(&self, now: i64) -> Result<(), Error> {
+        let mut cursor = String::new();
+        loop {
+            self.drop_stale_from(&mut cursor, now)?;
+            if cursor.is_empty() {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Advances `cursor`, which is empty at the beginning and at the end.
+    fn drop_stale_from(&self, cursor: &mut String, now: i64) -> Result<u64, Error> {
         let own = self.organisation()?;
-        let from = std::mem::take(&mut *self.looked_at.lock());
+        let from = std::mem::take(cursor);
         let from = if from.is_empty() { PREFIX.to_owned() } else { from };
         let (mut looked, mut stale) = (0, Vec::new());
         self.store.each_from(PREFIX, &from, &mut |key, value| {
             if looked == WRAPS_PER_SWEEP {
-                key.clone_into(&mut self.looked_at.lock());
+                key.clone_into(cursor);
                 return Ok(ControlFlow::Break(()));
             }
             looked += 1;
@@ -79,7 +95,7 @@ impl Inner {
     }
 }
 
-fn parse(key: &str) -> Option<(&str, Id, Id, Kid)> {
+pub(crate) fn parse(key: &str) -> Option<(&str, Id, Id, Kid)> {
     let mut parts = key.strip_prefix(PREFIX)?.split('/');
     let channel = parts.next()?;
     Some((channel, Id::new(parts.next()?)?, Id::new(parts.next()?)?, Kid::new(parts.next()?)?))

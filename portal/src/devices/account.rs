@@ -126,6 +126,11 @@ impl Account {
         Ok(())
     }
 
+    /// Afterwards only the recovery phrase can enrol a device.
+    pub(super) fn signed_out(self) -> Self {
+        Self { recovery: self.recovery, requires_device: true, ..Self::default() }
+    }
+
     pub(super) fn add_passkey(&mut self, new: NewPasskey, now: i64) -> Answer<()> {
         let NewPasskey { token, name, credential, keys } = new;
         check_name(&name)?;

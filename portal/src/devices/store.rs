@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use carecord_client::clock::now_unix_s;
+use carecord_client::error::Outcome;
 use carecord_health::ids::KeyHash;
 use parking_lot::Mutex;
 
@@ -39,6 +40,12 @@ impl Devices {
             account.register_recovery(&recovery);
             Ok(())
         })
+    }
+
+    /// Signs out all devices of an account, and removes its passkeys. The portal must be stopped.
+    pub(crate) fn sign_out_all(home: &Path, key: &KeyHash) -> Outcome<()> {
+        let path = Self::new(home).path(key);
+        json_file::write(&path, &json_file::read_or_default::<Account>(&path)?.signed_out())
     }
 
     pub(super) fn read(&self, key: &KeyHash) -> Answer<Arc<Account>> {

@@ -25,6 +25,7 @@ pub mod insurer;
 mod missing;
 pub mod output;
 pub mod record_numbers;
+pub mod restored;
 pub mod session;
 pub mod state;
 pub mod wallet;

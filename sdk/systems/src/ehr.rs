@@ -28,6 +28,7 @@ use std::path::{Path, PathBuf};
 use carecord_client::codes::Code;
 use carecord_client::commands::target::Caller;
 use carecord_client::error::{Failure, Outcome};
+use carecord_client::restored::Marker;
 use carecord_client::session::Session;
 use carecord_sdk::fhir::charts::Charted;
 use clap::{Args, ValueEnum};
@@ -41,6 +42,7 @@ pub(crate) use files::Files;
 pub(crate) use gap::{Cause, Extent, Gap, kind_of};
 pub(crate) use links::Links;
 pub(crate) use people::{NOBODY, People, hashed_name, name_of};
+pub(crate) use searches::KINDS;
 pub(crate) use server::Server;
 
 /// Which system, and how it is reached.
@@ -158,7 +160,13 @@ impl Ehr {
         let Some(system) = &self.record_number_system else { return Ok(links) };
         let user = caller.user(session)?;
         let own = session.dir().root().join("portals").join(&user.organisation);
-        links.with_confirmed(self.portal_dir.as_ref().unwrap_or(&own), system, user)
+        let portal = self.portal_dir.as_ref().unwrap_or(&own);
+        if Marker::is_in(portal) {
+            return Err(Failure::new(Code::Waiting, "the restored portal has not caught up yet")
+                .at(portal.display())
+                .hint("start the portal. Until then its record numbers may be out of date"));
+        }
+        links.with_confirmed(portal, system, user)
     }
 
     fn is_server(&self) -> bool {

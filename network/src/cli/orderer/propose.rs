@@ -16,7 +16,7 @@ use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::NodeEntry;
-use crate::{bringup, participation, people};
+use crate::{bringup, chain, participation, people};
 
 const POLL: Duration = Duration::from_millis(50);
 
@@ -117,8 +117,12 @@ impl Update<'_> {
             file,
             "in this version only a channel among hosts can be recovered; keep all copies",
         )?;
-        let current =
-            configuring::current(&session, file.channel(self.channel)?, file.reader("")?).await?;
+        let channel = file.channel(self.channel)?;
+        // Another host may just have submitted the previous step. Without a peer, the orderers still tell.
+        if chain::settle(&session, &channel.name).await.is_ok() {
+            configuring::follow(&session).await;
+        }
+        let current = configuring::current(&session, channel, file.reader("")?).await?;
         Ok((Session::open(self.dir)?, current))
     }
 

@@ -85,6 +85,16 @@ impl Gap {
         }
     }
 
+    /// Whether any resource of this type, seen before or not, may be absent due to the gap.
+    pub(crate) fn touches(&self, kind: &str) -> bool {
+        match &self.extent {
+            Extent::Anything | Extent::Unseen(None) => true,
+            Extent::Kind(name) | Extent::Resource(name) | Extent::Unseen(Some(name)) => {
+                kind_of(name) == kind
+            }
+        }
+    }
+
     /// Whether it is a fault that somebody should repair or wait out, as opposed to a lasting refusal.
     pub(crate) fn is_fault(&self) -> bool {
         matches!(self.cause, Cause::Failed | Cause::AttachmentFailed)

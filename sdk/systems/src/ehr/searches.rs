@@ -14,7 +14,7 @@ use crate::resource::{name, word};
 const CHART_BYTES_MAX: usize = 128 << 20;
 
 /// What a patient's chart is searched for.
-pub(super) const KINDS: [&str; 40] = [
+pub(crate) const KINDS: [&str; 40] = [
     "AdverseEvent",
     "AllergyIntolerance",
     "Appointment",

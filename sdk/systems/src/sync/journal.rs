@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
+use carecord_client::restored::Marker;
 use carecord_client::state::replace_secret;
 use carecord_health::ids::Id;
 use serde::de::DeserializeOwned;
@@ -52,6 +53,9 @@ pub(super) struct Page {
     pub(super) known: Known,
     /// By the parts' names.
     pub(super) parts: BTreeMap<String, Written>,
+    /// Whether the ledger may have records and versions that this page does not know.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_unverified: bool,
 }
 
 /// A part of a chart, and its record.
@@ -59,6 +63,9 @@ pub(super) struct Page {
 pub(super) struct Written {
     /// None while it is being written.
     pub(super) digest: Option<String>,
+    /// The version of the record that has this digest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) version: Option<u64>,
     /// What the record holds.
     pub(super) resources: Vec<String>,
     /// The addresses of the resources that it held until the source deleted them, by their names.
@@ -112,7 +119,20 @@ impl Journal {
             }
         }
         write(&folder.join(HEAD), &head)?;
-        Ok(Self { folder: folder.to_owned(), head, pages, key, _alone: alone })
+        let mut journal = Self { folder: folder.to_owned(), head, pages, key, _alone: alone };
+        if Marker::is_in(folder) {
+            journal.distrust()?;
+            Marker::remove(folder)?;
+        }
+        Ok(journal)
+    }
+
+    /// After a restore, every patient is read again and compared with the ledger.
+    fn distrust(&mut self) -> Outcome<()> {
+        self.pages.values_mut().for_each(|page| (page.read, page.is_unverified) = (None, true));
+        self.pages.iter().try_for_each(|(patient, page)| self.keep(patient, page))?;
+        // An export that was running at the time of the backup would bring older data back.
+        remove(&self.export_file())
     }
 
     pub(super) fn since(&self) -> Option<i64> {
@@ -142,13 +162,7 @@ impl Journal {
     }
 
     pub(super) fn remove_copy(&self, patient: &Id) -> Outcome<()> {
-        let file = self.copy_file(patient);
-        match std::fs::remove_file(&file) {
-            Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
-                Err(Failure::file(&file, &error))
-            }
-            _ => Ok(()),
-        }
+        remove(&self.copy_file(patient))
     }
 
     /// Where a running bulk export is saved.
@@ -172,6 +186,15 @@ fn read<T: DeserializeOwned>(file: &Path) -> Outcome<Option<T>> {
         bytes => serde_json::from_slice(&bytes.map_err(|error| Failure::file(file, &error))?)
             .map(Some)
             .map_err(damaged),
+    }
+}
+
+fn remove(file: &Path) -> Outcome<()> {
+    match std::fs::remove_file(file) {
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
+            Err(Failure::file(file, &error))
+        }
+        _ => Ok(()),
     }
 }
 

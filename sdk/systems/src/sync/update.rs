@@ -84,6 +84,8 @@ impl Update<'_> {
             self.draft(&chart, (people, &copy, page), (!is_gone).then_some((&before, &known)));
         known.names.extend(draft.unread.iter().chain(draft.resources.all.keys()).cloned());
         page.known = known;
+        let is_unread = |kind: &str| draft.gaps.iter().chain(common).any(|it| it.touches(kind));
+        Box::pin(self.writer.verify(self.person, page, is_unread)).await?;
         let open = self.writer.open_parts(self.person, page).await?;
         Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await?;
         let Draft { gaps, mut report, .. } = draft;

@@ -14,7 +14,7 @@ use super::notice;
 use super::parts::Part;
 use super::placing::is_supporting;
 use super::report::Report;
-use crate::ehr::{Cause, Extent, Gap, LeftOut, kind_of};
+use crate::ehr::{Cause, Extent, Gap, KINDS, LeftOut, kind_of};
 use crate::ledger;
 
 const RECORDS_AT_ONCE: usize = 4;
@@ -51,6 +51,36 @@ impl Writer {
         let open = BTreeSet::from_iter(open.into_iter().map(|it| it.id));
         let named = names.into_iter().zip(&ids).filter(|(_, id)| open.contains(id));
         Ok(named.map(|(name, _)| name.to_owned()).collect())
+    }
+
+    /// Makes a new or restored page agree with the ledger: records and versions that it does not know are written again.
+    ///
+    /// A record that only the ledger knows is then emptied if the source has none of its type. That waits while `is_unread` says
+    /// that the source may merely have failed to deliver the type.
+    pub(super) async fn verify(
+        &self,
+        patient: &Id,
+        page: &mut Page,
+        is_unread: impl Fn(&str) -> bool,
+    ) -> Outcome<()> {
+        if !page.is_unverified && page.parts.keys().any(|it| it != notice::PART) {
+            return Ok(());
+        }
+        let names = page.parts.keys().map(String::as_str).chain(KINDS);
+        let names = BTreeMap::from_iter(names.map(|it| (self.id(patient, it), it.to_owned())));
+        let ids = Vec::from_iter(names.keys().cloned());
+        let records = ledger(|| self.me.written(patient, &ids)).await?;
+        page.is_unverified = false;
+        for record in records {
+            let Some(name) = names.get(&record.id) else { continue };
+            if !page.parts.contains_key(name) && is_unread(name) {
+                page.is_unverified = true;
+                continue;
+            }
+            let written = page.parts.entry(name.clone()).or_default();
+            written.digest.take_if(|_| written.version != Some(record.version));
+        }
+        Ok(())
     }
 
     /// Writes the parts that differ, except the `frozen` ones. Answers a gap for each record that stays out of date.
@@ -113,7 +143,7 @@ impl Writer {
         while let Some((outcome, name, digest, resources)) = written.next().await {
             let entry = page.parts.entry(name.clone()).or_default();
             match outcome {
-                Ok(None) => {
+                Ok(Ok(version)) => {
                     *if resources.is_empty() {
                         &mut report.emptied
                     } else {
@@ -121,9 +151,10 @@ impl Writer {
                     } += 1;
                     report.resources += resources.len();
                     (entry.digest, entry.resources) = (Some(digest), resources);
+                    entry.version = Some(version);
                     journal.keep(patient, page)?;
                 }
-                Ok(Some(why)) => {
+                Ok(Err(why)) => {
                     if why == HIDDEN {
                         // What has joined a hidden visit must not surface when nothing refers to it any more.
                         let is_new =
@@ -144,27 +175,31 @@ impl Writer {
         failed.map_or(Ok(stuck), Err)
     }
 
-    /// Answers why the record is closed to the hospital, if it is. A killed run's transaction may still come between two calls.
-    async fn put(&self, (id, patient): (&Id, &Id), part: &Part) -> Outcome<Option<&'static str>> {
+    /// Returns the new version, or why the record is closed. A killed run's transaction may still come between two calls.
+    async fn put(
+        &self,
+        (id, patient): (&Id, &Id),
+        part: &Part,
+    ) -> Outcome<Result<u64, &'static str>> {
         let once = || async {
             let before = self.me.written(patient, std::slice::from_ref(id)).await?;
             if before.is_empty() && part.resources.is_empty() {
-                return Ok(Some(NOTHING));
+                return Ok(Err(NOTHING));
             }
             self.me
                 .put_record((id, patient), before.first(), part.content.as_bytes(), &part.card)
                 .await
-                .map(|_| None)
+                .map(|record| Ok(record.version))
         };
         let written = match ledger(once).await {
             Err(failure) if failure.is(TAKEN) || failure.is(STATE) => ledger(once).await,
             written => written,
         };
         match written {
-            Err(failure) if failure.is(TAKEN) => Ok(Some(HIDDEN)),
-            Err(failure) if failure.is(HELD) => Ok(Some("its record is under a legal hold")),
+            Err(failure) if failure.is(TAKEN) => Ok(Err(HIDDEN)),
+            Err(failure) if failure.is(HELD) => Ok(Err("its record is under a legal hold")),
             Err(failure) if failure.is(LIMIT) => {
-                Ok(Some("its record has reached the maximum number of versions"))
+                Ok(Err("its record has reached the maximum number of versions"))
             }
             written => written,
         }

@@ -28,7 +28,8 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     story.write(&FOUNDERS).await?;
 
     story.lab.lose("insurer").await?;
-    story.mend("Restore a host on a new machine", &FOUNDERS).await?;
+    story.lab.follow(DOCUMENT, "Restore a host on a new machine").await?;
+    story.mend("Return the orderer to the main channel", &FOUNDERS).await?;
     // With two orderers left the channel orders only if the restored one votes again.
     story.lab.lose("hospital-b").await?;
     story.mend("Replace a host that is permanently lost", &LEFT).await?;

@@ -1,0 +1,151 @@
+//! What a host's backup contains, what it refuses, and what a restored host waits for.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::path::Path;
+
+use super::Hosts;
+
+const CREATE: &str = "backup create --to backups --passphrase-file passphrase";
+const VAULT: &str = "A/nodes/peer/data/vault";
+/// The beginnings of the paths that a restore does not bring back. Add to it only what is safe to lose.
+const NOT_RESTORED: [&str; 5] = [
+    "logs/",
+    "nodes/peer/data/ledgers/care/state/",
+    // With these, a restored orderer would pass for one that remembers its votes.
+    "nodes/orderer/data/care/incarnation",
+    "nodes/orderer/data/care/pins.json",
+    "nodes/orderer/data/care/new-data",
+];
+/// The databases that are copied row by row. One outside a node's data would be copied inconsistently.
+const DATABASES: [&str; 3] =
+    ["nodes/ca/data/", "nodes/peer/data/ledgers/care/private/", "nodes/peer/data/vault/wraps/"];
+
+fn files(root: &Path) -> BTreeSet<String> {
+    let (mut found, mut open) = (BTreeSet::new(), vec![root.to_owned()]);
+    while let Some(path) = open.pop() {
+        match fs::read_dir(&path) {
+            Ok(entries) => open.extend(entries.map(|it| it.unwrap().path())),
+            Err(_) => found.extend([path.strip_prefix(root).unwrap().display().to_string()]),
+        }
+    }
+    found
+}
+
+/// Backs A up, and returns the command that restores it to `to`.
+fn back_up(hosts: &Hosts, to: &str) -> String {
+    hosts.write("passphrase", "twelve or more characters");
+    let backup = hosts.run("A", CREATE);
+    format!(
+        "backup restore --from {} --to {to} --passphrase-file passphrase",
+        backup["folder"].as_str().unwrap()
+    )
+}
+
+/// A stopped host that has used each of its components.
+fn used_host() -> Hosts {
+    let hosts = Hosts::founded(&["A"]);
+    fs::create_dir(hosts.path("ehr")).unwrap();
+    hosts.write("ehr/all.ndjson", r#"{"resourceType": "Patient", "id": "7"}"#);
+    hosts.write("patients.csv", "nora,Patient/7");
+    for line in [
+        "identity register nora --role patient",
+        "identity register bridge --role practitioner",
+        "consent allow-writing A --as nora",
+        "portal add A",
+        "sync ehr --patients patients.csv --once --as bridge",
+        "network down",
+    ] {
+        hosts.run("A", line);
+    }
+    hosts
+}
+
+#[test]
+fn every_file_that_a_host_writes_is_restored_or_known_to_be_disposable() {
+    let hosts = used_host();
+    fs::create_dir(hosts.path("A/new-component")).unwrap();
+    // Large enough for a second encrypted file.
+    hosts.write("A/new-component/.data", vec![7; 33 << 20]);
+    fs::rename(hosts.path(VAULT), hosts.path("volume")).unwrap();
+    symlink(hosts.path("volume"), hosts.path(VAULT)).unwrap();
+    hosts.run("", &back_up(&hosts, "new"));
+
+    let (old, new) = (hosts.path("A"), hosts.path("new"));
+    let mut unknown = files(&old);
+    unknown.retain(|name| {
+        let is_listed = NOT_RESTORED.iter().chain(&DATABASES).any(|it| name.starts_with(it));
+        let is_same = || fs::read(new.join(name)).ok() == fs::read(old.join(name)).ok();
+        !is_listed && !name.ends_with("/LOCK") && (name.ends_with("/CURRENT") || !is_same())
+    });
+    assert!(unknown.is_empty(), "the backup does not know these files: {unknown:#?}");
+    assert!(DATABASES.iter().all(|it| new.join(it).join("CURRENT").exists()));
+}
+
+#[test]
+fn missing_or_damaged_data_is_refused_and_a_node_backup_has_no_key_unasked() {
+    let hosts = used_host();
+    hosts.write("passphrase", "twelve or more characters");
+    let contents = format!("{VAULT}/contents");
+    let nodes = ["A/nodes/peer/data", "A/nodes/orderer/data", "A/nodes/ca/data"];
+    for volume in nodes.into_iter().chain([
+        "A/nodes/peer/data/ledgers",
+        VAULT,
+        &contents,
+        "A/portals",
+        "A/sync/EHR",
+    ]) {
+        let (path, away) = (hosts.path(volume), hosts.path("away"));
+        fs::rename(&path, &away).unwrap();
+        symlink(hosts.path("unmounted"), &path).unwrap();
+        hosts.refuses("A", CREATE, &["CR-SNP-009", volume, "is missing"]);
+        fs::remove_file(&path).unwrap();
+        fs::create_dir(&path).unwrap();
+        hosts.refuses("A", CREATE, &["CR-SNP-009", volume, "is missing"]);
+        fs::rename(&away, &path).unwrap();
+    }
+
+    let has_key = |options: &str| {
+        let backup = hosts.run("A", &format!("backup create --node peer {options}"));
+        backup.to_string().contains("custodian.key")
+    };
+    assert!(!has_key("--to without") && has_key("--to with --with-keys"));
+
+    let record =
+        files(&hosts.path(&contents)).into_iter().find(|it| !it.ends_with(".tree")).unwrap();
+    hosts.write(&format!("{contents}/{record}"), "damaged");
+    hosts.refuses("A", CREATE, &["CR-SNP-009", &record, "damaged"]);
+    assert_eq!(files(&hosts.path("backups")), BTreeSet::new());
+}
+
+#[test]
+fn a_restored_host_with_the_only_orderer_waits_for_the_others_and_continues_their_chain() {
+    let hosts = Hosts::with_cards(&["A"]);
+    hosts.card("B", "B", "");
+    hosts.draft(&["A", "B"], "--out care.network");
+    hosts.join_all(&["A", "B"], "care.network");
+    hosts.run("A", "identity register nora --role patient");
+    let restore = back_up(&hosts, "A");
+    hosts.run("B", "identity register bea --role patient");
+    let restore_alone = || {
+        hosts.run("A", "network down");
+        hosts.run("B", "network down");
+        fs::remove_dir_all(hosts.path("A")).unwrap();
+        hosts.run("", &restore);
+    };
+
+    restore_alone();
+    hosts.refuses("A", "network up --detach --timeout 0", &["not healthy"]);
+    hosts.until(|| hosts.read("A/logs/peer.log").contains("peer@B does not answer"));
+    hosts.refuses("A", "chaincode query health identity:Me --as nora", &["catching up"]);
+    hosts.refuses("A", "identity list --ca A", &["CR-CA-"]);
+    hosts.run("B", "network up --detach");
+    hosts.until(|| !hosts.path("A/nodes/ca/restored.json").exists());
+    hosts.run("B", "record add passphrase --as bea");
+
+    restore_alone();
+    hosts.run("A", "backup resume");
+    hosts.run("A", "network up --detach");
+    hosts.run("A", "chaincode query health identity:Me --as nora");
+}
