@@ -3,6 +3,8 @@
 //! Place in the flow: nodes and tools read their own identity and their organisation's configuration from here when
 //! they start; the CA and the network tool write such folders. Nothing else in this crate touches files.
 
+pub mod pkcs11;
+
 use std::fs;
 use std::io::Write as _;
 use std::path::Path;
@@ -65,7 +67,7 @@ pub fn load_signing_identity(dir: &Path, msp_id: &str) -> Result<SigningIdentity
         let shown = dir.join(SIGN_CERTS);
         Error::Keystore(format!("no signing certificate found in {}", shown.display()))
     })?;
-    let keys = read_folder(&dir.join(KEYS))?;
+    let keys = read_files(&dir.join(KEYS), |it| is_pem(it) || pkcs11::is_uri(it))?;
     let mut last = None;
     for key in &keys {
         match SigningIdentity::from_pem(msp_id, certificate, key) {
@@ -184,6 +186,14 @@ fn write_secret(folder: &Path, key: &[u8]) -> Result<(), Error> {
 
 /// All files of a folder that hold PEM, by name; none if there is no folder.
 fn read_folder(folder: &Path) -> Result<Vec<Bytes>, Error> {
+    read_files(folder, is_pem)
+}
+
+fn is_pem(content: &[u8]) -> bool {
+    pem_block::decode(content).is_some()
+}
+
+fn read_files(folder: &Path, is_wanted: fn(&[u8]) -> bool) -> Result<Vec<Bytes>, Error> {
     let entries = match fs::read_dir(folder) {
         Ok(entries) => entries,
         Err(why) if why.kind() == std::io::ErrorKind::NotFound => return Ok(Vec::new()),
@@ -197,7 +207,7 @@ fn read_folder(folder: &Path) -> Result<Vec<Bytes>, Error> {
     let mut found = Vec::new();
     for path in paths.into_iter().filter(|path| path.is_file()) {
         let content = fs::read(&path).map_err(|why| file_error(&path, &why))?;
-        if pem_block::decode(&content).is_some() {
+        if is_wanted(&content) {
             found.push(content.into());
         }
     }

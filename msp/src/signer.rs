@@ -8,6 +8,7 @@ use bytes::Bytes;
 use carecord_proto::msp::SerializedIdentity;
 use prost::Message;
 
+use crate::keystore::pkcs11;
 use crate::signature::{Curve, Ecdsa};
 use crate::x509::Certificate;
 use crate::x509::key::{PublicKey, fit};
@@ -36,6 +37,7 @@ pub struct SigningIdentity {
 enum PrivateKey {
     Ecdsa { curve: Curve, pair: EcdsaKeyPair, digest: &'static digest::Algorithm },
     Ed25519(Ed25519KeyPair),
+    Token(Box<pkcs11::Key>),
 }
 
 impl fmt::Debug for SigningIdentity {
@@ -46,13 +48,20 @@ impl fmt::Debug for SigningIdentity {
 
 impl SigningIdentity {
     /// Joins a certificate and its key (PKCS#8 or SEC1), both PEM; refuses a key that does not fit.
+    ///
+    /// The key may also be a [`pkcs11`] URI. That loads a library, so `key_pem` must come from a trusted source.
     pub fn from_pem(msp_id: &str, cert_pem: &[u8], key_pem: &[u8]) -> Result<Self, Error> {
         let refused = |what: &str| Error::Keystore(what.into());
         let block =
             pem_block::decode(cert_pem).ok_or_else(|| refused("no PEM in the certificate"))?;
         let certificate = Certificate::read(&block.bytes)?;
-        let secret = private_block(key_pem).ok_or_else(|| refused("no private key in the PEM"))?;
-        let key = PrivateKey::read(&certificate, &secret)?;
+        let key = if pkcs11::is_uri(key_pem) {
+            PrivateKey::in_token(&certificate, &String::from_utf8_lossy(key_pem))?
+        } else {
+            let secret =
+                private_block(key_pem).ok_or_else(|| refused("no private key in the PEM"))?;
+            PrivateKey::read(&certificate, &secret)?
+        };
         let id_bytes = pem_block::encode(CERTIFICATE, &certificate.raw).into();
         let serialized = SerializedIdentity { mspid: msp_id.into(), id_bytes }.encode_to_vec();
         Ok(SigningIdentity {
@@ -121,11 +130,22 @@ impl PrivateKey {
                 return Err(Error::Keystore(format!("signing with {name} is not supported")));
             }
         };
-        if !certificate.raw_key.ends_with(&public) {
-            return Err(Error::Keystore("the private key is not the certificate's".into()));
-        }
+        check_match(certificate, &public)?;
         Ok(key)
     }
+
+    fn in_token(certificate: &Certificate, uri: &str) -> Result<PrivateKey, Error> {
+        let key = pkcs11::Key::open(uri)?;
+        check_match(certificate, key.public_point())?;
+        Ok(PrivateKey::Token(Box::new(key)))
+    }
+}
+
+fn check_match(certificate: &Certificate, public_key: &[u8]) -> Result<(), Error> {
+    if !certificate.raw_key.ends_with(public_key) {
+        return Err(Error::Keystore("the private key is not the certificate's".into()));
+    }
+    Ok(())
 }
 
 impl Signer for SigningIdentity {
@@ -140,6 +160,7 @@ impl Signer for SigningIdentity {
     fn sign(&self, message: &[u8]) -> Result<Vec<u8>, Error> {
         let failed = |_| Error::Keystore("signing failed".into());
         match &self.key {
+            PrivateKey::Token(key) => key.sign(message),
             PrivateKey::Ed25519(pair) => Ok(pair.sign(message).as_ref().to_vec()),
             PrivateKey::Ecdsa { curve, pair, digest } => {
                 let hash = digest::digest(&digest::SHA256, message);

@@ -9,6 +9,7 @@ mod expiry;
 pub(crate) mod failure;
 mod files;
 mod guard;
+mod hsm_probe;
 mod listener;
 mod lost;
 mod operations;

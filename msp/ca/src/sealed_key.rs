@@ -1,6 +1,7 @@
 //! A CA's private key on disk: PKCS#8, encrypted under a passphrase (PBES2: scrypt and AES-256-CBC), which OpenSSL
 //! reads, too.
 
+use carecord_msp::keystore::pkcs11;
 use pkcs8::der::pem::PemLabel;
 use pkcs8::pkcs5::pbes2::Parameters;
 use pkcs8::pkcs5::scrypt::Params;
@@ -21,8 +22,11 @@ pub fn is_sealed(key_pem: &str) -> bool {
     key_pem.contains(EncryptedPrivateKeyInfo::PEM_LABEL)
 }
 
-/// Encrypts a PKCS#8 PEM key.
+/// Encrypts a PKCS#8 PEM key. A PKCS#11 URI holds no secret, and is returned as it is.
 pub fn seal(key_pem: &str, passphrase: &str) -> Result<String, Error> {
+    if pkcs11::is_uri(key_pem) {
+        return Ok(key_pem.to_owned());
+    }
     let failed = |reason: String| Error::Authority { name: "private key".to_owned(), reason };
     let (_, plain) =
         SecretDocument::from_pem(key_pem).map_err(|error| failed(error.to_string()))?;

@@ -6,13 +6,14 @@ use std::path::Path;
 use carecord_ca::layout::{MemberFolder, OrganisationFolder, Tree};
 use carecord_ca::service::PASSPHRASE_VARIABLE;
 use carecord_ca::{Error, NodeRole, Organisation, Person, Validity, pseudonym};
+use carecord_msp::keystore::pkcs11::Token;
 use zeroize::Zeroizing;
 
 use crate::error::{Failure, Outcome};
 use crate::topology::{self, OrganisationRole, Topology};
 
 /// How long certificates of a network made here hold.
-const CA_DAYS: u32 = 3650;
+pub(crate) const CA_DAYS: u32 = 3650;
 const MEMBER_DAYS: u32 = 365;
 /// The administrator that every organisation has.
 pub(super) const ADMIN: &str = "Admin";
@@ -27,10 +28,11 @@ pub(super) struct Made {
 
 /// Makes everything and writes it below `organizations`; one entry per organisation of the topology.
 pub(super) fn make(topology: &Topology, organizations: &Path, now: i64) -> Outcome<Vec<Made>> {
+    let token = crate::hsm::token_for(&[])?;
     topology
         .organisations
         .iter()
-        .map(|organisation| make_organisation(topology, organisation, organizations, now))
+        .map(|it| make_organisation(token.as_ref(), topology, it, organizations, now))
         .collect::<Result<_, _>>()
         .map_err(failure)
 }
@@ -41,7 +43,7 @@ pub(crate) fn failure(error: Error) -> Failure {
 }
 
 /// The passphrase that CAs' keys are encrypted under, if the operator has set one.
-fn passphrase() -> Option<Zeroizing<String>> {
+pub(crate) fn passphrase() -> Option<Zeroizing<String>> {
     let text = std::env::var(PASSPHRASE_VARIABLE).ok().map(Zeroizing::new);
     text.filter(|text| !text.is_empty())
 }
@@ -69,6 +71,7 @@ pub(crate) fn enrol(
 }
 
 fn make_organisation(
+    token: Option<&Token>,
     topology: &Topology,
     described: &topology::Organisation,
     organizations: &Path,
@@ -76,16 +79,36 @@ fn make_organisation(
 ) -> Result<Made, Error> {
     let validity = Validity::days_from(now, CA_DAYS);
     let country = described.country.as_deref();
-    let organisation = Organisation::create(&described.domain, country, validity)?;
+    let organisation = Organisation::create_in(token, &described.domain, country, validity)?;
     let folder = OrganisationFolder::new(organizations, tree(described.role), &described.domain)?;
     let passphrase = passphrase();
     folder.write_sealed(&organisation, passphrase.as_ref().map(|text| text.as_str()))?;
+    make_members(topology, described, (&organisation, folder), now)
+}
+
+/// Makes the nodes and people of an organisation whose CAs are below `organizations`.
+pub(super) fn more_members(
+    topology: &Topology,
+    described: &topology::Organisation,
+    organizations: &Path,
+    now: i64,
+) -> Result<Made, Error> {
+    let folder = OrganisationFolder::new(organizations, tree(described.role), &described.domain)?;
+    make_members(topology, described, (&load(&folder)?, folder), now)
+}
+
+fn make_members(
+    topology: &Topology,
+    described: &topology::Organisation,
+    (organisation, folder): (&Organisation, OrganisationFolder),
+    now: i64,
+) -> Result<Made, Error> {
     for node in topology.nodes_of(&described.name) {
-        make_node(&organisation, &folder, node, now)?;
+        make_node(organisation, &folder, node, now)?;
     }
     let people = people(topology, described)
         .map(|person| {
-            let member = enrol(&organisation, &folder, &person, now)?;
+            let member = enrol(organisation, &folder, &person, now)?;
             Ok((person, member))
         })
         .collect::<Result<_, Error>>()?;

@@ -7,6 +7,7 @@ mod blocks;
 mod figures;
 mod members;
 mod role;
+mod signing;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -59,6 +60,8 @@ pub(crate) struct Owner<'a> {
     next: VecDeque<Event>,
     /// Envelopes to be admitted again.
     stale: Vec<Submission>,
+    /// Blocks whose signing failed. The core bounds them by its limit of blocks in flight.
+    unsigned: Vec<signing::Unsigned>,
     begun: Instant,
     timer: Option<Millis>,
     /// When the first envelope came that is in no block yet.
@@ -91,6 +94,7 @@ impl<'a> Owner<'a> {
             transfers: Transfers::default(),
             next: VecDeque::new(),
             stale: Vec::new(),
+            unsigned: Vec::new(),
             begun: Instant::now(),
             timer: None,
             filling: None,
@@ -120,6 +124,7 @@ impl<'a> Owner<'a> {
                 }
                 _ = tick.tick() => {
                     self.count_active();
+                    self.retry_signing();
                     self.feed(Event::Tick);
                     self.publish_consenters();
                     self.show_once_welcome();
@@ -214,10 +219,7 @@ impl<'a> Owner<'a> {
             }
             Effect::Sign { token, metadata_value, header } => {
                 self.count_fill();
-                match self.sign(&metadata_value, &header) {
-                    Ok(signature) => self.next.push_back(Event::Signed { token, signature }),
-                    Err(error) => self.halted(format!("a block could not be signed: {error}")),
-                }
+                self.sign_or_keep(signing::Unsigned { token, metadata_value, header });
             }
             Effect::Commit { block, is_config, .. } => self.committed(&block, is_config),
             Effect::CaughtUp { number, config_changed } => self.caught_up(number, config_changed),

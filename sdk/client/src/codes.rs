@@ -175,6 +175,8 @@ codes! {
     Expiring = "CR-CRT-002", Failed;
     /// A certificate cannot be renewed.
     Renew = "CR-CRT-003", Failed;
+    /// A key in a PKCS#11 token cannot be used.
+    Hsm = "CR-CRT-004", Failed;
     /// A chaincode package, or the file of its collections, cannot be used.
     ChaincodePackage = "CR-LC-001", Usage;
     /// A peer refused a call of the lifecycle.

@@ -1,5 +1,6 @@
 //! Certificate requests, and what a certificate says of itself.
 
+use carecord_msp::keystore::pkcs11;
 use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair};
 use x509_parser::prelude::{ParsedExtension, X509Certificate};
 use zeroize::Zeroizing;
@@ -7,6 +8,7 @@ use zeroize::Zeroizing;
 use super::{CertificateName, ClientError};
 use crate::KeyKind;
 use crate::key::private_pem;
+use crate::low_s::LowSKey;
 
 /// What an enrolment asks for.
 #[derive(Debug, Clone, Default)]
@@ -23,7 +25,7 @@ pub struct EnrollOptions {
     pub attributes: Option<Vec<String>>,
 }
 
-/// A private key, PEM, that goes on under another certificate.
+/// A private key, PEM or a PKCS#11 URI, that goes on under another certificate.
 #[derive(Clone)]
 pub struct KeptKey(pub Zeroizing<String>);
 
@@ -39,22 +41,22 @@ pub fn certificate_request(
     options: &EnrollOptions,
 ) -> Result<(String, Zeroizing<String>), ClientError> {
     let failed = |error: rcgen::Error| ClientError::Credential(format!("request: {error}"));
-    let key = match &options.keep {
-        Some(KeptKey(pem)) => KeyPair::from_pem(pem).map_err(failed)?,
-        None => options
-            .key
-            .generate(common_name)
-            .map_err(|error| ClientError::Credential(error.to_string()))?,
+    let key_pem = match &options.keep {
+        Some(KeptKey(own)) => own.clone(),
+        None => {
+            let key = options.key.generate(common_name);
+            private_pem(&key.map_err(|error| ClientError::Credential(error.to_string()))?)
+        }
     };
     let mut params = CertificateParams::new(options.hosts.clone()).map_err(failed)?;
     params.distinguished_name = DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, common_name);
-    let request = params.serialize_request(&key).map_err(failed)?;
-    let pem = request.pem().map_err(failed)?;
-    let key_pem = match &options.keep {
-        Some(KeptKey(own)) => own.clone(),
-        None => private_pem(&key),
+    let request = if pkcs11::is_uri(key_pem.as_str()) {
+        params.serialize_request(&LowSKey::read(&key_pem).map_err(ClientError::Credential)?)
+    } else {
+        params.serialize_request(&KeyPair::from_pem(&key_pem).map_err(failed)?)
     };
+    let pem = request.and_then(|it| it.pem()).map_err(failed)?;
     Ok((pem, key_pem))
 }
 

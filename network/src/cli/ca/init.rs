@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use carecord_ca::client::{Client, EnrollOptions};
+use carecord_ca::client::{Client, EnrollOptions, KeptKey};
 use carecord_ca::sealed_key::seal;
 use carecord_ca::service::{CaConfig, KeyFiles, Limits, RegistrarConfig};
 use carecord_ca::{Cost, Organisation, Validity, make_secret};
@@ -84,8 +84,14 @@ impl Init {
         refuse_used(&home)?;
         let passphrase = passphrase(&self.passphrase_file)?;
         let validity = Validity::days_from(now_unix_s(), CA_DAYS);
-        let organisation = Organisation::create(&self.domain, self.country.as_deref(), validity)
-            .map_err(failure)?;
+        let token = crate::hsm::token_for(&[])?;
+        let organisation = Organisation::create_in(
+            token.as_ref(),
+            &self.domain,
+            self.country.as_deref(),
+            validity,
+        )
+        .map_err(failure)?;
         let signing = self.signing(&organisation)?;
         let config = self.config(&home, !signing.above.is_empty());
         config.cas.iter().try_for_each(|ca| ca.check().map_err(failure))?;
@@ -124,7 +130,10 @@ impl Init {
         let roots = [read_credential(roots)?];
         let client =
             Client::new(parent, server_name, &roots, self.parent_ca.as_deref()).map_err(said)?;
-        let options = EnrollOptions { profile: Some("ca".to_owned()), ..EnrollOptions::default() };
+        // The parent certifies the key that was generated for this CA, which may be in a token.
+        let keep = Some(KeptKey(organisation.ca().key_pem().to_owned().into()));
+        let options =
+            EnrollOptions { profile: Some("ca".to_owned()), keep, ..EnrollOptions::default() };
         let enrolled = client.enroll(id, read_text(secret)?.trim_end(), &options).map_err(said)?;
         Ok(Signing {
             certificate: enrolled.credential.certificate_pem,

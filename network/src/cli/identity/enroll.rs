@@ -11,6 +11,7 @@ use super::at_ca::AtCa;
 use crate::certificates::Certificate;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::hsm;
 use crate::membership::said;
 use crate::node::ca::failure;
 use crate::output::Output;
@@ -84,6 +85,20 @@ impl Wish {
         })
     }
 
+    /// The options for a node or a CA, whose signing key may belong in a token. `replaced` is its current key, if any.
+    fn options_with_token(&self, id: &str, replaced: &[&str]) -> Outcome<EnrollOptions> {
+        let options = self.options()?;
+        let is_signing = self.profile.as_deref() != Some("tls");
+        let Some(token) = hsm::token_for(replaced)?.filter(|_| is_signing) else {
+            return Ok(options);
+        };
+        if options.key != KeyKind::P256 {
+            return Err(Failure::new(Code::Argument, "a key in a PKCS#11 token must be p256")
+                .hint("omit --key"));
+        }
+        Ok(EnrollOptions { keep: Some(hsm::generate(&token, id)?), ..options })
+    }
+
     fn names(&self, at: &AtCa) -> Outcome<MspNames> {
         Ok(MspNames { ca: at.file_name()?, tls: self.profile.as_deref() == Some("tls") })
     }
@@ -98,8 +113,12 @@ impl Enroll {
         if let Some(user) = &self.user {
             crate::people::check_new_name(&NetworkDir::new(&self.at.folder.dir)?.read()?, user)?;
         }
+        let options = match self.user {
+            Some(_) => self.wish.options()?,
+            None => self.wish.options_with_token(&self.id, &[])?,
+        };
         let enrolled = client
-            .enroll(&self.id, secret.trim_end_matches(['\r', '\n']), &self.wish.options()?)
+            .enroll(&self.id, secret.trim_end_matches(['\r', '\n']), &options)
             .map_err(said)?;
         let folder = match (&self.wish.out, &self.user) {
             (Some(folder), _) => folder.clone(),
@@ -119,11 +138,12 @@ impl Enroll {
 impl Reenroll {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
         let credential = read_msp(&self.msp).map_err(failure)?;
-        let enrolled =
-            self.at.client()?.reenroll(&credential, &self.wish.options()?).map_err(said)?;
+        let id = credential.common_name().map_err(said)?;
+        let options = self.wish.options_with_token(&id, &[credential.key_pem.as_str()])?;
+        let enrolled = self.at.client()?.reenroll(&credential, &options).map_err(said)?;
         let folder = self.wish.out.clone().unwrap_or_else(|| self.msp.clone());
         write_msp(&folder, &enrolled, &self.wish.names(&self.at)?).map_err(failure)?;
-        say(&credential.common_name().map_err(said)?, &folder, output)
+        say(&id, &folder, output)
     }
 }
 
