@@ -94,6 +94,7 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
             Ok(tip) => {
                 status.channels.insert(channel.name.clone(), tip);
             }
+            Err(_) if status.problem.as_deref().and_then(health::degraded).is_some() => {}
             Err(failure) => status.problem = Some(failure.cause().to_owned()),
         }
         if file.is_host() && has_lost_its_vote(session, node, &channel.name) {

@@ -58,6 +58,7 @@ pub(super) fn chaincode_events(
     let request = ChaincodeEventsRequest::decode(signed.request.clone()).map_err(|error| {
         Status::invalid_argument(format!("invalid chaincode events request: {error}"))
     })?;
+    peer.refuse_unopened(&request.channel_id)?;
     // An unknown channel fails in the access rule, as in Fabric: nobody learns which channels there are.
     let channel = peer.channel(&request.channel_id).ok_or_else(|| {
         let channel_id = &request.channel_id;

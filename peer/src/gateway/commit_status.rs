@@ -25,6 +25,7 @@ pub(super) async fn commit_status(
     let request = CommitStatusRequest::decode(signed.request.clone())
         .map_err(|error| Status::invalid_argument(format!("invalid status request: {error}")))?;
     check(&request)?;
+    peer.refuse_unopened(&request.channel_id)?;
     let channel = peer.channel(&request.channel_id).ok_or_else(|| {
         let channel_id = &request.channel_id;
         Status::permission_denied(format!(

@@ -81,6 +81,7 @@ pub(super) async fn endorse(
     }
     let opened =
         Opened::open(&signed).map_err(|error| Status::invalid_argument(error.to_string()))?;
+    peer.refuse_unopened(opened.channel_id())?;
     let channel = peer.channel(opened.channel_id());
     let mut endorsers = endorsers(peer, channel.as_ref(), &opened.chaincode);
     let mut named = request.endorsing_organizations;

@@ -39,6 +39,7 @@ fn candidates(
     target: &Target,
     mut organizations: Vec<String>,
 ) -> Result<Vec<Endorser>, Status> {
+    peer.refuse_unopened(&target.channel_id)?;
     let channel = peer
         .channel(&target.channel_id)
         .ok_or_else(|| Status::unavailable(no_config(&target.channel_id)))?;

@@ -162,6 +162,7 @@ fn channel(
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
         channel_id = opened.channel_header.channel_id;
     }
+    peer.refuse_unopened(&channel_id)?;
     peer.channel(&channel_id).ok_or_else(|| Status::failed_precondition(no_config(&channel_id)))
 }
 

@@ -42,7 +42,7 @@ pub(crate) fn begin(peer: &Arc<Peer>, folder: String) -> Result<(), String> {
     let path = PathBuf::from(&folder);
     let snapshot = Snapshot::read(&path)
         .map_err(|error| format!("cannot join channel from snapshot: {error}"))?;
-    if peer.channel(&snapshot.channel).is_some() {
+    if peer.has_joined(&snapshot.channel) {
         return Err(format!("ledger [{}] already exists", snapshot.channel));
     }
     {

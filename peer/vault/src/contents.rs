@@ -114,6 +114,16 @@ impl Contents {
         Ok(Stored::new(self.clone(), cid, tree))
     }
 
+    /// Reads a whole ciphertext, and compares it with its content id. A wrong tree beside an intact one is rebuilt.
+    pub(crate) fn verify(&self, cid: &str) -> Result<(), Error> {
+        let name = name(cid)?;
+        let tree = stored::tree_from(self.files.open(&name, WHOLE)?, cid)?;
+        if self.tree(&name)?.is_some_and(|stored| stored != tree) {
+            self.write_tree(cid, &tree)?;
+        }
+        Ok(())
+    }
+
     fn tree(&self, name: &str) -> Result<Option<Tree>, Error> {
         match self.files.open(&tree_of(name), WHOLE) {
             Ok(mut file) => {

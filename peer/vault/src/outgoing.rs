@@ -10,6 +10,7 @@ pub(crate) struct Outgoing {
     /// Bytes of the next chunk that are not asked for.
     skipped: usize,
     left: u64,
+    is_for_client: bool,
 }
 
 // === impl Outgoing ===
@@ -25,7 +26,21 @@ impl Outgoing {
         }
         let chunk = CHUNK_BYTES as u64;
         let chunks = stored.chunks(offset / chunk..end.div_ceil(chunk))?;
-        Ok(Self { chunks, skipped: (offset % chunk) as usize, left: end - offset })
+        Ok(Self {
+            chunks,
+            skipped: (offset % chunk) as usize,
+            left: end - offset,
+            is_for_client: false,
+        })
+    }
+
+    pub(crate) fn read_by_client(self, is_for_client: bool) -> Self {
+        Self { is_for_client, ..self }
+    }
+
+    /// What to repair after a failed read. Another vault's read starts no repair, or two bad copies would ask each other forever.
+    pub(crate) fn to_repair(&self) -> Option<&str> {
+        self.is_for_client.then(|| self.chunks.cid())
     }
 
     /// The next bytes; none at the end.

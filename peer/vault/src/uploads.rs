@@ -119,8 +119,11 @@ impl Inner {
         self.may_fetch(&caller.header.channel_id, &caller)?;
         let place = self.transfers.enter(&caller.key)?;
         let GetHeader { cid, offset, length, .. } = caller.header;
-        let stored = self.contents.stored(&cid)?;
-        Ok((Outgoing::new(&stored, offset, length)?, place))
+        let opened = self.contents.stored(&cid).and_then(|it| Outgoing::new(&it, offset, length));
+        if !matches!(opened, Ok(_) | Err(Error::OutOfRange)) && !caller.is_peer {
+            self.suspect(&cid);
+        }
+        Ok((opened?.read_by_client(!caller.is_peer), place))
     }
 
     /// Refuses what would leave less of the disk free than the reserve.

@@ -1,4 +1,5 @@
 # Three members with an orderer each. HospitalA has a second host, named Second.
+# shellcheck disable=SC2154 # common.sh sets `here` and `sources`.
 # shellcheck source=network/acceptance/checks/deployment/twelve-years/network.sh
 . "$here/twelve-years/network.sh"
 # shellcheck source=scripts/env.sh

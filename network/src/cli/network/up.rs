@@ -69,7 +69,7 @@ impl Up {
             bringup::deploy(&session, &unserved, patience, output).await?;
             Ok(unserved)
         };
-        let unserved = brought_up.await.inspect_err(|_| tell_running(&file, output))?;
+        let unserved = brought_up.await.inspect_err(|it| after_failure(it, &dir, &file, output))?;
         let file = dir.read()?;
         show(&dir, &file, begun, output);
         if self.detach {
@@ -95,7 +95,7 @@ impl Up {
         }
         let begun = Instant::now();
         bringup::start(file, Duration::from_secs(self.timeout), output)
-            .inspect_err(|_| tell_running(file, output))?;
+            .inspect_err(|it| after_failure(it, dir, file, output))?;
         let session = Session::open(dir.root())?;
         for channel in &file.channels {
             for orderer in configuring::nodes_of(&session, channel)
@@ -198,6 +198,14 @@ fn all_served(unserved: &[bringup::Unserved]) -> Outcome<()> {
         "all nodes are running, and the other channels are served. `carecord orderer status -C {}` shows this channel's consenters. If it has lost its quorum permanently, close it with `carecord channel leave --force` for each remaining orderer",
         first.channel
     )))
+}
+
+/// A damaged channel does not keep the portals down.
+fn after_failure(failure: &Failure, dir: &NetworkDir, file: &NetworkFile, output: Output) {
+    if failure.code() == Code::LedgerDamaged.text() {
+        with_portals(dir, output);
+    }
+    tell_running(file, output);
 }
 
 fn tell_running(file: &NetworkFile, output: Output) {

@@ -57,6 +57,10 @@ impl Stored {
 // === impl Chunks ===
 
 impl Chunks {
+    pub(crate) fn cid(&self) -> &str {
+        &self.cid
+    }
+
     fn read(&mut self, number: u64) -> Result<Vec<u8>, Error> {
         let at = number * CHUNK_BYTES as u64;
         let length = self.tree.size.saturating_sub(at).min(CHUNK_BYTES as u64);

@@ -97,6 +97,10 @@ impl Fleet {
         found
     }
 
+    pub(crate) fn file(&self, at: usize, cid: &str) -> PathBuf {
+        file_of(self.dirs[at].path(), cid)
+    }
+
     pub(crate) async fn round(&self, at: usize) -> Round {
         self.vault(at).service.replicate().await.unwrap()
     }

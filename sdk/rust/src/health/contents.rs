@@ -4,7 +4,7 @@ use std::io::{self, Read, Seek};
 
 use aws_lc_rs::hmac;
 use carecord_comm::InTurn;
-use carecord_health::ids::{Commitment, Id};
+use carecord_health::ids::{Commitment, Id, MspId};
 use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use futures::FutureExt;
@@ -14,7 +14,7 @@ use super::storing::Draft;
 use super::{Person, Upload};
 use crate::Error;
 use crate::seal::{self, Binding, DataKey};
-use crate::vault::{NamedBy, Sent, Vault};
+use crate::vault::{FAILOVERS_MAX, NamedBy, Sent, Vault, no_steady_replica};
 
 pub(super) const OTHER_CONTENT: Error =
     Error::Untrusted("the content is not the one committed on the ledger");
@@ -53,33 +53,62 @@ impl Person {
         mut sink: impl io::Write,
     ) -> Result<(Record, String), Error> {
         let Access { record, key, tx_id } = self.access(record, purpose).await?;
-        let cid = record.cid.as_str();
-        let has_it = |vault: Vault| async move { vault.bytes(cid, 0, 1).await.map(|_| vault) };
-        let vault = self.at_a_copy(&record, has_it).await?;
         let mut seen = committing(&key);
         let take = |piece: &[u8]| {
             seen.update(piece);
             sink.write_all(piece)
         };
-        vault.get_part((cid, record.size), 0..u64::MAX, &key, binding(&record), take).await?;
+        Box::pin(self.stream_content(&record, &key, take)).await?;
         if committed(seen) == record.commitment { Ok((record, tx_id)) } else { Err(OTHER_CONTENT) }
+    }
+
+    /// Decrypts a record into `sink`. If a vault fails midway, another organisation's continues where it stopped.
+    async fn stream_content(
+        &self,
+        record: &Record,
+        key: &DataKey,
+        mut sink: impl FnMut(&[u8]) -> io::Result<()>,
+    ) -> Result<(), Error> {
+        let cid = record.cid.as_str();
+        let has_it = |vault: Vault| async move { vault.bytes(cid, 0, 1).await.map(|_| vault) };
+        let (mut org, mut vault) = self.at_a_copy(record, &[], has_it).await?;
+        let (mut written, mut failed) = (0, Vec::new());
+        loop {
+            let from = written;
+            let take = |piece: &[u8]| sink(piece).map(|()| written += piece.len() as u64);
+            let rest =
+                vault.get_part((cid, record.size), from..u64::MAX, key, binding(record), take);
+            let error = match rest.await {
+                done @ (Ok(()) | Err(Error::File(_))) => return done,
+                Err(error) => error,
+            };
+            // A copy that is damaged at an earlier offset may be intact at this one.
+            if written > from {
+                failed.clear();
+            }
+            failed.push(org);
+            (org, vault) = self.at_a_copy(record, &failed, has_it).await.map_err(|_| error)?;
+        }
     }
 
     /// The ciphertext of a record.
     pub(super) async fn sealed(&self, record: &Record) -> Result<Vec<u8>, Error> {
-        self.at_a_copy(record, |vault| async move { vault.get(record.cid.as_str()).await }).await
+        let get = |vault: Vault| async move { vault.get(record.cid.as_str()).await };
+        Ok(self.at_a_copy(record, &[], get).await?.1)
     }
 
-    /// Asks the vault of the record's organisation, and while that is away or silent the others, of which some have a copy.
+    /// Asks the vault of the record's organisation, and if that fails or is silent the others, of which some have a copy.
     async fn at_a_copy<T, F: Future<Output = Result<T, Error>>>(
         &self,
         record: &Record,
+        except: &[MspId],
         ask: impl Fn(Vault) -> F,
-    ) -> Result<T, Error> {
-        let mut orgs = vec![(record.org.clone(), self.presence_of(&record.org)?)];
+    ) -> Result<(MspId, T), Error> {
+        let mut orgs = vec![(record.org.clone(), self.lines_to(&record.org)?)];
         for org in self.organisations()?.iter().filter(|org| **org != record.org) {
-            orgs.push((org.clone(), self.presence_of(org)?));
+            orgs.push((org.clone(), self.lines_to(org)?));
         }
+        orgs.retain(|(org, _)| !except.contains(org));
         let mut asking = InTurn::new((0..orgs.len()).map(|at| {
             let (org, presence) = &orgs[at];
             let answer = self.vault(org).map(&ask).map(Box::pin);
@@ -89,12 +118,12 @@ impl Person {
         let mut failure = None;
         while let Some(answer) = asking.next().await {
             match answer {
-                (0, Err(error)) if error.is_unreached() => failure = Some(error),
-                (0, answer) | (_, answer @ Ok(_)) => return answer,
+                (0, Err(error)) => failure = Some(error),
+                (at, Ok(answer)) => return Ok((orgs[at].0.clone(), answer)),
                 _ => {}
             }
         }
-        Err(failure.expect("the record's organisation was asked"))
+        Err(failure.unwrap_or(Error::Answer("no vault is left to ask")))
     }
 }
 
@@ -114,12 +143,17 @@ impl Source<'_> {
                 Ok((Sent { cid, size: sealed.len() as u64 }, commitment(key, content)))
             }
             Self::Reader(reader) => {
-                reader.rewind().map_err(Error::File)?;
-                let inner = std::mem::replace(reader, Box::new(io::Cursor::new([0u8; 0])));
-                let content = Committing { inner, seen: committing(key), is_first: true };
-                let (sent, content) = vault.put_and_give_back(content, key, binding).await?;
-                *reader = content.inner;
-                Ok((sent, committed(content.seen)))
+                for _ in 0..=FAILOVERS_MAX {
+                    reader.rewind().map_err(Error::File)?;
+                    let inner = std::mem::replace(reader, Box::new(io::Cursor::new([0u8; 0])));
+                    let content = Committing { inner, seen: committing(key), is_first: true };
+                    let (sent, content) = vault.put_and_give_back(content, key, binding).await?;
+                    *reader = content.inner;
+                    if let Some(sent) = sent {
+                        return Ok((sent, committed(content.seen)));
+                    }
+                }
+                Err(no_steady_replica())
             }
         }
     }

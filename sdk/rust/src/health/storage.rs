@@ -49,7 +49,7 @@ impl Person {
 
     /// A record's ciphertext as its vault holds it: what a provider keeps and cannot read.
     pub async fn ciphertext(&self, record: &Record) -> Result<Vec<u8>, Error> {
-        self.vault(&record.org)?.get(record.cid.as_str()).await
+        self.sealed(record).await
     }
 
     /// The calling provider keeps an object, if the bytes that it got are the ones that were placed.

@@ -1,0 +1,86 @@
+//! Replaces a damaged or missing ciphertext with another vault's copy. Readers do not wait for this: they ask the other vaults.
+
+use std::collections::BTreeSet;
+
+use carecord_comm::Presence;
+use carecord_health::ids::ContentId;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tonic::Status;
+
+use crate::contents::Incoming;
+use crate::copies::Kept;
+use crate::limits::{RETRY_PAUSE, SUSPECTS_MAX};
+use crate::service::Inner;
+use crate::{Error, Neighbour, VaultService};
+
+/// Ciphertexts that could not be read, and wait to be verified and repaired.
+#[derive(Default)]
+pub(crate) struct Suspects {
+    waiting: Mutex<BTreeSet<ContentId>>,
+    added: Notify,
+}
+
+impl VaultService {
+    /// Repairs the ciphertexts that could not be read, until the future is dropped.
+    pub async fn keep_repairing(&self) {
+        loop {
+            self.0.suspects.added.notified().await;
+            let waiting = std::mem::take(&mut *self.0.suspects.waiting.lock());
+            for cid in waiting {
+                let rows = self.blocking(move |inner| inner.store.kept_as(&cid)).await;
+                for kept in rows.unwrap_or_default() {
+                    self.check_content(&kept, true).await;
+                }
+            }
+            tokio::time::sleep(RETRY_PAUSE).await;
+        }
+    }
+
+    /// Asks this organisation's other vaults first. The error has each vault's reason.
+    pub(crate) async fn repair(&self, kept: &Kept) -> Result<(), String> {
+        let mut sources = self.0.replicas_on(&kept.channel);
+        let mut others = self.0.ledger.neighbours(&kept.channel);
+        others.retain(|it| it.msp_id != self.0.ledger.signer().msp_id());
+        sources.append(&mut others);
+        let mut reasons = vec!["no intact copy could be fetched".to_owned()];
+        for source in &sources {
+            match self.repair_from(source, kept).await {
+                Ok(()) => return Ok(()),
+                Err(status) => reasons.push(format!("{}: {}", source.address, status.message())),
+            }
+        }
+        Err(reasons.join("; "))
+    }
+
+    async fn repair_from(&self, source: &Neighbour, kept: &Kept) -> Result<(), Status> {
+        let (presence, kept) = (Presence::new(source.connection.clone()), kept.clone());
+        let incoming = presence.unless_silent(Box::pin(self.download(source, kept.clone()))).await;
+        let incoming = incoming.ok_or_else(|| Status::unavailable("no answer"))??;
+        self.blocking(move |inner| inner.replace(&kept, incoming)).await
+    }
+}
+
+impl Inner {
+    /// Schedules a check of a ciphertext that could not be read, if this vault should have it.
+    pub(crate) fn suspect(&self, cid: &str) {
+        let cid = ContentId::new(cid).filter(|it| self.store.is_kept(it).unwrap_or(false));
+        let Some(cid) = cid else { return };
+        let mut waiting = self.suspects.waiting.lock();
+        if waiting.len() < SUSPECTS_MAX && waiting.insert(cid) {
+            self.suspects.added.notify_one();
+        }
+    }
+
+    /// Whether this vault should still have the ciphertext.
+    pub(crate) fn still_keeps(&self, kept: &Kept) -> bool {
+        !self.is_erased(&kept.channel, &kept.record) && self.store.has(&kept.key()).unwrap_or(true)
+    }
+
+    fn replace(&self, kept: &Kept, incoming: Incoming) -> Result<(), Error> {
+        let whole = incoming.finish()?;
+        // An erasure holds the same lock, so a repair cannot bring an erased ciphertext back.
+        let _writing = self.store.writing();
+        if self.still_keeps(kept) { whole.place() } else { Ok(()) }
+    }
+}
