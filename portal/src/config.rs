@@ -91,10 +91,7 @@ impl Config {
         let hook = config.code_hook.as_deref().map(Url::parse).transpose();
         let hook = hook.map_err(|error| wrong(format!("code_hook: {error}")))?;
         sms.check(hook.as_ref()).map_err(wrong)?;
-        if config.tls.is_none() && !config.behind_proxy && !config.listen.ip().is_loopback() {
-            return Err(wrong("browsers of other machines make keys only under TLS".to_owned())
-                .hint("give it a [tls] section, or set behind_proxy"));
-        }
+        config.check_listen().map_err(|failure| failure.at(path.display()))?;
         if config.behind_proxy && config.address.is_none() {
             return Err(wrong("behind a proxy it does not know what people call it".to_owned())
                 .hint("add address = \"https://portal.hospital.example\""));
@@ -104,6 +101,20 @@ impl Config {
             *file = path.with_file_name("").join(&file);
         }
         Ok((config, sms))
+    }
+
+    /// The same configuration with another `listen` address.
+    pub fn listening_on(self, listen: SocketAddr) -> Outcome<Self> {
+        let config = Self { listen, ..self };
+        config.check_listen().map(|()| config)
+    }
+
+    fn check_listen(&self) -> Outcome<()> {
+        if self.tls.is_some() || self.behind_proxy || self.listen.ip().is_loopback() {
+            return Ok(());
+        }
+        Err(Failure::new(Code::NodeConfig, "browsers of other machines make keys only under TLS")
+            .hint("give it a [tls] section, or set behind_proxy"))
     }
 
     /// Writes it.
