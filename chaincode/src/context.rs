@@ -147,6 +147,12 @@ impl<'a> Context<'a> {
         }
     }
 
+    /// The committed object under a key, outside the read set; see [`Stub::peek_state`].
+    pub fn peek<T: DeserializeOwned>(&mut self, key: &str) -> Result<Option<T>, ContractError> {
+        key::check(key)?;
+        self.stub.peek_state(key)?.map(|value| decode(&value)).transpose()
+    }
+
     /// Writes an object as JSON.
     pub fn put<T: Serialize>(&mut self, key: &str, value: &T) -> Result<(), ContractError> {
         let json = serde_json::to_vec(value).map_err(|e| codes::FAILED.because(e.to_string()))?;

@@ -73,6 +73,10 @@ pub trait Stub {
 
     /// The committed value of a key; `None` if absent.
     fn get_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError>;
+    /// Like [`Stub::get_state`], but the read need not enter the read set, so a concurrent write may go unnoticed.
+    fn peek_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        self.get_state(key)
+    }
     /// Writes a key.
     fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError>;
     /// Deletes a key.

@@ -7,9 +7,8 @@ use std::time::Instant;
 
 use carecord_client::error::Outcome;
 use carecord_client::session::Session;
-use carecord_comm::Presence;
+use carecord_sdk::Gateway;
 use parking_lot::Mutex;
-use tonic::transport::Channel;
 
 use crate::Config;
 use crate::ledger::Ledger;
@@ -33,8 +32,8 @@ pub(crate) struct View {
 pub(crate) struct Peer {
     pub(crate) organisation: String,
     pub(crate) address: String,
-    pub(crate) connection: Channel,
-    pub(crate) presence: Presence,
+    /// Leads to any of the organisation's peers. Their vaults all answer to `address`.
+    pub(crate) gateway: Gateway,
 }
 
 impl Folder {
@@ -70,10 +69,9 @@ impl View {
         let carrier = file.admin(&config.organisation)?;
         for member in &file.channel(Some(&config.channel))?.organisations {
             let node = file.peer_of(member)?;
-            let connection = session.connect(node, carrier)?;
+            let gateway = session.gateway_of(member, carrier)?;
             let (organisation, address) = (member.clone(), node.address.clone());
-            let presence = Presence::new(connection.clone());
-            peers.insert(node.msp_id.clone(), Peer { organisation, address, connection, presence });
+            peers.insert(node.msp_id.clone(), Peer { organisation, address, gateway });
         }
         let gateway = session.gateway(file.registrar(&config.organisation)?, None)?;
         let ledger = Ledger(gateway.network(&config.channel).contract(carecord_health::NAME));

@@ -11,9 +11,10 @@ use axum::http::{HeaderMap, HeaderValue, Request, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use futures::{StreamExt, stream};
+use futures::{StreamExt, TryFutureExt, stream};
 use http_body_util::{BodyStream, Full};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tonic::transport::Channel;
 use tower::ServiceExt;
 
 use crate::Portal;
@@ -94,12 +95,25 @@ pub(crate) async fn relay(
     let request = request
         .header(header::CONTENT_TYPE, "application/grpc")
         .header(header::TE, "trailers")
-        .body(tonic::body::Body::new(Full::new(body)))
+        .body(Full::new(body))
         .map_err(|_| Refusal::Broken)?;
-    Ok(match peer.presence.unless_silent(peer.connection.clone().oneshot(request)).await {
+    let send = |connection: Channel| {
+        let answer = connection.oneshot(request.clone().map(tonic::body::Body::new));
+        answer.map_err(|error| tonic::Status::from_error(error.into())).and_then(unless_unavailable)
+    };
+    Ok(match peer.gateway.at_any_peer(send).await {
         Some(Ok(answer)) => in_web_frames(answer, place),
-        _ => (WEB, unreached()).into_response(),
+        Some(Err(status)) if std::error::Error::source(&status).is_none() => {
+            in_web_frames(status.into_http(), place)
+        }
+        _ => (WEB, axum::Extension(crate::health::Failed), unreached()).into_response(),
     })
+}
+
+/// Turns a peer's `UNAVAILABLE` into an error, so that the SDK can decide to ask the next peer.
+async fn unless_unavailable<B>(answer: Response<B>) -> Result<Response<B>, tonic::Status> {
+    let status = tonic::Status::from_header_map(answer.headers());
+    status.filter(|it| it.code() == tonic::Code::Unavailable).map_or(Ok(answer), Err)
 }
 
 /// For another request that is large.

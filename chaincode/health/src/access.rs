@@ -257,6 +257,8 @@ pub use facts::is_erased;
 /// A patient's consent epoch as the contract counts it for a reader of this role.
 fn epoch(state: &dyn Committed, owner: &Id, reader: Role) -> Result<u64, NotGranted> {
     let here: u64 = read(state, &consent::keys::epoch(owner))?;
+    let is_missing = |at: &u64| state.value(&consent::keys::extra_epoch(owner, *at)).is_none();
+    let here = here.saturating_add((0..u64::MAX).find(is_missing).unwrap_or_default());
     match reader {
         Role::Patient => Ok(here),
         _ => Ok(here.saturating_add(read(state, &circle::main_epoch(owner)).unwrap_or(0))),

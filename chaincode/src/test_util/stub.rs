@@ -72,6 +72,10 @@ impl Stub for MemoryStub<'_> {
         Ok(found.map(|v| v.value.clone()))
     }
 
+    fn peek_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        Ok(self.ledger.state.get(&self.key(key)?).map(|found| found.value.clone()))
+    }
+
     fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError> {
         let key = self.key(key)?;
         self.simulation.writes.insert(key, Some(value).filter(|v| !v.is_empty()));

@@ -78,6 +78,7 @@ mod wiped_orderer;
 
 pub(super) use access_model::peer_if_asked;
 pub(super) use claims::clerk_if_asked;
+pub(super) use operations::patient_if_asked;
 
 /// Every check of every group.
 pub(super) fn all() -> Vec<Check> {

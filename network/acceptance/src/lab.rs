@@ -31,8 +31,10 @@ use switch::Switch;
 pub(super) use writers::Writers;
 
 /// All there are; each is called `ledger.NAME.example`.
-pub(super) const HOSTS: [&str; 6] =
-    ["hospital-a", "hospital-b", "insurer", "research", "clinic", "laptop"];
+pub(super) const HOSTS: [&str; 7] =
+    ["hospital-a", "hospital-b", "insurer", "research", "clinic", "laptop", SECOND_HOST];
+/// Of hospital A. It stays empty unless a check adds a peer there.
+pub(super) const SECOND_HOST: &str = "hospital-a2";
 const PATIENCE: Duration = Duration::from_secs(90);
 const POLL: Duration = Duration::from_millis(100);
 
@@ -139,7 +141,7 @@ impl Lab {
         Ok(Verdict::new(&read, promises))
     }
 
-    fn shell(&self, name: &str, script: &str) -> Outcome<Program> {
+    pub(super) fn shell(&self, name: &str, script: &str) -> Outcome<Program> {
         let host = self
             .hosts
             .get(name)

@@ -35,7 +35,10 @@ use carecord::error::Outcome;
 use carecord::output::Output;
 
 fn main() -> ExitCode {
-    let child = writer::if_asked().or_else(checks::peer_if_asked).or_else(checks::clerk_if_asked);
+    let child = writer::if_asked()
+        .or_else(checks::peer_if_asked)
+        .or_else(checks::clerk_if_asked)
+        .or_else(checks::patient_if_asked);
     child.unwrap_or_else(run::main)
 }
 

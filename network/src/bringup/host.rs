@@ -32,6 +32,8 @@ const ORDERER_OPERATIONS: u16 = 6;
 const CA_OPERATIONS: u16 = 7;
 /// How many ports a host takes.
 pub const PORTS: u16 = 8;
+/// The first of them, by default.
+pub(crate) const FIRST_PORT: u16 = 7050;
 
 /// Where a host is.
 #[derive(Debug, Clone)]
@@ -91,6 +93,32 @@ pub fn make(
     dir.write(&file)?;
     end(dir);
     Ok(file)
+}
+
+/// Like [`make`], for a further host of an organisation: it has only a peer, and `install_cas` provides the existing CAs.
+pub(crate) fn make_further(
+    dir: &NetworkDir,
+    plan: &Plan,
+    install_cas: impl FnOnce() -> Outcome<()>,
+    finish: impl FnOnce(&NetworkFile) -> Outcome<()>,
+) -> Outcome<()> {
+    let _alone = begin(dir)?;
+    install_cas()?;
+    let nodes = vec![plan.place.node(&plan.peer, &plan.organisation, OrganisationRole::Peer)];
+    let topology = topology(&plan.organisation, nodes, plan.users.clone());
+    let made = credentials::more_members(
+        &topology,
+        &plan.organisation,
+        &dir.organizations(),
+        now_unix_s(),
+    );
+    let file = plan.place.write(dir, &topology, &[made.map_err(credentials::failure)?])?;
+    let file = NetworkFile { schema: SCHEMA.to_owned(), ..file };
+    finish(&file)?;
+    scrape::write(dir, &file)?;
+    dir.write(&file)?;
+    end(dir);
+    Ok(())
 }
 
 /// Begins to fill a folder that is new, empty, or was left unfinished; `network.json` is to come last. Others wait until the answer is dropped.
@@ -172,6 +200,11 @@ fn topology(organisation: &Organisation, nodes: Vec<Node>, users: Vec<User>) -> 
 // === impl Place ===
 
 impl Place {
+    /// The address by which others reach its peer.
+    pub(crate) fn peer_address(&self) -> String {
+        self.public(PEER)
+    }
+
     fn of(peer: &NodeEntry) -> Outcome<Self> {
         let config = NodeConfig::load(&peer.config_file)?;
         let listen = config

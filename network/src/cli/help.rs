@@ -10,8 +10,8 @@ const GROUPS: [(&str, &[&str]); 5] = [
     (
         "Operate",
         &[
-            "node", "channel", "org", "orderer", "ca", "identity", "cert", "ledger", "snapshot",
-            "backup", "private", "debug", "explain",
+            "node", "channel", "org", "peer", "orderer", "ca", "identity", "cert", "ledger",
+            "vault", "snapshot", "backup", "private", "debug", "explain",
         ],
     ),
     ("Develop", &["chaincode", "tx", "block", "configtx", "bench"]),

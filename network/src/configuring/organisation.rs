@@ -104,13 +104,25 @@ pub(crate) fn readdress(
     name: &str,
     (from, to): (&str, &str),
 ) -> Outcome<()> {
+    let port = super::port_of(to)?.into();
+    edit_anchors(root, name, |all| {
+        for it in all.iter_mut().filter(|it| format!("{}:{}", it.host, it.port) == from) {
+            it.port = port;
+        }
+    })
+}
+
+/// Changes the anchor peers of an organisation, if the channel lists any for it.
+pub(crate) fn edit_anchors(
+    root: &mut ConfigGroup,
+    name: &str,
+    edit: impl FnOnce(&mut Vec<AnchorPeer>),
+) -> Outcome<()> {
     let own = root.groups.get_mut(APPLICATION).and_then(|section| section.groups.get_mut(name));
     let Some(value) = own.and_then(|own| own.values.get_mut("AnchorPeers")) else { return Ok(()) };
     let mut all = AnchorPeers::decode(value.value.clone())
         .map_err(|error| Failure::new(Code::ConfigFile, error).at(name))?;
-    for it in all.anchor_peers.iter_mut().filter(|it| format!("{}:{}", it.host, it.port) == from) {
-        it.port = super::port_of(to)?.into();
-    }
+    edit(&mut all.anchor_peers);
     value.value = all.encode_to_vec().into();
     Ok(())
 }

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use carecord_blocks::verify::BlockVerifier;
 use carecord_channel::Bundle;
+use carecord_comm::InTurn;
 use carecord_proto::block;
 use carecord_proto::common::Block;
 use prost::Message;
@@ -20,6 +21,8 @@ use crate::state::{ChannelEntry, NodeEntry, UserEntry, host};
 
 /// How long a command waits to hear of new members before it goes on with those that are known.
 const FOLLOWING: Duration = Duration::from_secs(2);
+/// After this long it also asks the organisation's next peer.
+const NEXT_PEER: Duration = Duration::from_millis(200);
 
 /// A channel's configuration in force.
 #[derive(Debug, Clone)]
@@ -62,12 +65,30 @@ pub async fn history(
 pub async fn follow(session: &Session) {
     let file = session.file();
     let Ok(user) = file.reader("") else { return };
-    let Ok(node) = file.peer_of(&user.organisation) else { return };
     let each = file.channels.iter().map(|channel| async move {
-        let reader = Reader { session, node, user, channel };
-        kept(session, channel, reader.after(&known(session, channel).ok()?).await.ok()?)
+        let known = &known(session, channel).ok()?;
+        let ask = |node| async move { Reader { session, node, user, channel }.after(known).await };
+        // The first peer's answer is preferred, but it may be cut off.
+        let mut peers = Vec::from_iter(file.peers_of(&user.organisation));
+        if file.nodes.is_empty() {
+            // A user who was away during a root rotation cannot verify their own peers yet.
+            peers.extend(file.peers_on(channel).filter(|it| it.organisation != user.organisation));
+        }
+        let mut asking =
+            InTurn::new((0..peers.len()).map(|at| (ask(peers[at]), tokio::time::sleep(NEXT_PEER))));
+        loop {
+            if let Ok(newer) = asking.next().await? {
+                return kept(session, channel, newer);
+            }
+        }
     });
     let _ = tokio::time::timeout(FOLLOWING, futures::future::join_all(each)).await;
+    if let Err(failure) = crate::roots::follow_channel(file) {
+        tracing::warn!(
+            code = failure.code(),
+            "the organisation's root certificates were not updated"
+        );
+    }
 }
 
 fn known(session: &Session, channel: &ChannelEntry) -> Outcome<Current> {

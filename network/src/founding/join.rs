@@ -41,16 +41,27 @@ pub async fn join(joining: &Joining<'_>) -> Outcome<()> {
     if !joining.is_joined().await? {
         joining.take().await?;
     }
+    start_on(dir, std::slice::from_ref(charter), output).await
+}
+
+/// Starts the host's nodes on channels that its directory has. A running node is restarted if it must join one.
+pub(crate) async fn start_on(
+    dir: &NetworkDir,
+    charters: &[Charter],
+    output: Output,
+) -> Outcome<()> {
     let session = Session::open(dir.root())?;
-    let channel = session.file().channel(Some(charter.channel()))?;
-    for node in configuring::nodes_of(&session, channel) {
-        let begins_with_first =
-            node.role == "peer" || configuring::consenters::names(&charter.first().block, node);
-        if begins_with_first
-            && name_first_block(node, &channel.genesis_file, true)?
-            && Process::of_file(&node.pid_file).is_some()
-        {
-            bringup::renew_process(session.file(), node, NODE_PATIENCE).await?;
+    for charter in charters {
+        let channel = session.file().channel(Some(charter.channel()))?;
+        for node in configuring::nodes_of(&session, channel) {
+            let begins_with_first =
+                node.role == "peer" || configuring::consenters::names(&charter.first().block, node);
+            if begins_with_first
+                && name_first_block(node, &channel.genesis_file, true)?
+                && Process::of_file(&node.pid_file).is_some()
+            {
+                bringup::renew_process(session.file(), node, NODE_PATIENCE).await?;
+            }
         }
     }
     bringup::start(session.file(), NODE_PATIENCE, output).map(drop)

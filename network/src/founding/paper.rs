@@ -16,11 +16,12 @@ use crate::state::replace_file;
 /// Some thousand configuration blocks.
 const BYTES_MAX: u64 = 256 << 20;
 /// Forms that are taken for each other, and what they are called.
-const KINDS: [(&str, &str); 5] = [
+const KINDS: [(&str, &str); 6] = [
     ("carecord.card", "an organisation's card"),
     ("carecord.charter", "a network file"),
     ("carecord.invitation", "a person's invitation"),
     ("carecord.config-update", "an update that waits for signatures"),
+    ("carecord.peer-export", "an export for a further peer"),
     ("carecord.definition", "a chaincode's definition"),
 ];
 

@@ -79,7 +79,11 @@ async fn go_on(session: &Session, channel: &ChannelEntry) -> Outcome<Vec<String>
 }
 
 /// Fails unless the orderers have a leader, the own one knows it, and the own peer has what they had a moment ago.
-async fn caught_up(session: &Session, channel: &ChannelEntry, admin: &UserEntry) -> Outcome<()> {
+pub(crate) async fn caught_up(
+    session: &Session,
+    channel: &ChannelEntry,
+    admin: &UserEntry,
+) -> Outcome<()> {
     let heights = members::heights(session, channel).await;
     let Some(ordered) =
         heights.iter().filter(|(node, _)| node.role == "orderer").map(|it| it.1).max()

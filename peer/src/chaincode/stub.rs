@@ -177,6 +177,10 @@ impl Stub for TxStub<'_, '_> {
         self.request(Request::GetState, |simulator, namespace| simulator.get(namespace, key))
     }
 
+    fn peek_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        self.request(Request::GetState, |simulator, namespace| simulator.peek(namespace, key))
+    }
+
     fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError> {
         self.request(Request::PutState, |simulator, namespace| simulator.set(namespace, key, value))
     }

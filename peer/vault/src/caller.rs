@@ -8,8 +8,8 @@ use carecord_channel::readers::Reader;
 use carecord_health::ids::KeyHash;
 use carecord_proto::carecord::vault::{
     CardsHeader, ChartHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader, GetHeader,
-    ProveHeader, PutHeader, PutWrapsHeader, RefusalsHeader, ReleaseShareHeader, ReleaseWrapHeader,
-    SignedRequest,
+    MergeHeader, ProveHeader, PutHeader, PutWrapsHeader, RefusalsHeader, ReleaseShareHeader,
+    ReleaseWrapHeader, ReplicasHeader, SignedRequest, VerifyHeader,
 };
 use carecord_proto::common::msp_role::MspRoleType;
 use prost::Message;
@@ -53,10 +53,12 @@ impl<H: Header> Verified<H> {
     }
 }
 
-/// Checks receiver, time, identity, signature and the channel's Readers policy. `own` is this vault's name.
+/// Checks receiver, time, identity, signature and the channel's Readers policy.
+///
+/// `own` is this vault's name, and `answers_to` tells which receivers it stands for.
 pub(crate) fn verify<H: Header>(
     ledger: &dyn Ledger,
-    own: &str,
+    (own, answers_to): (&str, &dyn Fn(&str) -> bool),
     signed: &SignedRequest,
     now: i64,
 ) -> Result<Verified<H>, Error> {
@@ -64,7 +66,7 @@ pub(crate) fn verify<H: Header>(
     if header.call() != H::CALL {
         return Err(Error::Malformed("the header is for another call"));
     }
-    if header.vault() != own {
+    if !answers_to(header.vault()) {
         return Err(Error::OtherVault { own: own.to_owned() });
     }
     if header.nonce().len() != NONCE_BYTES {
@@ -72,6 +74,10 @@ pub(crate) fn verify<H: Header>(
     }
     if now.abs_diff(header.timestamp()) > REQUEST_WINDOW_SECONDS.unsigned_abs() {
         return Err(Error::OutsideWindow);
+    }
+    if ledger.is_unopened(header.channel()) {
+        let source = std::io::Error::other("the channel's ledger cannot be opened");
+        return Err(Error::Disk { what: header.channel().to_owned(), source });
     }
     let bundle = ledger.bundle(header.channel()).ok_or(Error::Unauthenticated)?;
     let identity = bundle.msps().identity(header.identity()).map_err(refused)?;
@@ -145,6 +151,9 @@ header! {
     RefusalsHeader = "Refusals",
     ProveHeader = "Prove",
     ErasuresHeader = "Erasures",
+    MergeHeader = "Merge",
+    ReplicasHeader = "Replicas",
+    VerifyHeader = "Verify",
 }
 
 #[cfg(test)]
@@ -199,7 +208,7 @@ mod tests {
     }
 
     fn error<H: Header>(header: &impl Message, now: i64) -> Option<Error> {
-        verify::<H>(&NoChannel, OWN, &signed(header), now).err()
+        verify::<H>(&NoChannel, (OWN, &|name: &str| name == OWN), &signed(header), now).err()
     }
 
     #[test]

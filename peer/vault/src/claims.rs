@@ -67,7 +67,7 @@ impl Claim {
         format!("{}/{}/{}", self.size, self.at, self.msp_id)
     }
 
-    fn parse(key: &str, value: &[u8]) -> Option<Self> {
+    pub(crate) fn parse(key: &str, value: &[u8]) -> Option<Self> {
         let mut parts = key.strip_prefix(PREFIX)?.split('/');
         let mut part = || parts.next();
         let (cid, caller) = (ContentId::new(part()?)?, KeyHash::new(part()?)?);

@@ -51,7 +51,7 @@ impl Kept {
         format!("{PREFIX}{cid}/{channel}/{record}/{version}")
     }
 
-    fn parse(key: &str, value: &[u8]) -> Option<Self> {
+    pub(crate) fn parse(key: &str, value: &[u8]) -> Option<Self> {
         let mut parts = key.strip_prefix(PREFIX)?.split('/');
         let mut part = || parts.next();
         let (cid, channel) = (ContentId::new(part()?)?, part()?.to_owned());

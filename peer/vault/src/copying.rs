@@ -97,7 +97,7 @@ impl VaultService {
 }
 
 /// Whether the answer says that there is no good copy.
-fn lacks(status: &Status) -> bool {
+pub(crate) fn lacks(status: &Status) -> bool {
     matches!(status.code(), Code::NotFound | Code::DataLoss | Code::OutOfRange)
 }
 
@@ -141,7 +141,7 @@ impl Inner {
         })
     }
 
-    fn sign(&self, header: &impl Message) -> Result<SignedRequest, Error> {
+    pub(crate) fn sign(&self, header: &impl Message) -> Result<SignedRequest, Error> {
         let request = header.encode_to_vec();
         let signature = self.ledger.signer().sign(&request)?.into();
         Ok(SignedRequest { request: request.into(), signature })
@@ -155,18 +155,18 @@ impl Inner {
     }
 }
 
-fn moment() -> (i64, u32) {
+pub(crate) fn moment() -> (i64, u32) {
     let since = SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
     (i64::try_from(since.as_secs()).unwrap_or(i64::MAX), since.subsec_nanos())
 }
 
-fn nonce() -> Result<bytes::Bytes, Error> {
+pub(crate) fn nonce() -> Result<bytes::Bytes, Error> {
     let mut nonce = vec![0; NONCE_BYTES];
     getrandom::fill(&mut nonce).map_err(|_| Error::Malformed("no randomness"))?;
     Ok(nonce.into())
 }
 
-fn random() -> Result<u64, Error> {
+pub(crate) fn random() -> Result<u64, Error> {
     let mut bytes = [0; 8];
     getrandom::fill(&mut bytes).map_err(|_| Error::Malformed("no randomness"))?;
     Ok(u64::from_be_bytes(bytes))

@@ -27,7 +27,9 @@ mod proofs;
 mod quota;
 mod receipts;
 mod refusals;
+mod repair;
 mod replicate;
+mod replication;
 mod requests;
 mod service;
 mod stale;
@@ -38,6 +40,7 @@ mod tables;
 mod transfers;
 mod tree;
 mod uploads;
+mod verify;
 mod wraps;
 
 use std::sync::Arc;
@@ -83,11 +86,19 @@ pub trait Ledger: Send + Sync + 'static {
     fn time(&self, channel: &str) -> Option<i64>;
     /// Whom the peer signs as: receipts, and requests to other vaults.
     fn signer(&self) -> Arc<dyn Signer>;
-    /// The peers of a channel's other organisations.
+    /// The number of blocks that the peer has committed on a channel; 0 if unknown.
+    fn height(&self, _channel: &str) -> u64 {
+        0
+    }
+    /// Whether the peer has a ledger of this channel that it cannot open.
+    fn is_unopened(&self, _channel: &str) -> bool {
+        false
+    }
+    /// The other peers of a channel, those of this peer's organisation included.
     fn neighbours(&self, channel: &str) -> Vec<Neighbour>;
 }
 
-/// Another organisation's peer, in whose process another vault runs.
+/// Another peer, in whose process another vault runs.
 #[derive(Clone, Debug)]
 pub struct Neighbour {
     /// Its organisation.

@@ -78,6 +78,22 @@ pub const RETRY_PAUSE: std::time::Duration = std::time::Duration::from_millis(50
 pub const RETRIES: u32 = 7;
 /// Contents whose copies are looked after at a time.
 pub const COPYING_AT_A_TIME: usize = 4;
+/// Unreadable ciphertexts that wait for their repair. Further ones are repaired after their next read.
+pub const SUSPECTS_MAX: usize = 10_000;
+/// Bytes read after which one request of `vault verify` ends.
+pub const VERIFIED_BYTES_PER_ANSWER: u64 = 256 << 20;
+/// Faults found after which it ends.
+pub const VERIFIED_FAULTS_PER_ANSWER: usize = 16;
+/// How long a write of key shares waits for a responsive replica.
+pub const REPLICA_KEYS_WAIT: std::time::Duration = std::time::Duration::from_secs(1);
+/// How long an upload waits for a responsive replica.
+pub const REPLICA_CONTENTS_WAIT: std::time::Duration = std::time::Duration::from_secs(10);
+/// How often an idle vault contacts its replicas.
+pub const REPLICA_HEARTBEAT: std::time::Duration = std::time::Duration::from_secs(2);
+/// How often a vault offers all its rows to each replica, if neither has restarted.
+pub const REPLICA_RESCAN: std::time::Duration = std::time::Duration::from_secs(24 * 3600);
+/// Recent writes that a vault remembers for its replicas. A replica that misses more gets a full scan.
+pub const JOURNAL_KEYS: usize = 100_000;
 /// How far a request's time may lie from the vault's clock, in seconds.
 pub const REQUEST_WINDOW_SECONDS: i64 = 15 * 60;
 /// How long a used access transaction is remembered; more than evidence can live, in seconds.

@@ -162,6 +162,21 @@ impl Inner {
         }
     }
 
+    /// Adds a replica's note to `batch`, so that this vault also removes the wraps if their version is never committed.
+    pub(crate) fn merge_note(
+        &self,
+        key: &str,
+        value: &[u8],
+        batch: &mut WriteBatch,
+    ) -> Result<(), Error> {
+        let note = Note::parse(key, value).ok_or(Error::Malformed("a note on pending wraps"))?;
+        if !self.store.has(key)? && !self.is_committed(&note) {
+            batch.put(key, value);
+            batch.put(note.index_key(), []);
+        }
+        Ok(())
+    }
+
     fn is_committed(&self, note: &Note) -> bool {
         access::is_committed_key(&self.state(&note.channel), &note.record, &note.data_key)
     }

@@ -44,8 +44,9 @@ impl Inner {
                 (ordered.into_iter().map(str::to_owned).collect(), COPIES, true)
             }
         };
-        let first_of = |org: &String| neighbours.iter().find(|one| one.msp_id == *org).cloned();
-        let others = ordered.iter().filter(|org| **org != own).filter_map(first_of).collect();
+        let vaults_of = |org: String| neighbours.iter().filter(move |one| one.msp_id == org);
+        let others =
+            ordered.into_iter().filter(|org| *org != own).flat_map(vaults_of).cloned().collect();
         Some(Places { others, wanted, is_here, is_home: home.as_str() == own })
     }
 }

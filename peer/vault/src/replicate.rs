@@ -169,9 +169,14 @@ impl VaultService {
         }
         let Places { others, wanted, is_here, is_home } = places;
         let (mut copies, mut unanswered) = (usize::from(is_here), false);
+        let mut counted = None;
         for neighbour in &others {
             if copies >= wanted {
                 break;
+            }
+            // An organisation counts once, whichever of its vaults answers.
+            if counted == Some(&neighbour.msp_id) {
+                continue;
             }
             let copy = self.copy_at(neighbour, kept).await.unwrap_or_else(|error| {
                 tracing::warn!(cid = %kept.cid, at = neighbour.address, %error, "no copy");
@@ -186,6 +191,7 @@ impl VaultService {
                 }
             }
             copies += 1;
+            counted = Some(&neighbour.msp_id);
         }
         round.short = u64::from(copies < wanted);
         round.unanswered = u64::from(copies < wanted && unanswered);

@@ -156,13 +156,23 @@ impl Inner {
         &self,
         signed: &SignedRequest,
     ) -> Result<Verified<H>, Error> {
-        caller::verify(self.ledger.as_ref(), &self.name, signed, now())
+        caller::verify(
+            self.ledger.as_ref(),
+            (&self.name, &|name: &str| self.answers_to(name)),
+            signed,
+            now(),
+        )
     }
 
     pub(crate) fn may_store<H>(&self, channel: &str, caller: &Verified<H>) -> Result<(), Error> {
         let is_active = access::may_store(&self.state(channel), &caller.key);
         let reader = if is_active { caller.reader } else { Reader::Unverified };
         reader.check(ReadPath::Vault).map(drop).map_err(|_| Error::Denied)
+    }
+
+    pub(crate) fn require_own_operator<H>(&self, caller: &Verified<H>) -> Result<(), Error> {
+        let is_own = caller.msp_id == self.ledger.signer().msp_id();
+        (is_own && !caller.reader.is_person()).then_some(()).ok_or(Error::Denied)
     }
 
     pub(crate) fn state(&self, channel: &str) -> impl Fn(&str) -> Option<Vec<u8>> {

@@ -14,6 +14,8 @@
 //! | `p/` content, caller, channel, record, version | size, time, organisation | [`crate::claims`] |
 //! | `s/` channel, record, data key | who stored its wraps before it was committed, and when | [`crate::pending`] |
 //! | `r/` caller, channel, record, data key | nothing: the index for the caller's quota | [`crate::pending`] |
+//! | `m/` vault name | nothing: it is or was a replica of this vault | [`crate::replication`] |
+//! | `x/` channel, record, recipient or `*`, data key or `*` | version of a deletion, kept for replicas | [`crate::replication`] |
 //!
 //! Every part has a fixed alphabet without `/`, so no key can reach into another's range. Rows are small; every write is
 //! synced before it is confirmed.
@@ -27,6 +29,7 @@ use rocksdb::{DB, DBRecoveryMode, Options, PrefixRange, ReadOptions, WriteBatch,
 use crate::Error;
 use crate::claims::Usage;
 use crate::once::Remembered;
+use crate::replication::Journal;
 
 /// Memory for writes not yet flushed; wraps are small and rare.
 const MEMTABLE_BYTES: usize = 1 << 20;
@@ -42,6 +45,7 @@ pub struct Store {
     pub(crate) usage: Mutex<Usage>,
     /// One at a time: rewriting tables is the dearest thing that a request can cause.
     pub(crate) compactions: Mutex<()>,
+    pub(crate) journal: Journal,
 }
 
 // === impl Store ===
@@ -64,7 +68,9 @@ impl Store {
             writes: Mutex::default(),
             usage: Mutex::default(),
             compactions: Mutex::default(),
+            journal: Journal::new()?,
         };
+        store.resume_journal()?;
         *store.writes.lock() = Remembered::read(&store, now)?;
         *store.usage.lock() = Usage::read(&store)?;
         store.forget(now)?;
@@ -115,7 +121,10 @@ impl Store {
     pub(crate) fn write(&self, batch: WriteBatch) -> Result<(), Error> {
         let mut options = WriteOptions::default();
         options.set_sync(true);
-        Ok(self.db.write_opt(batch, &options)?)
+        let written = self.journal.keys_of(&batch);
+        self.db.write_opt(batch, &options)?;
+        self.journal.append(written);
+        Ok(())
     }
 }
 

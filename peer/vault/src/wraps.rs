@@ -18,7 +18,7 @@ use crate::store::seconds;
 use crate::{Error, Store};
 
 /// Stands for every recipient, or every data key.
-const ALL: &str = "*";
+pub(crate) const ALL: &str = "*";
 
 /// A wrap with its checked names.
 pub(crate) type Named = (Id, Kid, Wrap);
@@ -52,16 +52,17 @@ pub(crate) struct Which<'a> {
 
 impl Which<'_> {
     fn tombstone(self, channel: &str, record: &Id) -> String {
-        tombstone(
-            channel,
-            record,
-            self.recipient.map_or(ALL, Kid::as_str),
-            self.data_key.map_or(ALL, Id::as_str),
-        )
+        format!("t/{channel}/{record}/{}", self.pattern())
+    }
+
+    /// The recipient and the data key, as the last two parts of a row's key.
+    pub(crate) fn pattern(self) -> String {
+        let recipient = self.recipient.map_or(ALL, Kid::as_str);
+        format!("{recipient}/{}", self.data_key.map_or(ALL, Id::as_str))
     }
 
     /// Whether it means the wrap under `rest`: data key and recipient.
-    fn means(self, rest: &str) -> bool {
+    pub(crate) fn means(self, rest: &str) -> bool {
         let Some((data_key, recipient)) = rest.split_once('/') else { return false };
         self.data_key.is_none_or(|id| id.as_str() == data_key)
             && self.recipient.is_none_or(|kid| kid.as_str() == recipient)
@@ -112,7 +113,8 @@ impl Store {
                 *added.entry(data_key).or_default() += 1;
             }
             if !is_there || may_replace(record, data_key, recipient)? {
-                batch.put(key, [wrap.encode_to_vec(), mark.encode_to_vec()].concat());
+                let version = self.next_version((channel, record), data_key, recipient)?;
+                batch.put(key, [wrap.encode_to_vec(), mark.encode_to_vec(), version].concat());
             }
         }
         Ok(added)
@@ -161,9 +163,10 @@ impl Store {
         (data_key, recipient): (&Id, &Kid),
         at: Moment,
     ) -> Result<bool, Error> {
-        for recipient in [recipient.as_str(), ALL] {
-            for data_key in [data_key.as_str(), ALL] {
-                let row = self.db.get_pinned(tombstone(channel, record, recipient, data_key))?;
+        for recipient in [Some(recipient), None] {
+            for data_key in [Some(data_key), None] {
+                let row =
+                    self.db.get_pinned(Which { recipient, data_key }.tombstone(channel, record))?;
                 let deleted = row.and_then(|row| Moment::from_bytes(&row));
                 if deleted.is_some_and(|deleted| at <= deleted) {
                     return Ok(true);
@@ -227,6 +230,14 @@ impl Store {
         for record in records {
             let tombstone = which.tombstone(channel, record);
             let earlier = self.db.get(&tombstone)?.and_then(|row| Moment::from_bytes(&row));
+            if self.journal.is_enabled() {
+                // A replica has served this very request. Repeating it would delete what was stored since.
+                if earlier == Some(once.at) {
+                    deleted.push(0);
+                    continue;
+                }
+                self.add_tombstone((channel, record), which, &mut batch)?;
+            }
             let latest = earlier.map_or(once.at, |earlier| earlier.max(once.at));
             batch.put(tombstone, latest.to_bytes());
             deleted.push(self.delete_rows((channel, record), which, &mut batch)?);
@@ -291,12 +302,8 @@ pub(crate) fn range(channel: &str, record: &Id) -> String {
     format!("w/{channel}/{record}/")
 }
 
-fn wrap_key(channel: &str, record: &Id, data_key: &Id, recipient: &Kid) -> String {
+pub(crate) fn wrap_key(channel: &str, record: &Id, data_key: &Id, recipient: &Kid) -> String {
     format!("{}{data_key}/{recipient}", range(channel, record))
-}
-
-fn tombstone(channel: &str, record: &Id, recipient: &str, data_key: &str) -> String {
-    format!("t/{channel}/{record}/{recipient}/{data_key}")
 }
 
 #[cfg(test)]

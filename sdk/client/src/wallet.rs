@@ -206,7 +206,13 @@ impl Session {
     pub fn person_through(&self, user: &UserEntry, home: &Network) -> Outcome<Person> {
         let wallet = self.wallet(user)?;
         let peers = self.peers(user, home.name())?;
-        let person = Person::new(wallet.id, home, wallet.encryption, peers);
+        let mut person = Person::new(wallet.id, home, wallet.encryption, peers);
+        for member in &self.file().channel(Some(home.name()))?.organisations {
+            if self.file().has_several_peers(member) {
+                let msp_id = &self.file().peer_of(member)?.msp_id;
+                person = person.with_peers_of(msp_id, &self.gateway_of(member, user)?);
+            }
+        }
         Ok(match wallet.former {
             Some(former) => person.with_former(former),
             None => person,

@@ -35,11 +35,13 @@ export class Gateway {
     this.transport = transport;
     this.identity = identity;
     this.patienceMs = patienceMs;
+    /** The organisation whose peers are the gateway. */
+    this.org = identity.mspId;
     this.creator = encode({ 1: identity.mspId, 2: identity.certificate });
   }
 
   /** Runs a call on one peer; nothing is ordered. @param {Call} call */
-  evaluate = (call) => patiently(this.patienceMs, () => this.evaluateAt(this.identity.mspId, call));
+  evaluate = (call) => patiently(this.patienceMs, () => this.evaluateAt(this.org, call));
 
   /** One try, at this organisation's peer. @param {string} org @param {Call} call */
   async evaluateAt(org, call) {
@@ -48,7 +50,11 @@ export class Gateway {
   }
 
   /** The same gateway for one operation. @param {Tally} tally */
-  within = (tally) => new Gateway(this.transport, this.identity, this.patienceMs, tally);
+  within = (tally) => this.at(this.org, tally);
+
+  /** The same identity at the gateway of another member. @param {string} org @param {Tally} [tally] @returns {Gateway} */
+  at = (org, tally = this.tally) =>
+    Object.assign(new Gateway(this.transport, this.identity, this.patienceMs, tally), { org });
 
   /**
    * Ends when the call is valid on the ledger. It counts once, however often it is tried.
@@ -58,7 +64,7 @@ export class Gateway {
   submit = (call, endorsed) => patiently(this.patienceMs, () => this.#submit(call, endorsed));
 
   /** Waits until a peer has a transaction, and fails unless it is valid. @param {string} txId @param {string} [org] */
-  async status(txId, org = this.identity.mspId) {
+  async status(txId, org = this.org) {
     const request = await this.signed(encode({ 1: txId, 2: this.transport.channel, 3: this.creator }));
     const { answer, headers } = await this.#ask(org, "CommitStatus", request);
     if (answer.number(1) === VALID) return;
@@ -72,7 +78,7 @@ export class Gateway {
 
   /** @param {Call} call @param {(result: Bytes) => Promise<void>} [endorsed] @returns {Promise<Committed>} */
   async #submit(call, endorsed) {
-    const [proposal, home] = [await this.#propose(call), this.identity.mspId];
+    const [proposal, home] = [await this.#propose(call), this.org];
     const prepared = (await this.#ask(home, "Endorse", await this.#request(proposal, call.endorsers))).answer
       .at(1)
       .bytes(1);
@@ -106,7 +112,7 @@ export class Gateway {
     try {
       await patiently(this.patienceMs, () => {
         tries++;
-        return this.#ask(this.identity.mspId, "Submit", request);
+        return this.#ask(this.org, "Submit", request);
       });
       isTaken = true;
       return await patiently(this.patienceMs, () =>

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { invalid, unreachable } from "../src/error.js";
+import { inTurn } from "../src/node/failover.js";
 import { direct } from "../src/node/grpc.js";
 
 test("a call to an organisation that has no peer on the channel fails with a code and without effect", async () => {
@@ -14,4 +16,19 @@ test("a call to an organisation that has no peer on the channel fails with a cod
   await assert.rejects(transport.call("RemovedMSP", "/gateway.Gateway/Evaluate", [message]), expected);
   await assert.rejects(transport.call("RemovedMSP", "/carecord.vault.v1.Vault/Get", [message]), expected);
   await assert.rejects(transport.stream("RemovedMSP", "/protos.Deliver/Deliver", message, signal).next(), expected);
+});
+
+test("a call moves on from a peer that is down or unresponsive, but not from one that refuses it", async () => {
+  const peers = {
+    up: async () => "answer",
+    down: () => Promise.reject(unreachable("down")),
+    silent: () => new Promise(() => {}),
+    refusing: () => Promise.reject(invalid("refused")),
+  };
+  const [call, passed] = [(name) => peers[name](), []];
+  const ask = (...names) => inTurn(names, call, call, (name) => passed.push(name));
+  assert.equal(await ask("down", "silent", "up"), "answer");
+  await assert.rejects(ask("refusing", "up"), { message: "refused" });
+  assert.deepEqual(passed, ["down", "silent"]);
+  await assert.rejects(ask("down", "down"), { code: "CR-GW-001" });
 });

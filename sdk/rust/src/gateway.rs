@@ -77,6 +77,20 @@ impl Gateway {
         &self.signer
     }
 
+    /// Makes any gRPC call at whichever of the gateway's peers answers. It may reach several of them.
+    ///
+    /// Returns `None` if they all stay unresponsive.
+    pub async fn at_any_peer<T, F: Future<Output = Result<T, Status>>>(
+        &self,
+        call: impl Fn(Channel) -> F,
+    ) -> Option<Result<T, Status>> {
+        self.lines.unless_silent(self.lines.ask(call)).await
+    }
+
+    pub(crate) fn over(&self, lines: Lines) -> Self {
+        Self { lines: Arc::new(lines), ..self.clone() }
+    }
+
     /// One call within a deadline that the server sees too.
     pub(crate) async fn call<M: Message + Clone, T, F: Future<Output = Result<T, Status>>>(
         &self,

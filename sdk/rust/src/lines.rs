@@ -36,9 +36,38 @@ impl Lines {
         self.current.load(Ordering::Relaxed)
     }
 
-    /// Of the peer that is asked first.
-    pub(crate) fn presence(&self) -> &Presence {
-        &self.all[self.current()].1
+    /// All lines of several sets, if there are any.
+    pub(crate) fn joined<'a>(sets: impl Iterator<Item = &'a Self>) -> Option<Self> {
+        let all = Vec::from_iter(sets.flat_map(|set| set.all.iter().cloned()));
+        (!all.is_empty()).then(|| Self { all, current: AtomicUsize::new(0) })
+    }
+
+    /// Each line's connection, and whether its peer responds.
+    pub(crate) fn all(&self) -> &[(Channel, Arc<Presence>)] {
+        &self.all
+    }
+
+    /// Whether every peer is unresponsive.
+    pub(crate) fn is_silent(&self) -> bool {
+        self.all.iter().all(|(_, presence)| presence.is_silent())
+    }
+
+    /// Ends once every peer was found unresponsive.
+    pub(crate) async fn silence(&self) {
+        for (_, presence) in &self.all {
+            presence.silence().await;
+        }
+    }
+
+    /// What `call` answers, unless every peer stays unresponsive; see [`Presence::unless_silent`].
+    pub(crate) async fn unless_silent<T>(&self, call: impl Future<Output = T>) -> Option<T> {
+        let mut call = Box::pin(call);
+        for (_, presence) in &self.all {
+            if let Some(answer) = presence.unless_silent(&mut call).await {
+                return Some(answer);
+            }
+        }
+        None
     }
 
     /// The first thing that a peer says to `call`, which may reach several.
@@ -57,7 +86,9 @@ impl Lines {
         call: impl Fn(Channel) -> F,
     ) -> Result<T, Status> {
         let first = self.current();
-        let mut asking = InTurn::new((first..self.all.len()).chain(0..first).map(|at| {
+        let mut order = Vec::from_iter((first..self.all.len()).chain(0..first));
+        order.sort_by_cached_key(|at| self.all[*at].1.is_silent());
+        let mut asking = InTurn::new(order.into_iter().map(|at| {
             let (channel, presence) = &self.all[at];
             let answer = call(channel.clone());
             (async move { (at, answer.await) }, presence.silence())
@@ -65,10 +96,10 @@ impl Lines {
         let mut failure = None;
         while let Some((at, answer)) = asking.next().await {
             match answer {
-                Err(status) if is_cut_off(&status) => drop(failure.get_or_insert(status)),
+                Err(status) if is_out_of_service(&status) => drop(failure.get_or_insert(status)),
                 Err(status) if at != first && is_elsewhere(&status) => failure = Some(status),
                 answer => {
-                    if at != first && answer.is_ok() {
+                    if at != first {
                         self.current.store(at, Ordering::Relaxed);
                     }
                     return answer;
@@ -77,6 +108,14 @@ impl Lines {
         }
         Err(failure.expect("somebody was asked"))
     }
+}
+
+/// Whether the peer is unreachable, or says that its own data keeps it from serving the call.
+pub(crate) fn is_out_of_service(status: &Status) -> bool {
+    const REASONS: [&str; 3] =
+        ["CR-LED-002", "CR-VLT-020", "this peer is catching up after a restore"];
+    let has_reason = REASONS.iter().any(|it| status.message().starts_with(it));
+    is_cut_off(status) || (status.code() == Code::Unavailable && has_reason)
 }
 
 /// Whether it is what a peer says that is not on the channel.

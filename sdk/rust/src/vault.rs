@@ -3,15 +3,16 @@
 mod cards;
 mod chart;
 mod custody;
+mod failover;
 mod keys;
 mod large;
 mod proof;
+mod verify;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use carecord_comm::vault::vault_client::VaultClient;
 use carecord_msp::Signer;
 use carecord_proto::carecord::vault::{
     DeleteWrapsHeader, DeleteWrapsResponse, GetHeader, GetResponse, PutHeader, PutRequest,
@@ -23,10 +24,13 @@ use tonic::Code;
 use tonic::transport::Channel;
 
 use crate::effect::Write;
+use crate::lines::Lines;
 use crate::{Effect, Error, operation};
+use failover::Download;
 
 pub use chart::RECORDS_PER_REQUEST;
 pub(crate) use chart::{CONTENT_BYTES_PER_ANSWER, CONTENTS_PER_REQUEST};
+pub(crate) use failover::{FAILOVERS_MAX, no_steady_replica};
 pub(crate) use keys::PENDING_WRAPS_MAX;
 pub use large::Sent;
 pub use proof::Shown;
@@ -68,7 +72,8 @@ pub struct PeerAt {
 /// A vault as one person uses it; cheap to clone.
 #[derive(Clone)]
 pub struct Vault {
-    client: VaultClient<Channel>,
+    /// To its replicas.
+    lines: Arc<Lines>,
     /// The name of the vault that requests are signed for.
     name: String,
     channel_id: String,
@@ -96,9 +101,9 @@ struct Fresh {
 impl Vault {
     /// The vault of organisation `msp_id` at this peer, for records of the ledger channel `channel_id`.
     pub fn new(peer: &PeerAt, msp_id: &str, channel_id: &str, signer: Arc<dyn Signer>) -> Self {
-        let client = VaultClient::new(peer.channel.clone());
+        let lines = Arc::new(Lines::to(peer.channel.clone()));
         let name = vault_name(msp_id, &peer.address);
-        Self { client, name, channel_id: channel_id.to_owned(), signer }
+        Self { lines, name, channel_id: channel_id.to_owned(), signer }
     }
 
     /// Stores a ciphertext that a version of a record will name, and answers its content id.
@@ -112,7 +117,9 @@ impl Vault {
             let header = self.put_header(&cid, sealed.len() as u64, named_by)?;
             let parts = std::iter::once(header).chain(chunks.iter().cloned());
             let parts: Vec<_> = parts.map(|part| PutRequest { part: Some(part) }).collect();
-            Ok(self.client.clone().put(tokio_stream::iter(parts)).await)
+            Ok(self
+                .ask(parts, |mut at, it| async move { at.put(tokio_stream::iter(it)).await })
+                .await)
         };
         patiently(put).await?;
         Ok(cid)
@@ -143,9 +150,9 @@ impl Vault {
 
     /// Fetches a ciphertext and checks that it has its content id.
     pub async fn get(&self, cid: &str) -> Result<Vec<u8>, Error> {
-        let mut stream = self.part(cid, 0, 0).await?;
+        let mut stream = Download::begin(self, cid, 0, 0).await?;
         let mut sealed = Vec::new();
-        while let Some(part) = stream.message().await.map_err(failed)? {
+        while let Some(part) = stream.next().await? {
             sealed.extend_from_slice(&part.chunk);
         }
         if content::id(&sealed) != cid {
@@ -175,7 +182,7 @@ impl Vault {
                 vault: self.name.clone(),
                 call: "Get".to_owned(),
             };
-            Ok(self.client.clone().get(self.sign(&header)?).await)
+            Ok(self.ask(self.sign(&header)?, |mut at, it| async move { at.get(it).await }).await)
         };
         Ok(patiently(get).await?.into_inner())
     }
@@ -217,7 +224,8 @@ impl Vault {
             referral_id: referral.to_owned(),
         };
         let signed = self.sign(&header)?;
-        written(async { self.client.clone().put_wraps(signed).await.map_err(failed) }).await?;
+        let sent = self.ask(signed, |mut at, it| async move { at.put_wraps(it).await });
+        written(async { sent.await.map_err(failed) }).await?;
         Ok(())
     }
 
@@ -242,7 +250,8 @@ impl Vault {
             call: "ReleaseWrap".to_owned(),
         };
         let signed = self.sign(&header)?;
-        let answer = self.client.clone().release_wrap(signed).await.map_err(failed)?;
+        let sent = self.ask(signed, |mut at, it| async move { at.release_wrap(it).await });
+        let answer = sent.await.map_err(failed)?;
         answer.into_inner().wrap.ok_or(Error::Answer("release without wrap"))
     }
 
@@ -293,7 +302,8 @@ impl Vault {
             call: "DeleteWraps".to_owned(),
         };
         let signed = self.sign(&header)?;
-        let delete = async { self.client.clone().delete_wraps(signed).await.map_err(failed) };
+        let sent = self.ask(signed, |mut at, it| async move { at.delete_wraps(it).await });
+        let delete = async { sent.await.map_err(failed) };
         Ok(written(delete).await?.into_inner())
     }
 

@@ -85,6 +85,7 @@ fn group(play: &mut Play<'_>) -> Result<(), String> {
 pub(super) fn take_back(play: &mut Play<'_>) -> Result<(), String> {
     play.by("patient").call("consent:Keep", |c| args![c.id("grant")])?;
     play.by("patient").call("consent:Revoke", |c| args![c.id("grant")])?;
+    play.by("patient").call("consent:RevokeWithoutHome", |c| args![c.id("request")])?;
     play.by("patient")
         .own()
         // The main channel cannot know a circle's grants, so it takes any id that is not one of its own grants.

@@ -30,5 +30,12 @@ pub(super) fn holds(state: &dyn Committed, id: &Id, now: i64) -> bool {
     let grant = read::<GrantRef>(state, &consent::keys::grant_ref(id)).and_then(|place| {
         read::<Grant>(state, &consent::keys::grant(&place.patient, &place.grantee, id))
     });
-    grant.is_ok_and(|grant| grant.revoked.is_none() && now < grant.until)
+    grant.is_ok_and(|grant| !has_ended(state, &grant, now))
+}
+
+/// Whether a stored grant is revoked or over.
+pub(super) fn has_ended(state: &dyn Committed, grant: &Grant, now: i64) -> bool {
+    grant.revoked.is_some()
+        || now >= grant.until
+        || state.value(&consent::keys::revoked_without_home(&grant.id)).is_some()
 }

@@ -7,7 +7,7 @@ use carecord_chaincode::key::{composite_bounds, split};
 
 use super::{forbids_emergencies, held_keys};
 use crate::{
-    access::facts::is_erased,
+    access::facts::{has_ended, is_erased},
     committed::{Ranged, read},
     consent::{
         self, Grant, Referral, ReferralStatus,
@@ -93,7 +93,7 @@ fn permits_ended(
     for (_, value) in state.range(&start, &end)? {
         let grant: Grant = serde_json::from_slice(&value).ok()?;
         if grant.effect == Effect::Permit && in_scope(&grant.scope, record) {
-            ended.push(grant.revoked.is_some() || now >= grant.until);
+            ended.push(has_ended(state, &grant, now));
         }
     }
     Some(ended)

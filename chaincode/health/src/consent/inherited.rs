@@ -43,10 +43,13 @@ pub(crate) fn revoke_in_circles(
     policy::protect(context, &patient.msp, &[key])
 }
 
-/// A stored grant as it counts now: in a circle, revoked if the main channel says so.
+/// A stored grant as it counts now, with a revocation on the main channel or without the home organisation.
 pub(crate) fn current(context: &mut Context<'_>, mut grant: Grant) -> Result<Grant, ContractError> {
-    if circle::parent(context.channel_id()).is_some() && grant.effect == Effect::Permit {
-        grant.revoked = revoked(context, &grant)?;
+    if grant.effect == Effect::Permit && grant.revoked.is_none() {
+        grant.revoked = match circle::parent(context.channel_id()).is_some() {
+            true => revoked(context, &grant)?,
+            false => context.peek(&keys::revoked_without_home(&grant.id))?,
+        };
     }
     Ok(grant)
 }

@@ -22,6 +22,8 @@
 //! | `accessendseen` patient, subject | in a circle: the main channel's `accessend` that was carried out here |
 //! | `revokedincircles` patient, id | on the main channel: when a circle's grant, or a guardianship, was ended |
 //! | `epoch` patient | number of withdrawals; every decision reads it |
+//! | `revokedwithouthome` id | when a permit was revoked without the patient's organisation |
+//! | `extraepoch` patient, number from 0 | one for each such revocation; their count is added to the epoch |
 
 use crate::{
     ids::Id,
@@ -111,4 +113,12 @@ pub(crate) fn access_end_seen(patient: &Id, subject: &Id) -> String {
 
 pub(crate) fn revoked_in_circles(patient: &Id, id: &Id) -> String {
     build(REVOKED_IN_CIRCLES, &[patient.as_str(), id.as_str()])
+}
+
+pub(crate) fn revoked_without_home(id: &Id) -> String {
+    build("revokedwithouthome", &[id.as_str()])
+}
+
+pub(crate) fn extra_epoch(patient: &Id, number: u64) -> String {
+    build("extraepoch", &[patient.as_str(), &padded(number)])
 }

@@ -79,10 +79,22 @@ pub(crate) fn grantees_of(reader: &Reader) -> Vec<Grantee> {
 pub(crate) fn epoch(context: &mut Context<'_>, patient: &Id) -> Result<u64, ContractError> {
     let key = keys::epoch(patient);
     let here: u64 = context.get(&key)?.unwrap_or(0);
+    let here = here.saturating_add(extra_epochs(context, patient)?);
     if context.caller()?.role() == Some(Role::Patient.as_str()) {
         return Ok(here);
     }
     Ok(here.saturating_add(status::parent_value(context, &key)?.unwrap_or(0)))
+}
+
+/// How often the patient revoked a permit without their home organisation.
+///
+/// These keys stay out of the read set, so that older peers endorse alike during a rolling upgrade.
+pub(super) fn extra_epochs(context: &mut Context<'_>, patient: &Id) -> Result<u64, ContractError> {
+    let mut count = 0;
+    while context.peek::<i64>(&keys::extra_epoch(patient, count))?.is_some() {
+        count += 1;
+    }
+    Ok(count)
 }
 
 /// Counts a withdrawal; answers the new epoch.

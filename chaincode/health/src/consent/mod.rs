@@ -22,6 +22,7 @@ pub(crate) mod resuming;
 pub(crate) mod running_emergencies;
 pub(crate) mod scan;
 pub mod within;
+mod without_home;
 pub(crate) mod writing;
 
 use carecord_chaincode::{Contract, Function, codes};
@@ -108,7 +109,8 @@ pub(crate) fn contract() -> Contract {
                 .roles(WRITERS)
                 .errors(&[PERSON]),
             );
-    lists(emergencies(groups_of(requests(referrals(ending::declare(contract))))))
+    let contract = without_home::declare(ending::declare(contract));
+    lists(emergencies(groups_of(requests(referrals(contract)))))
 }
 
 fn emergencies(contract: Contract) -> Contract {

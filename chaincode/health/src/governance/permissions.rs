@@ -65,6 +65,7 @@ pub(super) fn permissions(
         {
             let grant: Option<Grant> =
                 context.get(&consent::keys::grant(&patient.id, grantee, &id))?;
+            let grant = grant.map(|it| consent::inherited::current(context, it)).transpose()?;
             let now = context.now();
             let holds = |grant: &Grant| grant.revoked.is_none() && now < grant.until;
             if let Some(grant) = grant.filter(holds) {

@@ -33,6 +33,7 @@ const FUNCTIONS: &[(Power, &str, bool)] = &[
     (Power::Consent, "consent:Amend", true),
     (Power::Consent, "consent:Revoke", true),
     (Power::Consent, "consent:RevokeInCircles", true),
+    (Power::Consent, "consent:RevokeWithoutHome", true),
     (Power::Consent, "consent:EndAccess", true),
     (Power::Consent, "consent:Approve", true),
     (Power::Consent, "consent:Reject", true),

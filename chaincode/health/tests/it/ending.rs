@@ -336,3 +336,38 @@ fn a_shut_out_author_still_withdraws_but_sends_no_request_until_a_new_permit() {
     grant_to(&mut town, &patient, &author.id, "TREAT");
     let _: Value = town.ok(&author.identity, &call);
 }
+
+#[test]
+fn a_revocation_without_the_home_changes_no_protected_key_and_ends_all_referrals() {
+    let mut town = Town::new();
+    people!(town: patient, doctor, other_doctor, author);
+    let record = add_record(&mut town, &patient, &patient.id);
+    let permit = terms(&town, &json!({"subject": doctor.id}), "TREAT", &forwardable());
+    let permit = give(&mut town, &patient, &permit);
+    refer(&mut town, &doctor, &permit, &other_doctor);
+    let offered = offer(&mut town, &doctor, &permit, &author);
+    let accepting = ["consent:AcceptReferral", offered.as_str()];
+    let accepting = town.ledger.simulate("health", &author.identity, &accepting);
+    let before = town.ledger.state().clone();
+    for _ in 0..2 {
+        let _: Value = town.ok(&patient.identity, &["consent:RevokeWithoutHome", &permit]);
+    }
+    for (key, old) in before.iter().filter(|(_, old)| old.policy.is_some()) {
+        assert_eq!(town.ledger.state()[key].version, old.version, "{key:?}");
+    }
+    town.ledger.commit(accepting);
+    for reader in [&doctor, &other_doctor, &author] {
+        assert!(!opens(&mut town, reader, &record, "TREAT"));
+    }
+    grant_to(&mut town, &patient, &doctor.id, "TREAT");
+    assert!(opens(&mut town, &doctor, &record, "TREAT"));
+}
+
+#[test]
+fn a_denial_is_not_lifted_without_the_home() {
+    let mut town = Town::new();
+    people!(town: patient, doctor);
+    let denial = end(&mut town, &patient, &doctor).denial.id;
+    let call = ["consent:RevokeWithoutHome", denial.as_str()];
+    town.refused(&patient.identity, &call, carecord_health::error::STATE.id);
+}

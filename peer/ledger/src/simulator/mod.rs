@@ -149,6 +149,11 @@ impl<'a> Simulator<'a> {
         Ok(self.read(namespace, key)?.map(|stored| stored.value))
     }
 
+    /// The committed value of a key, not recorded as a read.
+    pub fn peek(&self, namespace: &str, key: &str) -> Result<Option<Bytes>, SimulationError> {
+        Ok(self.state().public(namespace, key.as_bytes())?.map(|stored| stored.value))
+    }
+
     /// The committed values of several keys, each recorded as a read.
     pub fn get_multiple(
         &mut self,

@@ -11,5 +11,7 @@ mod emergency;
 mod erasures;
 mod pending;
 mod places;
+mod repair;
+mod replicas;
 mod shares;
 mod world;

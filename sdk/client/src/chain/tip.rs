@@ -17,6 +17,8 @@ use crate::state::NodeEntry;
 const SETTLE: Duration = Duration::from_secs(30);
 /// For another host's peer, which may have a whole chain to catch up with.
 const SETTLE_AWAY: Duration = Duration::from_secs(2);
+/// For an answer from a peer whose organisation has another one.
+const ANSWER_REDUNDANT: Duration = Duration::from_millis(300);
 const SETTLE_POLL: Duration = Duration::from_millis(10);
 
 /// The end of a chain as one node sees it.
@@ -35,12 +37,24 @@ pub async fn height(session: &Session, node: &NodeEntry, channel: &str) -> Outco
     Ok(tip(session, node, channel).await?.height)
 }
 
-/// The same; none if the node is away or silent, or if it is somebody else's and fails in any way.
+/// The height of a peer that another one can stand in for, if it answers promptly.
+pub(crate) async fn prompt_height(
+    session: &Session,
+    node: &NodeEntry,
+    channel: &str,
+) -> Option<u64> {
+    tokio::time::timeout(ANSWER_REDUNDANT, height(session, node, channel)).await.ok()?.ok()
+}
+
+/// The height; none if the node is away or silent, or if it is somebody else's and fails in any way.
 async fn height_if_there(
     session: &Session,
     node: &NodeEntry,
     channel: &str,
 ) -> Outcome<Option<u64>> {
+    if !node.is_here() && session.file().has_several_peers(&node.organisation) {
+        return Ok(prompt_height(session, node, channel).await);
+    }
     let presence =
         Presence::new(session.connect(node, session.file().reader(&node.organisation)?)?);
     match presence.unless_silent(height(session, node, channel)).await {

@@ -22,6 +22,9 @@ use crate::output::{Output, table};
 use crate::session::Session;
 use crate::wallet::Wallet;
 
+const HOME_IS_DOWN: &str = "no peer of your organisation answers, so another member is asked. \
+    Grants in circles are left out: they open nothing while those peers are down";
+
 /// A step of a group, and who takes it.
 #[derive(Debug, Args)]
 pub(super) struct By<S: Args> {
@@ -57,6 +60,28 @@ impl<S: Args> By<S> {
             let person = caller.person(&session).await?;
             work(&Acting::new(session, person, &caller, output)?, step).await
         };
+        caller.placed(taken.await)
+    }
+
+    /// Like [`By::act`]. If no peer of the caller's organisation answers, `fallback` runs at another member's gateway.
+    pub(super) async fn act_or(
+        self,
+        output: Output,
+        work: impl AsyncFnOnce(&Acting, S) -> Outcome<()>,
+        fallback: impl AsyncFnOnce(&Acting, S) -> Outcome<()>,
+    ) -> Outcome<()> {
+        let Self { caller, step } = self;
+        let taken = Box::pin(async {
+            let session = caller.open()?;
+            match caller.person(&session).await {
+                Err(failure) if failure.is_of_network() => {
+                    let person = caller.at_another_member(&session).await.ok_or(failure)?;
+                    output.warning(HOME_IS_DOWN);
+                    fallback(&Acting::new(session, person, &caller, output)?, step).await
+                }
+                person => work(&Acting::new(session, person?, &caller, output)?, step).await,
+            }
+        });
         caller.placed(taken.await)
     }
 

@@ -89,12 +89,17 @@ impl Consent {
             }
             Command::AllowWriting(by) => by.act(output, allow_writing).await,
             Command::Revoke(by) => {
-                by.act(output, async |me, what| ending::revoke(me, None, what).await).await
+                by.act_or(
+                    output,
+                    async |me, what| ending::revoke(me, None, what).await,
+                    async |me, what| ending::revoke_without_home(me, None, what).await,
+                )
+                .await
             }
             Command::RevokeFor(by) => by.administer(output, ending::revoke_for).await,
             Command::Keep(by) => by.act(output, ending::keep).await,
             Command::Complete(by) => by.act(output, complete).await,
-            Command::List(by) => by.act(output, list).await,
+            Command::List(by) => by.act_or(output, list, list_main_channel).await,
             Command::Import(by) => by.act(output, fhir::import).await,
             Command::Export(by) => by.act(output, fhir::export).await,
             Command::Request(by) => {
@@ -290,6 +295,11 @@ impl What {
 
 async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
     show(&me.session, &me.joined(async |person| person.my_grants().await).await?, me.output);
+    Ok(())
+}
+
+async fn list_main_channel(me: &Acting, _: Nothing) -> Outcome<()> {
+    show(&me.session, &me.ask(async |person| person.my_grants().await).await?, me.output);
     Ok(())
 }
 

@@ -122,7 +122,7 @@ impl Guardian {
             Command::Admit(by) => by.act(output, admit).await,
             Command::Wards(by) => by.act(output, wards).await,
             Command::Grant(by) => by.act(output, grant).await,
-            Command::Revoke(by) => by.act(output, revoke).await,
+            Command::Revoke(by) => by.act_or(output, revoke, revoke_without_home).await,
             Command::End(by) => by.administer(output, end).await,
         }
     }
@@ -258,6 +258,10 @@ async fn place_of_grant(me: &Acting, ward: &Id, reader: &PublicSubject) -> Outco
 
 async fn revoke(me: &Acting, step: Revoked) -> Outcome<()> {
     ending::revoke(me, Some(&me.id_of(&step.ward.patient)?), step.what).await
+}
+
+async fn revoke_without_home(me: &Acting, step: Revoked) -> Outcome<()> {
+    ending::revoke_without_home(me, Some(&me.id_of(&step.ward.patient)?), step.what).await
 }
 
 async fn end(me: &Acting, step: Pair) -> Outcome<()> {

@@ -130,6 +130,7 @@ impl Caller {
     /// The caller, who must be registered: else every later refusal would name another cause.
     pub async fn person(&self, session: &Session) -> Outcome<Person> {
         let user = self.user(session)?;
+        session.prefer_current_peers(user, self.chain.channel(session)?).await?;
         let person = session.person(user, self.chain.channel(session)?)?;
         let known = person.contract().evaluate(WHO_AM_I, Vec::<String>::new()).await;
         known.map_err(|error| {
@@ -151,6 +152,16 @@ impl Caller {
         let (channel, here) = (self.chain.channel(session)?, self.person(session).await?);
         let circles = session.in_circles(self.user(session)?, channel).await?;
         Ok([(channel.to_owned(), here)].into_iter().chain(circles).collect())
+    }
+
+    /// The caller at another member's gateway on a main channel, if one answers and knows them.
+    pub(super) async fn at_another_member(&self, session: &Session) -> Option<Person> {
+        let channel = self.chain.channel(session).ok();
+        let channel = channel.filter(|it| carecord_health::circle::parent(it).is_none())?;
+        let person = session.person(self.user(session).ok()?, channel).ok()?;
+        let person = person.through_other_members().ok()?;
+        person.contract().evaluate(WHO_AM_I, Vec::<String>::new()).await.ok()?;
+        Some(person)
     }
 
     /// Says at which peers a gateway that could not be reached may be, and why this caller is refused.

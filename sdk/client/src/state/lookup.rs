@@ -142,6 +142,16 @@ impl NetworkFile {
         self.peers().filter(|node| channel.organisations.contains(&node.organisation))
     }
 
+    /// The peers of an organisation, those of this directory first.
+    pub fn peers_of<'a>(&'a self, organisation: &'a str) -> impl Iterator<Item = &'a NodeEntry> {
+        self.peers().filter(move |node| node.organisation == organisation)
+    }
+
+    /// Whether an organisation has more than one peer.
+    pub fn has_several_peers(&self, organisation: &str) -> bool {
+        self.peers_of(organisation).count() > 1
+    }
+
     /// The first peer of the organisation `name`.
     pub fn peer_of(&self, organisation: &str) -> Outcome<&NodeEntry> {
         self.peers().find(|node| node.organisation == organisation).ok_or_else(|| {

@@ -65,6 +65,16 @@ export class Caller {
     return Reflect.construct(this.constructor, [gateway, this.id, this.kid, this.keys]);
   }
 
+  /** The same person at the gateway of the first other member that answers, for when their own organisation is down. */
+  async throughOtherMember() {
+    const others = Object.keys(this.gateway.transport.peers).filter((org) => org !== this.org);
+    const answers = others.map((org) => this.gateway.evaluateAt(org, call("identity:Me", [])).then(() => org));
+    const org = await Promise.any(answers).catch(({ errors }) =>
+      Promise.reject(errors[0] ?? untrusted("no other organisation's peer is known")),
+    );
+    return this.through(this.gateway.at(org));
+  }
+
   /** For a call whose transaction the vaults have to know. @param {string} name @param {unknown[]} args */
   async noted(name, ...args) {
     const committed = await this.gateway.submit(call(name, args));

@@ -47,6 +47,15 @@ export class Consent {
     });
   }
 
+  /**
+   * Revokes a permit and its referrals through another member, while all peers of the caller's organisation are down.
+   * The vaults delete the reader's key shares by themselves.
+   * @param {string} id
+   */
+  revokeWithoutHome(id) {
+    return this.#me.operation(async (me) => (await me.throughOtherMember()).contracts.consent.revokeWithoutHome(id));
+  }
+
   /** Ends all of a person's access, in every circle too: their permits, their right to write and their messages. @param {string} reader */
   endAccess(reader) {
     return this.#me.operation(async (me) => {

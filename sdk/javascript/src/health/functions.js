@@ -18,7 +18,7 @@ export const FUNCTIONS = {
     evaluate: "CheckEligibility Authorisation CheckClaim PaymentPlan PaymentPlans Remittance Get Statement Decisions Carried PlanDetails Coverage Members Benefits Reviews Account Usage Unadopted Replay Authorisations CheckFiling Preview Explanation ClaimEntry Claims FindClaims Payees PreviewPayment RemittanceAdvice Remittances Overpayments InstalmentCredit",
   },
   consent: {
-    submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
+    submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep RevokeWithoutHome Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
     evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks GetEmergency Custodians Overdue Recipients RecipientsOf ListMine ListForMe",
   },
   governance: {

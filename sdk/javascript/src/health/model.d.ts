@@ -86,6 +86,8 @@ export interface Contracts {
     revokeInCircles(grantId: string): Promise<void>;
     /** Makes a guardian's permit the caller's own, so that it outlasts the guardianship. For patient. */
     keep(grantId: string): Promise<Grant>;
+    /** Revokes one of the caller's permits through other members, while all peers of the caller's organisation are down. For patient. */
+    revokeWithoutHome(grantId: string): Promise<void>;
     /** Changes the verbs, purposes, scope or expiry of one of the caller's grants. For patient. */
     amend(amendment: Amendment): Promise<Grant>;
     /** Offers a referral, which passes on access that the caller was granted. For practitioner. */

@@ -3,8 +3,9 @@
 import { connect } from "node:http2";
 import { isIP } from "node:net";
 import { joined } from "../bytes.js";
-import { CarecordError, hasCode, unreachable } from "../error.js";
+import { CarecordError, unreachable } from "../error.js";
 import { CALL_MS_MAX, checked, frames, inFrames, wholeFrames } from "../wire/grpc.js";
+import { inTurn } from "./failover.js";
 
 /** @import { ClientHttp2Session } from "node:http2" */
 /** @import { Bytes } from "../bytes.js" */
@@ -17,9 +18,12 @@ import { CALL_MS_MAX, checked, frames, inFrames, wholeFrames } from "../wire/grp
  * @property {string} ca its TLS CA, PEM
  */
 
+/** A method that no server has, and that each refuses at once. */
+const PROBE = "/carecord.Presence/Probe";
+
 /**
- * Connects when first used and again after each loss; an idle connection keeps no program alive. Of an organisation's peers the first
- * has its vault, and each can be its gateway.
+ * Connects when first used and again after each loss; an idle connection keeps no program alive. Each of an organisation's peers
+ * can be its gateway and its vault. Vault requests name the first, and its replicas accept that name.
  * @param {string} channel @param {Record<string, Peer | Peer[]>} peers by MSP id @param {{ cert: string, key: string }} [tls] to show, PEM
  * @returns {Transport}
  */
@@ -34,9 +38,9 @@ export function direct(channel, peers, tls) {
     sessions.set(peer, session);
     return session;
   };
-  const gatewayOf = (/** @type {string} */ org) => {
+  const peersOf = (/** @type {string} */ org) => {
     if (!Object.hasOwn(gateways, org)) throw noPeer(org, channel);
-    return gateways[org][0];
+    return gateways[org];
   };
   const passOver = (/** @type {string} */ org, /** @type {Peer} */ peer) => {
     gateways[org] = [...gateways[org].filter((it) => it !== peer), peer];
@@ -46,17 +50,16 @@ export function direct(channel, peers, tls) {
     peers: Object.fromEntries(Object.entries(vaults).map(([org, { address }]) => [org, address])),
     now: Date.now,
     async call(org, method, messages) {
-      const gateway = gatewayOf(org);
-      const peer = method.startsWith("/gateway.") ? gateway : vaults[org];
-      try {
-        return checked(await exchange(sessionOf(peer), method, messages));
-      } catch (error) {
-        if (hasCode(error, "CR-GW-001")) passOver(org, peer);
-        throw error;
-      }
+      const done = new AbortController();
+      return inTurn(
+        peersOf(org),
+        async (peer) => checked(await exchange(sessionOf(peer), method, messages, done.signal)),
+        async (peer) => exchange(sessionOf(peer), PROBE, [], done.signal),
+        (peer) => passOver(org, peer),
+      ).finally(() => done.abort());
     },
     async *stream(org, method, message, signal) {
-      const peer = gatewayOf(org);
+      const [peer] = peersOf(org);
       passOver(org, peer);
       yield* messagesOf(dial(peer, tls), method, message, signal);
     },
@@ -106,10 +109,16 @@ async function* messagesOf(session, method, message, signal) {
   checked({ messages: [], headers });
 }
 
-/** @param {ClientHttp2Session} session @param {string} method @param {Bytes[]} messages @returns {Promise<Answer>} */
-function exchange(session, method, messages) {
+/**
+ * @param {ClientHttp2Session} session @param {string} method @param {Bytes[]} messages
+ * @param {AbortSignal} overtaken once another peer has answered, the call keeps no program alive
+ * @returns {Promise<Answer>}
+ */
+function exchange(session, method, messages, overtaken) {
   const request = begin(session, method);
   const timer = setTimeout(() => session.destroy(new Error("no answer in time")), CALL_MS_MAX);
+  const release = () => timer.unref();
+  overtaken.addEventListener("abort", release);
   /** @type {Bytes[]} */
   const body = [];
   /** @type {Record<string, string>} */
@@ -121,6 +130,7 @@ function exchange(session, method, messages) {
     request.on("error", (error) => reject(unreachable(error.message)));
     request.on("close", () => {
       clearTimeout(timer);
+      overtaken.removeEventListener("abort", release);
       resolve(undefined);
     });
     request.end(inFrames(messages));

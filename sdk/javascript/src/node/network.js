@@ -62,7 +62,10 @@ export class Folder {
       const peer = { address: it.address, dialled: it.local_address ?? undefined, serverName: it.tls_server_name };
       here[it.msp_id] = [...(here[it.msp_id] ?? []), { ...peer, ca: this.text(it.tls_ca_file) }];
     }
-    const all = Object.entries(members ?? {}).map(([org, anchors]) => [org, [...(here[org] ?? []), ...anchors]]);
+    const all = Object.entries(members ?? {}).map(([org, anchors]) => [
+      org,
+      distinct([...(here[org] ?? []), ...anchors]),
+    ]);
     return { ...here, ...Object.fromEntries(all.filter(([, peers]) => peers.length)) };
   }
 
@@ -75,6 +78,9 @@ export class Folder {
     return Object.fromEntries(membersOf(root).map(anchorsOf));
   }
 }
+
+/** @param {Peer[]} peers */
+const distinct = (peers) => peers.filter((peer) => peer === peers.find((it) => it.address === peer.address));
 
 /** @param {Message} member a `common.ConfigGroup` @returns {[string, Peer[]]} */
 function anchorsOf(member) {

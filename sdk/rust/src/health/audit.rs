@@ -21,7 +21,7 @@ impl Person {
         let mut missing = None;
         for (org, peer) in self.organisations()?.iter().zip(self.peers.values()) {
             let asked = attestation::attest(peer.channel.clone(), request.clone());
-            match self.presence_of(org)?.unless_silent(asked).await {
+            match self.lines_to(org)?.unless_silent(asked).await {
                 Some(Ok(statement)) => proof.statements.push(statement),
                 Some(Err(status)) => missing = Some(status),
                 None => missing = Some(Status::unavailable("a peer is silent")),

@@ -133,7 +133,7 @@ impl Person {
             let (vault, kid) = (self.vault(keeper)?, key.registration.kid.as_str());
             for ids in kept_by(keeper, records).chunks(RECORDS_PER_REQUEST) {
                 let deleted = vault.delete_many(ids.to_vec(), Some(kid));
-                match self.presence_of(keeper)?.unless_silent(deleted).await {
+                match self.lines_to(keeper)?.unless_silent(deleted).await {
                     Some(Err(error)) if !error.is_transient() => return Err(error),
                     _ => {}
                 }

@@ -127,7 +127,7 @@ impl Person {
             }
             self.vault(org)?.delete_many(ids, None).await
         };
-        self.presence_of(org).ok()?.unless_silent(asked).await?.ok()
+        self.lines_to(org).ok()?.unless_silent(asked).await?.ok()
     }
 
     /// Lets the practitioners of an organisation add records for the caller.

@@ -19,6 +19,7 @@ mod delivery;
 mod directory;
 mod emergency;
 mod ending;
+mod failover;
 mod governance;
 mod guardians;
 mod hiding;
@@ -50,11 +51,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use carecord_comm::{InTurn, Presence};
+use carecord_comm::InTurn;
 use carecord_health::ids::{Id, Kid, MspId};
 use carecord_health::page::Page;
 use serde::de::DeserializeOwned;
 
+use crate::lines::Lines;
 use crate::vault::{PeerAt, Vault};
 use crate::wrap::EncryptionKey;
 use crate::{Contract, Error, Gateway, Network};
@@ -156,7 +158,8 @@ impl Person {
     fn vault(&self, org: &MspId) -> Result<Vault, Error> {
         let signer = Arc::clone(self.gateway().signer());
         let peer = self.peers.get(org.as_str()).ok_or(UNKNOWN_PEER)?;
-        Ok(Vault::new(peer, org.as_str(), self.network().name(), signer))
+        let vault = Vault::new(peer, org.as_str(), self.network().name(), signer);
+        Ok(vault.over(Arc::clone(self.lines_to(org)?)))
     }
 
     /// The channel as another organisation's peer shows it to this person.
@@ -164,8 +167,8 @@ impl Person {
         self.elsewhere.get(org.as_str()).cloned().ok_or(UNKNOWN_PEER)
     }
 
-    fn presence_of(&self, org: &MspId) -> Result<&Presence, Error> {
-        Ok(self.elsewhere.get(org.as_str()).ok_or(UNKNOWN_PEER)?.gateway.lines.presence())
+    fn lines_to(&self, org: &MspId) -> Result<&Arc<Lines>, Error> {
+        Ok(&self.elsewhere.get(org.as_str()).ok_or(UNKNOWN_PEER)?.gateway.lines)
     }
 
     async fn evaluate<T: DeserializeOwned>(
@@ -218,10 +221,10 @@ impl Person {
     ) -> Result<Option<Result<Bytes, Error>>, Error> {
         let home = self.gateway().signer().msp_id();
         let mut others = Vec::from_iter(self.elsewhere.iter().filter(|(org, _)| *org != home));
-        others.sort_by_cached_key(|(_, network)| network.gateway.lines.presence().is_silent());
+        others.sort_by_cached_key(|(_, network)| network.gateway.lines.is_silent());
         let mut asking = InTurn::new((0..others.len()).map(|at| {
             let (org, network) = others[at];
-            (answer(network, org, function, args), network.gateway.lines.presence().silence())
+            (answer(network, org, function, args), network.gateway.lines.silence())
         }));
         let mut unreached = false;
         while let Some(answer) = asking.next().await {

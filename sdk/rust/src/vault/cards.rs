@@ -1,6 +1,5 @@
 //! The sealed cards of records at one vault.
 
-use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_proto::carecord::vault::{
     CardsAsked, CardsHeader, CardsResponse, RecordIds, SealedCard, cards_header::Step,
 };
@@ -51,7 +50,7 @@ impl Vault {
             vault: self.name.clone(),
             call: "Cards".to_owned(),
         };
-        let mut client = self.client.clone().max_decoding_message_size(MAX_MESSAGE_BYTES);
-        Ok(client.cards(self.sign(&header)?).await.map_err(failed)?.into_inner())
+        let answer = self.ask(self.sign(&header)?, |mut at, it| async move { at.cards(it).await });
+        Ok(answer.await.map_err(failed)?.into_inner())
     }
 }

@@ -1,7 +1,6 @@
 //! Requests to a vault about many records at once.
 
 use bytes::Bytes;
-use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_proto::carecord::vault::{
     ChartHeader, ChartResponse, ChartWrap, ChartWraps, ContentIds, RecordIds, SignedReceipt,
     chart_header::Step,
@@ -83,7 +82,7 @@ impl Vault {
             vault: self.name.clone(),
             call: "Chart".to_owned(),
         };
-        let mut client = self.client.clone().max_decoding_message_size(MAX_MESSAGE_BYTES);
-        Ok(client.chart(self.sign(&header)?).await.map_err(failed)?.into_inner())
+        let answer = self.ask(self.sign(&header)?, |mut at, it| async move { at.chart(it).await });
+        Ok(answer.await.map_err(failed)?.into_inner())
     }
 }

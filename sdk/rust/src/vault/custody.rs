@@ -23,7 +23,8 @@ impl Vault {
             call: "Custodian".to_owned(),
         };
         let signed = self.sign(&header)?;
-        let answer = self.client.clone().custodian(signed).await.map_err(failed)?;
+        let sent = self.ask(signed, |mut at, it| async move { at.custodian(it).await });
+        let answer = sent.await.map_err(failed)?;
         Ok(answer.into_inner().public_key.into())
     }
 
@@ -48,12 +49,23 @@ impl Vault {
             call: "ReleaseShare".to_owned(),
         };
         let signed = self.sign(&header)?;
-        let answer = self.client.clone().release_share(signed).await.map_err(failed)?;
+        let sent = self.ask(signed, |mut at, it| async move { at.release_share(it).await });
+        let answer = sent.await.map_err(failed)?;
         answer.into_inner().wrap.ok_or(Error::Answer("release without share"))
     }
 
     /// Every request for a key that this vault refused, as it counts them; for auditors.
+    ///
+    /// Each replica counts its own, so all of them must answer.
     pub async fn refusals(&self) -> Result<Vec<Refusal>, Error> {
+        let mut all = Vec::new();
+        for replica in self.replicas() {
+            all.extend(replica.own_refusals().await?);
+        }
+        Ok(all)
+    }
+
+    async fn own_refusals(&self) -> Result<Vec<Refusal>, Error> {
         let mut all = Vec::new();
         let mut after = String::new();
         loop {
@@ -69,7 +81,8 @@ impl Vault {
                 call: "Refusals".to_owned(),
             };
             let signed = self.sign(&header)?;
-            let answer = self.client.clone().refusals(signed).await.map_err(failed)?.into_inner();
+            let sent = self.ask(signed, |mut at, it| async move { at.refusals(it).await });
+            let answer = sent.await.map_err(failed)?.into_inner();
             all.extend(answer.refusals);
             if answer.next.is_empty() {
                 return Ok(all);

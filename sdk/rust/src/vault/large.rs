@@ -4,12 +4,13 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::ops::Range;
 
 use bytes::Bytes;
+use carecord_comm::vault::vault_client::VaultClient;
 use carecord_proto::carecord::vault::{PutRequest, put_request};
 use carecord_proto::content::Hasher;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 
-use super::{NamedBy, Vault, failed};
+use super::{Download, FAILOVERS_MAX, NamedBy, Vault, no_steady_replica};
 use crate::Error;
 use crate::seal::{
     self, Binding, DataKey, HEADER_BYTES, Opener, SEALED_SEGMENT_BYTES, SEGMENT_BYTES, Sealer,
@@ -36,19 +37,27 @@ impl Vault {
     /// times: only what is sent the second time leaves this machine.
     pub async fn put_large<R: Read + Seek + Send + 'static>(
         &self,
-        content: R,
+        mut content: R,
         key: &DataKey,
         binding: Binding<'_>,
     ) -> Result<Sent, Error> {
-        Ok(self.put_and_give_back(content, key, binding).await?.0)
+        for _ in 0..=FAILOVERS_MAX {
+            match self.put_and_give_back(content, key, binding).await? {
+                (Some(sent), _) => return Ok(sent),
+                (None, unsent) => content = unsent,
+            }
+            content.rewind().map_err(Error::File)?;
+        }
+        Err(no_steady_replica())
     }
 
+    /// Returns `None` after a failover. The caller then starts again, so that changed content is never encrypted with a used nonce.
     pub(crate) async fn put_and_give_back<R: Read + Seek + Send + 'static>(
         &self,
         mut content: R,
         key: &DataKey,
         binding: Binding<'_>,
-    ) -> Result<(Sent, R), Error> {
+    ) -> Result<(Option<Sent>, R), Error> {
         let sealer = Sealer::new(key, binding)?;
         let second = sealer.again(key, binding);
         let (sent, content) = blocking(move || {
@@ -64,7 +73,8 @@ impl Vault {
         .await?;
         let named_by = NamedBy { record_id: binding.record_id, version: binding.version };
         let header = self.put_header(&sent.cid, sent.size, named_by)?;
-        Ok((sent, self.send(header, content, second).await?))
+        let (is_stored, content) = self.send(header, content, second).await?;
+        Ok((is_stored.then_some(sent), content))
     }
 
     async fn send<R: Read + Send + 'static>(
@@ -72,7 +82,7 @@ impl Vault {
         header: put_request::Part,
         mut content: R,
         sealer: Sealer,
-    ) -> Result<R, Error> {
+    ) -> Result<(bool, R), Error> {
         let (sender, parts) = mpsc::channel(PIECES_WAITING);
         let request = |part| PutRequest { part: Some(part) };
         let _ = sender.try_send(request(header)); // there is room for the first
@@ -83,10 +93,11 @@ impl Vault {
             })
             .map(|()| content)
         });
-        let answer = self.client.clone().put(ReceiverStream::new(parts)).await;
+        let line = self.lines.current();
+        let mut client = VaultClient::new(self.connection(line));
+        let answer = self.unless_failed_over(line, client.put(ReceiverStream::new(parts))).await;
         let sealed = sealing.await.map_err(|_| Error::Answer("sealing ended early"))?;
-        answer.map_err(failed)?;
-        sealed
+        Ok((answer?.is_some(), sealed?))
     }
 
     /// Fetches and opens a part of a sealed content of `sealed` bytes, as the ledger gives them, and hands it to `sink` in
@@ -106,14 +117,14 @@ impl Vault {
         let segments = segments(&range, length);
         let first = HEADER_BYTES as u64 + segments.start * SEALED_SEGMENT_BYTES as u64;
         let end = (HEADER_BYTES as u64 + segments.end * SEALED_SEGMENT_BYTES as u64).min(sealed);
-        let mut stream = self.part(cid, first, end - first).await?;
+        let mut stream = Download::begin(self, cid, first, end - first).await?;
         let mut pending = Vec::with_capacity(2 * SEALED_SEGMENT_BYTES);
         let last = length.div_ceil(SEGMENT_BYTES as u64).max(1) - 1;
         for number in segments {
             let wanted = (sealed - HEADER_BYTES as u64 - number * SEALED_SEGMENT_BYTES as u64)
                 .min(SEALED_SEGMENT_BYTES as u64) as usize;
             while pending.len() < wanted {
-                let part = stream.message().await.map_err(failed)?;
+                let part = stream.next().await?;
                 pending.extend_from_slice(&part.ok_or(seal::Error::Truncated)?.chunk);
             }
             let place = u32::try_from(number).map_err(|_| seal::Error::TooLong)?;
@@ -134,9 +145,9 @@ impl Vault {
         offset: u64,
         length: usize,
     ) -> Result<Bytes, Error> {
-        let mut stream = self.part(cid, offset, length as u64).await?;
+        let mut stream = Download::begin(self, cid, offset, length as u64).await?;
         let mut bytes = Vec::with_capacity(length);
-        while let Some(part) = stream.message().await.map_err(failed)? {
+        while let Some(part) = stream.next().await? {
             bytes.extend_from_slice(&part.chunk);
         }
         if bytes.len() != length {

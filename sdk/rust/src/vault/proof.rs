@@ -38,7 +38,8 @@ impl Vault {
             nanos,
             call: "Prove".to_owned(),
         };
-        let answer = self.client.clone().prove(self.sign(&header)?).await.map_err(failed)?;
+        let sent = self.ask(self.sign(&header)?, |mut at, it| async move { at.prove(it).await });
+        let answer = sent.await.map_err(failed)?;
         let unproven = Error::Untrusted("the vault's proof does not hold");
         shown(answer.into_inner(), block).ok_or(unproven)
     }
@@ -62,7 +63,8 @@ impl Vault {
             nanos,
             call: "Erasures".to_owned(),
         };
-        let answer = self.client.clone().erasures(self.sign(&header)?).await.map_err(failed)?;
+        let sent = self.ask(self.sign(&header)?, |mut at, it| async move { at.erasures(it).await });
+        let answer = sent.await.map_err(failed)?;
         Ok(answer.into_inner().receipts)
     }
 }

@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::New;
-use crate::bringup::host::{self, PORTS, Place, Plan};
+use crate::bringup::host::{self, FIRST_PORT, PORTS, Place, Plan};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::founding::{Card, check_host};
@@ -17,7 +17,6 @@ use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile, read_text, replace_file};
 use crate::topology::User;
 
-const FIRST_PORT: u16 = 7050;
 const LABEL_MAX: usize = 63;
 /// Leaves room for a node's name.
 const DOMAIN_MAX: usize = 180;

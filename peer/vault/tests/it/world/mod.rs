@@ -14,6 +14,8 @@ use bytes::Bytes;
 use carecord_ca::{KeyKind, NodeRole, Organisation, Person as Named, Validity};
 use carecord_chaincode::test_util::{MemoryLedger, TestIdentity, Verdict};
 use carecord_channel::Bundle;
+use carecord_comm::vault::maintenance_server::MaintenanceServer;
+use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_client::VaultClient;
 use carecord_comm::vault::vault_server::VaultServer;
 use carecord_health::ids::{Id, Kid};
@@ -213,7 +215,7 @@ impl Ward {
         kid
     }
 
-    fn with_certificate(&self, role: &str) -> Person {
+    pub(crate) fn with_certificate(&self, role: &str) -> Person {
         let role = Some(role.to_owned());
         let named = Named { name: "u".into(), role, admin: false, key: KeyKind::P256 };
         let issued = self.members[0].1.person(&named, "u", validity()).unwrap();
@@ -357,6 +359,8 @@ impl Ward {
         let address = listener.local_addr().unwrap();
         let connections = tokio_stream::wrappers::TcpListenerStream::new(listener);
         let router = Server::builder()
+            .add_service(ReplicationServer::new(service.clone()))
+            .add_service(MaintenanceServer::new(service.clone()))
             .add_service(VaultServer::new(service.clone()).max_decoding_message_size(64 << 20));
         let server = tokio::spawn(async move {
             router.serve_with_incoming(connections).await.unwrap();

@@ -149,6 +149,11 @@ impl Running {
         carecord_sdk::vault::Vault::new(&at, &self.msp_id, CHANNEL, Arc::clone(&by.signer))
     }
 
+    /// The replicas that have all of its data, as an operator is told.
+    pub(crate) async fn in_sync(&self, operator: &Person) -> usize {
+        self.sdk(operator).await.replicas_in_sync().await.unwrap().len()
+    }
+
     /// Another connection to it.
     pub(crate) async fn connect_anew(&self) -> VaultClient<Channel> {
         connected(self.address).await
@@ -159,7 +164,7 @@ impl Running {
 pub(crate) async fn acquaint(vaults: &[&Running]) {
     for one in vaults {
         let mut neighbours = Vec::new();
-        for other in vaults.iter().filter(|other| other.msp_id != one.msp_id) {
+        for other in vaults.iter().filter(|other| other.address != one.address) {
             let address = other.address.to_string();
             let endpoint = Channel::from_shared(format!("http://{address}")).unwrap();
             let (msp_id, connection) = (other.msp_id.clone(), endpoint.connect_lazy());

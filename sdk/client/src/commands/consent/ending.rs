@@ -50,6 +50,8 @@ pub(in crate::commands) struct RevokedFor {
 struct Patient<'a> {
     me: &'a Acting,
     ward: Option<&'a Id>,
+    /// Whether `me` is at another member's gateway, because the own organisation's peers are down.
+    is_home_down: bool,
 }
 
 /// A grant, with the caller on the channel that has it.
@@ -60,7 +62,7 @@ pub(in crate::commands) async fn revoke(
     ward: Option<&Id>,
     what: Revoked,
 ) -> Outcome<()> {
-    let patient = Patient { me, ward };
+    let patient = Patient { me, ward, is_home_down: false };
     match what.from {
         Some(name) => match (me.id_of(&name), me.msp_of(&name)) {
             (Err(_), Ok(insurer)) => patient.revoke_payment(&name, &insurer).await,
@@ -68,6 +70,32 @@ pub(in crate::commands) async fn revoke(
         },
         None => patient.revoke_one(what.grant.as_deref()).await,
     }
+}
+
+/// [`revoke`] through another member, which can revoke permits but cannot write a denial (decision 60).
+pub(in crate::commands) async fn revoke_without_home(
+    me: &Acting,
+    ward: Option<&Id>,
+    what: Revoked,
+) -> Outcome<()> {
+    let patient = Patient { me, ward, is_home_down: true };
+    let Some(name) = what.from else { return patient.revoke_one(what.grant.as_deref()).await };
+    let theirs = match (me.id_of(&name), me.msp_of(&name)) {
+        (Err(_), Ok(_)) => None,
+        (subject, _) => Some(Grantee::Subject { subject: subject? }),
+    };
+    let mut revoked = 0;
+    for (there, grant) in patient.grants().await? {
+        if Some(&grant.grantee) == theirs.as_ref() && permits(&grant) {
+            revoked += usize::from(patient.end_grant(&there, &grant).await?.is_some());
+        }
+    }
+    let cause = format!(
+        "ending all access of {name} needs a peer of your organisation; permits to them by name that were revoked now: {revoked}"
+    );
+    Err(Failure::new(Code::GatewayUnreachable, cause).hint(
+        "a permit to their organisation or group still applies: revoke it by its id from `carecord consent list`. Repeat this command when a peer is back",
+    ))
 }
 
 pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
@@ -87,10 +115,7 @@ pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
 
 /// Says what comes back, if a new permit has lifted the ending of its grantee's access.
 pub(in crate::commands) async fn note_if_lifted(me: &Acting, ward: Option<&Id>, permit: &Grant) {
-    let grants = match ward {
-        Some(ward) => me.ask(async |person| person.ward_grants(ward).await).await,
-        None => me.ask(async |person| person.my_grants().await).await,
-    };
+    let grants = grants_on(me, ward).await;
     let is_lifted = |it: &Grant| {
         it.effect == Effect::Deny
             && it.from == 0
@@ -190,6 +215,9 @@ impl Patient<'_> {
     }
 
     async fn end_grant(&self, there: &Acting, grant: &Grant) -> Outcome<Option<()>> {
+        if self.is_home_down {
+            return self.call(there, "consent:RevokeWithoutHome", &grant.id).await;
+        }
         match self.call(there, "consent:Revoke", &grant.id).await {
             Err(failure) if is_circle_down(there, &failure) && grant.effect == Effect::Permit => {
                 self.call(&there.on(there.parent())?, "consent:RevokeInCircles", &grant.id).await
@@ -252,9 +280,9 @@ impl Patient<'_> {
         ended.ok().map(|ended| ended.is_some())
     }
 
-    /// Deletes a reader's key shares. Only the patient can; for a guardian the vaults do it by themselves.
+    /// Deletes a reader's key shares. Only the patient can, at her own organisation; otherwise the vaults do it by themselves.
     async fn delete_keys(&self, there: &Acting, reader: &Id) -> Outcome<()> {
-        if self.ward.is_some() {
+        if self.ward.is_some() || self.is_home_down {
             return Ok(());
         }
         match there.ask(async |person| person.take_keys_back(reader).await).await {
@@ -270,6 +298,11 @@ impl Patient<'_> {
 
     /// The patient's grants on the channel and in its circles.
     async fn grants(&self) -> Outcome<Vec<Placed>> {
+        if self.is_home_down {
+            let here = Arc::new(self.me.clone());
+            let grants = grants_on(self.me, self.ward).await?.into_iter();
+            return Ok(grants.map(|it| (Arc::clone(&here), it)).collect());
+        }
         let Some(ward) = self.ward else {
             return self.me.gather(async |person| person.my_grants().await).await;
         };
@@ -301,6 +334,14 @@ impl Patient<'_> {
         let value = json!({"schema": "carecord.agreement/v1", "done": false});
         self.me.output.result(&value, || SECOND_GUARDIAN.to_owned());
         Ok(())
+    }
+}
+
+/// The caller's or a ward's grants on one channel.
+async fn grants_on(me: &Acting, ward: Option<&Id>) -> Outcome<Vec<Grant>> {
+    match ward {
+        Some(ward) => me.ask(async |person| person.ward_grants(ward).await).await,
+        None => me.ask(async |person| person.my_grants().await).await,
     }
 }
 

@@ -81,7 +81,7 @@ impl Person {
         records: Vec<&'a Record>,
     ) -> Option<Vec<(&'a Id, Bytes)>> {
         let cids = Vec::from_iter(records.iter().map(|record| record.cid.as_str()));
-        let (vault, presence) = (self.vault(org).ok()?, self.presence_of(org).ok()?);
+        let (vault, presence) = (self.vault(org).ok()?, self.lines_to(org).ok()?);
         let sent = presence.unless_silent(vault.get_many(&cids)).await?.ok()?;
         Some(records.iter().zip(sent).filter_map(|(it, sent)| Some((&it.id, sent?))).collect())
     }

@@ -77,6 +77,14 @@ pub fn keep(grant_id: &model::ids::Id) -> Call<model::consent::grant::Grant> {
     Call::submit("consent:Keep", vec![encode(grant_id)])
 }
 
+/// Revokes one of the caller's permits through other members, while all peers of the caller's organisation are down.
+///
+/// Roles: `patient`.
+/// The call submits `consent:RevokeWithoutHome`.
+pub fn revoke_without_home(grant_id: &model::ids::Id) -> Call<()> {
+    Call::submit("consent:RevokeWithoutHome", vec![encode(grant_id)])
+}
+
 /// Changes the verbs, purposes, scope or expiry of one of the caller's grants.
 ///
 /// Roles: `patient`.

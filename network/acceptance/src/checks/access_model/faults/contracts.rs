@@ -85,6 +85,10 @@ impl Stub for FaultyStub<'_> {
         if self.misses_endings() && is_ending { Ok(None) } else { self.real.get_state(key) }
     }
 
+    fn peek_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        self.real.peek_state(key)
+    }
+
     fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError> {
         if self.loses_writes() { Ok(()) } else { self.real.put_state(key, value) }
     }

@@ -1,0 +1,30 @@
+//! An organisation's further hosts. Each runs one more peer, whose vault is a replica (decision 60).
+//!
+//! ```text
+//! export (any host of the organisation) ─▶ encrypted file ─▶ add: certificates, ledger, anchor peer, vault in sync
+//! ```
+
+mod add;
+mod anchors;
+mod export;
+mod status;
+
+pub(crate) use add::{Addition, add};
+pub(crate) use anchors::remove;
+pub(crate) use export::Export;
+pub(crate) use status::{problems, replicas};
+
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::state::{NetworkFile, NodeEntry};
+
+/// The vault's key for break-glass access, below a peer's data directory. All replicas have the same one.
+const CUSTODIAN_KEY: &str = "vault/custodian.key";
+
+/// The peer of this host.
+fn own_peer(file: &NetworkFile) -> Outcome<&NodeEntry> {
+    file.nodes_of("peer").next().filter(|_| file.is_host()).ok_or_else(|| {
+        Failure::new(Code::OtherForm, "this directory is not a host with a peer of its own")
+            .hint("run this on one of your organisation's hosts. In a single-directory network, the topology lists the peers")
+    })
+}

@@ -1,0 +1,64 @@
+//! Whether each of an organisation's peers could stand in for the others.
+
+use std::time::Duration;
+
+use carecord_sdk::vault::{PeerAt, Vault};
+use serde::Serialize;
+
+use super::own_peer;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::session::{Session, from_sdk};
+use crate::state::NodeEntry;
+
+const TIMEOUT: Duration = Duration::from_secs(3);
+
+/// One peer's vault on one channel.
+#[derive(Serialize)]
+pub(crate) struct Replica {
+    pub(crate) channel: String,
+    pub(crate) address: String,
+    /// `None` if it answers, and every other vault confirms that it is in sync.
+    pub(crate) problem: Option<String>,
+}
+
+/// Asks every peer of this host's organisation, on each channel.
+pub(crate) async fn replicas(session: &Session) -> Outcome<Vec<Replica>> {
+    let file = session.file();
+    let peers = Vec::from_iter(file.peers_of(&own_peer(file)?.organisation));
+    let mut all = Vec::new();
+    for channel in &file.channels {
+        let asked = peers.iter().map(|peer| in_sync_with(session, peer, &channel.name));
+        let answers = futures::future::join_all(asked).await;
+        for (peer, answer) in peers.iter().zip(&answers) {
+            let mut others = peers.iter().zip(&answers).filter(|it| it.0.address != peer.address);
+            let ahead = others.find(|it| !it.1.as_ref().is_ok_and(|it| it.contains(&peer.address)));
+            let problem = match answer {
+                Err(failure) => Some(failure.cause().to_owned()),
+                Ok(_) => ahead.map(|(other, _)| format!("not in sync with {}", other.address)),
+            };
+            all.push(Replica {
+                channel: channel.name.clone(),
+                address: peer.address.clone(),
+                problem,
+            });
+        }
+    }
+    Ok(all)
+}
+
+/// All problems in one line, if there are any.
+pub(crate) fn problems(replicas: &[Replica]) -> Option<String> {
+    let line =
+        |it: &Replica| Some(format!("{} on {}: {}", it.address, it.channel, it.problem.as_ref()?));
+    let lines = Vec::from_iter(replicas.iter().filter_map(line));
+    (!lines.is_empty()).then(|| lines.join("; "))
+}
+
+async fn in_sync_with(session: &Session, peer: &NodeEntry, channel: &str) -> Outcome<Vec<String>> {
+    let admin = session.file().admin(&peer.organisation)?;
+    let at = PeerAt { channel: session.connect(peer, admin)?, address: peer.address.clone() };
+    let vault = Vault::new(&at, &peer.msp_id, channel, session.signer(admin)?);
+    let answer = tokio::time::timeout(TIMEOUT, vault.replicas_in_sync()).await;
+    answer.map_err(|_| Failure::new(Code::Deadline, "no answer"))?.map_err(|it| from_sdk(&it))
+}
