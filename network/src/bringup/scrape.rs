@@ -36,21 +36,21 @@ scrape_configs:
 
 /// Writes the configuration and the alert rules into the network directory, and generates missing tokens.
 pub(crate) fn write(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
-    write_to(dir.root(), dir, &dir.own_part(file))
+    write_to(dir.root(), dir, file)
 }
 
 /// Writes them to `out`, with copies of all files that they name.
 pub(crate) fn export(dir: &NetworkDir, file: &NetworkFile, out: &Path) -> Outcome<()> {
-    let (root, own) = (dir.root(), dir.own_part(file));
-    write_to(out, dir, &own)?;
+    let root = dir.root();
+    write_to(out, dir, file)?;
     let copy = |path: &Path| match path.strip_prefix(root) {
         Ok(relative) => replace_file(&out.join(relative), read_text(path)?.as_bytes()),
         Err(_) => Ok(()),
     };
-    for tls in own.nodes.iter().filter_map(|node| node.operations_tls.as_ref()) {
+    for tls in file.nodes.iter().filter_map(|node| node.operations_tls.as_ref()) {
         copy(&tls.ca_file)?;
     }
-    for OrganisationEntry { name, msp_id, .. } in &own.organisations {
+    for OrganisationEntry { name, msp_id, .. } in &file.organisations {
         let token = read_text(&metrics_token::file(root, msp_id))?;
         replace_secret(&metrics_token::file(out, msp_id), token.as_bytes())?;
         let targets = services::target_files(root, name);
@@ -63,14 +63,14 @@ pub(crate) fn export(dir: &NetworkDir, file: &NetworkFile, out: &Path) -> Outcom
     Ok(())
 }
 
-fn write_to(out: &Path, dir: &NetworkDir, own: &NetworkFile) -> Outcome<()> {
+fn write_to(out: &Path, dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
     let mut text = HEADING.to_owned();
-    for organisation in &own.organisations {
+    for organisation in &file.organisations {
         metrics_token::ensure(dir.root(), &organisation.msp_id)?;
         // Prometheus can only watch a directory that exists.
         let targets = services::directory(out, &organisation.name);
         std::fs::create_dir_all(&targets).map_err(|error| Failure::file(&targets, &error))?;
-        let nodes = own.nodes.iter().filter(|node| node.organisation == organisation.name);
+        let nodes = file.nodes.iter().filter(|node| node.organisation == organisation.name);
         text += &nodes_job(dir, organisation, &Vec::from_iter(nodes));
         text += &services_job(organisation);
     }

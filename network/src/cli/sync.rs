@@ -93,8 +93,11 @@ impl SyncObserver for Monitor {
             metrics.records.inc_by(round.records as u64);
             metrics.waiting_patients.set(round.waiting_patients as i64);
         }
-        // Only the code: a cause can quote a request that names a patient.
-        *self.health.lock() =
-            round.map(|_| ()).map_err(|it| format!("the last round failed with {}", it.code()));
+        *self.health.lock() = match round {
+            Ok(round) if round.is_source_faulty => Err("part of the source is unreadable".into()),
+            Ok(_) => Ok(()),
+            // Only the code: a cause can quote a request that names a patient.
+            Err(failure) => Err(format!("the last round failed with {}", failure.code())),
+        };
     }
 }

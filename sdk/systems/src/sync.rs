@@ -118,10 +118,7 @@ impl Sync {
         for number in 0_u64.. {
             let round = async { rounds.next(self.ehr.links(&session, &self.caller)?).await }.await;
             if !self.once {
-                let waiting_patients = rounds.waiting_patients();
-                let figures =
-                    round.as_ref().map(|it| SyncRound { records: it.records, waiting_patients });
-                observer.round_ended(figures, every);
+                observer.round_ended(round.as_ref().map(|it| rounds.figures(it)), every);
             }
             match round {
                 Ok(report) if self.once => return report.show(&session, output).verdict(),

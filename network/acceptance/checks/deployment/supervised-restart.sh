@@ -41,6 +41,8 @@ upgrade() {
     as_operator bash -ec "$(code_block upgrades.md sh)"
     for node in "${nodes[@]}"; do has_run "$node" $count; done
   done
+  carecord network prometheus --out exported
+  promtool check config exported/prometheus.yml
   # The other host has no supervisor, although its environment is unreadable too.
   carecord node restart --all --dir other
 }
@@ -80,6 +82,10 @@ synchronisation() {
   has_run sync-Wards 1
   eventually has_metric sync-Wards 'carecord_sync_records_total [1-9]'
   carecord network status | grep -E '^ *sync-Wards +sync +[0-9]+ +ok'
+  echo '{"resourceType": "Bundle", "entry": [' > ehr/truncated.json
+  eventually refused "source is unreadable" carecord network status
+  rm ehr/truncated.json
+  eventually has_health sync-Wards ok
 }
 
 services_report_failures() {

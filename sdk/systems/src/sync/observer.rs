@@ -26,4 +26,6 @@ pub struct SyncRound {
     pub records: usize,
     /// Patients whose last update failed, in this round or an earlier one.
     pub waiting_patients: usize,
+    /// Whether a part of the directory or export was unreadable when it was last read.
+    pub is_source_faulty: bool,
 }

@@ -9,6 +9,7 @@ use carecord_health::ids::Id;
 use futures::{StreamExt, stream};
 
 use super::journal::{Journal, LAYOUT, Page};
+use super::observer::SyncRound;
 use super::report::Report;
 use super::update::Update;
 use super::writing::Writer;
@@ -52,6 +53,8 @@ pub(super) struct Rounds {
     lists: (Lists, i64),
     /// Since when and for how long.
     resting: BTreeMap<Id, (Instant, Duration)>,
+    /// Whether a part of the directory or export was unreadable when it was last read.
+    is_source_faulty: bool,
 }
 
 impl Rounds {
@@ -64,7 +67,7 @@ impl Rounds {
         let is_all_due = options.is_all_due || options.accepts_deletions;
         journal.pages.values_mut().filter(|_| is_all_due).for_each(|page| page.read = None);
         let (seen, lists, resting) = (BTreeSet::new(), (Lists::All, 0), BTreeMap::new());
-        Self { source, writer, journal, options, seen, lists, resting }
+        Self { source, writer, journal, options, seen, lists, resting, is_source_faulty: false }
     }
 
     pub(super) async fn next(&mut self, links: Links) -> Outcome<Report> {
@@ -94,6 +97,7 @@ impl Rounds {
         if let Some(sorted) = &sorted {
             report.leave(None, sorted.left_out.iter().cloned());
             report.miss(None, &sorted.absences.common);
+            self.is_source_faulty = sorted.absences.common.iter().any(Gap::is_fault);
         }
         for (person, page) in pages {
             let rest = self.resting.remove(&person).map_or(REST, |(_, it)| REST_MAX.min(it * 2));
@@ -111,9 +115,13 @@ impl Rounds {
         Ok(Report { patients: allowing.len(), not_allowing, ..report })
     }
 
-    /// The number of patients whose last update failed.
-    pub(super) fn waiting_patients(&self) -> usize {
-        self.resting.len()
+    /// What monitoring learns of the round that `report` describes.
+    pub(super) fn figures(&self, report: &Report) -> SyncRound {
+        SyncRound {
+            records: report.records,
+            waiting_patients: self.resting.len(),
+            is_source_faulty: self.is_source_faulty,
+        }
     }
 
     /// After how many seconds a patient is read again without a listed change.
