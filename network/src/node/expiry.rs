@@ -15,6 +15,8 @@ use super::guard;
 use crate::certificates::{self, Certificate, next_update_of_crl};
 use crate::clock::now_unix_s;
 use crate::configuring::{is_listed, msps};
+use crate::renewal::Settings;
+use crate::session::Session;
 use crate::state::NetworkDir;
 
 /// How often certificates are looked at.
@@ -108,10 +110,14 @@ fn note_users(seen: &mut BTreeMap<Series, i64>, config: &NodeConfig, bundles: &[
     let mut dirs = config.msp_dir.ancestors().filter_map(|it| NetworkDir::new(it).ok());
     // Without a channel, the node cannot tell who is revoked.
     let dir = dirs.find(NetworkDir::has_network).filter(|_| !bundles.is_empty());
-    let Some(file) = dir.and_then(|it| it.read().ok()) else { return };
+    let Some(session) = dir.and_then(|it| Session::open(it.root()).ok()) else { return };
+    // Users who are excepted from renewal are meant to expire.
+    let excepted = Settings::load(&session).map(|it| it.except).unwrap_or_default();
+    let file = session.file();
+    let users = file.users.iter().filter(|it| !excepted.contains(&file.full_name(it)));
     let own = bundles.iter().flat_map(|it| msps::all(it)).filter(|it| it.name == config.msp_id);
     let crls = Vec::from_iter(own.flat_map(|it| it.revocation_list));
-    for user in file.users.iter().filter(|it| it.msp_id == config.msp_id) {
+    for user in users.filter(|it| it.msp_id == config.msp_id) {
         let role = if user.admin { Some("admin") } else { user.role.as_deref() };
         let Some(role) = role.filter(|it| *it != carecord_ca::attributes::PATIENT) else {
             continue;

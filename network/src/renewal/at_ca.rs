@@ -157,6 +157,11 @@ impl Asked {
         if let Some(current) = &self.current {
             match client.reenroll(current, &self.signing()) {
                 Err(ClientError::Refused { status: 401, .. }) if ca.is_here() => {}
+                Err(refusal @ ClientError::Refused { status: 401, .. }) => {
+                    return Err(said(refusal).hint(
+                        "if your certificate has expired, ask your registrar for a new invitation under the same name",
+                    ));
+                }
                 answer => return answer.map_err(said),
             }
         }

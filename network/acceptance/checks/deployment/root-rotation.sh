@@ -1,10 +1,13 @@
 #!/bin/bash
+# shellcheck source-path=SCRIPTDIR
 # Root rotation and recovery after expiry, with the cases that twelve-years does not have. Any command that fails ends the check.
 . "$(dirname "$0")/common.sh"
 . "$here/twelve-years/network.sh"
 . "$here/twelve-years/roots.sh"
 . "$here/root-rotation/directory.sh"
 . "$here/root-rotation/hosts.sh"
+. "$sources/scripts/env.sh"
+with_node
 days=0
 echo "a letter" > letter.txt
 

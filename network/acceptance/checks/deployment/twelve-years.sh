@@ -1,4 +1,5 @@
 #!/bin/bash
+# shellcheck source-path=SCRIPTDIR
 # Three hosts and a doctor's laptop live through twelve years, and are then switched off for two more.
 # CARECORD_CLOCK names the file with the clock's offset. Any command that fails ends the check.
 . "$(dirname "$0")/common.sh"

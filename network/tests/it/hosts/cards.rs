@@ -164,7 +164,7 @@ fn root_is_refused_in_the_service_users_directory() {
         }
         for line in [
             "cert renew --all",
-            "node check --config A/nodes/peer/node.toml",
+            "node run ca --config A/nodes/peer/node.toml",
             "org new B --host b.example --out B.card --dir empty",
             "backup restore --from backup --to empty",
         ] {

@@ -30,30 +30,31 @@ as_earlier() {
 keep_certificate() { cp net/organizations/*/*/users/"$1"@*/msp/signcerts/* "$1.pem"; }
 
 rotate_directory() {
-  local query=(chaincode query health org.hyperledger.fabric:GetMetadata)
+  local query=(chaincode query health identity:Me)
   refused "no root rotation is in progress" on net cert root activate --org HospitalA
   interrupted add HospitalA add
   every_organisation add
   refused "cert root activate" on net cert root retire --org HospitalA
   keep_certificate during
-  keep_certificate doctor-a
+  keep_certificate alice
   interrupted activate HospitalA active
   refused "still used by" on net cert root retire --org HospitalA --force
   every_organisation activate
-  as_earlier during "${query[@]}" > /dev/null
+  as_earlier during "${query[@]}"
   on net cert revoke --user during
   refused "access denied" as_earlier during "${query[@]}"
-  as_earlier doctor-a "${query[@]}" > /dev/null
+  as_earlier alice "${query[@]}"
   interrupted retire HospitalA retiring
   every_organisation retire
-  refused "access denied" as_earlier doctor-a "${query[@]}"
+  refused "access denied" as_earlier alice "${query[@]}"
 }
 
-# The patient has her first record, proofs of all years verify, and revoked users are refused.
+# Patients have their first records, proofs of all years verify, and revoked users are refused.
 directory_works() {
   local name
   opens net alice "$1"
   stores net alice
+  node "$here/root-rotation/patient.js" "http://$(sed -n 's/^listen = "\(.*\)"/\1/p' net/portals/HospitalA/portal.toml)"
   on net audit prove --out "$days-$RANDOM.proof" --as alice
   for name in *.proof; do on net audit verify "$name"; done
   for name in "${@:2}"; do refused "access denied" on net record list --as "$name"; done
@@ -80,6 +81,8 @@ one_directory() {
 
   off_for 730
   on net cert renew --due
+  # The revoked certificate was extended too.
+  directory_works "$record" before
   advance 30
   directory_works "$record"
   rotate_directory

@@ -3,7 +3,7 @@
 copy_to_second_host() {
   local words
   words=$(on Hospital peer export --out hospital.peer -o json | jq -r .words)
-  on Second peer add hospital.peer --host 127.0.0.1 --one-machine --first-port 7350 --words "$words"
+  on Second peer add hospital.peer --host 127.0.0.1 --one-machine --first-port 7350 --words "$words" --timeout 120
 }
 
 # reports HOST LABELS: the expiry metric of the host's peer has such a series.
@@ -26,6 +26,8 @@ rotate_hospital() {
   on Hospital cert root add
   copy_to_second_host
   on Second cert root add
+  on Tablet record list --as ida
+  on Dismissed record list --as zoe
   eventually reports Clinic 'role="ca",subject="tlsca.hospital G2"'
   refused "may not have learnt" on Hospital cert root activate
   refused "there first" on Second cert root activate
@@ -65,6 +67,7 @@ several_hosts() {
   on Hospital identity register paul --role patient
   record=$(stores Hospital paul)
   eventually reports Hospital 'role="user",subject="admin"'
+  curl -fsS "http://$(jq -r 'first.targets[0]' Clinic/services/*/*.json)/metrics" | grep '^carecord_certificate_not_after.*role="user"'
 
   rotate_hospital
   invite_again

@@ -39,7 +39,7 @@ pub(super) async fn twelve_years(context: &Context) -> Outcome<Finding> {
 
 pub(super) async fn root_rotation(context: &Context) -> Outcome<Finding> {
     const NAME: &str = "root-rotation";
-    with_clock(context, NAME, 2 * TIMEOUT, |context| Box::pin(run(context, NAME, &[]))).await
+    with_clock(context, NAME, 2 * TIMEOUT, |context| Box::pin(with_node(context, NAME))).await
 }
 
 pub(super) async fn pkcs11(context: &Context) -> Outcome<Finding> {
