@@ -4,6 +4,7 @@
 //! configuration before it asks, and be what its own update leads to. A host goes on from the newest that it has kept.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use carecord_blocks::verify::BlockVerifier;
@@ -21,6 +22,8 @@ use crate::state::{ChannelEntry, NodeEntry, UserEntry, host};
 
 /// How long a command waits to hear of new members before it goes on with those that are known.
 const FOLLOWING: Duration = Duration::from_secs(2);
+/// How much longer it waits once a peer has shown a newer configuration. On a slow link it would otherwise never catch up.
+const CATCHING_UP: Duration = Duration::from_secs(20);
 /// After this long it also asks the organisation's next peer.
 const NEXT_PEER: Duration = Duration::from_millis(200);
 
@@ -65,9 +68,17 @@ pub async fn history(
 pub async fn follow(session: &Session) {
     let file = session.file();
     let Ok(user) = file.reader("") else { return };
+    let is_behind = &AtomicBool::new(false);
     let each = file.channels.iter().map(|channel| async move {
         let known = &known(session, channel).ok()?;
-        let ask = |node| async move { Reader { session, node, user, channel }.after(known).await };
+        let ask = |node| async move {
+            let reader = Reader { session, node, user, channel };
+            if reader.last_config(&reader.newest().await?)? <= known.number {
+                return Outcome::Ok(Vec::new());
+            }
+            is_behind.store(true, Ordering::Relaxed);
+            reader.after(known).await
+        };
         // The first peer's answer is preferred, but it may be cut off.
         let mut peers = Vec::from_iter(file.peers_of(&user.organisation));
         if file.nodes.is_empty() {
@@ -82,7 +93,11 @@ pub async fn follow(session: &Session) {
             }
         }
     });
-    let _ = tokio::time::timeout(FOLLOWING, futures::future::join_all(each)).await;
+    let mut all = Box::pin(futures::future::join_all(each));
+    let is_late = tokio::time::timeout(FOLLOWING, &mut all).await.is_err();
+    if is_late && is_behind.load(Ordering::Relaxed) {
+        let _ = tokio::time::timeout(CATCHING_UP, all).await;
+    }
     if let Err(failure) = crate::roots::follow_channel(file) {
         tracing::warn!(
             code = failure.code(),

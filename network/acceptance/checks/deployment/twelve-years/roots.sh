@@ -24,8 +24,15 @@ retire() {
   done
 }
 
+# The manual says to wait until the status lists nobody.
+has_everybody_renewed() {
+  local status
+  on Laptop record list --as eve && status=$(on Hospital cert root status) && [[ $status != *"not renewed yet"* ]]
+}
+
 retire_roots() {
   local host
+  eventually has_everybody_renewed
   for host in "${MEMBERS[@]}"; do retire "$host"; done
 }
 
