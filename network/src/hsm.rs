@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use carecord_ca::client::KeptKey;
 use carecord_msp::keystore::pkcs11::{ERROR_PREFIX, Token, is_uri};
@@ -11,6 +12,20 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
 use crate::state::{NetworkFile, read_credential};
+
+const RETRIES: usize = 5;
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
+
+/// Repeats `load` for a moment if a token fails it. SoftHSM, for one, can hide a token while another process logs in.
+pub(crate) fn retrying<T, E: Display>(load: impl Fn() -> Result<T, E>) -> Result<T, E> {
+    for _ in 0..RETRIES {
+        match load() {
+            Err(error) if is_cause(&error) => std::thread::sleep(RETRY_PAUSE),
+            outcome => return outcome,
+        }
+    }
+    load()
+}
 
 /// Whether a token is the cause of this error.
 pub(crate) fn is_cause(error: &dyn Display) -> bool {
@@ -29,7 +44,7 @@ pub(crate) fn token_for(related: &[&str]) -> Outcome<Option<Token>> {
 
 /// Generates the key for an enrolment.
 pub(crate) fn generate(token: &Token, label: &str) -> Outcome<KeptKey> {
-    token.generate(label).map(|uri| KeptKey(uri.into())).map_err(failure)
+    retrying(|| token.generate(label)).map(|uri| KeptKey(uri.into())).map_err(failure)
 }
 
 /// The URI in a key file, if it holds one.

@@ -50,7 +50,7 @@ pub(crate) fn passphrase() -> Option<Zeroizing<String>> {
 
 /// The CAs of an organisation, whose keys are in its folder.
 pub(crate) fn load(folder: &OrganisationFolder) -> Result<Organisation, Error> {
-    folder.load_sealed(passphrase().as_ref().map(|text| text.as_str()))
+    crate::hsm::retrying(|| folder.load_sealed(passphrase().as_ref().map(|text| text.as_str())))
 }
 
 /// Enrols `person`, whose certificate a patient's pseudonym or the full name stands in, and writes the folder.

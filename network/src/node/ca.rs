@@ -116,11 +116,11 @@ pub(super) fn check(config: &CaConfig) -> Outcome<()> {
         }
         Ok(())
     };
-    loaded().map_err(failure)
+    crate::hsm::retrying(loaded).map_err(failure)
 }
 
 fn open(config: &CaConfig) -> Outcome<Arc<Ca>> {
-    Ca::open(config, Arc::new(now_unix_s)).map(Arc::new).map_err(failure)
+    crate::hsm::retrying(|| Ca::open(config, Arc::new(now_unix_s))).map(Arc::new).map_err(failure)
 }
 
 /// A failure of the service as its operator sees it.

@@ -60,7 +60,8 @@ impl NodeConfig {
     /// The signer of the MSP folder, if it is a living identity of that MSP, and no person's.
     pub(crate) fn judged_signer(&self) -> Outcome<(SigningIdentity, Msp)> {
         let refused = |error: &dyn std::fmt::Display| unusable(&self.msp_dir, error);
-        let signer = keystore::load_signing_identity(&self.msp_dir, &self.msp_id);
+        let signer =
+            crate::hsm::retrying(|| keystore::load_signing_identity(&self.msp_dir, &self.msp_id));
         let signer = signer.map_err(|error| refused(&error))?;
         let msp = keystore::load_msp_config(&self.msp_dir, &self.msp_id)
             .and_then(|msp| Msp::new(&msp, MspVersion::V3_0))

@@ -13,6 +13,7 @@ use carecord_proto::block;
 use futures::FutureExt;
 
 use super::config::NodeConfig;
+use super::hsm_probe::Gate;
 use super::operations::Observed;
 use super::reload::Renewable;
 use super::{vault, watch};
@@ -47,7 +48,8 @@ pub(super) async fn run(
         }
     }
     let vault = vault::start(config, &peer, &config.data_dir.join(VAULT))?;
-    let routes = vault::add_to(peer.routes_behind(catch_up.clone()), &vault, catch_up);
+    let gate = Gate::start(config, Arc::clone(&peer), catch_up.clone());
+    let routes = vault::add_to(peer.routes_behind(gate.clone()), &vault, &gate);
     let handle = peer.serve(routes).await.map_err(|error| failed(config, &error))?;
     let (watched, progress) = (Arc::clone(&peer), catch_up.clone());
     let health = Arc::new(move || watched.health().and_then(|()| progress.health()));

@@ -29,6 +29,7 @@ use tonic::service::Routes;
 use tonic::service::interceptor::InterceptedService;
 
 use super::config::{NodeConfig, VaultConfig};
+use super::hsm_probe::Gate;
 use crate::catch_up::CatchUp;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
@@ -79,17 +80,14 @@ pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcom
 }
 
 /// Adds the vault's services to `routes`. After a restore they refuse calls until the peer has caught up.
-pub(super) fn add_to(routes: Routes, vault: &VaultService, catch_up: &CatchUp) -> Routes {
+pub(super) fn add_to(routes: Routes, vault: &VaultService, gate: &Gate<CatchUp>) -> Routes {
     let clients = VaultServer::new(vault.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
     let replicas =
         ReplicationServer::new(vault.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
     routes
-        .add_service(InterceptedService::new(clients, catch_up.clone()))
-        .add_service(InterceptedService::new(
-            MaintenanceServer::new(vault.clone()),
-            catch_up.clone(),
-        ))
-        .add_service(InterceptedService::new(replicas, catch_up.clone()))
+        .add_service(InterceptedService::new(clients, gate.clone()))
+        .add_service(InterceptedService::new(MaintenanceServer::new(vault.clone()), gate.clone()))
+        .add_service(InterceptedService::new(replicas, gate.clone()))
 }
 
 /// Options of the object store, secrets among them: they come by the environment, not by a file.

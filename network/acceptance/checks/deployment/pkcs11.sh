@@ -60,6 +60,7 @@ migration() {
   local own
   new_token moved
   on net network up --demo --detach
+  on net identity register alice
   own=$(dirname net/organizations/*/hospital-a*/ca)
   [ "$(signing_key_files "$own" | wc -l)" = 3 ]
   with_token moved on net cert renew --node hospital-a

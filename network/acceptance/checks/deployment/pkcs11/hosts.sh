@@ -37,6 +37,7 @@ outage() {
   host=$(leader) pids=$(cat ./*/nodes/*/pid)
   [ "$host" != Clinic ] || patient=(Hospital paul)
   unplug "$host"
+  works "${patient[@]}"
   eventually reports_outage "$host" 1
   operations "$host" peer /healthz | grep 'token does not sign'
   works "${patient[@]}"
@@ -52,6 +53,7 @@ outage() {
   for host in "${MEMBERS[@]}"; do unplug "$host"; done
   refused "PKCS#11" works Clinic nora
   for host in "${MEMBERS[@]}"; do plug_in "$host"; done
+  for host in "${MEMBERS[@]}"; do eventually reports_outage "$host" 0; done
   works Clinic nora
   works Hospital paul
   [ "$pids" = "$(cat ./*/nodes/*/pid)" ]
@@ -78,10 +80,17 @@ rotation() {
 
 revocation() {
   local id
-  id=$(openssl x509 -noout -subject -in "$(jq -r '.users[0].certificate_file' Laptop/network.json)" | grep -o 'eve\..*')
+  id=$(openssl x509 -noout -subject -in Laptop/users/eve/msp/signcerts/cert.pem | grep -o 'eve\..*')
   on Hospital identity revoke "$id" --ca Hospital --crl eve.crl
   on Hospital cert revoke --crl eve.crl --org Hospital
   refused "access denied" on Laptop record list --as eve
+}
+
+further_host() {
+  local words
+  words=$(on Insurer peer export --out insurer.peer -o json | jq -r .words)
+  on Second peer add insurer.peer --host 127.0.0.1 --one-machine --first-port 7350 --words "$words"
+  has_keys_in_token Second Insurer 3
 }
 
 # Backups follow symbolic links, so these links would bring the PIN into them.
@@ -101,10 +110,11 @@ three_hosts() {
   local step
   set_up
   on Hospital identity register paul --role patient
-  for step in true outage renewal rotation revocation restore; do
+  for step in true outage renewal rotation revocation further_host restore; do
     $step
     works Hospital paul
     all_in_tokens
   done
   on_all network down
+  on Second network down
 }
