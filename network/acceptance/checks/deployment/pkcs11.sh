@@ -1,4 +1,5 @@
 #!/bin/bash
+# shellcheck source-path=SCRIPTDIR
 # Signing keys of CAs and nodes in SoftHSM tokens. Any command that fails ends the check.
 . "$(dirname "$0")/common.sh"
 . "$here/twelve-years/network.sh"

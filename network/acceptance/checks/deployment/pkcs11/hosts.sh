@@ -51,7 +51,8 @@ outage() {
   eventually reports_outage "$host" 0
 
   for host in "${MEMBERS[@]}"; do unplug "$host"; done
-  refused "PKCS#11" works Clinic nora
+  for host in "${MEMBERS[@]}"; do eventually reports_outage "$host" 1; done
+  refused "not sign" works Clinic nora
   for host in "${MEMBERS[@]}"; do plug_in "$host"; done
   for host in "${MEMBERS[@]}"; do eventually reports_outage "$host" 0; done
   works Clinic nora
