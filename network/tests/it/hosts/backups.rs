@@ -76,8 +76,14 @@ fn every_file_that_a_host_writes_is_restored_or_known_to_be_disposable() {
     let mut unknown = files(&old);
     unknown.retain(|name| {
         let is_listed = NOT_RESTORED.iter().chain(&DATABASES).any(|it| name.starts_with(it));
-        let is_same = || fs::read(new.join(name)).ok() == fs::read(old.join(name)).ok();
-        !is_listed && !name.ends_with("/LOCK") && (name.ends_with("/CURRENT") || !is_same())
+        let (before, after) = (fs::read(old.join(name)).unwrap(), fs::read(new.join(name)));
+        // A log is cut at its last synced record.
+        let is_kept = after.is_ok_and(|after| {
+            after == before
+                || (name.ends_with(".log") && !after.is_empty() && before.starts_with(&after))
+        });
+        let is_recreated = name.ends_with("/LOCK") || name.ends_with("/synced");
+        !is_listed && !is_recreated && (name.ends_with("/CURRENT") || !is_kept)
     });
     assert!(unknown.is_empty(), "the backup does not know these files: {unknown:#?}");
     assert!(DATABASES.iter().all(|it| new.join(it).join("CURRENT").exists()));
