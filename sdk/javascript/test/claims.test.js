@@ -24,6 +24,7 @@ import {
 } from "../src/claims/index.js";
 import { all } from "../src/index.js";
 import { fromFolder } from "../src/node/index.js";
+import { connect } from "../src/node/insurer/index.js";
 import { storedEarlier } from "./earlier-claims.js";
 import { network } from "./network.js";
 
@@ -158,6 +159,25 @@ test("a member gets no second cover, by the newest file or an older one", async 
   assert.equal((await eligibility(doctor, commands, alice.id)).deductibleLeft, 0);
 });
 
+test("enroll warns of a plan change, and waiting warns of a cover review that fails", async (t) => {
+  const { member, paper, desk, file } = await insured("moved");
+  await file("1", one("a", 1000));
+  await desk.decideAll();
+  const warn = t.mock.method(console, "warn", () => {});
+  await enroll(clerk, await newPlan(), member.id);
+  assert.match(warn.mock.calls[0].arguments[0], new RegExp(`replaces plan ${paper.plan.id}`));
+
+  // A new clerk with a damaged plan file has no key to the member's account.
+  await net.run("identity", "register", "new-clerk", "--organisation", "Insurer", "--role", "insurer");
+  await net.run("circle", "enter", "new-clerk", "--with", "HospitalA");
+  const damaged = net.file("damaged", JSON.stringify({ ...paper, tagKey: commands.tagKey }));
+  const { claims } = await connect({ network: net.dir, user: "new-clerk", plans: [`${net.root}/${damaged}`] });
+  const emit = t.mock.method(process, "emitWarning", () => {});
+  assert.deepEqual(await claims.waiting(), []);
+  assert.match(emit.mock.calls[0].arguments[0], new RegExp(`member ${member.id} are not checked`));
+  assert.deepEqual(shares(await desk.decideAll()), [0]);
+});
+
 test("a correction pays the difference, and a void is recovered from later payments", async () => {
   const { member, paper, desk, file } = await insured("corrected", { deductible: 0 });
   const settle = async () => (await desk.decideAll()) && totals(await desk.settle(await cleared(desk)));
@@ -279,6 +299,10 @@ test("two hospitals' claims, decided at once, share one deductible and one end o
   const decide = async () => (await Promise.all(desks.map((it) => it.decideAll()))).flatMap(shares).sort();
   assert.deepEqual(await decide(), [400, 800]);
   for (const at of [0, 1]) assert.equal((await eligibility(doctors[at], plans[at], members[at].id)).deductibleLeft, 0);
+  await assert.rejects(enroll(clerk, await newPlan(), members[0].id), /only one of their hospitals/);
+  const warnings = [];
+  await enroll(clerk, plans[0], members[0].id, { onWarning: (text) => warnings.push(text) });
+  assert.match(`${warnings}`, /at other hospitals is unchanged/);
   await desks[0].members.terminate(members[0].id, inDays(-1));
   assert.deepEqual(await decide(), [0, 0]);
 });

@@ -5,6 +5,7 @@ import { CarecordError, invalid } from "../error.js";
 import { all } from "../health/contracts.js";
 import { unlessAbsent } from "../health/refusals.js";
 import { accountsOf, shareTotals } from "./accounts.js";
+import { isAbout } from "./batch.js";
 import { Clerk } from "./clerk.js";
 import { dayNumber, today } from "./days.js";
 import { groupKey, privately } from "./keys.js";
@@ -21,18 +22,36 @@ import { eligibility } from "./queries.js";
 
 /**
  * Covers a member at one hospital, around today. It extends cover under this plan, and replaces cover under another plan of the insurer.
+ * A plan change is reported to `onWarning`. It is refused for a member who is linked across hospitals.
  * Returns the plan with the member added, which only programs of earlier releases need.
- * @param {Person} me @param {Paper} paper @param {string} patient @param {{ back?: number, days?: number }} [cover] @returns {Promise<Paper>}
+ * @param {Person} me @param {Paper} paper @param {string} patient
+ * @param {{ back?: number, days?: number, onWarning?: (text: string) => void }} [cover] @returns {Promise<Paper>}
  */
-export async function enroll(me, paper, patient, { back = 0, days = 365 } = {}) {
+export async function enroll(me, paper, patient, { back = 0, days = 365, onWarning = console.warn } = {}) {
   const [clerk, member] = [new Clerk(me, { plans: [paper] }), { plan: paper.plan.id, patient }];
-  const { enrolment } = await setCover(clerk, member, {
-    action: "extend",
-    from: today(me) - back,
-    until: today(me) + days,
-  });
+  const [from, until] = [today(me) - back, today(me) + days];
+  const covers = (await clerk.at(member.plan).contracts.claims.coverage(patient).catch(unlessAbsent)) ?? [];
+  const linked = covers.length > 0 && (await isLinked(clerk, member));
+  if (linked && covers.some((it) => it.plan !== member.plan && it.from <= until && it.until >= from))
+    throw invalid(
+      "this would change the member's plan at only one of their hospitals",
+      "use `members.changePlan`, which changes it at all of them",
+    );
+  const { enrolment, previousPlan } = await setCover(clerk, member, { action: "extend", from, until });
+  if (previousPlan) onWarning(`this is a plan change: plan ${member.plan} replaces plan ${previousPlan}`);
+  if (linked)
+    onWarning("the member's cover at other hospitals is unchanged. `members.renew` extends it at all of them");
   const secret = { secret: await secretOf(me, paper, patient) };
   return { ...paper, members: { ...paper.members, [patient]: { enrolment, secret } } };
+}
+
+/** Whether the same person is a patient of another hospital too. @param {Clerk} clerk @param {Member} member */
+async function isLinked(clerk, member) {
+  const accounts = await accountsOf(clerk, member).catch((error) =>
+    // Outside a circle, cover can be set without a key that opens the account.
+    isAbout(error, "/keys") && !clerk.plan(member.plan).circle ? undefined : unlessAbsent(error),
+  );
+  return (accounts ?? []).some((it) => it.patient !== member.patient);
 }
 
 export class Members {

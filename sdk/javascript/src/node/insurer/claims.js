@@ -30,8 +30,11 @@ export class Claims {
     return undefined;
   }
 
-  /** Those to decide, in order of receipt. It first reopens claims whose cover has changed. */
-  waiting = () => this.#office.patiently(() => reviewCover(this.#office.clerk)).then(() => this.#queued("waiting"));
+  /**
+   * Those to decide, in order of receipt. It first reopens claims whose cover has changed.
+   * If that fails for one member, it emits a process warning, so that the others are not blocked.
+   */
+  waiting = () => this.#office.patiently(() => this.#reviewCover()).then(() => this.#queued("waiting"));
 
   /** Those that are decided and not settled, including overpaid ones. One with flags is paid once it is cleared. */
   unpaid = () => this.#queued("unsettled");
@@ -77,6 +80,15 @@ export class Claims {
   /** Lets it be paid although it has flags. @param {Claim} claim */
   clear = (claim) =>
     this.#atDesk(claim, async (desk, now) => (now.flags.length ? desk.contract.clearFlags(now.id) : now));
+
+  async #reviewCover() {
+    const { clerk } = this.#office;
+    for (const { item, error } of await reviewCover(clerk)) {
+      if (clerk.plans.has(item)) throw error;
+      const text = `the claims of member ${item} are not checked against the changed cover: ${error.message}`;
+      process.emitWarning(text, { type: "CarecordWarning", code: error.code });
+    }
+  }
 
   /** @param {"waiting" | "unsettled"} queue */
   async #queued(queue) {
