@@ -89,7 +89,7 @@ fn prepare(context: &mut Context<'_>, submission: &Submission) -> Result<Prepare
     let content = submission.content(context, &account)?;
     if numbered == Some(Named::Void(Some(content.hash.clone()))) {
         return Ok(Prepared {
-            effect: FilingEffect::Unchanged,
+            effect: FilingEffect::Voided,
             existing: None,
             change: Change::Nothing,
         });
@@ -261,7 +261,9 @@ fn revise(
         new.appeal.is_some() && new.appeal != case.header.claim.appeal && case.header.is_decided();
     let is_current = details.content.as_ref() == Some(&content.hash);
     if is_current && !is_closed && !is_appeal {
-        return Ok(ignore(FilingEffect::Unchanged, case));
+        let is_void = case.header.tracking.state == ClaimState::Voided;
+        let effect = if is_void { FilingEffect::Voided } else { FilingEffect::Unchanged };
+        return Ok(ignore(effect, case));
     }
     let (age, existing) = (age(filing, details), Some(case.header.claim.clone()));
     // A caller who names the claim by its ledger id means this content to count.

@@ -31,6 +31,8 @@ use crate::{
 
 /// Most versions of one claim.
 pub const VERSIONS_MAX: u32 = 100;
+/// Most duplicate lines that a refusal names.
+const DUPLICATES_NAMED: usize = 3;
 
 /// A claim with a version that is not saved yet.
 pub(super) struct NewVersion {
@@ -221,9 +223,9 @@ impl NewVersion {
     ) -> Result<(), ContractError> {
         let Case { header: Header { claim, tracking }, account, .. } = &mut self.case;
         let marks = compatibility::Marks::read(context, submission, &content.claim, cover)?;
-        let mut repeated = 0;
+        let mut duplicates = Vec::new();
         for line in &content.lines {
-            let mut is_repeated = false;
+            let mut holder = None;
             for id in Stage::Filed
                 .others(context, account, claim, line)?
                 .into_iter()
@@ -231,15 +233,15 @@ impl NewVersion {
             {
                 // Lines that were billed to the wrong plan can be billed again to the right one.
                 let other = Header::load(context, &id)?;
-                is_repeated |=
-                    id != claim.id && other.claim.plan == claim.plan && other.is_live(context)?;
+                if id != claim.id && other.claim.plan == claim.plan && other.is_live(context)? {
+                    holder = Some(id);
+                }
             }
-            repeated += usize::from(is_repeated);
+            duplicates.extend(holder.map(|id| (line.sequence, id)));
         }
+        let repeated = duplicates.len();
         if tracking.version == 1 && repeated == content.lines.len() {
-            return Err(error::TAKEN
-                .because("every service was claimed before")
-                .at("/claim/lines"));
+            return Err(claimed_before(&duplicates));
         }
         let has_gap =
             content.lines.iter().any(|it| submission.covers.gap(&claim.plan, it).is_some());
@@ -297,6 +299,16 @@ impl NewVersion {
 /// The enrolment that covers the first covered line.
 fn covering<'a>(submission: &'a Submission, content: &Content) -> Option<&'a Enrolment> {
     content.lines.iter().find_map(|line| submission.covers.on(&submission.plan.id, line.from))
+}
+
+/// Names each line by its number, with the claim that already has it.
+fn claimed_before(duplicates: &[(u32, Id)]) -> ContractError {
+    let named = duplicates.iter().take(DUPLICATES_NAMED);
+    let mut lines = Vec::from_iter(named.map(|(line, id)| format!("line {line} on claim {id}")));
+    let more = duplicates.len() - lines.len();
+    lines.extend((more > 0).then(|| format!("and {more} more")));
+    let reason = format!("every service was claimed before: {}", lines.join(", "));
+    error::TAKEN.because(reason).at("/claim/lines")
 }
 
 fn not_covered() -> ContractError {

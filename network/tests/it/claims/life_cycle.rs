@@ -16,6 +16,9 @@ fn payments_follow_every_correction_of_claims_and_cover() {
     correct_a_paid_claim(&network);
     pend_and_deny_after_a_renewal(&network);
     terminate_in_the_past(&network);
+    refund_once(&network);
+    change_ended_cover(&network);
+    explain_refused_and_ignored_claims(&network);
 }
 
 /// The plan pays 80 percent after a deductible of 100.00.
@@ -46,9 +49,13 @@ fn correct_a_paid_claim(network: &Running) {
 
     assert_eq!(submit(network, "=A1", "2024-03-05", 200), "replaced");
     assert_eq!(submit(network, "=A1", "2024-03-05", 600), "superseded");
+    assert_says(network, &submit_for("alice"), "--replaces");
     assert_eq!(settle(network, SUCCESSOR), json!({"total": "0", "offset": 0, "owed": 32_000}));
     let shown = &network.run("claim show =A1 --as alice")["explanation"];
     assert_eq!([&shown["totals"]["insurer"], &shown["totals"]["patient"]], [8_000, 12_000]);
+    assert_eq!(network.run("claim list --as doctor-a")["claims"][0]["payment"], "remitted");
+    assert_says(network, &format!("claim show =A1 {BILLER}"), "still owed");
+    assert_says(network, "claim overpayments --as doctor-a", "320.00 USD");
 
     network.run(&format!("claim remittance --csv advice.csv {BILLER}"));
     let advice = std::fs::read_to_string(network.path("advice.csv")).unwrap();
@@ -79,18 +86,82 @@ fn terminate_in_the_past(network: &Running) {
     assert_eq!(settle(network, CLERK), json!({"total": "0", "offset": 0, "owed": 48_000}));
     let shown = network.run(&format!("claim show B {BILLER}"));
     assert_eq!(shown["explanation"]["lines"][0]["reasons"], json!(["noCoverage"]));
-    network.run(&format!("claim refund 48000 --payee doctor-a --reference R2 {CLERK}"));
+}
+
+fn refund_once(network: &Running) {
+    let refund = format!("claim refund 24000 --payee doctor-a {CLERK}");
+    assert_refused(network, &refund, "--reference");
+    network.run(&format!("{refund} --reference R2"));
+    assert_refused(network, &format!("{refund} --reference R2"), "already recorded");
+    let left = &overpayments(network)[0];
+    assert_eq!(json!([left["amount"], left["currency"]]), json!([24_000, "USD"]));
+    network.run(&format!("{refund} --reference R3"));
     assert_eq!(overpayments(network), json!([]));
+}
+
+fn change_ended_cover(network: &Running) {
+    let terminate = format!("claim terminate alice --last-day 2024-10-31 {CLERK}");
+    assert_says(network, &terminate, "no cover after 2024-08-31");
+    let adjust = format!("claim adjust alice --deductible 2500 --out-of-pocket 2500 {CLERK}");
+    assert_refused(network, &adjust, "--on");
+    assert_says(network, &format!("{adjust} --on 2024-12-01"), "the adjustment is saved");
+    assert_eq!(deductible_left(network), 7_500);
+}
+
+fn explain_refused_and_ignored_claims(network: &Running) {
+    network.run("consent grant --to Insurer --purpose HPAYMT --as alice");
+    let (alice, mut wrong) = (submit_for("alice"), claim("C", "2024-04-01", 50));
+    wrong["total"] = json!({"value": 70});
+    network.write("claim.json", &wrong);
+    assert_refused(network, &alice, "claim C");
+    assert_refused(network, &alice, "total of 70.00, but the sum of its items is 50.00");
+
+    network.write("claim.json", &claim("C", "2024-04-01", 50));
+    let filed = network.run(&alice);
+    let id = filed["claims"][0]["id"].as_str().unwrap();
+    network.write("claim.json", &claim("D", "2024-04-01", 50));
+    assert_refused(network, &alice, &format!("line 1 on claim {id}"));
+
+    network.run(&format!("claim void C --reason mistake {BILLER}"));
+    assert_eq!(submit(network, "C", "2024-04-01", 50), "voided");
+    assert_says(network, &alice, "use a new claim number");
+    assert_eq!(submit(network, "D", "2024-04-01", 50), "created");
+
+    network.run("identity register other --organisation HospitalA --role patient");
+    network.run("consent grant --to Insurer --purpose HPAYMT --as other");
+    network.run(&format!("claim enroll other --from 2024-01-01 {CLERK}"));
+    assert_says(network, &submit_for("other"), "has the number of another member's claim");
+    let ask = format!("claim ask s|scan --patient other --out request.json {BILLER}");
+    assert_says(network, &ask, "any number of units");
+}
+
+/// The command succeeds, and prints `expected` as text or as a warning.
+fn assert_says(network: &Running, line: &str, expected: &str) {
+    let mut command = network.program(env!("CARGO_BIN_EXE_carecord"));
+    let output = command.args(line.split_whitespace()).output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(output.status.success() && text.contains(expected), "{line}: {text}");
+}
+
+fn assert_refused(network: &Running, line: &str, expected: &str) {
+    let error = network.attempt(line).unwrap_err();
+    assert!(error.contains(expected), "{line}: {error}");
+}
+
+fn submit_for(patient: &str) -> String {
+    format!("claim submit claim.json --patient {patient} {BILLER}")
+}
+
+fn claim(number: &str, day: &str, dollars: u32) -> Value {
+    let service = json!({"coding": [{"system": "s", "code": "visit"}]});
+    let item = json!({"productOrService": service, "servicedDate": day, "net": {"value": dollars}});
+    json!({"resourceType": "Claim", "identifier": [{"value": number}], "item": [item]})
 }
 
 /// Returns the effect.
 fn submit(network: &Running, number: &str, day: &str, dollars: u32) -> Value {
-    let service = json!({"coding": [{"system": "s", "code": "visit"}]});
-    let item = json!({"productOrService": service, "servicedDate": day, "net": {"value": dollars}});
-    let claim = json!({"resourceType": "Claim", "identifier": [{"value": number}], "item": [item]});
-    network.write("claim.json", &claim);
-    let submitted = network.run(&format!("claim submit claim.json --patient alice {BILLER}"));
-    submitted["claims"][0]["effect"].clone()
+    network.write("claim.json", &claim(number, day, dollars));
+    network.run(&submit_for("alice"))["claims"][0]["effect"].clone()
 }
 
 /// Decides and pays all claims, which must make one remittance.

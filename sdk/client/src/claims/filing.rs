@@ -68,6 +68,9 @@ impl Client {
         let failure = match Box::pin(self.send_filing(&draft)).await {
             Ok(filed) => {
                 there.save_member_key(part, patient);
+                if let Some(text) = why_ignored(draft.filing.action, filed.effect) {
+                    self.warn(format!("claim {:?} {text}", claim.number));
+                }
                 return Ok(filed);
             }
             Err(failure) => failure,
@@ -269,6 +272,22 @@ fn filing(
         authorised: options.authorised.iter().map(|it| it.service.clone()).collect(),
         secret: Some(stored.unwrap_or_else(|| member_secret(key, &there.channel, patient)).secret),
     })
+}
+
+/// Explains a filing that was accepted but does not take effect.
+fn why_ignored(action: FilingAction, effect: FilingEffect) -> Option<&'static str> {
+    match (action, effect) {
+        (FilingAction::Void, FilingEffect::Superseded) => Some(
+            "is not voided, because it was corrected after this void was written. To void it, use `carecord claim void`",
+        ),
+        (_, FilingEffect::Superseded) => Some(
+            "is ignored, because the ledger has a later version. To return to this version, submit it with --replaces and the claim's number",
+        ),
+        (FilingAction::Original | FilingAction::Replace, FilingEffect::Voided) => Some(
+            "is void and will not be paid. To bill services that no other claim has, use a new claim number",
+        ),
+        _ => None,
+    }
 }
 
 fn warning(warning: FilingWarning, number: &str) -> String {

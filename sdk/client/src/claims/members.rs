@@ -91,6 +91,17 @@ impl Client {
         }
     }
 
+    /// The last day on which one of these patients is covered, for a clerk.
+    pub async fn last_covered_day(&self, patients: &[Id]) -> Outcome<Option<i64>> {
+        let mut last = None;
+        for there in self.all_channels().await? {
+            for patient in patients {
+                last = last.max(there.covers(patient).await?.iter().map(|it| it.until).max());
+            }
+        }
+        Ok(last)
+    }
+
     /// The same client, with the member's latest plan as its first.
     pub async fn for_member(&self, patient: &Id) -> Outcome<Self> {
         let mut covers = Vec::new();

@@ -1,12 +1,13 @@
 //! Payments that were made, and what payees owe.
 
-use carecord_health::error::ABSENT;
+use carecord_health::error::{ABSENT, TAKEN};
 use carecord_health::ids::Id;
 use carecord_proto::hash::sha256;
+use carecord_sdk::fhir::amount::Currency;
 use carecord_sdk::health::calls::claims as calls;
 
 use super::api::{Overpayment, OverpaymentRefund, RemittanceAdvice, RemittanceDetails};
-use super::{Client, random_id};
+use super::{Client, is_refused, random_id};
 use crate::error::{Exit, Failure, Outcome};
 
 impl Client {
@@ -48,6 +49,20 @@ impl Client {
         Ok(all)
     }
 
+    /// The currency of a plan's amounts. For a plan of version 0.1.0 or 0.2.0, only the plan file has it.
+    pub async fn currency_of(&self, plan: &Id) -> Outcome<Option<Currency>> {
+        if let Ok(part) = self.part(plan) {
+            return Ok(Some(part.currency()));
+        }
+        let found = self.locate(calls::plan_details(plan)).await?;
+        let options = found.map(|(_, details)| details.options).unwrap_or_default();
+        let Some(code) = options.billed else { return Ok(None) };
+        let mut currency = Currency::iso(&code).unwrap_or_else(|| Currency::in_hundredths(&code));
+        let decimals = options.decimals.and_then(|it| u8::try_from(it).ok());
+        currency.decimals = decimals.unwrap_or(currency.decimals);
+        Ok(Some(currency))
+    }
+
     /// Records that a payee has returned money under the first plan. A reference is accepted once for each payee.
     pub async fn record_refund(
         &self,
@@ -63,8 +78,18 @@ impl Client {
         });
         let (id, reference) = (derived.map_or_else(random_id, Ok)?, reference.map(str::to_owned));
         let refund = OverpaymentRefund { id, plan, payee: payee.clone(), amount, reference };
-        let hint = "`carecord claim remit` turns overpaid claims into a balance, and `carecord claim overpayments` shows it";
-        let sent = there.send(calls::record_refund(&refund)).await;
-        sent.map_err(|it| if it.is(ABSENT) { it.hint(hint) } else { it })
+        there.send(calls::record_refund(&refund)).await.map_err(explain_refund)
+    }
+}
+
+fn explain_refund(failure: Failure) -> Failure {
+    if is_refused(&failure, TAKEN, "/refund/id") {
+        let cause = "a refund from this payee with this reference is already recorded";
+        Failure::foreign(TAKEN.id, failure.kind(), cause)
+            .hint("it counts once. `carecord claim overpayments` shows the balance. Another refund needs its own reference")
+    } else if failure.is(ABSENT) {
+        failure.hint("`carecord claim remit` turns overpaid claims into a balance, and `carecord claim overpayments` shows it")
+    } else {
+        failure
     }
 }

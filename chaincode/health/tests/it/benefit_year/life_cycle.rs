@@ -47,7 +47,7 @@ fn a_void_that_arrives_first_cancels_its_claim() {
     let mut it = Insured::new();
     assert_eq!(it.effect(&void("A")), "awaitingClaim");
     assert_eq!(it.effect(&visit("A", 30_000)), "voided");
-    assert_eq!(it.effect(&visit("A", 30_000)), "unchanged");
+    assert_eq!(it.effect(&visit("A", 30_000)), "voided");
     assert_eq!(it.queue("waiting"), 0);
     assert_eq!(it.process(&visit("A", 20_000)).totals.insurer, 8_000);
     assert_eq!(it.effect(&visit("A", 30_000)), "superseded");
@@ -93,7 +93,7 @@ fn a_pended_denied_or_voided_claim_uses_nothing() {
         assert_eq!(it.decide(&claim).totals.insurer, 16_000);
     }
     assert_eq!(it.effect(&void("A")), "voided");
-    assert_eq!(it.effect(&visit("A", 30_000)), "unchanged");
+    assert_eq!(it.effect(&visit("A", 30_000)), "voided");
     assert_eq!((it.queue("waiting"), it.queue("unsettled")), (0, 0));
     refused(it.change("Reopen", &claim), "/claimId");
     refused(

@@ -6,6 +6,7 @@ use carecord_health::calendar;
 use carecord_health::claims::Carry as Sums;
 use carecord_health::claims::api::AccumulatorAdjustment;
 use carecord_health::ids::Id;
+use carecord_sdk::fhir::date::date;
 use clap::Args;
 use serde_json::json;
 
@@ -41,7 +42,8 @@ pub(super) struct Adjust {
     patient: String,
     #[command(flatten)]
     plan: OnePlan,
-    /// Any day of the benefit year. The adjustment replaces an earlier one for that year. Default: today.
+    /// Any day of the benefit year. The adjustment replaces an earlier one for that year. Default: today, if the
+    /// member is covered today.
     #[arg(long, value_name = "DATE", value_parser = day)]
     on: Option<i64>,
     /// Added to the deductible that the member has paid, in minor units. It can be negative.
@@ -91,10 +93,16 @@ pub(super) async fn adjust(me: &Acting, step: Adjust) -> Outcome<()> {
     let (client, patient) = (step.plan.connect(me)?, me.id_of(&step.patient)?);
     let Adjust { deductible, out_of_pocket, replaces_lost, .. } = step;
     let day = step.on.unwrap_or_else(today);
+    if step.on.is_none() && client.eligibility(&patient, day).await?.iter().all(|it| !it.covered) {
+        let cause = "the patient is not covered today, so the benefit year to adjust is unknown";
+        return Err(Failure::new(Code::Argument, cause)
+            .hint("give a day of that year with --on. `carecord claim members` shows the cover"));
+    }
     let (plan, currency) = (client.plan()?.plans()[0].id.clone(), client.plan()?.currency().code);
     let adjustment =
         AccumulatorAdjustment { plan, day, currency, deductible, out_of_pocket, replaces_lost };
     client.adjust(&patient, &adjustment).await?;
+    me.note(&format!("the adjustment is saved for the benefit year that includes {}", date(day)));
     print_benefits(me, &client, &patient, day).await
 }
 

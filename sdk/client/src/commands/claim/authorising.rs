@@ -103,7 +103,11 @@ pub(super) async fn ask(me: &Acting, step: Ask) -> Outcome<()> {
     let (client, path) = (step.plan.connect(me)?, Path::new(&step.code));
     let tariff = client.plan()?.tariff()?;
     if step.code.contains('|') || !(is_named_fhir(path) || path.exists()) {
-        return step.request(me, &client, named_service(me, &tariff, &step.code)).await;
+        step.request(me, &client, named_service(me, &tariff, &step.code)).await?;
+        if step.limits.units.is_none() {
+            me.output.warning("this request is for any number of units. Limit it with --units, here or in `carecord claim authorise`");
+        }
+        return Ok(());
     }
     let (document, patient) = (fhir::document(path)?, me.id_of(&step.patient)?);
     let (mut tray, mut services) = (Tray::new(me, path), Vec::new());

@@ -75,6 +75,9 @@ pub(super) async fn show(me: &Acting, named: NamedClaim) -> Outcome<()> {
             [view.heading(), view.totals(), view.lines(&services), view.reasons(), view.history()];
         Vec::from_iter(parts.into_iter().filter(|it| !it.is_empty())).join("\n\n")
     });
+    if claim.settlements.iter().any(|it| it.amount < 0) {
+        me.note("an overpayment was charged back. `carecord claim overpayments` shows the payee and the insurer what is still owed");
+    }
     Ok(())
 }
 

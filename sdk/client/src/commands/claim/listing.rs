@@ -85,7 +85,9 @@ fn summary(entry: &ClaimEntry) -> Value {
 pub(super) fn payment(entry: &ClaimEntry) -> Option<&'static str> {
     match entry.unsettled.as_slice() {
         _ if entry.waiting || entry.state == ClaimState::Pended => None,
-        [] => Some("settled"),
+        [] if matches!(entry.state, ClaimState::Voided | ClaimState::Closed) => Some("cancelled"),
+        // Not "settled": the remittance may have carried a debt forward.
+        [] => Some("remitted"),
         open if open.iter().any(|it| it.overpaid) => Some("overpaid"),
         _ if entry.claim.flags.is_empty() => Some("due"),
         _ => Some("held"),

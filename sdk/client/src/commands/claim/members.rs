@@ -169,8 +169,12 @@ pub(super) async fn change_plan(me: &Acting, step: ChangePlan) -> Outcome<()> {
 pub(super) async fn terminate(me: &Acting, step: Terminate) -> Outcome<()> {
     let (client, patient) = (step.plan.connect(me)?, me.id_of(&step.patient)?);
     let ended = client.terminate(&patient, step.last_day).await?;
-    print(me, "coverage", &json!({"patients": ended, "lastDay": step.last_day}), || {
-        format!("{}: no cover after {}", names_of(me, &ended), date(step.last_day))
+    let last_day = client.last_covered_day(&ended).await?.unwrap_or(step.last_day);
+    if last_day < step.last_day {
+        me.output.warning("the cover ends before --last-day, and a termination does not extend it. To extend it, use `carecord claim renew`");
+    }
+    print(me, "coverage", &json!({"patients": ended, "lastDay": last_day}), || {
+        format!("{}: no cover after {}", names_of(me, &ended), date(last_day))
     });
     Ok(())
 }

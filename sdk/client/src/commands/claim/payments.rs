@@ -1,5 +1,7 @@
 //! `claim remit`, `claim overpayments` and `claim refund`.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use carecord_health::claims::api::{ClaimQuery, ClaimQueue, Overpayment, RemittanceDetails};
 use carecord_health::ids::Id;
 use clap::Args;
@@ -35,9 +37,9 @@ pub(super) struct Refund {
     /// Who returned it: a user name or an id.
     #[arg(long, value_name = "USER")]
     payee: String,
-    /// Reference of the transfer. It is visible in the channel's blocks.
+    /// Reference of the transfer, which keeps it from being recorded twice. It is visible in the channel's blocks.
     #[arg(long)]
-    reference: Option<String>,
+    reference: String,
     #[command(flatten)]
     plan: OnePlan,
 }
@@ -50,6 +52,7 @@ struct Debt {
     payees: Vec<Id>,
     /// Absent if the caller cannot open the claim.
     amount: Option<u64>,
+    currency: Option<String>,
     claim: Option<Id>,
     number: Option<String>,
 }
@@ -119,6 +122,7 @@ pub(super) async fn overpayments(me: &Acting, plans: OptionalPlans) -> Outcome<(
         plan,
         payees: vec![payee],
         amount: Some(amount),
+        currency: None,
         claim: None,
         number: None,
     };
@@ -131,13 +135,22 @@ pub(super) async fn overpayments(me: &Acting, plans: OptionalPlans) -> Outcome<(
             plan: claim.claim().plan.clone(),
             payees: overpaid.map(|it| it.payee.clone()).collect(),
             amount: details.as_ref().map(|it| it.overpaid),
+            currency: None,
             claim: Some(claim.claim().id.clone()),
             number: details.and_then(|it| it.number),
         });
     }
+    let mut currencies = BTreeMap::new();
+    for plan in BTreeSet::from_iter(debts.iter().map(|it| it.plan.clone())) {
+        let currency = client.currency_of(&plan).await?;
+        currencies.extend(currency.map(|it| (plan, it)));
+    }
+    for debt in &mut debts {
+        debt.currency = currencies.get(&debt.plan).map(|it| it.code.clone());
+    }
     let row = |it: &Debt| {
         let claim = it.number.as_deref().or_else(|| it.claim.as_ref().map(Id::as_str));
-        let amount = it.amount.map(|minor| money(&client.billed(&it.plan), minor));
+        let amount = it.amount.map(|minor| money(currencies.get(&it.plan), minor));
         let source = cell(claim.or(Some("(carried forward)")));
         [names_of(me, &it.payees), cell(amount), source, it.plan.to_string()]
     };
@@ -149,7 +162,7 @@ pub(super) async fn overpayments(me: &Acting, plans: OptionalPlans) -> Outcome<(
 
 pub(super) async fn refund(me: &Acting, step: Refund) -> Outcome<()> {
     let (client, payee) = (step.plan.connect(me)?, me.id_of(&step.payee)?);
-    let left = client.record_refund(&payee, step.amount, step.reference.as_deref()).await?;
+    let left = client.record_refund(&payee, step.amount, Some(step.reference.as_str())).await?;
     print(me, "overpayment", &left, || {
         let owed = money(&client.billed(&left.plan), left.amount);
         format!("the refund is recorded. {} has a remaining balance of {owed}", step.payee)

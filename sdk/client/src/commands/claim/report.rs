@@ -4,6 +4,7 @@ use carecord_health::claims::api::LineReason;
 use carecord_sdk::Effect;
 use carecord_sdk::fhir::amount::Currency;
 use carecord_sdk::fhir::date::date;
+use carecord_sdk::fhir::reasons;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -102,24 +103,7 @@ pub(super) fn in_words<'a>(all: impl IntoIterator<Item = &'a LineReason>) -> Str
     if all.len() > 1 {
         all.remove(&LineReason::Covered);
     }
-    Vec::from_iter(all.into_iter().map(|it| label(*it))).join(", ")
-}
-
-fn label(reason: LineReason) -> &'static str {
-    match reason {
-        LineReason::Late => "filed late",
-        LineReason::NotCovered => "not covered",
-        LineReason::Outside => "out of network",
-        LineReason::Unauthorised => "no prior authorisation",
-        LineReason::AboveAllowed => "above allowed amount",
-        LineReason::Maximum => "out-of-pocket maximum reached",
-        LineReason::NoCoverage => "no cover on that day",
-        LineReason::OtherPlan => "bill the other plan",
-        LineReason::PartlyCovered => "cover ended during service",
-        LineReason::UnitsExceeded => "authorised units exceeded",
-        LineReason::OtherPayer => "other insurer paid",
-        one_word => one_word.as_str(),
-    }
+    Vec::from_iter(all.into_iter().map(|it| reasons::label(*it))).join(", ")
 }
 
 #[cfg(test)]

@@ -103,10 +103,13 @@ fn content(claim: &Element<'_>, tariff: &Tariff) -> Result<Submission, Refusal> 
 // === impl Filed ===
 
 impl<'a> Filed<'a> {
-    /// What messages call it: `claim` and its id.
+    /// What messages call it: `claim` and its id, or else its claim number.
     pub fn name(&self) -> String {
         match self.resource.id {
-            "" => "a claim without an id".to_owned(),
+            "" => match self.element().and_then(|claim| identity::number(&claim)) {
+                Ok(Some(number)) => format!("claim {}", plain(&number)),
+                _ => "a claim without an id or a valid number".to_owned(),
+            },
             id => format!("claim {}", plain(id)),
         }
     }

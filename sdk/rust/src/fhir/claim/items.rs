@@ -139,7 +139,11 @@ fn share_total(
             Ok(())
         }
         (Some(total), _) if total.abs_diff(priced) <= slack => Ok(()),
-        (Some(_), _) => Err(claim.refuse("has a total that is not the sum of its items")),
+        (Some(total), _) => {
+            let [total, sum] = [total, priced].map(|minor| tariff.currency.format(minor));
+            Err(claim
+                .refuse(format_args!("has a total of {total}, but the sum of its items is {sum}")))
+        }
     }
 }
 

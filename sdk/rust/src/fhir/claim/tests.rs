@@ -154,8 +154,8 @@ fn what_a_total_has_beyond_the_prices_is_asked_for_the_items_without_one() {
     let (visit, surgery) = (item("visit", json!({})), item("surgery", json!({})));
     assert_eq!(of(30, json!([visit, priced("a", 10)])), "visit 2000 x1, a 1000 x1");
     assert_eq!(of(30, json!([visit, surgery])), "visit+surgery 3000 x1, surgery 0 x1");
-    assert!(of(30, json!([priced("a", 10)])).contains("total that is not the sum"));
-    assert!(of(5, json!([visit, priced("a", 10)])).contains("total that is not the sum"));
+    assert!(of(30, json!([priced("a", 10)])).contains("30.00, but the sum of its items is 10.00"));
+    assert!(of(5, json!([visit, priced("a", 10)])).contains("total of 5.00, but the sum"));
 }
 
 #[test]
