@@ -5,8 +5,8 @@ import { report, withOffice } from "./claims/support.js";
 
 /** 0.1.0 has no circles, and its decisions cannot be rebuilt without the books. Those of 0.2.0 are rebuilt. */
 const RELEASES = [
-  { commit: "543fc2c", witness: "--witness HospitalB", books: "--books books" },
-  { commit: "145e6ad", witness: "", books: "" },
+  { commit: "543fc2c", witness: "--witness HospitalB", books: "--books books", hasRandomIds: true },
+  { commit: "145e6ad", witness: "", books: "", hasRandomIds: false },
 ];
 const [CLERK, MEMBER] = ["--plan plan --as insurer-clerk", "--patient member --plan plan"];
 const today = new Date().toISOString().slice(0, 10);
@@ -40,7 +40,7 @@ async function store(office) {
 }
 
 /** @param {Office} office @param {(typeof RELEASES)[number]} release */
-async function upgrade(office, { commit, witness, books }) {
+async function upgrade(office, { commit, witness, books, hasRandomIds }) {
   office.program = process.env[`CARECORD_BIN_${commit}`];
   const { paid, decided, waiting } = await store(office);
   office.program = process.env.CARECORD_BIN;
@@ -53,7 +53,10 @@ async function upgrade(office, { commit, witness, books }) {
     await assertReceived(office, cents, when);
   };
   if (witness) await assert.rejects(office.text(`claim adjudicate ${books} ${CLERK}`), /CR-CIR-001/);
-  assert.equal((await submit(bill("99213", 30000))).id, paid.id, "a stored claim that is sent again became a new one");
+  const resent = submit(bill("99213", 30000));
+  // A claim with a random id and no number can only be recognised by its services.
+  if (hasRandomIds) await assert.rejects(resent, new RegExp(`claimed before.*${paid.id}`));
+  else assert.equal((await resent).id, paid.id, "a stored claim that is sent again became a new one");
   await settle(16000 + 16000 + 8000, "after the stored claims are settled");
   await submit(bill("99213", 25000), `--replaces ${paid.id}`);
   await submit(bill("99215", 40000), `--replaces ${waiting.id}`);
