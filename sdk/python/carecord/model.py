@@ -180,6 +180,7 @@ ClaimAmounts = TypedDict("ClaimAmounts", {
 ExplainedLine = TypedDict("ExplainedLine", {
     "amounts": ClaimAmounts,  # Only `submitted` is set while the claim is undecided.
     "authorisations": list[str],  # The prior authorisations that it uses.
+    "deductibleCredit": int,  # What counts towards the deductible, in minor units. It includes any part that another insurer paid.
     "from": NotRequired[int | None],  # The first day of service, days since 1970. Absent if the claim was adopted without its record.
     "reasons": list[Literal["late", "excluded", "notCovered", "outside", "unauthorised", "covered", "aboveAllowed", "copay", "deductible", "coinsurance", "maximum", "noCoverage", "otherPlan", "partlyCovered", "duplicate", "unitsExceeded", "otherPayer", "denied", "voided", "closed"]],  # The reasons, in the order of the rules.
     "sequence": int,  # The provider's line number.

@@ -30,6 +30,8 @@ const PATIENT: Share = |amounts, most| {
 };
 
 /// Applies the first insurer's result to lines that are priced as if there were none.
+///
+/// The deductible stays credited in full. The out-of-pocket maximum counts only what the member still owes.
 pub(super) fn coordinate(lines: &mut [PricedLine], other: Option<&OtherPayer>) {
     let Some(other) = other else { return };
     shift(lines, other.paid, &[PATIENT, INSURER, WRITE_OFF], |it| &mut it.other_payer);
@@ -41,6 +43,9 @@ pub(super) fn coordinate(lines: &mut [PricedLine], other: Option<&OtherPayer>) {
             &[PATIENT, INSURER],
             |it| &mut it.write_off,
         );
+    }
+    for PricedLine { amounts, counted, .. } in lines {
+        counted.out_of_pocket = amounts.copay + amounts.deductible + amounts.coinsurance;
     }
 }
 

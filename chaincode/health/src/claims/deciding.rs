@@ -13,6 +13,7 @@ use crate::{
         api::{ClaimEntry, ClaimExplanation, ClaimState, LineReason, YearUsage},
         case::Case,
         coverage::Covers,
+        double_cover,
         duplicates::Stage,
         explanation,
         header::Header,
@@ -138,6 +139,7 @@ fn price_lines(
         }
         used.insert(start, usage.used(context, &covers, start, &case.details.currency)?);
     }
+    double_cover::check(context, case, &covers)?;
     let Permits { approved, unanswered } = permits::find(context, case)?;
     let mut pricer = Pricer {
         terms: &plan.terms,

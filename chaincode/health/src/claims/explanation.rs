@@ -74,6 +74,7 @@ fn lines(details: &Details) -> Vec<ExplainedLine> {
             until: line.map(|it| it.until),
             units: line.map_or(0, |it| it.units),
             amounts: priced.amounts.clone(),
+            deductible_credit: priced.counted.deductible,
             reasons: priced.reasons.clone(),
             authorisations: priced.authorised.iter().map(|(id, _)| id.clone()).collect(),
         }

@@ -23,6 +23,7 @@ mod decide;
 mod deciding;
 mod decisions;
 mod details;
+mod double_cover;
 mod duplicates;
 pub mod encounters;
 pub mod events;

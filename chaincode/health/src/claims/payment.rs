@@ -13,6 +13,7 @@ use crate::{
         },
         case::Case,
         coverage::Covers,
+        double_cover,
         events::{CLAIM_PAYMENT, ThingChange},
         header::Header,
         keys, lookup,
@@ -138,15 +139,20 @@ fn payable(
         return refuse("the claim's record was withdrawn as misfiled");
     }
     let Some(open) = open else { return refuse("the claim is paid already") };
-    if !open.overpaid && !header.claim.flags.is_empty() {
+    let is_recovery = open.overpaid;
+    if !is_recovery && !header.claim.flags.is_empty() {
         return refuse("the claim is flagged");
     }
     let case = Case::open(context, header)?;
     case.require_adopted()?;
-    if case.is_outdated(&Covers::load(context, &clerk.msp, &case.account.patient)?) {
+    let covers = Covers::load(context, &clerk.msp, &case.account.patient)?;
+    if case.is_outdated(&covers) {
         return refuse(
             "the member's cover has changed since the decision; adjudicate the claim again",
         );
+    }
+    if !is_recovery && amounts::total(&case.details.decision).insurer > 0 {
+        double_cover::check(context, &case, &covers)?;
     }
     Ok(case)
 }

@@ -61,12 +61,39 @@ json_object! {
     }
 }
 
+impl NewClaim {
+    /// The claim as it is first stored, without flags.
+    pub(super) fn into_claim(self, cover: &Enrolment, practitioner: &Subject, now: i64) -> Claim {
+        Claim {
+            id: self.id,
+            enrolment: self.enrolment,
+            plan: cover.plan.clone(),
+            patient: cover.member.clone(),
+            insurer: cover.insurer.clone(),
+            provider: practitioner.msp.clone(),
+            practitioner: practitioner.id.clone(),
+            record: self.record,
+            lines: self.lines,
+            encounter: self.encounter,
+            authorisations: self.authorisations.unwrap_or_default(),
+            flags: Vec::new(),
+            status: ClaimStatus::Submitted,
+            round: 0,
+            outcome: None,
+            appeal: None,
+            remitted: None,
+            billed: None,
+            submitted: now,
+            decided: None,
+        }
+    }
+}
+
 /// What the contract has found out about a claim that nothing speaks against.
 struct Sound {
     practitioner: Subject,
     patient: Subject,
     enrolment: Enrolment,
-    plan: Plan,
     lines: ClaimLines,
     flags: Vec<Flag>,
 }
@@ -81,32 +108,9 @@ pub(super) fn check(context: &mut Context<'_>, new: NewClaim) -> Result<(), Cont
 
 /// `Submit(claim)`; transient `claim` and `member`.
 pub(super) fn submit(context: &mut Context<'_>, new: NewClaim) -> Result<Claim, ContractError> {
-    let Sound { practitioner, patient, enrolment, plan, lines, flags } =
-        sound(context, &new, false)?;
+    let Sound { practitioner, patient, enrolment, lines, flags } = sound(context, &new, false)?;
     mark_services(context, &new.id, &enrolment, &practitioner, &lines)?;
-    let authorisations = new.authorisations.unwrap_or_default();
-    let claim = Claim {
-        id: new.id,
-        enrolment: enrolment.id,
-        plan: plan.id,
-        patient: patient.id.clone(),
-        insurer: plan.insurer,
-        provider: practitioner.msp.clone(),
-        practitioner: practitioner.id.clone(),
-        record: new.record,
-        lines: new.lines,
-        encounter: new.encounter,
-        authorisations,
-        flags,
-        status: ClaimStatus::Submitted,
-        round: 0,
-        outcome: None,
-        appeal: None,
-        remitted: None,
-        billed: None,
-        submitted: context.now(),
-        decided: None,
-    };
+    let claim = Claim { flags, ..new.into_claim(&enrolment, &practitioner, context.now()) };
     let header = Header::received(context, claim.clone());
     header.save(context)?;
     header.index(context)?;
@@ -133,7 +137,7 @@ fn sound(
     let lines: ClaimLines = opening::open(context, "claim", Kind::Claim, &new.lines)?;
     let encounter = new.encounter.as_ref();
     let flags = encounters::flags(context, &practitioner, &patient.id, encounter, &lines)?;
-    Ok(Sound { practitioner, patient, enrolment, plan, lines, flags })
+    Ok(Sound { practitioner, patient, enrolment, lines, flags })
 }
 
 /// `Appeal(appeal)`; transient `claim` and `member` with corrected lines.

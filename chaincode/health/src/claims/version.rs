@@ -26,7 +26,7 @@ use crate::{
     ids::Id,
     model::Subject,
     policy,
-    vocabulary::{ClaimStatus, Flag},
+    vocabulary::Flag,
 };
 
 /// Most versions of one claim.
@@ -49,7 +49,7 @@ impl NewVersion {
         content: Content,
         account: Account,
     ) -> Result<Self, ContractError> {
-        let Submission { new, filing, plan, practitioner, .. } = submission;
+        let Submission { new, filing, practitioner, .. } = submission;
         let record = submission.record(context)?;
         if new.appeal.is_some() {
             return Err(error::STATE
@@ -57,28 +57,15 @@ impl NewVersion {
                 .at("/claim/appeal"));
         }
         let cover = covering(submission, &content).ok_or_else(not_covered)?;
-        let claim = Claim {
+        let claim = submit::NewClaim {
             id: new.id.clone(),
             enrolment: cover.id.clone(),
-            plan: plan.id.clone(),
-            patient: new.patient.clone(),
-            insurer: plan.insurer.clone(),
-            provider: practitioner.msp.clone(),
-            practitioner: practitioner.id.clone(),
             record,
             lines: content.commitment.clone(),
             encounter: None,
-            authorisations: Vec::new(),
-            flags: Vec::new(),
-            status: ClaimStatus::Submitted,
-            round: 0,
-            outcome: None,
-            appeal: None,
-            remitted: None,
-            billed: None,
-            submitted: context.now(),
-            decided: None,
-        };
+            authorisations: None,
+        }
+        .into_claim(cover, practitioner, context.now());
         let is_new_number =
             submission.names().get(context, &account, NameKind::Number, &filing.number)?.is_none();
         lookup::untaken(context, &keys::claim(&claim.id), "/claim/id")?;
@@ -118,6 +105,7 @@ impl NewVersion {
                 .filter(|_| plan.id == case.header.claim.plan)
                 .ok_or_else(not_covered)?,
         };
+        check_plan_move(submission, &content, &case)?;
         keep_receipt_days(&mut content.lines, &case);
         case.header.await_decision(if new.appeal.is_some() {
             ClaimState::Appealed
@@ -344,6 +332,30 @@ fn check_replaceable(
             .at("/filing/currency"));
     }
     Ok(())
+}
+
+/// A claim that spans a plan change stays with its plan. Moving it would take back what that plan owes.
+fn check_plan_move(
+    submission: &Submission,
+    content: &Content,
+    case: &Case,
+) -> Result<(), ContractError> {
+    let (old, new) = (&case.header.claim.plan, &submission.plan.id);
+    if old == new || case.header.is_cancelled() {
+        return Ok(());
+    }
+    let is_under = |plan: &Id, day: i64| submission.covers.on(plan, day).is_some();
+    let needs_old = |line: &ServiceLine| is_under(old, line.from) && !is_under(new, line.from);
+    let earlier = &case.details.lines;
+    let spanned = earlier.iter().any(needs_old) && earlier.iter().any(|it| is_under(new, it.until));
+    if !spanned && !content.lines.iter().any(needs_old) {
+        return Ok(());
+    }
+    let reason = format!(
+        "the claim is filed under plan {old}, which covers some of its lines; \
+         submit this plan's lines as a new claim with a new number"
+    );
+    Err(error::STATE.because(reason).at("/claim/plan"))
 }
 
 /// A corrected line is not late if the line that it corrects was in time.

@@ -217,6 +217,8 @@ impl<'a> Draft<'a> {
             failure.hint("to correct the other claim, use its number or --replaces. Put a service that was given twice on one claim")
         } else if is_refused(&failure, TAKEN, "/filing/number") {
             failure.hint("void the other member's claim first, or use a new claim number")
+        } else if is_refused(&failure, STATE, "/claim/plan") {
+            failure.hint("use one claim number for each plan. To correct the first claim, give its own plan file")
         } else if is_refused(&failure, STATE, "/filing/lines") {
             failure
                 .hint("`carecord claim eligibility PATIENT --on DATE` shows the plan of that day")

@@ -1225,6 +1225,7 @@ export type Entry = {
 export type ExplainedLine = {
   amounts: ClaimAmounts;
   authorisations: string[];
+  deductibleCredit: number;
   from?: number | null;
   reasons: ClaimsReason143[];
   sequence: number;

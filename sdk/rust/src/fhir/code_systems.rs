@@ -62,6 +62,12 @@ pub fn canonical(coded: &str) -> String {
     }
 }
 
+/// Whether a code is from a system that lists only medications or vaccines.
+pub(super) fn is_medication(coded: &str) -> bool {
+    known(split(coded).0)
+        .is_some_and(|system| ["rxnorm", "ndc", "cvx"].iter().any(|it| system.names.contains(it)))
+}
+
 /// The standard spelling of a modifier. CPT and HCPCS share their modifiers, so either system or none gives the same result.
 pub fn canonical_modifier(coded: &str) -> String {
     let (system, code) = split(coded);

@@ -65,7 +65,7 @@ impl Report<'_> {
     }
 
     fn common(&self) -> Value {
-        let ClaimExplanation { entry, decided, totals, .. } = self.explanation;
+        let ClaimExplanation { entry, decided, lines, .. } = self.explanation;
         let is_cancelled = matches!(entry.state, ClaimState::Voided | ClaimState::Closed);
         let outcome = match (*decided || is_cancelled, entry.waiting) {
             (false, _) => "queued",
@@ -84,7 +84,7 @@ impl Report<'_> {
             "insurer": organisation(entry.claim.insurer.as_str()),
             "outcome": outcome,
             "disposition": self.disposition(),
-            "total": adjudication::amounts(self, &[totals]),
+            "total": adjudication::amounts(self, lines),
             "payment": self.payment(),
         })
     }

@@ -185,6 +185,8 @@ json_object! {
         pub units: u32,
         /// Only `submitted` is set while the claim is undecided.
         pub amounts: ClaimAmounts,
+        /// What counts towards the deductible, in minor units. It includes any part that another insurer paid.
+        pub deductible_credit: u64,
         /// The reasons, in the order of the rules.
         pub reasons: Vec<LineReason>,
         /// The prior authorisations that it uses.

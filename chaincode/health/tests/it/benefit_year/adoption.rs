@@ -45,7 +45,10 @@ fn adopt(it: &mut Insured, evidence: &[ClaimEvidence]) -> usize {
 
 /// Removes the keys that earlier releases did not write.
 fn as_released(it: &mut Insured) {
-    let tables = ["claimstate", "claimqueue", "claimrecord", "claimcover", "claimindexed"];
+    forget(it, &["claimstate", "claimqueue", "claimrecord", "claimcover", "claimindexed"]);
+}
+
+fn forget(it: &mut Insured, tables: &[&str]) {
     for (_, key) in it.town.ledger.state().clone().into_keys() {
         if key.split('\0').any(|part| tables.contains(&part)) {
             it.town.ledger.forget("health", &key);
@@ -186,4 +189,29 @@ fn transferred_accumulators_count_until_the_accounts_are_linked() {
     it.keyed("UpdateAccount", json!([it.member.id]), json!({"account": {"elsewhere": [row, row]}}))
         .unwrap();
     assert_eq!(it.deductible_left(), 5_000);
+}
+
+#[test]
+fn stored_covers_that_overlap_do_not_both_pay_for_a_day() {
+    let mut it = Insured::with_terms(cover::terms());
+    let first = it.decided(&visit("A", 1_000));
+    it.pay(&[&first]);
+    // While the first cover is missing from the index, the contract accepts what earlier releases did.
+    it.by_clerk("Migrate", json!([])).unwrap();
+    forget(&mut it, &["claimcover"]);
+    it.next_plan(&json!({}));
+    it.set_cover("enrol", Some(DAY - 5), Some(DAY + 5)).unwrap();
+    let second = it.decided(&visit("B", 1_000));
+    forget(&mut it, &["claimindexed"]);
+
+    it.by_clerk("ClearFlags", json!([second])).unwrap();
+    refused(it.try_pay(&[&second], json!({})), "two plans");
+    it.change("Reopen", &second).unwrap();
+    refused(it.try_decide(&second), "two plans");
+    assert_eq!(it.process(&bill("C", &[("c", DAY - 1, 500)])).totals.insurer, 400);
+    it.set_cover("changePlan", Some(DAY - 5), None).unwrap();
+    it.keyed("Review", json!([it.member.id]), json!({})).unwrap();
+    assert_eq!(it.decide(&first).overpaid, 800);
+    it.decide(&second);
+    assert_eq!(it.pay(&[&second]).0, 800);
 }

@@ -105,3 +105,20 @@ fn a_circle_refuses_cover_that_the_main_channel_has() {
     refused(it.set_cover("renew", None, Some(DAY + 1)), "/change/parent");
     it.set_cover("enrol", Some(21_000), Some(21_001)).unwrap();
 }
+
+#[test]
+fn a_claim_that_spans_a_plan_change_keeps_its_payment() {
+    let mut it = Insured::with_terms(cover::terms());
+    let lines = [("a", DAY - 1, 1_000), ("b", DAY, 2_000)];
+    let first = it.decided(&bill("A", &lines));
+    it.process(&bill("misdated", &[("c", DAY - 1, 500)]));
+    it.next_plan(&json!({}));
+    it.set_cover("changePlan", Some(DAY), None).unwrap();
+    it.keyed("Review", json!([it.member.id]), json!({})).unwrap();
+    it.decide(&first);
+    refused(it.try_file(&bill("A", &lines)), "new number");
+    refused(it.try_file(&bill("A", &lines[1..])), "new number");
+    assert_eq!(it.process(&bill("B", &lines)).totals.insurer, 1_600);
+    assert_eq!(it.explain(&first).totals.insurer, 800);
+    assert_eq!(it.process(&bill("misdated", &[("c", DAY, 500)])).totals.insurer, 400);
+}

@@ -132,3 +132,18 @@ fn the_out_of_pocket_maximum_holds_across_claims() {
     assert_eq!(it.benefits(DAY)["outOfPocketLeft"], 1_000);
     assert_eq!(it.process(&visit("B", 20_000)).totals.patient, 1_000);
 }
+
+#[test]
+fn what_a_first_insurer_paid_counts_for_the_deductible_but_is_not_out_of_pocket() {
+    let terms = Terms { deductible: 10_000, out_of_pocket_max: Some(15_000), ..cover::terms() };
+    let mut it = Insured::with_terms(terms);
+    for (paid, left) in [(5_000, 6_000), (24_000, 15_000)] {
+        let other = OtherPayer { paid, remaining: None };
+        let decided = it.process(&visit("A", 30_000).with("otherPayer", other));
+        assert_eq!(decided.lines[0].deductible_credit, 10_000);
+        assert_eq!(it.benefits(DAY)["outOfPocketLeft"], left);
+    }
+    assert_eq!(it.process(&visit("B", 20_000)).totals.patient, 4_000);
+    it.effect(&void("A"));
+    assert_eq!(it.benefits(DAY)["outOfPocketLeft"], 11_000);
+}

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use carecord_health::claims::outcome::{CODES_MAX, LINES_MAX, UNITS_MAX};
 
 use super::field::{Element, Refusal};
-use super::{Service, Tariff, codes, price};
-use crate::fhir::code_systems::with_fhir_url;
+use super::{Service, Tariff, codes, prescription, price};
+use crate::fhir::code_systems::{is_medication, with_fhir_url};
 
 /// The lists in which the parts of an item stand, and theirs.
 const DETAILS: [&str; 2] = ["detail", "subDetail"];
@@ -82,7 +82,7 @@ fn items<'a>(claim: &Element<'a>, tariff: &Tariff) -> Result<Vec<Item<'a>>, Refu
     if !(1..=LINES_MAX).contains(&listed.len()) {
         return Err(claim.refuse(format_args!("has {} items, not 1 to {LINES_MAX}", listed.len())));
     }
-    let procedures = numbered(claim, "procedure", "Procedure")?;
+    let procedures = procedures(claim, tariff)?;
     let mut items = Vec::with_capacity(listed.len());
     for element in listed {
         let done = linked_to(&element, "procedure", &procedures)?;
@@ -91,9 +91,7 @@ fn items<'a>(claim: &Element<'a>, tariff: &Tariff) -> Result<Vec<Item<'a>>, Refu
         items.push(item);
     }
     procedures.values().for_each(|procedure| spread(&mut items, procedure, tariff));
-    if let Some(request) = claim.referred("prescription", "MedicationRequest")? {
-        prescribe(&mut items, codes::of_choice(&request, "medication", "Medication")?, tariff);
-    }
+    prescribe(claim, &mut items, tariff)?;
     items.iter().try_for_each(|item| item.check_coded(tariff))?;
     Ok(items)
 }
@@ -109,12 +107,38 @@ fn spread(items: &mut [Item<'_>], codes: &[String], tariff: &Tariff) {
     }
 }
 
-/// The one item of a claim for a prescription is its medication.
-fn prescribe(items: &mut [Item<'_>], medication: Vec<String>, tariff: &Tariff) {
-    spread(items, &medication, tariff);
-    if let ([only], false) = (items, medication.is_empty()) {
-        only.codes = medication;
+/// The only item of a claim for a prescription is its medication. An unknown medication is refused where it matters.
+fn prescribe(claim: &Element<'_>, items: &mut [Item<'_>], tariff: &Tariff) -> Result<(), Refusal> {
+    let Some(medication) = prescription::medication(claim)? else { return Ok(()) };
+    let unknown = || {
+        let why = "has no medication code in this file. Include the MedicationRequest and its coded medication, \
+                   or put the medication's code on the item and remove this reference";
+        Err(claim.refuse_field("prescription", why))
+    };
+    if medication.is_empty() && !tariff.schedule.services.is_empty() {
+        return unknown();
     }
+    spread(items, &medication, tariff);
+    let [only] = items else { return Ok(()) };
+    // Its own medication codes stay, so that it matches a claim without the prescription.
+    let own = only.codes.iter().filter(|it| is_medication(it)).cloned();
+    only.codes = codes::distinct(medication.into_iter().chain(own));
+    if only.codes.is_empty() { unknown() } else { Ok(()) }
+}
+
+/// A procedure that is missing from the file could be one that the plan has a rule for.
+fn procedures(claim: &Element<'_>, tariff: &Tariff) -> Result<Numbered, Refusal> {
+    for entry in claim.elements("procedure")? {
+        if !tariff.schedule.services.is_empty()
+            && let Some(reference) = entry.element("procedureReference")?
+            && reference.follow("Procedure")?.is_none()
+        {
+            return Err(reference.refuse(
+                "is not in this file, and the plan has rules for services. Include the Procedure, or use procedureCodeableConcept",
+            ));
+        }
+    }
+    numbered(claim, "procedure", "Procedure")
 }
 
 /// What the total has beyond the items' prices is asked for those without one: by the first, under the rules of all.

@@ -22,6 +22,7 @@ mod other_payer;
 mod party;
 mod payee;
 mod payer;
+mod prescription;
 mod price;
 mod submission;
 mod tariff;

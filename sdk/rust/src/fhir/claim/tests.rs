@@ -211,6 +211,31 @@ fn a_prescription_hides_no_item_and_its_total_is_asked_once() {
 }
 
 #[test]
+fn a_missing_resource_that_decides_the_billed_code_is_refused() {
+    let refers = |to: &str| claim(json!({"prescription": {"reference": to}}));
+    let request = json!({"resourceType": "MedicationRequest", "id": "r", "medicationReference": {"reference": "Medication/m"}});
+    for file in [refers("urn:uuid:1"), with(refers("#r"), json!({"contained": [request]}))] {
+        assert!(read(&file, &tariff(&[])).unwrap_err().contains("Claim.prescription has no"));
+    }
+    assert_eq!(told(&refers("VisionPrescription/1")), "visit 1000 x1");
+    let file = claim(json!({"procedure": [{"procedureReference": {"reference": "Procedure/1"}}]}));
+    assert!(told(&file).contains("Claim.procedure[0].procedureReference is not in this file"));
+    assert!(read(&file, &tariff(&[])).is_ok());
+}
+
+#[test]
+fn a_medication_code_on_the_item_is_billed_with_and_without_the_prescription() {
+    let drug = json!({"productOrService": {"coding": [{"system": "http://hl7.org/fhir/sid/ndc", "code": "1"}]}});
+    let without =
+        claim(json!({"item": [with(priced("", 10), drug)], "prescription": {"reference": "#r"}}));
+    let request = json!({"resourceType": "MedicationRequest", "id": "r", "medicationCodeableConcept": concept("pill")});
+    let complete = with(without.clone(), json!({"contained": [request]}));
+    let codes = |file: &Value| read(file, &tariff(&[])).unwrap().services.remove(0).codes;
+    assert!(codes(&complete).contains(&codes(&without)[0]));
+    assert!(told(&without).contains("Claim.prescription"));
+}
+
+#[test]
 fn a_diagnosis_is_found_by_type_and_id_and_an_excluded_one_is_never_cut_off() {
     let mut strict = tariff(&[]);
     strict.schedule.excluded = vec![tag(&KEY, &format!("{SNOMED}|bad"))];

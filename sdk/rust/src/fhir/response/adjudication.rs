@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use carecord_health::claims::api::{ClaimAmounts, ExplainedLine, LineReason};
+use carecord_health::claims::api::{ExplainedLine, LineReason};
 use serde_json::{Value, json};
 
 use super::Report;
@@ -17,25 +17,25 @@ const CARC: &str = "https://x12.org/codes/claim-adjustment-reason-codes";
 const REASONS: &str = "urn:carecord:claim-reason";
 
 /// System, code and amount.
-type Category = (&'static str, &'static str, fn(&ClaimAmounts) -> u64);
+type Category = (&'static str, &'static str, fn(&ExplainedLine) -> u64);
 
 const CATEGORIES: [Category; 10] = [
-    (FHIR, "submitted", |it| it.submitted),
-    (FHIR, "eligible", |it| it.allowed),
-    (FHIR, "copay", |it| it.copay),
-    (FHIR, "deductible", |it| it.deductible),
-    (CARIN, "coinsurance", |it| it.coinsurance),
-    (CARIN, "noncovered", |it| it.uncovered),
-    (CARIN, "memberliability", |it| it.patient),
-    (CARIN, "discount", |it| it.write_off),
-    (CARIN, "priorpayerpaid", |it| it.other_payer),
-    (FHIR, "benefit", |it| it.insurer),
+    (FHIR, "submitted", |it| it.amounts.submitted),
+    (FHIR, "eligible", |it| it.amounts.allowed),
+    (FHIR, "copay", |it| it.amounts.copay),
+    (FHIR, "deductible", |it| it.deductible_credit),
+    (CARIN, "coinsurance", |it| it.amounts.coinsurance),
+    (CARIN, "noncovered", |it| it.amounts.uncovered),
+    (CARIN, "memberliability", |it| it.amounts.patient),
+    (CARIN, "discount", |it| it.amounts.write_off),
+    (CARIN, "priorpayerpaid", |it| it.amounts.other_payer),
+    (FHIR, "benefit", |it| it.amounts.insurer),
 ];
 
 /// The sum in each category. An undecided claim has only its charge, because a benefit of zero would read as a denial.
-pub(super) fn amounts(report: &Report<'_>, parts: &[&ClaimAmounts]) -> Vec<Value> {
+pub(super) fn amounts(report: &Report<'_>, lines: &[ExplainedLine]) -> Vec<Value> {
     let entry = |(system, code, amount): &Category| {
-        let sum = parts.iter().map(|it| amount(it)).fold(0, u64::saturating_add);
+        let sum = lines.iter().map(amount).fold(0, u64::saturating_add);
         json!({"category": concept(system, code), "amount": money(sum, report.currency)})
     };
     let known = CATEGORIES.iter().filter(|it| report.explanation.decided || it.1 == "submitted");
@@ -44,7 +44,7 @@ pub(super) fn amounts(report: &Report<'_>, parts: &[&ClaimAmounts]) -> Vec<Value
 
 /// The amounts and the reasons of the lines of one item.
 pub(super) fn of_lines(report: &Report<'_>, lines: &[ExplainedLine]) -> Vec<Value> {
-    let mut entries = amounts(report, &Vec::from_iter(lines.iter().map(|it| &it.amounts)));
+    let mut entries = amounts(report, lines);
     let all = BTreeSet::from_iter(lines.iter().flat_map(|it| it.reasons.iter().copied()));
     entries.extend(all.into_iter().filter(|it| *it != LineReason::Covered).map(reason));
     entries

@@ -26,6 +26,7 @@ fn explanation(state: ClaimState) -> ClaimExplanation {
         until: Some(366),
         units: 2,
         amounts: totals.clone(),
+        deductible_credit: totals.deductible,
         reasons: vec![LineReason::Covered, LineReason::AboveAllowed],
         authorisations: vec![],
     };
@@ -179,5 +180,17 @@ fn a_second_insurer_can_read_both_resources() {
         let document = Document::read(claim.to_string().as_bytes()).unwrap();
         let read = filed(&document)[0].submission(&tariff).unwrap();
         assert_eq!(read.other_payer, Some(OtherPayment { paid: 5_600, remaining: Some(3_400) }));
+    }
+}
+
+#[test]
+fn a_deductible_that_another_insurer_paid_is_shown() {
+    let mut claim = explanation(ClaimState::Adjudicated);
+    (claim.lines[0].amounts.deductible, claim.totals.deductible) = (0, 0);
+    for resource in parsed(&claim, &[]) {
+        for entry in [&resource["total"][3], &resource["item"][0]["adjudication"][3]] {
+            assert_eq!(entry["category"]["coding"][0]["code"], "deductible");
+            assert_eq!(entry["amount"]["value"].as_f64(), Some(15.0));
+        }
     }
 }

@@ -152,7 +152,7 @@ impl Draw<'_> {
         let entry =
             entry.or_else(|| self.pick(&[State::Waiting, State::Decided, State::Denied]))?;
         let kind = if entry.shares().0 > 0 { "correction after payment" } else { "correction" };
-        let mut claim = entry.claim;
+        let mut claim = entry.claim.clone();
         claim.version += 1;
         // The last digit is the version's, so that no two versions are equal.
         claim.lines[0].charge =
@@ -163,7 +163,11 @@ impl Draw<'_> {
             1 => claim.lines.extend(self.further_line()),
             _ => {}
         }
-        let plan = self.member.plan_on(claim.lines[0].from).unwrap_or(claim.plan);
+        // A claim that spans a plan change cannot move.
+        let mut lines = claim.lines.iter().chain(&entry.claim.lines);
+        let stays = lines.any(|it| self.member.plan_on(it.from) == Some(claim.plan));
+        let plan =
+            self.member.plan_on(claim.lines[0].from).filter(|_| !stays).unwrap_or(claim.plan);
         if plan != claim.plan {
             self.count("correction to another plan");
         }

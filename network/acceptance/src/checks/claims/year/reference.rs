@@ -131,6 +131,7 @@ impl Member {
                 rules.push(priced.rule);
                 self.claims[at].decision.push(priced);
             }
+            self.claims[at].relieve_patient();
         }
         rules
     }
@@ -252,6 +253,15 @@ impl Member {
 }
 
 impl Entry {
+    /// What a first insurer pays for the patient, line by line, is not out of pocket.
+    fn relieve_patient(&mut self) {
+        let mut left = self.claim.other_payer.unwrap_or(0);
+        for line in &mut self.decision {
+            line.out_of_pocket = (line.out_of_pocket - left).max(0);
+            left = (left - line.patient).max(0);
+        }
+    }
+
     pub(super) fn rules(&self) -> Vec<&str> {
         self.decision.iter().map(|it| it.rule).collect()
     }
