@@ -32,8 +32,14 @@ async function storeAll() {
   /** @type {[Cache, string[]]} */
   const [kept, addresses] = await Promise.all([caches.open(CACHE), fetch("/files.json").then((it) => it.json())]);
   await newest("/trust-list.json");
-  while (addresses.length) await kept.addAll(addresses.splice(0, FETCHES_AT_ONCE));
+  while (addresses.length) {
+    await pagesIdle();
+    await kept.addAll(addresses.splice(0, FETCHES_AT_ONCE));
+  }
 }
+
+/** A page holds this lock while its user waits for it. */
+const pagesIdle = () => navigator.locks?.request("page-busy", () => {}).catch(() => {});
 
 async function takeOver() {
   for (const name of await caches.keys()) if (PAGE_CACHES.test(name) && name !== CACHE) await caches.delete(name);

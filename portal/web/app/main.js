@@ -1,7 +1,7 @@
 // From the address to the page.
 
 import { filled, h, landmark } from "./dom.js";
-import { PUBLIC, routesOf } from "./routes.js";
+import { PUBLIC, preload, routesOf } from "./routes.js";
 import { notice, showConnection, showFooter, showHeader } from "./shell.js";
 import { t } from "./texts.js";
 import { told } from "./trouble.js";
@@ -49,7 +49,8 @@ async function pageOf([name, ...parts], turn) {
     const [knownAs, page] = [me.name, await (await routes[name].load()).page(me, ...parts)];
     // A patient's name is in their records, so the first page may have found it.
     if (turn === asked && me.name !== knownAs) showHeader(me, name);
-    import("./notifications.js").then(({ watch }) => watch(me)).catch(() => {});
+    if (globalThis.Notification?.permission === "granted")
+      import("./notifications.js").then(({ watch }) => watch(me)).catch(() => {});
     return page;
   }
   if (Object.hasOwn(PUBLIC, name) || !me)
@@ -63,6 +64,7 @@ async function sessionFor(page) {
   const needsNone = page === "trust" || (page === "verify" && !navigator.onLine);
   if (needsNone || !localStorage.getItem("signed-in")) return undefined;
   const resuming = (await import("./session.js")).resume();
+  preload(page);
   return page === "verify" ? resuming.catch(() => undefined) : resuming;
 }
 
@@ -81,6 +83,31 @@ function keepPages() {
   const { trustedTypes } = Object(window);
   const address = trustedTypes?.createPolicy("worker", { createScriptURL: () => "/worker.js" }).createScriptURL("");
   navigator.serviceWorker?.register(address ?? "/worker.js").catch(() => {});
+  lockWhileBusy();
+}
+
+/** The service worker pauses its downloads while a page holds this lock. */
+function lockWhileBusy() {
+  const main = landmark("main");
+  /** @type {((value?: unknown) => void) | undefined} */
+  let release;
+  const update = () => {
+    if (main.ariaBusy !== "true" && !main.querySelector("[aria-busy=true], [aria-disabled]")) {
+      release?.();
+      release = undefined;
+    } else if (!release) {
+      const idle = new Promise((resolve) => {
+        release = resolve;
+      });
+      navigator.locks?.request("page-busy", { mode: "shared" }, () => idle).catch(() => {});
+    }
+  };
+  new MutationObserver(update).observe(main, {
+    subtree: true,
+    childList: true,
+    attributeFilter: ["aria-busy", "aria-disabled"],
+  });
+  update();
 }
 
 addEventListener("hashchange", () => show());

@@ -26,6 +26,9 @@ const SPACE = 0x20;
 /** The latest update under way for each name, so that one tab's updates keep their order. @type {WeakMap<Session, Map<string, Promise<unknown>>>} */
 const updates = new WeakMap();
 
+/** By the list of encryption keys that they are derived from. @type {WeakMap<string[], Promise<Keys>[]>} */
+const derived = new WeakMap();
+
 /** The value, or undefined if there is none. @param {Session} me @param {string} name @returns {Promise<Value>} */
 export async function readPrivate(me, name) {
   await updates.get(me)?.get(name);
@@ -62,7 +65,7 @@ async function swap(me, name, change) {
 
 /** A damaged value counts as absent, so that it can be replaced. @param {Session} me @param {string} name */
 async function load(me, name) {
-  const [keys, ...earlier] = await Promise.all(me.kept.encryption.map(keysFrom));
+  const [keys, ...earlier] = await Promise.all(keysOf(me));
   if (!keys) throw invalid("this account has no encryption key");
   const place = { kid: keys.kid, slot: await slotOf(keys, name) };
   for (let count = 0; count < REKEYS_MAX; count++) {
@@ -78,6 +81,13 @@ async function load(me, name) {
     await me.ask("private/rekey", { from: outdated, kid: keys.kid, to });
   }
   throw untrusted("the portal does not accept re-encrypted values");
+}
+
+/** @param {Session} me */
+function keysOf({ kept: { encryption } }) {
+  const keys = derived.get(encryption) ?? encryption.map(keysFrom);
+  derived.set(encryption, keys);
+  return keys;
 }
 
 /** @param {string} encoded one of the user's encryption keys */

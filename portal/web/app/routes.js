@@ -104,3 +104,18 @@ const BY_ROLE = {
 
 /** @param {string} role @returns {Record<string, Route>} */
 export const routesOf = (role) => ({ ...BY_ROLE[role], account });
+
+/** Fetches a page's code before the user's role is known, unless the page depends on the role. @param {string} name */
+export function preload(name) {
+  const loads = new Set(Object.values(BY_ROLE).flatMap((routes) => routes[name]?.load ?? []));
+  if (loads.size === 1) for (const load of loads) load().catch(() => {});
+}
+
+/** Most people go on to a chart, so its code is fetched while they sign up or sign in. */
+export const preloadChart = () =>
+  Promise.allSettled([
+    BY_ROLE.patient[""].load(),
+    BY_ROLE.patient.health.load(),
+    import("./health/model.js"),
+    import("./pages/patient/attention.js"),
+  ]);

@@ -11,16 +11,16 @@ import { t } from "./texts.js";
 const TABS = 5;
 
 export const notice = h("p", { class: "notice", role: "status" });
+const brand = h(
+  "a",
+  { class: "brand", href: "#/" },
+  h("img", { src: "/icon.svg", alt: "", width: 28, height: 28 }),
+  "Carecord",
+);
 const offline = h("p", { class: "notice bad", role: "status" });
 
 /** @param {Session | undefined} me @param {string} here */
 export function showHeader(me, here) {
-  const brand = h(
-    "a",
-    { class: "brand", href: "#/" },
-    h("img", { src: "/icon.svg", alt: "", width: 28, height: 28 }),
-    "Carecord",
-  );
   const who = me && h("span", { class: "who faint", dir: "auto" }, me.name);
   document.body.classList.toggle("signed-in", Boolean(me));
   filled(landmark("header"), brand, who, me && menu(me, here), offline);

@@ -4,7 +4,7 @@ import { chartOf, isDocument, learnNames, PROFILE, sorted, titleOf } from "../ch
 import { all, CONTENT_BYTES_MAX } from "../sdk.js";
 import { readCache, versionOf, writeCache } from "./cache.js";
 import { contentsOf } from "./contents.js";
-import { dropSnapshot, isSettled, snapshotOr } from "./snapshot.js";
+import { dropSnapshot, isSettled, readSnapshot, snapshotOr } from "./snapshot.js";
 import { recheckLater, titlesRevision } from "./titles.js";
 
 /** @import { Purpose } from "../model.js" */
@@ -42,11 +42,15 @@ const ownChart = new WeakMap();
 /** @param {Session} me @param {string} patient @param {Purpose} [purpose] @returns {Promise<Health>} */
 export async function healthOf(me, patient, purpose = me.purpose) {
   if (patient !== me.id) return built({ me, patient, purpose, ...(await loadOthers(me, patient, purpose)) });
+  // The first page decrypts the snapshot while it waits for the ledger's list.
+  const snapshot = ownChart.has(me) ? undefined : readSnapshot(me);
   const loaded = { me, patient, purpose, ...(await loadOwn(me)) };
   const from = JSON.stringify(loaded.records.map((it) => [versionOf(it), it.status, it.card, it.retitled]));
   const last = ownChart.get(me);
   const chart =
-    last?.from === from && isSettled(last.chart) ? last.chart : await snapshotOr(me, from, () => modelOf(loaded));
+    last?.from === from && isSettled(last.chart)
+      ? last.chart
+      : await snapshotOr(me, from, () => modelOf(loaded), snapshot);
   ownChart.set(me, { from, chart });
   return healthFrom(loaded, chart);
 }

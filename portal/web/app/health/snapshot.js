@@ -9,12 +9,15 @@ import { allEntries } from "./topics.js";
 
 const ENTRY = "/snapshot";
 
+/** @param {Session} me */
+export const readSnapshot = (me) => readCache(me, ENTRY);
+
 /** @param {Session} me @param {string} records describes all that the chart is built from @param {() => Promise<Chart>} build */
-export async function snapshotOr(me, records, build) {
+export async function snapshotOr(me, records, build, reading = readSnapshot(me)) {
   // The import map has the hash of every module.
   const code = document.querySelector("script[type=importmap]")?.textContent ?? "";
   const key = hex(await sha256([code, document.documentElement.lang, records]));
-  const stored = (await readCache(me, ENTRY)).get(key)?.content;
+  const stored = (await reading).get(key)?.content;
   if (stored) return withAttachments(JSON.parse(textOf(stored)), build);
   const chart = await build();
   if (me.kept.stays && isSettled(chart))

@@ -7,12 +7,11 @@ import { openFromDesk } from "./confirming.js";
 
 /** Nothing if there is nothing to do. @param {import("../session.js").Session} me @param {import("../sdk.js").Listed[]} records */
 export async function confirmationNotice(me, records) {
-  const offer = await openFromDesk(me);
+  const [offer, evidence] = await Promise.all([openFromDesk(me), ownEvidence(me, records).catch(() => undefined)]);
   if (offer) {
     const text = t("{hospital} has checked your identity.", { hospital: me.organisation(offer.org) });
     return callout(undefined, text, " ", link("#/card", t("Review and finish")));
   }
-  const { confirmed, isIncomplete } = await ownEvidence(me, records);
-  if (confirmed.length || isIncomplete) return undefined;
+  if (!evidence || evidence.confirmed.length || evidence.isIncomplete) return undefined;
   return callout(undefined, t("No hospital has confirmed your account yet."), " ", link("#/card", t("Get confirmed")));
 }

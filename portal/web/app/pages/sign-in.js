@@ -10,6 +10,7 @@ import { button, form, lines } from "../forms.js";
 import { actions, callout, faint, link, panel } from "../parts.js";
 import { passkeyCredentials, passkeyProblem } from "../passkeys.js";
 import { rememberDestination, takeDestination } from "../return-to.js";
+import { preloadChart } from "../routes.js";
 import { readWords } from "../sdk.js";
 import { signIn } from "../session.js";
 import { go } from "../shell.js";
@@ -25,8 +26,7 @@ import { Mistake } from "../trouble.js";
 export async function page(reason) {
   const [title, problem, noPasskeys] = [t("Sign in"), await browserProblem(), await passkeyProblem()];
   if (problem) return { title, content: [problem] };
-  // Most people go on to a chart, so its code is fetched while they sign in.
-  Promise.allSettled([import("../health/sections.js"), import("../health/model.js")]);
+  preloadChart();
   const stays = staySignedIn();
   /** @type {Enter} */
   const enter = (credentials) => start(credentials, Boolean(stays.querySelector(":checked")), !noPasskeys);

@@ -5,6 +5,7 @@ import { h } from "../dom.js";
 import { button } from "../forms.js";
 import { actions, buttonLink, callout, link } from "../parts.js";
 import { portal } from "../portal.js";
+import { preloadChart } from "../routes.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { MARK } from "../user.js";
@@ -34,6 +35,7 @@ export async function page(...parts) {
   const flow = { portal: at, draft, isStaff, addressOf: (step) => `#/sign-up/${isStaff ? "staff/" : ""}${step}` };
   const furthest = draft.reference ? "details" : draft.registration ? "code" : "phone";
   const index = Math.max(0, Math.min(NAMES.indexOf(parts.at(-1) ?? ""), NAMES.indexOf(furthest)));
+  if (draft.reference && !isStaff) preloadChart();
   return { title: isStaff ? t("Request a staff account") : t("Create an account"), content: [framed(flow, index)] };
 }
 

@@ -43,8 +43,8 @@ export async function withCards(me, records, purpose) {
   const cards = new Map();
   for (const [patient, chart] of grouped(await carded(me, records), (record) => record.owner)) {
     const committed = await me.noted("records:Browse", patient, purpose);
-    for (const alike of byKeepers(chart))
-      for (const [id, card] of await released(me, alike, committed)) cards.set(id, card);
+    const groups = await Promise.all(byKeepers(chart).map((alike) => released(me, alike, committed)));
+    for (const [id, card] of groups.flat()) cards.set(id, card);
   }
   return records.map((record) => ({ ...record, ...cards.get(record.id) }));
 }

@@ -30,17 +30,23 @@ export const idsOf = (records) => records.map((record) => record.id);
  * @param {Caller} me @param {Record[]} records the caller's, whose keepers two peers agree on @param {Receiver} to
  */
 export async function sealChart(me, records, to) {
+  const groups = byKeepers(records).map((alike) => sealAlike(me, alike, to));
+  // An error reports what was written, so no group may still be running when one is thrown.
+  await Promise.allSettled(groups);
+  return (await Promise.all(groups)).flat();
+}
+
+/** @param {Caller} me @param {Record[]} alike with the same keepers @param {Receiver} to */
+async function sealAlike(me, alike, to) {
   const keyless = [];
-  for (const alike of byKeepers(records)) {
-    const found = await me.atVaults(
-      alike[0].keepers,
-      needed(alike[0]),
-      undefined,
-      async (vault) => new Set(await vault.findMany(idsOf(alike), to.kid)),
-    );
-    const lacking = alike.filter(({ id }) => found.some((there) => !there.has(id)));
-    for (const batch of pieces(lacking, OPENED_MAX)) keyless.push(...(await sealBatch(me, batch, to)));
-  }
+  const found = await me.atVaults(
+    alike[0].keepers,
+    needed(alike[0]),
+    undefined,
+    async (vault) => new Set(await vault.findMany(idsOf(alike), to.kid)),
+  );
+  const lacking = alike.filter(({ id }) => found.some((there) => !there.has(id)));
+  for (const batch of pieces(lacking, OPENED_MAX)) keyless.push(...(await sealBatch(me, batch, to)));
   return keyless;
 }
 

@@ -1,13 +1,11 @@
 // A patient's own chart by topic, with refill requests, printing and downloads.
 
 import { button } from "../../forms.js";
-import { downloadSummary, exportAll, printable } from "../../health/export.js";
 import { healthOf, healthWith } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { markResultsSeen, newResults } from "../../health/seen.js";
 import { hasPassed } from "../../health/tags.js";
 import { TOPICS } from "../../health/topics.js";
-import { readersOf, send } from "../../message.js";
 import { actions, buttonLink } from "../../parts.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
@@ -32,7 +30,7 @@ export async function page(me, topic = "", variant = "") {
   if (view.isNew) await markResultsSeen(health).catch(() => {});
   const exports = actions(
     buttonLink(`${BASE}/print`, t("Print or download the summary")),
-    button(t("Download everything"), () => exportAll(me)),
+    button(t("Download everything"), async () => (await import("../../health/export.js")).exportAll(me)),
   );
   return {
     title: TOPICS[topic]?.title ?? t("Health"),
@@ -42,6 +40,7 @@ export async function page(me, topic = "", variant = "") {
 
 /** A summary is usually for somebody else, so hidden records are left out unless the patient asks. @param {Health} whole @param {boolean} withHidden */
 async function printPage(whole, withHidden) {
+  const { downloadSummary, printable } = await import("../../health/export.js");
   const health = await healthWith(whole, (it) => withHidden || !it.hidden);
   const other = withHidden
     ? buttonLink(`${BASE}/print`, t("Leave out hidden records"))
@@ -68,6 +67,7 @@ function refillButton(health, entry) {
 
 /** The request is a message, which every clinician with access can read. @param {Health} health @param {Entry} entry */
 async function requestRefill({ me, byId }, { name, dose = [], sources }) {
+  const { readersOf, send } = await import("../../message.js");
   const names = (await readersOf(me, me.id)).map((id) => me.nameOf(id)).join(", ");
   if (!names) throw new Mistake(t("No clinician can read your messages yet. Share your chart with your doctor first."));
   const isHidden = sources.every((it) => byId.get(it.record)?.hidden);
