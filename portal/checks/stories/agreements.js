@@ -42,12 +42,14 @@ export async function family({ stage, alice, registrar, second }) {
   await child.go("#/card");
   await child.click("Show short code");
   await alice.submit("Accept a guardianship", { id: await child.page.locator(".short-code").textContent() }, "Accept");
+  await alice.sees("Family member (ref.", "Their name appears once");
   await child.click("Sharing");
   await child.click("Repair access");
   await child.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" } });
   await child.click("Give access");
+  await alice.go("#/family");
   await alice.shot("family");
-  await alice.page.getByRole("link", { name: "Person" }).click();
+  await alice.click(name);
   await alice.sees(`You are acting for ${name}`);
   await alice.submit("Add a document", { title: "Fever diary", text: "38.2 at noon" }, "Add document");
   await alice.shot("ward");

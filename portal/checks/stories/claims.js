@@ -221,6 +221,7 @@ async function instalments({ sdk, paper, patient }) {
   await atPlan(sdk.patient, paper).contracts.claims.acceptPlan(plan.id);
   await owes(patient, ["846.00 CARE"], false);
   await seesRow(patient, "282.00", "Not due yet");
+  await patient.sees(/840\.00.CARE plus a fee of 6\.00.CARE/);
   await patient.shot("bills");
 }
 
@@ -244,7 +245,7 @@ async function invoice({ sdk, patient }) {
   const hash = randomId().repeat(2);
   await sdk.doctor.contracts.channels.invoice(id, { hash, meterSeconds: 600, extras: "0", total: "600" });
   await owes(patient, ["852.00 CARE"], true);
-  await patient.sees("Visit invoices");
+  await patient.sees("Visit invoices", "Billed minutes: 10");
   await sdk.patient.contracts.channels.payInvoice(id, hash);
   await owes(patient, ["846.00 CARE"], true);
   await patient.unfold("Who viewed your bills");

@@ -15,7 +15,7 @@ export async function emergency(stage, results = 5) {
     title: "Registration",
     kind: "patient",
   });
-  await add(
+  const { id } = await add(
     allergy("Penicillin", "Anaphylaxis"),
     prescription("Apixaban 5 mg", "One tablet twice daily"),
     prescription("Warfarin 5 mg", "Once daily", "stopped"),
@@ -56,6 +56,8 @@ export async function emergency(stage, results = 5) {
   );
   await doctor.misses(/Warfarin|Sertraline|may be incomplete/i);
   await doctor.shot("emergency-summary");
+  await doctor.go(`#/record/${id}/emergency`);
+  assert.match(await doctor.page.locator(".banner").innerText(), /Edith Sample.*30 Jul 1949.*Penicillin/s);
 
   await author.records.open((await add()).id, "TREAT").catch(() => {});
   await patient.click("Home");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { base64, bigEndian, framed, hex, random, randomId, unhex, utf8 } from "../../../sdk/javascript/src/bytes.js";
 import { sha256 } from "../../../sdk/javascript/src/crypto/hash.js";
-import { newUser } from "../people.js";
+import { newUser, share } from "../people.js";
 import { seesRow } from "./cast.js";
 
 const PERIOD_MS = 15_000;
@@ -53,7 +53,7 @@ async function readings(cast) {
   const proof = { seq, index: 1, leaf: hex(leaves[1]), path: [hex(leaves[0])] };
   await device.contracts.telemetry.raiseAlert({ id: randomId(), rule: rule.id, ...proof });
   await visitor.go("#/monitoring");
-  await seesRow(visitor, "Critical", "Not yet acknowledged");
+  await seesRow(visitor, "Critical", "Heart rate: 163 /min", "Not yet acknowledged");
   await visitor.unfold("Show as a table");
   await seesRow(visitor, "163 /min", "Triggered an alert");
   assert.match(await visitor.page.locator(".figure").textContent(), /^74 \/min/);
@@ -63,6 +63,10 @@ async function readings(cast) {
   await visitor.shot("monitoring");
   const doctor = await cast.stage.visitor("pulse-practitioner");
   await doctor.go("#/inbox");
+  await doctor.sees("Reading not available");
+  await share(patient, practitioner);
+  await doctor.click("Refresh");
+  await doctor.sees("Heart rate: 163 /min");
   await doctor.shot("inbox-alert");
   await doctor.click("Acknowledge", "Critical");
   await doctor.sees("No open alerts.");
@@ -90,12 +94,12 @@ async function paging(cast) {
   await cast.visitor.sees("61 /min");
   await cast.visitor.misses("cannot be shown");
   await cast.visitor.click("Earlier readings");
-  await cast.visitor.sees("163 /min", "cannot be shown: 4", "Later readings");
+  await cast.visitor.sees(/^163 \/min$/, "cannot be shown: 4", "Later readings");
 }
 
 async function unlinking(cast) {
   await cast.visitor.click("Unlink");
-  await cast.visitor.sees("No longer linked", "163 /min");
+  await cast.visitor.sees("No longer linked", /^163 \/min$/);
   await assert.rejects(send(cast, [70, 70]), { code: "CR-CC-050" });
 }
 

@@ -78,6 +78,8 @@ export async function firstDay(stage) {
   await doctor.shot("chart");
   await doctor.click(blood);
   await doctor.sees("11.2 g/dL");
+  await doctor.page.locator(".banner", { hasText: name }).getByText("Born 29 Feb 1980").waitFor();
+  await doctor.shot("chart-record");
   const opened = new URL(doctor.page.url()).hash;
   await doctor.go(`#/record/${record.id}`);
   await doctor.sees("You do not have access to this record.");

@@ -149,7 +149,7 @@ async function metered(cast) {
   await patient.sees(/0:0[2-9] · 0\.60\sCARE/);
   await doctor.click("End visit");
   await doctor.click("Charge 0.60 CARE");
-  await patient.sees("Payment due");
+  await patient.sees("Payment due", /^Billed minutes: 1$/);
   await patient.shot("visit-invoice");
   await patient.click("Pay 0.60 CARE");
   await patient.sees(/0\.60\sCARE paid, 17\.40\sCARE refunded/);

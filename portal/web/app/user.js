@@ -90,8 +90,7 @@ export class Session {
     if (id === this.id) return t("You");
     const name = this.directory.staff.find((it) => it.id === id)?.name || this.kept.names?.[id]?.name;
     if (name) return name;
-    // The reference tells two people without a name apart.
-    const reference = id.slice(0, 6).toUpperCase();
+    const reference = referenceOf(id);
     return org
       ? t("Someone at {organisation} (ref. {reference})", { organisation: this.organisation(org), reference })
       : t("Unnamed person (ref. {reference})", { reference });
@@ -157,3 +156,6 @@ export class Session {
 
 /** @param {Listed} record */
 const cardKey = ({ id, version }) => `${id}/${version}`;
+
+/** Tells two people without a name apart. @param {string} id */
+export const referenceOf = (id) => id.slice(0, 6).toUpperCase();

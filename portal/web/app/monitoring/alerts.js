@@ -5,6 +5,7 @@ import { patientLabel } from "../patient-label.js";
 import { all } from "../sdk.js";
 import { moment, t } from "../texts.js";
 import { step } from "../visits/row.js";
+import { alertReading } from "./view.js";
 
 /** @import { OpenAlert } from "../model.js" */
 /** @import { Listed } from "../sdk.js" */
@@ -21,8 +22,9 @@ export async function alertRows(me, readable) {
 /** @param {Session} me @param {OpenAlert} open @param {Promise<Listed[]>} records */
 function alertRow(me, { patient, alert }, records) {
   const tags = { notice: tag(t("Notice")), warning: tag(t("Warning"), "warn"), critical: tag(t("Critical"), "danger") };
+  const chart = records.then((readable) => readable.filter((it) => it.owner === patient));
   return row(
-    deferred(patientLabel(me, patient, records)),
+    [deferred(patientLabel(me, patient, records)), alertReading(me, alert, chart)],
     [moment(alert.at), alert.level > 0 && t("Escalated")],
     tags[alert.severity],
     step(t("Acknowledge"), () => me.contracts.telemetry.ack(alert.id), false),

@@ -6,6 +6,7 @@ import { t } from "../texts.js";
 import { seriesIn } from "./samples.js";
 
 /** @import { Alert } from "../model.js" */
+/** @import { Listed } from "../sdk.js" */
 /** @import { Session } from "../session.js" */
 /** @import { Sample, Series } from "./samples.js" */
 /** @typedef {Sample & { isFlagged: boolean }} Reading */
@@ -26,7 +27,7 @@ const GAPS = {
 
 /** @param {Session} me @param {string} link @param {number} last the number of the newest batch to load @param {Alert[]} alerts */
 export async function readingsOf(me, link, last, alerts) {
-  const batches = await opened(me, link, last);
+  const batches = await opened(me, link, last, Math.min(last, BATCHES_AT_ONCE), all(me.contracts.records.listMine));
   /** @type {Map<string, Measure>} */
   const measures = new Map();
   for (const { seq, series = [] } of batches) {
@@ -46,17 +47,19 @@ export async function readingsOf(me, link, last, alerts) {
   };
 }
 
-/** @param {Session} me @param {string} link @param {number} last */
-async function opened(me, link, last) {
-  const count = Math.min(last, BATCHES_AT_ONCE);
+/** The sample that raised an alert, if its batch can be read. @param {Session} me @param {Alert} alert @param {Promise<Listed[]>} chart */
+export async function sampleOf(me, { link, seq, index }, chart) {
+  const batch = (await opened(me, link, seq, 1, chart)).find((it) => it.seq === seq);
+  return batch?.series?.flatMap((series) => series.samples.map((sample) => ({ series, sample })))[index];
+}
+
+/** @param {Session} me @param {string} link @param {number} last @param {number} count @param {Promise<Listed[]>} chart the patient's records that the caller may open */
+async function opened(me, link, last, count, chart) {
   // The contract's bookmark is a batch's number with 20 digits.
   const after = `${last - count}`.padStart(20, "0");
-  const [{ items }, own] = await Promise.all([
-    me.contracts.telemetry.listBatches(link, after, count),
-    all(me.contracts.records.listMine),
-  ]);
+  const [{ items }, readable] = await Promise.all([me.contracts.telemetry.listBatches(link, after, count), chart]);
   const cids = new Set(items.map((it) => it.batch.cid));
-  const records = own.filter((it) => cids.has(it.cid) && it.status === "active");
+  const records = readable.filter((it) => cids.has(it.cid) && it.status === "active");
   const contents = await contentsOf(
     me,
     records.filter((it) => it.size <= BATCH_BYTES_MAX),

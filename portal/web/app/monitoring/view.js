@@ -4,11 +4,16 @@ import { codeName } from "../codes.js";
 import { h } from "../dom.js";
 import { graph } from "../graph.js";
 import { longTable } from "../long-table.js";
-import { callout, card, facts, faint, folded, onDemand, tag } from "../parts.js";
+import { callout, card, deferred, facts, faint, folded, onDemand, tag } from "../parts.js";
 import { day, t } from "../texts.js";
+import { sampleOf } from "./readings.js";
 import { thinned } from "./samples.js";
 
+/** @import { Alert } from "../model.js" */
+/** @import { Listed } from "../sdk.js" */
+/** @import { Session } from "../session.js" */
 /** @import { Measure, Reading, readingsOf } from "./readings.js" */
+/** @import { Sample } from "./samples.js" */
 
 /** A graph has the extremes of this many stretches of readings. */
 const STRETCHES_MAX = 300;
@@ -53,11 +58,28 @@ const reasons = (title, entries) =>
     longTable(title, [t("Time"), t("Reason")], entries, (it) => [timeOf(it.from), it.reason]),
   );
 
+/** @param {Omit<Measure, "readings">} measure */
+const labelOf = ({ system, code, name }) =>
+  (system === "http://loinc.org" && NAMES.get(code)) || name || codeName(system, code) || t("Reading");
+
+/** @param {Sample} sample @param {string} unit */
+const valueText = ({ value, mark = "" }, unit) =>
+  value === undefined ? MARKS.get(mark) : `${value.toLocaleString(lang, { maximumSignificantDigits: 12 })} ${unit}`;
+
+/** The reading that raised an alert. The alert is shown without waiting for it. @param {Session} me @param {Alert} alert @param {Promise<Listed[]>} chart */
+export const alertReading = (me, alert, chart) =>
+  deferred(
+    sampleOf(me, alert, chart).then((found) =>
+      found
+        ? h("strong", {}, `${labelOf(found.series)}: ${valueText(found.sample, found.series.unit)}`)
+        : faint(t("Reading not available")),
+    ),
+  );
+
 /** @param {Measure} measure */
-function measureCard({ system, code, name, unit, readings }) {
-  const label = (system === "http://loinc.org" && NAMES.get(code)) || name || codeName(system, code) || t("Reading");
-  const shown = (/** @type {Reading} */ { value, mark = "" }) =>
-    value === undefined ? MARKS.get(mark) : `${value.toLocaleString(lang, { maximumSignificantDigits: 12 })} ${unit}`;
+function measureCard(measure) {
+  const [label, { unit, readings }] = [labelOf(measure), measure];
+  const shown = (/** @type {Reading} */ reading) => valueText(reading, unit);
   const numbers = readings.flatMap((it) => (it.value === undefined ? [] : [{ ...it, value: it.value }]));
   const points = thinned(numbers, STRETCHES_MAX);
   const [sorted, last] = [points.toSorted((a, b) => a.value - b.value), readings[readings.length - 1]];

@@ -8,7 +8,7 @@ import { button, choice, field, form, lines } from "../forms.js";
 import { forgetRecord } from "../health/load.js";
 import { announceRename } from "../health/titles.js";
 import { messageIn, send } from "../message.js";
-import { actions, card, download, facts, faint, folded, link } from "../parts.js";
+import { actions, callout, card, download, facts, faint, folded, link } from "../parts.js";
 import { all, jsonIn, object, text } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, moment, t } from "../texts.js";
@@ -31,6 +31,7 @@ export async function page(me, id, how) {
   const changed = record.version > 1 ? (await me.contracts.records.history(id, purpose)).at(-1) : undefined;
   const isOwnRetracted = record.status !== "active" && record.owner === me.id;
   const marks = marksOf(record, isOwnRetracted ? await all(me.contracts.records.listMine) : []);
+  const patient = me.role === "practitioner" ? await patientBanner(me, record.owner, purpose) : undefined;
   const about = facts([
     [t("Patient"), record.owner !== me.id && patientLink(me, record.owner, how)],
     [t("Type"), !isMessage(record) && said(ALL_KINDS, record.card?.kind)],
@@ -46,9 +47,12 @@ export async function page(me, id, how) {
       "This record cannot be decrypted right now. A hospital may be unreachable, or the upload was interrupted. Try again later.",
     ),
   );
+  const title = isMessage(record) ? t("Message") : titleOf(record);
   return {
-    title: isMessage(record) ? t("Message") : titleOf(record),
+    title: patient?.title ?? title,
+    banner: patient?.banner,
     content: [
+      patient && [...patient.warnings, h("h2", { dir: "auto" }, title)],
       marks.some(Boolean) && actions(marks),
       content ? await opened(me, record, content) : keyless,
       h("div", { class: "card" }, about),
@@ -58,6 +62,16 @@ export async function page(me, id, how) {
     ],
   };
 }
+
+/** The record is shown even if the banner fails to load. @param {Session} me @param {string} patient @param {import("../model.js").Purpose} purpose */
+const patientBanner = (me, patient, purpose) =>
+  import("./clinician/banner.js")
+    .then(({ recordBanner }) => recordBanner(me, patient, purpose))
+    .catch(() => ({
+      title: me.nameOf(patient),
+      banner: undefined,
+      warnings: [callout("warn", t("Could not be loaded: {part}", { part: t("Patient") }))],
+    }));
 
 /** A file that was added here is saved under the name that it had. @param {Session} me @param {Listed} record @param {import("../sdk.js").Bytes} content */
 async function opened(me, record, content) {

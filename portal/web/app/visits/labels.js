@@ -3,7 +3,7 @@
 import { grouped } from "../../../../sdk/javascript/src/health/chart.js";
 import { locale, money, t } from "../texts.js";
 
-/** @import { FreeSlot } from "../model.js" */
+/** @import { FreeSlot, Invoice } from "../model.js" */
 /** @typedef {{ start: number, end: number }} Period */
 
 const DAYS = new Intl.DateTimeFormat(locale, { dateStyle: "full" });
@@ -28,6 +28,15 @@ export const lengthOf = (period) => t("{count} minutes", { count: minutesOf(peri
 
 /** @param {number} rate */
 export const feeOf = (rate) => (rate ? t("{rate} per minute", { rate: money(rate) }) : t("No fee"));
+
+/** Each minute that was started is billed. @param {Invoice} invoice @param {string} currency */
+export const billedFor = ({ meterSeconds, extras }, currency) =>
+  [
+    t("Billed minutes: {count}", { count: minutesOf({ start: 0, end: meterSeconds }) }),
+    BigInt(extras) > 0n && t("Other charges: {amount}", { amount: money(extras, currency) }),
+  ]
+    .filter(Boolean)
+    .join(" · ");
 
 /** @param {Period} period @param {number} rate */
 export const depositOf = (period, rate) => BigInt(rate) * BigInt(minutesOf(period));

@@ -8,7 +8,7 @@ import { money, t } from "../texts.js";
 import { cost, isUpcoming, OFF } from "../visit.js";
 import { MODES, said } from "../words.js";
 import { calendarFile } from "./calendar.js";
-import { feeOf, lengthOf, whenOf } from "./labels.js";
+import { billedFor, feeOf, lengthOf, whenOf } from "./labels.js";
 import { locationLine, locationText } from "./locations.js";
 
 /** @import { Child } from "../dom.js" */
@@ -39,6 +39,7 @@ export function visitRow(me, visit, about, ...steps) {
       statusTag(me, visit),
     ),
     about,
+    payment?.invoice && h("p", {}, billedFor(payment.invoice, payment.currency)),
     hasLocation && deferred(locationLine(me, visit)),
     status === "running" && meter(me, visit),
     actions(...steps),

@@ -1,13 +1,17 @@
 // The patient banner, which stays in view on every page of a chart.
 
 import { h } from "../../dom.js";
+import { healthOf } from "../../health/load.js";
 import { gapsIn } from "../../health/notices.js";
 import { currentOf, TOPICS } from "../../health/topics.js";
-import { identityOf } from "../../identity.js";
-import { actions, callout, tag } from "../../parts.js";
+import { identitiesOf, identityOf } from "../../identity.js";
+import { actions, callout, link, tag } from "../../parts.js";
 import { isoDay, t, writtenDay } from "../../texts.js";
 
+/** @import { Child } from "../../dom.js" */
 /** @import { Health } from "../../health/load.js" */
+/** @import { Purpose } from "../../model.js" */
+/** @import { Session } from "../../session.js" */
 
 /** Further allergies are counted, so that the banner leaves room for the chart. */
 const ALLERGIES_SHOWN = 4;
@@ -15,8 +19,37 @@ const ALLERGIES_SHOWN = 4;
 /** @param {Health} health @param {boolean} mayRead whether the caller has access to the clinical records */
 export async function bannerOf(health, mayRead) {
   const { me, patient, chart, purpose } = health;
-  const { name, birthDate, recordNumber, confirmedBy, warnings } = await identityOf(me, patient, health, purpose);
-  const age = birthDate && !chart.patient.deceased ? ageOn(isoDay(me.now()), birthDate) : undefined;
+  const identity = await identityOf(me, patient, health, purpose);
+  const age = identity.birthDate && !chart.patient.deceased ? ageOn(isoDay(me.now()), identity.birthDate) : undefined;
+  return bannerFrom(
+    identity,
+    { age, isShared: health.records.length > 0 },
+    chart.patient.deceased && tag(t("Deceased"), "warn"),
+    actions(
+      h("strong", {}, `${t("Allergies")}:`),
+      mayRead ? allergyTags(health) : tag(t("Not shared with you"), "warn"),
+    ),
+  );
+}
+
+/**
+ * The banner above one record. It links to the allergies, because listing them would open and log the whole chart.
+ * In an emergency only the chart identifies the patient, and the summary has already opened it.
+ * @param {Session} me @param {string} patient @param {Purpose} purpose
+ */
+export async function recordBanner(me, patient, purpose) {
+  if (purpose === "ETREAT") return bannerOf(await healthOf(me, patient, purpose), true);
+  const records = (await me.readable()).filter((it) => it.owner === patient);
+  const [identity] = await identitiesOf(me, new Map([[patient, records]]));
+  return bannerFrom(
+    identity,
+    { isShared: records.length > 0 },
+    actions(link(`#/patient/${patient}/allergies`, t("Show allergies"))),
+  );
+}
+
+/** @param {Awaited<ReturnType<typeof identityOf>>} identity @param {{ age?: number, isShared: boolean }} known @param {Child[]} clinical */
+function bannerFrom({ name, birthDate, recordNumber, confirmedBy, warnings }, { age, isShared }, ...clinical) {
   const banner = h(
     "div",
     { class: "banner" },
@@ -29,12 +62,8 @@ export async function bannerOf(health, mayRead) {
     h("span", {}, recordNumber ? t("Record no. {number}", { number: recordNumber }) : t("No record number")),
     confirmedBy.length
       ? tag(t("Confirmed by {names}", { names: confirmedBy.join(", ") }), "good")
-      : tag(health.records.length ? t("Not confirmed") : t("Identity not shared"), "warn"),
-    chart.patient.deceased && tag(t("Deceased"), "warn"),
-    actions(
-      h("strong", {}, `${t("Allergies")}:`),
-      mayRead ? allergyTags(health) : tag(t("Not shared with you"), "warn"),
-    ),
+      : tag(isShared ? t("Not confirmed") : t("Identity not shared"), "warn"),
+    ...clinical,
   );
   return { title: name, banner, warnings: warnings.map((it) => callout("warn", it)) };
 }

@@ -9,6 +9,7 @@ import { inForce, permissionRow } from "../../permissions.js";
 import { all, textOf } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
+import { referenceOf } from "../../user.js";
 
 /** @import { Grant, Guardian } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
@@ -19,6 +20,8 @@ export async function page(me, chosen) {
   const wards = await identity.wards();
   const ward = wards.find((it) => it.patient === chosen);
   if (ward) return wardPage(me, ward);
+  // Listing a chart finds the name. It is logged, so it is done only for names that are not known yet.
+  await Promise.allSettled(wards.filter((it) => !knownName(me, it.patient)).map((it) => chartOf(me, it.patient)));
   const accepting = form(
     [
       patientField(me, t("Person you care for"), "id"),
@@ -48,12 +51,22 @@ export async function page(me, chosen) {
   };
 }
 
+/** @param {Session} me @param {string} ward */
+const knownName = (me, ward) => me.kept.names?.[ward]?.name;
+
+/** @param {Session} me @param {string} ward */
+const wardName = (me, ward) =>
+  knownName(me, ward) || t("Family member (ref. {reference})", { reference: referenceOf(ward) });
+
 /** @param {Session} me @param {Guardian} ward */
 function wardRow(me, { patient, until }) {
   const end = () => me.contracts.identity.endGuardian(patient, me.id).then(() => go(t("Guardianship ended.")));
   return row(
-    link(`#/family/${patient}`, me.nameOf(patient)),
-    [t("You are their guardian until {day}", { day: day(until) })],
+    link(`#/family/${patient}`, wardName(me, patient)),
+    [
+      t("You are their guardian until {day}", { day: day(until) }),
+      !knownName(me, patient) && t("Their name appears once you can open their records."),
+    ],
     button(t("End guardianship"), end, {
       sure: t("End this guardianship? Any access you granted on their behalf will also be revoked."),
     }),
@@ -94,14 +107,14 @@ async function wardPage(me, { patient: ward, powers }) {
     powers.includes("consent") && permissionsOf(me, ward),
   ]);
   return {
-    title: me.nameOf(ward),
+    title: wardName(me, ward),
     content: [
       callout(
         undefined,
         t(
           "You are acting for {name}. What you do here appears in their access log. If older records do not open, choose “Repair access” under Sharing in their account.",
           {
-            name: me.nameOf(ward),
+            name: wardName(me, ward),
           },
         ),
       ),

@@ -9,6 +9,7 @@ import { longTable } from "../../long-table.js";
 import { buttonLink, callout, deferred, empty, faint, panel, tag } from "../../parts.js";
 import { day, money, t } from "../../texts.js";
 import { told } from "../../trouble.js";
+import { billedFor } from "../../visits/labels.js";
 
 /** @import { Bill, Bills } from "../../bills.js" */
 /** @import { PaymentPlan } from "../../model.js" */
@@ -28,7 +29,7 @@ export async function page(me) {
     content: [
       found.hasFailed &&
         callout("warn", t("Some bills could not be loaded, so this page is incomplete. Try again later.")),
-      totalCard(totalOf(found, me.now())),
+      totalCard(found, me.now()),
       found.invoices.length > 0 && invoiceCard(me, found.invoices),
       claimCard(me, found.bills),
       panel({ icon: "shield", title: t("Insurance cover") }, deferred(cover(me, found))),
@@ -45,14 +46,35 @@ async function cover(me, { benefits, hasFailed }) {
   return faint(hasFailed ? t("Not known") : t("No insurance cover is recorded for today."));
 }
 
-/** @param {ReturnType<typeof totalOf>} total */
-function totalCard({ amounts, isIncomplete }) {
+/** @param {Bills} found @param {number} now */
+function totalCard(found, now) {
+  const { amounts, isIncomplete } = totalOf(found, now);
   const none = isIncomplete ? t("Not known yet") : t("Nothing to pay");
   return panel(
     { icon: "wallet", title: t("Amount you owe") },
     h("p", { class: "figure" }, amounts.join(" + ") || none),
+    found.plans.filter(isAgreed).flatMap((it) => feeNotes(it, now)),
     isIncomplete && faint(t("Bills for which your share is not known are not included.")),
   );
+}
+
+/** Explains why a payment plan adds more to the total than its claims do. @param {PaymentPlan} plan @param {number} now */
+function feeNotes(plan, now) {
+  const { principal, fee, lateFee, currency } = plan.terms;
+  const unpaid = instalmentsOf(plan, now).filter((it) => !it.paid);
+  const lateFees = lateFee * unpaid.filter((it) => it.isLate).length;
+  const agreed = { share: money(principal, currency), fee: money(fee, currency) };
+  return [
+    unpaid.length > 0 &&
+      fee > 0 &&
+      faint(
+        t(
+          "Includes the unpaid instalments of your payment plan. It was agreed for {share} plus a fee of {fee}.",
+          agreed,
+        ),
+      ),
+    lateFees > 0 && faint(t("Includes {amount} in late fees.", { amount: money(lateFees, currency) })),
+  ];
 }
 
 /** @param {Session} me @param {Bills["invoices"]} invoices */
@@ -63,7 +85,7 @@ function invoiceCard(me, invoices) {
     longTable(title, [t("Booked on"), t("Clinician"), t("You owe")], invoices, (it) => [
       day(it.opened),
       me.nameOf(it.payee),
-      money(it.amount, it.currency),
+      [money(it.amount, it.currency), it.invoice && h("small", {}, billedFor(it.invoice, it.currency))],
     ]),
     faint(t("An invoice is paid from your deposit, and the rest is returned to you.")),
   );

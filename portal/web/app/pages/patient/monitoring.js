@@ -4,7 +4,7 @@ import { h } from "../../dom.js";
 import { longTable } from "../../long-table.js";
 import { deviceCards, deviceName, isCurrent } from "../../monitoring/devices.js";
 import { BATCHES_AT_ONCE, readingsOf } from "../../monitoring/readings.js";
-import { readingCards } from "../../monitoring/view.js";
+import { alertReading, readingCards } from "../../monitoring/view.js";
 import { actions, buttonLink, callout, deferred, empty, link, panel, tag } from "../../parts.js";
 import { all } from "../../sdk.js";
 import { moment, t } from "../../texts.js";
@@ -57,11 +57,13 @@ async function readings(me, chosen, upTo, alerts) {
 /** Unacknowledged alerts come first. @param {Session} me @param {Link[]} links @param {Alert[]} alerts */
 function alertCard(me, links, alerts) {
   const names = new Map(links.map((it) => [it.id, deviceName(me, it)]));
+  const chart = all(me.contracts.records.listMine);
   const sorted = alerts.toSorted((a, b) => Number(!b.by) - Number(!a.by) || b.at - a.at);
   return panel(
     { icon: "bell", title: t("Alerts") },
-    longTable(t("Alerts"), [t("Time"), t("Severity"), t("Status")], sorted, (it) => [
+    longTable(t("Alerts"), [t("Time"), t("Reading"), t("Severity"), t("Status")], sorted, (it) => [
       [link(`#/monitoring/${it.link}/${it.seq}`, moment(it.at)), h("small", {}, names.get(it.link))],
+      alertReading(me, it, chart),
       { notice: tag(t("Notice")), warning: tag(t("Warning"), "warn"), critical: tag(t("Critical"), "danger") }[
         it.severity
       ],
