@@ -8,6 +8,7 @@ use crate::{
     claims::{
         authorisations,
         coverage::Covers,
+        double_cover,
         header::{Header, Tracking},
         keys,
         model::{Claim, Enrolment},
@@ -130,6 +131,10 @@ pub(super) fn check_remit(
         || context.bytes(&keys::review(&claim.insurer, &claim.patient))?.is_some()
     {
         let reason = "the claim's payee, amount or cover has changed, so it must be paid with claims:Pay; upgrade the client";
+        return Err(error::STATE.because(reason).at(at));
+    }
+    if double_cover::exists(context, claim)? {
+        let reason = "two plans cover the member on the same days, so the claim must be paid with claims:Pay; upgrade the client";
         return Err(error::STATE.because(reason).at(at));
     }
     Ok(())

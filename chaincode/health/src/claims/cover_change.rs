@@ -12,7 +12,7 @@ use crate::{
         model::Enrolment,
         plan_options, review,
     },
-    error, person, policy, status, store,
+    error, person, policy, store,
 };
 
 /// `SetCover(change)`.
@@ -194,11 +194,8 @@ fn check_parent(
     added: &Enrolment,
     at: &str,
 ) -> Result<(), ContractError> {
-    let on_parent =
-        status::of_parent(context, |parent| Covers::load(parent, &added.insurer, &added.member))?;
-    if on_parent
-        .is_some_and(|covers| covers.0.iter().any(|it| it.overlaps(added.from, added.until)))
-    {
+    let on_parent = Covers::of_parent(context, &added.insurer, &added.member)?;
+    if on_parent.0.iter().any(|it| it.overlaps(added.from, added.until)) {
         let reason = "a plan on the main channel covers the member on some of these days; terminate that cover first";
         return Err(error::STATE.because(reason).at(format!("{at}/parent")));
     }

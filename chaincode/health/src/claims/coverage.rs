@@ -7,6 +7,7 @@ use crate::{
     claims::{api::LineReason, index, keys, model::Enrolment, pricing::ServiceLine},
     error,
     ids::{Id, MspId},
+    status,
 };
 
 /// Most enrolments of one member with one insurer.
@@ -34,6 +35,16 @@ impl Covers {
         Ok(Self(
             of_patient(context, patient)?.into_iter().filter(|it| it.insurer == *insurer).collect(),
         ))
+    }
+
+    /// In a circle, the member's enrolments on the main channel. Elsewhere there are none.
+    pub(super) fn of_parent(
+        context: &mut Context<'_>,
+        insurer: &MspId,
+        patient: &Id,
+    ) -> Result<Self, ContractError> {
+        let covers = status::of_parent(context, |parent| Self::load(parent, insurer, patient))?;
+        Ok(covers.unwrap_or_else(|| Self(Vec::new())))
     }
 
     /// Like [`Covers::load`], but refuses a patient who was never a member.

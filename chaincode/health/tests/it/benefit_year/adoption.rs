@@ -206,6 +206,7 @@ fn stored_covers_that_overlap_do_not_both_pay_for_a_day() {
 
     it.by_clerk("ClearFlags", json!([second])).unwrap();
     refused(it.try_pay(&[&second], json!({})), "two plans");
+    refused(it.by_clerk("Remit", json!([{"id": id(), "claims": [second]}])), "two plans");
     it.change("Reopen", &second).unwrap();
     refused(it.try_decide(&second), "two plans");
     assert_eq!(it.process(&bill("C", &[("c", DAY - 1, 500)])).totals.insurer, 400);

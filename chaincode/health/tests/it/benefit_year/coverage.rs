@@ -107,6 +107,24 @@ fn a_circle_refuses_cover_that_the_main_channel_has() {
 }
 
 #[test]
+fn a_circle_decides_no_day_that_the_main_channel_also_covers() {
+    let mut it = Insured::with_terms(cover::terms());
+    let covered = it.town.ledger.clone();
+    it.set_cover("terminate", None, Some(DAY - 1)).unwrap();
+    let ended = it.town.ledger.clone();
+    it.town.ledger = covered.clone().named(&carecord_health::circle::name("care", &id()));
+    it.town.ledger.other = Some(Box::new(ended));
+    let claim = it.decided(&visit("A", 1_000));
+    it.by_clerk("ClearFlags", json!([claim])).unwrap();
+
+    it.town.ledger.other = Some(Box::new(covered));
+    refused(it.try_pay(&[&claim], json!({})), "main channel");
+    refused(it.by_clerk("Remit", json!([{"id": id(), "claims": [claim]}])), "two plans");
+    it.change("Reopen", &claim).unwrap();
+    refused(it.try_decide(&claim), "main channel");
+}
+
+#[test]
 fn a_claim_that_spans_a_plan_change_keeps_its_payment() {
     let mut it = Insured::with_terms(cover::terms());
     let lines = [("a", DAY - 1, 1_000), ("b", DAY, 2_000)];
