@@ -260,8 +260,8 @@ fn revise(
     let is_appeal =
         new.appeal.is_some() && new.appeal != case.header.claim.appeal && case.header.is_decided();
     let is_current = details.content.as_ref() == Some(&content.hash);
+    let is_void = case.header.tracking.state == ClaimState::Voided;
     if is_current && !is_closed && !is_appeal {
-        let is_void = case.header.tracking.state == ClaimState::Voided;
         let effect = if is_void { FilingEffect::Voided } else { FilingEffect::Unchanged };
         return Ok(ignore(effect, case));
     }
@@ -287,7 +287,8 @@ fn revise(
             });
         }
         if was_seen || age == Ordering::Less {
-            return Ok(ignore(FilingEffect::Superseded, case));
+            let effect = if is_void { FilingEffect::Voided } else { FilingEffect::Superseded };
+            return Ok(ignore(effect, case));
         }
     }
     let version = NewVersion::next(context, submission, content, case)?;

@@ -214,7 +214,7 @@ impl<'a> Draft<'a> {
         if is_refused(&failure, ABSENT, "/claim/patient") {
             not_a_member(&self.new.patient)
         } else if is_refused(&failure, TAKEN, "/claim/lines") {
-            failure.hint("to correct the other claim, use its number or --replaces. Put a service that was given twice on one claim")
+            failure.hint("to correct the other claim, give its id with --replaces. Put a service that was given twice on one claim")
         } else if is_refused(&failure, TAKEN, "/filing/number") {
             failure.hint("void the other member's claim first, or use a new claim number")
         } else if is_refused(&failure, STATE, "/claim/plan") {

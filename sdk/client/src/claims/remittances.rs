@@ -87,6 +87,8 @@ fn explain_refund(failure: Failure) -> Failure {
         let cause = "a refund from this payee with this reference is already recorded";
         Failure::foreign(TAKEN.id, failure.kind(), cause)
             .hint("it counts once. `carecord claim overpayments` shows the balance. Another refund needs its own reference")
+    } else if failure.pointer() == Some("/refund/amount") {
+        failure.hint("`carecord claim overpayments` shows the balance")
     } else if failure.is(ABSENT) {
         failure.hint("`carecord claim remit` turns overpaid claims into a balance, and `carecord claim overpayments` shows it")
     } else {

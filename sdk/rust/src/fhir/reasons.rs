@@ -34,7 +34,7 @@ fn describe(reason: LineReason) -> (Option<&'static str>, &'static str, &'static
         Copay => (Some("3"), "copay", "A fixed copay applies."),
         Deductible => (Some("1"), "deductible", "The yearly deductible was not yet met."),
         Coinsurance => (Some("2"), "coinsurance", "The member pays a percentage as coinsurance."),
-        Maximum => (None, "out-of-pocket maximum reached", "The yearly out-of-pocket maximum is reached."),
+        Maximum => (None, "out-of-pocket maximum applied", "The yearly out-of-pocket maximum limits the share."),
         NoCoverage => (Some("177"), "no cover on that day", "The member had no cover on the date of service."),
         OtherPlan => (Some("109"), "bill the other plan", "Another plan covers this date. The provider must bill that plan."),
         PartlyCovered => (Some("239"), "cover ended during service", "Cover ended during this service. The provider must bill the covered days separately."),

@@ -177,8 +177,9 @@ fn answers_are_the_same_before_during_and_after_the_migration() {
 #[test]
 fn transferred_accumulators_count_until_the_accounts_are_linked() {
     let mut it = Insured::new();
-    let main = it.town.ledger.clone();
-    it.town.ledger = it.town.ledger.named(&carecord_health::circle::name("care", &id()));
+    let circle = it.town.ledger.clone().named(&carecord_health::circle::name("care", &id()));
+    it.set_cover("terminate", None, Some(DAY - 1)).unwrap();
+    let main = std::mem::replace(&mut it.town.ledger, circle);
     it.town.ledger.other = Some(Box::new(main));
     let carry = json!([{"enrolment": it.cover.enrolment, "year": 2023, "deductible": 3_000, "outOfPocket": 3_000}]);
     it.by_clerk("CarrySums", carry.clone()).unwrap();

@@ -107,23 +107,33 @@ fn spread(items: &mut [Item<'_>], codes: &[String], tariff: &Tariff) {
     }
 }
 
-/// The only item of a claim for a prescription is its medication. An unknown medication is refused where it matters.
+/// Bills the prescribed medication on the item that dispenses it. An unknown medication is refused where it matters.
 fn prescribe(claim: &Element<'_>, items: &mut [Item<'_>], tariff: &Tariff) -> Result<(), Refusal> {
     let Some(medication) = prescription::medication(claim)? else { return Ok(()) };
-    let unknown = || {
-        let why = "has no medication code in this file. Include the MedicationRequest and its coded medication, \
-                   or put the medication's code on the item and remove this reference";
-        Err(claim.refuse_field("prescription", why))
-    };
-    if medication.is_empty() && !tariff.schedule.services.is_empty() {
-        return unknown();
+    let refuse = |why| Err(claim.refuse_field("prescription", why));
+    let has_coded_drug = items.iter().flat_map(|it| &it.codes).any(|it| is_medication(it));
+    if medication.is_empty() {
+        if has_coded_drug && tariff.schedule.services.is_empty() {
+            return Ok(());
+        }
+        return refuse(
+            "has no medication code in this file. Include the MedicationRequest and its coded medication",
+        );
     }
-    spread(items, &medication, tariff);
-    let [only] = items else { return Ok(()) };
-    // Its own medication codes stay, so that it matches a claim without the prescription.
-    let own = only.codes.iter().filter(|it| is_medication(it)).cloned();
-    only.codes = codes::distinct(medication.into_iter().chain(own));
-    if only.codes.is_empty() { unknown() } else { Ok(()) }
+    let coded = Vec::from_iter(items.iter().map(|it| it.codes.as_slice()));
+    let dispensing = prescription::dispensing(&coded, &medication);
+    if dispensing.is_empty() {
+        return refuse(
+            "could be for any of several items. Put the prescribed medication's code on the item that dispenses it",
+        );
+    }
+    for (_, item) in items.iter_mut().enumerate().filter(|(at, _)| dispensing.contains(at)) {
+        // Its own medication codes stay, so that it matches a claim without the prescription.
+        let own = item.codes.iter().filter(|it| is_medication(it));
+        item.codes = codes::distinct(medication.iter().chain(own).cloned());
+        item.ruled.extend(codes::ruled(&medication, tariff));
+    }
+    Ok(())
 }
 
 /// A procedure that is missing from the file could be one that the plan has a rule for.

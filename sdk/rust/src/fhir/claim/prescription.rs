@@ -2,6 +2,7 @@
 
 use super::codes;
 use super::field::{Element, Refusal};
+use crate::fhir::code_systems::{canonical, is_medication};
 
 /// The resources other than MedicationRequest that `Claim.prescription` can refer to.
 const OTHER_KINDS: [&str; 2] = ["VisionPrescription", "DeviceRequest"];
@@ -18,4 +19,20 @@ pub(super) fn medication(claim: &Element<'_>) -> Result<Option<Vec<String>>, Ref
         || reference.follow_if(|kind| OTHER_KINDS.contains(&kind))?.is_some()
         || (codes::is_one_of(claim, "type", "vision")? && !names("MedicationRequest"));
     Ok((!is_other).then(Vec::new))
+}
+
+/// The positions of the items that dispense `medication`, given each item's codes. Empty if that is ambiguous.
+///
+/// They are those that have its code. Failing that, it is the only item, or the only one with any medication code.
+pub(super) fn dispensing(items: &[&[String]], medication: &[String]) -> Vec<usize> {
+    let having = |is_wanted: &dyn Fn(&str) -> bool| -> Vec<usize> {
+        (0..items.len()).filter(|at| items[*at].iter().any(|it| is_wanted(it))).collect()
+    };
+    let prescribed = Vec::from_iter(medication.iter().map(|it| canonical(it)));
+    let named = having(&|code| prescribed.contains(&canonical(code)));
+    match having(&is_medication) {
+        _ if items.len() == 1 => vec![0],
+        drugs if named.is_empty() && drugs.len() == 1 => drugs,
+        _ => named,
+    }
 }
