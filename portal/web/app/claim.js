@@ -91,7 +91,7 @@ const REASONS = {
   copay: t("Copay"),
   deductible: t("Deductible"),
   coinsurance: t("Coinsurance"),
-  maximum: t("Out-of-pocket maximum reached"),
+  maximum: t("Out-of-pocket maximum applied"),
   noCoverage: t("Not insured on this date"),
   otherPlan: t("Another plan applies on this date"),
   partlyCovered: t("Cover ended during this service"),
