@@ -88,6 +88,7 @@ test("each visit has its own video room, which only its patient and its clinicia
 test("a slot with a fee is offered only if it can be booked", async () => {
   const [last, late] = [slotAt(364 * 24 - 1), slotAt(364 * 24 + 1)];
   await assert.rejects(doctor.offerSlots([last, late], { rate: 1 }), /must end within 364 days/);
+  await assert.rejects(colleague.offerSlots([last], { rate: 1 }), /P-256 signing key/);
   await doctor.offerSlots([last], { rate: 1 });
   await doctor.offerSlots([late], { rate: 0 });
   await fund({ net }, alice.person, 30);

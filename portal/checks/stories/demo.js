@@ -1,5 +1,9 @@
 // Each link of `carecord portal demo` opens on the demo's data. The story renames the doctors, so it needs its own network.
 
+import assert from "node:assert/strict";
+import { all, randomId } from "../../../sdk/javascript/src/index.js";
+import { fromFolder } from "../../../sdk/javascript/src/node/index.js";
+
 const STUDIES = ["Kidney health in type 2 diabetes", "Potassium checks after a change in heart medication"];
 /** What each user sees, by page. */
 const EXPECTED = {
@@ -11,7 +15,7 @@ const EXPECTED = {
     studies: [STUDIES[0]],
     monitoring: ["89 beats/min"],
   },
-  ben: { "": ["Potassium", "Critical"] },
+  ben: { "health/results": ["Potassium"], "": ["Potassium", "Critical"] },
   clara: { health: ["Anaphylaxis"] },
   "doctor-a": { "": ["Alice Example", "A-100231"], inbox: ["Could that have played a part?"] },
   "doctor-b": { "": ["Ben Sample", "B-561930"] },
@@ -39,5 +43,15 @@ export async function demo(stage) {
       await visitor.misses("Something went wrong");
     }
   }
+  await bookEachDoctor(stage.net);
   return `${links.length} links open on the demo's data`;
+}
+
+async function bookEachDoctor({ dir }) {
+  const { appointments } = (await fromFolder(dir, "alice")).contracts;
+  for (const [at, doctor] of ["doctor-a", "doctor-b", "doctor-c"].entries()) {
+    const free = await all(appointments.listFreeSlots, (await fromFolder(dir, doctor)).id);
+    const { id } = free.map((it) => it.slot).sort((a, b) => b.start - a.start)[at];
+    assert.equal((await appointments.book(randomId(), id)).status, "confirmed");
+  }
 }

@@ -10,7 +10,7 @@ use crate::{
         profile, slots, store,
         words::{Mode, SlotStatus, Specialty},
     },
-    channels::LIFE_SECONDS_MAX,
+    channels::{self, LIFE_SECONDS_MAX},
     ids::{Id, MspId},
     page::{self, Page},
     person,
@@ -71,6 +71,10 @@ pub(super) fn offer(
     let practitioner = person::caller(context)?;
     if offer.rate > profile::RATE_MAX {
         return Err(codes::VALUE.because("a minute costs at most 1,000,000,000").at("/offer/rate"));
+    }
+    if offer.rate > 0 && channels::key_of(&practitioner).is_err() {
+        let reason = "a slot with a fee needs a practitioner with a P-256 signing key and a registered encryption key";
+        return Err(codes::VALUE.because(reason).at("/offer/rate"));
     }
     // The payment channel of a booking that is made now must last until the visit is settled.
     let latest = context.now().saturating_add(LIFE_SECONDS_MAX - SETTLE_SECONDS);

@@ -146,7 +146,8 @@ fn draft(
     })
 }
 
-fn key_of(who: &Subject) -> Result<String, ContractError> {
+/// The key with which a party signs a channel's states.
+pub(crate) fn key_of(who: &Subject) -> Result<String, ContractError> {
     let key = signing_key(who).and_then(|spki| channel_key(&spki));
     let reason = "both sides need a registered encryption key, signed by a P-256 certificate key";
     key.ok_or_else(|| error::STATE.because(reason))

@@ -26,7 +26,8 @@ struct Clinic {
     location: &'static str,
 }
 
-const CLINICS: [Clinic; 2] = [
+/// Payments need a P-256 key, which `doctor-b` of the demo topology does not have.
+const CLINICS: [Clinic; 3] = [
     Clinic {
         doctor: "doctor-a",
         registrar: "registrar-a",
@@ -37,6 +38,14 @@ const CLINICS: [Clinic; 2] = [
     },
     Clinic {
         doctor: "doctor-b",
+        registrar: "registrar-b",
+        specialty: "internal",
+        rate: 0,
+        mode: "video",
+        location: "https://video.hospital-b.example/{room}",
+    },
+    Clinic {
+        doctor: "doctor-c",
         registrar: "registrar-b",
         specialty: "internal",
         rate: 100,
