@@ -13,8 +13,12 @@ const FETCHES_AT_ONCE = 2;
 addEventListener("install", (event) => {
   const installing = /** @type {LifeEvent} */ (event);
   Object(self).skipWaiting();
-  // Where the browser can, it takes modules from the cache without running this script for each.
-  installing.addRoutes?.({ condition: { urlPattern: { search: "v=*" } }, source: { cacheName: CACHE } });
+  // Where the browser can, it answers the most frequent requests without running this script for each.
+  installing.addRoutes?.([
+    { condition: { requestMethod: "POST" }, source: "network" },
+    { condition: { urlPattern: { search: "v=*" } }, source: { cacheName: CACHE } },
+    { condition: { urlPattern: { pathname: "/icon.svg" } }, source: { cacheName: CACHE } },
+  ]);
   installing.waitUntil(storeAll());
 });
 
