@@ -44,6 +44,7 @@ export async function family({ stage, alice, registrar, second }) {
   await alice.submit("Accept a guardianship", { id: await child.page.locator(".short-code").textContent() }, "Accept");
   await alice.sees("Family member (ref.", "Their name appears once");
   await child.click("Sharing");
+  await child.sees("Guardian (ref.");
   await child.click("Repair access");
   await child.fill({ search: "doctor-b", who: { label: "doctor-b (HospitalB)" } });
   await child.click("Give access");

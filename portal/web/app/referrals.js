@@ -119,6 +119,7 @@ async function referralRow(me, referral, chart) {
     ],
     [t("From {name}", { name: me.nameOf(from) }), day(at)],
     request?.priority === "urgent" && tag(t("Urgent"), "warn"),
+    !isOffer && tag(t("Accepted")),
     isOffer &&
       button(t("Accept"), () => acceptReferral(grant.id).then(() => go(t("You accepted the referral."))), {
         main: true,

@@ -23,6 +23,8 @@ export class Session {
   #lookups = new Map();
   /** By id and version, so that one look through a list serves a while. @type {Map<string, Pick<Listed, "card" | "retitled" | "id" | "owner">>} */
   #cards = new Map();
+  /** The ids of a patient's current and former guardians. @type {string[]} */
+  #guardians = [];
   #asked = Number.NEGATIVE_INFINITY;
   #listed = Number.NEGATIVE_INFINITY;
   /** The value of `MARK` for this sign-in. */
@@ -77,10 +79,17 @@ export class Session {
     const unknown = ids.filter((id) => id !== this.id && !this.#lookups.has(id));
     while (unknown.length) {
       const some = unknown.splice(0, IDS_MAX);
-      const lookup = this.findStaff({ ids: some }).catch(() => some.map((id) => this.#lookups.delete(id)));
+      const lookup = this.#identify(some).catch(() => some.map((id) => this.#lookups.delete(id)));
       for (const id of some) this.#lookups.set(id, lookup);
     }
     return Promise.all(ids.map((id) => this.#lookups.get(id)));
+  }
+
+  /** Somebody who is not staff may be the patient's guardian. @param {string[]} ids */
+  async #identify(ids) {
+    const staff = await this.findStaff({ ids });
+    if (this.role === "patient" && staff.length < ids.length)
+      this.#guardians = (await this.contracts.identity.guardians(this.id)).map((it) => it.guardian);
   }
 
   knowsNames = () => performance.now() - this.#asked < DIRECTORY_MS;
@@ -91,6 +100,7 @@ export class Session {
     const name = this.directory.staff.find((it) => it.id === id)?.name || this.kept.names?.[id]?.name;
     if (name) return name;
     const reference = referenceOf(id);
+    if (this.#guardians.includes(id)) return t("Guardian (ref. {reference})", { reference });
     return org
       ? t("Someone at {organisation} (ref. {reference})", { organisation: this.organisation(org), reference })
       : t("Unnamed person (ref. {reference})", { reference });

@@ -5,7 +5,7 @@ import { h } from "../../dom.js";
 import { button } from "../../forms.js";
 import { given, termsOf } from "../../grant.js";
 import { gapsIn } from "../../health/notices.js";
-import { byUrgency, isCritical } from "../../health/results.js";
+import { byUrgency, isCritical, isCriticalSince } from "../../health/results.js";
 import { newResults } from "../../health/seen.js";
 import { unreviewed } from "../../health/subjects.js";
 import { resultsOf } from "../../health/topics.js";
@@ -25,6 +25,8 @@ import { ROLES, said } from "../../words.js";
 /** @import { Session } from "../../session.js" */
 
 const NAMES_SHOWN = 3;
+/** A critical result stays on Home for this long, even after it was viewed. */
+const CRITICAL_SECONDS = 30 * 86_400;
 
 /** @type {[string, (health: Health) => Promise<HTMLElement[] | HTMLElement | false | undefined>][]} */
 const PARTS = [
@@ -70,10 +72,13 @@ async function results(health) {
   const tests = byUrgency(health.chart.results.filter((it) => resultsOf(it).some(isNew)));
   const names = [...tests.slice(0, NAMES_SHOWN).map((it) => apart(it.name)), tests.length > NAMES_SHOWN && "…"];
   const title = tests.length === 1 ? t("A new result") : t("New results for {count} tests", { count: tests.length });
-  return (
-    tests.length > 0 &&
-    item("flask", link("#/health/results", title), names, tests.some(isCritical) && tag(t("Critical result"), "danger"))
-  );
+  const mark = () => tag(t("Critical result"), "danger");
+  const since = health.me.now() - CRITICAL_SECONDS;
+  const viewed = health.chart.results
+    .filter((it) => !tests.includes(it) && isCriticalSince(it, since))
+    .map((it) => item("flask", link("#/health/results", apart(it.name)), [], mark()));
+  if (!tests.length) return viewed;
+  return [item("flask", link("#/health/results", title), names, tests.some(isCritical) && mark()), ...viewed];
 }
 
 /** @param {Health} health */
