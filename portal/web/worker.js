@@ -13,8 +13,12 @@ const FETCHES_AT_ONCE = 2;
 addEventListener("install", (event) => {
   const installing = /** @type {LifeEvent} */ (event);
   Object(self).skipWaiting();
-  // Where the browser can, it takes modules from the cache without running this script for each.
-  installing.addRoutes?.({ condition: { urlPattern: { search: "v=*" } }, source: { cacheName: CACHE } });
+  // Where the browser can, it answers the most frequent requests without running this script for each.
+  installing.addRoutes?.([
+    { condition: { requestMethod: "POST" }, source: "network" },
+    { condition: { urlPattern: { search: "v=*" } }, source: { cacheName: CACHE } },
+    { condition: { urlPattern: { pathname: "/icon.svg" } }, source: { cacheName: CACHE } },
+  ]);
   installing.waitUntil(storeAll());
 });
 
@@ -32,8 +36,14 @@ async function storeAll() {
   /** @type {[Cache, string[]]} */
   const [kept, addresses] = await Promise.all([caches.open(CACHE), fetch("/files.json").then((it) => it.json())]);
   await newest("/trust-list.json");
-  while (addresses.length) await kept.addAll(addresses.splice(0, FETCHES_AT_ONCE));
+  while (addresses.length) {
+    await pagesIdle();
+    await kept.addAll(addresses.splice(0, FETCHES_AT_ONCE));
+  }
 }
+
+/** A page holds this lock while its user waits for it. */
+const pagesIdle = () => navigator.locks?.request("page-busy", () => {}).catch(() => {});
 
 async function takeOver() {
   for (const name of await caches.keys()) if (PAGE_CACHES.test(name) && name !== CACHE) await caches.delete(name);

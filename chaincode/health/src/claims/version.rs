@@ -26,11 +26,13 @@ use crate::{
     ids::Id,
     model::Subject,
     policy,
-    vocabulary::{ClaimStatus, Flag},
+    vocabulary::Flag,
 };
 
 /// Most versions of one claim.
 pub const VERSIONS_MAX: u32 = 100;
+/// Most duplicate lines that a refusal names.
+const DUPLICATES_NAMED: usize = 3;
 
 /// A claim with a version that is not saved yet.
 pub(super) struct NewVersion {
@@ -47,7 +49,7 @@ impl NewVersion {
         content: Content,
         account: Account,
     ) -> Result<Self, ContractError> {
-        let Submission { new, filing, plan, practitioner, .. } = submission;
+        let Submission { new, filing, practitioner, .. } = submission;
         let record = submission.record(context)?;
         if new.appeal.is_some() {
             return Err(error::STATE
@@ -55,28 +57,15 @@ impl NewVersion {
                 .at("/claim/appeal"));
         }
         let cover = covering(submission, &content).ok_or_else(not_covered)?;
-        let claim = Claim {
+        let claim = submit::NewClaim {
             id: new.id.clone(),
             enrolment: cover.id.clone(),
-            plan: plan.id.clone(),
-            patient: new.patient.clone(),
-            insurer: plan.insurer.clone(),
-            provider: practitioner.msp.clone(),
-            practitioner: practitioner.id.clone(),
             record,
             lines: content.commitment.clone(),
             encounter: None,
-            authorisations: Vec::new(),
-            flags: Vec::new(),
-            status: ClaimStatus::Submitted,
-            round: 0,
-            outcome: None,
-            appeal: None,
-            remitted: None,
-            billed: None,
-            submitted: context.now(),
-            decided: None,
-        };
+            authorisations: None,
+        }
+        .into_claim(cover, practitioner, context.now());
         let is_new_number =
             submission.names().get(context, &account, NameKind::Number, &filing.number)?.is_none();
         lookup::untaken(context, &keys::claim(&claim.id), "/claim/id")?;
@@ -116,6 +105,7 @@ impl NewVersion {
                 .filter(|_| plan.id == case.header.claim.plan)
                 .ok_or_else(not_covered)?,
         };
+        check_plan_move(submission, &content, &case)?;
         keep_receipt_days(&mut content.lines, &case);
         case.header.await_decision(if new.appeal.is_some() {
             ClaimState::Appealed
@@ -221,9 +211,9 @@ impl NewVersion {
     ) -> Result<(), ContractError> {
         let Case { header: Header { claim, tracking }, account, .. } = &mut self.case;
         let marks = compatibility::Marks::read(context, submission, &content.claim, cover)?;
-        let mut repeated = 0;
+        let mut duplicates = Vec::new();
         for line in &content.lines {
-            let mut is_repeated = false;
+            let mut holder = None;
             for id in Stage::Filed
                 .others(context, account, claim, line)?
                 .into_iter()
@@ -231,15 +221,15 @@ impl NewVersion {
             {
                 // Lines that were billed to the wrong plan can be billed again to the right one.
                 let other = Header::load(context, &id)?;
-                is_repeated |=
-                    id != claim.id && other.claim.plan == claim.plan && other.is_live(context)?;
+                if id != claim.id && other.claim.plan == claim.plan && other.is_live(context)? {
+                    holder = Some(id);
+                }
             }
-            repeated += usize::from(is_repeated);
+            duplicates.extend(holder.map(|id| (line.sequence, id)));
         }
+        let repeated = duplicates.len();
         if tracking.version == 1 && repeated == content.lines.len() {
-            return Err(error::TAKEN
-                .because("every service was claimed before")
-                .at("/claim/lines"));
+            return Err(claimed_before(&duplicates));
         }
         let has_gap =
             content.lines.iter().any(|it| submission.covers.gap(&claim.plan, it).is_some());
@@ -299,6 +289,16 @@ fn covering<'a>(submission: &'a Submission, content: &Content) -> Option<&'a Enr
     content.lines.iter().find_map(|line| submission.covers.on(&submission.plan.id, line.from))
 }
 
+/// Names each line by its number, with the claim that already has it.
+fn claimed_before(duplicates: &[(u32, Id)]) -> ContractError {
+    let named = duplicates.iter().take(DUPLICATES_NAMED);
+    let mut lines = Vec::from_iter(named.map(|(line, id)| format!("line {line} on claim {id}")));
+    let more = duplicates.len() - lines.len();
+    lines.extend((more > 0).then(|| format!("and {more} more")));
+    let reason = format!("every service was claimed before: {}", lines.join(", "));
+    error::TAKEN.because(reason).at("/claim/lines")
+}
+
 fn not_covered() -> ContractError {
     error::STATE
         .because("the member is not covered by this plan on the days of service")
@@ -332,6 +332,30 @@ fn check_replaceable(
             .at("/filing/currency"));
     }
     Ok(())
+}
+
+/// A claim that spans a plan change stays with its plan. Moving it would take back what that plan owes.
+fn check_plan_move(
+    submission: &Submission,
+    content: &Content,
+    case: &Case,
+) -> Result<(), ContractError> {
+    let (old, new) = (&case.header.claim.plan, &submission.plan.id);
+    if old == new || case.header.is_cancelled() {
+        return Ok(());
+    }
+    let is_under = |plan: &Id, day: i64| submission.covers.on(plan, day).is_some();
+    let needs_old = |line: &ServiceLine| is_under(old, line.from) && !is_under(new, line.from);
+    let earlier = &case.details.lines;
+    let spanned = earlier.iter().any(needs_old) && earlier.iter().any(|it| is_under(new, it.until));
+    if !spanned && !content.lines.iter().any(needs_old) {
+        return Ok(());
+    }
+    let reason = format!(
+        "the claim is filed under plan {old}, which covers some of its lines; \
+         submit this plan's lines as a new claim with a new number"
+    );
+    Err(error::STATE.because(reason).at("/claim/plan"))
 }
 
 /// A corrected line is not late if the line that it corrects was in time.

@@ -68,6 +68,9 @@ impl Client {
         let failure = match Box::pin(self.send_filing(&draft)).await {
             Ok(filed) => {
                 there.save_member_key(part, patient);
+                if let Some(text) = why_ignored(draft.filing.action, filed.effect) {
+                    self.warn(format!("claim {:?} {text}", claim.number));
+                }
                 return Ok(filed);
             }
             Err(failure) => failure,
@@ -211,9 +214,11 @@ impl<'a> Draft<'a> {
         if is_refused(&failure, ABSENT, "/claim/patient") {
             not_a_member(&self.new.patient)
         } else if is_refused(&failure, TAKEN, "/claim/lines") {
-            failure.hint("to correct the other claim, use its number or --replaces. Put a service that was given twice on one claim")
+            failure.hint("to correct the other claim, give its id with --replaces. Put a service that was given twice on one claim")
         } else if is_refused(&failure, TAKEN, "/filing/number") {
             failure.hint("void the other member's claim first, or use a new claim number")
+        } else if is_refused(&failure, STATE, "/claim/plan") {
+            failure.hint("use one claim number for each plan. To correct the first claim, give its own plan file")
         } else if is_refused(&failure, STATE, "/filing/lines") {
             failure
                 .hint("`carecord claim eligibility PATIENT --on DATE` shows the plan of that day")
@@ -269,6 +274,22 @@ fn filing(
         authorised: options.authorised.iter().map(|it| it.service.clone()).collect(),
         secret: Some(stored.unwrap_or_else(|| member_secret(key, &there.channel, patient)).secret),
     })
+}
+
+/// Explains a filing that was accepted but does not take effect.
+fn why_ignored(action: FilingAction, effect: FilingEffect) -> Option<&'static str> {
+    match (action, effect) {
+        (FilingAction::Void, FilingEffect::Superseded) => Some(
+            "is not voided, because it was corrected after this void was written. To void it, use `carecord claim void`",
+        ),
+        (_, FilingEffect::Superseded) => Some(
+            "is ignored, because the ledger has a later version. To return to this version, submit it with --replaces and the claim's number",
+        ),
+        (FilingAction::Original | FilingAction::Replace, FilingEffect::Voided) => Some(
+            "is void and will not be paid. To bill services that no other claim has, use a new claim number",
+        ),
+        _ => None,
+    }
 }
 
 fn warning(warning: FilingWarning, number: &str) -> String {

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use carecord_health::claims::outcome::{CODES_MAX, LINES_MAX, UNITS_MAX};
 
 use super::field::{Element, Refusal};
-use super::{Service, Tariff, codes, price};
-use crate::fhir::code_systems::with_fhir_url;
+use super::{Service, Tariff, codes, prescription, price};
+use crate::fhir::code_systems::{is_medication, with_fhir_url};
 
 /// The lists in which the parts of an item stand, and theirs.
 const DETAILS: [&str; 2] = ["detail", "subDetail"];
@@ -82,7 +82,7 @@ fn items<'a>(claim: &Element<'a>, tariff: &Tariff) -> Result<Vec<Item<'a>>, Refu
     if !(1..=LINES_MAX).contains(&listed.len()) {
         return Err(claim.refuse(format_args!("has {} items, not 1 to {LINES_MAX}", listed.len())));
     }
-    let procedures = numbered(claim, "procedure", "Procedure")?;
+    let procedures = procedures(claim, tariff)?;
     let mut items = Vec::with_capacity(listed.len());
     for element in listed {
         let done = linked_to(&element, "procedure", &procedures)?;
@@ -91,9 +91,7 @@ fn items<'a>(claim: &Element<'a>, tariff: &Tariff) -> Result<Vec<Item<'a>>, Refu
         items.push(item);
     }
     procedures.values().for_each(|procedure| spread(&mut items, procedure, tariff));
-    if let Some(request) = claim.referred("prescription", "MedicationRequest")? {
-        prescribe(&mut items, codes::of_choice(&request, "medication", "Medication")?, tariff);
-    }
+    prescribe(claim, &mut items, tariff)?;
     items.iter().try_for_each(|item| item.check_coded(tariff))?;
     Ok(items)
 }
@@ -109,12 +107,48 @@ fn spread(items: &mut [Item<'_>], codes: &[String], tariff: &Tariff) {
     }
 }
 
-/// The one item of a claim for a prescription is its medication.
-fn prescribe(items: &mut [Item<'_>], medication: Vec<String>, tariff: &Tariff) {
-    spread(items, &medication, tariff);
-    if let ([only], false) = (items, medication.is_empty()) {
-        only.codes = medication;
+/// Bills the prescribed medication on the item that dispenses it. An unknown medication is refused where it matters.
+fn prescribe(claim: &Element<'_>, items: &mut [Item<'_>], tariff: &Tariff) -> Result<(), Refusal> {
+    let Some(medication) = prescription::medication(claim)? else { return Ok(()) };
+    let refuse = |why| Err(claim.refuse_field("prescription", why));
+    let has_coded_drug = items.iter().flat_map(|it| &it.codes).any(|it| is_medication(it));
+    if medication.is_empty() {
+        if has_coded_drug && tariff.schedule.services.is_empty() {
+            return Ok(());
+        }
+        return refuse(
+            "has no medication code in this file. Include the MedicationRequest and its coded medication",
+        );
     }
+    let coded = Vec::from_iter(items.iter().map(|it| it.codes.as_slice()));
+    let dispensing = prescription::dispensing(&coded, &medication);
+    if dispensing.is_empty() {
+        return refuse(
+            "could be for any of several items. Put the prescribed medication's code on the item that dispenses it",
+        );
+    }
+    for (_, item) in items.iter_mut().enumerate().filter(|(at, _)| dispensing.contains(at)) {
+        // Its own medication codes stay, so that it matches a claim without the prescription.
+        let own = item.codes.iter().filter(|it| is_medication(it));
+        item.codes = codes::distinct(medication.iter().chain(own).cloned());
+        item.ruled.extend(codes::ruled(&medication, tariff));
+    }
+    Ok(())
+}
+
+/// A procedure that is missing from the file could be one that the plan has a rule for.
+fn procedures(claim: &Element<'_>, tariff: &Tariff) -> Result<Numbered, Refusal> {
+    for entry in claim.elements("procedure")? {
+        if !tariff.schedule.services.is_empty()
+            && let Some(reference) = entry.element("procedureReference")?
+            && reference.follow("Procedure")?.is_none()
+        {
+            return Err(reference.refuse(
+                "is not in this file, and the plan has rules for services. Include the Procedure, or use procedureCodeableConcept",
+            ));
+        }
+    }
+    numbered(claim, "procedure", "Procedure")
 }
 
 /// What the total has beyond the items' prices is asked for those without one: by the first, under the rules of all.
@@ -139,7 +173,11 @@ fn share_total(
             Ok(())
         }
         (Some(total), _) if total.abs_diff(priced) <= slack => Ok(()),
-        (Some(_), _) => Err(claim.refuse("has a total that is not the sum of its items")),
+        (Some(total), _) => {
+            let [total, sum] = [total, priced].map(|minor| tariff.currency.format(minor));
+            Err(claim
+                .refuse(format_args!("has a total of {total}, but the sum of its items is {sum}")))
+        }
     }
 }
 

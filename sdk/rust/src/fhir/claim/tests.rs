@@ -154,8 +154,8 @@ fn what_a_total_has_beyond_the_prices_is_asked_for_the_items_without_one() {
     let (visit, surgery) = (item("visit", json!({})), item("surgery", json!({})));
     assert_eq!(of(30, json!([visit, priced("a", 10)])), "visit 2000 x1, a 1000 x1");
     assert_eq!(of(30, json!([visit, surgery])), "visit+surgery 3000 x1, surgery 0 x1");
-    assert!(of(30, json!([priced("a", 10)])).contains("total that is not the sum"));
-    assert!(of(5, json!([visit, priced("a", 10)])).contains("total that is not the sum"));
+    assert!(of(30, json!([priced("a", 10)])).contains("30.00, but the sum of its items is 10.00"));
+    assert!(of(5, json!([visit, priced("a", 10)])).contains("total of 5.00, but the sum"));
 }
 
 #[test]
@@ -207,7 +207,45 @@ fn a_prescription_hides_no_item_and_its_total_is_asked_once() {
     };
     assert_eq!(of(json!([item("visit", json!({}))])), "pill 1000 x1");
     assert_eq!(of(json!([priced("surgery", 10)])), "pill+surgery 1000 x1");
-    assert_eq!(of(json!([item("a", json!({})), item("b", json!({}))])), "a 1000 x1, b 0 x1");
+    assert_eq!(of(json!([item("pill", json!({})), item("b", json!({}))])), "pill 1000 x1, b 0 x1");
+    assert!(of(json!([priced("a", 9), priced("b", 1)])).contains("any of several items"));
+}
+
+#[test]
+fn a_rule_for_the_prescribed_medication_applies_only_to_its_item() {
+    let drug = json!({"productOrService": {"coding": [{"system": "http://hl7.org/fhir/sid/ndc", "code": "1"}]}});
+    let file = claim(json!({
+        "item": [priced("visit", 150), with(priced("", 10), drug)], "prescription": {"reference": "#r"},
+        "contained": [{"resourceType": "MedicationRequest", "id": "r", "medicationCodeableConcept": concept("pill")}],
+    }));
+    let pill = format!("{SNOMED}|pill");
+    let services = read(&file, &tariff(&[&pill])).unwrap().services;
+    assert_eq!(Vec::from_iter(services.iter().map(|it| it.codes.contains(&pill))), [false, true]);
+}
+
+#[test]
+fn a_missing_resource_that_decides_the_billed_code_is_refused() {
+    let refers = |to: &str| claim(json!({"prescription": {"reference": to}}));
+    let request = json!({"resourceType": "MedicationRequest", "id": "r", "medicationReference": {"reference": "Medication/m"}});
+    for file in [refers("urn:uuid:1"), with(refers("#r"), json!({"contained": [request]}))] {
+        assert!(read(&file, &tariff(&[])).unwrap_err().contains("Claim.prescription has no"));
+    }
+    assert_eq!(told(&refers("VisionPrescription/1")), "visit 1000 x1");
+    let file = claim(json!({"procedure": [{"procedureReference": {"reference": "Procedure/1"}}]}));
+    assert!(told(&file).contains("Claim.procedure[0].procedureReference is not in this file"));
+    assert!(read(&file, &tariff(&[])).is_ok());
+}
+
+#[test]
+fn a_medication_code_on_the_item_is_billed_with_and_without_the_prescription() {
+    let drug = json!({"productOrService": {"coding": [{"system": "http://hl7.org/fhir/sid/ndc", "code": "1"}]}});
+    let without =
+        claim(json!({"item": [with(priced("", 10), drug)], "prescription": {"reference": "#r"}}));
+    let request = json!({"resourceType": "MedicationRequest", "id": "r", "medicationCodeableConcept": concept("pill")});
+    let complete = with(without.clone(), json!({"contained": [request]}));
+    let codes = |file: &Value| read(file, &tariff(&[])).unwrap().services.remove(0).codes;
+    assert!(codes(&complete).contains(&codes(&without)[0]));
+    assert!(told(&without).contains("Claim.prescription"));
 }
 
 #[test]
