@@ -23,10 +23,10 @@ pub(crate) use ledger::{find, refund};
 pub use model::{
     Beats, Channel, ChannelId, Closing, Invoice, Mode, NewChannel, Shown, Side, Status,
 };
-pub(crate) use open::{key_of, open_for};
 pub use open::{
     LIFE_SECONDS_MAX, WINDOW_BLOCKS_MAX, WINDOW_BLOCKS_MIN, WINDOW_SECONDS_MAX, WINDOW_SECONDS_MIN,
 };
+pub(crate) use open::{key_of, open_for};
 pub use state::{SignedState, State, channel_key, final_statement, update_statement};
 
 const PAYERS: &[&str] = &["patient", "insurer"];
