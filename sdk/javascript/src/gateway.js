@@ -22,6 +22,8 @@ const PATIENCE_MS = 10_000;
 const VALID = 0;
 /** MVCC_READ_CONFLICT and PHANTOM_READ_CONFLICT. */
 const CONFLICTS = [11, 12];
+/** A conflict with a transaction that set the key's endorsement policy is reported as a policy failure with this cause. */
+const POLICY_CONFLICT = /changed in this block/;
 /** Transactions that only add an entry to the audit log. */
 const ACCESSES = ["records:Open", "records:OpenAndGet", "records:OpenMine", "records:OpenMany", "records:Browse"];
 
@@ -68,7 +70,7 @@ export class Gateway {
     const request = await this.signed(encode({ 1: txId, 2: this.transport.channel, 3: this.creator }));
     const { answer, headers } = await this.#ask(org, "CommitStatus", request);
     if (answer.number(1) === VALID) return;
-    const retryable = CONFLICTS.includes(answer.number(1));
+    const retryable = CONFLICTS.includes(answer.number(1)) || POLICY_CONFLICT.test(headers["carecord-cause"] ?? "");
     const cause = `the transaction is in block ${answer.number(2)} and not valid: ${headers["carecord-cause"] ?? answer.number(1)}`;
     throw new CarecordError(retryable ? "CR-GW-005" : "CR-GW-004", cause, { class: "ABORTED", txId, retryable });
   }

@@ -223,12 +223,22 @@ impl Error {
             Self::Gateway { status, .. } => {
                 status.code() == tonic::Code::Unavailable || is_broken(status)
             }
-            Self::Commit { code, .. } => matches!(
-                code,
-                TxValidationCode::MvccReadConflict | TxValidationCode::PhantomReadConflict
-            ),
+            Self::Commit { code, cause, .. } => is_conflict(*code, cause.as_deref()),
             _ => false,
         }
+    }
+}
+
+/// Whether a transaction is invalid only because a concurrent one came first.
+///
+/// If that one set the key's endorsement policy in the same block, Fabric's rules report a policy failure instead of a read conflict.
+pub fn is_conflict(code: TxValidationCode, cause: Option<&str>) -> bool {
+    match code {
+        TxValidationCode::MvccReadConflict | TxValidationCode::PhantomReadConflict => true,
+        TxValidationCode::EndorsementPolicyFailure => {
+            cause.is_some_and(|it| it.contains("changed in this block"))
+        }
+        _ => false,
     }
 }
 
@@ -276,5 +286,13 @@ mod tests {
             let error = Error::gateway(step, status);
             assert_eq!(error.is_retryable(), expected, "{error}");
         }
+    }
+
+    #[test]
+    fn a_policy_that_changed_in_the_same_block_is_a_conflict() {
+        let code = TxValidationCode::EndorsementPolicyFailure;
+        assert!(is_conflict(code, Some("the policy of key k, changed in this block, is not met")));
+        assert!(!is_conflict(code, Some("the policy of key k is not met")));
+        assert!(!is_conflict(code, None));
     }
 }

@@ -39,7 +39,7 @@ pub use carecord_monitoring::otlp;
 pub use commit::{Commit, Status};
 pub use contract::Contract;
 pub use effect::{Effect, observed, operation};
-pub use error::Error;
+pub use error::{Error, is_conflict};
 pub use gateway::{Deadlines, Gateway};
 pub use network::Network;
 pub use proposal::{Proposal, ProposalBuilder};

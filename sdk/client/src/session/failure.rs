@@ -157,12 +157,10 @@ fn of_component(step: &str, status: Grpc, text: &str) -> Option<Failure> {
 fn of_commit(code: TxValidationCode, block: u64, cause: Option<&str>) -> Failure {
     let name = code.as_str_name();
     let why = cause.map(|cause| format!(": {cause}")).unwrap_or_default();
-    let cause = format!("the transaction is in block {block} and not valid: {name}{why}");
-    match code {
-        TxValidationCode::MvccReadConflict | TxValidationCode::PhantomReadConflict => {
-            Failure::new(Code::MvccConflict, cause).hint("run the command again")
-        }
-        _ => Failure::new(Code::Commit, cause),
+    let text = format!("the transaction is in block {block} and not valid: {name}{why}");
+    match carecord_sdk::is_conflict(code, cause) {
+        true => Failure::new(Code::MvccConflict, text).hint("run the command again"),
+        false => Failure::new(Code::Commit, text),
     }
 }
 
