@@ -163,7 +163,8 @@ fn deletes_are_remembered_as_long_as_an_older_request_could_come() {
     let store = Store::open(dir.path(), end).unwrap();
     assert!(matches!(put(&store, &named, begin), Err(Error::DeletedSince)));
     store.forget(end + 1).unwrap();
-    assert!(!store.has(&tombstone(CHANNEL, &id('a'), kid(1).as_str(), ALL)).unwrap());
+    let tombstone = Which { recipient: Some(&kid(1)), data_key: None }.tombstone(CHANNEL, &id('a'));
+    assert!(!store.has(&tombstone).unwrap());
 }
 
 #[test]
