@@ -213,7 +213,7 @@ impl NewVersion {
         let marks = compatibility::Marks::read(context, submission, &content.claim, cover)?;
         let mut duplicates = Vec::new();
         for line in &content.lines {
-            let mut holder = None;
+            let mut holders = Vec::new();
             for id in Stage::Filed
                 .others(context, account, claim, line)?
                 .into_iter()
@@ -222,10 +222,11 @@ impl NewVersion {
                 // Lines that were billed to the wrong plan can be billed again to the right one.
                 let other = Header::load(context, &id)?;
                 if id != claim.id && other.claim.plan == claim.plan && other.is_live(context)? {
-                    holder = Some(id);
+                    holders.push((other.tracking.received_micros, id));
                 }
             }
-            duplicates.extend(holder.map(|id| (line.sequence, id)));
+            // The later claims have this line only as a duplicate.
+            duplicates.extend(holders.into_iter().min().map(|(_, id)| (line.sequence, id)));
         }
         let repeated = duplicates.len();
         if tracking.version == 1 && repeated == content.lines.len() {

@@ -147,3 +147,15 @@ fn what_a_first_insurer_paid_counts_for_the_deductible_but_is_not_out_of_pocket(
     it.effect(&void("A"));
     assert_eq!(it.benefits(DAY)["outOfPocketLeft"], 11_000);
 }
+
+#[test]
+fn a_refused_duplicate_names_the_first_claim_with_that_service() {
+    let mut it = Insured::new();
+    let line = ("a", DAY, 1_000);
+    let first = it.decided(&bill("first", &[line]));
+    for other in ["b", "c", "d", "e"] {
+        it.town.ledger.now += 1;
+        it.process(&bill(other, &[line, (other, DAY, 100)]));
+    }
+    refused(it.try_file(&bill("again", &[line])), first.as_str());
+}

@@ -2,7 +2,7 @@
 
 use super::codes;
 use super::field::{Element, Refusal};
-use crate::fhir::code_systems::{canonical, is_medication};
+use crate::fhir::code_systems::canonical;
 
 /// The resources other than MedicationRequest that `Claim.prescription` can refer to.
 const OTHER_KINDS: [&str; 2] = ["VisionPrescription", "DeviceRequest"];
@@ -21,18 +21,9 @@ pub(super) fn medication(claim: &Element<'_>) -> Result<Option<Vec<String>>, Ref
     Ok((!is_other).then(Vec::new))
 }
 
-/// The positions of the items that dispense `medication`, given each item's codes. Empty if that is ambiguous.
-///
-/// They are those that have its code. Failing that, it is the only item, or the only one with any medication code.
+/// The positions of the items that dispense `medication`, given each item's codes: the only item, or those that have its code.
 pub(super) fn dispensing(items: &[&[String]], medication: &[String]) -> Vec<usize> {
-    let having = |is_wanted: &dyn Fn(&str) -> bool| -> Vec<usize> {
-        (0..items.len()).filter(|at| items[*at].iter().any(|it| is_wanted(it))).collect()
-    };
     let prescribed = Vec::from_iter(medication.iter().map(|it| canonical(it)));
-    let named = having(&|code| prescribed.contains(&canonical(code)));
-    match having(&is_medication) {
-        _ if items.len() == 1 => vec![0],
-        drugs if named.is_empty() && drugs.len() == 1 => drugs,
-        _ => named,
-    }
+    let has_it = |at: &usize| items[*at].iter().any(|it| prescribed.contains(&canonical(it)));
+    (0..items.len()).filter(|at| items.len() == 1 || has_it(at)).collect()
 }

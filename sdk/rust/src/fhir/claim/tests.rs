@@ -218,6 +218,8 @@ fn a_rule_for_the_prescribed_medication_applies_only_to_its_item() {
         "item": [priced("visit", 150), with(priced("", 10), drug)], "prescription": {"reference": "#r"},
         "contained": [{"resourceType": "MedicationRequest", "id": "r", "medicationCodeableConcept": concept("pill")}],
     }));
+    assert!(told(&file).contains("any of several items"));
+    let file = with(file, json!({"item": [priced("visit", 150), priced("pill", 10)]}));
     let pill = format!("{SNOMED}|pill");
     let services = read(&file, &tariff(&[&pill])).unwrap().services;
     assert_eq!(Vec::from_iter(services.iter().map(|it| it.codes.contains(&pill))), [false, true]);
