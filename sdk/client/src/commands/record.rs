@@ -145,7 +145,7 @@ async fn open(
     output: Output,
 ) -> Outcome<()> {
     let session = caller.open()?;
-    let places = Places::of(caller, &session).await?;
+    let places = Places::for_reading(caller, &session, output).await?;
     let purpose = purpose.purpose(caller.role(&session)?)?;
     let id = match record.and_then(Id::new) {
         Some(whole) => whole,

@@ -60,7 +60,7 @@ pub(super) async fn title(
 
 pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let places = Places::of(caller, &session).await?;
+    let places = Places::for_reading(caller, &session, output).await?;
     let purpose = purpose.purpose(caller.role(&session)?)?;
     let (mut records, mut cards) = (Vec::new(), BTreeMap::new());
     for (person, openable) in places.openable_in_each(purpose).await? {

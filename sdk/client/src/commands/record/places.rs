@@ -9,8 +9,10 @@ use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 use tokio::sync::OnceCell;
 
+use crate::codes::Code;
 use crate::commands::target::Caller;
 use crate::error::Outcome;
+use crate::output::Output;
 use crate::session::{Session, from_sdk};
 
 pub(super) struct Places {
@@ -26,6 +28,22 @@ impl Places {
         let persons =
             caller.everywhere(session).await?.into_iter().map(|(_, person)| person).collect();
         Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
+    }
+
+    /// Like [`Places::of`], but a circle with a damaged ledger does not keep the chart from being read.
+    pub(super) async fn for_reading(
+        caller: &Caller,
+        session: &Session,
+        output: Output,
+    ) -> Outcome<Self> {
+        match Self::of(caller, session).await {
+            Err(failure) if failure.code() == Code::LedgerDamaged.text() => {
+                let persons = vec![caller.person(session).await?];
+                output.warning("records of claims are missing, because the peer cannot open a ledger. `carecord network status` names it");
+                Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
+            }
+            places => places,
+        }
     }
 
     /// The records that they may open: a patient's own, and those of others.
