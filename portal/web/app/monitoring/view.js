@@ -71,7 +71,10 @@ export const alertReading = (me, alert, chart) =>
   deferred(
     sampleOf(me, alert, chart).then((found) =>
       found
-        ? h("strong", {}, `${labelOf(found.series)}: ${valueText(found.sample, found.series.unit)}`)
+        ? [
+            h("strong", {}, `${labelOf(found.series)}: ${valueText(found.sample, found.series.unit)}`),
+            faint(t("Measured {moment}", { moment: timeOf(found.sample.at) })),
+          ]
         : faint(t("Reading not available")),
     ),
   );
