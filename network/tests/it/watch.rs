@@ -30,8 +30,9 @@ fn every_counter_that_an_alert_reads_is_there_before_its_first_event() {
         file(&network).nodes.iter().map(|it| http_get(it, "/metrics").unwrap().1),
     );
     let counted = ["rate(", "increase("].iter().flat_map(|word| ALERTS.split(word).skip(1));
-    // That one is of chaincode services, of which there is none here.
-    for rest in counted.filter(|rest| !rest.starts_with("chaincode_launch_failures")) {
+    // This network has no chaincode service and no portal. The check `supervised-restart` reads the portal's counter.
+    let absent = ["chaincode_launch_failures", "carecord_portal_requests_total"];
+    for rest in counted.filter(|rest| !absent.iter().any(|it| rest.starts_with(it))) {
         let name = rest.split(['[', '{']).next().unwrap();
         assert!(metrics.contains(&format!("\n{name}")), "{name} has no series");
     }

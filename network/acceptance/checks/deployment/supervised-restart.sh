@@ -68,6 +68,7 @@ portal() {
   eventually has_health portal-HospitalA ok
   curl -fsS http://127.0.0.1:8080/api/network > /dev/null
   has_metric portal-HospitalA 'carecord_portal_requests_total\{outcome="served"\} 1$'
+  has_metric portal-HospitalA 'carecord_portal_requests_total\{outcome="failed"\} 0$'
   refused 401 metrics portal-HospitalA
 }
 
