@@ -39,6 +39,7 @@ repair_ledger() {
   carecord network down --node peer
   rm -r "HospitalA/nodes/peer/data/ledgers/$1"
   carecord network up --detach --timeout 300
+  carecord channel join --node peer --channel "$1"
   eventually carecord network status
 }
 
