@@ -70,3 +70,6 @@ export const unreachable = (cause) =>
 
 /** @param {unknown} error @param {string} code */
 export const hasCode = (error, code) => error instanceof CarecordError && error.code === code;
+
+/** Whether a peer is unreachable, or says that its own data keeps it from serving the call. @param {unknown} error */
+export const isOutOfService = (error) => ["CR-GW-001", "CR-LED-002", "CR-VLT-020"].some((code) => hasCode(error, code));

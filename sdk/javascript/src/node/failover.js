@@ -1,6 +1,6 @@
 // Calls to an organisation's peers in turn. A probe tells an unresponsive peer from a slow call (decision 25).
 
-import { hasCode } from "../error.js";
+import { isOutOfService } from "../error.js";
 
 /** How long a call waits before its peer is probed, and how long the probe may take. */
 const PROBE_MS = 500;
@@ -18,7 +18,7 @@ export async function inTurn([peer, ...others], call, probe, passOver) {
   if (!others.length) return answer;
   const isAnswered = answer.then(
     () => true,
-    (error) => !isUnreachable(error),
+    (error) => !isOutOfService(error),
   );
   for (;;) {
     const answered = await within(isAnswered);
@@ -35,12 +35,8 @@ export async function inTurn([peer, ...others], call, probe, passOver) {
   return Promise.race([orElse(answer, next), orElse(next, answer)]);
 }
 
-/** @param {unknown} error */
-const isUnreachable = (error) =>
-  hasCode(error, "CR-GW-001") || hasCode(error, "CR-VLT-020") || hasCode(error, "CR-LED-002");
-
 /** @template T @param {Promise<T>} first @param {Promise<T>} second */
-const orElse = (first, second) => first.catch((error) => (isUnreachable(error) ? second : Promise.reject(error)));
+const orElse = (first, second) => first.catch((error) => (isOutOfService(error) ? second : Promise.reject(error)));
 
 /** The value, or nothing if it is late. @param {Promise<boolean>} value @returns {Promise<boolean | undefined>} */
 const within = (value) =>

@@ -45,17 +45,33 @@ export function direct(channel, peers, tls) {
   const passOver = (/** @type {string} */ org, /** @type {Peer} */ peer) => {
     gateways[org] = [...gateways[org].filter((it) => it !== peer), peer];
   };
+  // After a network partition, TCP can take many seconds to resume an old connection. The next call therefore dials again.
+  const retire = (/** @type {Peer} */ peer) => {
+    const session = sessions.get(peer);
+    if (sessions.delete(peer)) setTimeout(() => session?.destroy(), CALL_MS_MAX).unref();
+  };
   return {
     channel,
     peers: Object.fromEntries(Object.entries(vaults).map(([org, { address }]) => [org, address])),
     now: Date.now,
     async call(org, method, messages) {
       const done = new AbortController();
+      // A call and its probes share one connection, so that a probe says whether that call can be answered.
+      /** @type {Map<Peer, ClientHttp2Session>} */
+      const used = new Map();
+      const send = (/** @type {Peer} */ peer, /** @type {string} */ path, /** @type {Bytes[]} */ body) => {
+        const session = used.get(peer) ?? sessionOf(peer);
+        used.set(peer, session);
+        return exchange(session, path, body, done.signal);
+      };
       return inTurn(
         peersOf(org),
-        async (peer) => checked(await exchange(sessionOf(peer), method, messages, done.signal)),
-        async (peer) => exchange(sessionOf(peer), PROBE, [], done.signal),
-        (peer) => passOver(org, peer),
+        async (peer) => checked(await send(peer, method, messages)),
+        async (peer) => send(peer, PROBE, []),
+        (peer) => {
+          passOver(org, peer);
+          retire(peer);
+        },
       ).finally(() => done.abort());
     },
     async *stream(org, method, message, signal) {
