@@ -16,6 +16,11 @@ use crate::protos::{
 };
 use crate::{Malformed, decode};
 
+/// Marks the cause of a policy failure that is really a conflict: an earlier transaction of the block set the key's policy.
+///
+/// Fabric has no validation code for this. Released peers send these words and clients retry on them, so they are part of the protocol.
+pub const POLICY_CONFLICT: &str = "changed in this block";
+
 /// Why endorsements cannot be joined to a transaction.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BuildError {

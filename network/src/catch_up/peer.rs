@@ -21,7 +21,9 @@ impl Interceptor for CatchUp {
     fn call(&mut self, request: Request<()>) -> Result<Request<()>, Status> {
         match self.health() {
             Ok(()) => Ok(request),
-            Err(_) => Err(Status::unavailable("this peer is catching up after a restore")),
+            Err(_) => {
+                Err(Status::unavailable("CR-GW-001 this peer is catching up after a restore"))
+            }
         }
     }
 }

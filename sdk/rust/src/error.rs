@@ -236,7 +236,7 @@ pub fn is_conflict(code: TxValidationCode, cause: Option<&str>) -> bool {
     match code {
         TxValidationCode::MvccReadConflict | TxValidationCode::PhantomReadConflict => true,
         TxValidationCode::EndorsementPolicyFailure => {
-            cause.is_some_and(|it| it.contains("changed in this block"))
+            cause.is_some_and(|it| it.contains(carecord_proto::transaction::POLICY_CONFLICT))
         }
         _ => false,
     }

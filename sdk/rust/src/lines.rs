@@ -112,8 +112,7 @@ impl Lines {
 
 /// Whether the peer is unreachable, or says that its own data keeps it from serving the call.
 pub(crate) fn is_out_of_service(status: &Status) -> bool {
-    const REASONS: [&str; 3] =
-        ["CR-LED-002", "CR-VLT-020", "this peer is catching up after a restore"];
+    const REASONS: [&str; 3] = ["CR-GW-001", "CR-LED-002", "CR-VLT-020"];
     let has_reason = REASONS.iter().any(|it| status.message().starts_with(it));
     is_cut_off(status) || (status.code() == Code::Unavailable && has_reason)
 }

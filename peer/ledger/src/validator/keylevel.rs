@@ -18,6 +18,7 @@ use carecord_msp::Identity;
 use carecord_proto::common::SignaturePolicyEnvelope;
 use carecord_proto::protos::{ApplicationPolicy, application_policy::Type};
 use carecord_proto::rwset::NsRwSet;
+use carecord_proto::transaction::POLICY_CONFLICT;
 use prost::Message;
 
 use super::policies::{Demand, Policies};
@@ -94,7 +95,7 @@ impl NamespaceCheck<'_, '_> {
 
     fn lack_for(&mut self, place: Place<'_>) -> Result<Option<Lack>, EngineError> {
         if self.changed.contains(place) {
-            let changed = format!("the policy of {}, changed in this block,", of_place(place));
+            let changed = format!("the policy of {}, {POLICY_CONFLICT},", of_place(place));
             return Ok(Some(Lack::new(changed, self.endorsers, None)));
         }
         let stored = place.read(self.state)?;
