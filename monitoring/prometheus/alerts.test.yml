@@ -405,6 +405,17 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordHsmUnavailable", node="a"}'}
 
+  - name: a vault replica stays behind
+    interval: 1m
+    input_series:
+      - {series: 'carecord_vault_replicas_behind{node="a"}', values: 1x20}
+      - {series: 'carecord_vault_replicas_behind{node="b"}', values: 1x5 0x5 1x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 18m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordVaultReplicaBehind", node="a"}'}
+
   - name: a peer cannot open one of its ledgers
     interval: 1m
     input_series:

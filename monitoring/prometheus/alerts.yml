@@ -151,6 +151,15 @@ groups:
           description: "Its log lists each with the reason."
           runbook_url: docs/operate/runbook.md#carecordsyncpatientswaiting
 
+      - alert: CarecordVaultReplicaBehind
+        expr: carecord_vault_replicas_behind > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "a replica of the vault of {{ or $labels.node $labels.instance }} is not in sync"
+          description: "The organisation has only one copy of its newest key shares."
+          runbook_url: docs/operate/runbook.md#carecordvaultreplicabehind
+
       - alert: CarecordSyncStalled
         expr: time() - carecord_sync_round_start_timestamp_seconds > 2 * 3600
         for: 5m

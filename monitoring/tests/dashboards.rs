@@ -111,6 +111,7 @@ fn registered() -> BTreeSet<String> {
     OrdererMetrics::new(registry.clone());
     CertificateMetrics::new(&registry);
     CertificateMetrics::hsm_unavailable(&registry);
+    carecord_monitoring::VaultMetrics::replicas_behind(&registry);
     ServiceMetrics::new(&registry);
     PortalMetrics::new(&registry);
     SyncMetrics::new(&registry);

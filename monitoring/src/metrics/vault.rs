@@ -24,6 +24,14 @@ pub struct VaultMetrics {
 // === impl VaultMetrics ===
 
 impl VaultMetrics {
+    /// Registers the state of replication to the organisation's other vaults.
+    pub fn replicas_behind(registry: &Registry) -> IntGauge {
+        registry.int_gauge(
+            "carecord_vault_replicas_behind",
+            "Other vaults of this organisation that are unreachable or lack some of this vault's data.",
+        )
+    }
+
     /// Registers them.
     pub fn new(registry: &Registry) -> Self {
         Self {

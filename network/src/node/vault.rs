@@ -76,7 +76,17 @@ pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcom
     let (replicating, joined) = (service.clone(), Arc::clone(peer));
     let channels = move || Vec::from_iter(joined.channels().iter().map(|it| it.id().to_owned()));
     tokio::spawn(async move { replicating.keep_replicas(channels).await });
+    tokio::spawn(measure_replicas(Arc::clone(peer), service.clone()));
     Ok(service)
+}
+
+async fn measure_replicas(peer: Arc<Peer>, vault: VaultService) {
+    const INTERVAL: std::time::Duration = std::time::Duration::from_secs(5);
+    let gauge = carecord_monitoring::VaultMetrics::replicas_behind(&peer.config().metrics.registry);
+    loop {
+        gauge.set(i64::try_from(vault.replicas_behind()).unwrap_or(i64::MAX));
+        tokio::time::sleep(INTERVAL).await;
+    }
 }
 
 /// Adds the vault's services to `routes`. After a restore they refuse calls until the peer has caught up.

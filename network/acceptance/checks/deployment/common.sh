@@ -54,3 +54,10 @@ reported() {
 
 # is_supervised NAME: the process that commands know is the one that the check's supervisor started last.
 is_supervised() { [ "$(reported "$1" pid)" = "$(tail -n 1 "$WORK/$1.started")" ]; }
+
+# operations HOST ROLE PATH
+operations() {
+  local address
+  address=$(jq -r --arg role "$2" '.nodes[] | select(.role == $role) | .operations_scheme + "://" + .operations_address' "$1/network.json")
+  curl -sS --cacert "$1"/organizations/*/*/tlsca/*.pem -H "Authorization: Bearer $(cat "$1"/metrics-tokens/*)" "$address$3"
+}

@@ -12,6 +12,7 @@ PORTAL=portal-HospitalA
 # manual HOST NUMBER: runs a block of commands from the manual.
 manual() { code_block portal-failover.md sh "$2" | CARECORD_DIR=$WORK/$1 bash -e; }
 patient() { node "$here/portal-failover.js" "$1" "$url" "$WORK/HospitalB"; }
+has_replicas_behind() { operations "$1" peer /metrics | grep -x "carecord_vault_replicas_behind $2"; }
 
 # lose HOST OTHER: kills every process of the active host, uses the other one, and brings the first back.
 lose() {
@@ -21,8 +22,10 @@ lose() {
   cat "$1"/nodes/*/pid "$1"/services/*/*.pid | xargs kill -9
   eventually fetch "$url/healthz"
   patient use
+  eventually has_replicas_behind "$2" 1
   on "$1" network up --detach --timeout 300
   eventually on "$1" peer status
+  eventually has_replicas_behind "$2" 0
   eventually on "$1" network status
 }
 

@@ -1,6 +1,6 @@
 //! How far each replica has come, and writes that wait for it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
@@ -70,6 +70,13 @@ impl Link {
 }
 
 impl VaultService {
+    /// How many of the organisation's other vaults are unreachable or lack data, on any channel.
+    pub fn replicas_behind(&self) -> usize {
+        let links = self.0.links.0.lock();
+        let behind = links.values().filter(|it| !it.is_in_sync());
+        BTreeSet::from_iter(behind.map(|it| &it.address)).len()
+    }
+
     /// Waits until the responsive replicas have everything that was written to a lane so far.
     pub(crate) async fn wait_for_replicas(&self, lane: Lane) {
         let links = Vec::from_iter(self.0.links.0.lock().values().cloned());

@@ -11,13 +11,6 @@ all_in_tokens() {
   for host in "${MEMBERS[@]}"; do has_keys_in_token "$host" "$host" 4; done
 }
 
-# operations HOST ROLE PATH
-operations() {
-  local address
-  address=$(jq -r --arg role "$2" '.nodes[] | select(.role == $role) | .operations_scheme + "://" + .operations_address' "$1/network.json")
-  curl -sS --cacert "$1"/organizations/*/*/tlsca/*.pem -H "Authorization: Bearer $(cat "$1"/metrics-tokens/*)" "$address$3"
-}
-
 # reports_outage HOST 0|1
 reports_outage() {
   local role
