@@ -74,7 +74,7 @@ impl View {
             peers.insert(node.msp_id.clone(), Peer { organisation, address, gateway });
         }
         let gateway = session.gateway(file.registrar(&config.organisation)?, None)?;
-        let ledger = Ledger(gateway.network(&config.channel).contract(carecord_health::NAME));
+        let ledger = Ledger::at(&gateway, &config.channel);
         Ok(Self { msp_id: carrier.msp_id.clone(), peers, ledger, session })
     }
 }

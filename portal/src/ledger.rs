@@ -3,12 +3,16 @@
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::session::{from_sdk, retry};
-use carecord_sdk::Contract;
+use carecord_sdk::{Contract, Gateway};
 use serde::de::DeserializeOwned;
 
 pub(crate) struct Ledger(pub(crate) Contract);
 
 impl Ledger {
+    pub(crate) fn at(gateway: &Gateway, channel: &str) -> Self {
+        Self(gateway.network(channel).contract(carecord_health::NAME))
+    }
+
     pub(crate) async fn ask<T: DeserializeOwned>(
         &self,
         function: &str,

@@ -13,7 +13,7 @@ use axum::extract::State as Shared;
 use carecord_channel::readers::{Access, ReadPath, Reader};
 use carecord_client::codes::Code;
 use carecord_client::contacts;
-use carecord_client::error::{Failure, Outcome};
+use carecord_client::error::{Exit, Failure, Outcome};
 use carecord_client::state::read_text;
 use carecord_client::wallet::known_id;
 use carecord_health::error::ABSENT;
@@ -118,7 +118,7 @@ fn caller<'a>(portal: &'a Portal, view: &'a View, key: &Key) -> Answer<Caller<'a
         }
     };
     let person = id.as_ref().filter(|_| reader.is_person());
-    let reader = match person.map(|id| registration(&view.ledger, id)).transpose()?.flatten() {
+    let reader = match person.map(|id| main_registration(portal, view, id)).transpose()?.flatten() {
         Some(subject) if subject.key_hash != key.hash => Reader::Unverified,
         Some(subject) if !subject.active => Reader::Suspended,
         _ => reader,
@@ -133,6 +133,20 @@ fn registration(ledger: &Ledger, id: &Id) -> Outcome<Option<PublicSubject>> {
     }
 }
 
+/// Other members are asked only while the own peers are down. A patient then needs the names to revoke a permit.
+fn main_registration(portal: &Portal, view: &View, id: &Id) -> Outcome<Option<PublicSubject>> {
+    let registrar = view.session.file().registrar(&portal.config.organisation)?;
+    let mut found = registration(&view.ledger, id);
+    for (_, peer) in view.peers.iter().filter(|(msp_id, _)| **msp_id != view.msp_id) {
+        if !found.as_ref().is_err_and(|it| it.kind() == Exit::Unreachable) {
+            break;
+        }
+        let gateway = view.session.gateway_of(&peer.organisation, registrar)?;
+        found = registration(&Ledger::at(&gateway, &portal.config.channel), id);
+    }
+    found
+}
+
 fn registration_in(
     portal: &Portal,
     view: &View,
@@ -140,10 +154,9 @@ fn registration_in(
     id: &Id,
 ) -> Outcome<Option<PublicSubject>> {
     let (file, organisation) = (view.session.file(), &portal.config.organisation);
-    // Only the portal's own peer is asked, so that no insurer learns who uses the portal.
-    let peer = &file.peer_of(organisation)?.name;
-    let gateway = view.session.gateway(file.registrar(organisation)?, Some(peer))?;
-    registration(&Ledger(gateway.network(circle).contract(carecord_health::NAME)), id)
+    // Only the organisation's own peers are asked, so that no insurer learns who uses the portal.
+    let gateway = view.session.gateway_of(organisation, file.registrar(organisation)?)?;
+    registration(&Ledger::at(&gateway, circle), id)
 }
 
 /// The network directory's users and contacts, and those who were admitted here.

@@ -1,6 +1,7 @@
 // Enrols this browser as a device of an account, after the user has shown the recovery phrase or a passkey.
 
 import { browserName } from "./browser.js";
+import { unlessOutage } from "./outage.js";
 import { portal } from "./portal.js";
 import { base64, enrolDevice, newDeviceToken, secretsOf } from "./sdk.js";
 import { connected } from "./session.js";
@@ -36,7 +37,7 @@ export async function enrol(credentials, stays, token = newDeviceToken()) {
     stays,
   });
   // The id comes from the portal, which could name somebody else's.
-  const registered = await me.person.agreed.identity.me();
+  const registered = await unlessOutage(me, me.person.agreed.identity.me(), (it) => it.person.agreed.identity.me());
   if (registered.id !== member.id)
     throw new Mistake(t("The hospitals could not confirm that this account is yours. Please contact your hospital."));
   if (!registered.encryptionKey) await me.person.registerKey();

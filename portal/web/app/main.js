@@ -1,7 +1,8 @@
 // From the address to the page.
 
 import { filled, h, landmark } from "./dom.js";
-import { PUBLIC, preload, routesOf } from "./routes.js";
+import { unlessOutage } from "./outage.js";
+import { outagePage, PUBLIC, preload, routesOf } from "./routes.js";
 import { notice, showConnection, showFooter, showHeader } from "./shell.js";
 import { t } from "./texts.js";
 import { told } from "./trouble.js";
@@ -46,7 +47,8 @@ async function pageOf([name, ...parts], turn) {
   if (turn === asked) showHeader(me, name);
   const routes = me ? routesOf(me.role) : {};
   if (me && Object.hasOwn(routes, name)) {
-    const [knownAs, page] = [me.name, await (await routes[name].load()).page(me, ...parts)];
+    const composing = routes[name].load().then(({ page }) => page(me, ...parts));
+    const [knownAs, page] = [me.name, await unlessOutage(me, composing, outagePage)];
     // A patient's name is in their records, so the first page may have found it.
     if (turn === asked && me.name !== knownAs) showHeader(me, name);
     if (globalThis.Notification?.permission === "granted")

@@ -63,7 +63,7 @@ const outcome = (result, done) =>
   result === false ? t("This takes effect once a second guardian makes the same change.") : done;
 
 /** @param {Session} me @param {Grant} grant */
-function sentenceOf(me, { grantee, effect, verbs, until }) {
+export function sentenceOf(me, { grantee, effect, verbs, until }) {
   const name = granteeName(me, grantee);
   if (effect === "deny" && until >= FOREVER) return t("{name} is blocked", { name });
   const who = { name, day: day(until) };

@@ -22,6 +22,9 @@ export const PUBLIC = {
   outbox: () => import("./pages/outbox.js"),
 };
 
+/** Stands in for any page of a patient whose hospital is down. @param {Session} me @returns {Promise<Page>} */
+export const outagePage = async (me) => (await import("./pages/patient/outage.js")).page(me);
+
 /** @type {Record<string, Route>} */
 const SHARED = {
   record: { under: "", load: () => import("./pages/record.js") },

@@ -119,21 +119,18 @@ function wipe() {
   return forget();
 }
 
-/** A session for these keys, which the browser has not switched to. @param {Kept} kept */
-export async function connected(kept) {
+/** A session for these keys, which the browser has not switched to. @param {Kept} kept @param {string} [org] whose gateway it uses */
+export async function connected(kept, org = kept.mspId) {
   const identity = { mspId: kept.mspId, certificate: kept.certificate, key: await signingKey(unbase64(kept.signing)) };
   const keys = await Promise.all(kept.encryption.map((it) => encryptionKey(unbase64(it))));
   const at = (await portal()).asDevice(kept.device?.token, () => endRefused(session.mark));
-  /** @type {Session} */
-  const session = new Session(
-    kept,
-    await connect(
-      kept.role === "patient" ? watchingMentions(at.transport, (ids) => session.lookUp(ids)) : at.transport,
-      { id: kept.id, identity, keys, decisions: kept.decisions ? unbase64(kept.decisions) : undefined },
-      { patienceMs: PATIENCE_MS },
-    ),
-    at,
+  const person = await connect(
+    kept.role === "patient" ? watchingMentions(at.transport, (ids) => session.lookUp(ids)) : at.transport,
+    { id: kept.id, identity, keys, decisions: kept.decisions ? unbase64(kept.decisions) : undefined },
+    { patienceMs: PATIENCE_MS },
   );
+  /** @type {Session} */
+  const session = new Session(kept, person.through(person.gateway.at(org)), at);
   return session;
 }
 

@@ -37,6 +37,12 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(script(it, "emergency")),
     },
     Check {
+        name: "portal-outage",
+        group: "portal",
+        goal: "While all peers of her hospital are down, a patient signs in and revokes a permission",
+        work: |it| Box::pin(script(it, "outage")),
+    },
+    Check {
         name: "portal-devices",
         group: "portal",
         goal: "A passkey signs in with Chromium's virtual authenticator, and a signed-out device reads nothing more",

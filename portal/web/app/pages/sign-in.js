@@ -7,6 +7,7 @@ import { h } from "../dom.js";
 import { credentialsOf, enrol } from "../enrolment.js";
 import { explained } from "../explained.js";
 import { button, form, lines } from "../forms.js";
+import { unlessOutage } from "../outage.js";
 import { actions, callout, faint, link, panel } from "../parts.js";
 import { passkeyCredentials, passkeyProblem } from "../passkeys.js";
 import { rememberDestination, takeDestination } from "../return-to.js";
@@ -75,7 +76,8 @@ async function start(credentials, stays, canAddPasskey) {
   const me = await signIn(enrolled.me.kept);
   const destination = takeDestination();
   // This finds the patient's name for the header, which Home and Health do themselves. If it fails, the next page says why.
-  if (me.role === "patient" && !/^#\/($|health)/.test(destination)) await chartOf(me, me.id).catch(() => {});
+  if (me.role === "patient" && !/^#\/($|health)/.test(destination))
+    await unlessOutage(me, chartOf(me, me.id), async () => []).catch(() => {});
   const offer = [t("Sign in faster next time."), " ", link("#/account/passkey", t("Add a passkey"))];
   go(canAddPasskey && !enrolled.hasPasskey && offer, destination);
 }

@@ -14,12 +14,12 @@ import { patiently } from "../wire/patience.js";
 /** @param {Gateway} gateway @param {Call} call */
 export const agreed = (gateway, call) =>
   patiently(gateway.patienceMs, async () => {
-    const [home, { peers, roots }] = [gateway.identity.mspId, gateway.transport];
-    const others = Object.keys(peers).filter((org) => org !== home);
+    const [first, { peers, roots }] = [gateway.org, gateway.transport];
+    const others = Object.keys(peers).filter((org) => org !== first && org !== gateway.identity.mspId);
     const ask = (/** @type {string} */ org) =>
       roots ? verifiedAt(gateway, roots, org, call) : gateway.evaluateAt(org, call);
-    if (others.length) return fromTwo([home], others, ask, same);
-    const result = await ask(home);
+    if (Object.keys(peers).some((org) => org !== first)) return fromTwo([first], others, ask, same);
+    const result = await ask(first);
     // The portal lists the peers, so only the pinned configuration can say that there is no second organisation.
     if (roots && Object.keys((await roots.current(gateway)).organisations).length > 1)
       throw notSigned("a second organisation");

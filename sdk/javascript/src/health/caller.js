@@ -2,7 +2,7 @@
 
 import { hex } from "../bytes.js";
 import { hmac, sha256 } from "../crypto/hash.js";
-import { untrusted } from "../error.js";
+import { isOutOfService, untrusted } from "../error.js";
 import { Tally } from "../tally.js";
 import { Vault } from "../vault.js";
 import { enough, patiently } from "../wire/patience.js";
@@ -64,6 +64,9 @@ export class Caller {
   through(gateway) {
     return Reflect.construct(this.constructor, [gateway, this.id, this.kid, this.keys]);
   }
+
+  /** Whether no peer of the caller's organisation answers right now. */
+  isHomeDown = () => this.gateway.evaluateAt(this.org, call("identity:Me", [])).then(() => false, isOutOfService);
 
   /** The same person at the gateway of the first other member that answers, for when their own organisation is down. */
   async throughOtherMember() {
