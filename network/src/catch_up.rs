@@ -6,6 +6,7 @@
 //!
 //! `backup restore` leaves a [`Marker`] in each component's directory. The component removes it when it has caught up.
 
+mod last_restore;
 mod missed;
 mod orderer;
 mod peer;
@@ -17,7 +18,7 @@ use std::time::Duration;
 use carecord_ca::service::Ca;
 use carecord_client::restored::Marker;
 use carecord_health::circle;
-use carecord_portal::{accounts, restored};
+use carecord_portal::{Organisation, restored};
 use parking_lot::Mutex;
 
 use crate::certificates::Certificate;
@@ -25,11 +26,13 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkDir, NetworkFile, NodeEntry};
+pub(crate) use last_restore::warn_of_unknown_certificates;
 use missed::Missed;
 
 /// The pause between two attempts.
 const RETRY: Duration = Duration::from_millis(500);
-const RESUME_HINT: &str = "if the missing members will not come back, run `carecord backup resume`";
+const RESUME_HINT: &str = "if the other members are running, see \"A backup from before a root rotation\" in the recovery guide. \
+    If they will not come back, run `carecord backup resume`";
 
 /// The progress of one node or portal.
 #[derive(Clone)]
@@ -87,6 +90,7 @@ impl CatchUp {
                 return Ok(());
             };
             let missed = Missed::read(&session, msp_id, &marker).await?;
+            last_restore::record(session.dir().root())?;
             let mut outcomes = cas.iter().map(|ca| ca.catch_up(&missed.used, &missed.revoked));
             outcomes.try_for_each(|it| it.map_err(crate::node::ca::failure))
         })
@@ -94,30 +98,30 @@ impl CatchUp {
     }
 
     /// Repeats the sign-outs, revocations and undone confirmations that the channel shows.
-    pub(crate) async fn portal(&self, dir: &NetworkDir, organisation: &str) {
+    pub(crate) async fn portal(
+        &self,
+        dir: &NetworkDir,
+        organisation: &str,
+        issuer: &impl Organisation,
+    ) {
         let home = &self.directory;
         self.until_done(|marker| async move {
             let session = Session::open(dir.root())?;
             let msp_id = &session.file().organisation(organisation)?.msp_id;
             let missed = Missed::read(&session, msp_id, &marker).await?;
+            last_restore::record(session.dir().root())?;
             let mut used =
                 Vec::from_iter(missed.used.iter().filter_map(|pem| Some((leaf(pem)?, pem))));
             used.sort_by_key(|(it, _)| it.not_before_unix_s);
             for (it, pem) in used {
-                restored::record_certificate(
-                    home,
-                    pem,
-                    (it.not_before_unix_s, it.not_after_unix_s),
-                )?;
+                restored::record_certificate(home, pem, it.not_after_unix_s)?;
             }
-            for account in accounts::all(home)? {
-                let current = account.certificates.first().and_then(|pem| leaf(pem));
-                if current.is_some_and(|it| {
-                    missed.revoked.contains_key(it.serial.trim_start_matches('0'))
-                }) {
-                    accounts::close(home, &account)?;
-                }
-            }
+            restored::update_accounts(
+                home,
+                &missed.sign_outs,
+                |pem| missed.revocation_of(&leaf(pem)?),
+                |spki, role| issuer.certify(&session, spki, role),
+            )?;
             restored::undo_confirmations(home, &missed.unconfirmed)
         })
         .await;

@@ -18,6 +18,10 @@ pub fn ca_of<'a>(file: &'a NetworkFile, organisation: &str) -> Outcome<&'a NodeE
     file.organisation(organisation)?;
     let mut cas = file.all_nodes().filter(|node| node.role == "ca");
     cas.find(|node| node.organisation == organisation).ok_or_else(|| {
+        if file.is_host() {
+            return Failure::new(Code::NoCa, format!("{organisation} runs no CA on this host"))
+                .hint("run the command on that organisation's first host");
+        }
         Failure::new(Code::NoCa, format!("organisation {organisation} runs no CA"))
             .hint("`carecord network up --ca` gives every organisation one")
     })

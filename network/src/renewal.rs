@@ -16,6 +16,7 @@ mod at_ca;
 mod authority;
 pub(crate) mod automatic;
 mod consenter;
+mod crl;
 mod files;
 mod holder;
 mod host;
@@ -49,6 +50,7 @@ pub use consenter::exchange;
 pub(crate) use consenter::{
     administrators as ordering_administrators, healthy as wait_for_orderers,
 };
+pub(crate) use crl::{put_in_force, refresh_crls};
 pub use files::signing;
 pub use holder::Holder;
 pub use host::propose;
@@ -57,6 +59,7 @@ pub use pass::{due, lock};
 pub(crate) use pass::{is_on, revocation_lists};
 pub use person::user;
 pub use replaced::is_replaced;
+pub(crate) use revoked::revoked_among;
 pub use revoked::{Revoked, revoke};
 pub use schedule::renews_at;
 pub(crate) use settings::Settings;

@@ -7,8 +7,6 @@ mod revoke;
 mod root;
 mod show;
 
-pub(super) use revoke::put_in_force;
-
 use clap::Subcommand;
 
 use crate::error::Outcome;
@@ -36,7 +34,7 @@ pub(super) enum Cert {
 impl Cert {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         match self {
-            Self::Check(command) => command.run(output),
+            Self::Check(command) => command.run(output).await,
             Self::Recover(command) => command.run(output),
             Self::Root(command) => command.run(output).await,
             Self::Show(command) => command.run(output),

@@ -18,9 +18,11 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 /// RFC 5280: a reason that is not told.
-const UNSPECIFIED: u8 = 0;
+pub(crate) const UNSPECIFIED: u8 = 0;
+/// RFC 5280: the holder has a newer certificate.
+pub(crate) const SUPERSEDED: u8 = 4;
 /// How long until the list should be followed by another; an MSP does not look at it.
-const NEXT_S: i64 = 30 * 86_400;
+const NEXT_S: i64 = 90 * 86_400;
 
 /// A list that was read.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,6 +48,16 @@ pub fn revocation_list(
     before: &[Bytes],
     now_unix_s: i64,
 ) -> Outcome<String> {
+    revocation_list_with_reason(authority, (revoked, UNSPECIFIED), before, now_unix_s)
+}
+
+/// The same with a reason code. It also replaces [`SUPERSEDED`] for those of the certificates that are listed already.
+pub(crate) fn revocation_list_with_reason(
+    authority: &Organisation,
+    revoked: (&[Certificate], u8),
+    before: &[Bytes],
+    now_unix_s: i64,
+) -> Outcome<String> {
     let before = Vec::from_iter(before.iter().flat_map(|it| split(it)));
     authority.signing_cas().map(|ca| list_by(ca, revoked, &before, now_unix_s)).collect()
 }
@@ -53,7 +65,7 @@ pub fn revocation_list(
 /// Serial numbers are random, so listing another root's certificate harms nobody.
 fn list_by(
     ca: &Authority,
-    revoked: &[Certificate],
+    (revoked, reason): (&[Certificate], u8),
     before: &[Bytes],
     now_unix_s: i64,
 ) -> Outcome<String> {
@@ -62,14 +74,19 @@ fn list_by(
     let own = [Bytes::copy_from_slice(ca.certificate_pem().as_bytes())];
     let mut known = BTreeSet::new();
     let mut records = Vec::new();
-    for entry in before.iter().filter_map(|list| vouched(list, &own)).flat_map(|list| list.entries)
+    let serials = Vec::from_iter(revoked.iter().map(|one| plain(&one.serial)));
+    for mut entry in
+        before.iter().filter_map(|list| vouched(list, &own)).flat_map(|list| list.entries)
     {
+        if entry.revocation.reason == SUPERSEDED && serials.contains(&entry.serial) {
+            entry.revocation.reason = reason;
+        }
         if known.insert(entry.serial.clone()) {
             records.push(record(entry.serial, entry.revocation));
         }
     }
-    let revocation = Revocation { at: now_unix_s, reason: UNSPECIFIED };
-    for serial in revoked.iter().map(|one| plain(&one.serial)) {
+    let revocation = Revocation { at: now_unix_s, reason };
+    for serial in serials {
         if known.insert(serial.clone()) {
             records.push(record(serial, revocation));
         }

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use super::pass;
 use super::settings::Settings;
+use super::{Holder, pass};
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
 use crate::configuring;
@@ -21,6 +21,7 @@ const FIRST_DELAY_S: u64 = 10;
 const FOLLOW_INTERVAL_S: u64 = 60;
 /// Intervals are measured on the wall clock, because the monotonic clock stops while a machine is suspended.
 const CLOCK_POLL: Duration = Duration::from_secs(1);
+const ADVICE: &str = "`carecord cert renew --due` shows the cause";
 
 /// Starts renewal for the network directory that contains a node's `nodes/NAME/node.toml`.
 pub(crate) fn start_in_node(config_file: &Path) {
@@ -37,6 +38,13 @@ pub(crate) fn start_in_node(config_file: &Path) {
 pub(crate) async fn start_in_command(session: &Session, output: Output) {
     if session.file().nodes.is_empty() {
         renew(session, output).await;
+        let is_expired = |it: &Holder| it.expires_at().is_ok_and(|end| end < now_unix_s());
+        for holder in Holder::all(session).into_iter().filter(is_expired) {
+            output.warning(&format!(
+                "the certificate of {} has expired. Ask your registrar for a new invitation under the same name",
+                holder.name
+            ));
+        }
         start(session.dir().root().to_owned(), output);
     }
 }
@@ -88,7 +96,13 @@ async fn follow(session: &Session) {
 /// Runs a pass unless renewal is switched off. Returns whether nothing failed.
 async fn renew(session: &Session, output: Output) -> bool {
     let results = match Settings::load(session) {
-        Ok(settings) if settings.automatic => pass::run(session, &settings).await,
+        Ok(settings) if settings.automatic => {
+            let results = pass::run(session, &settings).await;
+            if let Err(failure) = super::refresh_crls(session).await {
+                tracing::warn!(code = failure.code(), "cannot refresh a CRL; {ADVICE}");
+            }
+            results
+        }
         other => other.map(|_| Vec::new()),
     };
     let Ok(results) = results.map_err(|it| warn("any node or user", &it, output)) else {
@@ -106,7 +120,6 @@ async fn renew(session: &Session, output: Output) -> bool {
 
 /// Gives only the error code, because a cause or a path can contain a patient's name.
 fn warn(holder: &str, failure: &Failure, output: Output) {
-    const ADVICE: &str = "`carecord cert renew --due` shows the cause";
     let code = failure.code();
     tracing::warn!(code, holder, "automatic renewal failed; {ADVICE}");
     output.note(&format!("warning: cannot renew the certificates of {holder} ({code}); {ADVICE}"));

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::issuers::Issuers;
 use super::settings::Settings;
-use super::{CA, Holder, Renewed};
+use super::{CA, Holder, Renewed, person};
 use crate::bringup::ca_registrar;
 use crate::clock::now_unix_s;
 use crate::configuring;
@@ -43,6 +43,9 @@ pub(super) async fn run(session: &Session, settings: &Settings) -> Outcome<Resul
     let mut results = Vec::new();
     for organisation in &session.file().organisations {
         results.extend(renew_organisation(session, organisation, &holders).await?);
+    }
+    for (holder, _) in results.iter().filter(|(_, result)| result.is_ok()) {
+        person::announce(session, &holder.name).await;
     }
     for ca in session.file().nodes_of(CA).filter(|ca| ca_registrar::msp(ca).exists()) {
         // Renews the registrar if it is due. A failure is harmless: its secret still works after expiry.
@@ -92,14 +95,18 @@ pub(crate) async fn revocation_lists(session: &Session, organisation: &str) -> O
             crls.extend(configuring::lists(root, organisation)?);
         }
     }
-    // A CA on another machine checks its own records when the holder enrols again.
-    if let Some(ca) = ca_of(file, organisation).ok().filter(|ca| ca.is_here()) {
-        let (client, registrar) = (client(ca)?, registrar(ca)?);
-        for tls in [false, true] {
-            crls.push(client.gencrl(&registrar, tls).map_err(said)?.into());
-        }
-    }
+    crls.extend(lists_of_ca(session, organisation)?);
     Ok(crls)
+}
+
+/// The CRLs of the directory's CA node. A CA on another machine checks its own records when a holder enrols again.
+pub(super) fn lists_of_ca(session: &Session, organisation: &str) -> Outcome<Vec<Bytes>> {
+    let Some(ca) = ca_of(session.file(), organisation).ok().filter(|ca| ca.is_here()) else {
+        return Ok(Vec::new());
+    };
+    let (client, registrar) = (client(ca)?, registrar(ca)?);
+    let list = |tls| client.gencrl(&registrar, tls).map(Bytes::from).map_err(said);
+    Ok(vec![list(false)?, list(true)?])
 }
 
 /// Whether the organisation is a member of the channel, or orders it.

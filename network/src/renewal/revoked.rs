@@ -1,10 +1,12 @@
 //! Taking a person's certificates back: at the organisation's running CA, which then gives them no other, and by a list.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use carecord_ca::client::Registration;
 use carecord_proto::common::ConfigGroup;
 
-use super::{at_ca, organisation, replaced};
+use super::{at_ca, is_on, organisation, replaced};
 use crate::certificates::Certificate;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
@@ -12,6 +14,7 @@ use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::membership::{client, registrar, said};
 use crate::session::Session;
+use crate::state::host::newest_kept;
 use crate::state::{NodeEntry, UserEntry};
 
 const REASON: &str = "unspecified";
@@ -47,6 +50,31 @@ pub async fn revoke(session: &Session, users: &[&UserEntry]) -> Outcome<Revoked>
         }
     };
     Ok(Revoked { organisation, certificates, of_ca })
+}
+
+/// Those of `users` whose current certificate is on the CRL of a channel.
+///
+/// For a channel that cannot be read, as after an expiry, the newest configuration in the directory counts.
+pub(crate) async fn revoked_among<'a>(
+    session: &Session,
+    users: &[&'a UserEntry],
+) -> Outcome<Vec<&'a UserEntry>> {
+    let (file, mut crls) = (session.file(), Vec::new());
+    for organisation in BTreeSet::from_iter(users.iter().map(|it| &it.organisation)) {
+        for channel in file.channels.iter().filter(|it| is_on(session, it, organisation)) {
+            let reading = configuring::current(session, channel, file.reader(organisation)?);
+            let bundle = match Box::pin(reading).await {
+                Ok(current) => current.bundle,
+                Err(_) => newest_kept(&channel.genesis_file)?.1.into(),
+            };
+            if let Some(root) = &bundle.config().channel_group {
+                crls.extend(configuring::lists(root, organisation)?);
+            }
+        }
+    }
+    let is_listed = |it: &Certificate| crls.iter().any(|crl| configuring::is_listed(crl, it));
+    let is_revoked = |user: &&UserEntry| Certificate::of_user(user).iter().any(is_listed);
+    Ok(users.iter().copied().filter(is_revoked).collect())
 }
 
 /// Revokes identities at a CA; the list it has then. Who is not known there becomes known as revoked, so that no

@@ -95,7 +95,7 @@ impl Output {
     }
 
     /// Prints a consequence that the user must not miss, even in quiet mode.
-    pub(crate) fn warning(self, text: &str) {
+    pub fn warning(self, text: &str) {
         Self { quiet: false, ..self }.note(text);
     }
 

@@ -12,6 +12,7 @@ use crate::codes::Code;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
 use crate::renewal;
+use crate::session::Session;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Check {
@@ -26,7 +27,7 @@ pub(in crate::cli) struct Check {
 // === impl Check ===
 
 impl Check {
-    pub(super) fn run(self, output: Output) -> Outcome<()> {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let mut found =
             certificates::below(&self.dir).map_err(|error| Failure::file(&self.dir, &error))?;
         // What was replaced may end: nobody shows it any more.
@@ -39,6 +40,8 @@ impl Check {
         found.sort_by_key(|(_, certificate)| certificate.not_after_unix_s);
         let now = now_unix_s();
         let ends = |certificate: &Certificate| certificate.lasts_s(now) < self.within;
+        let revoked = self.revoked_certificates(ends).await;
+        found.retain(|(_, it)| !revoked.contains(&it.fingerprint));
         let ending = found.iter().filter(|(_, certificate)| ends(certificate)).count();
         let rows: Vec<_> = found
             .iter()
@@ -82,6 +85,15 @@ impl Check {
             "`carecord cert renew --dir {dir} --all` renews the nodes' certificates, `--user NAME` a user's, and `--due` all that are due"
         );
         Err(Failure::new(Code::Expiring, cause).at(dir).hint(hint))
+    }
+
+    /// The fingerprints of revoked users' certificates, which are meant to expire. Nodes are asked only if a user's certificate `ends`.
+    async fn revoked_certificates(&self, ends: impl Fn(&Certificate) -> bool) -> Vec<String> {
+        let Ok(session) = Session::open(&self.dir) else { return Vec::new() };
+        let users = session.file().users.iter();
+        let due = Vec::from_iter(users.filter(|it| Certificate::of_user(it).iter().any(&ends)));
+        let revoked = renewal::revoked_among(&session, &due).await.unwrap_or_default();
+        revoked.into_iter().flat_map(Certificate::of_user).map(|it| it.fingerprint).collect()
     }
 }
 

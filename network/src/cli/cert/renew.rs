@@ -88,7 +88,7 @@ async fn renew_due(session: &Session, output: Output) -> Outcome<()> {
         tally.add("--due".to_owned(), &name, result, output.step(&name));
     }
     tally.show(output);
-    tally.verdict()
+    tally.verdict().and(renewal::refresh_crls(session).await)
 }
 
 /// What has come of each who was named: one who fails keeps nobody from new certificates.

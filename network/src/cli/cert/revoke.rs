@@ -1,7 +1,6 @@
 //! `carecord cert revoke`.
 
 use std::path::PathBuf;
-use std::time::Duration;
 
 use bytes::Bytes;
 use carecord_ca::NodeRole;
@@ -12,14 +11,14 @@ use serde_json::json;
 use crate::certificates::Certificate;
 use crate::cli::target::Folder;
 use crate::codes::Code;
-use crate::configuring::{self, Change};
-use crate::error::{Failure, Missing, Outcome};
+use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
 use crate::renewal;
 use crate::session::Session;
 use crate::state::{UserEntry, read_credential};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const INVITED: &str = "for an invited user, find the enrolment id with `carecord identity list --ca ORG`. Then run \
+    `carecord identity revoke ID --ca ORG --crl FILE` and `carecord cert revoke --crl FILE --org ORG`";
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Revoke {
@@ -50,7 +49,10 @@ impl Revoke {
         let opened = Session::open(&self.folder.dir)?;
         let session = &opened;
         let users = self.user.iter().map(|name| session.file().user(name));
-        let users = users.collect::<Outcome<Vec<_>>>()?;
+        let users = users.collect::<Outcome<Vec<_>>>().map_err(|it| match it.kind() {
+            Exit::NotFound if session.file().is_host() => it.hint(INVITED),
+            _ => it,
+        })?;
         let admin = self.admin(session, &users)?;
         // A renewal between here and the update would issue a certificate that the list lacks.
         let _lock = renewal::lock(session.dir())?;
@@ -59,7 +61,7 @@ impl Revoke {
         hand_over(session, &users, admin)?;
         let session = Session::open(&self.folder.dir)?;
         let list = |root: &ConfigGroup| source.list(&session, root);
-        let done = put_in_force(&session, admin, &self.channel, list).await?;
+        let done = renewal::put_in_force(&session, admin, &self.channel, list).await?;
         let rows: Vec<_> = done
             .iter()
             .map(|(channel, block)| json!({"channel": channel, "block": block}))
@@ -68,6 +70,9 @@ impl Revoke {
             let rows = done.iter().map(|(channel, block)| [channel.clone(), block.to_string()]);
             table(["CHANNEL", "IN FORCE FROM BLOCK"], rows)
         });
+        if !users.is_empty() {
+            crate::catch_up::warn_of_unknown_certificates(&self.folder.dir, output);
+        }
         Ok(())
     }
 
@@ -108,43 +113,6 @@ impl Revoke {
     }
 }
 
-/// Puts a revocation list into the channels of the administrator's organisation: those in `only`, or all if it is empty.
-///
-/// Returns each channel with the block from which the list is in force.
-pub(in crate::cli) async fn put_in_force(
-    session: &Session,
-    admin: &UserEntry,
-    only: &[String],
-    list: impl Fn(&ConfigGroup) -> Outcome<Bytes>,
-) -> Outcome<Vec<(String, u64)>> {
-    let (organisation, mut done) = (&admin.organisation, Vec::new());
-    for channel in &session.file().channels {
-        let named = only.is_empty() || only.contains(&channel.name);
-        if !named || !renewal::is_on(session, channel, organisation) {
-            continue;
-        }
-        let nodes = configuring::nodes_of(session, channel);
-        let change = Change {
-            channel: &channel.name,
-            signers: &[admin],
-            nodes: &nodes,
-            patience: PATIENCE,
-            force: false,
-        };
-        let changed = configuring::change(session, &change, |root| {
-            let list = list(root)?;
-            configuring::put_list(root, organisation, &list)
-        });
-        let changed = changed.await.map_err(|failure| not_by(admin, failure))?;
-        done.push((channel.name.clone(), changed.block));
-    }
-    if done.is_empty() {
-        let cause = "the organisation is on none of these channels";
-        return Err(Failure::missing(Missing::Member, cause).at(organisation));
-    }
-    Ok(done)
-}
-
 /// Keeps in the network's file that commands act as `admin` and as none of `users` for the organisation.
 fn hand_over(session: &Session, users: &[&UserEntry], admin: &UserEntry) -> Outcome<()> {
     if !users.iter().any(|user| user.admin) {
@@ -162,17 +130,6 @@ fn hand_over(session: &Session, users: &[&UserEntry], admin: &UserEntry) -> Outc
 fn is_admin(user: &UserEntry) -> Outcome<bool> {
     let own = Certificate::of_pem(&read_credential(&user.certificate_file)?).into_iter().next();
     Ok(own.is_some_and(|own| own.units.iter().any(|unit| unit == NodeRole::Admin.ou())))
-}
-
-/// An administrator whose list revokes them cannot see it into force; this command has no `--force` for it.
-fn not_by(admin: &UserEntry, failure: Failure) -> Failure {
-    if failure.code() != Code::ConfigDangerous.text() {
-        return failure;
-    }
-    failure.hint(format!(
-        "nothing was submitted; let another administrator of {} sign with --as NAME",
-        admin.organisation
-    ))
 }
 
 /// Where the list comes from.

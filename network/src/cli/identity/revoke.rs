@@ -45,6 +45,14 @@ pub(in crate::cli) struct Revoke {
 
 impl Revoke {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
+        self.revoke(output).await?;
+        if self.id.is_some() && self.at.url.is_none() && !self.lost_devices {
+            crate::catch_up::warn_of_unknown_certificates(&self.at.folder.dir, output);
+        }
+        Ok(())
+    }
+
+    async fn revoke(&self, output: Output) -> Outcome<()> {
         let Some(account) = self.portal_account()? else {
             if self.lost_devices {
                 return Err(Failure::new(Code::Argument, "no portal account has this id or name")

@@ -6,11 +6,11 @@ use std::path::Path;
 use bytes::Bytes;
 use serde_json::json;
 
-use crate::cli::cert::put_in_force;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::output::{Output, table};
 use crate::portals::PortalAccount;
+use crate::renewal::put_in_force;
 use crate::session::Session;
 use crate::state::replace_file;
 use crate::{configuring, renewal};
@@ -28,9 +28,10 @@ pub(super) async fn revoke(
     let organisation = account.organisation();
     let admin = session.file().admin(organisation)?;
     let (_, authority) = renewal::organisation(session, organisation)?;
-    let (certificates, state) = match only_lost_devices {
-        true => (account.of_lost_devices()?, "stays open"),
-        false => (account.close()?, "is closed"),
+    // The reason tells a restored portal whether the account is still open.
+    let (certificates, reason, state) = match only_lost_devices {
+        true => (account.of_lost_devices()?, configuring::SUPERSEDED, "stays open"),
+        false => (account.close()?, configuring::UNSPECIFIED, "is closed"),
     };
     let newest = RefCell::new(Bytes::new());
     let mut channels = Vec::new();
@@ -38,8 +39,12 @@ pub(super) async fn revoke(
     if !certificates.is_empty() {
         let updating = put_in_force(session, admin, &[], |root| {
             let before = configuring::lists(root, organisation)?;
-            let list =
-                configuring::revocation_list(&authority, &certificates, &before, now_unix_s());
+            let list = configuring::revocation_list_with_reason(
+                &authority,
+                (certificates.as_slice(), reason),
+                &before,
+                now_unix_s(),
+            );
             let list = Bytes::from(list?);
             newest.replace(list.clone());
             Ok(list)

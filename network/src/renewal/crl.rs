@@ -1,0 +1,109 @@
+//! Keeps an organisation's CRLs in its channels' configurations.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use carecord_proto::common::ConfigGroup;
+
+use super::pass::lists_of_ca;
+use super::{is_on, lock, organisation};
+use crate::certificates::next_update_of_crl;
+use crate::clock::now_unix_s;
+use crate::codes::Code;
+use crate::configuring::{self, Change};
+use crate::error::{Failure, Missing, Outcome};
+use crate::session::Session;
+use crate::state::{ChannelEntry, UserEntry};
+
+const PATIENCE: Duration = Duration::from_secs(60);
+/// A CRL is replaced this many seconds before its next-update time. A CA's own CRL lasts 24 hours by default.
+const REFRESH_BEFORE_S: i64 = 12 * 3_600;
+
+/// Replaces the CRLs that are due, for each organisation whose administrator is in the directory. Calls to a CA block the thread.
+pub(crate) async fn refresh_crls(session: &Session) -> Outcome<()> {
+    let (file, mut outcome) = (session.file(), Ok(()));
+    if file.nodes.is_empty() || crate::catch_up::is_pending(file) {
+        return outcome;
+    }
+    for admin in file.organisations.iter().filter_map(|it| file.admin(&it.name).ok()) {
+        for channel in file.channels.iter().filter(|it| is_on(session, it, &admin.organisation)) {
+            if is_due(session, channel, admin).await {
+                outcome = outcome.and(Box::pin(refresh(session, channel, admin)).await);
+            }
+        }
+    }
+    outcome
+}
+
+/// A channel that cannot be read is not due. Its outage has alerts of its own.
+async fn is_due(session: &Session, channel: &ChannelEntry, admin: &UserEntry) -> bool {
+    let Ok(current) = configuring::current(session, channel, admin).await else { return false };
+    let root = current.bundle.config().channel_group.as_ref();
+    let lists = root.and_then(|it| configuring::lists(it, &admin.organisation).ok());
+    let next = lists.iter().flatten().filter_map(|it| next_update_of_crl(it)).max();
+    next.is_some_and(|next| next - REFRESH_BEFORE_S < now_unix_s())
+}
+
+/// The new list has the channel's entries, and whatever the CA has revoked since.
+async fn refresh(session: &Session, channel: &ChannelEntry, admin: &UserEntry) -> Outcome<()> {
+    let _lock = lock(session.dir())?;
+    // Another node may have replaced it while this one waited for the lock.
+    if !is_due(session, channel, admin).await {
+        return Ok(());
+    }
+    let (_, authority) = organisation(session, &admin.organisation)?;
+    let of_ca = lists_of_ca(session, &admin.organisation)?;
+    let list = |root: &ConfigGroup| {
+        let known = [configuring::lists(root, &admin.organisation)?, of_ca.clone()].concat();
+        configuring::revocation_list(&authority, &[], &known, now_unix_s()).map(Bytes::from)
+    };
+    put_in_force(session, admin, std::slice::from_ref(&channel.name), list).await.map(drop)
+}
+
+/// Puts a revocation list into the channels of the administrator's organisation: those in `only`, or all if it is empty.
+///
+/// Returns each channel with the block from which the list is in force.
+pub(crate) async fn put_in_force(
+    session: &Session,
+    admin: &UserEntry,
+    only: &[String],
+    list: impl Fn(&ConfigGroup) -> Outcome<Bytes>,
+) -> Outcome<Vec<(String, u64)>> {
+    let (organisation, mut done) = (&admin.organisation, Vec::new());
+    for channel in &session.file().channels {
+        let named = only.is_empty() || only.contains(&channel.name);
+        if !named || !is_on(session, channel, organisation) {
+            continue;
+        }
+        let nodes = configuring::nodes_of(session, channel);
+        let change = Change {
+            channel: &channel.name,
+            signers: &[admin],
+            nodes: &nodes,
+            patience: PATIENCE,
+            force: false,
+        };
+        let changed = configuring::change(session, &change, |root| {
+            let list = list(root)?;
+            configuring::put_list(root, organisation, &list)
+        });
+        let changed = changed.await.map_err(|failure| not_by(admin, failure))?;
+        done.push((channel.name.clone(), changed.block));
+    }
+    if done.is_empty() {
+        let cause = "the organisation is on none of these channels";
+        return Err(Failure::missing(Missing::Member, cause).at(organisation));
+    }
+    Ok(done)
+}
+
+/// An administrator whose list revokes them cannot see it into force; this command has no `--force` for it.
+fn not_by(admin: &UserEntry, failure: Failure) -> Failure {
+    if failure.code() != Code::ConfigDangerous.text() {
+        return failure;
+    }
+    failure.hint(format!(
+        "nothing was submitted; let another administrator of {} sign with --as NAME",
+        admin.organisation
+    ))
+}
