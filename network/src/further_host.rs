@@ -6,11 +6,13 @@
 
 mod add;
 mod anchors;
+mod custodian;
 mod export;
 mod status;
 
 pub(crate) use add::{Addition, add};
 pub(crate) use anchors::remove;
+pub(crate) use custodian::require_shared_key;
 pub(crate) use export::Export;
 pub(crate) use status::{problems, replicas};
 

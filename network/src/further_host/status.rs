@@ -22,20 +22,40 @@ pub(crate) struct Replica {
     pub(crate) problem: Option<String>,
 }
 
+/// What one vault says.
+struct Answer {
+    in_sync: Vec<String>,
+    custodian_key: Vec<u8>,
+}
+
+impl Answer {
+    /// Why `peer`, which gave this answer, cannot stand in for the other vault.
+    fn difference(&self, peer: &NodeEntry, other: &Outcome<Self>) -> Option<&'static str> {
+        match other {
+            Ok(other) if other.custodian_key != self.custodian_key => {
+                Some("its vault/custodian.key differs from that of")
+            }
+            Ok(other) if other.in_sync.contains(&peer.address) => None,
+            _ => Some("not in sync with"),
+        }
+    }
+}
+
 /// Asks every peer of this host's organisation, on each channel.
 pub(crate) async fn replicas(session: &Session) -> Outcome<Vec<Replica>> {
     let file = session.file();
     let peers = Vec::from_iter(file.peers_of(&own_peer(file)?.organisation));
     let mut all = Vec::new();
     for channel in &file.channels {
-        let asked = peers.iter().map(|peer| in_sync_with(session, peer, &channel.name));
+        let asked = peers.iter().map(|peer| ask(session, peer, &channel.name));
         let answers = futures::future::join_all(asked).await;
         for (peer, answer) in peers.iter().zip(&answers) {
             let mut others = peers.iter().zip(&answers).filter(|it| it.0.address != peer.address);
-            let ahead = others.find(|it| !it.1.as_ref().is_ok_and(|it| it.contains(&peer.address)));
             let problem = match answer {
                 Err(failure) => Some(failure.cause().to_owned()),
-                Ok(_) => ahead.map(|(other, _)| format!("not in sync with {}", other.address)),
+                Ok(own) => others.find_map(|(other, theirs)| {
+                    Some(format!("{} {}", own.difference(peer, theirs)?, other.address))
+                }),
             };
             all.push(Replica {
                 channel: channel.name.clone(),
@@ -55,10 +75,14 @@ pub(crate) fn problems(replicas: &[Replica]) -> Option<String> {
     (!lines.is_empty()).then(|| lines.join("; "))
 }
 
-async fn in_sync_with(session: &Session, peer: &NodeEntry, channel: &str) -> Outcome<Vec<String>> {
+async fn ask(session: &Session, peer: &NodeEntry, channel: &str) -> Outcome<Answer> {
     let admin = session.file().admin(&peer.organisation)?;
     let at = PeerAt { channel: session.connect(peer, admin)?, address: peer.address.clone() };
     let vault = Vault::new(&at, &peer.msp_id, channel, session.signer(admin)?);
-    let answer = tokio::time::timeout(TIMEOUT, vault.replicas_in_sync()).await;
+    let both = async {
+        let in_sync = vault.replicas_in_sync().await?;
+        vault.custodian_key().await.map(|custodian_key| Answer { in_sync, custodian_key })
+    };
+    let answer = tokio::time::timeout(TIMEOUT, Box::pin(both)).await;
     answer.map_err(|_| Failure::new(Code::Deadline, "no answer"))?.map_err(|it| from_sdk(&it))
 }

@@ -61,6 +61,7 @@ pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcom
     let contents = contents.map_err(failed)?;
     let name = vault_name(&config.msp_id, settings.address.as_ref().unwrap_or(&config.address));
     let ledger = Arc::new(OwnLedger(Arc::clone(peer)));
+    crate::further_host::require_shared_key(config, &dir.join(CUSTODIAN))?;
     let custodian = custodian_key(&dir.join(CUSTODIAN)).map_err(failed)?;
     let metrics = peer.config().metrics.vault.clone();
     let limits = limits(&settings);

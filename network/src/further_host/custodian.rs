@@ -1,0 +1,26 @@
+//! All vaults of an organisation need the same custodian key, because they replicate the shares that are encrypted to it.
+
+use std::path::Path;
+
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::node::config::NodeConfig;
+use crate::state::NetworkDir;
+
+/// Keeps a vault that has lost its key from generating another one while the organisation has further hosts.
+pub(crate) fn require_shared_key(config: &NodeConfig, key_file: &Path) -> Outcome<()> {
+    if key_file.exists() {
+        return Ok(());
+    }
+    let mut dirs = config.msp_dir.ancestors().filter_map(|it| NetworkDir::new(it).ok());
+    let Some(dir) = dirs.find(NetworkDir::has_network) else { return Ok(()) };
+    let file = dir.read()?;
+    let Some(other) = file.peers().find(|it| it.msp_id == config.msp_id && !it.is_here()) else {
+        return Ok(());
+    };
+    let cause = "the vault's key for break-glass access is missing, and a new one would differ from that of the organisation's other hosts";
+    Err(Failure::new(Code::Vault, cause).at(key_file.display()).hint(format!(
+        "copy this file from the host of {}. If all hosts have lost it, see \"Lost vault\" in the recovery guide",
+        other.address
+    )))
+}
