@@ -416,6 +416,17 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordVaultReplicaBehind", node="a"}'}
 
+  - name: records lack copies for hours
+    interval: 1m
+    input_series:
+      - {series: 'carecord_vault_short_contents{node="a"}', values: 3x130}
+      - {series: 'carecord_vault_short_contents{node="b"}', values: 3x20 0x110}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 125m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsUnderReplicated", node="a"}'}
+
   - name: a peer cannot open one of its ledgers
     interval: 1m
     input_series:

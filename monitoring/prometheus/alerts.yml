@@ -160,6 +160,15 @@ groups:
           description: "The organisation has only one copy of its newest key shares."
           runbook_url: docs/operate/runbook.md#carecordvaultreplicabehind
 
+      - alert: CarecordRecordsUnderReplicated
+        expr: carecord_vault_short_contents > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} records of {{ or $labels.node $labels.instance }} have too few copies"
+          description: "Other members' vaults are unreachable, or refuse the copies."
+          runbook_url: docs/operate/runbook.md#carecordrecordsunderreplicated
+
       - alert: CarecordSyncStalled
         expr: time() - carecord_sync_round_start_timestamp_seconds > 2 * 3600
         for: 5m
@@ -401,7 +410,7 @@ groups:
       - alert: CarecordCrlStale
         expr: carecord_crl_next_update_timestamp_seconds - time() < 0
         for: 10m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ or $labels.node $labels.instance }} has a revocation list of {{ $labels.msp }} that is older than its CA promised"
           description: "Revocations made since then are not in force."

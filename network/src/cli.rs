@@ -337,7 +337,7 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Ledger(command) => in_runtime(command.run(output)),
         Command::Vault(command) => in_runtime(command.run(output)),
         Command::Snapshot(command) => in_runtime(command.run(output)),
-        Command::Backup(command) => command.run(output),
+        Command::Backup(command) => in_runtime(command.run(output)),
         Command::Cert(command) => in_runtime(command.run(output)),
         Command::Bench(command) => in_runtime(command.run(output)),
     }

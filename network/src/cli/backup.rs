@@ -10,6 +10,7 @@ use crate::catch_up;
 use crate::cli::ca::passphrase;
 use crate::cli::host;
 use crate::cli::target::Folder;
+use crate::cli::vault::warn_of_missing;
 use crate::clock::moment;
 use crate::error::Outcome;
 use crate::output::{Output, table};
@@ -70,21 +71,23 @@ pub(super) enum Backup {
 // === impl Backup ===
 
 impl Backup {
-    pub(super) fn run(self, output: Output) -> Outcome<()> {
+    pub(super) async fn run(self, output: Output) -> Outcome<()> {
         match self {
             Self::Create { folder, to, passphrase_file: Some(path), .. } => {
                 let session = Session::open(&folder.dir)?;
                 host::required(session.file(), "its nodes are copied one by one: --node NAME")?;
                 show(output, &backup::create_host(session.dir(), &to, &passphrase(&path)?)?);
+                warn_of_missing(&session, None, output).await;
             }
             Self::Create { folder, node, to, with_keys, .. } => {
                 let session = Session::open(&folder.dir)?;
                 let made = backup::create(
-                    session.file().own_node(&node.unwrap_or_default())?,
+                    session.file().own_node(node.as_deref().unwrap_or_default())?,
                     &to,
                     with_keys,
                 )?;
                 show(output, &made);
+                warn_of_missing(&session, node, output).await;
             }
             Self::List { parent } => list(output, &backup::list(&parent)?),
             Self::Verify { folder } => {

@@ -58,18 +58,7 @@ impl Vault {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let Self::Verify(verify) = self;
         let session = Session::open(&verify.folder.dir)?;
-        let (mut reports, mut failure) = (Vec::new(), None);
-        for (peer, channel) in verify.targets(session.file())? {
-            let mut report = Report {
-                node: peer.name.clone(),
-                channel: channel.to_owned(),
-                ..Report::default()
-            };
-            if let Err(error) = Box::pin(verify.fill(&mut report, &session, peer)).await {
-                failure.get_or_insert_with(|| error.at(format!("{} on {channel}", peer.name)));
-            }
-            reports.push(report);
-        }
+        let (reports, failure) = verify.reports(&session).await?;
         let value = json!({"schema": "carecord.vault-verified/v1", "vaults": reports});
         output.result(&value, || text(&reports));
         verify.verdict(&reports)?;
@@ -77,7 +66,37 @@ impl Vault {
     }
 }
 
+/// A backup copies the files that exist. Only a running vault can tell which ones are missing.
+pub(super) async fn warn_of_missing(session: &Session, node: Option<String>, output: Output) {
+    let folder = Folder { dir: session.dir().root().to_owned() };
+    let verify = Verify { folder, node, repair: false };
+    let (reports, _) = verify.reports(session).await.unwrap_or_default();
+    if let Err(failure) = verify.verdict(&reports) {
+        output.warning(&format!(
+            "this backup is incomplete; {}. Run `carecord vault verify --repair`, and back up again",
+            failure.cause()
+        ));
+    }
+}
+
 impl Verify {
+    /// Also returns the first failure to ask a vault.
+    async fn reports(&self, session: &Session) -> Outcome<(Vec<Report>, Option<Failure>)> {
+        let (mut reports, mut failure) = (Vec::new(), None);
+        for (peer, channel) in self.targets(session.file())? {
+            let mut report = Report {
+                node: peer.name.clone(),
+                channel: channel.to_owned(),
+                ..Report::default()
+            };
+            if let Err(error) = Box::pin(self.fill(&mut report, session, peer)).await {
+                failure.get_or_insert_with(|| error.at(format!("{} on {channel}", peer.name)));
+            }
+            reports.push(report);
+        }
+        Ok((reports, failure))
+    }
+
     /// The selected peers, once for each of their channels.
     fn targets<'a>(&self, file: &'a NetworkFile) -> Outcome<Vec<(&'a NodeEntry, &'a str)>> {
         let named = self.node.as_deref().map(|name| file.own_node(name)).transpose()?;
