@@ -59,6 +59,8 @@ pub(crate) struct Orderers {
     configured: Vec<RemoteNode>,
     dialled: Mutex<HashMap<RemoteNode, Arc<Orderer>>>,
     by_channel: PerChannel<Arc<Candidate>>,
+    /// By channel, a configuration that the ledger may not have reached yet.
+    expected: Mutex<HashMap<String, Bundle>>,
 }
 
 /// Streams that wait for the next envelope, the one used last on top.
@@ -81,12 +83,22 @@ const IDLE_STREAM: Duration = Duration::from_secs(10);
 /// How long it counts that an orderer passed an envelope on. Then all are tried again: one that never says so might order nothing.
 const PASSED_ON_COUNTS: Duration = Duration::from_secs(30);
 
+impl crate::Peer {
+    /// Also uses the orderers and TLS roots of this verified configuration, until the channel's ledger has reached it.
+    ///
+    /// Those that an old ledger names may all have been replaced. Blocks are still verified against the ledger's own configuration.
+    pub fn expect_configuration(&self, bundle: Bundle) {
+        self.orderers().expected.lock().insert(bundle.channel_id().to_owned(), bundle);
+        self.orderers().by_channel.forget();
+    }
+}
+
 // === impl Orderers ===
 
 impl Orderers {
     pub(crate) fn new(identity: Option<TlsIdentity>, configured: Vec<RemoteNode>) -> Self {
         let (dialled, by_channel) = (Mutex::default(), PerChannel::default());
-        Self { identity, configured, dialled, by_channel }
+        Self { identity, configured, dialled, by_channel, expected: Mutex::default() }
     }
 
     /// The orderers of a channel in random order.
@@ -104,7 +116,8 @@ impl Orderers {
     }
 
     fn shuffled(&self, bundle: &Bundle) -> Vec<Arc<Candidate>> {
-        let named = || self.nodes(bundle).into_iter().filter_map(|node| self.dialled(node));
+        let named =
+            || self.nodes_with_expected(bundle).into_iter().filter_map(|node| self.dialled(node));
         let candidate = |orderer| {
             Arc::new(Candidate { orderer, passed_on: Mutex::default(), ordered: Mutex::default() })
         };
@@ -118,6 +131,20 @@ impl Orderers {
     pub(crate) fn forget(&self) {
         self.dialled.lock().clear();
         self.by_channel.forget();
+    }
+
+    /// An orderer that both configurations name is trusted by the TLS roots of either.
+    fn nodes_with_expected(&self, bundle: &Bundle) -> Vec<RemoteNode> {
+        let (mut nodes, expected) = (self.nodes(bundle), self.expected.lock());
+        let newer =
+            expected.get(bundle.channel_id()).filter(|it| it.sequence() > bundle.sequence());
+        for node in newer.map(|it| self.nodes(it)).unwrap_or_default() {
+            match nodes.iter_mut().find(|known| known.address == node.address) {
+                Some(known) => known.tls_roots.extend(node.tls_roots),
+                None => nodes.push(node),
+            }
+        }
+        nodes
     }
 
     /// Those of the configuration, with this peer's own knowledge about them, then those that only this peer knows.

@@ -11,8 +11,9 @@ use carecord_comm::{
     ClientTls, Endpoint, MAX_MESSAGE_BYTES, Presence, TlsIdentity, dial,
     privdata::private_data_client::PrivateDataClient, protos::endorser_client::EndorserClient,
 };
+use carecord_proto::protos::{ProposalResponse, SignedProposal};
 use parking_lot::Mutex;
-use tonic::transport::Channel as Connection;
+use tonic::{Code, Response, Status, transport::Channel as Connection};
 
 use crate::{config::RemoteNode, per_channel::PerChannel};
 
@@ -44,6 +45,25 @@ impl RemotePeer {
     /// A client for one call.
     pub(crate) fn client(&self) -> EndorserClient<Connection> {
         self.client.clone()
+    }
+
+    /// Sends a proposal, and repeats it once if the connection breaks. Endorsing commits nothing, so that is safe.
+    ///
+    /// After a peer's machine was replaced, the old connection looks intact until the first call uses it.
+    pub(crate) async fn propose(
+        &self,
+        signed: SignedProposal,
+    ) -> Result<Response<ProposalResponse>, Status> {
+        match self.client().process_proposal(signed.clone()).await {
+            // Only an error of the transport has a source.
+            Err(status)
+                if status.code() == Code::Unknown
+                    && std::error::Error::source(&status).is_some() =>
+            {
+                self.client().process_proposal(signed).await
+            }
+            answer => answer,
+        }
     }
 
     /// A client for one call about private data.

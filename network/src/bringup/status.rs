@@ -84,6 +84,7 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
         Ok(()) => status.healthy = true,
         Err(reason) => status.problem = Some(reason),
     }
+    let mut without_vote = Vec::new();
     for channel in &file.channels {
         let serves = channel.orderers.contains(&node.name)
             || (node.role == "peer" && channel.organisations.contains(&node.organisation));
@@ -98,12 +99,15 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
             Err(failure) => status.problem = Some(failure.cause().to_owned()),
         }
         if file.is_host() && has_lost_its_vote(session, node, &channel.name) {
-            status.problem = Some(format!(
-                "follows channel {} without a vote. If this persists, its data is not the data that it voted with: run `carecord orderer remove {name} --out FILE`, then `orderer add {name} --out FILE`",
-                channel.name,
-                name = node.name
-            ));
+            without_vote.push(channel.name.as_str());
         }
+    }
+    if !without_vote.is_empty() {
+        status.problem = Some(format!(
+            "follows channel {} without a vote. If this persists, its data is not the data that it voted with: run `carecord orderer remove {name} --out FILE`, then `orderer add {name} --out FILE`. For a circle, see \"Return the orderer to each circle\" in the recovery guide",
+            without_vote.join(" and "),
+            name = node.name
+        ));
     }
     status
 }

@@ -6,6 +6,7 @@ mod down;
 mod init;
 mod join;
 mod prometheus;
+mod refresh;
 mod sample;
 mod status;
 mod up;
@@ -33,6 +34,8 @@ pub(super) enum Network {
     Draft(charter::Draft),
     /// Verify a network file's fingerprint, and start this host's nodes on its channel.
     Join(join::Join),
+    /// Take missed configuration updates from a file, if this host can no longer connect to the members. Restarts a running peer.
+    Refresh(refresh::Refresh),
     /// Show the members and the twelve-word fingerprint of a channel or a network file.
     Show(charter::Show),
     /// Export a channel's network file, for a member that joins later.
@@ -54,6 +57,7 @@ impl Network {
             Self::Down(command) => command.run(output),
             Self::Status(command) => command.run(output).await,
             Self::Draft(command) => command.run(output).await,
+            Self::Refresh(command) => command.run(output).await,
             Self::Join(command) => command.run(output).await,
             Self::Show(command) => command.run(output),
             Self::Export(command) => command.run(output).await,

@@ -98,5 +98,5 @@ pub(super) fn unusable(path: &Path, error: &dyn std::fmt::Display) -> Failure {
     }
     Failure::new(Code::Certificate, error)
         .at(path.display())
-        .hint("restore it from a backup. `carecord cert renew --node NAME` issues new key pairs, but an orderer's TLS pair only while the orderer is running")
+        .hint("restore it from a backup. `carecord cert renew --node NAME` issues new key pairs, but an orderer's TLS pair only while the orderer is running. If the certificates of the whole directory have expired, run `carecord cert recover`")
 }

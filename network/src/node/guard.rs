@@ -23,7 +23,7 @@ impl NodeConfig {
     pub(super) fn judge_tls(&self, identity: &TlsIdentity) -> Outcome<()> {
         let refused = |cause: String| {
             Failure::new(Code::Certificate, cause).at(self.tls.certificate.display()).hint(format!(
-                "restore the node's own certificate and key, or issue new ones: `carecord cert renew --node {}`",
+                "restore the node's own certificate and key, or issue new ones: `carecord cert renew --node {}`. If the certificates of the whole directory have expired, run `carecord cert recover`",
                 self.name
             ))
         };

@@ -1,6 +1,5 @@
 //! A peer: from its configuration to [`carecord_peer::Peer`].
 
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,7 +7,7 @@ use carecord_chaincode::Chaincode;
 use carecord_comm::{ClientAuth, TlsIdentity};
 use carecord_monitoring::PeerMetrics;
 use carecord_msp::{Msp, Signer};
-use carecord_peer::{Peer, PeerConfig, PeerTls, RemoteNode};
+use carecord_peer::{Peer, PeerConfig, PeerTls};
 use carecord_proto::block;
 use futures::FutureExt;
 
@@ -19,10 +18,8 @@ use super::reload::Renewable;
 use super::{vault, watch};
 use crate::catch_up::CatchUp;
 use crate::codes::Code;
-use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
-use crate::snapshots::LEDGERS;
 use crate::state::host;
 
 /// How long calls under way may go on while the peer stops.
@@ -40,6 +37,9 @@ pub(super) async fn run(
     let identity = config.identity()?;
     let peer = Peer::open(peer_config(config, &identity, observed, built_in)?)
         .map_err(|error| failed(config, &error))?;
+    for (_, newest) in config.channels.iter().filter_map(|it| host::newest_kept(it).ok()) {
+        peer.expect_configuration(newest);
+    }
     for genesis in config.genesis_blocks()? {
         let channel = block::channel_id(&genesis)
             .map_err(|error| Failure::new(Code::Genesis, error).at(&config.name))?;
@@ -94,8 +94,6 @@ fn peer_config(
     let mut peer =
         PeerConfig::new(&config.address, &config.data_dir, Arc::new(signer), Arc::new(msp));
     config.client_listen().clone_into(&mut peer.listen);
-    peer.orderers =
-        config.channels.iter().flat_map(|genesis| newest_orderers(config, genesis)).collect();
     if let Some(connections) = config.connections_per_address {
         peer.limits.connections_per_address = connections;
     }
@@ -109,24 +107,6 @@ fn peer_config(
     peer.chaincode_values = config.chaincode_values.clone();
     peer.metrics = PeerMetrics::new(observed.registry.clone());
     Ok(peer)
-}
-
-/// For a peer that begins with the first block: those that it names may all have been replaced since.
-fn newest_orderers(config: &NodeConfig, genesis_file: &Path) -> Vec<RemoteNode> {
-    let Ok((block, bundle)) = host::newest_kept(genesis_file) else { return Vec::new() };
-    if block::number(&block) == 0
-        || config.data_dir.join(LEDGERS).join(bundle.channel_id()).exists()
-    {
-        return Vec::new();
-    }
-    let endpoints = bundle.orderer().into_iter().flat_map(|orderer| orderer.endpoints());
-    let nodes = endpoints.map(|(organisation, address)| RemoteNode {
-        msp_id: organisation.msp_id.clone(),
-        address: address.to_owned(),
-        tls_roots: configuring::tls_cas(&bundle, &organisation.msp_id),
-        server_name: None,
-    });
-    nodes.collect()
 }
 
 fn failed(config: &NodeConfig, error: &carecord_peer::Error) -> Failure {

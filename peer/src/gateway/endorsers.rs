@@ -118,7 +118,7 @@ impl Endorser {
             Self::Own(peer) => Ok(endorser::process(peer, signed, purpose).await?),
             Self::Remote(remote) => {
                 // Over the wire an error comes without response, so Fabric's gateway takes the peer for unreachable.
-                let answer = remote.client().process_proposal(signed).await;
+                let answer = remote.propose(signed).await;
                 let answer = answer.map_err(|status| {
                     let code = carecord_comm::code_name(status.code());
                     Failure::unavailable(format!(

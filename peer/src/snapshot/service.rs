@@ -73,7 +73,7 @@ impl SnapshotService {
         signed: &SignedSnapshotRequest,
     ) -> Result<(), Status> {
         let header = header.ok_or_else(|| unknown("missing signature header"))?;
-        let msp = &self.peer.config().local_msp;
+        let msp = &self.peer.credentials().local_msp();
         let expired =
             |identity: &Arc<carecord_msp::Identity>| identity.has_expired(clock::unix_s());
         if msp.identity(&header.creator).is_ok_and(|identity| expired(&identity)) {

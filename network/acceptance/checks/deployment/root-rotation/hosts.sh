@@ -7,12 +7,7 @@ copy_to_second_host() {
 }
 
 # reports HOST LABELS: the expiry metric of the host's peer has such a series.
-reports() {
-  local address
-  address=$(jq -r '.nodes[] | select(.role == "peer") | .operations_scheme + "://" + .operations_address' "$1/network.json")
-  curl -fsS --cacert "$1"/organizations/*/*/tlsca/*.pem -H "Authorization: Bearer $(cat "$1"/metrics-tokens/*)" "$address/metrics" |
-    grep "^carecord_certificate_not_after.*$2"
-}
+reports() { operations "$1" peer /metrics | grep "^carecord_certificate_not_after.*$2"; }
 
 # The doctor is revoked during the overlap, while she has only a certificate from the old root.
 dismiss() {
@@ -67,7 +62,7 @@ several_hosts() {
   on Hospital identity register paul --role patient
   record=$(stores Hospital paul)
   eventually reports Hospital 'role="user",subject="admin"'
-  curl -fsS "http://$(jq -r 'first.targets[0]' Clinic/services/*/*.json)/metrics" | grep '^carecord_certificate_not_after.*role="user"'
+  curl -fsS --oauth2-bearer "$(cat Clinic/metrics-tokens/*)" "http://$(jq -r 'first.targets[0]' Clinic/services/*/*.json)/metrics" | grep '^carecord_certificate_not_after.*role="user"'
 
   rotate_hospital
   invite_again
