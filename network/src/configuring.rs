@@ -48,7 +48,7 @@ pub use follow::{everywhere, find, settle, settled};
 pub use join::{call, join_peer};
 pub use kept::{keep, tls_cas};
 pub use read::{Current, current, follow, genesis, history, join_block};
-pub(crate) use revoke::crl_entries;
+pub(crate) use revoke::{SUPERSEDED, UNSPECIFIED, crl_entries, revocation_list_with_reason};
 pub use revoke::{is_listed, lists, put_list, revocation_list};
 pub use submit::{broadcast, submit};
 

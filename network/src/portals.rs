@@ -215,8 +215,8 @@ impl Home {
     ) -> Outcome<()> {
         let config = self.config()?;
         let (listen, tls) = (config.listen, config.tls.as_ref().map(tls::shown).transpose()?);
-        CatchUp::new(&self.config_file())?.portal(&self.dir, &self.organisation).await;
         let issuer = issuer::Issuer::new(&config);
+        CatchUp::new(&self.config_file())?.portal(&self.dir, &self.organisation, &issuer).await;
         let portal = Portal::open(self.dir.root(), &self.path(), config, issuer)?;
         let listener =
             listener(listen).map_err(|error| Failure::new(Code::NodeConfig, error).at(listen))?;

@@ -4,6 +4,7 @@
 //! `carecord-device`. Enrolling a token needs a proof that no device stores: the recovery phrase's, or a passkey's.
 
 mod account;
+mod sign_outs;
 mod store;
 mod token;
 
@@ -23,6 +24,7 @@ use crate::members::{Member, State};
 use crate::refusal::{Answer, Refusal};
 use crate::signed::{Plain, Signed, SignedByKey};
 use account::{NewDevice, NewPasskey, Proof};
+pub(crate) use sign_outs::keep_recording;
 pub(crate) use store::Devices;
 pub(crate) use token::Token;
 
@@ -118,7 +120,7 @@ async fn leave(
             Ok(Json(()))
         })
     };
-    portal.at_work(work).await
+    recorded(portal, work).await
 }
 
 /// The remaining devices get a new certificate, so that an operator can revoke the one that the lost device has.
@@ -132,10 +134,13 @@ async fn sign_out(
             Lost::Device(id) => Some(id.as_str()),
             Lost::AllOthers {} => None,
         };
-        portal.devices.change_as(&key.hash, &caller, |it| it.sign_out(&caller, only))?;
+        portal.devices.change_as(&key.hash, &caller, |account| {
+            account.sign_out(&caller, only)?;
+            Ok(portal.devices.sign_outs.enqueue(&key.hash, sign_outs::LOST)?)
+        })?;
         portal.replace_certificate(&key.hash).map(Json)
     };
-    portal.at_work(work).await
+    recorded(portal, work).await
 }
 
 async fn add_passkey(
@@ -173,7 +178,17 @@ async fn remove_passkey(
             Ok(Json(()))
         })
     };
-    portal.at_work(work).await
+    recorded(portal, work).await
+}
+
+/// Runs `work`, and records what it has signed out on the channel.
+async fn recorded(
+    portal: Arc<Portal>,
+    work: impl FnOnce(&Portal) -> Answer<Json<()>> + Send + 'static,
+) -> Answer<Json<()>> {
+    let answer = Arc::clone(&portal).at_work(work).await?;
+    sign_outs::record_now(&portal).await;
+    Ok(answer)
 }
 
 /// Fails if the account is unknown or revoked.

@@ -111,7 +111,7 @@ impl Portal {
             folder: folder::Folder::open(dir, &config)?,
             members: members::Members::open(home)?,
             codes: Mutex::new(codes::Codes::new(config.codes_a_day)),
-            devices: devices::Devices::new(home),
+            devices: devices::Devices::open(home)?,
             home: home.to_owned(),
             organisation: Box::new(organisation),
             outbox: Mutex::default(),
@@ -139,6 +139,7 @@ impl Portal {
     }
 
     fn router(portal: Arc<Self>) -> Router {
+        tokio::spawn(devices::keep_recording(Arc::downgrade(&portal)));
         tokio::spawn(links::sweep(Arc::downgrade(&portal)));
         tokio::spawn(passports::revoke_lapsed(Arc::downgrade(&portal)));
         let for_any_site = Router::new()

@@ -87,3 +87,7 @@ pub(crate) const SWEEP_PAUSE_MAX: Duration = Duration::from_secs(600);
 pub(crate) const PASSPORTS_PER_ISSUER: usize = 20_000;
 /// Revocations of lapsed passports go to the ledger at multiples of this time.
 pub(crate) const REVOCATION_BATCH_SECONDS: u64 = 3_600;
+/// How long the answer to a sign-out waits for the ledger to record it.
+pub(crate) const SIGN_OUT_WAIT: Duration = Duration::from_secs(2);
+/// The pause between later attempts to record it.
+pub(crate) const SIGN_OUT_RETRY: Duration = Duration::from_secs(10);

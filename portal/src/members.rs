@@ -5,6 +5,7 @@ mod numbers;
 use std::path::{Path, PathBuf};
 
 use aws_lc_rs::hmac;
+use carecord_client::clock::now_unix_s;
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::state::{read_credential, read_text, replace_file, replace_secret};
@@ -40,6 +41,14 @@ pub(crate) struct Member {
     pub(crate) replaced: Vec<(String, i64)>,
 }
 
+impl Member {
+    /// Makes `new` the current certificate.
+    pub(crate) fn replace_certificate(&mut self, new: (String, i64)) {
+        self.replaced.extend(self.certificate.replace(new));
+        self.replaced.retain(|(_, until)| *until >= now_unix_s());
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum State {
@@ -61,11 +70,7 @@ pub(crate) struct Members {
 impl Members {
     pub(crate) fn open(home: &Path) -> Outcome<Self> {
         [PATIENTS, STAFF].iter().try_for_each(|name| made(&home.join(name)))?;
-        let path = home.join(PEPPER);
-        if !path.exists() {
-            replace_secret(&path, [reference(), reference()].concat().as_bytes())?;
-        }
-        let pepper = hmac::Key::new(hmac::HMAC_SHA256, &read_credential(&path)?);
+        let pepper = pepper(home)?;
         let numbers = Numbers::open(home)?;
         Ok(Self { home: home.to_owned(), pepper, numbers, changing: Mutex::default() })
     }
@@ -106,6 +111,15 @@ impl Members {
     pub(crate) fn staff(&self) -> Outcome<Vec<Member>> {
         listed(&self.home, STAFF)
     }
+}
+
+/// The portal's secret for keyed hashes. It is created on first use.
+pub(crate) fn pepper(home: &Path) -> Outcome<hmac::Key> {
+    let path = home.join(PEPPER);
+    if !path.exists() {
+        replace_secret(&path, [reference(), reference()].concat().as_bytes())?;
+    }
+    Ok(hmac::Key::new(hmac::HMAC_SHA256, &read_credential(&path)?))
 }
 
 pub(crate) fn find(home: &Path, key: &KeyHash) -> Outcome<Option<Member>> {

@@ -141,8 +141,7 @@ impl Portal {
         if member.state != State::Revoked && is_wanted(&member) {
             let spki = STANDARD.decode(&member.spki).map_err(|_| Refusal::Broken)?;
             let new = self.organisation.certify(session, &spki, member.role)?;
-            member.replaced.extend(member.certificate.replace(new));
-            member.replaced.retain(|(_, until)| *until >= now_unix_s());
+            member.replace_certificate(new);
             self.members.keep(&Member { state: State::Admitted, ..member })?;
         }
         // Read again: a command may have revoked the account before it could see the new certificate.

@@ -1,29 +1,36 @@
-//! Updates the directory of a stopped portal after it was restored from a backup (decision 57). Each step is idempotent.
+//! Updates the directory of a stopped portal after it was restored from a backup (decision 57). Each step can be repeated.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use carecord_client::error::Outcome;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use carecord_client::codes::Code;
+use carecord_client::error::{Failure, Outcome};
 use carecord_client::record_numbers;
 use carecord_client::wallet::key_hash_of;
 use carecord_health::ids::Id;
+use carecord_health::vocabulary::Role;
 
 use crate::confirmations::Confirmations;
 use crate::devices::Devices;
-use crate::limits::RENEWAL_SECONDS;
 use crate::members::{self, Members, State};
 
-/// How long before its issue a certificate may begin.
-const BACKDATE_SECONDS: i64 = 3_600;
+/// The contract function whose argument lists the digests of sign-outs.
+pub const RECORD_SIGN_OUTS: &str = "identity:RecordSignOuts";
+
+/// Why a certificate is on its organisation's CRL.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Revoked {
+    /// The account was closed.
+    Account,
+    /// A lost device has the certificate, and the account stayed open.
+    LostDevice,
+}
 
 /// Adds a certificate that the channel has accepted to the account that has its key, if there is one.
-///
-/// The portal replaces a certificate early only when a lost device is signed out. Which device that was is unknown, so all are
-/// signed out.
-pub fn record_certificate(
-    home: &Path,
-    pem: &str,
-    (not_before, not_after): (i64, i64),
-) -> Outcome<()> {
+pub fn record_certificate(home: &Path, pem: &str, not_after: i64) -> Outcome<()> {
     let Ok(key) = key_hash_of(pem.as_bytes()) else { return Ok(()) };
     let Some(mut member) = members::find(home, &key)? else { return Ok(()) };
     let is_known =
@@ -32,12 +39,40 @@ pub fn record_certificate(
     if is_known || member.state == State::Revoked || until.is_some_and(|it| it > not_after) {
         return Ok(());
     }
-    if until.is_some_and(|it| it - RENEWAL_SECONDS > not_before + BACKDATE_SECONDS) {
-        Devices::sign_out_all(home, &key)?;
-    }
-    member.replaced.extend(member.certificate.replace((pem.to_owned(), not_after)));
+    member.replace_certificate((pem.to_owned(), not_after));
     member.state = State::Admitted;
     Members::open(home)?.keep(&member)
+}
+
+/// Closes the revoked accounts, and repeats the `sign_outs` that the channel has recorded.
+///
+/// An account that has lost a device gets a new certificate from `certify`, because the device may have the current one.
+pub fn update_accounts(
+    home: &Path,
+    sign_outs: &BTreeSet<String>,
+    revoked: impl Fn(&str) -> Option<Revoked>,
+    certify: impl Fn(&[u8], Role) -> Outcome<(String, i64)>,
+) -> Outcome<()> {
+    let (members, devices) = (Members::open(home)?, Devices::open(home)?);
+    for mut member in members::all(home)?.into_iter().filter(|it| it.state != State::Revoked) {
+        let has_lost_device = devices.repeat_sign_outs(&member.key, sign_outs)?;
+        let Some((certificate, _)) = &member.certificate else { continue };
+        match (revoked(certificate), has_lost_device) {
+            (Some(Revoked::Account), _) => {
+                members::mark_revoked(home, &member.key)?;
+                continue;
+            }
+            (None, false) => continue,
+            // The sign-out never reached the channel, so any of the devices may be the lost one.
+            (Some(Revoked::LostDevice), false) => devices.sign_out_all(&member.key)?,
+            (_, true) => {}
+        }
+        let spki = STANDARD.decode(&member.spki);
+        let spki = spki.map_err(|error| Failure::new(Code::File, error).at(home.display()))?;
+        member.replace_certificate(certify(&spki, member.role)?);
+        members.keep(&member)?;
+    }
+    Ok(())
 }
 
 /// Undoes the confirmations of `patients`, and cancels all printed invitations: any may have been used or cancelled since.
@@ -51,5 +86,6 @@ pub fn undo_confirmations(home: &Path, patients: &[Id]) -> Outcome<()> {
 
 /// Signs out every device and removes every passkey. Users then need their recovery phrases.
 pub fn sign_out_devices(home: &Path) -> Outcome<()> {
-    members::all(home)?.iter().try_for_each(|member| Devices::sign_out_all(home, &member.key))
+    let devices = Devices::open(home)?;
+    members::all(home)?.iter().try_for_each(|member| devices.sign_out_all(&member.key))
 }

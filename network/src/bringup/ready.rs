@@ -99,13 +99,33 @@ async fn take_all_in(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
     outcome
 }
 
+/// Joins a host's orderer or peer to a channel whose data it has lost.
+pub(crate) async fn rejoin(
+    session: &Session,
+    node: &NodeEntry,
+    channel: &ChannelEntry,
+) -> Outcome<()> {
+    if node.role == "orderer" {
+        return take_in(session, node, channel).await;
+    }
+    match chain::tip(session, node, &channel.name).await {
+        Err(failure) if failure.code() == Code::NoBlock.text() => {
+            let admin = session.file().admin(&node.organisation)?;
+            configuring::join_peer(session, node, admin, &configuring::genesis(channel)?).await
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Hands an orderer that is not on its channel the configuration in force.
 pub(crate) async fn take_in(
     session: &Session,
     node: &NodeEntry,
     channel: &ChannelEntry,
 ) -> Outcome<()> {
-    if participation::is_on(session, node, &channel.name)? {
+    if participation::is_on(session, node, &channel.name)?
+        || Box::pin(super::lost_circle::recover(session, node, channel)).await?
+    {
         return Ok(());
     }
     let block = configuring::join_block(session, channel, node).await?;

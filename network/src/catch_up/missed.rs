@@ -7,6 +7,7 @@ use carecord_ca::Revocation;
 use carecord_channel::Bundle;
 use carecord_client::restored::Marker;
 use carecord_health::ids::Id;
+use carecord_portal::restored::{RECORD_SIGN_OUTS, Revoked};
 use carecord_proto::block;
 use carecord_proto::common::Block;
 use carecord_proto::msp::SerializedIdentity;
@@ -16,7 +17,9 @@ use carecord_proto::wellformed::open_envelope;
 use prost::Message;
 
 use super::{is_main, is_marked, waiting};
+use crate::certificates::Certificate;
 use crate::chain::{self, Range};
+use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
@@ -24,7 +27,7 @@ use crate::session::Session;
 use crate::state::host::newest_kept;
 use crate::state::{ChannelEntry, NodeEntry};
 
-const UNCONFIRM: &[u8] = b"identity:UnconfirmPatient";
+const UNCONFIRM: &str = "identity:UnconfirmPatient";
 
 #[derive(Default)]
 pub(super) struct Missed {
@@ -34,6 +37,8 @@ pub(super) struct Missed {
     pub(super) revoked: BTreeMap<String, Revocation>,
     /// The patients whose confirmation it withdrew.
     pub(super) unconfirmed: Vec<Id>,
+    /// The digests of the sign-outs at its portal.
+    pub(super) sign_outs: BTreeSet<String>,
 }
 
 impl Missed {
@@ -53,6 +58,15 @@ impl Missed {
             missed.read_blocks(session, (node, channel), from).await?;
         }
         Ok(missed)
+    }
+
+    /// Why a certificate of a portal account is revoked, if it is.
+    pub(super) fn revocation_of(&self, certificate: &Certificate) -> Option<Revoked> {
+        let reason = self.revoked.get(certificate.serial.trim_start_matches('0'))?.reason;
+        // Closing an account updates the reason only for certificates that have not expired.
+        let is_open =
+            reason == configuring::SUPERSEDED && certificate.not_after_unix_s >= now_unix_s();
+        Some(if is_open { Revoked::LostDevice } else { Revoked::Account })
     }
 
     async fn read_blocks(
@@ -88,7 +102,8 @@ impl Missed {
         for (creator, transaction) in valid.filter_map(|(envelope, _)| open(envelope)) {
             if creator.mspid == node.msp_id {
                 self.used.extend(only_certificate(&creator.id_bytes));
-                self.unconfirmed.extend(unconfirmed(&transaction));
+                self.unconfirmed.extend(argument_of(UNCONFIRM, &transaction).and_then(Id::new));
+                self.sign_outs.extend(sign_outs(&transaction).unwrap_or_default());
             }
         }
         Ok(())
@@ -114,12 +129,19 @@ fn only_certificate(pem: &[u8]) -> Option<String> {
     (text.matches("-----BEGIN").count() == 1).then(|| text.to_owned())
 }
 
-fn unconfirmed(transaction: &Opened) -> Option<Id> {
+fn sign_outs(transaction: &Opened) -> Option<Vec<String>> {
+    serde_json::from_str(&argument_of(RECORD_SIGN_OUTS, transaction)?).ok()
+}
+
+/// The only argument, if the transaction calls this function of the health chaincode.
+fn argument_of(function: &str, transaction: &Opened) -> Option<String> {
     transaction.action.chaincode_id.as_ref().filter(|it| it.name == carecord_health::NAME)?;
     let payload =
         ChaincodeProposalPayload::decode(transaction.endorsed.proposal_payload.clone()).ok()?;
     match &ChaincodeInvocationSpec::decode(payload.input).ok()?.chaincode_spec?.input?.args[..] {
-        [function, patient] if function[..] == *UNCONFIRM => Id::new(str::from_utf8(patient).ok()?),
+        [called, argument] if called[..] == *function.as_bytes() => {
+            String::from_utf8(argument.to_vec()).ok()
+        }
         _ => None,
     }
 }

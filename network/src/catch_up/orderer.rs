@@ -56,7 +56,12 @@ async fn import(
     if import.height() >= height {
         return Ok(());
     }
-    let mut verifier = BlockVerifier::new(Arc::new(newest_kept(&channel.genesis_file)?.1));
+    let known = match import.height() {
+        1 => Bundle::from_block(&configuring::genesis(channel)?)
+            .map_err(|it| unverified(it.to_string()))?,
+        _ => newest_kept(&channel.genesis_file)?.1,
+    };
+    let mut verifier = BlockVerifier::new(Arc::new(known));
     let missing = Range::Between(import.height(), height - 1);
     chain::stream(session, source, &channel.name, missing, |next| {
         verifier.verify_signatures(&next).map_err(|it| unverified(it.to_string()))?;

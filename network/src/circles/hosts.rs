@@ -43,12 +43,9 @@ pub async fn draft(session: &Session, parent: &str, hospital: &str) -> Outcome<C
         )
         .hint("one of the two must add an orderer: `carecord orderer add orderer --out FILE`"));
     }
-    founding::of_members(
-        &name(session, parent, sides)?,
-        &members,
-        vec![carecord_health::NAME.to_owned()],
-        0,
-    )
+    let name = name(session, parent, sides)?;
+    crate::bringup::lost_circle::refuse_existing(session, &name, hospital).await?;
+    founding::of_members(&name, &members, vec![carecord_health::NAME.to_owned()], 0)
 }
 
 /// Puts a circle into this folder; a host's nodes join it, and wait for the other member.
@@ -72,7 +69,12 @@ pub async fn join(
         .into_iter()
         .filter(|it| it.role == "orderer")
     {
-        crate::bringup::take_in(&session, orderer, session.file().channel(Some(name))?).await?;
+        match crate::bringup::take_in(&session, orderer, session.file().channel(Some(name))?).await
+        {
+            // The wait below tries again.
+            Err(failure) if failure.code() == Code::Waiting.text() => {}
+            joined => joined?,
+        }
     }
     founding::wait(dir, name, patience, output).await.map(drop)
 }

@@ -41,6 +41,8 @@ pub(crate) struct Verified<H> {
     pub(crate) msp_id: String,
     /// Whether it is a peer of its organisation: another vault.
     pub(crate) is_peer: bool,
+    /// Whether it is an administrator of its organisation.
+    pub(crate) is_admin: bool,
     /// Their column in the table of readers, as far as the certificate tells.
     pub(crate) reader: Reader,
 }
@@ -92,9 +94,13 @@ pub(crate) fn verify<H: Header>(
     bundle.evaluate(POLICY, &[data]).map_err(refused)?;
     let caller = Caller::from_creator(header.identity()).map_err(refused)?;
     let key = KeyHash::new(caller.key_hash).ok_or(Error::Unauthenticated)?;
-    let peer = dsl::role(&caller.msp_id, MspRoleType::Peer);
-    let is_peer = identity.validate().and_then(|()| identity.satisfies(&peer)).is_ok();
-    Ok(Verified { key, msp_id: caller.msp_id, is_peer, reader: Reader::of(&identity), header })
+    let has_role = |role| {
+        let principal = dsl::role(&caller.msp_id, role);
+        identity.validate().and_then(|()| identity.satisfies(&principal)).is_ok()
+    };
+    let (is_peer, is_admin) = (has_role(MspRoleType::Peer), has_role(MspRoleType::Admin));
+    let reader = Reader::of(&identity);
+    Ok(Verified { key, msp_id: caller.msp_id, is_peer, is_admin, reader, header })
 }
 
 /// The name under which the ledger knows the key of an identity.

@@ -172,7 +172,8 @@ impl Inner {
 
     pub(crate) fn require_own_operator<H>(&self, caller: &Verified<H>) -> Result<(), Error> {
         let is_own = caller.msp_id == self.ledger.signer().msp_id();
-        (is_own && !caller.reader.is_person()).then_some(()).ok_or(Error::Denied)
+        let is_operator = caller.is_admin || caller.reader == Reader::Operator;
+        (is_own && is_operator).then_some(()).ok_or(Error::Denied)
     }
 
     pub(crate) fn state(&self, channel: &str) -> impl Fn(&str) -> Option<Vec<u8>> {

@@ -1,11 +1,12 @@
 //! The devices and passkeys of one account, and the rules for changing them. Times are seconds since 1970.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::Token;
+use super::sign_outs::LOST;
 use crate::limits::{
     DEVICE_NAME_CHARACTERS, DEVICES_PER_ACCOUNT, LAST_USED_SECONDS, PASSKEY_BYTES,
     PASSKEYS_PER_ACCOUNT, TEMPORARY_DEVICE_SECONDS,
@@ -129,6 +130,19 @@ impl Account {
     /// Afterwards only the recovery phrase can enrol a device.
     pub(super) fn signed_out(self) -> Self {
         Self { recovery: self.recovery, requires_device: true, ..Self::default() }
+    }
+
+    /// The ids of the passkeys and devices. Shared computers are left out, because a restore signs them all out.
+    pub(super) fn lasting_ids(&self) -> BTreeSet<&String> {
+        let devices = self.devices.iter().filter(|(_, it)| !it.temporary);
+        devices.map(|(id, _)| id).chain(self.passkeys.keys()).collect()
+    }
+
+    /// Brings a restored account up to date. `is_recorded` tells whether the channel has the sign-out of an id.
+    pub(super) fn repeat_sign_outs(&mut self, is_recorded: impl Fn(&str) -> bool) {
+        self.devices.retain(|id, it| !it.temporary && !is_recorded(id));
+        self.passkeys.retain(|id, _| !is_recorded(id));
+        self.requires_device |= is_recorded(LOST);
     }
 
     pub(super) fn add_passkey(&mut self, new: NewPasskey, now: i64) -> Answer<()> {

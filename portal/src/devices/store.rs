@@ -1,6 +1,6 @@
 //! One file for each account in `devices/`, behind a cache, because every relayed request is checked against it.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -11,6 +11,7 @@ use parking_lot::Mutex;
 
 use super::Token;
 use super::account::Account;
+use super::sign_outs::{LOST, SignOuts};
 use crate::json_file;
 use crate::limits::CACHED_DEVICE_LISTS;
 use crate::refusal::Answer;
@@ -22,11 +23,17 @@ pub(crate) struct Devices {
     folder: PathBuf,
     cache: Mutex<HashMap<KeyHash, Arc<Account>>>,
     changing: [Mutex<()>; LOCKS],
+    pub(super) sign_outs: SignOuts,
 }
 
 impl Devices {
-    pub(crate) fn new(home: &Path) -> Self {
-        Self { folder: home.join("devices"), cache: Mutex::default(), changing: Default::default() }
+    pub(crate) fn open(home: &Path) -> Outcome<Self> {
+        Ok(Self {
+            folder: home.join("devices"),
+            cache: Mutex::default(),
+            changing: Default::default(),
+            sign_outs: SignOuts::open(home)?,
+        })
     }
 
     /// Fails unless a request with this key and this device token may be served.
@@ -43,9 +50,25 @@ impl Devices {
     }
 
     /// Signs out all devices of an account, and removes its passkeys. The portal must be stopped.
-    pub(crate) fn sign_out_all(home: &Path, key: &KeyHash) -> Outcome<()> {
-        let path = Self::new(home).path(key);
+    pub(crate) fn sign_out_all(&self, key: &KeyHash) -> Outcome<()> {
+        let path = self.path(key);
         json_file::write(&path, &json_file::read_or_default::<Account>(&path)?.signed_out())
+    }
+
+    /// Repeats an account's sign-outs among `recorded`, and returns whether a device was lost. The portal must be stopped.
+    pub(crate) fn repeat_sign_outs(
+        &self,
+        key: &KeyHash,
+        recorded: &BTreeSet<String>,
+    ) -> Outcome<bool> {
+        let is_recorded = |id: &str| recorded.contains(&self.sign_outs.digest(key, id));
+        let before = json_file::read_or_default::<Account>(&self.path(key))?;
+        let mut account = before.clone();
+        account.repeat_sign_outs(is_recorded);
+        if account != before {
+            json_file::write(&self.path(key), &account)?;
+        }
+        Ok(is_recorded(LOST))
     }
 
     pub(super) fn read(&self, key: &KeyHash) -> Answer<Arc<Account>> {
@@ -74,6 +97,9 @@ impl Devices {
         let mut account = Account::clone(&before);
         let result = edit(&mut account)?;
         if account != *before {
+            for id in before.lasting_ids().difference(&account.lasting_ids()) {
+                self.sign_outs.enqueue(key, id)?;
+            }
             let written = json_file::write(&self.path(key), &account);
             self.cache.lock().remove(key);
             written?;

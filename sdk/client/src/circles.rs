@@ -8,14 +8,56 @@ use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
 use carecord_sdk::Error;
 use carecord_sdk::health::{Person, register_person};
-use futures::future::try_join_all;
+use futures::future::join_all;
 
 use crate::chain;
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
+use crate::output::Output;
 use crate::session::{Session, from_sdk, retry};
 use crate::state::{ChannelEntry, NetworkFile, UserEntry};
 use crate::wallet::{key_hash, known_id};
+
+const INCOMPLETE: &str = "this answer is incomplete: the peer cannot open the ledger of a circle (CR-LED-002). \
+    Its claims, grants and audit entries are missing. `carecord network status` names the circle";
+
+/// What was read from several channels, except those whose ledger the peer cannot open.
+pub(crate) struct Partial<T> {
+    pub(crate) items: Vec<T>,
+    /// Whether a channel is missing.
+    pub(crate) is_incomplete: bool,
+}
+
+impl<T> Partial<T> {
+    /// Joins the channels' answers, and warns if one is missing. Any other failure is returned.
+    pub(crate) fn of(
+        answers: Vec<Outcome<impl IntoIterator<Item = T>>>,
+        output: Output,
+    ) -> Outcome<Self> {
+        let (mut items, mut is_incomplete) = (Vec::new(), false);
+        for answer in answers {
+            match answer {
+                Err(failure) if failure.code() == Code::LedgerDamaged.text() => {
+                    is_incomplete = true
+                }
+                answer => items.extend(answer?),
+            }
+        }
+        if is_incomplete {
+            output.warning(INCOMPLETE);
+        }
+        Ok(Self { items, is_incomplete })
+    }
+
+    /// Fails if the user has named no id, because the only item that was read may not be the only one.
+    pub(crate) fn require_id(&self, given: Option<&str>) -> Outcome<()> {
+        if given.is_some() || !self.is_incomplete {
+            return Ok(());
+        }
+        Err(Failure::new(Code::LedgerDamaged, "an id is needed while a circle cannot be read")
+            .hint("nothing was changed. The `list` command of this group shows the ids"))
+    }
+}
 
 impl NetworkFile {
     /// The circles of `parent` in which `organisation` is.
@@ -70,6 +112,15 @@ impl Session {
         user: &UserEntry,
         parent: &str,
     ) -> Outcome<Vec<(String, Person)>> {
+        self.ask_circles(user, parent).await.into_iter().filter_map(Result::transpose).collect()
+    }
+
+    /// The same, with an outcome for each circle.
+    pub(crate) async fn ask_circles(
+        &self,
+        user: &UserEntry,
+        parent: &str,
+    ) -> Vec<Outcome<Option<(String, Person)>>> {
         let asked = self.ready_circles(parent, &user.organisation).map(async |circle| {
             let person = self.person(user, &circle.name)?;
             let known = known_here(&person, user, person.id()).await?;
@@ -79,8 +130,7 @@ impl Session {
             }
             Ok(known.map(|_| (circle.name.clone(), person)))
         });
-        let all: Outcome<Vec<_>> = try_join_all(asked).await;
-        Ok(all?.into_iter().flatten().collect())
+        join_all(asked).await
     }
 
     /// Makes sure that `circle` knows `subject` of its parent; `by` asks. Who has keys in this folder gets their encryption key registered, too.

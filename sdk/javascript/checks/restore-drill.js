@@ -7,12 +7,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import * as sdk from "../src/index.js";
 import { fromFolder } from "../src/node/index.js";
 
-/** @typedef {{ id: string, words: string[], phone: string, tablet: string, record: string }} Account */
+/** @typedef {{ id: string, words: string[], phone: string, tablet: string, passkey: string, record: string }} Account */
 
 const [step, url, clinician] = process.argv.slice(2);
 const directory = process.env.CARECORD_DIR ?? "";
 const portal = await sdk.Portal.at(url);
 const [FILE, TEXT] = ["accounts.json", "stored before the backup"];
+const SIGNED_OUT = { code: "CR-POR-013" };
 
 /** @param {Account} account @param {string} token */
 async function enrol({ words }, token) {
@@ -25,8 +26,8 @@ async function signIn({ words }, token) {
   const [{ id, certificate }, key] = [await device.member(secrets), await sdk.signingKey(secrets.signing)];
   const identity = { mspId: portal.network.organisation, certificate: certificate?.[0] ?? "", key };
   const keys = [await sdk.encryptionKey(await secrets.encryption(0))];
-  const signOutOthers = () => device.ask("devices/sign-out", { allOthers: {} }, { spki: secrets.spki, key });
-  return { person: await sdk.connect(device.transport, { id, identity, keys }), signOutOthers };
+  const ask = (/** @type {string} */ route, request = {}) => device.ask(route, request, { spki: secrets.spki, key });
+  return { person: await sdk.connect(device.transport, { id, identity, keys }), ask };
 }
 
 /** @param {Account} account @param {string} token */
@@ -41,7 +42,7 @@ async function atDesk(route, request) {
   assert.deepEqual(await portal.ask(`confirmations/${route}`, request, { spki: sdk.spkiOf(certificate), key }), {});
 }
 
-/** A confirmed patient with two devices and a record. @param {number} number @returns {Promise<Account>} */
+/** A confirmed patient with two devices, a passkey and a record. @param {number} number @returns {Promise<Account>} */
 async function signUp(number) {
   const phone = `+44770090030${number}`;
   const registration = await portal.register(phone);
@@ -50,9 +51,17 @@ async function signUp(number) {
   const { reference } = await portal.verify(registration, outbox.find((it) => it.to === phone)?.code ?? "");
   const words = await sdk.makeWords();
   const { id } = await portal.signUp(reference, await sdk.secretsOf(words), { role: "patient" });
-  const account = { id, words, phone: sdk.newDeviceToken(), tablet: sdk.newDeviceToken(), record: "" };
+  const account = {
+    id,
+    words,
+    phone: sdk.newDeviceToken(),
+    tablet: sdk.newDeviceToken(),
+    passkey: sdk.newDeviceToken(),
+    record: "",
+  };
   for (const token of [account.phone, account.tablet]) await enrol(account, token);
-  const { person } = await signIn(account, account.phone);
+  const { person, ask } = await signIn(account, account.phone);
+  await ask("passkeys/add", { token: account.passkey, name: "Key", credential: "AQID", keys: "ciphertext" });
   await person.registerKey();
   await atDesk("confirm", {
     patient: id,
@@ -61,30 +70,56 @@ async function signUp(number) {
   return { ...account, record: (await person.records.add(sdk.utf8(TEXT))).id };
 }
 
-/** @param {Account[]} accounts */
-async function use([, revoked, robbed]) {
-  execFileSync("carecord", ["identity", "revoke", revoked.id]);
-  await (await signIn(robbed, robbed.phone)).signOutOthers();
+/** @param {Account} account */
+async function enrolByPasskey({ words, passkey }) {
+  await sdk.enrolDevice(
+    portal,
+    await sdk.secretsOf(words),
+    { passkey },
+    { token: sdk.newDeviceToken(), name: "Device" },
+  );
+}
+
+/** @param {Account} account @param {string[]} options */
+const revoke = ({ id }, ...options) => execFileSync("carecord", ["identity", "revoke", id, ...options]);
+
+/** `robbed` makes a transaction after her loss, and `idle` makes none. No operator hears of the loss of `unreported`. @param {Account[]} accounts */
+async function use([tidy, revoked, robbed, idle, unreported]) {
+  await (await signIn(tidy, tidy.phone)).ask("devices/leave");
+  for (const account of [revoked, robbed, idle, unreported]) {
+    await (await signIn(account, account.phone)).ask("devices/sign-out", { allOthers: {} });
+  }
   await openRecord(robbed, robbed.phone);
-  execFileSync("carecord", ["identity", "revoke", robbed.id, "--lost-devices"]);
+  for (const account of [revoked, robbed, idle]) revoke(account, "--lost-devices");
+  revoke(revoked);
   await atDesk("undo", { patient: robbed.id });
 }
 
 /** @param {Account[]} accounts */
-async function verify([unchanged, revoked, robbed]) {
-  await openRecord(unchanged, unchanged.tablet);
+async function verify([tidy, revoked, robbed, idle, unreported]) {
+  await assert.rejects(signIn(tidy, tidy.phone), SIGNED_OUT);
+  await openRecord(tidy, tidy.tablet);
+  await enrolByPasskey(tidy);
   await assert.rejects(signIn(revoked, revoked.phone), { code: "CR-POR-012" });
-  await assert.rejects(signIn(robbed, robbed.tablet), { code: "CR-POR-013" });
-  await enrol(robbed, robbed.phone);
-  await openRecord(robbed, robbed.phone);
+  revoke(unreported, "--lost-devices");
+  for (const account of [robbed, idle, unreported]) {
+    await assert.rejects(signIn(account, account.tablet), SIGNED_OUT);
+    await assert.rejects(enrolByPasskey(account), SIGNED_OUT);
+    await assert.rejects(portal.member(await sdk.secretsOf(account.words)), SIGNED_OUT);
+    await openRecord(account, account.phone);
+  }
   const home = `${directory}/portals/${process.env.ORGANISATION}`;
   /** @type {{ patient: string, undone?: unknown }[]} */
   const links = JSON.parse(readFileSync(`${home}/confirmations/record-numbers.json`, "utf8"));
   assert.deepEqual(
     links.filter((it) => !it.undone).map((it) => it.patient),
-    [unchanged.id, revoked.id],
+    [tidy.id, revoked.id, idle.id, unreported.id],
   );
 }
 
-if (step === "prepare") writeFileSync(FILE, JSON.stringify([await signUp(1), await signUp(2), await signUp(3)]));
+if (step === "prepare")
+  writeFileSync(
+    FILE,
+    JSON.stringify([await signUp(1), await signUp(2), await signUp(3), await signUp(4), await signUp(5)]),
+  );
 else await (step === "use" ? use : verify)(JSON.parse(readFileSync(FILE, "utf8")));

@@ -41,6 +41,20 @@ test("a lost journal doubles nothing", async (t) => {
   assert.deepEqual(await names(), ALL);
 });
 
+test("a deleted visit that the journal lacks is emptied, and the writer's other records are not", async (t) => {
+  const { name, person, server, sync, names } = await scene(t);
+  await sync();
+  const visit = (await person.records.mine()).find((it) => it.card.kind === "visit");
+  await net.run("sync", server.url, "--name", `${name}-other`, "--as", "doctor-a", "--once");
+  await person.records.hide(visit);
+  rmSync(`${net.dir}/sync/${name}`, { recursive: true });
+  server.resources.splice(1, 2);
+  assert.equal((await sync()).emptied, 0);
+  await net.run("record", "unhide", visit.id, "--as", name);
+  assert.deepEqual([(await sync()).emptied, (await sync()).emptied], [1, 0]);
+  assert.deepEqual(await names(), [...ALL, ...ALL.slice(2)].sort());
+});
+
 test("nothing is written for who has withdrawn the right, nor into a record that is hidden", async (t) => {
   const { person, server, sync, withdraw } = await scene(t);
   await sync();

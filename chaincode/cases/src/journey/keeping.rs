@@ -82,6 +82,9 @@ fn write(play: &mut Play<'_>) -> Result<(), String> {
         .org()
         .free(&["record"])
         .call("records:Written", |c| args![c.id("patient"), json!([c.id("record")])])?;
+    play.by("specialist")
+        .org()
+        .call("records:ListWritten", |c| args![c.id("patient"), "", "10"])?;
     play.by("patient").call("records:RevokeWrite", |c| args![c.org("specialist")])?;
     Ok(())
 }

@@ -38,6 +38,10 @@ fn confirm(play: &mut Play<'_>) -> Result<(), String> {
         .public(ANY_HOSPITAL)
         .free(&["patient"])
         .call("identity:UnconfirmPatient", |c| args![c.id("patient")])?;
+    play.by("hospital-admin")
+        .org()
+        .own()
+        .call("identity:RecordSignOuts", |c| args![[c.commitment()]])?;
     Ok(())
 }
 

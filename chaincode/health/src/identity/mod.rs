@@ -18,6 +18,7 @@ mod org;
 mod person;
 mod recovery;
 mod relations;
+mod sign_outs;
 
 use carecord_chaincode::{Contract, Function, codes};
 
@@ -39,6 +40,7 @@ pub use person::PublicSubject;
 pub use recovery::{
     CONTACTS_MAX, OPEN_SECONDS, Recovery, RecoveryContacts, RecoveryStep, WAIT_SECONDS,
 };
+pub use sign_outs::SIGN_OUTS_MAX;
 
 const ADMIN: &[&str] = &["hospital-admin"];
 const ANYONE: &[&str] = &[
@@ -56,7 +58,7 @@ const ANYONE: &[&str] = &[
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("identity", "organisations, people and their encryption keys");
     let contract = emergencies(keys(profiles(people(orgs(contract)))));
-    relations::declare(contract)
+    sign_outs::declare(relations::declare(contract))
 }
 
 fn emergencies(contract: Contract) -> Contract {

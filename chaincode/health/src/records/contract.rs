@@ -155,6 +155,11 @@ fn permitting(contract: Contract) -> Contract {
                 .errors(&[PERSON, ABSENT, codes::VALUE]),
         )
         .function(
+            Function::evaluate("ListWritten", "lists the first versions of the records that the caller wrote for a patient who allows it", &["patientId", "after", "limit"], write::list_written)
+                .roles(&["practitioner"])
+                .errors(&[PERSON, ABSENT, codes::VALUE]),
+        )
+        .function(
             Function::evaluate("Authored", "returns a record to its patient, or to its author who may still write", &["recordId"], crate::consent::lists::authored)
                 .roles(WRITERS)
                 .errors(&[PERSON, ABSENT]),

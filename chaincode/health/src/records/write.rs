@@ -16,7 +16,7 @@ use crate::{
     },
     error,
     ids::{Id, MspId},
-    model::Record,
+    model::{Record, Version},
     page::{self, PAGE_MAX, Page},
     person,
     records::{
@@ -103,6 +103,33 @@ pub(super) fn written(
             .extend(may_write(context, &author, &patient, &Facts::from(&record))?.map(|_| record));
     }
     Ok(written)
+}
+
+/// `ListWritten(patientId, after, limit)`: the first version of each record that `Written` would return.
+///
+/// The bookmark is one of the caller's own records, unless a call has looked at [`SCAN_MAX`] records.
+pub(super) fn list_written(
+    context: &mut Context<'_>,
+    patient: Id,
+    mut after: String,
+    limit: u32,
+) -> Result<Page<Version>, ContractError> {
+    let (limit, step, mut items) = (page::limit(limit)?, PAGE_MAX as usize, Vec::new());
+    for _ in 0..SCAN_MAX / step {
+        let owned = page::index(context, "owned", &[patient.as_str()], &after, step)?;
+        let ids = owned.items.into_iter().flatten().filter_map(Id::new).collect();
+        for record in written(context, patient.clone(), ids)? {
+            items.extend(context.get::<Version>(&keys::version(&record.id, 1))?);
+            if items.len() == limit {
+                return Ok(Page { items, next: record.id.to_string() });
+            }
+        }
+        after = owned.next;
+        if after.is_empty() {
+            break;
+        }
+    }
+    Ok(Page { items, next: after })
 }
 
 fn is_for_writing(grant: &Grant, now: i64) -> bool {

@@ -39,7 +39,6 @@ repair_ledger() {
   carecord network down --node peer
   rm -r "HospitalA/nodes/peer/data/ledgers/$1"
   carecord network up --detach --timeout 300
-  carecord channel join --node peer --channel "$1"
   eventually carecord network status
 }
 
@@ -49,6 +48,34 @@ use_main_channel() {
   by_command
   by_portal single
   by_portal direct
+}
+
+id_of() { on "$1" identity show "$2" -o json | jq -r .subject; }
+grant() { carecord consent grant --to "$@" --as nora -o json | jq -r .grant.id; }
+
+# One on the main channel, and two in the circle.
+give_grants() {
+  on_main=$(grant "$(id_of HospitalB doctor)")
+  in_circle=$(grant Insurer --purpose HPAYMT)
+  grant "$(id_of Insurer clerk)" --purpose HPAYMT
+}
+
+revoke_without_circle() {
+  for list in "consent list" "audit list"; do
+    carecord $list --as nora -o json | jq -e .incomplete
+    carecord $list --as nora 2>&1 | grep "this answer is incomplete"
+  done
+  refused "an id is needed" carecord consent revoke --as nora
+  refused "may remain" carecord consent revoke --from Insurer --as nora
+  carecord consent revoke "$on_main" --as nora
+  carecord consent revoke "$in_circle" --as nora
+  carecord consent revoke --from "$(id_of Insurer clerk)" --as nora
+  carecord record hide "$(jq -r .record.id small.json)" --as nora
+}
+
+all_are_revoked() {
+  carecord consent list --as nora -o json |
+    jq -e '.incomplete == false and ([.grants[] | select(.effect == "permit") | .revoked != null] == [true, true, true])'
 }
 
 create_members
@@ -81,15 +108,14 @@ refused "no intact copy" carecord vault verify --repair
 cp intact "$(copy Insurer large)"
 on_all vault verify --repair
 
-on Insurer circle create HospitalA --out hospital.circle &
-creating=$!
-eventually test -s hospital.circle
-carecord circle join hospital.circle
-wait $creating
+create_circle
+give_grants
 circle=$(carecord circle list -o json | jq -r '.circles[0].channel')
 damage_ledger "$circle" care
 use_main_channel "a circle"
+revoke_without_circle
 repair_ledger "$circle"
+eventually all_are_revoked
 
 add_second_host
 damage_ledger care "$circle"

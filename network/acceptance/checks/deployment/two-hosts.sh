@@ -1,19 +1,14 @@
 # Three members with an orderer each. HospitalA has a second host, named Second.
 # shellcheck disable=SC2154 # common.sh sets `here` and `sources`.
-# shellcheck source=network/acceptance/checks/deployment/twelve-years/network.sh
-. "$here/twelve-years/network.sh"
+# shellcheck source=network/acceptance/checks/deployment/members.sh
+. "$here/members.sh"
 # shellcheck source=scripts/env.sh
 . "$sources/scripts/env.sh"
 with_node
 MEMBERS=(HospitalA HospitalB Insurer)
 
 create_members() {
-  local words
-  new_member HospitalA hospital 7050
-  new_member HospitalB hospital 7150
-  new_member Insurer insurer 7250
-  words=$(on HospitalA network draft ./*.card --channel care --out care.network -o json | jq -r .words)
-  on_all network join care.network --words "$words" --timeout 300
+  bootstrap_members
   on HospitalB identity register doctor --role practitioner
   on Insurer identity register clerk --role insurer
   on HospitalA identity register nora --role patient

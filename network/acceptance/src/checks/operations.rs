@@ -24,6 +24,13 @@ pub(super) const CHECKS: &[Check] = &[
         },
     },
     Check {
+        name: "restore-released",
+        group: "operations",
+        goal: "Host backups of the previous release restore and catch up. A circle that is newer than the backup continues, \
+               also if the restored host had its only orderer",
+        work: |context| Box::pin(deployment::with_previous_release(context, "restore-released")),
+    },
+    Check {
         name: "twelve-years",
         group: "operations",
         goal: "On three hosts with a portal, sync and the FHIR API, the clock advances through twelve years. No call fails, \
@@ -45,11 +52,18 @@ pub(super) const CHECKS: &[Check] = &[
         work: |context| Box::pin(deployment::root_rotation(context)),
     },
     Check {
+        name: "old-backups",
+        group: "operations",
+        goal: "A backup from before renewals, revocations and the other members' root rotations is restored. Revocations hold, \
+               CRLs stay current, and a second host that lost its vault keeps the custodian key",
+        work: |context| Box::pin(deployment::old_backups(context)),
+    },
+    Check {
         name: "supervised-restart",
         group: "operations",
         goal: "Under a supervisor that gives each process its own user namespace, an upgrade from 0.2.0 and a further restart \
                leave every node supervised. The portal and sync run by their units, with health checks and metrics",
-        work: |context| Box::pin(deployment::supervised_restart(context)),
+        work: |context| Box::pin(deployment::with_previous_release(context, "supervised-restart")),
     },
     Check {
         name: "helm",

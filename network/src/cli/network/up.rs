@@ -98,14 +98,11 @@ impl Up {
             .inspect_err(|it| after_failure(it, dir, file, output))?;
         let session = Session::open(dir.root())?;
         for channel in &file.channels {
-            for orderer in configuring::nodes_of(&session, channel)
-                .into_iter()
-                .filter(|it| it.role == "orderer")
-            {
-                if let Err(failure) = bringup::take_in(&session, orderer, channel).await {
+            for node in configuring::nodes_of(&session, channel) {
+                if let Err(failure) = bringup::rejoin(&session, node, channel).await {
                     output.note(&format!(
                         "{} is not on channel {} yet: {}",
-                        orderer.name,
+                        node.name,
                         channel.name,
                         failure.cause()
                     ));

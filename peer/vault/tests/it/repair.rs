@@ -79,7 +79,8 @@ async fn a_failed_read_starts_the_repair() {
 async fn only_the_organisations_own_operators_may_verify() {
     let fleet = Fleet::of(&MEMBERS).await;
     let operator = fleet.ward.with_certificate("hospital-admin");
-    for (at, caller) in [(0, &fleet.author), (1, &operator)] {
+    let without_role = fleet.ward.with_certificate("");
+    for (at, caller) in [(0, &fleet.author), (0, &without_role), (1, &operator)] {
         let refusal = fleet.vault(at).sdk(caller).await.verify_page("", false).await.unwrap_err();
         assert!(refusal.to_string().contains("CR-VLT-031"), "{refusal}");
     }

@@ -12,7 +12,7 @@ use carecord_sdk::health::Person;
 use futures::future::{LocalBoxFuture, try_join_all};
 
 use crate::acting::Acting;
-use crate::circles::known_here;
+use crate::circles::{Partial, known_here};
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
 use crate::output::Output;
@@ -62,7 +62,46 @@ impl Acting {
         &self,
         list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
     ) -> Outcome<Vec<(Arc<Self>, T)>> {
-        let lists = self.everywhere().await?.into_iter().map(async |there| {
+        Self::gather_from(self.everywhere().await?, list).await
+    }
+
+    /// Like [`Self::gather`], but a circle with a damaged ledger is skipped with a warning.
+    pub(crate) async fn gather_readable<T>(
+        &self,
+        list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
+    ) -> Outcome<Partial<(Arc<Self>, T)>> {
+        let asked = self.session.ask_circles(&self.user, &self.channel).await;
+        let Partial { items, is_incomplete } = Partial::of(asked, self.output)?;
+        let circles =
+            items.into_iter().map(|(channel, person)| Self { person, channel, ..self.clone() });
+        let places = std::iter::once(self.clone()).chain(circles).collect();
+        Ok(Partial { items: Self::gather_from(places, list).await?, is_incomplete })
+    }
+
+    /// The entries alone, and whether a circle was skipped.
+    pub(crate) async fn joined_readable<T>(
+        &self,
+        list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
+    ) -> Outcome<(Vec<T>, bool)> {
+        let Partial { items, is_incomplete } = self.gather_readable(list).await?;
+        Ok((items.into_iter().map(|(_, entry)| entry).collect(), is_incomplete))
+    }
+
+    /// The entries among which `given` names one. If a circle was skipped, an id is required.
+    pub(crate) async fn candidates<T>(
+        &self,
+        given: Option<&str>,
+        list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
+    ) -> Outcome<Vec<(Arc<Self>, T)>> {
+        let found = self.gather_readable(list).await?;
+        found.require_id(given).map(|()| found.items)
+    }
+
+    async fn gather_from<T>(
+        places: Vec<Self>,
+        list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,
+    ) -> Outcome<Vec<(Arc<Self>, T)>> {
+        let lists = places.into_iter().map(async |there| {
             let (entries, there) = (there.ask(&list).await?, Arc::new(there));
             Ok::<_, Failure>(Vec::from_iter(
                 entries.into_iter().map(|entry| (Arc::clone(&there), entry)),
@@ -71,7 +110,7 @@ impl Acting {
         Ok(try_join_all(lists).await?.into_iter().flatten().collect())
     }
 
-    /// The entries alone.
+    /// The entries of [`Self::gather`] alone.
     pub(crate) async fn joined<T>(
         &self,
         list: impl AsyncFn(&Person) -> Result<Vec<T>, Error>,

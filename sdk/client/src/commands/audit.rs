@@ -115,9 +115,31 @@ impl Trail {
             }
             _ => (self.caller.everywhere(session).await?, None),
         };
-        let mut all = Vec::new();
-        for (channel, person) in &places {
-            let entries = match (&mandate, role) {
+        self.read(session, &places, mandate.as_ref()).await
+    }
+
+    /// The same, and whether a circle with a damaged ledger was skipped. An auditor gets everything or a failure.
+    async fn where_readable(
+        &self,
+        session: &Session,
+        output: Output,
+    ) -> Outcome<(Vec<(Entry, Rc<str>)>, bool)> {
+        if self.caller.user(session)?.role.as_deref() == Some(AUDITOR) {
+            return Ok((self.everywhere(session).await?, false));
+        }
+        let places = self.caller.where_readable(session, output).await?;
+        Ok((self.read(session, &places.items, None).await?, places.is_incomplete))
+    }
+
+    async fn read(
+        &self,
+        session: &Session,
+        places: &[(String, Person)],
+        mandate: Option<&Id>,
+    ) -> Outcome<Vec<(Entry, Rc<str>)>> {
+        let (role, mut all) = (self.caller.user(session)?.role.as_deref(), Vec::new());
+        for (channel, person) in places {
+            let entries = match (mandate, role) {
                 (Some(mandate), _) => person.audit_under(mandate).await,
                 (None, Some(PATIENT)) => person.my_audit().await,
                 (None, _) => person.my_acts().await,
@@ -172,11 +194,11 @@ impl Trail {
 
 async fn list(trail: &Trail, output: Output) -> Outcome<()> {
     let session = trail.caller.open()?;
-    let entries =
-        Vec::from_iter(trail.everywhere(&session).await?.into_iter().map(|(entry, _)| entry));
+    let (entries, is_incomplete) = trail.where_readable(&session, output).await?;
+    let entries = Vec::from_iter(entries.into_iter().map(|(entry, _)| entry));
     let notice = trail.notice(&session)?;
     output.result(
-        &json!({"schema": "carecord.audit/v1", "entries": entries, "notice": notice}),
+        &json!({"schema": "carecord.audit/v1", "entries": entries, "notice": notice, "incomplete": is_incomplete}),
         || {
             let names = session.names();
             let mut sharing = BTreeMap::<&str, usize>::new();

@@ -234,7 +234,8 @@ async fn allow_writing(me: &Acting, step: Hospital) -> Outcome<()> {
 }
 
 async fn complete(me: &Acting, thing: Thing) -> Outcome<()> {
-    let mut grants = me.gather(async |person| person.my_grants().await).await?;
+    let mut grants =
+        me.candidates(thing.id.as_deref(), async |person| person.my_grants().await).await?;
     grants.retain(|(_, it)| {
         permits(it)
             && matches!(
@@ -294,17 +295,21 @@ impl What {
 }
 
 async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
-    show(&me.session, &me.joined(async |person| person.my_grants().await).await?, me.output);
+    let (grants, is_incomplete) =
+        me.joined_readable(async |person| person.my_grants().await).await?;
+    show(&me.session, &grants, is_incomplete, me.output);
     Ok(())
 }
 
 async fn list_main_channel(me: &Acting, _: Nothing) -> Outcome<()> {
-    show(&me.session, &me.ask(async |person| person.my_grants().await).await?, me.output);
+    show(&me.session, &me.ask(async |person| person.my_grants().await).await?, true, me.output);
     Ok(())
 }
 
-fn show(session: &Session, grants: &[Entry], output: Output) {
-    output.result(&json!({"schema": "carecord.grants/v1", "grants": grants}), || {
+fn show(session: &Session, grants: &[Entry], is_incomplete: bool, output: Output) {
+    let value =
+        json!({"schema": "carecord.grants/v1", "grants": grants, "incomplete": is_incomplete});
+    output.result(&value, || {
         let (now, names) = (now_unix_s(), session.names());
         let row = |grant: &Entry| {
             let purposes: Vec<&str> =

@@ -262,7 +262,8 @@ async fn kept(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
 
 fn hide(hidden: bool) -> impl AsyncFnOnce(&Acting, Thing) -> Outcome<()> {
     async move |me: &Acting, thing: Thing| {
-        let records = me.gather(async |person| person.my_records().await).await?;
+        let records =
+            me.candidates(thing.id.as_deref(), async |person| person.my_records().await).await?;
         // One that is in that state already can be named again: what was interrupted after that is finished.
         let other = records.into_iter().filter(|(_, it)| it.hidden != hidden || thing.id.is_some());
         let (me, record) =

@@ -9,8 +9,10 @@ use carecord_sdk::health::Person;
 use carecord_sdk::{Contract, Network};
 use clap::Args;
 
+use crate::circles::Partial;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::output::Output;
 use crate::session::{Session, from_sdk, issuer, takes_connections};
 use crate::state::{NodeEntry, UserEntry, read_credential};
 
@@ -152,6 +154,19 @@ impl Caller {
         let (channel, here) = (self.chain.channel(session)?, self.person(session).await?);
         let circles = session.in_circles(self.user(session)?, channel).await?;
         Ok([(channel.to_owned(), here)].into_iter().chain(circles).collect())
+    }
+
+    /// Like [`Caller::everywhere`], but a circle with a damaged ledger is skipped with a warning.
+    pub(super) async fn where_readable(
+        &self,
+        session: &Session,
+        output: Output,
+    ) -> Outcome<Partial<(String, Person)>> {
+        let (channel, here) = (self.chain.channel(session)?, self.person(session).await?);
+        let mut places =
+            Partial::of(session.ask_circles(self.user(session)?, channel).await, output)?;
+        places.items.insert(0, (channel.to_owned(), here));
+        Ok(places)
     }
 
     /// The caller at another member's gateway on a main channel, if one answers and knows them.

@@ -52,6 +52,8 @@ export interface Contracts {
     listWritable(after: string, limit: number): Promise<Page<string>>;
     /** Returns those of the given records that the caller wrote for a patient who allows it. For practitioner. */
     written(patientId: string, recordIds: string[]): Promise<Record[]>;
+    /** Lists the first versions of the records that the caller wrote for a patient who allows it. For practitioner. */
+    listWritten(patientId: string, after: string, limit: number): Promise<Page<Version>>;
     /** Returns a record to its patient, or to its author who may still write. For patient, practitioner. */
     authored(recordId: string): Promise<Record>;
     /** Allows an organisation's practitioners to add records for the caller. For patient. */
@@ -508,6 +510,8 @@ export interface Contracts {
     unconfirmPatient(patientId: string): Promise<void>;
     /** Returns the confirmations of up to 100 patients, as far as they are the caller or permit the caller to read. For patient, practitioner. */
     confirmations(patientIds: string[]): Promise<PatientConfirmation[]>;
+    /** Records up to 100 sign-outs at the caller's portal in a block, as digests that only that portal can match. For hospital-admin. */
+    recordSignOuts(digests: string[]): Promise<void>;
   };
   links: {
     /** Creates a link to some of the caller's records. For patient. */

@@ -125,7 +125,7 @@ impl Person {
     ) -> Result<Record, Error> {
         operation(async {
             let Written { record, has_key, handed_out } =
-                self.first_version(draft, content).await?;
+                self.first_version(draft, random_id()?, content).await?;
             if handed_out.is_err() && !has_key {
                 // Nobody could open it. The first error is what counts.
                 let _ = self.retract(&record.id).await;
@@ -138,6 +138,7 @@ impl Person {
     pub(super) async fn first_version(
         &self,
         Draft { upload, patient, tags, card }: Draft<'_>,
+        data_key: Id,
         content: &mut Source<'_>,
     ) -> Result<Written, Error> {
         self.check_message(patient, card).await?;
@@ -153,7 +154,7 @@ impl Person {
             cid: ContentId::new(sent.cid).ok_or(Error::Answer("content id"))?,
             size: sent.size,
             suite: FORMAT,
-            data_key: random_id()?,
+            data_key,
             commitment,
             tags: (!tags.is_empty()).then(|| tags.to_vec()),
         };

@@ -7,7 +7,7 @@ use carecord_health::vocabulary::Purpose;
 
 use super::contents::Source;
 use super::storing::Draft;
-use super::{PAGE, Person, Upload, json};
+use super::{PAGE, Person, Upload, json, random_id};
 use crate::card::Card;
 use crate::{Error, operation};
 
@@ -34,13 +34,27 @@ impl Person {
         content: &[u8],
         card: &Card,
     ) -> Result<Record, Error> {
+        self.put_record_with_key_id((id, patient), before, (content, card), |random| random).await
+    }
+
+    /// Like [`Person::put_record`]. For a new record, `key_id` turns a random id into the id of its first data key.
+    ///
+    /// That id must be unique. A writer can put a MAC in it, to recognise the record in `records:ListWritten`.
+    pub async fn put_record_with_key_id(
+        &self,
+        (id, patient): (&Id, &Id),
+        before: Option<&Record>,
+        (content, card): (&[u8], &Card),
+        key_id: impl FnOnce(Id) -> Id,
+    ) -> Result<Record, Error> {
         operation(async {
             if let Some(before) = before {
                 return self.next_version(before, content, Some(card)).await;
             }
             let upload = &Upload::with_id(id.clone())?;
             let draft = Draft { upload, patient, tags: &[], card: Some(card) };
-            let written = self.first_version(draft, &mut Source::Bytes(content)).await?;
+            let key_id = key_id(random_id()?);
+            let written = self.first_version(draft, key_id, &mut Source::Bytes(content)).await?;
             written.handed_out.map(|()| written.record)
         })
         .await

@@ -2,7 +2,7 @@
 //!
 //! A journal that is lost costs a new version of each record and nothing else, since the records' ids come of the writer's wallet.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
@@ -56,6 +56,9 @@ pub(super) struct Page {
     /// Whether the ledger may have records and versions that this page does not know.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) is_unverified: bool,
+    /// The orphaned records that were emptied. `None` if the journal has never lost track of a record.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) orphans: Option<BTreeSet<Id>>,
 }
 
 /// A part of a chart, and its record.

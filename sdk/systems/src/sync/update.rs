@@ -88,7 +88,12 @@ impl Update<'_> {
         Box::pin(self.writer.verify(self.person, page, is_unread)).await?;
         let open = self.writer.open_parts(self.person, page).await?;
         Box::pin(self.write(&mut draft, (people, &copy, &open), page)).await?;
-        let Draft { gaps, mut report, .. } = draft;
+        let Draft { mut gaps, mut report, .. } = draft;
+        let is_unread = |kind: &str| gaps.iter().chain(common).any(|it| it.touches(kind));
+        let (emptied, stuck) =
+            Box::pin(self.writer.empty_orphans(self.person, page, is_unread)).await?;
+        report.absorb(emptied);
+        gaps.extend(stuck);
         report.absorb(self.tell(gaps.iter().chain(common), &open, page).await?);
         report.miss(Some(self.person), &gaps);
         report.leave(Some(self.person), left_out);

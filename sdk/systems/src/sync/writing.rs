@@ -1,5 +1,7 @@
 //! Makes one patient's records equal to the parts of their chart. It can be broken off anywhere: the journal says first what is to happen.
 
+mod orphans;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use aws_lc_rs::hmac;
@@ -70,6 +72,9 @@ impl Writer {
         let names = BTreeMap::from_iter(names.map(|it| (self.id(patient, it), it.to_owned())));
         let ids = Vec::from_iter(names.keys().cloned());
         let records = ledger(|| self.me.written(patient, &ids)).await?;
+        if page.is_unverified || !records.is_empty() {
+            page.orphans = Some(BTreeSet::new());
+        }
         page.is_unverified = false;
         for record in records {
             let Some(name) = names.get(&record.id) else { continue };
@@ -186,8 +191,15 @@ impl Writer {
             if before.is_empty() && part.resources.is_empty() {
                 return Ok(Err(NOTHING));
             }
+            let (content, key_id) =
+                (part.content.as_bytes(), |random: Id| self.key_id(id, &random));
             self.me
-                .put_record((id, patient), before.first(), part.content.as_bytes(), &part.card)
+                .put_record_with_key_id(
+                    (id, patient),
+                    before.first(),
+                    (content, &part.card),
+                    key_id,
+                )
                 .await
                 .map(|record| Ok(record.version))
         };

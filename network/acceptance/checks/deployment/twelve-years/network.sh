@@ -1,29 +1,11 @@
 # The hosts of twelve-years. Each is a network directory with a CA, a peer and an orderer.
+# shellcheck disable=SC2154 # common.sh sets `here`.
+# shellcheck source=network/acceptance/checks/deployment/members.sh
+. "$here/members.sh"
 MEMBERS=(Clinic Hospital Insurer)
-PORTAL=127.0.0.1:8080
-
-# on HOST ARGUMENTS...: runs carecord there.
-on() { CARECORD_DIR=$WORK/$1 carecord "${@:2}"; }
-
-# on_all ARGUMENTS...: runs carecord on all members at once.
-on_all() {
-  local host pid pids=()
-  for host in "${MEMBERS[@]}"; do
-    on "$host" "$@" &
-    pids+=($!)
-  done
-  for pid in "${pids[@]}"; do wait "$pid"; done
-}
-
-new_member() { on "$1" org new "$1" --kind "$2" --host 127.0.0.1 --one-machine --first-port "$3" --orderer --out "$1.card"; }
 
 set_up() {
-  local words
-  new_member Clinic hospital 7050
-  new_member Hospital hospital 7150
-  new_member Insurer insurer 7250
-  words=$(on Clinic network draft ./*.card --channel care --out care.network -o json | jq -r .words)
-  on_all network join care.network --words "$words" --timeout 300
+  bootstrap_members
   on Clinic identity register nora --role patient
   on Clinic identity register bridge --role practitioner
   on Clinic portal add Clinic --listen $PORTAL
@@ -41,14 +23,6 @@ invite() {
     on Hospital identity register --enrolled
   done
   wait $accepting
-}
-
-create_circle() {
-  on Insurer circle create Clinic --out clinic.circle &
-  local creating=$!
-  eventually test -s clinic.circle
-  on Clinic circle join clinic.circle
-  wait $creating
 }
 
 # Open connections outlive their certificates. A restart makes nodes and running clients connect anew.

@@ -16,8 +16,8 @@ const TIMEOUT: Duration = Duration::from_secs(1_800);
 const NAMESPACES: [&str; 6] =
     ["--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
 
-pub(super) async fn supervised_restart(context: &Context) -> Outcome<Finding> {
-    run(context, "supervised-restart", &[any_build_of(PREVIOUS).await?.as_path()]).await
+pub(super) async fn with_previous_release(context: &Context, name: &str) -> Outcome<Finding> {
+    run(context, name, &[any_build_of(PREVIOUS).await?.as_path()]).await
 }
 
 pub(super) async fn helm(context: &Context) -> Outcome<Finding> {
@@ -40,6 +40,11 @@ pub(super) async fn twelve_years(context: &Context) -> Outcome<Finding> {
 pub(super) async fn root_rotation(context: &Context) -> Outcome<Finding> {
     const NAME: &str = "root-rotation";
     with_clock(context, NAME, 2 * TIMEOUT, |context| Box::pin(with_node(context, NAME))).await
+}
+
+pub(super) async fn old_backups(context: &Context) -> Outcome<Finding> {
+    const NAME: &str = "old-backups";
+    with_clock(context, NAME, 2 * TIMEOUT, |context| Box::pin(run(context, NAME, &[]))).await
 }
 
 pub(super) async fn pkcs11(context: &Context) -> Outcome<Finding> {

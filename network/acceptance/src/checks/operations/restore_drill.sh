@@ -71,7 +71,7 @@ portal_users() { node "$SOURCES/sdk/javascript/checks/restore-drill.js" "$1" htt
 # Gives the EHR one resource for each TYPE:TEXT, and synchronises.
 synchronise() {
   jq -nc '{resourceType: "Patient", id: "7"}, ($ARGS.positional[] | split(":") | {
-    resourceType: .[0], id: "1", code: {text: .[1]},
+    resourceType: .[0], id: "1", (if .[0] == "Encounter" then "serviceType" else "code" end): {text: .[1]},
     (if .[0] == "AllergyIntolerance" then "patient" else "subject" end): {reference: "Patient/7"}
   })' --args "$@" > ehr/all.ndjson
   touch -d '1 minute ago' ehr/all.ndjson ehr
@@ -83,8 +83,11 @@ chart_has() {
   for id in $(carecord record list --as nora -o json | jq -r '.records[].id'); do
     carecord record open "$id" --as nora
   done > chart
-  diff <(printf '%s\n' "$@") <(grep -oE 'Amoxicillin|Asthma|Biopsy|Falls|Gout' chart | sort -u) >&2
+  diff <(printf '%s\n' "$@") <(grep -oE 'Amoxicillin|Asthma|Biopsy|Dialysis|Falls|Gout' chart | sort -u) >&2
 }
+
+# Hiding deletes the reader's key shares. The restore brings one back, because the reader still has a grant.
+open_hidden() { carecord record open "$(cat hidden)" --as reader; }
 
 prepare_hospital() {
   carecord identity register nora --role patient
@@ -92,22 +95,37 @@ prepare_hospital() {
   carecord consent allow-writing "$ORGANISATION" --as nora
   echo nora,Patient/7 > patients.csv
   synchronise AllergyIntolerance:Amoxicillin Condition:Asthma Flag:Falls
+  carecord identity register reader --role practitioner
+  carecord record add "$SOURCES/LICENSE" --as nora -o json | jq -r .record.id > hidden
+  carecord consent grant --to reader --as nora
+  open_hidden | cmp "$SOURCES/LICENSE"
   carecord portal add "$ORGANISATION" --listen 127.0.0.1:8080
   portal_users prepare
 }
 
 use_hospital() {
-  synchronise AllergyIntolerance:Amoxicillin Condition:Gout Flag:Falls Procedure:Biopsy
-  chart_has Amoxicillin Biopsy Falls Gout
+  synchronise AllergyIntolerance:Amoxicillin Condition:Gout Flag:Falls Procedure:Biopsy Encounter:Dialysis
+  chart_has Amoxicillin Biopsy Dialysis Falls Gout
+  carecord record hide "$(cat hidden)" --as nora
   portal_users use
+  timeout 120 sh -c 'while ls "$0" | grep -q .; do sleep 1; done' "$CARECORD_DIR/portals/$ORGANISATION/sign-outs"
 }
 
-# During the outage the EHR deleted an old and a new resource, and undid a change. The unchanged ones get no new version.
+# During the outage the EHR deleted an old resource, a new one and a new visit, and undid a change. The rest gets no new version.
 verify_hospital() {
   synchronise Condition:Asthma Flag:Falls
   chart_has Asthma Falls
-  jq -e '.round | .records == 1 and .emptied == 2' synced.json
+  jq -e '.round | .records == 1 and .emptied == 3' synced.json
+  { open_hidden 2>&1 || true; } | grep CR-VLT-031
   portal_users verify
+  verify_sign_out_devices
+}
+
+# Restores the round's backup once more, to a directory that is never started.
+verify_sign_out_devices() {
+  backups=$(ls -dt ../*.backups | sed -n 1p)
+  carecord backup restore --from "$backups"/* --to copy --passphrase-file "${backups%.backups}.passphrase" --sign-out-devices
+  jq -se 'length > 0 and all(.devices + .passkeys == {} and .requires_device and .recovery != null)' copy/portals/*/devices/*.json
 }
 
 # A host's orderer must vote on each of its channels.

@@ -74,7 +74,14 @@ pub(super) async fn request(me: &Acting, step: Ask, found: Found) -> Outcome<()>
 }
 
 pub(super) async fn requests(me: &Acting, _: Nothing) -> Outcome<()> {
-    me.list("requests", &me.joined(async |p| p.consent_requests().await).await?, COLUMNS);
+    let (requests, is_incomplete) =
+        me.joined_readable(async |p| p.consent_requests().await).await?;
+    me.list_beside(
+        "requests",
+        &requests,
+        COLUMNS,
+        serde_json::json!({"incomplete": is_incomplete}),
+    );
     Ok(())
 }
 
@@ -96,12 +103,14 @@ pub(super) async fn reject(me: &Acting, thing: Thing) -> Outcome<()> {
 
 /// What the caller may do, as somebody whom patients permitted something.
 pub(super) async fn permissions(me: &Acting, _: Nothing) -> Outcome<()> {
-    me.list("grants", &me.joined(async |person| person.grants_for_me().await).await?, COLUMNS);
+    let (grants, is_incomplete) = me.joined_readable(async |p| p.grants_for_me().await).await?;
+    me.list_beside("grants", &grants, COLUMNS, serde_json::json!({"incomplete": is_incomplete}));
     Ok(())
 }
 
 pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {
-    let records = me.gather(async |person| person.my_records().await).await?;
+    let records =
+        me.candidates(step.record.id.as_deref(), async |person| person.my_records().await).await?;
     let (me, record) =
         meant("record", records, |(_, it)| it.id.to_string(), step.record.id.as_deref())?;
     let reader = me.id_of(&step.by)?;
@@ -113,6 +122,7 @@ pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {
 }
 
 async fn asked(me: &Acting, thing: &Thing) -> Outcome<(Arc<Acting>, Grant)> {
-    let requests = me.gather(async |person| person.consent_requests().await).await?;
+    let requests =
+        me.candidates(thing.id.as_deref(), async |person| person.consent_requests().await).await?;
     meant("request", requests, |(_, request)| request.id.to_string(), thing.id.as_deref())
 }

@@ -15,7 +15,7 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::permits;
-use crate::circles::known_here;
+use crate::circles::{Partial, known_here};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::commands::acting::{Acting, Thing, meant};
@@ -85,7 +85,7 @@ pub(in crate::commands) async fn revoke_without_home(
         (subject, _) => Some(Grantee::Subject { subject: subject? }),
     };
     let mut revoked = 0;
-    for (there, grant) in patient.grants().await? {
+    for (there, grant) in patient.grants().await?.items {
         if Some(&grant.grantee) == theirs.as_ref() && permits(&grant) {
             revoked += usize::from(patient.end_grant(&there, &grant).await?.is_some());
         }
@@ -129,7 +129,8 @@ pub(in crate::commands) async fn note_if_lifted(me: &Acting, ward: Option<&Id>, 
 }
 
 pub(super) async fn keep(me: &Acting, thing: Thing) -> Outcome<()> {
-    let mut grants = me.gather(async |person| person.my_grants().await).await?;
+    let mut grants =
+        me.candidates(thing.id.as_deref(), async |person| person.my_grants().await).await?;
     grants.retain(|(_, grant)| permits(grant));
     let (there, grant) = meant("grant", grants, |(_, it)| it.id.to_string(), thing.id.as_deref())?;
     me.show("grant", &there.change(async |person| person.keep_grant(&grant.id).await).await?);
@@ -138,7 +139,13 @@ pub(super) async fn keep(me: &Acting, thing: Thing) -> Outcome<()> {
 
 impl Patient<'_> {
     async fn revoke_one(&self, given: Option<&str>) -> Outcome<()> {
-        let (grants, now) = (self.grants().await?, now_unix_s());
+        let (found, now) = (self.grants().await?, now_unix_s());
+        found.require_id(given)?;
+        let Partial { items: grants, is_incomplete } = found;
+        let is_unread = |id: &Id| is_incomplete && grants.iter().all(|(_, it)| it.id != *id);
+        if let Some(id) = given.and_then(Id::new).filter(is_unread) {
+            return self.revoke_unread(&id).await;
+        }
         // One that was revoked can be named again, to finish a command that was interrupted.
         // Revoking a denial lets somebody in, so a denial is never chosen without its id.
         // Nor is the grant that a guardian's own access rests on.
@@ -163,8 +170,7 @@ impl Patient<'_> {
         let others = grants.iter().map(|(_, it)| it).filter(|it| it.id != grant.id);
         let others = others.filter(|it| it.grantee == grant.grantee && permits(it));
         let others = Vec::from_iter(others.map(|it| &it.id));
-        let value =
-            json!({"schema": "carecord.revocation/v1", "grant": grant.id, "stillInForce": others});
+        let value = json!({"schema": "carecord.revocation/v1", "grant": grant.id, "stillInForce": others, "incomplete": is_incomplete});
         self.me.output.result(&value, || match grant.effect {
             Effect::Permit => format!("grant {} has ended", grant.id),
             Effect::Deny => {
@@ -179,15 +185,37 @@ impl Patient<'_> {
         Ok(())
     }
 
+    /// Revokes, on the main channel, a permit that may be in a circle that cannot be read.
+    async fn revoke_unread(&self, id: &Id) -> Outcome<()> {
+        if self.call::<()>(self.me, "consent:RevokeInCircles", id).await?.is_none() {
+            return self.waiting();
+        }
+        let value = json!({"schema": "carecord.revocation/v1", "grant": id, "stillInForce": [], "incomplete": true});
+        self.me.output.result(&value, || {
+            format!("if {id} is a permit in the circle that cannot be read, it has ended. Check the id with `carecord consent list` after the repair")
+        });
+        Ok(())
+    }
+
     /// Revokes every permit for payment to an insurer or to one of its clerks.
     async fn revoke_payment(&self, name: &str, insurer: &MspId) -> Outcome<()> {
-        let (mut grants, mut revoked, mut is_done) = (self.grants().await?, Vec::new(), true);
+        let Partial { items: mut grants, is_incomplete } = self.grants().await?;
+        let (mut revoked, mut is_done) = (Vec::new(), true);
         grants.retain(|(_, it)| permits(it) && it.purposes.contains(&Purpose::Payment));
         for (there, grant) in &grants {
             if self.organisation_of(&grant.grantee).await?.as_ref() == Some(insurer) {
                 is_done &= self.end_grant(there, grant).await?.is_some();
                 revoked.push(&grant.id);
             }
+        }
+        if is_incomplete {
+            let count = if is_done { revoked.len() } else { 0 };
+            let cause = format!(
+                "a circle cannot be read, so consent to payment for {name} may remain; permits revoked now: {count}"
+            );
+            return Err(Failure::new(Code::LedgerDamaged, cause).hint(
+                "revoke a permit in that circle by its full id, or repeat this command after the repair",
+            ));
         }
         if revoked.is_empty() {
             let cause = format!("no consent to payment is in force for {name}");
@@ -233,8 +261,11 @@ impl Patient<'_> {
             Failure::missing(Missing::Registration, format!("{name} is not registered"))
         })?;
         let theirs = Grantee::Subject { subject: reader.id.clone() };
-        let grants = self.grants().await?;
-        let is_done = match self.end_in_circles(&reader, &grants).await {
+        let Partial { items: grants, is_incomplete } = self.grants().await?;
+        // An ending on the main channel also counts in a circle that cannot be read.
+        let in_circle =
+            if is_incomplete { None } else { self.end_in_circles(&reader, &grants).await };
+        let is_done = match in_circle {
             Some(is_done) => is_done,
             None => self.call::<EndedAccess>(me, "consent:EndAccess", &reader.id).await?.is_some(),
         };
@@ -248,8 +279,7 @@ impl Patient<'_> {
             self.delete_keys(there, &reader.id).await?;
         }
         let revoked = Vec::from_iter(held().filter(|(_, it)| permits(it)).map(|(_, it)| &it.id));
-        let value =
-            json!({"schema": "carecord.access-end/v1", "subject": reader.id, "revoked": revoked});
+        let value = json!({"schema": "carecord.access-end/v1", "subject": reader.id, "revoked": revoked, "incomplete": is_incomplete});
         me.output
             .result(&value, || format!("{name} can no longer read, add records or send messages"));
         if reader.role == Role::Auditor {
@@ -297,14 +327,15 @@ impl Patient<'_> {
     }
 
     /// The patient's grants on the channel and in its circles.
-    async fn grants(&self) -> Outcome<Vec<Placed>> {
+    async fn grants(&self) -> Outcome<Partial<Placed>> {
         if self.is_home_down {
             let here = Arc::new(self.me.clone());
             let grants = grants_on(self.me, self.ward).await?.into_iter();
-            return Ok(grants.map(|it| (Arc::clone(&here), it)).collect());
+            let items = grants.map(|it| (Arc::clone(&here), it)).collect();
+            return Ok(Partial { items, is_incomplete: false });
         }
         let Some(ward) = self.ward else {
-            return self.me.gather(async |person| person.my_grants().await).await;
+            return self.me.gather_readable(async |person| person.my_grants().await).await;
         };
         let mut grants = Vec::new();
         for there in self.me.with_all_circles()?.into_iter().map(Arc::new) {
@@ -312,10 +343,12 @@ impl Patient<'_> {
                 // The ward is not entered in this circle.
                 Err(failure) if there.channel != self.me.channel && failure.is(refusal::PERSON) => {
                 }
-                listed => grants.extend(listed?.into_iter().map(|it| (Arc::clone(&there), it))),
+                listed => grants.push(
+                    listed.map(|all| all.into_iter().map(move |it| (Arc::clone(&there), it))),
+                ),
             }
         }
-        Ok(grants)
+        Partial::of(grants, self.me.output)
     }
 
     /// Calls a patient's function; `None` while a second guardian has to make the same call.

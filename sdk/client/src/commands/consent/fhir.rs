@@ -78,7 +78,7 @@ pub(super) async fn import(me: &Acting, step: Import) -> Outcome<()> {
         given.push(grant.clone());
         grants.push(grant);
     }
-    show(&me.session, &grants, me.output);
+    show(&me.session, &grants, false, me.output);
     let permits = given.iter().filter(|it| it.effect == Effect::Permit && it.revoked.is_none());
     if permits.map(|it| &it.id).collect::<BTreeSet<_>>().len() > 1 {
         me.note("an exception narrows its own permit: where no row says `denies`, another grant may still open it (`carecord consent explain`)");

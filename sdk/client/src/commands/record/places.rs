@@ -9,7 +9,6 @@ use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 use tokio::sync::OnceCell;
 
-use crate::codes::Code;
 use crate::commands::target::Caller;
 use crate::error::Outcome;
 use crate::output::Output;
@@ -36,14 +35,9 @@ impl Places {
         session: &Session,
         output: Output,
     ) -> Outcome<Self> {
-        match Self::of(caller, session).await {
-            Err(failure) if failure.code() == Code::LedgerDamaged.text() => {
-                let persons = vec![caller.person(session).await?];
-                output.warning("records of claims are missing, because the peer cannot open a ledger. `carecord network status` names it");
-                Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
-            }
-            places => places,
-        }
+        let places = caller.where_readable(session, output).await?.items;
+        let persons = places.into_iter().map(|(_, person)| person).collect();
+        Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
     }
 
     /// The records that they may open: a patient's own, and those of others.

@@ -349,3 +349,11 @@ pub fn unconfirm_patient(patient_id: &model::ids::Id) -> Call<()> {
 pub fn confirmations(patient_ids: &[model::ids::Id]) -> Call<Vec<model::identity::PatientConfirmation>> {
     Call::evaluate("identity:Confirmations", vec![encode(patient_ids)])
 }
+
+/// Records up to 100 sign-outs at the caller's portal in a block, as digests that only that portal can match.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `identity:RecordSignOuts`.
+pub fn record_sign_outs(digests: &[model::ids::Commitment]) -> Call<()> {
+    Call::submit("identity:RecordSignOuts", vec![encode(digests)])
+}

@@ -204,6 +204,14 @@ pub fn written(patient_id: &model::ids::Id, record_ids: &[model::ids::Id]) -> Ca
     Call::evaluate("records:Written", vec![encode(patient_id), encode(record_ids)])
 }
 
+/// Lists the first versions of the records that the caller wrote for a patient who allows it.
+///
+/// Roles: `practitioner`.
+/// The call evaluates `records:ListWritten`.
+pub fn list_written(patient_id: &model::ids::Id, after: &str, limit: u32) -> Call<model::page::Page<model::model::Version>> {
+    Call::evaluate("records:ListWritten", vec![encode(patient_id), encode(after), encode(limit)])
+}
+
 /// Returns a record to its patient, or to its author who may still write.
 ///
 /// Roles: `patient`, `practitioner`.
