@@ -123,6 +123,6 @@ async fn status(session: &Session, output: Output) -> Outcome<()> {
     });
     let Some(problems) = further_host::problems(&replicas) else { return Ok(()) };
     Err(Failure::new(Code::Waiting, problems).exit(Exit::Failed).hint(
-        "a peer that was down catches up by itself. Every host must join each of the organisation's circles",
+        "a peer that was down catches up by itself. Every host must join each of the organisation's circles. If custodian keys differ, see \"Lost vault\" in the recovery guide",
     ))
 }

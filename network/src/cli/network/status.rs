@@ -77,7 +77,7 @@ impl Status {
         let hint = if are_nodes_healthy {
             "the nodes are healthy. Look at the service's log, and see `carecord explain CarecordServiceDown`"
         } else if lack.is_some() {
-            "`carecord network up` starts this host's nodes; if most orderers are lost for good, docs/operate/recovery.md has the way back"
+            "`carecord network up` starts this host's nodes. If the members' certificates have an unknown issuer, see `carecord network refresh --help`; if most orderers are lost for good, docs/operate/recovery.md has the way back"
         } else if status.nodes.iter().all(|node| node.problem.is_none()) {
             "this host is healthy. `carecord network check` tests the connections to the others"
         } else if status.nodes.iter().all(|node| node.pid.is_some()) {

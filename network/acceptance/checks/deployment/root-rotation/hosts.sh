@@ -81,7 +81,7 @@ several_hosts() {
   for host in "${MEMBERS[@]}"; do on "$host" cert root add; done
   advance 1
   for host in "${MEMBERS[@]}"; do on "$host" cert root activate; done
-  retire_roots
+  for host in "${MEMBERS[@]}"; do retire "$host"; done
   advance 30
   invite eve Laptop
   on Laptop record list --as eve
