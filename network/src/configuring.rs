@@ -102,6 +102,20 @@ pub async fn change(
     settle(session, channel, first, &envelope, &current, &nodes, change.patience).await
 }
 
+/// Like [`change`], and repeats the edit once if another update came first. Nodes refresh an MSP's CRL at any time.
+pub(crate) async fn change_or_retry(
+    session: &Session,
+    wanted: &Change<'_>,
+    edit: impl Fn(&mut ConfigGroup) -> Outcome<()>,
+) -> Outcome<Changed> {
+    match Box::pin(change(session, wanted, &edit)).await {
+        Err(failure) if failure.code() == Code::ConfigConflict.text() => {
+            Box::pin(change(session, wanted, &edit)).await
+        }
+        outcome => outcome,
+    }
+}
+
 /// Whether the channel's configuration lets `node` have its blocks: orderers, and peers of its members.
 fn gets_blocks(current: &Current, node: &NodeEntry) -> bool {
     let members = current.bundle.application().map(|application| &application.organizations);

@@ -34,7 +34,7 @@ pub(super) enum Network {
     Draft(charter::Draft),
     /// Verify a network file's fingerprint, and start this host's nodes on its channel.
     Join(join::Join),
-    /// Take missed configuration updates from a file, if this host can no longer connect to the members. Restarts a running peer.
+    /// Take missed configuration updates from a file, if this directory can no longer connect to the members. Restarts a running peer.
     Refresh(refresh::Refresh),
     /// Show the members and the twelve-word fingerprint of a channel or a network file.
     Show(charter::Show),

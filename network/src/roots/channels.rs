@@ -138,7 +138,7 @@ impl<'a> Channel<'a> {
         Ok(configuring::consenters::consenter(node)?.server_tls_cert)
     }
 
-    async fn change(&mut self, edit: impl FnOnce(&mut ConfigGroup) -> Outcome<()>) -> Outcome<()> {
+    async fn change(&mut self, edit: impl Fn(&mut ConfigGroup) -> Outcome<()>) -> Outcome<()> {
         let mut signers = vec![self.admin];
         if !self.session.file().is_host() {
             // A change of consenters needs a majority of the organisations that order.
@@ -156,7 +156,7 @@ impl<'a> Channel<'a> {
             patience: TIMEOUT,
             force: false,
         };
-        Box::pin(configuring::change(self.session, &change, edit)).await?;
+        configuring::change_or_retry(self.session, &change, edit).await?;
         self.current = Box::pin(configuring::current(self.session, self.entry, self.admin)).await?;
         Ok(())
     }

@@ -38,6 +38,7 @@ impl Refresh {
         let missed = missed(&charter, channel).map_err(|it| it.at(self.file.display()))?;
         missed.iter().try_for_each(|it| configuring::keep(&channel.genesis_file, it))?;
         for peer in file.nodes_of("peer").filter(|it| Process::of_file(&it.pid_file).is_some()) {
+            output.note(&format!("restarting {}, and waiting until it serves", peer.name));
             bringup::renew_process(&file, peer, RESTART_TIMEOUT).await?;
         }
         let (name, count) = (&channel.name, missed.len());

@@ -212,7 +212,7 @@ impl Caller {
         let trusted = issuer(&read_credential(&node.tls_ca_file).ok()?)?;
         Some(format!(
             "{} at {} must show a certificate of {trusted} ({}) for the name {}: is network.json about this node, and \
-             the CA file its organisation's?",
+             the CA file its organisation's? If the roots were rotated while this directory was unused, see `carecord network refresh --help`",
             node.name,
             node.address,
             node.tls_ca_file.display(),
