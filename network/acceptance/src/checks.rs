@@ -27,6 +27,7 @@ mod discovery;
 mod emergency;
 mod erasure;
 mod expiry;
+mod fabric;
 mod fabric_ca_client;
 mod fabric_ca_go;
 mod fabric_snapshot;
@@ -148,6 +149,7 @@ pub(super) fn all() -> Vec<Check> {
         chart_growth::CHECKS,
         claims::CHECKS,
         operations::CHECKS,
+        fabric::CHECKS,
         released::CHECKS,
         clean_clone::CHECKS,
     ];
