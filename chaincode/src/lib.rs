@@ -33,7 +33,7 @@ pub use dispatch::Contracts;
 pub use error::{Class, ContractError, ErrorCode, codes};
 pub use metadata::{Glossary, METADATA_FUNCTION};
 pub use response::Response;
-pub use stub::{KeyModification, KeyValue, Stub, StubError, Timestamp};
+pub use stub::{KeyModification, KeyValue, QueryPage, Stub, StubError, Timestamp};
 
 #[doc(hidden)]
 pub use serde;

@@ -1,6 +1,6 @@
 //! The door between a chaincode and the peer that runs it.
 //!
-//! The methods are those of Fabric's shims, one to one, so that the same contract can later run behind the chaincode
+//! The methods are those of Fabric's shims, one to one, so that the same contract can also run behind the chaincode
 //! stream. Reads see the committed state of the snapshot only, never the writes of the same transaction.
 
 use std::collections::BTreeMap;
@@ -16,6 +16,15 @@ pub struct KeyValue {
     pub key: String,
     /// The committed value.
     pub value: Bytes,
+}
+
+/// The result of a rich query.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct QueryPage {
+    /// The matching entries.
+    pub rows: Vec<KeyValue>,
+    /// Where the next page starts; empty for a query without pagination.
+    pub bookmark: String,
 }
 
 /// One committed change of a key, as the history index tells it.
@@ -88,6 +97,19 @@ pub trait Stub {
     fn range(&mut self, start: &str, end: &str, limit: usize) -> Result<Vec<KeyValue>, StubError>;
     /// The committed changes of a key, newest first, at most `limit`.
     fn history(&mut self, key: &str, limit: usize) -> Result<Vec<KeyModification>, StubError>;
+    /// Runs a rich query (CouchDB's Mango JSON) on a collection, or on the public state if `collection` is empty.
+    ///
+    /// A `page_size` of 0 with an empty `bookmark` returns all results.
+    /// A transaction that paginates, or that queries a collection, cannot write.
+    fn query(
+        &mut self,
+        _collection: &str,
+        _query: &str,
+        _page_size: i32,
+        _bookmark: &str,
+    ) -> Result<QueryPage, StubError> {
+        Err(StubError::Unavailable("a rich query"))
+    }
 
     /// The key-level endorsement policy (`common.SignaturePolicyEnvelope` bytes) of a key.
     fn get_state_validation_parameter(&mut self, key: &str) -> Result<Option<Bytes>, StubError>;
@@ -110,7 +132,7 @@ pub trait Stub {
     ) -> Result<(), StubError> {
         Err(StubError::Unavailable("the state of another channel"))
     }
-    /// Whether an organisation is a member of the channel now. Fabric's shims have no such method.
+    /// Whether an organisation is a member of the channel now. Fabric's shims have no such method, so in a service it is false.
     fn is_member(&self, _msp_id: &str) -> bool {
         true
     }

@@ -26,7 +26,8 @@ use crate::{
 };
 
 /// Calls of these services or methods are streams, and counted as such.
-const STREAMS: [&str; 6] = [
+const STREAMS: [&str; 7] = [
+    "/protos.Chaincode",
     "/protos.Deliver/",
     "/orderer.AtomicBroadcast/",
     "/carecord.orderer.Cluster/",
@@ -35,7 +36,8 @@ const STREAMS: [&str; 6] = [
     "/carecord.vault.Vault/Get",
 ];
 /// Clients send these as streams, so they may take any time; every other call has one request.
-const REQUEST_STREAMS: [&str; 4] = [
+const REQUEST_STREAMS: [&str; 5] = [
+    "/protos.Chaincode",
     "/protos.Deliver/",
     "/orderer.AtomicBroadcast/",
     "/carecord.orderer.Cluster/Step",
