@@ -31,6 +31,8 @@ pub struct PeerConfig {
     pub chaincodes: Vec<Arc<dyn Chaincode>>,
     /// What `{{.name}}` in the connection of a chaincode service's package stands for at this peer.
     pub chaincode_values: BTreeMap<String, serde_json::Value>,
+    /// The builders of source chaincode. By default there are none.
+    pub builders: crate::BuilderSource,
     /// What the listener accepts.
     pub limits: Limits,
     /// How long to wait for others.
@@ -111,8 +113,12 @@ pub(crate) const MAX_SERVICE_CALLS: usize = 128;
 pub(crate) const MAX_CALLS_PER_SERVICE: usize = MAX_SERVICE_CALLS / 2;
 /// How many bytes of keys and values one call of a chaincode service may write.
 pub(crate) const MAX_WRITTEN_BYTES: usize = 64 << 20;
-/// How many ranges one call of a chaincode service may have open.
-pub(crate) const MAX_OPEN_QUERIES: usize = 100;
+/// How many iterators one call of a chaincode service may have open.
+pub(crate) const MAX_OPEN_QUERIES: usize = 10_000;
+/// How many bytes of results those iterators may hold that the chaincode has not fetched.
+pub(crate) const MAX_PENDING_BYTES: usize = 100 << 20;
+/// The bytes of results in one message to a chaincode service, unless a single row is larger.
+pub(crate) const BATCH_BYTES: usize = 2 << 20;
 /// Blocks of a channel that stay in memory for those who follow it.
 pub(crate) const RECENT_BLOCKS: usize = 16;
 /// Their bytes at most.
@@ -123,7 +129,7 @@ pub(crate) const BLOCKS_AHEAD: usize = 4;
 pub(crate) const MAX_CALL_DEPTH: usize = 16;
 /// How many rows a chaincode's range may give; Fabric's total query limit.
 pub(crate) const MAX_RANGE_ROWS: usize = 100_000;
-/// How many bytes of keys and values a chaincode's range or history may give.
+/// How many bytes of keys and values a built-in chaincode's range or history may give.
 pub(crate) const MAX_RESULT_BYTES: usize = 8 << 20;
 /// The results that a peer prepares for a chaincode at a time, as in Fabric; one more is always asked for.
 pub(crate) const RANGE_BATCH: usize = 100;
@@ -172,6 +178,7 @@ impl PeerConfig {
             orderers: Vec::new(),
             chaincodes: Vec::new(),
             chaincode_values: BTreeMap::new(),
+            builders: Arc::new(|| Ok(Vec::new())),
             limits: Limits::peer()
                 .with_service("carecord.privdata.PrivateData", crate::privdata::MAX_CALLS)
                 .with_service("carecord.attestation.Attestation", crate::attestation::MAX_CALLS)

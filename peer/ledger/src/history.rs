@@ -6,6 +6,7 @@ use carecord_proto::rwset::write_is_delete;
 
 use crate::error::Error;
 use crate::ledger::Ledger;
+use crate::simulator::Simulator;
 use crate::state::{EngineError, Key, StateView, Version, damaged};
 use crate::updates::Place;
 use crate::validator::action_of;
@@ -15,24 +16,61 @@ pub use carecord_proto::queryresult::KeyModification;
 /// Modifications given at most, as for any other query.
 pub const MAX_MODIFICATIONS: usize = 100_000;
 
+/// A position in the history of a key, which is read newest first.
+pub struct History {
+    namespace: String,
+    key: String,
+    /// What follows the key's prefix in the first index row that has not been read.
+    resume: Vec<u8>,
+}
+
+impl History {
+    /// Starts at the newest change of a key.
+    pub fn of(namespace: &str, key: &str) -> Self {
+        Self { namespace: namespace.to_owned(), key: key.to_owned(), resume: Vec::new() }
+    }
+
+    /// The next older change in the simulation's snapshot. It is not recorded as a read.
+    pub fn next(
+        &mut self,
+        ledger: &Ledger,
+        simulator: &Simulator<'_>,
+    ) -> Result<Option<KeyModification>, Error> {
+        self.next_in(ledger, simulator.state())
+    }
+
+    fn next_in(
+        &mut self,
+        ledger: &Ledger,
+        state: StateView<'_>,
+    ) -> Result<Option<KeyModification>, Error> {
+        let index = Key::HistoryOf { namespace: &self.namespace, key: self.key.as_bytes() };
+        let prefix = index.bytes();
+        let end = [&prefix[..], &[u8::MAX; 17]].concat();
+        loop {
+            let from = [&prefix[..], &self.resume[..]].concat();
+            let Some((row, _)) = state.reader().scan(index.column(), &from, &end, 1)?.pop() else {
+                return Ok(None);
+            };
+            let suffix = &row[prefix.len()..];
+            self.resume = [suffix, &[0]].concat();
+            let (number, tx) = height(suffix).ok_or_else(|| damaged(&row))?;
+            let Some(found) = ledger.block(number)? else { continue };
+            let raw = usize::try_from(tx).ok().and_then(|tx| block::envelopes(&found).get(tx));
+            let change = raw.and_then(|raw| modification(raw, &self.namespace, &self.key));
+            return change.map(Some).ok_or_else(|| missing(number, tx));
+        }
+    }
+}
+
 pub(crate) fn of(
     ledger: &Ledger,
     namespace: &str,
     key: &str,
 ) -> Result<Vec<KeyModification>, Error> {
-    let prefix = Key::HistoryOf { namespace, key: key.as_bytes() };
-    let from = prefix.bytes();
-    let end = [&from[..], &[u8::MAX; 17]].concat();
-    let rows = ledger.engine().scan(prefix.column(), &from, &end, MAX_MODIFICATIONS)?;
-    let mut modifications = Vec::with_capacity(rows.len());
-    for (row, _) in rows {
-        let (number, tx) = height(&row[from.len()..]).ok_or_else(|| damaged(&row))?;
-        let Some(found) = ledger.block(number)? else { continue };
-        let raw = usize::try_from(tx).ok().and_then(|tx| block::envelopes(&found).get(tx));
-        let modification = raw.and_then(|raw| modification(raw, namespace, key));
-        modifications.push(modification.ok_or_else(|| missing(number, tx))?);
-    }
-    Ok(modifications)
+    let (snapshot, mut history) = (ledger.engine().snapshot(), History::of(namespace, key));
+    let next = || history.next_in(ledger, StateView::new(&*snapshot)).transpose();
+    std::iter::from_fn(next).take(MAX_MODIFICATIONS).collect()
 }
 
 /// The last transaction that wrote a public key, if the ledger keeps its history.

@@ -23,6 +23,7 @@ mod merge;
 pub mod mvcc;
 mod options;
 mod private;
+pub mod query;
 mod range_check;
 mod recovery;
 pub mod simulator;
@@ -39,12 +40,13 @@ pub use commit::{Committed, CommittedTx, Spent};
 pub use commit_hash::commit_hash;
 pub use definition::Definition;
 pub use error::Error;
-pub use history::{KeyModification, MAX_MODIFICATIONS};
+pub use history::{History, KeyModification, MAX_MODIFICATIONS};
 pub use index::{Savepoint, TxStatus};
 pub use ledger::Ledger;
 pub use options::Options;
 pub use private::{
-    HashedKey, Held, KeyStatus, MAX_TRANSACTION_BYTES, Marker, Missing, NoteError, Noted, Spot,
+    HashedKey, Held, ImportedSet, KeyStatus, MAX_TRANSACTION_BYTES, Marker, Missing, NoteError,
+    Noted, Spot,
 };
 pub use simulator::{SimulationError, SimulationResult, Simulator};
 pub use snapshot::{Snapshot, SnapshotError};

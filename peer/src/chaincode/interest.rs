@@ -11,38 +11,47 @@ use prost::Message;
 
 use super::is_system;
 
-/// What was touched, without the namespaces of the peer itself.
-pub(crate) fn interest(touched: &BTreeMap<String, Touched>) -> ChaincodeInterest {
-    let applications = touched.iter().filter(|(namespace, _)| !is_system(namespace));
-    let chaincodes = applications.flat_map(|(namespace, touched)| calls(namespace, touched));
+/// What a call of `invoked` touched, without the namespaces of the peer itself.
+pub(crate) fn interest(invoked: &str, mut touched: BTreeMap<String, Touched>) -> ChaincodeInterest {
+    touched.retain(|namespace, _| !is_system(namespace));
+    // Validation checks the invoked chaincode's policy even if it only calls others.
+    if !touched.is_empty() && !touched.contains_key(invoked) {
+        touched.insert(invoked.to_owned(), Touched::default());
+    }
+    let chaincodes = touched.iter().flat_map(|(namespace, touched)| calls(namespace, touched));
     ChaincodeInterest { chaincodes: chaincodes.collect() }
 }
 
-/// | written | the chaincode's own policy |
+/// | The simulation | The policy that applies |
 /// |---|---|
-/// | nothing, or private data alone | counts |
-/// | a key without policy of its own | counts |
-/// | keys with policies of their own, all of them | does not count, theirs do |
+/// | wrote nothing | the chaincode's |
+/// | wrote a key that has a policy | the key's |
+/// | wrote any other public key | the chaincode's |
+/// | wrote any other private key | the collection's |
+/// | read a private value | the collection's, met by its members |
+/// | read a private key's hash or metadata | none |
 fn calls(namespace: &str, touched: &Touched) -> Vec<ChaincodeCall> {
     let key_policies: Vec<_> = touched
         .key_policies
         .iter()
         .filter_map(|policy| SignaturePolicyEnvelope::decode(policy.clone()).ok())
         .collect();
-    let ruled = touched.public_writes && !touched.unruled_writes && !key_policies.is_empty();
-    let public = ChaincodeCall {
+    let writes_nothing = key_policies.is_empty() && touched.collections_written.is_empty();
+    let needs_chaincode_policy = touched.unruled_writes || writes_nothing;
+    let public = (needs_chaincode_policy || !key_policies.is_empty()).then(|| ChaincodeCall {
         name: namespace.to_owned(),
-        disregard_namespace_policy: ruled,
+        disregard_namespace_policy: !needs_chaincode_policy,
         key_policies,
         ..ChaincodeCall::default()
-    };
-    let private = touched.collections.iter().map(|collection| ChaincodeCall {
+    });
+    let collections = touched.collections_written.union(&touched.collections_read);
+    let private = collections.map(|collection| ChaincodeCall {
         name: namespace.to_owned(),
         collection_names: vec![collection.clone()],
-        no_private_reads: !touched.private_reads,
+        no_private_reads: !touched.collections_read.contains(collection),
         ..ChaincodeCall::default()
     });
-    std::iter::once(public).chain(private).collect()
+    public.into_iter().chain(private).collect()
 }
 
 #[cfg(test)]
@@ -60,13 +69,12 @@ mod tests {
     #[test]
     fn a_key_with_its_own_policy_replaces_the_chaincodes() {
         let written = |unruled_writes, key_policies| Touched {
-            public_writes: true,
             unruled_writes,
             key_policies,
             ..Touched::default()
         };
         let call = |touched| {
-            let interest = interest(&BTreeMap::from([("bench".to_owned(), touched)]));
+            let interest = interest("bench", BTreeMap::from([("bench".to_owned(), touched)]));
             interest.chaincodes[0].clone()
         };
         assert!(!call(written(true, BTreeSet::new())).disregard_namespace_policy);
@@ -80,6 +88,6 @@ mod tests {
     #[test]
     fn the_peers_own_namespaces_are_nobodys_interest() {
         let touched = BTreeMap::from([("_lifecycle".to_owned(), Touched::default())]);
-        assert!(interest(&touched).chaincodes.is_empty());
+        assert!(interest("_lifecycle", touched).chaincodes.is_empty());
     }
 }

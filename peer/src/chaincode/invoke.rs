@@ -23,8 +23,8 @@ use crate::{
     config::{MAX_ARGS, MAX_CALL_DEPTH},
 };
 
-/// The key under which a chaincode that must be initialised notes for which version it is; readable by nobody else.
-const INITIALIZED_KEY: &str = "\u{0}\u{10FFFF}initialized";
+/// The key under which a chaincode that must be initialised notes for which version it is. Only the peer writes it.
+pub(super) const INITIALIZED_KEY: &str = "\u{0}\u{10FFFF}initialized";
 
 /// Calls a system chaincode that works without simulation.
 pub(crate) fn invoke_system(call: &Call<'_>, system: System, args: &[Bytes]) -> Executed {

@@ -1,16 +1,21 @@
 //! What chaincode in the peer's process sees of a transaction: the stub over the ledger's simulator.
 
+pub(super) mod cursor;
+mod metadata;
 mod other_channel;
 mod private;
 mod ranges;
+mod rich;
 
 use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
 use bytes::Bytes;
-use carecord_chaincode::{KeyModification, KeyValue, Response, Stub, StubError, Timestamp};
+use carecord_chaincode::{
+    KeyModification, KeyValue, QueryPage, Response, Stub, StubError, Timestamp,
+};
 use carecord_channel::acl::CHAINCODE_TO_CHAINCODE;
 use carecord_ledger::{
-    SimulationError, Simulator,
+    History, SimulationError, Simulator,
     simulator::{RangeId, VALIDATION_PARAMETER},
 };
 use carecord_proto::protos::SignedProposal;
@@ -81,15 +86,21 @@ impl<'a, 'l> TxStub<'a, 'l> {
         self.event.take()
     }
 
-    /// A request counts only while the call has time left: the one way to end a chaincode that does not end.
+    /// Failing its requests is the only way to stop a chaincode that runs too long.
+    fn check_deadline(&self) -> Result<(), StubError> {
+        if Instant::now() > self.call.deadline {
+            return Err(StubError::Peer("timeout expired while executing transaction".to_owned()));
+        }
+        Ok(())
+    }
+
+    /// Runs one request on the simulation, and counts it.
     fn request<T>(
         &mut self,
         request: Request,
         run: impl FnOnce(&mut Simulator<'l>, &str) -> Result<T, SimulationError>,
     ) -> Result<T, StubError> {
-        if Instant::now() > self.call.deadline {
-            return Err(StubError::Peer("timeout expired while executing transaction".to_owned()));
-        }
+        self.check_deadline()?;
         let (simulator, namespace) = (&mut *self.simulator, self.namespace);
         self.metrics
             .count(request, || run(simulator, namespace))
@@ -201,24 +212,32 @@ impl Stub for TxStub<'_, '_> {
     }
 
     fn history(&mut self, key: &str, limit: usize) -> Result<Vec<KeyModification>, StubError> {
-        let (channel, namespace) = (self.channel, self.namespace);
-        let changes = self
-            .metrics
-            .count(Request::GetHistoryForKey, || channel.ledger().history(namespace, key))
-            .map_err(|error| StubError::Peer(error.to_string()))?;
+        let mut history = History::of(self.namespace, key);
+        let changes =
+            std::iter::from_fn(|| history.next(self.channel.ledger(), self.simulator).transpose());
         let mut bytes = 0;
-        let given = changes.into_iter().take(limit).map(|change| {
+        let given = changes.take(limit.min(MAX_RANGE_ROWS)).map(|change| {
+            let change = change.map_err(|error| StubError::Peer(error.to_string()))?;
             bytes += change.tx_id.len() + change.value.len();
-            (bytes <= MAX_RESULT_BYTES).then(|| modification(change))
+            (bytes <= MAX_RESULT_BYTES).then(|| modification(change)).ok_or_else(too_many_bytes)
         });
-        given.collect::<Option<_>>().ok_or_else(too_many_bytes)
+        self.metrics.count(Request::GetHistoryForKey, || given.collect())
+    }
+
+    fn query(
+        &mut self,
+        collection: &str,
+        query: &str,
+        page_size: i32,
+        bookmark: &str,
+    ) -> Result<QueryPage, StubError> {
+        let results = self.open_query(collection, query, page_size, bookmark);
+        let page = results.and_then(|results| self.read_query(results));
+        page.map_err(|error| StubError::Peer(error.to_string()))
     }
 
     fn get_state_validation_parameter(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
-        let mut metadata = self.request(Request::GetStateMetadata, |simulator, namespace| {
-            simulator.metadata(namespace, key)
-        })?;
-        Ok(metadata.remove(VALIDATION_PARAMETER))
+        Ok(self.metadata(None, key)?.remove(VALIDATION_PARAMETER))
     }
 
     fn set_state_validation_parameter(
@@ -226,10 +245,7 @@ impl Stub for TxStub<'_, '_> {
         key: &str,
         policy: Bytes,
     ) -> Result<(), StubError> {
-        self.request(Request::PutStateMetadata, |simulator, namespace| {
-            let metadata = BTreeMap::from([(VALIDATION_PARAMETER.to_owned(), policy)]);
-            simulator.set_metadata(namespace, key, &metadata)
-        })
+        self.set_metadata(None, key, (VALIDATION_PARAMETER, policy))
     }
 
     fn invoke_chaincode(&mut self, chaincode: &str, args: Vec<Bytes>, channel: &str) -> Response {
@@ -274,7 +290,7 @@ impl Stub for TxStub<'_, '_> {
         collection: &str,
         key: &str,
     ) -> Result<Option<Bytes>, StubError> {
-        self.rights(collection)?;
+        self.may_read_hashes(collection)?;
         self.request(Request::GetPrivateDataHash, |simulator, namespace| {
             simulator.private_hash(namespace, collection, key)
         })
@@ -319,7 +335,7 @@ impl Stub for TxStub<'_, '_> {
     }
 
     fn purge_private_data(&mut self, collection: &str, key: &str) -> Result<(), StubError> {
-        self.may_write(collection)?;
+        self.may_purge(collection)?;
         self.request(Request::PurgePrivateData, |simulator, namespace| {
             simulator.purge_private(namespace, collection, key)
         })
@@ -330,11 +346,7 @@ impl Stub for TxStub<'_, '_> {
         collection: &str,
         key: &str,
     ) -> Result<Option<Bytes>, StubError> {
-        self.may_read(collection)?;
-        let mut metadata = self.request(Request::GetStateMetadata, |simulator, namespace| {
-            simulator.private_metadata(namespace, collection, key)
-        })?;
-        Ok(metadata.remove(VALIDATION_PARAMETER))
+        Ok(self.metadata(Some(collection), key)?.remove(VALIDATION_PARAMETER))
     }
 
     fn set_private_data_validation_parameter(
@@ -343,11 +355,7 @@ impl Stub for TxStub<'_, '_> {
         key: &str,
         policy: Bytes,
     ) -> Result<(), StubError> {
-        self.may_write(collection)?;
-        self.request(Request::PutStateMetadata, |simulator, namespace| {
-            let metadata = BTreeMap::from([(VALIDATION_PARAMETER.to_owned(), policy)]);
-            simulator.set_private_metadata(namespace, collection, key, &metadata)
-        })
+        self.set_metadata(Some(collection), key, (VALIDATION_PARAMETER, policy))
     }
 
     fn set_event(&mut self, name: &str, payload: Bytes) -> Result<(), StubError> {

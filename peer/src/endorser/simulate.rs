@@ -154,7 +154,7 @@ fn run(
             set: TxPvtRwSet::from_bytes(set).map_err(|error| error.to_string())?,
         }),
     };
-    let interest = Some(chaincode::interest(&simulation.touched));
+    let interest = Some(chaincode::interest(name, simulation.touched));
     Ok(Simulated { executed, results: simulation.public, interest, outgoing })
 }
 

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should stop")]
 
 mod attestation;
+mod builders;
 mod client;
 mod commit_status;
 mod crowd;
@@ -18,8 +19,10 @@ mod private_data;
 mod puller;
 mod puppet;
 mod revocation;
+mod rich_queries;
 mod rows;
 mod services;
+mod shim;
 mod silent;
 mod snapshot;
 mod solo;

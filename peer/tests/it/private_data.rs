@@ -33,7 +33,7 @@ const EITHER: &str = "OR('AMSP.peer','BMSP.peer','CMSP.peer')";
 pub(crate) const KEY: &str = "the-name-of-a-private-key";
 pub(crate) const SECRET: &str = "a-private-value-for-members-alone";
 
-fn collection(name: &str, members: &str) -> StaticCollectionConfig {
+pub(crate) fn collection(name: &str, members: &str) -> StaticCollectionConfig {
     let members = dsl::parse(members).expect("a policy");
     StaticCollectionConfig {
         name: name.to_owned(),

@@ -17,15 +17,15 @@ use crate::packages::{approve, commit, install, package, with_package};
 use crate::puppet::Puppet;
 use crate::world::{Org, World, definition};
 
-const ONE: &str = "OR('AMSP.peer')";
+pub(crate) const ONE: &str = "OR('AMSP.peer')";
 
 /// A peer on which a puppet is deployed, and on request the built-in `mischief`.
-struct Stage {
-    world: World,
-    puppet: Puppet,
-    served: Option<ServerHandle>,
-    address: String,
-    client: Client,
+pub(crate) struct Stage {
+    pub(crate) world: World,
+    pub(crate) puppet: Puppet,
+    pub(crate) served: Option<ServerHandle>,
+    pub(crate) address: String,
+    pub(crate) client: Client,
 }
 
 impl Stage {
@@ -62,12 +62,12 @@ impl Stage {
     }
 
     /// What the peer answers the puppet's last request.
-    async fn ask(&self, requests: &[(&str, Vec<u8>)]) -> Result<Bytes, String> {
+    pub(crate) async fn ask(&self, requests: &[(&str, Vec<u8>)]) -> Result<Bytes, String> {
         let response = self.call("puppet", &asking(requests)).await;
         if response.status == 200 { Ok(response.payload) } else { Err(response.message) }
     }
 
-    async fn transact(&self, requests: &[(&str, Vec<u8>)]) {
+    pub(crate) async fn transact(&self, requests: &[(&str, Vec<u8>)]) {
         let code = self.client.transact("puppet", &asking(requests), &["AMSP"]).await;
         assert_eq!(code.expect("committed"), TxValidationCode::Valid);
     }
@@ -77,22 +77,22 @@ impl Stage {
     }
 }
 
-fn asking<'a>(requests: &'a [(&str, Vec<u8>)]) -> Vec<&'a [u8]> {
+pub(crate) fn asking<'a>(requests: &'a [(&str, Vec<u8>)]) -> Vec<&'a [u8]> {
     let pairs = requests.iter().flat_map(|(kind, payload)| [kind.as_bytes(), payload]);
     std::iter::once(&b"ask"[..]).chain(pairs).collect()
 }
 
-fn put(key: &str, value: &str) -> (&'static str, Vec<u8>) {
+pub(crate) fn put(key: &str, value: &str) -> (&'static str, Vec<u8>) {
     let value = Bytes::copy_from_slice(value.as_bytes());
     let put = PutState { key: key.to_owned(), value, ..PutState::default() };
     ("PUT_STATE", put.encode_to_vec())
 }
 
-fn get(key: &str) -> (&'static str, Vec<u8>) {
+pub(crate) fn get(key: &str) -> (&'static str, Vec<u8>) {
     ("GET_STATE", GetState { key: key.to_owned(), ..GetState::default() }.encode_to_vec())
 }
 
-fn range(start: &str, end: &str, page: Option<(i32, &str)>) -> (&'static str, Vec<u8>) {
+pub(crate) fn range(start: &str, end: &str, page: Option<(i32, &str)>) -> (&'static str, Vec<u8>) {
     let metadata = page.map(|(page_size, bookmark)| {
         QueryMetadata { page_size, bookmark: bookmark.to_owned() }.encode_to_vec()
     });
@@ -213,29 +213,20 @@ async fn a_service_sets_policies_and_events_and_calls_other_chaincode() {
 #[tokio::test]
 async fn s2_s3_what_a_service_may_not_ask_for_is_refused_in_fabrics_words() {
     let stage = Stage::set().await;
-    let unknown = StateMetadata { metakey: "other".into(), value: Bytes::new() };
-    let metadata = PutStateMetadata {
-        key: "k".into(),
-        metadata: Some(unknown),
-        ..PutStateMetadata::default()
-    };
     let private = GetState { key: "k".into(), collection: "none".into() };
     for (request, text) in [
-        (get(""), "key must not be an empty string"),
-        (
-            get("\0\u{10FFFF}initialized"),
-            "input contains unicode U+10FFFF, which is not allowed in a composite key",
-        ),
-        (put("", "v"), "key must not be an empty string"),
-        (
-            ("PUT_STATE_METADATA", metadata.encode_to_vec()),
-            "keys have no metadata 'other', only VALIDATION_PARAMETER",
-        ),
+        (put("\0\u{10FFFF}initialized", "v"), "only the peer writes the key"),
+        (("PUT_STATE_METADATA", Vec::new()), "the metadata is missing"),
+        (("PURGE_PRIVATE_DATA", Vec::new()), "only applicable for private data"),
+        (("GET_PRIVATE_DATA_HASH", private.encode_to_vec()), "collection [none] not defined in"),
         (("GET_STATE", private.encode_to_vec()), "collection care/puppet/none could not be found"),
         (("GET_STATE", vec![0xff]), "failed to decode Protobuf message"),
-        (("GET_QUERY_RESULT", Vec::new()), "ExecuteQuery not supported for leveldb"),
+        (
+            ("GET_QUERY_RESULT", Vec::new()),
+            "invalid_query: malformed JSON: EOF while parsing a value at line 1 column 0",
+        ),
         (("QUERY_STATE_NEXT", Vec::new()), "query iterator not found"),
-        (("WRITE_BATCH_STATE", Vec::new()), "the peer does not know the request WRITE_BATCH_STATE"),
+        (("WRITE_BATCH_STATE", vec![0x0a, 0]), "unknown operation type"),
         (("READY", Vec::new()), "the peer does not know the request READY"),
     ] {
         let kind = request.0;

@@ -4,6 +4,7 @@
 //! gives the bytes that are endorsed. A simulation reads committed state only, never its own writes, and changes nothing.
 
 mod private;
+mod query;
 mod range;
 #[cfg(test)]
 mod tests;
@@ -41,16 +42,18 @@ pub enum SimulationError {
     #[error("query iterator not found")]
     NoSuchRange,
     /// More pages or iterators than allowed.
-    #[error("too many open iterators: the limit is {0}")]
+    #[error("a transaction may make {0} range queries (MAX_RANGES)")]
     TooManyRanges(usize),
     /// A write in a transaction that has scanned private data, which leaves no trace that could be checked.
+    #[error(
+        "txid [{0}]: unsuppored transaction. Transaction has already performed queries on pvt data. Writes are not allowed"
+    )]
+    WriteAfterPrivateScan(String),
+    /// A scan of private data in a transaction that has written.
     #[error(
         "txid [{0}]: unsuppored transaction. Queries on pvt data is supported only in a read-only transaction"
     )]
     PrivateScan(String),
-    /// A page size that is not positive.
-    #[error("page size must be positive, not {0}")]
-    PageSize(i32),
     /// The key's hash is on the channel, the value is not on this peer.
     #[error(
         "private data matching public hash version is not available for [{namespace}:{collection}:{key}]"
@@ -63,9 +66,6 @@ pub enum SimulationError {
         /// The key.
         key: String,
     },
-    /// A key must have a name.
-    #[error("key must not be an empty string")]
-    EmptyKey,
 }
 
 /// One transaction's simulation on a snapshot of state.
@@ -87,13 +87,11 @@ pub struct Simulator<'a> {
 /// What a simulation did in one namespace, from which a client learns whose endorsements it needs.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Touched {
-    /// Collections read or written.
-    pub collections: BTreeSet<String>,
-    /// Whether private data was read.
-    pub private_reads: bool,
-    /// Whether public keys were written.
-    pub public_writes: bool,
-    /// Stored key-level policies of the public keys written, each once: `SignaturePolicyEnvelope` bytes.
+    /// Collections from which a value was read. Hashes and metadata do not count: every peer has them.
+    pub collections_read: BTreeSet<String>,
+    /// Collections in which a key without a policy of its own was written.
+    pub collections_written: BTreeSet<String>,
+    /// Stored key-level policies of the public and private keys written, each once: `SignaturePolicyEnvelope` bytes.
     pub key_policies: BTreeSet<Bytes>,
     /// Whether a written public key has no policy of its own, so that the chaincode's counts.
     pub unruled_writes: bool,
@@ -216,7 +214,7 @@ impl<'a> Simulator<'a> {
         }
     }
 
-    fn state(&self) -> StateView<'_> {
+    pub(crate) fn state(&self) -> StateView<'_> {
         StateView::new(&*self.snapshot)
     }
 
@@ -237,10 +235,8 @@ impl<'a> Simulator<'a> {
 
     fn note_public_write(&mut self, namespace: &str, key: &str) -> Result<(), SimulationError> {
         let stored = self.state().public(namespace, key.as_bytes())?;
-        let policy = stored.and_then(|stored| named(&stored).remove(VALIDATION_PARAMETER));
         let touched = self.touch(namespace);
-        touched.public_writes = true;
-        match policy.filter(|policy| !policy.is_empty()) {
+        match key_policy(stored) {
             Some(policy) => drop(touched.key_policies.insert(policy)),
             None => touched.unruled_writes = true,
         }
@@ -248,13 +244,21 @@ impl<'a> Simulator<'a> {
     }
 
     fn about_to_write(&mut self) -> Result<(), SimulationError> {
+        if self.scanned {
+            return Err(SimulationError::WriteAfterPrivateScan(self.tx_id.clone()));
+        }
         if self.paged {
             return Err(SimulationError::WriteAfterPage(self.tx_id.clone()));
         }
-        if self.scanned {
+        self.written = true;
+        Ok(())
+    }
+
+    fn about_to_scan_private(&mut self) -> Result<(), SimulationError> {
+        if self.written {
             return Err(SimulationError::PrivateScan(self.tx_id.clone()));
         }
-        self.written = true;
+        self.scanned = true;
         Ok(())
     }
 
@@ -269,6 +273,10 @@ impl<'a> Simulator<'a> {
 
 /// Metadata entry that holds a key's endorsement policy.
 pub const VALIDATION_PARAMETER: &str = "VALIDATION_PARAMETER";
+
+fn key_policy(stored: Option<Versioned>) -> Option<Bytes> {
+    named(&stored?).remove(VALIDATION_PARAMETER).filter(|policy| !policy.is_empty())
+}
 
 fn named(stored: &Versioned) -> KeyMetadata {
     stored.entries().into_iter().map(|entry| (entry.name, entry.value)).collect()

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use carecord_proto::hash::sha256;
 use carecord_proto::rwset::KeyMetadata;
 
-use super::{SimulationError, Simulator, named};
+use super::{SimulationError, Simulator, key_policy, named};
 use crate::state::Versioned;
 
 impl Simulator<'_> {
@@ -20,17 +20,32 @@ impl Simulator<'_> {
 
     /// A private key's value, recorded as a hashed read.
     ///
-    /// A key that exists on the channel and whose value is not on this peer gives [`SimulationError::NotHeld`].
+    /// A key that exists on the channel and whose value is not on this peer gives [`SimulationError::NotHeld`], and no read is recorded.
     pub fn get_private(
         &mut self,
         namespace: &str,
         collection: &str,
         key: &str,
     ) -> Result<Option<Bytes>, SimulationError> {
-        let Some(hashed) = self.hashed_read(namespace, collection, key)? else { return Ok(None) };
+        let hashed = self.hashed(namespace, collection, key)?;
+        let held =
+            hashed.as_ref().map(|hashed| self.held_value(namespace, collection, key, hashed));
+        let value = held.transpose()?;
+        self.record_hashed_read(namespace, collection, key, hashed.as_ref());
+        self.touch(namespace).collections_read.insert(collection.to_owned());
+        Ok(value)
+    }
+
+    fn held_value(
+        &self,
+        namespace: &str,
+        collection: &str,
+        key: &str,
+        hashed: &Versioned,
+    ) -> Result<Bytes, SimulationError> {
         let held = self.state().private(namespace, collection, key.as_bytes())?;
         match held.filter(|value| hashed.value == sha256(&[value])[..]) {
-            Some(value) => Ok(Some(value)),
+            Some(value) => Ok(value),
             None => Err(SimulationError::NotHeld {
                 namespace: namespace.to_owned(),
                 collection: collection.to_owned(),
@@ -49,10 +64,7 @@ impl Simulator<'_> {
         (start, end): (&str, &str),
         limit: usize,
     ) -> Result<Vec<(String, Bytes)>, SimulationError> {
-        if self.written {
-            return Err(SimulationError::PrivateScan(self.tx_id.clone()));
-        }
-        self.scanned = true;
+        self.about_to_scan_private()?;
         let range = (start.as_bytes(), end.as_bytes());
         let rows = self.state().private_range(namespace, collection, range, limit)?;
         let text = |key: &[u8]| String::from_utf8_lossy(key).into_owned();
@@ -124,11 +136,13 @@ impl Simulator<'_> {
         collection: &str,
         key: &str,
     ) -> Result<(), SimulationError> {
-        if key.is_empty() {
-            return Err(SimulationError::EmptyKey);
-        }
         self.about_to_write()?;
-        self.touch(namespace).collections.insert(collection.to_owned());
+        let stored = self.hashed(namespace, collection, key)?;
+        let touched = self.touch(namespace);
+        match key_policy(stored) {
+            Some(policy) => touched.key_policies.insert(policy),
+            None => touched.collections_written.insert(collection.to_owned()),
+        };
         Ok(())
     }
 
@@ -138,13 +152,29 @@ impl Simulator<'_> {
         collection: &str,
         key: &str,
     ) -> Result<Option<Versioned>, SimulationError> {
-        let key_hash = sha256(&[key.as_bytes()]);
-        let stored = self.state().hashed(namespace, collection, &key_hash)?;
-        let version = stored.as_ref().map(|stored| (stored.version.block, stored.version.tx));
-        self.rwset.add_hashed_read(namespace, collection, key, version);
-        let touched = self.touch(namespace);
-        touched.collections.insert(collection.to_owned());
-        touched.private_reads = true;
+        let stored = self.hashed(namespace, collection, key)?;
+        self.record_hashed_read(namespace, collection, key, stored.as_ref());
         Ok(stored)
+    }
+
+    fn hashed(
+        &self,
+        namespace: &str,
+        collection: &str,
+        key: &str,
+    ) -> Result<Option<Versioned>, SimulationError> {
+        Ok(self.state().hashed(namespace, collection, &sha256(&[key.as_bytes()]))?)
+    }
+
+    fn record_hashed_read(
+        &mut self,
+        namespace: &str,
+        collection: &str,
+        key: &str,
+        stored: Option<&Versioned>,
+    ) {
+        let version = stored.map(|stored| (stored.version.block, stored.version.tx));
+        self.rwset.add_hashed_read(namespace, collection, key, version);
+        self.touch(namespace);
     }
 }

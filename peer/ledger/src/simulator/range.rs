@@ -197,7 +197,18 @@ impl Simulator<'_> {
         }
     }
 
-    /// Opens a query that ends after `page_size` results; only in a transaction that writes nothing.
+    /// Frees the rows that were prefetched for a query. They are read again if it continues.
+    pub fn pause(&mut self, id: RangeId) {
+        if let Some(range) = self.ranges.get_mut(&id.0)
+            && let Some((key, ..)) = std::mem::take(&mut range.fetched).pop_front()
+        {
+            range.resume = Some(key.into_bytes());
+        }
+    }
+
+    /// Opens a query that ends after `page_size` results, if that is positive; only in a transaction that writes nothing.
+    ///
+    /// Do not ask for a result beyond the page. As in Fabric, that records the whole range as read, and validation finds phantoms.
     pub fn open_page(
         &mut self,
         namespace: &str,
@@ -206,9 +217,8 @@ impl Simulator<'_> {
         page_size: i32,
     ) -> Result<RangeId, SimulationError> {
         let limit = usize::try_from(page_size).ok().filter(|size| *size > 0);
-        let limit = limit.ok_or(SimulationError::PageSize(page_size))?;
         self.about_to_page()?;
-        self.open(OpenRange::new(namespace, start, end, Some(limit)))
+        self.open(OpenRange::new(namespace, start, end, limit))
     }
 
     /// The key at which the page after this one starts; empty if there is none.

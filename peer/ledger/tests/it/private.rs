@@ -172,7 +172,7 @@ fn a_scan_of_private_data_and_a_write_do_not_go_together() {
     let mut simulator = ledger.simulator("x").unwrap();
     simulator.private_range(CHAINCODE, OWN, ("", ""), 1).unwrap();
     let refused = simulator.set(CHAINCODE, "k", "v".into()).unwrap_err();
-    assert!(refused.to_string().contains("Queries on pvt data"), "{refused}");
+    assert!(refused.to_string().contains("already performed queries on pvt data"), "{refused}");
     let mut simulator = ledger.simulator("x").unwrap();
     simulator.set(CHAINCODE, "k", "v".into()).unwrap();
     assert!(simulator.private_range(CHAINCODE, OWN, ("", ""), 1).is_err());

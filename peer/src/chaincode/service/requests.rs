@@ -1,48 +1,50 @@
 //! What a chaincode service asks for during a call, and what it gets: the messages of Fabric's shims.
 
-use std::collections::BTreeMap;
+mod iterators;
+mod writes;
 
 use bytes::Bytes;
-use carecord_chaincode::{KeyValue, Stub, Timestamp, key::KeyError};
-use carecord_ledger::simulator::{Batch, RangeId, VALIDATION_PARAMETER};
-use carecord_proto::{
-    protos::{
-        ChaincodeInput, ChaincodeMessage, ChaincodeSpec, DelState, GetHistoryForKey, GetState,
-        GetStateByRange, GetStateMetadata, PurgePrivateState, PutState, PutStateMetadata,
-        QueryMetadata, QueryResponse, QueryResponseMetadata, QueryResultBytes, QueryStateClose,
-        QueryStateNext, Response, StateMetadata, StateMetadataResult, chaincode_message::Type,
-    },
-    queryresult::{KeyModification, Kv},
+use carecord_chaincode::Stub;
+use carecord_comm::MAX_MESSAGE_BYTES;
+use carecord_proto::protos::{
+    ChaincodeAdditionalParams, ChaincodeInput, ChaincodeMessage, ChaincodeSpec, GetHistoryForKey,
+    GetQueryResult, GetState, GetStateByRange, GetStateMetadata, GetStateMultiple,
+    GetStateMultipleResult, QueryStateClose, QueryStateNext, Response, StateMetadata,
+    StateMetadataResult, chaincode_message::Type,
 };
 use prost::Message;
 
+use self::{
+    iterators::{Iterators, Page},
+    writes::Writes,
+};
 use crate::{
-    chaincode::stub::TxStub,
-    config::{MAX_OPEN_QUERIES, MAX_RANGE_ROWS, MAX_WRITTEN_BYTES, RANGE_BATCH},
+    chaincode::stub::{TxStub, cursor::Failure},
+    config::MAX_RANGE_ROWS,
 };
 
 /// What a request gives, or why it failed.
-type Served = Result<Bytes, Box<dyn std::error::Error>>;
+type Served = Result<Bytes, Failure>;
 
-/// In no key of a chaincode: the peer's own keys have it.
-const RESERVED: char = '\u{10FFFF}';
+/// The most reads or writes that a shim is asked to put into one message; Fabric's default.
+const KEYS_PER_MESSAGE: u32 = 1_000;
 
 /// What one call has asked for so far.
 #[derive(Default)]
 pub(super) struct Requests {
-    /// Bytes of keys and values.
-    written: usize,
-    last_query: u64,
-    /// Ranges whose results it has not taken whole.
-    open: BTreeMap<String, Query>,
+    writes: Writes,
+    iterators: Iterators,
 }
 
-/// A range, read as far as the chaincode asks.
-enum Query {
-    /// Over public state; how many results it has given.
-    State { range: RangeId, given: usize },
-    /// Over a collection, of which no trace is left: what follows is a range of its own.
-    Private { collection: String, next: String, end: String },
+/// The payload of READY. It tells a shim that it may batch reads and writes.
+pub(super) fn ready_parameters() -> Bytes {
+    let parameters = ChaincodeAdditionalParams {
+        use_write_batch: true,
+        max_size_write_batch: KEYS_PER_MESSAGE,
+        use_get_multiple_keys: true,
+        max_size_get_multiple_keys: KEYS_PER_MESSAGE,
+    };
+    parameters.encode_to_vec().into()
 }
 
 /// The first message of a call. The shim finds creator, transient data and time in the client's own bytes.
@@ -63,56 +65,37 @@ fn message(stub: &TxStub<'_, '_>, kind: Type, payload: impl Into<Bytes>) -> Chai
     }
 }
 
-fn checked(key: &str) -> Result<&str, KeyError> {
-    match key {
-        "" => Err(KeyError::Empty),
-        key if key.contains(RESERVED) => Err(KeyError::Reserved(RESERVED.into())),
-        key => Ok(key),
-    }
+/// An empty collection name means the public state.
+fn named(collection: &str) -> Option<&str> {
+    Some(collection).filter(|name| !name.is_empty())
 }
 
-fn get(stub: &mut TxStub<'_, '_>, GetState { key, collection }: &GetState) -> Served {
-    let key = checked(key)?;
-    let value = match collection.as_str() {
-        "" => stub.get_state(key)?,
-        collection => stub.get_private_data(collection, key)?,
+fn get(stub: &mut TxStub<'_, '_>, collection: &str, key: &str) -> Served {
+    let value = match named(collection) {
+        None => stub.get_state(key)?,
+        Some(collection) => stub.get_private_data(collection, key)?,
     };
     Ok(value.unwrap_or_default())
 }
 
-fn delete(stub: &mut TxStub<'_, '_>, DelState { key, collection }: &DelState) -> Served {
-    let key = checked(key)?;
-    match collection.as_str() {
-        "" => stub.del_state(key),
-        collection => stub.del_private_data(collection, key),
-    }?;
-    Ok(Bytes::new())
+fn get_multiple(stub: &mut TxStub<'_, '_>, asked: &GetStateMultiple) -> Served {
+    let (mut values, mut bytes) = (Vec::new(), 0);
+    for key in &asked.keys {
+        let value = get(stub, &asked.collection, key)?;
+        bytes += value.len();
+        if bytes > MAX_MESSAGE_BYTES {
+            let text = format!("the values exceed {MAX_MESSAGE_BYTES} bytes: ask for fewer keys");
+            return Err(text.into());
+        }
+        values.push(value);
+    }
+    Ok(GetStateMultipleResult { values }.encode_to_vec().into())
 }
 
 fn get_metadata(stub: &mut TxStub<'_, '_>, asked: &GetStateMetadata) -> Served {
-    let key = checked(&asked.key)?;
-    let policy = match asked.collection.as_str() {
-        "" => stub.get_state_validation_parameter(key)?,
-        collection => stub.get_private_data_validation_parameter(collection, key)?,
-    };
-    let entry = |value| StateMetadata { metakey: VALIDATION_PARAMETER.to_owned(), value };
-    let entries = policy.map(entry).into_iter().collect();
+    let entries = stub.metadata(named(&asked.collection), &asked.key)?.into_iter();
+    let entries = entries.map(|(metakey, value)| StateMetadata { metakey, value }).collect();
     Ok(StateMetadataResult { entries }.encode_to_vec().into())
-}
-
-fn put_metadata(stub: &mut TxStub<'_, '_>, asked: PutStateMetadata) -> Served {
-    let StateMetadata { metakey, value } = asked.metadata.unwrap_or_default();
-    if metakey != VALIDATION_PARAMETER {
-        return Err(
-            format!("keys have no metadata '{metakey}', only {VALIDATION_PARAMETER}").into()
-        );
-    }
-    let key = checked(&asked.key)?;
-    match asked.collection.as_str() {
-        "" => stub.set_state_validation_parameter(key, value),
-        collection => stub.set_private_data_validation_parameter(collection, key, value),
-    }?;
-    Ok(Bytes::new())
 }
 
 /// The answer is the message with which the called chaincode ended.
@@ -123,41 +106,6 @@ fn invoke(stub: &mut TxStub<'_, '_>, spec: ChaincodeSpec) -> Served {
     let carecord_chaincode::Response { status, message: text, payload } = answer;
     let answer = Response { status, message: text, payload };
     Ok(message(stub, Type::Completed, answer.encode_to_vec()).encode_to_vec().into())
-}
-
-fn results(stub: &TxStub<'_, '_>, id: String, rows: Vec<KeyValue>, has_more: bool) -> Served {
-    let results = rows.into_iter().map(|row| key_value(stub, row)).collect();
-    let answer = QueryResponse { results, has_more, id, ..QueryResponse::default() };
-    Ok(answer.encode_to_vec().into())
-}
-
-fn history(stub: &mut TxStub<'_, '_>, key: &str) -> Served {
-    let changes = stub.history(checked(key)?, MAX_RANGE_ROWS)?.into_iter().map(|change| {
-        let Timestamp { seconds, nanos } = change.timestamp;
-        let timestamp = Some(prost_types::Timestamp { seconds, nanos });
-        let (tx_id, value, is_delete) = (change.tx_id, change.value, change.is_delete);
-        result(&KeyModification { tx_id, value, timestamp, is_delete })
-    });
-    let results = changes.collect();
-    Ok(QueryResponse { results, ..QueryResponse::default() }.encode_to_vec().into())
-}
-
-/// One page; the next one begins at its bookmark.
-fn page(stub: &mut TxStub<'_, '_>, start: &str, end: &str, size: i32) -> Served {
-    let (rows, bookmark) = stub.page(start, end, size)?;
-    let results: Vec<_> = rows.into_iter().map(|row| key_value(stub, row)).collect();
-    let fetched_records_count = i32::try_from(results.len())?;
-    let metadata = QueryResponseMetadata { fetched_records_count, bookmark };
-    let metadata = metadata.encode_to_vec().into();
-    Ok(QueryResponse { results, metadata, ..QueryResponse::default() }.encode_to_vec().into())
-}
-
-fn key_value(stub: &TxStub<'_, '_>, KeyValue { key, value }: KeyValue) -> QueryResultBytes {
-    result(&Kv { namespace: stub.namespace().to_owned(), key, value })
-}
-
-fn result(found: &impl Message) -> QueryResultBytes {
-    QueryResultBytes { result_bytes: found.encode_to_vec().into() }
 }
 
 // === impl Requests ===
@@ -182,25 +130,29 @@ impl Requests {
 
     fn serve(&mut self, stub: &mut TxStub<'_, '_>, kind: Type, payload: Bytes) -> Served {
         match kind {
-            Type::GetState => get(stub, &GetState::decode(payload)?),
+            Type::GetState => {
+                let GetState { key, collection } = GetState::decode(payload)?;
+                get(stub, &collection, &key)
+            }
+            Type::GetStateMultiple => get_multiple(stub, &GetStateMultiple::decode(payload)?),
             Type::GetPrivateDataHash => {
                 let GetState { key, collection } = GetState::decode(payload)?;
-                Ok(stub.get_private_data_hash(&collection, checked(&key)?)?.unwrap_or_default())
-            }
-            Type::PutState => self.put(stub, PutState::decode(payload)?),
-            Type::DelState => delete(stub, &DelState::decode(payload)?),
-            Type::PurgePrivateData => {
-                let PurgePrivateState { key, collection } = PurgePrivateState::decode(payload)?;
-                stub.purge_private_data(&collection, checked(&key)?)?;
-                Ok(Bytes::new())
+                Ok(stub.get_private_data_hash(&collection, &key)?.unwrap_or_default())
             }
             Type::GetStateMetadata => get_metadata(stub, &GetStateMetadata::decode(payload)?),
-            Type::PutStateMetadata => put_metadata(stub, PutStateMetadata::decode(payload)?),
+            Type::PutState
+            | Type::DelState
+            | Type::PurgePrivateData
+            | Type::PutStateMetadata
+            | Type::WriteBatchState => self.writes.serve(stub, kind, payload),
             Type::GetStateByRange => self.range(stub, GetStateByRange::decode(payload)?),
-            Type::GetHistoryForKey => history(stub, &GetHistoryForKey::decode(payload)?.key),
-            Type::QueryStateNext => self.next(stub, QueryStateNext::decode(payload)?.id),
-            Type::QueryStateClose => self.close(stub, QueryStateClose::decode(payload)?.id),
-            Type::GetQueryResult => Err("ExecuteQuery not supported for leveldb".into()),
+            Type::GetHistoryForKey => {
+                let cursor = stub.history_cursor(&GetHistoryForKey::decode(payload)?.key)?;
+                self.iterators.open(stub, cursor, MAX_RANGE_ROWS, false)
+            }
+            Type::QueryStateNext => self.iterators.next(stub, QueryStateNext::decode(payload)?.id),
+            Type::QueryStateClose => Ok(self.iterators.close(QueryStateClose::decode(payload)?.id)),
+            Type::GetQueryResult => self.query(stub, GetQueryResult::decode(payload)?),
             Type::InvokeChaincode => invoke(stub, ChaincodeSpec::decode(payload)?),
             other => {
                 Err(format!("the peer does not know the request {}", other.as_str_name()).into())
@@ -208,82 +160,24 @@ impl Requests {
         }
     }
 
-    fn put(&mut self, stub: &mut TxStub<'_, '_>, asked: PutState) -> Served {
-        let PutState { key, value, collection } = asked;
-        self.written += key.len() + value.len();
-        if self.written > MAX_WRITTEN_BYTES {
-            return Err(format!("a call may write {MAX_WRITTEN_BYTES} bytes").into());
-        }
-        let key = checked(&key)?;
-        match collection.as_str() {
-            "" => stub.put_state(key, value),
-            collection => stub.put_private_data(collection, key, value),
-        }?;
-        Ok(Bytes::new())
+    fn query(&mut self, stub: &mut TxStub<'_, '_>, asked: GetQueryResult) -> Served {
+        let page = Page::of(asked.metadata)?;
+        let results =
+            stub.open_query(&asked.collection, &asked.query, page.size, &page.bookmark)?;
+        // The query ends its own page, and fails if it has too many results.
+        self.iterators.open(stub, Box::new(results), usize::MAX, page.is_set())
     }
 
     fn range(&mut self, stub: &mut TxStub<'_, '_>, asked: GetStateByRange) -> Served {
         let GetStateByRange { start_key, end_key, collection, metadata } = asked;
-        let QueryMetadata { page_size, bookmark } = QueryMetadata::decode(metadata)?;
-        if collection.is_empty() && (page_size != 0 || !bookmark.is_empty()) {
-            let start = if bookmark.is_empty() { &start_key } else { &bookmark };
-            return page(stub, start, &end_key, page_size);
+        let page = Page::of(metadata)?;
+        if !collection.is_empty() {
+            // Fabric does not paginate a collection. A page size only limits the rows.
+            let cursor = stub.private_range_cursor(collection, start_key, end_key)?;
+            return self.iterators.open(stub, cursor, page.limit(), false);
         }
-        if self.open.len() >= MAX_OPEN_QUERIES {
-            let limit = MAX_OPEN_QUERIES;
-            return Err(format!("a call may have {limit} queries open: close those it has").into());
-        }
-        self.last_query += 1;
-        let id = self.last_query.to_string();
-        if collection.is_empty() {
-            let (range, first) = stub.first_batch(&start_key, &end_key)?;
-            return self.batch(stub, id, range, 0, first);
-        }
-        self.open.insert(id.clone(), Query::Private { collection, next: start_key, end: end_key });
-        self.next(stub, id)
-    }
-
-    fn next(&mut self, stub: &mut TxStub<'_, '_>, id: String) -> Served {
-        match self.open.remove(&id).ok_or("query iterator not found")? {
-            Query::State { range, given } => {
-                let batch = stub.next_batch(range)?;
-                self.batch(stub, id, range, given, batch)
-            }
-            Query::Private { collection, next, end } => {
-                let mut rows = stub.private_range(&collection, &next, &end, RANGE_BATCH + 1)?;
-                let has_more = rows.len() > RANGE_BATCH;
-                if has_more && let Some(row) = rows.pop() {
-                    let rest = Query::Private { collection, next: row.key, end };
-                    self.open.insert(id.clone(), rest);
-                }
-                results(stub, id, rows, has_more)
-            }
-        }
-    }
-
-    /// Further results are asked for only if there are some, so the query stays open as long.
-    fn batch(
-        &mut self,
-        stub: &TxStub<'_, '_>,
-        id: String,
-        range: RangeId,
-        given: usize,
-        Batch { rows, has_more }: Batch,
-    ) -> Served {
-        let given = given + rows.len();
-        let has_more = has_more && given < MAX_RANGE_ROWS;
-        if has_more {
-            self.open.insert(id.clone(), Query::State { range, given });
-        }
-        let rows = rows.into_iter().map(|(key, value)| KeyValue { key, value }).collect();
-        results(stub, id, rows, has_more)
-    }
-
-    /// Also of a query that has ended by itself: shims close every one.
-    fn close(&mut self, stub: &mut TxStub<'_, '_>, id: String) -> Served {
-        if let Some(Query::State { range, .. }) = self.open.remove(&id) {
-            stub.close_range(range);
-        }
-        Ok(QueryResponse { id, ..QueryResponse::default() }.encode_to_vec().into())
+        let start = if page.bookmark.is_empty() { &start_key } else { &page.bookmark };
+        let cursor = stub.range_cursor(start, &end_key, page.is_set().then_some(page.size))?;
+        self.iterators.open(stub, cursor, page.limit(), page.is_set())
     }
 }

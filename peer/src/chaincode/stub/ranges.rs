@@ -1,47 +1,98 @@
-//! Ranges that are read piece by piece, as a chaincode service asks for them.
+//! Cursors over key ranges and over the history of a key.
 
-use carecord_chaincode::{KeyValue, StubError};
-use carecord_ledger::simulator::{Batch, RangeId};
+use std::sync::Arc;
 
-use super::{TxStub, rows, too_many_bytes};
-use crate::{chaincode::shim_metrics::Request, config::MAX_RANGE_ROWS};
+use carecord_chaincode::StubError;
+use carecord_ledger::{History, Simulator, simulator::RangeId};
+
+use super::{
+    TxStub,
+    cursor::{Cursor, Failure, Row},
+};
+use crate::{chaincode::shim_metrics::Request, channel::Channel};
+
+struct PublicRange(RangeId);
+
+struct PrivateRange {
+    namespace: String,
+    collection: String,
+    /// The smallest key that has not been returned yet.
+    start: String,
+    end: String,
+}
+
+struct KeyHistory {
+    channel: Arc<Channel>,
+    history: History,
+}
 
 impl TxStub<'_, '_> {
-    /// Opens a range; its first results.
-    pub(in crate::chaincode) fn first_batch(
+    /// Opens a range of public keys. With a page size, the transaction must be read-only.
+    pub(in crate::chaincode) fn range_cursor(
         &mut self,
         start: &str,
         end: &str,
-    ) -> Result<(RangeId, Batch), StubError> {
-        self.request(Request::GetStateByRange, |simulator, namespace| {
-            let range = simulator.range(namespace, start, end)?;
-            Ok((range, simulator.next_batch(range)?))
-        })
+        page_size: Option<i32>,
+    ) -> Result<Box<dyn Cursor>, StubError> {
+        let range =
+            self.request(Request::GetStateByRange, |simulator, namespace| match page_size {
+                Some(size) => simulator.open_page(namespace, start, end, size),
+                None => simulator.range(namespace, start, end),
+            })?;
+        Ok(Box::new(PublicRange(range)))
     }
 
-    /// The results that follow.
-    pub(in crate::chaincode) fn next_batch(&mut self, range: RangeId) -> Result<Batch, StubError> {
-        self.request(Request::QueryStateNext, |simulator, _| simulator.next_batch(range))
-    }
-
-    /// Ends a range early.
-    pub(in crate::chaincode) fn close_range(&mut self, range: RangeId) {
-        self.simulator.close(range);
-    }
-
-    /// Up to `size` results and the key at which the next page begins; for calls that write nothing.
-    pub(in crate::chaincode) fn page(
+    /// Opens a range of a collection. The transaction must be read-only.
+    pub(in crate::chaincode) fn private_range_cursor(
         &mut self,
-        start: &str,
-        end: &str,
-        size: i32,
-    ) -> Result<(Vec<KeyValue>, String), StubError> {
-        let page = self.request(Request::GetStateByRange, |simulator, namespace| {
-            let range = simulator.open_page(namespace, start, end, size)?;
-            let rows = rows(simulator, range, MAX_RANGE_ROWS)?;
-            Ok(rows.map(|rows| Ok((rows, simulator.bookmark(range)?))))
+        collection: String,
+        start: String,
+        end: String,
+    ) -> Result<Box<dyn Cursor>, StubError> {
+        self.may_read(&collection)?;
+        let range = self.request(Request::GetStateByRange, |_, namespace| {
+            Ok(PrivateRange { namespace: namespace.to_owned(), collection, start, end })
         })?;
-        page.ok_or_else(too_many_bytes)?
-            .map_err(|error: carecord_ledger::SimulationError| StubError::Peer(error.to_string()))
+        Ok(Box::new(range))
+    }
+
+    /// Opens the history of a key, newest first.
+    pub(in crate::chaincode) fn history_cursor(
+        &mut self,
+        key: &str,
+    ) -> Result<Box<dyn Cursor>, StubError> {
+        let history = self
+            .request(Request::GetHistoryForKey, |_, namespace| Ok(History::of(namespace, key)))?;
+        Ok(Box::new(KeyHistory { channel: Arc::clone(self.channel), history }))
+    }
+}
+
+impl Cursor for PublicRange {
+    fn next(&mut self, simulator: &mut Simulator<'_>) -> Result<Option<Row>, Failure> {
+        Ok(simulator.next(self.0)?.map(|(key, value)| Row::Stored(key, value)))
+    }
+
+    fn bookmark(&mut self, simulator: &mut Simulator<'_>) -> Result<String, Failure> {
+        Ok(simulator.bookmark(self.0)?)
+    }
+
+    fn pause(&mut self, simulator: &mut Simulator<'_>) {
+        simulator.pause(self.0);
+    }
+}
+
+impl Cursor for PrivateRange {
+    fn next(&mut self, simulator: &mut Simulator<'_>) -> Result<Option<Row>, Failure> {
+        let bounds = (self.start.as_str(), self.end.as_str());
+        let mut rows = simulator.private_range(&self.namespace, &self.collection, bounds, 1)?;
+        let Some((key, value)) = rows.pop() else { return Ok(None) };
+        self.start = format!("{key}\0");
+        Ok(Some(Row::Entry(key, value)))
+    }
+}
+
+impl Cursor for KeyHistory {
+    fn next(&mut self, simulator: &mut Simulator<'_>) -> Result<Option<Row>, Failure> {
+        Ok(self.history.next(self.channel.ledger(), simulator)?.map(Row::Change))
     }
 }
