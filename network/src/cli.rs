@@ -309,22 +309,27 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Portal(command) => command.run(output),
         Command::Ca(command) => command.run(output),
         Command::Identity(command) => in_runtime(command.run(output)),
-        Command::Record(command) => in_runtime(command.run(output)),
-        Command::Storage(command) => in_runtime(command.run(output)),
-        Command::Consent(command) => in_runtime(command.run(output, crate::circles::found)),
-        Command::Emergency(command) => in_runtime(command.run(output)),
-        Command::Guardian(command) => in_runtime(command.run(output)),
-        Command::Key(command) => in_runtime(command.run(output, people::enrol_patient)),
-        Command::Audit(command) => in_runtime(command.run(output, |session, channel, user| {
-            Box::pin(async move { Ok(configuring::current(session, channel, user).await?.bundle) })
-        })),
-        Command::Visit(command) => in_runtime(command.run(output)),
-        Command::Money(command) => in_runtime(command.run(output)),
-        Command::Claim(command) => in_runtime(command.run(output, crate::circles::found)),
+        Command::Record(command) => health(output, command.run(output)),
+        Command::Storage(command) => health(output, command.run(output)),
+        Command::Consent(command) => health(output, command.run(output, crate::circles::found)),
+        Command::Emergency(command) => health(output, command.run(output)),
+        Command::Guardian(command) => health(output, command.run(output)),
+        Command::Key(command) => health(output, command.run(output, people::enrol_patient)),
+        Command::Audit(command) => health(
+            output,
+            command.run(output, |session, channel, user| {
+                Box::pin(
+                    async move { Ok(configuring::current(session, channel, user).await?.bundle) },
+                )
+            }),
+        ),
+        Command::Visit(command) => health(output, command.run(output)),
+        Command::Money(command) => health(output, command.run(output)),
+        Command::Claim(command) => health(output, command.run(output, crate::circles::found)),
         Command::Circle(command) => in_runtime(command.run(output)),
-        Command::Monitor(command) => in_runtime(command.run(output)),
-        Command::Study(command) => in_runtime(command.run(output)),
-        Command::Question(command) => in_runtime(command.run(output)),
+        Command::Monitor(command) => health(output, command.run(output)),
+        Command::Study(command) => health(output, command.run(output)),
+        Command::Question(command) => health(output, command.run(output)),
         Command::Sync(command) => in_runtime(command.run(output)),
         Command::Fhir(command) => in_runtime(
             command
@@ -341,6 +346,11 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Cert(command) => in_runtime(command.run(output)),
         Command::Bench(command) => in_runtime(command.run(output)),
     }
+}
+
+/// Runs a health command, which reports the ids of its transactions.
+fn health(output: Output, work: impl Future<Output = Outcome<()>>) -> Outcome<()> {
+    in_runtime(output.with_tx_ids(work.boxed_local()))
 }
 
 /// Runs a command as a part of another, without a word.

@@ -1,18 +1,19 @@
 //! `carecord tx`.
 
+mod call;
 mod explain;
 mod found;
 mod touched;
+mod transient;
 
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use serde_json::json;
 
 use crate::chain::TransactionSummary;
-use crate::cli::target::Caller;
 use crate::clock::moment;
 use crate::error::Outcome;
 use crate::output::{Output, table};
-use crate::session::from_sdk;
+pub(super) use call::Call;
 use found::{Found, Wanted};
 
 #[derive(Debug, Subcommand)]
@@ -27,70 +28,17 @@ pub(super) enum Tx {
     Explain(Wanted),
 }
 
-#[derive(Debug, Args)]
-pub(super) struct Call {
-    #[command(flatten)]
-    caller: Caller,
-    /// Name of the chaincode.
-    chaincode: String,
-    /// Function to call, such as `put` or `records:Open`.
-    function: String,
-    /// Arguments of the function.
-    arguments: Vec<String>,
-}
-
 // === impl Tx ===
 
 impl Tx {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         match self {
-            Self::Submit(call) => call.caller.placed(submit(&call, output).await),
-            Self::Evaluate(call) => call.caller.placed(evaluate(&call, output).await),
+            Self::Submit(call) => call.submit(false, output).await,
+            Self::Evaluate(call) => call.evaluate(output).await,
             Self::Show(wanted) => wanted.chain.placed(show(&wanted, output).await),
             Self::Explain(wanted) => wanted.chain.placed(explain::explain(&wanted, output).await),
         }
     }
-}
-
-async fn submit(call: &Call, output: Output) -> Outcome<()> {
-    let session = call.caller.open()?;
-    let contract = call.caller.contract(&session, &call.chaincode)?;
-    let failed = |error| from_sdk(&error);
-    let proposal = contract
-        .proposal(&call.function)
-        .arguments(call.arguments.clone())
-        .build()
-        .map_err(failed)?;
-    let transaction = proposal.endorse().await.map_err(failed)?;
-    let result = text(transaction.result());
-    let commit = transaction.submit().await.map_err(failed)?;
-    let status = commit.wait_valid().await.map_err(failed)?;
-    let value = json!({
-        "schema": "carecord.tx/v1",
-        "tx_id": commit.tx_id(),
-        "block": status.block,
-        "validation_code": status.code.as_str_name(),
-        "result": result,
-    });
-    output.result(&value, || {
-        let head =
-            format!("{} {} in block {}", commit.tx_id(), status.code.as_str_name(), status.block);
-        if result.is_empty() { head } else { format!("{head}\n{result}") }
-    });
-    Ok(())
-}
-
-async fn evaluate(call: &Call, output: Output) -> Outcome<()> {
-    let session = call.caller.open()?;
-    let contract = call.caller.contract(&session, &call.chaincode)?;
-    let result = contract
-        .evaluate(&call.function, call.arguments.clone())
-        .await
-        .map_err(|error| from_sdk(&error))?;
-    let result = text(&result);
-    output
-        .result(&json!({"schema": "carecord.evaluation/v1", "result": result}), || result.clone());
-    Ok(())
 }
 
 async fn show(wanted: &Wanted, output: Output) -> Outcome<()> {
@@ -122,8 +70,4 @@ fn people(block: u64, position: usize, transaction: &TransactionSummary) -> Stri
         ]
         .map(|row| row.map(str::to_owned)),
     )
-}
-
-fn text(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).into_owned()
 }

@@ -4,6 +4,7 @@
 
 mod administrators;
 mod ca;
+mod call_options;
 mod cases;
 mod chaincode;
 mod circles;
@@ -17,6 +18,7 @@ mod generated;
 mod growth;
 mod health;
 mod hosts;
+mod import;
 mod interruptions;
 mod leaving;
 mod operations;
@@ -28,5 +30,6 @@ mod readers;
 mod released;
 mod running;
 mod support;
+mod test_network;
 mod topology;
 mod watch;

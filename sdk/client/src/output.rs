@@ -2,6 +2,7 @@
 
 #[cfg(feature = "cli")]
 mod terminal;
+mod tx_ids;
 
 use std::io::Write;
 
@@ -54,8 +55,9 @@ impl Output {
             return;
         }
         let text = match self.format {
-            Format::Json => serde_json::to_string_pretty(value)
-                .expect("results are plain data and always have a JSON form"),
+            Format::Json => {
+                tx_ids::to_json(value).expect("results are plain data and always have a JSON form")
+            }
             Format::Table => table(),
         };
         line(&mut std::io::stdout().lock(), &text);

@@ -5,6 +5,7 @@
 mod failover;
 mod failure;
 mod fault;
+mod named_peer;
 mod renewed;
 mod retry;
 
@@ -47,6 +48,8 @@ pub struct Session {
     /// By organisation.
     carriers: Mutex<BTreeMap<String, Vec<UserEntry>>>,
     pub(crate) held: Option<Held>,
+    /// The name of the peer that persons use as their gateway, if the user chose one.
+    pub(crate) node: Option<String>,
 }
 
 /// A user whose keys are in no file.
@@ -76,6 +79,7 @@ impl Session {
             gateways: Mutex::default(),
             carriers: Mutex::default(),
             held: None,
+            node: None,
         }
     }
 

@@ -199,7 +199,11 @@ impl Session {
 
     /// `user` as somebody who acts on the health contracts of `channel`.
     pub fn person(&self, user: &UserEntry, channel: &str) -> Outcome<Person> {
-        self.person_through(user, &self.gateway(user, None)?.network(channel))
+        let peer = self.named_peer(channel)?;
+        let gateway = self.gateway(user, peer.map(|peer| peer.name.as_str()))?;
+        let person = self.person_through(user, &gateway.network(channel))?;
+        let is_relayed = peer.is_some_and(|peer| peer.organisation != user.organisation);
+        Ok(if is_relayed { person.relayed() } else { person })
     }
 
     /// The same with another gateway as their home's.

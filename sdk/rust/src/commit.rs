@@ -68,6 +68,9 @@ impl Commit {
         let is_valid = status.code == TxValidationCode::Valid;
         self.span.note_valid(is_valid);
         if let Some(write) = &self.write {
+            if is_valid && !write.is_settled() {
+                crate::tx_log::append(&self.tx_id);
+            }
             write.settle(is_valid);
         }
         Ok(status)

@@ -166,6 +166,10 @@ impl Write {
         }
     }
 
+    pub(crate) fn is_settled(&self) -> bool {
+        self.is_settled.load(Relaxed)
+    }
+
     fn tallies(&self) -> impl Iterator<Item = &Tally> {
         std::iter::successors(self.tally.as_deref(), |tally| tally.outer.as_deref())
     }

@@ -31,6 +31,7 @@ pub mod seal;
 mod span;
 pub mod spreadsheet;
 mod transaction;
+pub mod tx_log;
 pub mod vault;
 mod words;
 pub mod wrap;

@@ -93,8 +93,7 @@ impl Acting {
             return Ok(self.clone());
         }
         found(&self.session, self.parent(), [insurer, hospital], self.output).await?;
-        let anew =
-            Self { session: Arc::new(Session::open(self.session.dir().root())?), ..self.clone() };
+        let anew = Self { session: Arc::new(self.session.reopen()?), ..self.clone() };
         let missing =
             || Failure::new(Code::NoCircle, format!("{insurer} and {hospital} have no circle"));
         let there = anew.on(&anew

@@ -40,9 +40,7 @@ impl Client {
 
     /// The network directory as it is now. A long-running worker must see circles that were created after it started.
     fn current_session(&self) -> Outcome<Session> {
-        let mut session = Session::open(self.me.session.dir().root())?;
-        session.held = self.me.session.held.clone();
-        Ok(session)
+        self.me.session.reopen()
     }
 
     pub(super) fn channel_of<'a>(&'a self, part: &'a Part) -> &'a str {

@@ -55,7 +55,9 @@ pub struct Caller {
 impl Chain {
     /// Opens the network's folder.
     pub fn open(&self) -> Outcome<Session> {
-        Session::open(&self.folder.dir)
+        let mut session = Session::open(&self.folder.dir)?;
+        session.node.clone_from(&self.node);
+        Ok(session)
     }
 
     /// The channel that is named, or the first.
@@ -154,9 +156,9 @@ impl Caller {
         Ok([(channel.to_owned(), here)].into_iter().chain(circles).collect())
     }
 
-    /// The caller at another member's gateway on a main channel, if one answers and knows them.
+    /// The caller at another member's gateway on a main channel, if one answers and knows them, and no node was named.
     pub(super) async fn at_another_member(&self, session: &Session) -> Option<Person> {
-        let channel = self.chain.channel(session).ok();
+        let channel = self.chain.channel(session).ok().filter(|_| self.chain.node.is_none());
         let channel = channel.filter(|it| carecord_health::circle::parent(it).is_none())?;
         let person = session.person(self.user(session).ok()?, channel).ok()?;
         let person = person.through_other_members().ok()?;

@@ -105,6 +105,8 @@ pub struct Person {
     elsewhere: Arc<BTreeMap<String, Network>>,
     /// Who may see a claim beside its two sides.
     witnesses: Vec<MspId>,
+    /// Whether the gateway belongs to another organisation.
+    is_relayed: bool,
 }
 
 // === impl Person ===
@@ -118,12 +120,27 @@ impl Person {
             (org.clone(), gateway.network(home.name()))
         };
         let elsewhere = Arc::new(peers.iter().map(at).collect());
-        Self { id, contract, encryption, former: None, peers, elsewhere, witnesses: Vec::new() }
+        Self {
+            id,
+            contract,
+            encryption,
+            former: None,
+            peers,
+            elsewhere,
+            witnesses: Vec::new(),
+            is_relayed: false,
+        }
     }
 
     /// The same with the key that they had before: what is still sealed to that opens, too.
     pub fn with_former(self, former: EncryptionKey) -> Self {
         Self { former: Some(former), ..self }
+    }
+
+    /// Marks the gateway as another organisation's. Where two organisations must agree, the person's own is then asked directly,
+    /// so that one peer cannot give both answers.
+    pub fn relayed(self) -> Self {
+        Self { is_relayed: true, ..self }
     }
 
     /// The pseudonymous id under which the ledger knows the person.
@@ -189,9 +206,13 @@ impl Person {
         args: &[String],
     ) -> Result<T, Error> {
         let home = self.gateway().signer().msp_id();
+        let at_home = match self.is_relayed {
+            true => self.elsewhere.get(home).ok_or(Error::Untrusted(NOBODY_ELSE))?,
+            false => self.network(),
+        };
         let mut tries = 0..AGREED_TRIES;
         loop {
-            let own = Box::pin(answer(self.network(), home, function, args));
+            let own = Box::pin(answer(at_home, home, function, args));
             let another = Box::pin(self.answer_of_another(function, args));
             let (own, other) = futures::join!(own, another);
             let same = match (&own, other?) {
