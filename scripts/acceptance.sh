@@ -27,14 +27,15 @@ case ${BUILD:-$default_build} in
     cargo build --profile demo --locked -p carecord
     programs=$CARGO_TARGET_DIR/demo
     ln -f "$CARGO_TARGET_DIR"/debug/carecord-acceptance "$programs/carecord-checks"
+    ln -f "$CARGO_TARGET_DIR"/debug/carecord-chaincode-template "$programs"
     runner=carecord-checks
     ;;
   release)
     echo "building the optimised carecord (half an hour the first time; BUILD=debug is enough for checks that measure no speed) ..." >&2
     scripts/release.sh
-    cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack
+    cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack -p carecord-chaincode-template
     programs=$CARECORD_CACHE/dist
-    ln -f "$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack} "$programs"
+    ln -f "$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack,chaincode-template} "$programs"
     ;;
   *)
     echo "carecord: BUILD is '$BUILD'; it must be debug, demo or release" >&2

@@ -14,9 +14,12 @@ mod calls;
 mod collections;
 mod definition;
 mod deploy;
+mod index_files;
+mod logs;
 mod package;
 mod reached;
 mod shown;
+mod source;
 mod strangers;
 
 pub use agree::{Proposed, agree, found, propose};
@@ -27,7 +30,9 @@ pub use calls::{Installed, committed, committed_all, install, installed, readine
 pub use collections::collections;
 pub use definition::{Definition, policy};
 pub use deploy::{Deployed, Deployment, deploy};
+pub use logs::Log;
 pub use package::{Content, Package};
 pub use reached::unreached;
 pub use shown::{collection_names, key_policy_text, policy_text, rule_text};
+pub use source::Source;
 pub use strangers::refuse_strangers;

@@ -84,6 +84,9 @@ fn parts_of(node: &NodeEntry) -> [Part; 5] {
 fn configuration(node: &NodeEntry) -> Outcome<String> {
     let mut config = NodeConfig::load(&node.config_file)?;
     config.chaincode_values.values_mut().for_each(|value| *value = LEFT_OUT.into());
+    for builder in &mut config.chaincode_builders {
+        builder.environment.values_mut().for_each(|value| LEFT_OUT.clone_into(value));
+    }
     if let Some(store) = config.vault.as_mut().and_then(|vault| vault.contents.as_mut()) {
         LEFT_OUT.clone_into(store);
     }

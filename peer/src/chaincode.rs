@@ -3,8 +3,10 @@
 //! Place in the flow: the endorser opens a simulation and calls [`invoke`]; application chaincode sees it through
 //! [`stub::TxStub`], in this process or as a [`service`]; the system chaincodes are part of the peer.
 
+mod builders;
 mod cscc;
 mod definitions;
+mod indexes;
 mod interest;
 mod invoke;
 mod lifecycle;
@@ -26,7 +28,10 @@ use carecord_proto::{
     protos::{ChaincodeEvent, SignedProposal},
 };
 
-pub(crate) use definitions::Definitions;
+pub(crate) use builders::Builders;
+pub use builders::{Builder, BuilderSource, chaincode_log};
+pub(crate) use definitions::{Definitions, follow_rebuilds};
+pub(crate) use indexes::maintain_indexes;
 pub(crate) use interest::interest;
 pub(crate) use invoke::{invoke, invoke_system};
 pub(crate) use packages::{Own, Packages};

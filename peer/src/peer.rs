@@ -38,7 +38,7 @@ use tonic::{
 use crate::{
     Error, PeerConfig,
     attestation::AttestationService,
-    chaincode::{Own, Packages, Services},
+    chaincode::{Builders, Own, Packages, Services, follow_rebuilds},
     channel::Channel,
     config::{MAX_SERVICE_CALLS, MAX_SIMULATION_THREADS},
     credentials::Credentials,
@@ -69,6 +69,7 @@ pub struct Peer {
     config: PeerConfig,
     chaincodes: BTreeMap<String, Arc<dyn Chaincode>>,
     packages: Packages,
+    builders: Arc<Builders>,
     services: Services,
     channels: RwLock<BTreeMap<String, Arc<Channel>>>,
     /// Channels whose ledgers could not be opened, each with the reason.
@@ -117,7 +118,11 @@ impl Peer {
         let built_in = config.chaincodes.iter().map(|it| it.name().to_owned()).collect();
         let own = Own { built_in, values: config.chaincode_values.clone() };
         let packages = Packages::open(config.data_dir.join(PACKAGES), own)?;
+        let builders =
+            Builders::open(&config.data_dir, Arc::clone(&config.builders), &packages.all())
+                .map_err(|source| Error::Folder { path: config.data_dir.clone(), source })?;
         let peer = Arc::new(Self {
+            builders: Arc::new(builders),
             packages,
             services: Services::default(),
             remote_peers: RemotePeers::new(&config.address, identity.clone(), config.peers.clone()),
@@ -140,6 +145,7 @@ impl Peer {
             config,
         });
         peer.open_ledgers()?;
+        peer.spawn(follow_rebuilds(Arc::downgrade(&peer), Arc::clone(&peer.builders)));
         Ok(peer)
     }
 
@@ -304,6 +310,10 @@ impl Peer {
     /// The chaincode packages that are installed here.
     pub(crate) fn packages(&self) -> &Packages {
         &self.packages
+    }
+
+    pub(crate) fn builders(&self) -> &Arc<Builders> {
+        &self.builders
     }
 
     /// The chaincodes that are programs of their own.
@@ -477,6 +487,7 @@ impl Peer {
         self.take_over_roots();
         self.spawn(puller::pull(Arc::clone(self), Arc::clone(&channel)));
         self.spawn(freshness::confirm_parent(Arc::clone(self), channel.id().to_owned()));
+        self.spawn(crate::chaincode::maintain_indexes(Arc::clone(&channel)));
         self.spawn(privdata::keep(Arc::clone(self), Arc::clone(&channel)));
         Ok(channel)
     }

@@ -18,7 +18,8 @@ use crate::state::NodeEntry;
 /// Private keys of an MSP folder.
 const KEYSTORE: &str = "keystore";
 /// What can be made again, or was never confirmed.
-const LEFT_OUT: [&str; 6] = [
+const LEFT_OUT: [&str; 7] = [
+    "data/chaincode-builds",
     "data/ledgers/*/state",
     "data/ledgers/*/state.discarded",
     "data/ledgers/*/verify.tmp",
@@ -299,6 +300,8 @@ mod tests {
             ("data/vault/contents/ab", false),
             ("data/snapshots/completed", true),
             ("data/snapshots/requests", false),
+            ("data/chaincode-builds", true),
+            ("data/chaincodes", false),
             ("data/state", false),
         ] {
             assert_eq!(is_left_out(Path::new(path)), out, "{path}");

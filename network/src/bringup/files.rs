@@ -17,6 +17,13 @@ const CONFIG_FILE: &str = "node.toml";
 const DATA_DIR: &str = "data";
 const PID_FILE: &str = "pid";
 
+/// Writes `network.json` after its nodes have changed, with the files that are derived from it.
+pub(crate) fn save(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
+    super::scrape::write(dir, file)?;
+    crate::connection_profile::write(file)?;
+    dir.write(file)
+}
+
 /// Writes `node.toml` of every node.
 pub(super) fn write_nodes(dir: &NetworkDir, parts: &Parts<'_>) -> Outcome<()> {
     for (node, addresses) in parts.topology.nodes.iter().zip(parts.addresses) {
@@ -111,6 +118,7 @@ fn node_config(
             client_roots: vec![made(parts, &node.organisation).folder.tls_ca_certificate()],
         }),
         cas: Vec::new(),
+        chaincode_builders: Vec::new(),
         chaincode_values: Default::default(),
         log: LogConfig::default(),
         vault: None,

@@ -52,12 +52,17 @@ pub async fn deploy(
     wanted: &Deployment<'_>,
     patience: Duration,
 ) -> Outcome<Deployed> {
-    let deadline = Instant::now() + patience;
     let (definition, same) = wanted.next(session, channel).await?;
     let package_id = match wanted.package {
         Some(package) => Some(install_everywhere(session, channel, package).await?),
         None => None,
     };
+    let is_switched = match &package_id {
+        Some(id) if same => !runs(session, channel, &definition, id).await?,
+        _ => false,
+    };
+    // Builds have the peers' own time limit.
+    let deadline = Instant::now() + patience;
     let approvals = channel.organisations.iter().map(|organisation| {
         let package_id = package_id.as_deref();
         let approval = Approval { definition: &definition, organisation, package_id };
@@ -72,7 +77,25 @@ pub async fn deploy(
     settle(session, channel, &definition, deadline).await?;
     note(session, channel, wanted.policy, &definition)?;
     let Definition { sequence, version, .. } = definition;
-    Ok(Deployed { sequence, version, package_id, changed: !same })
+    Ok(Deployed { sequence, version, package_id, changed: !same || is_switched })
+}
+
+/// Whether all local peers already run this package for the definition.
+async fn runs(
+    session: &Session,
+    channel: &ChannelEntry,
+    definition: &Definition,
+    package_id: &str,
+) -> Outcome<bool> {
+    let reference = format!("{}/{}:{}", channel.name, definition.name, definition.version);
+    for peer in session.file().peers_on(channel).filter(|peer| peer.is_here()) {
+        let all =
+            calls::installed(session, peer, session.file().admin(&peer.organisation)?).await?;
+        if !all.iter().any(|it| it.package_id == package_id && it.runs.contains(&reference)) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 async fn approve(
@@ -163,12 +186,17 @@ pub(super) async fn install_everywhere(
     channel: &ChannelEntry,
     package: &Package,
 ) -> Outcome<String> {
-    let mut id = String::new();
+    let mut installs = Vec::new();
     for peer in session.file().peers_on(channel).filter(|peer| peer.is_here()) {
-        id = calls::install(session, peer, session.file().admin(&peer.organisation)?, package)
-            .await?;
+        installs.push(calls::install(
+            session,
+            peer,
+            session.file().admin(&peer.organisation)?,
+            package,
+        ));
     }
-    Ok(id)
+    let ids: Outcome<Vec<_>> = futures::future::join_all(installs).await.into_iter().collect();
+    Ok(ids?.pop().unwrap_or_default())
 }
 
 /// Waits until this folder's peers of the channel have the definition: a call that comes next then meets it everywhere.

@@ -8,6 +8,7 @@ use flate2::write::GzEncoder;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
+use super::index_files::{self, Files};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
@@ -37,13 +38,16 @@ pub struct Package {
 impl Package {
     /// Packs `content` under `label`.
     pub fn new(label: &str, content: &Content) -> Outcome<Self> {
-        let begins = label.starts_with(|c: char| c.is_ascii_alphanumeric());
-        if !begins || !label.chars().all(|c| c.is_ascii_alphanumeric() || "_.+-".contains(c)) {
-            let cause = format!("{label:?} is not a valid label");
-            return Err(Failure::new(Code::ChaincodePackage, cause).hint(
-                "letters, digits and _ . + - are allowed, the first must be a letter or digit",
-            ));
-        }
+        Self::with_files(label, content, Files::new())
+    }
+
+    /// Like [`Package::new`], with the index definitions of a `META-INF` directory.
+    pub fn with_indexes(label: &str, content: &Content, meta_inf: &Path) -> Outcome<Self> {
+        Self::with_files(label, content, index_files::read(meta_inf)?)
+    }
+
+    fn with_files(label: &str, content: &Content, mut files: Files) -> Outcome<Self> {
+        check_label(label)?;
         let (kind, file, inside) = match content {
             Content::BuiltIn(name) => ("carecord", "chaincode.json", json!({ "name": name })),
             Content::Service { address, root } => {
@@ -57,7 +61,8 @@ impl Package {
             }
         };
         let metadata = json!({"type": kind, "label": label, "path": ""}).to_string();
-        let code = packed(&[(file, inside.to_string().as_bytes())])?;
+        files.insert(file.to_owned(), inside.to_string().into_bytes());
+        let code = packed(&Vec::from_iter(files.iter().map(|(name, it)| (&**name, &**it))))?;
         let files: [(&str, &[u8]); 2] =
             [("metadata.json", metadata.as_bytes()), ("code.tar.gz", &code)];
         Ok(Self { bytes: packed(&files)? })
@@ -75,16 +80,32 @@ impl Package {
     }
 }
 
+pub(super) fn check_label(label: &str) -> Outcome<()> {
+    let begins = label.starts_with(|c: char| c.is_ascii_alphanumeric());
+    if !begins || !label.chars().all(|c| c.is_ascii_alphanumeric() || "_.+-".contains(c)) {
+        let cause = format!("{label:?} is not a valid label");
+        return Err(Failure::new(Code::ChaincodePackage, cause)
+            .hint("letters, digits and _ . + - are allowed, the first must be a letter or digit"));
+    }
+    Ok(())
+}
+
 /// A gzipped tar without times, owners or anything else that differs between machines.
-fn packed(files: &[(&str, &[u8])]) -> Outcome<Vec<u8>> {
+pub(super) fn packed(files: &[(&str, &[u8])]) -> Outcome<Vec<u8>> {
+    packed_with_modes(files.iter().map(|(name, bytes)| (*name, 0o644, *bytes)))
+}
+
+pub(super) fn packed_with_modes<'a>(
+    files: impl Iterator<Item = (&'a str, u32, &'a [u8])>,
+) -> Outcome<Vec<u8>> {
     let failed = |error: std::io::Error| Failure::new(Code::ChaincodePackage, error);
     let mut archive = tar::Builder::new(Cursor::new(Vec::new()));
-    for (name, bytes) in files {
+    for (name, mode, bytes) in files {
         let mut header = tar::Header::new_ustar();
         header.set_size(bytes.len() as u64);
-        header.set_mode(0o644);
+        header.set_mode(mode);
         header.set_mtime(0);
-        archive.append_data(&mut header, name, *bytes).map_err(failed)?;
+        archive.append_data(&mut header, name, bytes).map_err(failed)?;
     }
     let archive = archive.into_inner().map_err(failed)?.into_inner();
     let mut packer = GzEncoder::new(Vec::new(), Compression::default());

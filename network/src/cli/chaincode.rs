@@ -1,11 +1,15 @@
 //! `carecord chaincode`.
 
 mod agree;
+mod builders;
 mod call;
 mod define;
 mod deploy;
+mod dev;
+mod explain;
 mod list;
 mod package;
+mod source;
 
 use clap::Subcommand;
 
@@ -30,10 +34,17 @@ pub(super) enum Chaincode {
     /// Deploy or upgrade chaincode in one step: install, approve for the local organisations, and commit if enough have
     /// approved.
     Deploy(deploy::Deploy),
+    /// Deploy chaincode from a source directory, show its output, and deploy it again whenever a file changes.
+    Dev(dev::Dev),
+    /// Manage the builders with which peers build and run source chaincode.
+    #[command(subcommand)]
+    Builders(builders::Builders),
     /// Submit a transaction to a chaincode and wait until it is committed.
     Invoke(call::Invoke),
     /// Evaluate a chaincode function on one peer, without changing the ledger.
     Query(call::Query),
+    /// Show a chaincode's indexes on one peer, and which of them a rich query uses.
+    Explain(explain::Explain),
 }
 
 // === impl Chaincode ===
@@ -48,8 +59,11 @@ impl Chaincode {
             Self::Readiness(command) => command.run(output).await,
             Self::Commit(command) => command.run(output).await,
             Self::Deploy(command) => command.run(output).await,
+            Self::Dev(command) => command.run(output).await,
+            Self::Builders(command) => command.run(output),
             Self::Invoke(command) => command.run(output).await,
             Self::Query(command) => command.run(output).await,
+            Self::Explain(command) => command.run(output).await,
         }
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use carecord_ca::service::CaConfig;
+use carecord_peer::Builder;
 use serde::{Deserialize, Serialize};
 
 use super::Kind;
@@ -85,6 +86,9 @@ pub struct NodeConfig {
     /// of Fabric's builder.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub chaincode_values: BTreeMap<String, serde_json::Value>,
+    /// Peers only: builders of source chaincode, in the order in which they are tried. Changes apply without a restart.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub chaincode_builders: Vec<Builder>,
     /// Peers only: storage and quotas of the vault.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault: Option<VaultConfig>,
@@ -235,6 +239,7 @@ impl NodeConfig {
             operations_tls: None,
             cas: vec![ca],
             chaincode_values: BTreeMap::new(),
+            chaincode_builders: Vec::new(),
             vault: Default::default(),
             log: LogConfig::default(),
         }
@@ -296,6 +301,7 @@ mod tests {
             operations_tls: Some(OperationsTlsConfig { client_roots: vec!["/n/own.crt".into()] }),
             cas: Vec::new(),
             chaincode_values: [("peername".to_owned(), "peer0".into())].into(),
+            chaincode_builders: vec![Builder { name: "node".to_owned(), ..Builder::default() }],
             log: LogConfig::default(),
             vault: Some(VaultConfig { unnamed_hours: Some(48), ..VaultConfig::default() }),
         }

@@ -8,7 +8,7 @@ use carecord_chaincode::Chaincode;
 use carecord_comm::{ClientAuth, TlsIdentity};
 use carecord_monitoring::PeerMetrics;
 use carecord_msp::{Msp, Signer};
-use carecord_peer::{Peer, PeerConfig, PeerTls, RemoteNode};
+use carecord_peer::{BuilderSource, Peer, PeerConfig, PeerTls, RemoteNode};
 use carecord_proto::block;
 use futures::FutureExt;
 
@@ -33,12 +33,14 @@ const VAULT: &str = "vault";
 /// Runs the peer until it is told to end or cannot go on.
 pub(super) async fn run(
     config: &NodeConfig,
+    path: &Path,
     observed: &Observed,
     built_in: Vec<Arc<dyn Chaincode>>,
     catch_up: &CatchUp,
 ) -> Outcome<()> {
     let identity = config.identity()?;
-    let peer = Peer::open(peer_config(config, &identity, observed, built_in)?)
+    let settings = peer_config(config, &identity, observed, built_in)?;
+    let peer = Peer::open(PeerConfig { builders: builders(path), ..settings })
         .map_err(|error| failed(config, &error))?;
     for genesis in config.genesis_blocks()? {
         let channel = block::channel_id(&genesis)
@@ -109,6 +111,18 @@ fn peer_config(
     peer.chaincode_values = config.chaincode_values.clone();
     peer.metrics = PeerMetrics::new(observed.registry.clone());
     Ok(peer)
+}
+
+/// Reads the file at each use, so that builders are enabled and disabled without a restart.
+fn builders(path: &Path) -> BuilderSource {
+    let path = path.to_owned();
+    Arc::new(move || {
+        match NodeConfig::load(&path) {
+        Ok(config) => Ok(config.chaincode_builders),
+        // Clients see this text, and a parser's message can quote the file.
+        Err(_) => Err("the peer cannot read its configuration file; `carecord chaincode builders list` shows why".to_owned()),
+    }
+    })
 }
 
 /// For a peer that begins with the first block: those that it names may all have been replaced since.

@@ -58,7 +58,7 @@ pub fn run_with(
         Kind::Orderer => {
             catch_up.orderer(&config).then(|()| orderer::run(&config, &observed)).boxed_local()
         }
-        Kind::Peer => peer::run(&config, &observed, built_in(), &catch_up).boxed_local(),
+        Kind::Peer => peer::run(&config, path, &observed, built_in(), &catch_up).boxed_local(),
         Kind::Ca => ca::run(&config, &observed, &catch_up).boxed_local(),
     });
     drop(runtime);

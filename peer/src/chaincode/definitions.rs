@@ -2,7 +2,7 @@
 
 use std::{
     collections::{BTreeMap, HashMap},
-    sync::Arc,
+    sync::{Arc, Weak},
 };
 
 use carecord_chaincode::Chaincode;
@@ -11,13 +11,16 @@ use carecord_channel::policy::Need;
 use carecord_ledger::{
     Collection, Simulator,
     definition::{Definition, LIFECYCLE, implicit_collection_msp_id, sequence_key},
+    query::{Indexes, WantedIndexes},
 };
 use carecord_proto::lifecycle::{StateData, state_data::Type};
 use carecord_proto::protos::{ChaincodeCall, collection_config::Payload};
 use parking_lot::{Mutex, RwLock};
 use prost::Message;
+use tokio::sync::watch;
 
 use super::{
+    Builders, indexes,
     lifecycle::{
         names,
         source::{self, Source},
@@ -35,6 +38,7 @@ const MAX_NEEDS_KNOWN: usize = 64;
 #[derive(Debug, Default)]
 pub(crate) struct Definitions {
     known: RwLock<HashMap<String, Arc<Deployed>>>,
+    wanted_indexes: watch::Sender<WantedIndexes>,
 }
 
 /// A chaincode that this peer may run on a channel.
@@ -43,6 +47,8 @@ pub(crate) struct Deployed {
     pub(crate) definition: Definition,
     /// What runs.
     pub(crate) program: Program,
+    /// The indexes that its package defines.
+    pub(crate) indexes: Arc<Indexes>,
     /// Where its requests are counted.
     pub(crate) metrics: ShimMetrics,
     /// The static collections of the definition, by name.
@@ -101,10 +107,28 @@ impl Definitions {
         Ok(deployed.collect())
     }
 
-    /// Reads the definitions before anybody calls, so that their counters are there before their first failure.
+    /// Reads the definitions before anybody calls, so that their counters are there before their first failure. Starts
+    /// the source chaincode that they use, and stops what they no longer use.
     pub(crate) fn look_ahead(&self, peer: &Peer, channel: &Channel) {
-        // What cannot be read is told to the first caller.
-        let _ = self.runnable(peer, channel);
+        peer.services().keep(channel.id(), || {
+            // What cannot be read is told to the first caller.
+            let names = self.runnable(peer, channel).ok()?.into_keys();
+            Some(
+                names
+                    .filter_map(|name| self.find(peer, channel, &name)?.service().cloned())
+                    .collect(),
+            )
+        });
+        self.wanted_indexes.send_modify(|wanted| {
+            let names = self.runnable(peer, channel).unwrap_or_default().into_keys();
+            let indexes = |name: &str| Some(Arc::clone(&self.find(peer, channel, name)?.indexes));
+            *wanted = names.filter_map(|name| indexes(&name).map(|it| (name, it))).collect();
+        });
+    }
+
+    /// The indexes of the chaincodes that this peer runs, as of the last [`Definitions::look_ahead`].
+    pub(super) fn wanted_indexes(&self) -> watch::Receiver<WantedIndexes> {
+        self.wanted_indexes.subscribe()
     }
 
     /// The definition that the snapshot holds; reading its sequence number goes into the read-write set, as in Fabric.
@@ -127,7 +151,7 @@ impl Definitions {
             .definition(name)
             .map_err(|error| error.to_string())?
             .ok_or_else(|| format!("chaincode {name} not found"))?;
-        let program = program(peer, channel, name, &definition)?;
+        let (program, indexes) = program(peer, channel, name, &definition)?;
         peer.config().metrics.begin_chaincode(channel.id(), name);
         let metrics = ShimMetrics::new(
             &peer.config().metrics.chaincode,
@@ -137,9 +161,27 @@ impl Definitions {
         );
         let collections = statics(&definition);
         let needs = Mutex::default();
-        let deployed = Arc::new(Deployed { definition, program, metrics, collections, needs });
+        let deployed =
+            Arc::new(Deployed { definition, program, indexes, metrics, collections, needs });
         self.known.write().insert(name.to_owned(), Arc::clone(&deployed));
         Ok(deployed)
+    }
+}
+
+/// Reads the definitions of all channels again, after a package was installed or built.
+pub(super) fn refresh(peer: &Peer) {
+    for channel in peer.channels() {
+        channel.definitions().forget();
+        channel.definitions().look_ahead(peer, &channel);
+    }
+}
+
+/// Refreshes the definitions whenever a missing build was made again.
+pub(crate) async fn follow_rebuilds(peer: Weak<Peer>, builders: Arc<Builders>) {
+    loop {
+        builders.rebuilt.notified().await;
+        let Some(peer) = peer.upgrade() else { return };
+        refresh(&peer);
     }
 }
 
@@ -215,12 +257,17 @@ fn program(
     channel: &Channel,
     name: &str,
     definition: &Definition,
-) -> Result<Program, String> {
+) -> Result<(Program, Arc<Indexes>), String> {
     let mut simulator = channel.ledger().simulator("").map_err(|error| error.to_string())?;
     let msp_id = peer.config().signer.msp_id();
     let absent =
         || format!("chaincode definition for '{name}' exists, but chaincode is not installed");
-    let built_in = match source::of(&mut simulator, peer.packages(), msp_id, name, definition)? {
+    let source = source::of(&mut simulator, peer.packages(), msp_id, name, definition)?;
+    let indexes = match &source {
+        Source::Package(package) => Arc::new(indexes::of(package)),
+        _ => Arc::default(),
+    };
+    let built_in = match source {
         Source::NotApproved => {
             let (sequence, channel) = (definition.sequence, channel.id());
             return Err(format!(
@@ -232,12 +279,12 @@ fn program(
         Source::Unnamed => name.to_owned(),
         Source::Package(package) => match &package.code {
             Code::BuiltIn(built_in) => built_in.clone(),
-            Code::Service(endpoint) => {
-                return Ok(Program::Service(peer.services().of(peer, &package, endpoint)));
+            Code::Service(_) | Code::Source(_) => {
+                return Ok((Program::Service(peer.services().of(peer, &package)), indexes));
             }
         },
     };
-    peer.chaincode(&built_in).map(Program::BuiltIn).ok_or_else(absent)
+    Ok((Program::BuiltIn(peer.chaincode(&built_in).ok_or_else(absent)?), indexes))
 }
 
 /// The sequence number of the definition in force, 0 if there is none; the read is recorded.

@@ -79,7 +79,7 @@ fn answer(
     input: &Bytes,
 ) -> Result<Vec<u8>, Failure> {
     match function {
-        "InstallChaincode" => return installed::install(call.peer, input),
+        "InstallChaincode" => return installed::install(call, input),
         "QueryInstalledChaincode" => return installed::query(call.peer, input),
         "QueryInstalledChaincodes" => return installed::query_all(call.peer, input),
         "GetInstalledChaincodePackage" => return installed::package(call.peer, input),

@@ -7,12 +7,15 @@
 //! |---|---|---|
 //! | `carecord` | `chaincode.json`, which names a chaincode that is built into the peer | yes |
 //! | `ccaas` | `connection.json`, the address of a chaincode service | the peer dials it, at the first call |
-//! | others | source code | refused: this peer builds nothing |
+//! | others | source code | if one of the [`super::builders`] accepts it |
 
 mod archive;
 mod content;
+mod source;
 mod store;
 mod template;
 
-pub(crate) use content::{Code, Own};
-pub(crate) use store::{Installed, Packages};
+pub(crate) use archive::Files;
+pub(crate) use content::{Code, Own, released_service};
+pub(crate) use source::{MAX_STATEDB_BYTES, STATEDB, unpack};
+pub(crate) use store::{Installed, Packages, file_stem};

@@ -1,13 +1,19 @@
-//! Chaincode as a service: a program of its own, which the peer dials and with which it speaks as Fabric's peers do.
+//! Chaincode in another process: a service that the peer dials, or source chaincode that it starts ([`launch`]).
 //!
-//! Place in the flow: an approval names a package of type `ccaas`, and [`super::invoke`] hands the call to a [`Service`]
+//! Place in the flow: an approval names such a package, and [`super::invoke`] hands the call to a [`Service`]
 //! instead of running it in this process. One stream carries all calls of a chaincode ([`line`]); what a call asks for on
 //! the way is answered from the same stub that built-in chaincode has ([`requests`]).
 
+mod launch;
 mod line;
+mod register;
 mod requests;
 
-use std::{collections::BTreeMap, sync::Arc, time::Instant};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Weak},
+    time::Instant,
+};
 
 use carecord_chaincode::{Response, Stub};
 use carecord_comm::Endpoint;
@@ -17,25 +23,37 @@ use parking_lot::Mutex;
 use prost::Message;
 use tokio::{runtime::Handle, sync::Semaphore, time::timeout_at};
 
-use super::{packages::Installed, stub::TxStub};
+use super::{
+    packages::{Code, Installed},
+    stub::TxStub,
+};
 use crate::{config::MAX_CALLS_PER_SERVICE, peer::Peer};
+use launch::{Launched, Route};
 use line::Line;
 use requests::Requests;
 
 /// The chaincode services of one peer, by package. There are no more than packages.
 #[derive(Default)]
 pub(crate) struct Services {
-    known: Mutex<BTreeMap<String, Arc<Service>>>,
+    known: Mutex<BTreeMap<String, Weak<Service>>>,
+    /// Those that each channel's definitions use. Any other ends with its last call.
+    in_use: Mutex<BTreeMap<String, Vec<Arc<Service>>>>,
 }
 
 /// A chaincode service, which all channels share.
 pub(crate) struct Service {
     package: String,
-    endpoint: Endpoint,
+    origin: Origin,
     runtime: Handle,
     metrics: ChaincodeMetrics,
     turns: Arc<Semaphore>,
     dialled: tokio::sync::Mutex<Option<Dialled>>,
+}
+
+/// Who runs the chaincode.
+enum Origin {
+    External(Endpoint),
+    Launched(Launched),
 }
 
 /// How the last attempt to reach a service ended.
@@ -47,22 +65,39 @@ struct Dialled {
 // === impl Services ===
 
 impl Services {
-    /// The service of a package.
-    pub(super) fn of(&self, peer: &Peer, package: &Installed, endpoint: &Endpoint) -> Arc<Service> {
+    /// The service of a package. Source chaincode is started if it does not run.
+    pub(super) fn of(&self, peer: &Peer, package: &Arc<Installed>) -> Arc<Service> {
         let mut known = self.known.lock();
-        let service = known.entry(package.id.clone()).or_insert_with(|| {
-            // From 0 on, or an alert would miss the first.
-            peer.config().metrics.chaincode.launch_failures.with_label_values(&[&package.id]);
-            Arc::new(Service {
-                package: package.id.clone(),
-                endpoint: endpoint.clone(),
-                runtime: peer.runtime().clone(),
-                metrics: peer.config().metrics.chaincode.clone(),
-                turns: Arc::new(Semaphore::new(MAX_CALLS_PER_SERVICE)),
-                dialled: tokio::sync::Mutex::default(),
-            })
+        if let Some(service) = known.get(&package.id).and_then(Weak::upgrade) {
+            return service;
+        }
+        // From 0 on, or an alert would miss the first.
+        peer.config().metrics.chaincode.launch_failures.with_label_values(&[&package.id]);
+        let service = Arc::new(Service {
+            package: package.id.clone(),
+            origin: match &package.code {
+                Code::Service(endpoint) => Origin::External(endpoint.clone()),
+                _ => Origin::Launched(Launched::start(peer, package)),
+            },
+            runtime: peer.runtime().clone(),
+            metrics: peer.config().metrics.chaincode.clone(),
+            turns: Arc::new(Semaphore::new(MAX_CALLS_PER_SERVICE)),
+            dialled: tokio::sync::Mutex::default(),
         });
-        Arc::clone(service)
+        known.insert(package.id.clone(), Arc::downgrade(&service));
+        service
+    }
+
+    /// Replaces the services that `channel` uses. `find` runs under the lock, so an older answer never wins.
+    pub(super) fn keep(&self, channel: &str, find: impl FnOnce() -> Option<Vec<Arc<Service>>>) {
+        let mut in_use = self.in_use.lock();
+        in_use.extend(find().map(|services| (channel.to_owned(), services)));
+    }
+
+    /// The ids of the packages whose services are in use.
+    pub(super) fn packages(&self) -> Vec<String> {
+        let known = self.known.lock();
+        known.iter().filter(|(_, it)| it.strong_count() > 0).map(|(id, _)| id.clone()).collect()
     }
 }
 
@@ -110,42 +145,64 @@ impl Service {
     async fn line(&self, deadline: Instant) -> Result<Arc<Line>, String> {
         let asked = Instant::now();
         let attempt = async {
+            let endpoint = match self.route().await? {
+                Route::Process(line) => return Ok(line),
+                Route::Service(endpoint) => endpoint,
+            };
             let mut last = self.dialled.lock().await;
             if let Some(Dialled { at, line }) = &*last
                 && line.as_ref().map_or(*at > asked, |line| line.is_open())
             {
                 return line.clone();
             }
-            let line = self.dial().await;
+            let line = self.dial(&endpoint).await;
             *last = Some(Dialled { at: Instant::now(), line: line.clone() });
             line
         };
         timeout_at(deadline.into(), attempt).await.unwrap_or_else(|_| {
             self.metrics.launch_timeouts.with_label_values(&[&self.package]).inc();
-            Err(format!("timeout expired while starting chaincode {}", self.package))
+            Err(self.not_launched(&format!(
+                "timeout expired while starting chaincode {}",
+                self.package
+            )))
         })
     }
 
-    async fn dial(&self) -> Result<Arc<Line>, String> {
-        let (package, address) = (&self.package, &self.endpoint.address);
+    async fn route(&self) -> Result<Route, String> {
+        match &self.origin {
+            Origin::External(endpoint) => Ok(Route::Service(endpoint.clone())),
+            Origin::Launched(it) => it.route().await.map_err(|reason| self.not_launched(&reason)),
+        }
+    }
+
+    fn not_launched(&self, reason: &str) -> String {
+        format!("could not launch chaincode {}: {reason}", self.package)
+    }
+
+    async fn dial(&self, endpoint: &Endpoint) -> Result<Arc<Line>, String> {
+        let (package, address) = (&self.package, &endpoint.address);
         let started = Instant::now();
-        let line = Line::open(&self.endpoint, package).await;
-        let success = if line.is_ok() { "true" } else { "false" };
-        let duration = self.metrics.launch_duration.with_label_values(&[package, success]);
-        duration.observe(started.elapsed().as_secs_f64());
+        let line = Line::open(endpoint, package).await;
+        count_launch(&self.metrics, package, started, line.is_ok());
         match line {
             Ok(line) => {
                 tracing::info!(package, address, "chaincode service connected");
                 Ok(Arc::new(line))
             }
             Err(reason) => {
-                self.metrics.launch_failures.with_label_values(&[package]).inc();
                 tracing::warn!(package, address, reason, "chaincode service cannot be reached");
-                Err(format!(
-                    "could not launch chaincode {package}: connection to {address} failed: {reason}"
-                ))
+                Err(self.not_launched(&format!("connection to {address} failed: {reason}")))
             }
         }
+    }
+}
+
+fn count_launch(metrics: &ChaincodeMetrics, package: &str, started: Instant, succeeded: bool) {
+    let success = if succeeded { "true" } else { "false" };
+    let duration = metrics.launch_duration.with_label_values(&[package, success]);
+    duration.observe(started.elapsed().as_secs_f64());
+    if !succeeded {
+        metrics.launch_failures.with_label_values(&[package]).inc();
     }
 }
 

@@ -1,5 +1,10 @@
 //! Group `fabric`: projects and networks that were built for Hyperledger Fabric.
 
+mod import;
+mod rich_queries;
+mod source_chaincode;
+mod test_network;
+
 use crate::{Check, fault_cases};
 
 pub(super) const CHECKS: &[Check] = &[
@@ -8,5 +13,35 @@ pub(super) const CHECKS: &[Check] = &[
         group: "fabric",
         goal: "4 of 4 cases are right",
         work: |context| Box::pin(fault_cases::run(context, "fabric", 4)),
+    },
+    Check {
+        name: "rich-queries",
+        group: "fabric",
+        goal: "20,000 random queries give the same rows, in the same order, as CouchDB",
+        work: |context| Box::pin(rich_queries::run(context)),
+    },
+    Check {
+        name: "rich-queries-speed",
+        group: "fabric",
+        goal: "An indexed page of 50 from 1,000,000 documents costs at most 2 times that from 10,000, and is at least 5 times as fast as CouchDB; writes with one index keep 85 %",
+        work: |context| Box::pin(rich_queries::speed::run(context)),
+    },
+    Check {
+        name: "test-network",
+        group: "fabric",
+        goal: "Applications on fabric-gateway and fabric-network find the names, ports and files of Fabric's test network, also after a root rotation",
+        work: |context| Box::pin(test_network::run(context)),
+    },
+    Check {
+        name: "source-chaincode",
+        group: "fabric",
+        goal: "Node source packages on fabric-shim 2.5 and 1.4, and a Rust service, survive a kill of the process and of the peer",
+        work: |context| Box::pin(source_chaincode::run(context)),
+    },
+    Check {
+        name: "fabric-import",
+        group: "fabric",
+        goal: "Two real Fabric ledgers are imported with equal commit hashes and an unchanged source, after a kill at each step. Damaged and unsupported sources are refused",
+        work: |context| Box::pin(crate::suite::run(context, import::SUITES, &[])),
     },
 ];

@@ -32,6 +32,7 @@ const FILES: [File; 3] = [
             "network/src/node/config.rs",
             "msp/ca/src/service/config.rs",
             "msp/ca/src/secret.rs",
+            "peer/src/chaincode/builders/config.rs",
         ],
     },
     File {

@@ -6,10 +6,13 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use crate::chaincodes::{self, Deployment, Package};
+use super::source;
+use crate::chaincodes::{self, Deployment, Package, Source};
 use crate::cli::target::Chain;
 use crate::error::Outcome;
 use crate::output::Output;
+use crate::session::Session;
+use crate::state::ChannelEntry;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Deploy {
@@ -17,7 +20,8 @@ pub(in crate::cli) struct Deploy {
     chain: Chain,
     /// Name of the chaincode.
     name: String,
-    /// Version of the chaincode. Default: the committed version, or 1.0 for new chaincode.
+    /// Version of the chaincode. Default: the committed version, or 1.0 for new chaincode. With --source: the start of
+    /// the package's hash.
     #[arg(long, value_name = "VERSION")]
     version: Option<String>,
     /// Endorsement policy: a channel policy's path or a policy expression. Default: the committed policy, or the
@@ -33,12 +37,26 @@ pub(in crate::cli) struct Deploy {
     /// Package to install and run. Default: the built-in chaincode of this name.
     #[arg(long, value_name = "FILE")]
     package: Option<PathBuf>,
+    /// Directory of a Node.js, Go or Java chaincode project to package, install and run.
+    #[arg(long, value_name = "DIR", conflicts_with = "package")]
+    source: Option<PathBuf>,
     /// In a multi-host network: file for the definition that the other members approve. Default: NAME.definition.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Seconds to wait for the deployment.
+    /// Seconds to wait for the deployment, after the package is built and installed.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
+}
+
+/// Refuses a policy that names an organisation outside the channel.
+pub(super) async fn check_policy(
+    session: &Session,
+    channel: &ChannelEntry,
+    policy: Option<&str>,
+) -> Outcome<()> {
+    let Some(policy) = policy else { return Ok(()) };
+    let member = channel.organisations.first().map_or("", String::as_str);
+    chaincodes::refuse_strangers(session, channel, session.file().reader(member)?, policy).await
 }
 
 // === impl Deploy ===
@@ -47,33 +65,36 @@ impl Deploy {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = self.chain.open()?;
         let channel = session.file().channel(self.chain.channel.as_deref())?;
-        let package = self.package.as_deref().map(Package::read).transpose()?;
+        let out = self.out.clone().unwrap_or_else(|| format!("{}.definition", self.name).into());
+        let package = match &self.source {
+            Some(source) => Some(Source::scan(source)?.without(&out).package(&self.name)?),
+            None => self.package.as_deref().map(Package::read).transpose()?,
+        };
+        let hash = package.as_ref().filter(|_| self.source.is_some()).map(source::version);
         if package.is_none() {
             chaincodes::refuse_unknown(&self.name)?;
         }
-        if let Some(policy) = &self.policy {
-            let member = channel.organisations.first().map_or("", String::as_str);
-            let reader = session.file().reader(member)?;
-            chaincodes::refuse_strangers(&session, channel, reader, policy).await?;
-        }
+        check_policy(&session, channel, self.policy.as_deref()).await?;
         let wanted = Deployment {
             name: &self.name,
-            version: self.version.as_deref(),
+            version: self.version.as_deref().or(hash.as_deref()),
             policy: self.policy.as_deref(),
             init_required: self.init_required,
             collections: self.collections.as_deref().map(chaincodes::collections).transpose()?,
             package: package.as_ref(),
         };
         if session.file().is_host() {
-            let out =
-                self.out.clone().unwrap_or_else(|| format!("{}.definition", self.name).into());
             return super::agree::deploy(&session, channel, &wanted, &out, output).await;
         }
         let step = output.step("chaincode");
         let patience = Duration::from_secs(self.timeout);
         let deployed = chaincodes::deploy(&session, channel, &wanted, patience).await?;
         step.done(&self.name);
-        let unreached = match package {
+        let unreached = match &deployed.package_id {
+            Some(id) if self.source.is_some() => {
+                source::require_started(&session, channel, &self.name, id, output).await?;
+                Vec::new()
+            }
             Some(_) => chaincodes::unreached(&session, channel, &self.name).await,
             None => Vec::new(),
         };
@@ -89,7 +110,7 @@ impl Deploy {
             format!("{} {version}, sequence {sequence}: {what} {}", self.name, channel.name)
         });
         if !unreached.is_empty() {
-            output.note("  it cannot be called yet; start its program:");
+            output.note("  it cannot be called until its program runs:");
             unreached.iter().for_each(|peer| output.note(&format!("  {peer}")));
         }
         Ok(())

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use serde_json::json;
 
-use crate::chaincodes::{self, Content, Package};
+use crate::chaincodes::{self, Content, Package, Source};
 use crate::cli::target::Folder;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
@@ -15,14 +15,20 @@ use crate::state::replace_file;
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Make {
     /// Name of a chaincode that is built into Carecord's peers, such as `health`.
-    #[arg(required_unless_present = "service", conflicts_with = "service")]
+    #[arg(required_unless_present_any = ["service", "source"], conflicts_with = "service")]
     name: Option<String>,
+    /// Directory of a Node.js, Go or Java chaincode project.
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["name", "service", "tls_root"])]
+    source: Option<PathBuf>,
     /// Address at which peers connect to external chaincode (chaincode as a service).
     #[arg(long, value_name = "HOST:PORT")]
     service: Option<String>,
     /// PEM file with the root certificates of the chaincode service's TLS. Default: no TLS.
     #[arg(long, value_name = "FILE", requires = "service")]
     tls_root: Option<PathBuf>,
+    /// META-INF directory whose `statedb/couchdb` holds indexes for rich queries. --source uses the project's own.
+    #[arg(long, value_name = "DIR", conflicts_with = "source")]
+    meta_inf: Option<PathBuf>,
     /// Label of the package. It is the first part of the package id.
     #[arg(long)]
     label: String,
@@ -55,7 +61,11 @@ impl Make {
             }
             (None, name) => Content::BuiltIn(name.unwrap_or_default()),
         };
-        let package = Package::new(&self.label, &content)?;
+        let package = match (&self.source, &self.meta_inf) {
+            (Some(source), _) => Source::scan(source)?.without(&self.to).package(&self.label)?,
+            (None, Some(meta_inf)) => Package::with_indexes(&self.label, &content, meta_inf)?,
+            (None, None) => Package::new(&self.label, &content)?,
+        };
         replace_file(&self.to, &package.bytes)?;
         let id = package.id(&self.label);
         let value = json!({

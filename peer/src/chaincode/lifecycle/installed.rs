@@ -1,6 +1,6 @@
 //! `InstallChaincode` and the queries of what is installed: matters of this peer, on no channel.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use bytes::Bytes;
 use carecord_proto::lifecycle::{
@@ -12,20 +12,36 @@ use carecord_proto::lifecycle::{
 use prost::Message;
 
 use super::{Failure, input::decode, query, source};
-use crate::peer::Peer;
+use crate::{
+    chaincode::{Call, definitions, packages::Installed},
+    peer::Peer,
+};
 
 /// Name and version of the definitions that a package runs, by channel.
 type References = BTreeMap<String, Vec<(String, String)>>;
 
-/// Installs a package.
-pub(super) fn install(peer: &Peer, input: &Bytes) -> Result<Vec<u8>, Failure> {
+/// Installs a package. Source code is built first, and is not installed if that fails.
+pub(super) fn install(call: &Call<'_>, input: &Bytes) -> Result<Vec<u8>, Failure> {
     let args: InstallChaincodeArgs = decode("InstallChaincode", input)?;
-    let installed = peer.packages().install(&args.chaincode_install_package)?;
-    for channel in peer.channels() {
-        channel.definitions().forget();
-    }
+    let bytes = &args.chaincode_install_package;
+    let installed =
+        call.peer.packages().install_with(bytes, |package| build(call, package, bytes))?;
+    definitions::refresh(call.peer);
     let (package_id, label) = (installed.id.clone(), installed.label.clone());
     Ok(InstallChaincodeResult { package_id, label }.encode_to_vec())
+}
+
+fn build(call: &Call<'_>, package: &Arc<Installed>, bytes: &Bytes) -> Result<(), String> {
+    call.waits.set(true);
+    if !call.may_wait {
+        return Err("this thread cannot wait for a build".to_owned());
+    }
+    let (runtime, builders) = (call.peer.runtime(), Arc::clone(call.peer.builders()));
+    builders.prune(&call.peer.services().packages());
+    let (package, bytes) = (Arc::clone(package), bytes.clone());
+    // As a task it is cancelled when the peer stops.
+    let building = runtime.spawn(async move { builders.install(&package, bytes).await });
+    runtime.block_on(building).map_err(|_| "the peer is stopping")?
 }
 
 /// One package and what it runs.

@@ -11,19 +11,47 @@ pub(super) const MAX_FILES: usize = 1_000;
 /// The longest name of a file.
 const MAX_NAME_BYTES: usize = 1_024;
 
+/// Contents by file name.
+pub(crate) type Files = BTreeMap<String, Vec<u8>>;
+
+/// What an archive may unpack to.
+#[derive(Clone, Copy)]
+pub(super) struct Limits {
+    pub(super) bytes: u64,
+    pub(super) files: usize,
+}
+
 /// Reads the files of these names; the others are passed over, unread but counted against the limits.
-pub(super) fn files(packed: &[u8], names: &[&str]) -> Result<BTreeMap<String, Vec<u8>>, String> {
-    let unpacked = Limited { inner: GzDecoder::new(packed), left: MAX_UNPACKED_BYTES };
+pub(super) fn files(packed: &[u8], names: &[&str]) -> Result<Files, String> {
+    let mut found = Files::new();
+    visit(packed, Limits { bytes: MAX_UNPACKED_BYTES, files: MAX_FILES }, |name, _, content| {
+        if names.contains(&name) {
+            let mut bytes = Vec::new();
+            content.read_to_end(&mut bytes)?;
+            found.insert(name.to_owned(), bytes);
+        }
+        Ok(())
+    })?;
+    Ok(found)
+}
+
+/// Calls `each` with the name, mode and content of every file. Directories are skipped, and links are refused.
+pub(super) fn visit(
+    packed: &[u8],
+    limits: Limits,
+    mut each: impl FnMut(&str, u32, &mut dyn Read) -> std::io::Result<()>,
+) -> Result<(), String> {
+    let unpacked =
+        Limited { inner: GzDecoder::new(packed), left: limits.bytes, limit: limits.bytes };
     let mut archive = tar::Archive::new(unpacked);
     let next = |error: std::io::Error| match packed.starts_with(&[0x1f, 0x8b]) {
         true => format!("error inspecting next tar header: {error}"),
         false => "error reading as gzip stream: gzip: invalid header".to_owned(),
     };
-    let mut found = BTreeMap::new();
     for (count, entry) in archive.entries().map_err(next)?.enumerate() {
         let mut entry = entry.map_err(next)?;
-        if count >= MAX_FILES {
-            return Err(format!("it holds more than {MAX_FILES} files"));
+        if count >= limits.files {
+            return Err(format!("it holds more than {} files", limits.files));
         }
         let name = entry.path_bytes();
         if name.len() > MAX_NAME_BYTES {
@@ -31,32 +59,32 @@ pub(super) fn files(packed: &[u8], names: &[&str]) -> Result<BTreeMap<String, Ve
         }
         let name = String::from_utf8_lossy(&name).into_owned();
         let kind = entry.header().entry_type();
+        if kind.is_dir() {
+            continue;
+        }
         if !kind.is_file() {
             let kind = kind.as_byte();
             return Err(format!("tar entry {name} is not a regular file, type {kind}"));
         }
-        if names.contains(&name.as_str()) {
-            let mut bytes = Vec::new();
-            entry
-                .read_to_end(&mut bytes)
-                .map_err(|error| format!("could not read {name} from tar: {error}"))?;
-            found.insert(name, bytes);
-        }
+        let mode = entry.header().mode().unwrap_or_default();
+        each(name.trim_start_matches("./"), mode, &mut entry)
+            .map_err(|error| format!("could not read {name} from tar: {error}"))?;
     }
-    Ok(found)
+    Ok(())
 }
 
 /// A reader that fails instead of unpacking without end.
 struct Limited<R> {
     inner: R,
     left: u64,
+    limit: u64,
 }
 
 impl<R: Read> Read for Limited<R> {
     fn read(&mut self, buffer: &mut [u8]) -> std::io::Result<usize> {
         let read = self.inner.read(buffer)?;
         self.left = self.left.checked_sub(read as u64).ok_or_else(|| {
-            std::io::Error::other(format!("it unpacks to more than {MAX_UNPACKED_BYTES} bytes"))
+            std::io::Error::other(format!("it unpacks to more than {} bytes", self.limit))
         })?;
         Ok(read)
     }

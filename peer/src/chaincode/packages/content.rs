@@ -3,13 +3,14 @@
 use carecord_comm::{ClientTls, Endpoint, TlsIdentity, dial::host_and_port};
 use serde::Deserialize;
 
-use super::archive;
+use super::archive::{self, Files};
+use super::source;
 use super::template::{self, Values};
 
 /// The largest package, packed.
-pub(crate) const MAX_PACKAGE_BYTES: usize = 16 << 20;
-const METADATA: &str = "metadata.json";
-const CODE: &str = "code.tar.gz";
+pub(crate) const MAX_PACKAGE_BYTES: usize = 60 << 20;
+pub(super) const METADATA: &str = "metadata.json";
+pub(super) const CODE: &str = "code.tar.gz";
 /// In the code of a `ccaas` package.
 const CONNECTION: &str = "connection.json";
 /// In the code of a `carecord` package.
@@ -20,6 +21,7 @@ const CHAINCODE: &str = "chaincode.json";
 pub(super) struct Content {
     pub(super) label: String,
     pub(super) code: Code,
+    pub(super) statedb_files: Files,
 }
 
 /// What runs when a definition's approval names the package.
@@ -29,6 +31,8 @@ pub(crate) enum Code {
     BuiltIn(String),
     /// A chaincode service, and how to reach it.
     Service(Endpoint),
+    /// Input for a builder, with the package's type in lower case.
+    Source(String),
 }
 
 /// What packages may name of this peer.
@@ -63,6 +67,8 @@ struct Metadata {
 #[serde(default)]
 struct Connection {
     address: String,
+    /// The name in the service's certificate, if it is not the host of `address`. Used only with mutual TLS, as in Fabric.
+    domain: String,
     tls_required: bool,
     client_auth_required: bool,
     client_key: String,
@@ -90,7 +96,9 @@ impl Connection {
     fn endpoint(self) -> Result<Endpoint, carecord_comm::Error> {
         let tls = self.tls_required.then(|| self.tls()).transpose()?;
         let address = host_and_port(&self.address)?.to_owned();
-        Ok(Endpoint { address, tls, server_name: None })
+        let server_name =
+            Some(self.domain).filter(|it| self.client_auth_required && !it.is_empty());
+        Ok(Endpoint { address, tls, server_name })
     }
 
     fn tls(&self) -> Result<ClientTls, carecord_comm::Error> {
@@ -115,18 +123,20 @@ pub(super) fn read(package: &[u8], own: &Own) -> Result<Content, Refused> {
     let (metadata, code) = outer(package).map_err(Refused::Malformed)?;
     let Metadata { label, r#type } = metadata;
     let unsupported = |reason: String| Refused::Unsupported(reason);
+    let statedb_files = source::statedb_files(&code).map_err(unsupported)?;
     let code = match r#type.to_lowercase().as_str() {
         "ccaas" => service(&code, &own.values).map_err(unsupported)?,
         "carecord" => chaincode(&code, &own.built_in).map_err(unsupported)?,
-        _ => {
-            return Err(unsupported(format!(
-                "this peer builds no chaincode of type '{type}'; it takes packages of type \
-                 'carecord' for the chaincodes that are part of it ({}) and 'ccaas' for services",
-                own.built_in.join(", ")
-            )));
-        }
+        other => Code::Source(other.to_owned()),
     };
-    Ok(Content { label, code })
+    Ok(Content { label, code, statedb_files })
+}
+
+/// The service that a builder's `release` describes.
+pub(crate) fn released_service(json: &[u8]) -> Result<Endpoint, String> {
+    let connection: Connection = serde_json::from_slice(json)
+        .map_err(|error| format!("the released {CONNECTION} is not readable: {error}"))?;
+    connection.endpoint().map_err(|error| format!("the released {CONNECTION}: {error}"))
 }
 
 fn outer(package: &[u8]) -> Result<(Metadata, Vec<u8>), String> {

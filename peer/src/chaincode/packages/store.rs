@@ -12,6 +12,7 @@ use bytes::Bytes;
 use parking_lot::{Mutex, RwLock};
 use sha2::{Digest, Sha256};
 
+use super::Files;
 use super::content::{self, Code, Content, Own, Refused};
 use crate::Error;
 
@@ -39,6 +40,30 @@ pub(crate) struct Installed {
     pub(crate) label: String,
     /// What it makes run.
     pub(crate) code: Code,
+    /// Where it is stored.
+    pub(crate) file: PathBuf,
+    statedb_files: RwLock<Arc<Files>>,
+}
+
+impl Installed {
+    fn new(id: String, file: PathBuf, content: Content) -> Self {
+        let Content { label, code, statedb_files } = content;
+        Self { id, label, code, file, statedb_files: RwLock::new(Arc::new(statedb_files)) }
+    }
+
+    /// The files below `META-INF/statedb/`, by their full names: the package's own, and those that its builder released.
+    pub(crate) fn statedb_files(&self) -> Arc<Files> {
+        Arc::clone(&self.statedb_files.read())
+    }
+
+    pub(crate) fn add_statedb_files(&self, released: &Files) {
+        Arc::make_mut(&mut *self.statedb_files.write()).extend(released.clone());
+    }
+}
+
+/// A package id as a file name.
+pub(crate) fn file_stem(id: &str) -> String {
+    id.replacen(':', ".", 1)
 }
 
 // === impl Packages ===
@@ -60,16 +85,25 @@ impl Packages {
         Ok(Self { folder, own, installed: RwLock::new(installed), installing: Mutex::default() })
     }
 
-    /// Installs a package; it is on the disk when this returns.
-    pub(crate) fn install(&self, package: &[u8]) -> Result<Arc<Installed>, String> {
+    /// Installs a package; it is on the disk when this returns. A source package must pass `build` first.
+    pub(crate) fn install_with(
+        &self,
+        package: &[u8],
+        build: impl FnOnce(&Arc<Installed>) -> Result<(), String>,
+    ) -> Result<Arc<Installed>, String> {
         let content = content::read(package, &self.own).map_err(|refused| match refused {
             Refused::Malformed(reason) => {
                 format!("could not parse as a chaincode install package: {reason}")
             }
             Refused::Unsupported(reason) => format!("could not build chaincode: {reason}"),
         })?;
-        let Content { label, code } = content;
-        let id = format!("{label}:{}", hex::encode(Sha256::digest(package)));
+        let id = format!("{}:{}", content.label, hex::encode(Sha256::digest(package)));
+        let installed = Arc::new(Installed::new(id.clone(), self.path(&id), content));
+        if matches!(installed.code, Code::Source(_)) {
+            // Installing again reports why a missing build cannot be made.
+            build(&self.get(&id).unwrap_or_else(|| Arc::clone(&installed)))
+                .map_err(|reason| format!("could not build chaincode: {reason}"))?;
+        }
         let _one_at_a_time = self.installing.lock();
         if self.get(&id).is_some() {
             return Err(format!("chaincode already successfully installed (package ID '{id}')"));
@@ -84,7 +118,6 @@ impl Packages {
             format!("could not save cc install package: error writing chaincode install package to {path}: {error}")
         })?;
         tracing::info!(package = id, "chaincode package installed");
-        let installed = Arc::new(Installed { id: id.clone(), label, code });
         self.installed.write().insert(id, Arc::clone(&installed));
         Ok(installed)
     }
@@ -115,7 +148,7 @@ impl Packages {
 
     /// Only for ids whose label was checked: it becomes part of a path.
     fn path(&self, id: &str) -> PathBuf {
-        self.folder.join(format!("{}{SUFFIX}", id.replacen(':', ".", 1)))
+        self.folder.join(format!("{}{SUFFIX}", file_stem(id)))
     }
 
     fn write(&self, id: &str, package: &[u8]) -> std::io::Result<()> {
@@ -136,8 +169,8 @@ fn read(path: &Path, own: &Own) -> std::io::Result<Option<Installed>> {
     let package = std::fs::read(path)?;
     let whole = hex::encode(Sha256::digest(&package)) == hash;
     match content::read(&package, own) {
-        Ok(Content { label: inside, code }) if whole && inside == label => {
-            Ok(Some(Installed { id: format!("{label}:{hash}"), label: inside, code }))
+        Ok(content) if whole && content.label == label => {
+            Ok(Some(Installed::new(format!("{label}:{hash}"), path.to_owned(), content)))
         }
         Ok(_) => {
             tracing::error!(path = %path.display(), "a chaincode package is damaged; install it again");

@@ -52,12 +52,21 @@ impl Line {
         let (to_chaincode, outgoing) = mpsc::channel(MAX_SERVICE_CALLS);
         let mut client = ChaincodeClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES);
         let connected = client.connect(ReceiverStream::new(outgoing)).await;
-        let mut incoming = connected.map_err(|status| reason(&status))?.into_inner();
+        let incoming = connected.map_err(|status| reason(&status))?.into_inner();
+        Self::register(incoming, to_chaincode, package).await
+    }
+
+    /// Waits for the chaincode to register itself as `package`, on a stream that either side has opened.
+    pub(super) async fn register(
+        mut incoming: Streaming<ChaincodeMessage>,
+        to_chaincode: mpsc::Sender<ChaincodeMessage>,
+        package: &str,
+    ) -> Result<Self, String> {
         let first = incoming.message().await.map_err(|status| reason(&status))?;
         check_registration(first, package)?;
-        // READY without parameters: the shim sends each read and write by itself.
-        for kind in [Type::Registered, Type::Ready] {
-            let message = ChaincodeMessage { r#type: kind.into(), ..Default::default() };
+        let ready = (Type::Ready, super::requests::ready_parameters());
+        for (kind, payload) in [(Type::Registered, bytes::Bytes::new()), ready] {
+            let message = ChaincodeMessage { r#type: kind.into(), payload, ..Default::default() };
             to_chaincode.send(message).await.map_err(|_| STREAM_TERMINATED)?;
         }
         let calls = Arc::new(Calls(Mutex::new(Some(HashMap::new()))));

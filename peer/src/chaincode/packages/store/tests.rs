@@ -3,6 +3,12 @@
 use super::*;
 use flate2::{Compression, write::GzEncoder};
 
+impl Packages {
+    fn install(&self, package: &[u8]) -> Result<Arc<Installed>, String> {
+        self.install_with(package, |_| Err("the builder failed".to_owned()))
+    }
+}
+
 fn packed(files: &[(&str, &[u8])]) -> Vec<u8> {
     let mut archive = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::fast()));
     for (name, bytes) in files {
@@ -70,7 +76,7 @@ fn what_is_no_package_or_cannot_run_is_refused_in_fabrics_words() {
         (good("-a"), format!("{parse}invalid label '-a'.")),
         (
             package("golang", "cc", &[("src/main.go", b"package main")]),
-            format!("{build}this peer builds no chaincode of type 'golang'"),
+            format!("{build}the builder failed"),
         ),
         (package("carecord", "cc", &[]), format!("{build}chaincode.json not found in code.tar.gz")),
         (
@@ -142,7 +148,7 @@ fn a_bomb_is_refused_before_it_unpacks() {
         (outer, "it unpacks to more than 67108864 bytes"),
         (inner, "it unpacks to more than 67108864 bytes"),
         (packed(&many), "it holds more than 1000 files"),
-        (vec![0; (16 << 20) + 1], "a package may have 16777216 bytes, not 16777217"),
+        (vec![0; (60 << 20) + 1], "a package may have 62914560 bytes, not 62914561"),
     ] {
         let refused = packages.install(&bytes).expect_err(text);
         assert!(refused.contains(text), "{refused}");

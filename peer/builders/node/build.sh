@@ -1,0 +1,50 @@
+# build.sh SOURCE METADATA OUTPUT: installs the dependencies of Node.js chaincode, and compiles TypeScript.
+here=${0%/*}
+. "$here/../common.sh"
+require node
+require npm
+[ -f "$1/src/package.json" ] || fail "the package has no src/package.json"
+cp -R "$1/src/." "$3"
+cd "$3"
+
+export npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
+# Native modules compile against the installed headers, so node-gyp downloads none.
+prefix=$(node -p 'path.resolve(process.execPath, "../..")')
+[ ! -f "$prefix/include/node/node.h" ] || export npm_config_nodedir="${npm_config_nodedir:-$prefix}"
+
+shim=$(node -p 'const all = require("./package.json").dependencies || {}; all["fabric-shim"] || all["fabric-contract-api"] || ""')
+install=install
+if [ -f package-lock.json ] || [ -f npm-shrinkwrap.json ]; then install=ci; fi
+# The key "main" names a file that does not exist until the project is compiled.
+dependencies=--omit=dev
+if [ -f tsconfig.json ] && ! node -e 'require.resolve("./")' 2>/dev/null; then dependencies=--include=dev; fi
+
+# replace DIRECTORY: puts the adapter of the same name in the place of an installed module.
+replace() {
+  [ -d "$1" ] || return 0
+  echo "replacing $1 with an adapter"
+  rm -rf "$1" node_modules/.package-lock.json
+  cp -R "$here/${1##*/}" "$1"
+  npm install --prefix "$1" --ignore-scripts
+}
+
+case ${shim#[~^=]} in
+  1.*)
+    # The native modules of these shims do not support current Node.js releases.
+    npm "$install" "$dependencies" --ignore-scripts
+    for module in grpc x509 @ampretia/x509; do
+      replace "node_modules/$module"
+      replace "node_modules/fabric-shim/node_modules/$module"
+    done
+    npm rebuild || fail "native modules did not compile. They need python3, make and a C++ compiler"
+    ;;
+  *) npm "$install" "$dependencies" ;;
+esac
+
+if [ "$dependencies" = --include=dev ]; then
+  if node -e 'process.exit((require("./package.json").scripts || {}).build ? 0 : 1)'; then
+    npm run build
+  else
+    node_modules/.bin/tsc
+  fi
+fi

@@ -1,0 +1,192 @@
+//! Supervision of source chaincode: the peer starts its process, restarts it, and stops it when no definition uses it.
+
+use std::{
+    error::Error,
+    io,
+    process::ExitStatus,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use carecord_comm::Endpoint;
+use carecord_monitoring::ChaincodeMetrics;
+use tokio::{sync::watch, time::sleep};
+
+use super::{count_launch, line::Line, register::Listener};
+use crate::{
+    chaincode::{
+        builders::{Build, Builder, Builders, Process, Step},
+        packages::Installed,
+    },
+    peer::Peer,
+};
+
+/// How long a process may take to register, as in Fabric.
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(300);
+/// The delay before the first restart. It doubles with each further one.
+const MIN_RESTART_DELAY: Duration = Duration::from_millis(250);
+/// The longest delay after a process that had registered. It is short, because any caller may be able to crash it.
+const MAX_RESTART_DELAY: Duration = Duration::from_secs(2);
+/// The longest delay after a failed build or start.
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(60);
+/// A process that ran for this long resets the delay.
+const STABLE: Duration = Duration::from_secs(60);
+/// How often the stream and the builder's configuration are checked.
+const POLL: Duration = Duration::from_secs(1);
+
+/// How calls reach the chaincode.
+#[derive(Clone)]
+pub(super) enum Route {
+    /// The stream of a process that the peer started.
+    Process(Arc<Line>),
+    /// A service to dial.
+    Service(Endpoint),
+}
+
+/// None while the chaincode is being built or started.
+type State = Option<Result<Route, String>>;
+
+/// Supervised chaincode. Dropping this value stops it.
+pub(super) struct Launched(watch::Receiver<State>);
+
+struct Supervisor {
+    package: Arc<Installed>,
+    builders: Arc<Builders>,
+    msp_id: String,
+    metrics: ChaincodeMetrics,
+    state: watch::Sender<State>,
+}
+
+/// Why chaincode that had started ended, or why it did not start.
+type Ended = Result<String, Box<dyn Error + Send + Sync>>;
+
+impl Launched {
+    pub(super) fn start(peer: &Peer, package: &Arc<Installed>) -> Self {
+        let (state, receiver) = watch::channel(None);
+        let supervisor = Supervisor {
+            package: Arc::clone(package),
+            builders: Arc::clone(peer.builders()),
+            msp_id: peer.config().signer.msp_id().to_owned(),
+            metrics: peer.config().metrics.chaincode.clone(),
+            state,
+        };
+        peer.spawn(async move {
+            tokio::select! {
+                () = supervisor.state.closed() => {}
+                () = Box::pin(supervisor.supervise()) => {}
+            }
+            let package = &supervisor.package.id;
+            tracing::info!(package, "chaincode stopped: no definition uses it");
+        });
+        Self(receiver)
+    }
+
+    /// Waits while the chaincode starts or restarts. After a failed start, returns the reason at once.
+    pub(super) async fn route(&self) -> Result<Route, String> {
+        let mut state = self.0.clone();
+        loop {
+            let current = state.borrow_and_update().clone();
+            match current {
+                Some(Ok(Route::Process(line))) if !line.is_open() => {}
+                Some(settled) => return settled,
+                None => {}
+            }
+            state.changed().await.map_err(|_| "the peer is stopping")?;
+        }
+    }
+}
+
+impl Supervisor {
+    async fn supervise(&self) {
+        let (package, mut delay) = (&self.package.id, MIN_RESTART_DELAY);
+        loop {
+            let (started, configured) = (Instant::now(), self.builders.enabled().ok());
+            match self.attempt().await {
+                Ok(reason) => {
+                    tracing::warn!(package, reason, "chaincode ended and will be restarted");
+                    self.state.send_replace(None);
+                    let is_stable = started.elapsed() > STABLE;
+                    delay =
+                        delay.min(if is_stable { MIN_RESTART_DELAY } else { MAX_RESTART_DELAY });
+                }
+                Err(reason) => {
+                    tracing::warn!(package, %reason, retry_in = ?delay, "chaincode did not start");
+                    count_launch(&self.metrics, package, started, false);
+                    self.state.send_replace(Some(Err(reason.to_string())));
+                }
+            }
+            tokio::select! {
+                () = sleep(delay) => delay = MAX_RETRY_DELAY.min(delay * 2),
+                () = until(|| self.builders.enabled().ok() != configured) => {
+                    self.state.send_replace(None);
+                    delay = MIN_RESTART_DELAY;
+                }
+            }
+        }
+    }
+
+    async fn attempt(&self) -> Ended {
+        let (builder, build) = self.builders.ensure(&self.package).await?;
+        let Some(endpoint) = &build.service else { return self.run(&builder, &build).await };
+        self.state.send_replace(Some(Ok(Route::Service(endpoint.clone()))));
+        Ok(self.reconfigured(&builder).await)
+    }
+
+    async fn run(&self, builder: &Builder, build: &Build) -> Ended {
+        let (scratch, output) = (self.builders.scratch()?, self.builders.output(&self.package));
+        let (metadata, home) = (scratch.path().join("run"), self.builders.home());
+        let mut listener = Listener::open().await?;
+        let directories = &[build.directory.as_path(), &metadata];
+        let step = Step { builder, name: "run", directories, scratch: scratch.path(), home: &home };
+        let mut command = step.command()?;
+        command.envs(listener.describe(&metadata, &self.package.id, &self.msp_id)?);
+        output.note("starting");
+        let mut process = Process::start(command, &output)?;
+        let ended = tokio::select! {
+            ended = self.watch(&mut process, &mut listener) => ended,
+            reason = self.reconfigured(builder) => Ok(reason),
+        };
+        drop(listener);
+        process.stop().await;
+        output.note(&ended.as_ref().map_or_else(ToString::to_string, String::clone));
+        ended
+    }
+
+    /// Offers the process to callers from its registration until it ends.
+    async fn watch(&self, process: &mut Process, listener: &mut Listener) -> Ended {
+        let (package, started) = (&self.package.id, Instant::now());
+        let line = tokio::select! {
+            line = listener.accept(package) => Arc::new(line?),
+            status = process.wait() => {
+                return Err(format!("{} before it registered", exited(status)).into());
+            }
+            () = sleep(STARTUP_TIMEOUT) => {
+                return Err(format!("it did not register within {STARTUP_TIMEOUT:?}").into());
+            }
+        };
+        count_launch(&self.metrics, package, started, true);
+        tracing::info!(package, pid = process.id(), "chaincode process registered");
+        self.state.send_replace(Some(Ok(Route::Process(Arc::clone(&line)))));
+        Ok(tokio::select! {
+            status = process.wait() => exited(status),
+            () = until(|| !line.is_open()) => "its stream ended".to_owned(),
+        })
+    }
+
+    /// Returns when the operator disables or changes `builder`. An unreadable configuration changes nothing.
+    async fn reconfigured(&self, builder: &Builder) -> String {
+        until(|| self.builders.enabled().is_ok_and(|enabled| !enabled.contains(builder))).await;
+        format!("builder '{}' was changed or disabled", builder.name)
+    }
+}
+
+fn exited(status: io::Result<ExitStatus>) -> String {
+    let status = status.map_or_else(|error| error.to_string(), |status| status.to_string());
+    format!("its process ended ({status})")
+}
+
+async fn until(condition: impl Fn() -> bool) {
+    while !condition() {
+        sleep(POLL).await;
+    }
+}
