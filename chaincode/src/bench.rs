@@ -4,6 +4,11 @@
 //! of private data collections `putPrivate(collection)`, `purgePrivate(collection)`, whose key and value are transient and
 //! so in no block, and `getPrivate(collection, key)`.
 //! A value is any bytes; an account is a key whose value is a decimal number.
+//! `putAll(entries)` and `query(query, pageSize, bookmark)` are for rich queries.
+
+mod documents;
+
+pub use documents::Page;
 
 use crate::{
     Class, Context, Contract, ContractError, Contracts, ErrorCode, Function, Raw, codes,
@@ -47,6 +52,7 @@ json_object! {
 /// The chaincode.
 pub fn chaincode() -> Contracts {
     let contract = private(public(Contract::new("bench", "plain keys and values")));
+    let contract = documents::add_to(contract);
     Contracts::new("bench", env!("CARGO_PKG_VERSION"), vec![contract]).default_contract("bench")
 }
 

@@ -20,6 +20,7 @@ use crate::history::{self, KeyModification};
 use crate::index::{self, Savepoint, Spent, TxStatus};
 use crate::options::Options;
 use crate::private::PrivateStore;
+use crate::query::IndexedEngine;
 use crate::recovery::{self, Base};
 use crate::simulator::Simulator;
 use crate::snapshot::{self, ConfigHistory, Snapshot};
@@ -42,7 +43,9 @@ const PRIVATE: &str = "private";
 pub struct Ledger {
     pub(crate) channel_id: String,
     pub(crate) blocks: Blocks,
-    pub(crate) engine: Box<dyn Engine>,
+    pub(crate) engine: Arc<dyn Engine>,
+    /// The same engine, with the maintenance of its indexes.
+    pub(crate) indexed: Arc<IndexedEngine>,
     pub(crate) private: PrivateStore,
     pub(crate) options: Options,
     /// What stands for the blocks before the first one here.
@@ -174,6 +177,8 @@ impl Ledger {
         options: Options,
     ) -> Result<Self, Error> {
         let base = snapshot.map(Base::read).transpose()?;
+        let indexed = Arc::new(IndexedEngine::open(engine)?);
+        let engine: Arc<dyn Engine> = indexed.clone();
         let stores = recovery::Stores { blocks: &blocks, engine: &*engine, private: &private };
         let tip = recovery::recover(&stores, base.as_ref(), options.history)?;
         let channel_id = tip.bundle.channel_id().to_owned();
@@ -183,6 +188,7 @@ impl Ledger {
             channel_id,
             blocks,
             engine,
+            indexed,
             private,
             options,
             base,

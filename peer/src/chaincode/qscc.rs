@@ -7,7 +7,7 @@ use carecord_chaincode::Response;
 use carecord_channel::readers::ReadPath;
 use prost::Message;
 
-use super::{Call, text};
+use super::{Call, indexes, text};
 use crate::{acl, channel::Channel};
 
 /// Answers one query.
@@ -25,6 +25,9 @@ fn answer(call: &Call<'_>, args: &[Bytes]) -> Result<Vec<u8>, String> {
     }
     let channel =
         call.peer.channel(&channel_id).ok_or_else(|| format!("Invalid chain ID, {channel_id}"))?;
+    if function == indexes::EXPLAIN {
+        return indexes::explain(call, &channel, args).map_err(|error| error.to_string());
+    }
     let signed = call.signed_data();
     acl::check_signed(&channel.bundle(), &format!("qscc/{function}"), signed)
         .and_then(|()| check_reader(call, &channel, &function, args))

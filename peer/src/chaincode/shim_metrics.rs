@@ -18,6 +18,7 @@ pub(crate) enum Request {
     GetPrivateDataHash,
     PurgePrivateData,
     QueryStateNext,
+    GetQueryResult,
 }
 
 /// The counters of one chaincode on one channel.
@@ -37,7 +38,7 @@ struct Counters {
     duration: prometheus::Histogram,
 }
 
-const NAMES: [&str; 11] = [
+const NAMES: [&str; 12] = [
     "GET_STATE",
     "PUT_STATE",
     "DEL_STATE",
@@ -49,6 +50,7 @@ const NAMES: [&str; 11] = [
     "GET_PRIVATE_DATA_HASH",
     "PURGE_PRIVATE_DATA",
     "QUERY_STATE_NEXT",
+    "GET_QUERY_RESULT",
 ];
 
 // === impl ShimMetrics ===

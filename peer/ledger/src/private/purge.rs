@@ -7,6 +7,7 @@ use bytes::Bytes;
 use super::block::add_held;
 use super::keys::{self, COLUMN, HashedKey, Spot};
 use super::store::PrivateStore;
+use crate::query::Scope;
 use crate::state::{Engine, EngineError, Key, Range, WriteBatch, damaged, successor};
 
 /// Rows that are read, and purges that are completed, in one go.
@@ -147,7 +148,7 @@ fn covers(purged: &HashedKey, at: &Marker, key: &HashedKey, spot: &Spot) -> bool
     purged == key && at.covers(spot.block, spot.tx)
 }
 
-/// Values and names of the collections concerned; whole collections, for RocksDB writes bounds into its log file.
+/// Values, names and index entries of the collections concerned; whole collections, for RocksDB writes bounds into its log file.
 fn state_ranges(pending: &[HashedKey]) -> Vec<Range> {
     let collections: BTreeSet<_> =
         pending.iter().map(|key| (&key.namespace, &key.collection)).collect();
@@ -158,6 +159,7 @@ fn state_ranges(pending: &[HashedKey]) -> Vec<Range> {
         for key in [value, name] {
             ranges.push((key.column(), key.bytes(), successor(key.bytes())));
         }
+        ranges.push(Scope::new(namespace, collection).index_range());
     }
     ranges
 }

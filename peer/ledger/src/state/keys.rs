@@ -13,6 +13,7 @@
 //! | Private | `R` | the newest file before files were last rewritten |
 //! | Private | `V` namespace collection key | value, of collections that this peer holds |
 //! | Private | `K` namespace collection key-hash | the key behind the hash |
+//! | Private | `C`, `I`, `J` | the indexes of rich queries: see `crate::query::layout` |
 //!
 //! The folder `private` is an engine of its own, whose rows are in `crate::private::keys`.
 //! Names are preceded by their length, so no two keys can run into each other whatever a name contains; keys and
@@ -27,7 +28,7 @@ pub enum Column {
     History,
     /// Transaction ids, block hashes, expiry schedule, savepoint.
     Index,
-    /// Plaintext of collections that this peer holds.
+    /// What differs between peers: plaintext of collections, and the indexes of rich queries.
     Private,
 }
 

@@ -22,6 +22,8 @@ pub use value::{Version, Versioned};
 pub use view::StateView;
 pub(crate) use view::damaged;
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 
 /// Why an engine could not read or write; always an infrastructure error, never a verdict on a transaction.
@@ -84,6 +86,19 @@ pub trait Read: Send + Sync {
         limit: usize,
     ) -> Result<Vec<Entry>, EngineError> {
         self.scan_within(column, from, to, limit, usize::MAX)
+    }
+
+    /// Like [`Read::scan_within`], from the last key down. The default reads the whole range; RocksDB's snapshots do not.
+    fn scan_backwards(
+        &self,
+        column: Column,
+        from: &[u8],
+        to: &[u8],
+        limit: usize,
+        bytes: usize,
+    ) -> Result<Vec<Entry>, EngineError> {
+        let rows = self.scan(column, from, to, usize::MAX)?;
+        take_within(rows.into_iter().rev().map(Ok), limit, bytes)
     }
 }
 
@@ -169,6 +184,22 @@ impl WriteBatch {
     /// Whether the batch changes nothing.
     pub fn is_empty(&self) -> bool {
         self.writes.is_empty()
+    }
+
+    pub(crate) fn append(&mut self, other: Self) {
+        self.writes.extend(other.writes);
+    }
+
+    /// The final value of each key that starts with `prefix`, by the rest of the key. `None` is a deletion.
+    pub(crate) fn last_writes(&self, prefix: Key<'_>) -> BTreeMap<&[u8], Option<&Bytes>> {
+        let (column, prefix) = (prefix.column(), prefix.bytes());
+        let mut last = BTreeMap::new();
+        for (_, key, value) in self.writes.iter().filter(|write| write.0 == column) {
+            if let Some(rest) = key.strip_prefix(&prefix[..]) {
+                last.insert(rest, value.as_ref());
+            }
+        }
+        last
     }
 
     pub(crate) fn into_writes(self) -> Vec<Write> {

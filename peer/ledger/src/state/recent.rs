@@ -178,6 +178,17 @@ impl<R: Deref<Target: Read> + Send + Sync> Read for View<'_, R> {
         }
         Ok(rows)
     }
+
+    fn scan_backwards(
+        &self,
+        column: Column,
+        from: &[u8],
+        to: &[u8],
+        limit: usize,
+        bytes: usize,
+    ) -> Result<Vec<Entry>, EngineError> {
+        self.source.scan_backwards(column, from, to, limit, bytes)
+    }
 }
 
 /// Whether answers about a column are kept at all.

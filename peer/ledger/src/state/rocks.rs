@@ -220,7 +220,7 @@ impl Read for RocksEngine {
         limit: usize,
         bytes: usize,
     ) -> Result<Vec<Entry>, EngineError> {
-        scan(self, ReadOptions::default(), column, (from, to), (limit, bytes))
+        scan(self, ReadOptions::default(), IteratorMode::Start, column, (from, to), (limit, bytes))
     }
 }
 
@@ -319,13 +319,27 @@ impl Read for Snapshot<'_> {
     ) -> Result<Vec<Entry>, EngineError> {
         let mut options = ReadOptions::default();
         options.set_snapshot(&self.snapshot);
-        scan(self.engine, options, column, (from, to), (limit, bytes))
+        scan(self.engine, options, IteratorMode::Start, column, (from, to), (limit, bytes))
+    }
+
+    fn scan_backwards(
+        &self,
+        column: Column,
+        from: &[u8],
+        to: &[u8],
+        limit: usize,
+        bytes: usize,
+    ) -> Result<Vec<Entry>, EngineError> {
+        let mut options = ReadOptions::default();
+        options.set_snapshot(&self.snapshot);
+        scan(self.engine, options, IteratorMode::End, column, (from, to), (limit, bytes))
     }
 }
 
 fn scan(
     engine: &RocksEngine,
     mut options: ReadOptions,
+    mode: IteratorMode<'_>,
     column: Column,
     (from, to): (&[u8], &[u8]),
     (limit, bytes): (usize, usize),
@@ -335,7 +349,7 @@ fn scan(
     }
     options.set_iterate_lower_bound(from);
     options.set_iterate_upper_bound(to);
-    let rows = engine.db.iterator_cf_opt(&engine.handle(column), options, IteratorMode::Start);
+    let rows = engine.db.iterator_cf_opt(&engine.handle(column), options, mode);
     let rows = rows.map(|row| {
         let (key, value) = row?;
         Ok((key.into_vec(), Bytes::from(value)))

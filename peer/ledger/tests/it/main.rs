@@ -17,6 +17,7 @@ mod odd_snapshots;
 mod older;
 mod pipeline;
 mod private;
+mod queries;
 mod rows;
 mod snapshot;
 mod support;
