@@ -38,14 +38,14 @@ pub(crate) use credentials::{
     passphrase as ca_passphrase, tree as tree_of,
 };
 pub use deploy::deploy;
-pub(crate) use files::user_entry;
+pub(crate) use files::{save, user_entry};
 pub(crate) use genesis::settings as genesis_settings;
 pub use health::get as http_get;
 pub(crate) use health::{degraded, healthy, responds, service_healthy};
 pub use init::init;
 pub(crate) use init::{init_demo, refuse_old_folder};
 pub use newcomer::{add_nodes, add_organisation};
-pub(crate) use ports::{check_free, free_address};
+pub(crate) use ports::{check_free, free_address, two as two_addresses};
 pub(crate) use ready::take_in;
 pub use ready::{Unserved, ready};
 pub use restart::{renew_process, restart};

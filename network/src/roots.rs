@@ -17,4 +17,4 @@ mod trust;
 pub(crate) use extend::{EXTENSION_DAYS, certificate_files, extend_expired};
 pub(crate) use record::Phase;
 pub(crate) use steps::{Retirement, Rotation};
-pub(crate) use trust::follow_channel;
+pub(crate) use trust::{follow_channel, unpin_roles, write_changed};

@@ -1,8 +1,7 @@
 //! The topology: which organisations, nodes, channels and people a network has, as one TOML file.
 //!
 //! Place in the flow: [`Topology::parse`] reads and checks the file and names each problem with its line;
-//! [`crate::bringup`] makes the network from it. Two topologies are built in: the demonstration network and the
-//! bench network.
+//! [`crate::bringup`] makes the network from it. The demonstration, bench and test networks are built in.
 
 mod check;
 mod model;
@@ -10,11 +9,13 @@ pub mod place;
 mod policy;
 mod problem;
 mod raw;
+mod settings;
 
 pub use model::{
     Batch, Chaincode, Channel, Node, Organisation, OrganisationRole, Raft, Topology, User,
 };
 pub use problem::Problem;
+pub(crate) use settings::Settings;
 
 use std::path::Path;
 
@@ -25,6 +26,8 @@ use crate::error::{Failure, Outcome};
 pub const DEMO: &str = include_str!("../topologies/demo.toml");
 /// The bench network: three orderers, two organisations, both must endorse.
 pub const BENCH: &str = include_str!("../topologies/bench.toml");
+/// The network with the names, ports and paths of fabric-samples/test-network.
+pub const TEST_NETWORK: &str = include_str!("../topologies/test-network.toml");
 
 /// Name that messages use for the built-in demonstration topology.
 const DEMO_NAME: &str = "demo.toml (built in)";
@@ -35,7 +38,14 @@ impl Topology {
     /// Reads `text`; on failure all problems, in the order of their lines.
     pub fn parse(text: &str) -> Result<Self, Vec<Problem>> {
         let raw = raw::parse(text).map_err(|problem| vec![problem])?;
-        check::check(raw, text)
+        check::check(raw, text).map(|(topology, _)| topology)
+    }
+
+    /// Like [`Self::load`], for the built-in test network.
+    pub(crate) fn test_network() -> Outcome<(Self, String)> {
+        let topology = Self::parse(TEST_NETWORK)
+            .map_err(|problems| failure("test-network.toml (built in)", &problems))?;
+        Ok((topology, TEST_NETWORK.to_owned()))
     }
 
     /// Reads the file at `path`, or the demonstration topology if there is none; also gives the text.

@@ -80,14 +80,17 @@ impl OrganisationFolder {
         self.root.join("tlsca").join(tls_ca_file(&self.domain))
     }
 
-    /// The folder of the node `name` (without the domain).
+    /// The folder of the node `name`, with or without the domain.
     pub fn node(&self, name: &str) -> Result<MemberFolder, Error> {
         check_name(name)?;
         let kind = match self.tree {
             Tree::Orderers => "orderers",
             Tree::Peers => "peers",
         };
-        let full_name = format!("{name}.{}", self.domain);
+        // Earlier versions appended the domain even to a name that had it.
+        let full_name = Some(format!("{name}.{}", self.domain))
+            .filter(|it| self.root.join(kind).join(it).exists())
+            .unwrap_or_else(|| full_node_name(name, &self.domain));
         Ok(MemberFolder {
             root: self.root.join(kind).join(&full_name),
             full_name,
@@ -211,6 +214,16 @@ impl MemberFolder {
         write_file(&self.tls_certificate(), &tls.certificate_pem, PUBLIC_MODE)?;
         write_file(&self.tls_key(), &tls.key_pem, KEY_MODE)
     }
+}
+
+/// A node's name without its organisation's domain, such as `peer0`.
+pub fn short_node_name<'a>(name: &'a str, domain: &str) -> &'a str {
+    name.strip_suffix(domain).and_then(|it| it.strip_suffix('.')).unwrap_or(name)
+}
+
+/// A node's name with its organisation's domain, such as `peer0.org1.example.com`.
+pub fn full_node_name(name: &str, domain: &str) -> String {
+    format!("{}.{domain}", short_node_name(name, domain))
 }
 
 fn ca_file(domain: &str) -> String {

@@ -9,7 +9,7 @@ use carecord_ca::service::{CaConfig, KeyFiles, Limits, RegistrarConfig};
 use carecord_ca::{Cost, Issued, Organisation, Validity, make_secret};
 
 use super::credentials::{failure, hosts, load};
-use super::{ports, scrape};
+use super::{ports, save};
 use crate::error::Outcome;
 use crate::node::config::{LogConfig, NodeConfig, OperationsTlsConfig, TlsConfig};
 use crate::output::Output;
@@ -18,7 +18,7 @@ use crate::state::{
     NetworkDir, NetworkFile, NodeEntry, OperationsTls, OrganisationEntry, replace_file,
     replace_secret,
 };
-use crate::topology::Topology;
+use crate::topology::{Settings, Topology};
 
 /// Role of the nodes.
 pub(crate) const ROLE: &str = "ca";
@@ -58,7 +58,9 @@ pub fn add_all(dir: &NetworkDir, file: NetworkFile, output: Output) -> Outcome<N
     if without.is_empty() {
         return Ok(file);
     }
-    let topology = Topology::parse(&crate::state::read_text(&dir.topology())?).ok();
+    // An imported host has neither a CA node nor a topology file.
+    let text = (!file.is_host()).then(|| crate::state::read_text(&dir.topology())).transpose()?;
+    let topology = text.and_then(|text| Topology::parse(&text).ok());
     let step = output.step("CAs");
     let mut file = file;
     for name in &without {
@@ -88,16 +90,34 @@ pub fn add(
     roles: Vec<String>,
 ) -> Outcome<NetworkFile> {
     let entry = file.organisation(organisation)?.clone();
-    let name = format!("ca-{}", entry.domain.split('.').next().unwrap_or(&entry.domain));
+    let settings = Settings::of(dir);
+    let own = settings.cas.get(organisation).cloned().unwrap_or_default();
+    let name = own.name.unwrap_or_else(|| {
+        format!("ca-{}", entry.domain.split('.').next().unwrap_or(&entry.domain))
+    });
     let name = match file.nodes.iter().any(|node| node.name == name) {
         false => name,
         true => format!("ca-{}", entry.domain),
     };
-    let addresses = ports::two(&file, HOST, &name)?;
-    file.nodes.push(make(dir, &file, &entry, (&name, &addresses), roles)?);
-    scrape::write(dir, &file)?;
-    dir.write(&file)?;
+    let fixed = [own.port, own.operations_port];
+    let addresses = ports::two(&file, (HOST, &name), fixed, &settings.ca_ports())?;
+    let node = make(dir, &file, &entry, (&name, &addresses), roles)?;
+    set_affiliations(&node, &own.affiliations)?;
+    if settings.test_network {
+        crate::test_network::use_known_secret(&node)?;
+    }
+    file.nodes.push(node);
+    save(dir, &file)?;
     Ok(file)
+}
+
+fn set_affiliations(node: &NodeEntry, affiliations: &[String]) -> Outcome<()> {
+    let mut config = NodeConfig::load(&node.config_file)?;
+    for ca in &mut config.cas {
+        ca.affiliations = affiliations.to_vec();
+        ca.check().map_err(failure)?;
+    }
+    config.save(&node.config_file)
 }
 
 /// Writes the files of the CA node `name`, which has these addresses for clients and for operations.

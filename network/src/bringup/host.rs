@@ -8,7 +8,7 @@ use std::os::unix::fs::DirBuilderExt;
 
 use super::genesis::Parts;
 use super::ports::Addresses;
-use super::{cas, credentials, files, init, now_unix_s, scrape};
+use super::{cas, credentials, files, init, now_unix_s, save};
 use crate::backup;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -89,8 +89,7 @@ pub fn make(
     plan.place.settle(&mut ca)?;
     file.nodes.push(ca);
     finish(&file)?;
-    scrape::write(dir, &file)?;
-    dir.write(&file)?;
+    save(dir, &file)?;
     end(dir);
     Ok(file)
 }
@@ -115,8 +114,7 @@ pub(crate) fn make_further(
     let file = plan.place.write(dir, &topology, &[made.map_err(credentials::failure)?])?;
     let file = NetworkFile { schema: SCHEMA.to_owned(), ..file };
     finish(&file)?;
-    scrape::write(dir, &file)?;
-    dir.write(&file)?;
+    save(dir, &file)?;
     end(dir);
     Ok(())
 }
@@ -181,8 +179,7 @@ pub fn add_orderer(dir: &NetworkDir, name: &str) -> Outcome<()> {
     let made =
         credentials::more_nodes(&topology, &organisation, &dir.organizations(), now_unix_s());
     file.nodes.extend(place.write(dir, &topology, &[made.map_err(credentials::failure)?])?.nodes);
-    scrape::write(dir, &file)?;
-    dir.write(&file)
+    save(dir, &file)
 }
 
 fn topology(organisation: &Organisation, nodes: Vec<Node>, users: Vec<User>) -> Topology {

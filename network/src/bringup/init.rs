@@ -1,12 +1,13 @@
 //! `init`: everything on disk that a network needs before its first node starts.
 
-use super::{credentials, files, genesis, ports, scrape};
+use super::{credentials, files, genesis, ports, save};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 use crate::state::{NetworkDir, NetworkFile, alone, replace_file};
-use crate::topology::Topology;
+use crate::test_network;
+use crate::topology::{Settings, Topology};
 
 const LOST_AND_FOUND: &str = "lost+found";
 /// Marks a directory in which the demo network is being created.
@@ -20,7 +21,7 @@ pub fn init(
     output: Output,
 ) -> Outcome<NetworkFile> {
     refuse_old_folder(dir)?;
-    let addresses = ports::choose(topology)?;
+    let addresses = ports::choose(topology, &Settings::parse(text).ca_ports())?;
     let existed = dir.root().exists();
     let made = make(dir, topology, text, &addresses, output);
     if made.is_err() {
@@ -45,7 +46,7 @@ pub(crate) fn init_demo(dir: &NetworkDir, output: Output) -> Outcome<()> {
             std::fs::remove_dir_all(dir.organizations()).map_err(failed)?;
         }
         let (topology, text) = Topology::load(None)?;
-        make(dir, &topology, &text, &ports::choose(&topology)?, output)?;
+        make(dir, &topology, &text, &ports::choose(&topology, &[])?, output)?;
     }
     if marker.exists() { std::fs::remove_file(&marker).map_err(failed) } else { Ok(()) }
 }
@@ -73,8 +74,11 @@ fn make(
     files::write_nodes(dir, &parts)?;
     replace_file(&dir.topology(), text.as_bytes())?;
     let file = files::network_file(dir, &parts, now)?;
-    scrape::write(dir, &file)?;
-    dir.write(&file)?;
+    if Settings::parse(text).test_network {
+        test_network::configure_nodes(&file)?;
+        test_network::link_files(dir, &file)?;
+    }
+    save(dir, &file)?;
     if topology.ca { super::cas::add_all(dir, file, output) } else { Ok(file) }
 }
 

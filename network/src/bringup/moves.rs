@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::{ports, scrape, waiting};
+use super::{ports, save, waiting};
 use crate::codes::Code;
 use crate::configuring::{self, Change, consenters, organisation};
 use crate::error::{Failure, Outcome};
@@ -74,8 +74,7 @@ pub(crate) fn write_down(dir: &NetworkDir, file: &mut NetworkFile) -> Outcome<Ve
         let node = file.nodes.iter_mut().find(|node| node.name == one.node);
         node.map_or(Ok(()), |node| one.write_down(node))?;
     }
-    scrape::write(dir, file)?;
-    dir.write(file)?;
+    save(dir, file)?;
     Ok(moves)
 }
 
@@ -124,6 +123,12 @@ fn noted(dir: &NetworkDir) -> PathBuf {
 impl Move {
     fn write_down(&self, node: &mut NodeEntry) -> Outcome<()> {
         let mut config = NodeConfig::load(&node.config_file)?;
+        let port = |address: &str| address.rsplit(':').next().unwrap_or_default().to_owned();
+        for listen in config.listen.iter_mut().chain(&mut config.cluster_listen) {
+            if port(listen) == port(&self.from) {
+                *listen = format!("{}:{}", crate::state::host::host_of(listen), port(&self.to));
+            }
+        }
         let always = [&mut node.address, &mut node.operations_address, &mut config.address];
         let others = [
             &mut node.cluster_address,

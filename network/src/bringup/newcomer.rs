@@ -6,14 +6,16 @@
 
 use std::path::PathBuf;
 
+use carecord_ca::layout::{full_node_name, short_node_name};
+
 use super::credentials::{self, Made};
 use super::genesis::Parts;
-use super::{files, ports, scrape};
+use super::{files, ports, save};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
 use crate::state::{NetworkDir, NetworkFile, NodeEntry};
-use crate::topology::Topology;
+use crate::topology::{Node, Topology};
 
 /// How often other ports are tried when those chosen belong to nodes that do not run at the moment.
 const TRIES: usize = 16;
@@ -21,6 +23,7 @@ const TRIES: usize = 16;
 /// Makes the organisation that `newcomer` describes, with its nodes and people, and adds it to the network's file.
 pub fn add_organisation(dir: &NetworkDir, newcomer: &Topology) -> Outcome<NetworkFile> {
     let mut file = dir.read()?;
+    let newcomer = &with_unique_names(&file, newcomer);
     refuse_known(&file, newcomer)?;
     let now = super::now_unix_s();
     let organisation = newcomer
@@ -84,8 +87,7 @@ fn write(
     file.organisations.extend(own.organisations);
     file.nodes.extend(own.nodes);
     file.users.extend(own.users);
-    scrape::write(dir, file)?;
-    dir.write(file)
+    save(dir, file)
 }
 
 /// A newcomer accepts the TLS CAs of all organisations that the folder knows, as nodes of bring-up do.
@@ -103,13 +105,28 @@ fn accept(config_file: &std::path::Path, known: &[PathBuf]) -> Outcome<()> {
 fn addresses(file: &NetworkFile, newcomer: &Topology) -> Outcome<Vec<ports::Addresses>> {
     let taken: Vec<&String> = file.nodes.iter().flat_map(NodeEntry::addresses).collect();
     for _ in 0..TRIES {
-        let chosen = ports::choose(newcomer)?;
+        let chosen = ports::choose(newcomer, &[])?;
         let clashes = |one: &ports::Addresses| one.all().any(|address| taken.contains(&address));
         if !chosen.iter().any(clashes) {
             return Ok(chosen);
         }
     }
     Err(Failure::new(Code::PortTaken, "no ports were found that no other node of the network has"))
+}
+
+/// Gives a new node its full name if the network already has a node with its short name.
+fn with_unique_names(file: &NetworkFile, newcomer: &Topology) -> Topology {
+    let mut renamed = newcomer.clone();
+    for node in &mut renamed.nodes {
+        let is_namesake = |other: &NodeEntry| {
+            let own = file.organisation(&other.organisation);
+            own.is_ok_and(|it| short_node_name(&other.name, &it.domain) == node.name)
+        };
+        if file.nodes.iter().any(is_namesake) {
+            node.name = node.full_name(newcomer);
+        }
+    }
+    renamed
 }
 
 fn refuse_known(file: &NetworkFile, newcomer: &Topology) -> Outcome<()> {
@@ -133,17 +150,18 @@ fn refuse_known(file: &NetworkFile, newcomer: &Topology) -> Outcome<()> {
             }
         }
     }
-    if let Some(user) =
-        newcomer.users.iter().find(|user| file.users.iter().any(|other| other.name == user.name))
-    {
-        return taken("user", &user.name);
-    }
     refuse_known_nodes(file, newcomer)
 }
 
 fn refuse_known_nodes(file: &NetworkFile, newcomer: &Topology) -> Outcome<()> {
-    match newcomer.nodes.iter().find(|node| file.nodes.iter().any(|other| other.name == node.name))
-    {
+    // Nodes with the same full name would share their keys' directory.
+    let is_same = |node: &Node, other: &NodeEntry| {
+        let full_name = file
+            .organisation(&other.organisation)
+            .map(|it| full_node_name(&other.name, &it.domain));
+        other.name == node.name || full_name.is_ok_and(|it| it == node.full_name(newcomer))
+    };
+    match newcomer.nodes.iter().find(|node| file.nodes.iter().any(|other| is_same(node, other))) {
         Some(node) => Err(Failure::new(
             Code::ConfigMember,
             format!("the network already has a node {:?}", node.name),

@@ -34,24 +34,29 @@ pub(super) struct Chooser {
     fixed: BTreeSet<u16>,
 }
 
-/// Addresses of all nodes, in the order of the topology.
-pub(super) fn choose(topology: &Topology) -> Outcome<Vec<Addresses>> {
+/// Addresses of all nodes, in the order of the topology. No `reserved` port is chosen.
+pub(super) fn choose(topology: &Topology, reserved: &[u16]) -> Outcome<Vec<Addresses>> {
     let fixed = topology
         .nodes
         .iter()
         .flat_map(|node| [node.port, node.cluster_port, node.operations_port, node.admin_port])
         .flatten()
+        .chain(reserved.iter().copied())
         .collect();
     let mut chooser = Chooser { next: first_try(), held: Vec::new(), fixed };
     topology.nodes.iter().map(|node| chooser.addresses(node)).collect()
 }
 
-/// Two free addresses on `host` for one more node of a network.
-pub(super) fn two(file: &NetworkFile, host: &str, node: &str) -> Outcome<(String, String)> {
+/// Two addresses on `host` for one more node of a network: the given ports, or free ones that are not `reserved`.
+pub(crate) fn two(
+    file: &NetworkFile,
+    (host, node): (&str, &str),
+    [first, second]: [Option<u16>; 2],
+    reserved: &[u16],
+) -> Outcome<(String, String)> {
     let mut chooser = Chooser::beside(file);
-    let first = chooser.free_on(host, node)?;
-    let second = chooser.free_on(host, node)?;
-    Ok((format!("{host}:{first}"), format!("{host}:{second}")))
+    chooser.fixed.extend(reserved);
+    Ok((chooser.address_on(host, node, first)?, chooser.address_on(host, node, second)?))
 }
 
 /// One, on this machine, for what is no node.
@@ -126,20 +131,19 @@ impl Chooser {
     }
 
     fn address(&mut self, node: &Node, fixed: Option<u16>) -> Outcome<String> {
-        let host = &node.host;
-        let port = match fixed {
-            Some(port) => {
-                let remedy = || format!("or give {} another port in the topology", node.name);
-                check_free(&node.name, &format!("{host}:{port}"), remedy)?;
-                port
-            }
-            None => self.free(node)?,
-        };
-        Ok(format!("{host}:{port}"))
+        self.address_on(&node.host, &node.name, fixed)
     }
 
-    fn free(&mut self, node: &Node) -> Outcome<u16> {
-        self.free_on(&node.host, &node.name)
+    fn address_on(&mut self, host: &str, name: &str, fixed: Option<u16>) -> Outcome<String> {
+        let port = match fixed {
+            Some(port) => {
+                let remedy = || format!("or give {name} another port in the topology");
+                check_free(name, &format!("{host}:{port}"), remedy)?;
+                port
+            }
+            None => self.free_on(host, name)?,
+        };
+        Ok(format!("{host}:{port}"))
     }
 
     pub(super) fn free_on(&mut self, host: &str, name: &str) -> Outcome<u16> {
@@ -175,7 +179,7 @@ mod tests {
 
     #[test]
     fn every_node_gets_addresses_of_its_own() {
-        let addresses = choose(&Topology::parse(DEMO).unwrap()).unwrap();
+        let addresses = choose(&Topology::parse(DEMO).unwrap(), &[]).unwrap();
         let all: Vec<_> = addresses.iter().flat_map(Addresses::all).collect();
         let different: BTreeSet<_> = all.iter().collect();
         assert_eq!(all.len(), 7 * 2 + 3 * 2);

@@ -1,6 +1,6 @@
 //! A node that has left the network: its process ends, and nobody starts it again.
 
-use super::{scrape, stop};
+use super::{save, stop};
 use crate::error::Outcome;
 use crate::state::NetworkDir;
 
@@ -16,6 +16,5 @@ pub fn retire(dir: &NetworkDir, name: &str) -> Outcome<()> {
     file.nodes = stay;
     let gone: Vec<crate::state::NodeEntry> = gone;
     stop::stop_nodes(&gone.iter().collect::<Vec<_>>())?;
-    scrape::write(dir, &file)?;
-    dir.write(&file)
+    save(dir, &file)
 }

@@ -3,8 +3,10 @@
 mod charter;
 mod check;
 mod down;
+mod import;
 mod init;
 mod join;
+mod profile;
 mod prometheus;
 mod sample;
 mod status;
@@ -21,10 +23,12 @@ pub(super) use charter::export;
 pub(super) enum Network {
     /// Generate certificates, genesis blocks and node configurations, without starting anything.
     Init(init::Init),
-    /// Start a network and deploy its chaincodes. With --demo or --topology, create it first.
+    /// Start a network and deploy its chaincodes. With --demo, --test-network or --topology, create it first.
     Up(up::Up),
     /// Start a small network with a plan and pending claims, for testing an insurer's integration.
     Sample(sample::Sample),
+    /// Import a stopped Hyperledger Fabric network into host directories.
+    Import(import::Import),
     /// Stop a network or some of its nodes. Their data is kept.
     Down(down::Down),
     /// Show which nodes are running, their block heights, and whether their chains agree.
@@ -39,6 +43,8 @@ pub(super) enum Network {
     Export(charter::Export),
     /// Check all members' DNS names, ports, certificates, clocks and genesis blocks from this host.
     Check(check::Check),
+    /// Print an organisation's connection profile for Fabric's SDKs, as YAML or with `-o json` as JSON.
+    Profile(profile::Profile),
     /// Write the Prometheus configuration and alert rules for this directory's nodes and services.
     Prometheus(prometheus::Prometheus),
 }
@@ -51,12 +57,14 @@ impl Network {
             Self::Init(command) => command.run(output),
             Self::Up(command) => command.run(output).await,
             Self::Sample(command) => command.run(output).await,
+            Self::Import(command) => command.run(output),
             Self::Down(command) => command.run(output),
             Self::Status(command) => command.run(output).await,
             Self::Draft(command) => command.run(output).await,
             Self::Join(command) => command.run(output).await,
             Self::Show(command) => command.run(output),
             Self::Export(command) => command.run(output).await,
+            Self::Profile(command) => command.run(output),
             Self::Prometheus(command) => command.run(output),
             Self::Check(command) => command.run(output).await,
         }

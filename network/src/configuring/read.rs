@@ -81,6 +81,10 @@ pub async fn follow(session: &Session) {
         };
         // The first peer's answer is preferred, but it may be cut off.
         let mut peers = Vec::from_iter(file.peers_of(&user.organisation));
+        if peers.is_empty() {
+            // An ordering organisation that was imported from Fabric has no peer.
+            peers.extend(file.nodes_of("orderer"));
+        }
         if file.nodes.is_empty() {
             // A user who was away during a root rotation cannot verify their own peers yet.
             peers.extend(file.peers_on(channel).filter(|it| it.organisation != user.organisation));
@@ -123,6 +127,11 @@ fn known(session: &Session, channel: &ChannelEntry) -> Outcome<Current> {
 fn kept(session: &Session, channel: &ChannelEntry, mut newer: Vec<Current>) -> Option<Current> {
     if session.file().is_host() {
         let _ = newer.iter().try_for_each(|it| super::keep(&channel.genesis_file, it));
+        if !newer.is_empty()
+            && let Err(failure) = crate::connection_profile::refresh(session.dir())
+        {
+            tracing::warn!(code = failure.code(), "the connection profile was not updated");
+        }
     }
     newer.pop()
 }

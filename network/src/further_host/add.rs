@@ -35,7 +35,7 @@ pub(crate) async fn add(dir: &NetworkDir, addition: &Addition, output: Output) -
     for charter in &charters {
         let _alone = alone(&dir.network_file())?;
         if dir.read()?.channel(Some(charter.channel())).is_err() {
-            dir.write(&founding::place(dir, dir.read()?, charter)?)?;
+            crate::bringup::save(dir, &founding::place(dir, dir.read()?, charter)?)?;
         }
     }
     founding::start_on(dir, &charters, output).await?;

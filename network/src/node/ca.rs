@@ -29,6 +29,7 @@ pub(super) async fn run(
             Failure::new(Code::NodeConfig, "a CA node needs a [[cas]] section").at(&config.name)
         );
     }
+    crate::test_network::refuse_exposure(config)?;
     let cas = config.cas.iter().map(open).collect::<Outcome<Vec<_>>>()?;
     let (watched, progress) = (cas.clone(), catch_up.clone());
     let health = Arc::new(move || {

@@ -80,6 +80,7 @@ impl<'a> Channel<'a> {
         }
         // A peer that starts with an empty ledger takes the orderers' TLS roots from this copy.
         configuring::keep(&self.entry.genesis_file, &self.current)?;
+        crate::connection_profile::refresh(self.session.dir())?;
         let deadline = Instant::now() + TIMEOUT;
         for node in self.nodes() {
             configuring::settled(

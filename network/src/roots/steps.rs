@@ -192,7 +192,8 @@ impl<'a> Rotation<'a> {
     fn install(&self, record: &Record) -> Outcome<()> {
         let roots = record.trusted();
         trust::write_changed(&self.folder.ca_certificate(), &roots.signing.concat())?;
-        trust::install(self.session.file(), self.own, &roots)
+        trust::install(self.session.file(), self.own, &roots)?;
+        crate::connection_profile::refresh(self.session.dir())
     }
 
     /// A CA reads its keys when it starts. Its registrar enrols again when it is next needed.

@@ -55,7 +55,7 @@ pub(super) fn install(file: &NetworkFile, own: &OrganisationEntry, roots: &Roots
         .try_for_each(|path| write_changed(path, &roots.tls.concat()))
 }
 
-pub(super) fn write_changed(path: &Path, text: &str) -> Outcome<()> {
+pub(crate) fn write_changed(path: &Path, text: &str) -> Outcome<()> {
     if std::fs::read_to_string(path).is_ok_and(|it| it == text) {
         return Ok(());
     }
@@ -73,7 +73,7 @@ pub(super) fn remove(path: &Path) -> Outcome<()> {
 }
 
 /// A NodeOU can be tied to only one CA certificate. Without that line, it accepts every root of the MSP.
-fn unpin_roles(config: &Path) -> Outcome<()> {
+pub(crate) fn unpin_roles(config: &Path) -> Outcome<()> {
     if !config.exists() {
         return Ok(());
     }
@@ -90,6 +90,9 @@ fn set_directory(directory: &Path, roots: &[String]) -> Outcome<()> {
     }
     let (mut present, mut retired, mut added) = (Vec::new(), Vec::new(), Vec::new());
     for (path, _) in certificates::below(directory).map_err(|it| Failure::file(directory, &it))? {
+        if crate::test_network::is_root_link(&path) {
+            continue;
+        }
         let pem = read_text(&path)?;
         if !contains(roots, &pem) {
             retired.push(path);

@@ -1,7 +1,10 @@
 //! The rules that a topology must keep, all checked in one pass so that every problem is shown at once.
 
+mod cas;
+mod names;
 mod words;
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use carecord_ca::{KeyKind, attributes};
@@ -12,7 +15,7 @@ use super::model::{
 };
 use super::place::Place;
 use super::problem::Problem;
-use super::{policy, raw};
+use super::{Settings, policy, raw};
 use crate::codes::Code;
 use words::Seen;
 
@@ -30,10 +33,12 @@ pub(super) struct Checker<'a> {
 }
 
 /// Checks `raw` and resolves its references.
-pub(super) fn check(raw: raw::Topology, text: &str) -> Result<Topology, Vec<Problem>> {
+pub(super) fn check(raw: raw::Topology, text: &str) -> Result<(Topology, Settings), Vec<Problem>> {
     let mut checker = Checker { text, problems: Vec::new() };
     let organisations = checker.organisations(&raw.organisations);
-    let nodes = checker.nodes(&raw.nodes, &organisations);
+    let mut seen = Seen::default();
+    let nodes = checker.nodes(&raw.nodes, &organisations, &mut seen);
+    let settings = checker.settings(&raw, &mut seen);
     let channels = checker.channels(&raw.channels, &organisations, &nodes);
     let users = checker.users(&raw.users, &organisations);
     checker.name(&raw.name, "network");
@@ -41,14 +46,14 @@ pub(super) fn check(raw: raw::Topology, text: &str) -> Result<Topology, Vec<Prob
     let topology = Topology {
         name: raw.name.into_inner(),
         operations_tls: raw.operations_tls.unwrap_or(true),
-        ca: raw.ca,
+        ca: raw.ca || raw.test_network,
         organisations,
         nodes,
         channels,
         users,
     };
     if checker.problems.is_empty() {
-        return Ok(topology);
+        return Ok((topology, settings));
     }
     checker.problems.sort_by_key(|problem| problem.place);
     Err(checker.problems)
@@ -112,13 +117,18 @@ impl Checker<'_> {
         plain(named)
     }
 
-    fn nodes(&mut self, raw: &[Spanned<raw::Node>], organisations: &[Organisation]) -> Vec<Node> {
-        let mut seen = Seen::default();
+    fn nodes(
+        &mut self,
+        raw: &[Spanned<raw::Node>],
+        organisations: &[Organisation],
+        seen: &mut Seen,
+    ) -> Vec<Node> {
         let mut nodes = Vec::with_capacity(raw.len());
         for entry in raw {
             let entry = entry.get_ref();
             self.name(&entry.name, "node");
-            self.unique(&mut seen, "node", entry.name.get_ref(), &entry.name.span());
+            let name = names::of_node(entry, raw, organisations);
+            self.unique(seen, "node", &name, &entry.name.span());
             let host = match &entry.host {
                 Some(host) => self.host(host),
                 None => DEFAULT_HOST.to_owned(),
@@ -127,21 +137,21 @@ impl Checker<'_> {
             if organisation.is_none() {
                 self.no_organisation("node", entry.name.get_ref(), &entry.organisation);
             }
-            let port = self.port(entry.port.as_ref(), &host, &mut seen);
+            let port = self.port(entry.port.as_ref(), &host, seen);
             // An orderer may have one port for clients and the other orderers, as Fabric's have.
             let given = |port: &Option<Spanned<i64>>| port.as_ref().map(|port| *port.get_ref());
             let cluster_port = match given(&entry.port) == given(&entry.cluster_port) {
                 true => port,
-                false => self.port(entry.cluster_port.as_ref(), &host, &mut seen),
+                false => self.port(entry.cluster_port.as_ref(), &host, seen),
             };
             nodes.push(Node {
-                name: entry.name.get_ref().clone(),
+                name,
                 organisation: entry.organisation.get_ref().clone(),
                 role: organisation.map_or(OrganisationRole::Peer, |organisation| organisation.role),
                 port,
                 cluster_port,
-                operations_port: self.port(entry.operations_port.as_ref(), &host, &mut seen),
-                admin_port: self.port(entry.admin_port.as_ref(), &host, &mut seen),
+                operations_port: self.port(entry.operations_port.as_ref(), &host, seen),
+                admin_port: self.port(entry.admin_port.as_ref(), &host, seen),
                 host,
             });
         }
@@ -231,6 +241,7 @@ impl Checker<'_> {
                 Some(_) => continue,
             };
             self.problem(Code::TopologyReference, &orderer.span(), message);
+            self.suggest_full_names(orderer.get_ref(), nodes);
         }
     }
 
@@ -279,11 +290,12 @@ impl Checker<'_> {
     }
 
     fn users(&mut self, raw: &[raw::User], organisations: &[Organisation]) -> Vec<User> {
-        let mut seen = Seen::default();
+        let mut by_organisation = BTreeMap::<&String, Seen>::new();
         let mut users = Vec::with_capacity(raw.len());
         for entry in raw {
             self.name(&entry.name, "user");
-            self.unique(&mut seen, "user", entry.name.get_ref(), &entry.name.span());
+            let seen = by_organisation.entry(entry.organisation.get_ref()).or_default();
+            self.unique(seen, "user", entry.name.get_ref(), &entry.name.span());
             if find(organisations, entry.organisation.get_ref()).is_none() {
                 self.no_organisation("user", entry.name.get_ref(), &entry.organisation);
             }

@@ -1,6 +1,7 @@
 //! A topology that has been checked: every reference in it resolves.
 
 use carecord_ca::KeyKind;
+use carecord_ca::layout::full_node_name;
 
 /// A network as its file describes it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,7 +51,7 @@ pub struct Organisation {
 /// A process.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Node {
-    /// Short name, unique in the network.
+    /// Unique in the network. It includes the domain if several nodes have the same short name.
     pub name: String,
     /// Name of the organisation that runs it.
     pub organisation: String,
@@ -129,7 +130,7 @@ pub struct Chaincode {
 /// A person with a certificate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct User {
-    /// Name on the command line (`--as`), unique in the network.
+    /// Name on the command line (`--as`), unique in the organisation.
     pub name: String,
     /// Organisation that issues the certificate.
     pub organisation: String,
@@ -181,6 +182,6 @@ impl OrganisationRole {
 impl Node {
     /// The node's name with its organisation's domain, as its certificates say it.
     pub fn full_name(&self, topology: &Topology) -> String {
-        format!("{}.{}", self.name, topology.organisation(&self.organisation).domain)
+        full_node_name(&self.name, &topology.organisation(&self.organisation).domain)
     }
 }

@@ -18,6 +18,10 @@ pub(super) struct Topology {
     /// Run a CA process for each organisation. Default: `false`.
     #[serde(default)]
     pub(super) ca: bool,
+    /// Stand in for Fabric's test network: run CAs whose registrar is `admin:adminpw`, and listen only on loopback.
+    /// Default: `false`.
+    #[serde(default)]
+    pub(super) test_network: bool,
     /// The organisations. Each also gets a user `Admin`.
     #[serde(default)]
     pub(super) organisations: Vec<Spanned<Organisation>>,
@@ -47,12 +51,28 @@ pub(super) struct Organisation {
     pub(super) country: Option<Spanned<String>>,
     /// Values of the attribute `carecord.role` that its CA may assign.
     pub(super) roles: Option<Vec<Spanned<String>>>,
+    /// Its CA process, if the network runs CAs.
+    pub(super) ca: Option<Ca>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Ca {
+    /// Name of the node, and the `caname` that clients send. Default: `ca-` and the first part of the domain.
+    pub(super) name: Option<Spanned<String>>,
+    /// Port for clients, on 127.0.0.1. Default: a free port.
+    pub(super) port: Option<Spanned<i64>>,
+    /// Port of the operations service. Default: a free port.
+    pub(super) operations_port: Option<Spanned<i64>>,
+    /// Affiliations that exist from the start, such as `org1.department1`.
+    #[serde(default)]
+    pub(super) affiliations: Vec<Spanned<String>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Node {
-    /// Name of the node.
+    /// Name of the node, unique in its organisation. Nodes that share a name are addressed as `NAME.DOMAIN`.
     pub(super) name: Spanned<String>,
     /// Organisation that runs it.
     pub(super) organisation: Spanned<String>,
@@ -130,7 +150,7 @@ pub(super) struct Chaincode {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct User {
-    /// User name, for `--as`.
+    /// User name for `--as`, unique in the organisation. Users who share a name are addressed as `NAME@ORGANISATION`.
     pub(super) name: Spanned<String>,
     /// The user's organisation.
     pub(super) organisation: Spanned<String>,

@@ -1,6 +1,6 @@
 //! Group `operations`: restore, certificate renewal, failover and supervision.
 
-mod deployment;
+pub(super) mod deployment;
 mod peer_failover;
 mod restore_drill;
 

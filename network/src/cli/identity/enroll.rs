@@ -111,7 +111,10 @@ impl Enroll {
         let client = self.at.client()?;
         let secret = read_text(&self.secret_file)?;
         if let Some(user) = &self.user {
-            crate::people::check_new_name(&NetworkDir::new(&self.at.folder.dir)?.read()?, user)?;
+            let mut file = NetworkDir::new(&self.at.folder.dir)?.read()?;
+            // Another organisation may have a user of the same name.
+            file.users.retain(|it| self.at.ca.as_ref().is_none_or(|own| *own == it.organisation));
+            crate::people::check_new_name(&file, user)?;
         }
         let options = match self.user {
             Some(_) => self.wish.options()?,

@@ -19,13 +19,19 @@ pub(in crate::cli) struct Init {
     /// Topology file. Default: the demo network.
     #[arg(long, env = "CARECORD_TOPOLOGY", value_name = "FILE")]
     topology: Option<PathBuf>,
+    /// Create a development network with the names, ports and paths of fabric-samples/test-network.
+    #[arg(long, conflicts_with = "topology")]
+    test_network: bool,
 }
 
 // === impl Init ===
 
 impl Init {
     pub(super) fn run(self, output: Output) -> Outcome<()> {
-        let (topology, text) = Topology::load(self.topology.as_deref())?;
+        let (topology, text) = match self.test_network {
+            true => Topology::test_network()?,
+            false => Topology::load(self.topology.as_deref())?,
+        };
         let dir = NetworkDir::new(&self.folder.dir)?;
         let file = bringup::init(&dir, &topology, &text, output)?;
         let value = json!({

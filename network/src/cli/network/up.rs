@@ -17,7 +17,8 @@ use crate::output::{Output, table};
 use crate::portals::{self, Home};
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile};
-use crate::topology::Topology;
+use crate::topology::{Settings, Topology};
+use crate::{connection_profile, test_network};
 
 /// The organisation of the demonstration network that has a portal.
 const DEMO_PORTAL: &str = "HospitalA";
@@ -32,6 +33,9 @@ pub(in crate::cli) struct Up {
     /// Create the demo network, if the directory is new.
     #[arg(long, conflicts_with = "topology")]
     demo: bool,
+    /// Create a development network with the names, ports and paths of fabric-samples/test-network, if the directory is new.
+    #[arg(long, conflicts_with_all = ["topology", "demo"])]
+    test_network: bool,
     /// Run a CA for each organisation. Also works for a network that was created without CAs.
     #[arg(long, env = "CARECORD_CA")]
     ca: bool,
@@ -71,6 +75,7 @@ impl Up {
         };
         let unserved = brought_up.await.inspect_err(|it| after_failure(it, &dir, &file, output))?;
         let file = dir.read()?;
+        for_applications(&dir, output);
         show(&dir, &file, begun, output);
         if self.detach {
             return all_served(&unserved);
@@ -112,6 +117,7 @@ impl Up {
                 }
             }
         }
+        for_applications(dir, output);
         show(dir, file, begun, output);
         if let Some(lack) = host::lack_of_orderers(&session).await {
             output.note(&format!("waiting: {lack}"));
@@ -148,10 +154,13 @@ impl Up {
     /// The network of the folder; a new one only for somebody who says what it is to be, since a folder without a
     /// network may as well be a mistyped one.
     fn prepare(&self, dir: &NetworkDir, output: Output) -> Outcome<NetworkFile> {
-        if !self.demo && self.topology.is_none() {
+        if !self.demo && !self.test_network && self.topology.is_none() {
             return dir.read();
         }
-        let (topology, text) = Topology::load(self.topology.as_deref())?;
+        let (topology, text) = match self.test_network {
+            true => Topology::test_network()?,
+            false => Topology::load(self.topology.as_deref())?,
+        };
         if dir.has_network() {
             host::refused(&dir.read()?, "omit --topology and --demo to start it")?;
             let made_from = crate::state::read_text(&dir.topology())?;
@@ -173,6 +182,24 @@ impl Up {
         }
         output.note(&format!("{} is a new network in {}", file.name, dir.root().display()));
         Ok(file)
+    }
+}
+
+/// Updates the files that Fabric applications read. The network is up without them.
+fn for_applications(dir: &NetworkDir, output: Output) {
+    let updated = dir.read().and_then(|file| {
+        connection_profile::write(&file)?;
+        if Settings::of(dir).test_network {
+            output.note(
+                "for development only: every user of this machine can enrol at the CAs as admin",
+            );
+            test_network::link_files(dir, &file)?;
+            test_network::enrol_admins(&file)?;
+        }
+        Ok(())
+    });
+    if let Err(failure) = updated {
+        output.note(&format!("the files for Fabric applications were not updated: {failure}"));
     }
 }
 
@@ -283,8 +310,8 @@ fn show(dir: &NetworkDir, file: &NetworkFile, begun: Instant, output: Output) {
             ]
         });
         let nodes = table(["NODE", "ROLE", "ORGANISATION", "ADDRESS", "METRICS"], rows);
-        let users: Vec<&str> =
-            file.users.iter().filter(|user| !user.admin).map(|user| user.name.as_str()).collect();
+        let users: Vec<String> =
+            file.users.iter().filter(|user| !user.admin).map(|user| file.full_name(user)).collect();
         let [first, second] = next_steps(dir, file);
         format!(
             "{nodes}\n\nup in {:.1} s; everything is in {}\npeople: {}\nnext: {first}\n      {second}{}",

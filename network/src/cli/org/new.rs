@@ -96,7 +96,7 @@ impl New {
                 "{} ({}) is made, with {} and the people {}\nits definition is {}: `carecord org invite {} …` lets it in",
                 entry.name,
                 entry.msp_id,
-                self.peers.join(", "),
+                Vec::from_iter(own.nodes.iter().map(|node| node.name.as_str())).join(", "),
                 users.join(", "),
                 self.out.display(),
                 self.out.display()

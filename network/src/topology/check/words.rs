@@ -131,6 +131,7 @@ impl Checker<'_> {
         match u16::try_from(*port.get_ref()) {
             Ok(0) => None,
             Ok(number) => {
+                let host = if host == "localhost" { super::DEFAULT_HOST } else { host };
                 self.unique(seen, "address", &format!("{host}:{number}"), &port.span());
                 Some(number)
             }

@@ -15,9 +15,21 @@ impl NetworkFile {
 
     /// The node named `name`, here or on another host.
     pub fn node(&self, name: &str) -> Outcome<&NodeEntry> {
-        self.all_nodes()
-            .find(|node| node.name == name)
-            .ok_or_else(|| unknown("node", name, self.all_nodes().map(|node| node.name.as_str())))
+        self.all_nodes().find(|node| node.name == name).ok_or_else(|| self.no_node(name))
+    }
+
+    /// Nodes that share a short name are known by their full names, which the failure lists.
+    fn no_node(&self, name: &str) -> Failure {
+        let names = || self.all_nodes().map(|node| node.name.as_str());
+        let is_full_name = |full: &&str| {
+            self.organisations.iter().any(|it| *full == format!("{name}.{}", it.domain))
+        };
+        let namesakes = Vec::from_iter(names().filter(is_full_name));
+        if namesakes.len() < 2 {
+            return unknown("node", name, names());
+        }
+        Failure::new(Code::Argument, format!("several nodes have the name {name:?}"))
+            .hint(format!("use one of {}", namesakes.join(", ")))
     }
 
     /// The node named `name`, for who needs its files or its process.

@@ -25,7 +25,7 @@ pub(super) async fn helm(context: &Context) -> Outcome<Finding> {
     run(context, "helm", &[Path::new(tools.out.trim())]).await
 }
 
-pub(super) async fn with_node(context: &Context, name: &str) -> Outcome<Finding> {
+pub(in crate::checks) async fn with_node(context: &Context, name: &str) -> Outcome<Finding> {
     // Node may have to be fetched, which the script cannot do in its namespace.
     let node = Program::new("bash").args(["-c", ". scripts/env.sh; with_node"]).within(&sources());
     node.succeed(TIMEOUT).await?;

@@ -1,0 +1,66 @@
+//! What a topology with `test_network = true` adds, so that it can stand in for fabric-samples/test-network.
+//!
+//! Place in the flow: bring-up creates an ordinary network, and calls this module for the CA secret and the extra files.
+
+mod ca_variant;
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use crate::bringup::ca_registrar;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::node::config::NodeConfig;
+use crate::state::host::host_of;
+use crate::state::{NetworkFile, NodeEntry, replace_file, replace_secret};
+
+pub(crate) use ca_variant::{enrol_admins, is_root_link, link_files};
+
+/// The registrar's secret that Fabric's samples have in their code.
+const SECRET: &str = "adminpw";
+/// A file beside the registrar's secret, which marks that secret as publicly known.
+const LOOPBACK_ONLY: &str = "loopback-only";
+const LOCALHOST: &str = "localhost";
+
+pub(crate) fn is_loopback(host: &str) -> bool {
+    host == LOCALHOST
+        || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
+}
+
+/// Gives the registrar of a new CA the publicly known secret.
+pub(crate) fn use_known_secret(ca: &NodeEntry) -> Outcome<()> {
+    let path = ca_registrar::secret(ca);
+    replace_file(&path.with_file_name(LOOPBACK_ONLY), b"")?;
+    replace_secret(&path, SECRET.as_bytes())
+}
+
+/// Fails if other machines could reach a CA that has the publicly known secret.
+pub(crate) fn refuse_exposure(config: &NodeConfig) -> Outcome<()> {
+    let mut registrars = config.cas.iter().filter_map(|ca| ca.registrar.as_ref());
+    let is_known = registrars.any(|it| it.secret_file.with_file_name(LOOPBACK_ONLY).exists());
+    let address = config.client_listen();
+    if !is_known || is_loopback(host_of(address)) {
+        return Ok(());
+    }
+    let cause = format!(
+        "the CA of a test network cannot listen on {address}, because its registrar's secret is publicly known"
+    );
+    Err(Failure::new(Code::NodeConfig, cause)
+        .at(&config.name)
+        .hint("listen on 127.0.0.1, or create a network without `test_network = true`"))
+}
+
+/// Adapts the configuration of new peers and orderers to what Fabric's tutorials assume.
+pub(crate) fn configure_nodes(file: &NetworkFile) -> Outcome<()> {
+    // Applications also dial 127.0.0.1, and `localhost` may resolve to ::1 first.
+    let ipv4 = |address: &str| {
+        address.strip_prefix(LOCALHOST).map(|port| format!("{}{port}", Ipv4Addr::LOCALHOST))
+    };
+    file.nodes.iter().try_for_each(|node| {
+        let mut config = NodeConfig::load(&node.config_file)?;
+        config.listen = ipv4(&node.address);
+        config.cluster_listen = node.cluster_address.as_deref().and_then(ipv4);
+        // The tutorials call `osnadmin` with the orderer's own TLS certificate.
+        config.any_certificate_administers = node.admin_address.is_some();
+        config.save(&node.config_file)
+    })
+}

@@ -1,0 +1,54 @@
+//! Rules for the `ca` sections, and for a test network.
+
+use std::collections::BTreeMap;
+
+use toml::Spanned;
+
+use super::words::Seen;
+use super::{Checker, DEFAULT_HOST, plain};
+use crate::codes::Code;
+use crate::test_network::is_loopback;
+use crate::topology::raw;
+use crate::topology::settings::{CaSettings, Settings};
+
+impl Checker<'_> {
+    /// `seen` has the names and addresses of the peers and orderers.
+    pub(super) fn settings(&mut self, raw: &raw::Topology, seen: &mut Seen) -> Settings {
+        if raw.test_network {
+            self.only_loopback(&raw.nodes);
+        }
+        let mut cas = BTreeMap::new();
+        for organisation in raw.organisations.iter().map(Spanned::get_ref) {
+            if let Some(ca) = &organisation.ca {
+                cas.insert(organisation.name.get_ref().clone(), self.ca(ca, seen));
+            }
+        }
+        Settings { test_network: raw.test_network, cas }
+    }
+
+    fn ca(&mut self, ca: &raw::Ca, seen: &mut Seen) -> CaSettings {
+        if let Some(name) = &ca.name {
+            self.name(name, "node");
+            self.unique(seen, "node", name.get_ref(), &name.span());
+        }
+        for affiliation in &ca.affiliations {
+            self.name(affiliation, "CA affiliation");
+        }
+        CaSettings {
+            name: ca.name.as_ref().map(|name| name.get_ref().clone()),
+            port: self.port(ca.port.as_ref(), DEFAULT_HOST, seen),
+            operations_port: self.port(ca.operations_port.as_ref(), DEFAULT_HOST, seen),
+            affiliations: plain(&ca.affiliations),
+        }
+    }
+
+    fn only_loopback(&mut self, nodes: &[Spanned<raw::Node>]) {
+        let hosts = nodes.iter().filter_map(|node| node.get_ref().host.as_ref());
+        for host in hosts.filter(|host| !is_loopback(host.get_ref())) {
+            let message =
+                format!("a test network listens only on loopback, not on {:?}", host.get_ref());
+            self.problem(Code::TopologyName, &host.span(), message);
+            self.hint("use localhost, or replace `test_network = true` with `ca = true`");
+        }
+    }
+}

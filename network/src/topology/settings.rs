@@ -1,0 +1,41 @@
+//! The settings of a topology file that still apply after the network is created.
+
+use std::collections::BTreeMap;
+
+use super::{check, raw};
+use crate::state::NetworkDir;
+
+#[derive(Debug, Default)]
+pub(crate) struct Settings {
+    /// Whether the network stands in for Fabric's test network.
+    pub(crate) test_network: bool,
+    /// By the name of the organisation.
+    pub(crate) cas: BTreeMap<String, CaSettings>,
+}
+
+/// An organisation's `ca` section.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct CaSettings {
+    pub(crate) name: Option<String>,
+    pub(crate) port: Option<u16>,
+    pub(crate) operations_port: Option<u16>,
+    pub(crate) affiliations: Vec<String>,
+}
+
+impl Settings {
+    /// The defaults, unless `text` is a valid topology.
+    pub(crate) fn parse(text: &str) -> Self {
+        let checked = raw::parse(text).ok().and_then(|raw| check::check(raw, text).ok());
+        checked.map(|(_, settings)| settings).unwrap_or_default()
+    }
+
+    /// The defaults for a host directory, which has no topology file.
+    pub(crate) fn of(dir: &NetworkDir) -> Self {
+        Self::parse(&std::fs::read_to_string(dir.topology()).unwrap_or_default())
+    }
+
+    /// The ports that are fixed for CAs.
+    pub(crate) fn ca_ports(&self) -> Vec<u16> {
+        self.cas.values().flat_map(|ca| [ca.port, ca.operations_port]).flatten().collect()
+    }
+}
