@@ -237,7 +237,7 @@ impl Ledger {
     ///
     /// None while a view is open that is older, such as that of a long query or a snapshot: call again.
     pub fn rewrite_purged(&self) -> Result<usize, Error> {
-        self.private.rewrite(&*self.engine).map_err(Error::Private)
+        self.private.rewrite(&*self.engine, &self.committing).map_err(Error::Private)
     }
 
     /// What this peer knows and holds of a private key.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 
 use super::block::add_held;
 use super::keys::{self, COLUMN, HashedKey, Spot};
@@ -107,7 +108,11 @@ impl PrivateStore {
 
     /// Writes the files anew in which purged bytes may lie, here and in `state`; gives how many purges are complete with
     /// that, none while an older view is open.
-    pub(crate) fn rewrite(&self, state: &dyn Engine) -> Result<usize, EngineError> {
+    pub(crate) fn rewrite(
+        &self,
+        state: &dyn Engine,
+        committing: &Mutex<()>,
+    ) -> Result<usize, EngineError> {
         let _one_at_a_time = self.rewriting.lock();
         let (from, to) = keys::all(b"Z");
         let rows = self.engine.scan(COLUMN, &from, &to, CHUNK)?;
@@ -118,6 +123,8 @@ impl PrivateStore {
         for key in &pending {
             left.push(self.marker(key)?);
         }
+        // A commit stores its markers before it deletes values and index entries from the state.
+        drop(committing.lock());
         if pending.is_empty() || !state.rewrite(&state_ranges(&pending))? {
             return Ok(0);
         }
