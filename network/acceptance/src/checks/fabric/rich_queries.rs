@@ -51,7 +51,8 @@ struct Tally {
     reordered: usize,
     with_later_pages: usize,
     refused: usize,
-    crashed: usize,
+    /// The queries on which CouchDB failed internally.
+    crashed: Vec<String>,
     #[serde(skip)]
     differences: Vec<String>,
 }
@@ -60,7 +61,7 @@ struct Tally {
 enum Verdict {
     Same(Vec<Rows>),
     Refused,
-    Crashed,
+    Crashed(String),
     Different(String),
 }
 
@@ -106,7 +107,7 @@ impl Pair<'_> {
         tally: &mut Tally,
     ) -> Outcome<()> {
         while tally.compared < total {
-            if tally.crashed > total / 10 {
+            if tally.crashed.len() > total / 10 {
                 return Err(short("CouchDB fails on more than a tenth of the queries"));
             }
             let cases = (tally.compared..total).map(|_| self.compare(generator.case()));
@@ -125,7 +126,7 @@ impl Pair<'_> {
             let ours = peer::reply(peer::query(&self.contract, &case, &bookmarks.0).await)?;
             let theirs = self.couchdb.find(&self.database, &case, &bookmarks.1).await?;
             match (ours, couchdb::reply(&theirs)?) {
-                (_, Reply::Crashed) => return Ok(Verdict::Crashed),
+                (_, Reply::Crashed) => return Ok(Verdict::Crashed(case.query.to_string())),
                 (Reply::Refused, Reply::Refused) => return Ok(Verdict::Refused),
                 (Reply::Page(rows, ours), Reply::Page(expected, theirs)) if rows == expected => {
                     let is_full = case.page_size > 0 && rows.len() == case.page_size;
@@ -158,7 +159,7 @@ fn difference(ours: &Reply, theirs: &Reply) -> String {
 
 impl Tally {
     fn add(&mut self, verdict: Verdict) {
-        self.compared += usize::from(!matches!(verdict, Verdict::Crashed));
+        self.compared += usize::from(!matches!(verdict, Verdict::Crashed(_)));
         match verdict {
             Verdict::Same(pages) => {
                 self.with_rows += usize::from(!pages[0].is_empty());
@@ -167,13 +168,14 @@ impl Tally {
                 self.with_later_pages += usize::from(pages.get(1).is_some_and(|it| !it.is_empty()));
             }
             Verdict::Refused => self.refused += 1,
-            Verdict::Crashed => self.crashed += 1,
+            Verdict::Crashed(query) => self.crashed.push(query),
             Verdict::Different(text) => self.differences.push(text),
         }
     }
 
     fn finding(&self, noticed: usize) -> Finding {
-        let Self { compared, with_rows, reordered, with_later_pages, refused, crashed, .. } = *self;
+        let Self { compared, with_rows, reordered, with_later_pages, refused, .. } = *self;
+        let crashed = self.crashed.len();
         let figure = format!(
             "{} of {compared} queries differ; {with_rows} have rows, {reordered} in index order, \
              {with_later_pages} on several pages; both refuse {refused}",
