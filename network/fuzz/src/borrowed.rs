@@ -23,6 +23,7 @@ pub(crate) mod network {
 pub(crate) mod packages {
     mod archive;
     mod content;
+    mod source;
     mod template;
 
     pub(crate) use content::{Code, Own};

@@ -41,6 +41,19 @@ case ${shim#[~^=]} in
   *) npm "$install" "$dependencies" ;;
 esac
 
+# fabric-contract-api 2.x allows this release, but calls functions that it lacks. A contract could then return no object.
+api=node_modules/fabric-contract-api
+nested=$api/node_modules/class-transformer
+used=$nested
+[ -d $used ] || used=node_modules/class-transformer
+if [ -d $api ] && grep -qs '"version": *"0.4.1"' $used/package.json; then
+  echo "giving fabric-contract-api class-transformer 0.4.0 instead of 0.4.1"
+  npm install --prefix "$2/transformer" --ignore-scripts class-transformer@0.4.0
+  rm -rf $nested
+  mkdir -p $api/node_modules
+  mv "$2/transformer/node_modules/class-transformer" $nested
+fi
+
 if [ "$dependencies" = --include=dev ]; then
   if node -e 'process.exit((require("./package.json").scripts || {}).build ? 0 : 1)'; then
     npm run build

@@ -37,6 +37,7 @@ fn read(package: &[u8]) -> Option<()> {
     assert!(!label.is_empty() && !label.starts_with('.') && !label.contains(['/', ':', '\0']));
     match code {
         Code::BuiltIn(name) => assert!(OWN.built_in.contains(&name)),
+        Code::Source(kind) => assert!(kind != "ccaas" && kind != "carecord"),
         Code::Service(endpoint) => {
             let (_, port) = endpoint.address.rsplit_once(':').expect("an address has a port");
             assert!(port.parse::<u16>().is_ok(), "{port:?} is no port");
