@@ -25,10 +25,12 @@ const PROBE: Duration = Duration::from_secs(2);
 /// The same for its newest block.
 const READ: Duration = Duration::from_secs(5);
 
-/// The peers and orderers of `channel`, on whatever host.
+/// The peers and orderers of `channel`, on whatever host. The host of an organisation that only orders may not read from peers.
 pub fn nodes<'a>(session: &'a Session, channel: &'a ChannelEntry) -> Vec<&'a NodeEntry> {
     let file = session.file();
+    let only_orders = file.is_host() && file.organisations.iter().any(|it| it.role == "orderer");
     file.peers_on(channel)
+        .filter(|_| !only_orders)
         .chain(channel.orderers.iter().filter_map(|name| file.node(name).ok()))
         .collect()
 }

@@ -157,7 +157,7 @@ impl Member {
 
     /// The name of its host.
     pub fn host(&self) -> &str {
-        self.peers.first().map_or("", |address| host_of(address))
+        self.addresses().next().map_or("", |address| host_of(address))
     }
 
     /// The words of its card.

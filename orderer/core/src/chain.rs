@@ -98,19 +98,22 @@ impl Tip {
         let consenters =
             block::consenter_metadata(block).map_err(|error| reason(error.to_string()))?;
         let last_config = block::last_config(block).map_err(|error| reason(error.to_string()))?;
-        if consenters.raft_index <= self.raft_index {
+        let is_config = block::is_config(block);
+        // When Fabric changes the consenters, the block repeats the index of the block before it (decision 67).
+        // After the genesis block that is 0, where no snapshot can be.
+        let raft_index = consenters.raft_index.max(u64::from(is_config));
+        if raft_index < self.raft_index || (raft_index == self.raft_index && !is_config) {
             let expected = self.raft_index + 1;
             return Err(ChainError::RaftIndex { number, expected, found: consenters.raft_index });
         }
         if last_config > number {
             return Err(reason(format!("last configuration block {last_config} is above it")));
         }
-        let is_config = block::is_config(block);
         if !(is_config && begins_anew(&self.consenters, &consenters)) {
             check_consenters(&self.consenters, &consenters, is_config).map_err(reason)?;
         }
         let hash = block::header_hash(header);
-        Ok(Self { number, hash, raft_index: consenters.raft_index, last_config, consenters })
+        Ok(Self { number, hash, raft_index, last_config, consenters })
     }
 
     /// The tip after the block at `index` of Raft's log, which the block itself must name.

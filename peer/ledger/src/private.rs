@@ -19,6 +19,7 @@
 
 mod access;
 mod block;
+mod import;
 mod keys;
 mod memberships;
 mod missing;
@@ -31,6 +32,7 @@ mod transient;
 
 pub use access::KeyStatus;
 pub(crate) use block::{Taken, Transaction};
+pub use import::ImportedSet;
 pub use keys::{HashedKey, Spot};
 pub use missing::Missing;
 pub(crate) use older::Older;

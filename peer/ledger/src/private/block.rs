@@ -82,12 +82,16 @@ impl PrivateStore {
         for namespace in &rwset.namespaces {
             for hashed in namespace.collections.iter().filter(|it| !it.pvt_hash.is_empty()) {
                 let names = (&namespace.namespace, &hashed.name);
-                let Some(own) = memberships.own(names.0, names.1)? else { continue };
                 let spot = Spot {
                     block: number,
                     tx: position,
                     namespace: names.0.clone(),
                     collection: names.1.clone(),
+                };
+                let Some(own) = memberships.own(names.0, names.1)? else {
+                    // A replay finds the sets that a later member brought from Fabric.
+                    taken.held.extend(self.kept(&spot)?);
+                    continue;
                 };
                 if noted.is_none() {
                     noted = Some(self.noted(tx_id)?);

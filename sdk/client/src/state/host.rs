@@ -66,7 +66,7 @@ pub fn address_of(consenter: &Consenter) -> String {
     format!("{}:{}", consenter.host, consenter.port)
 }
 
-/// Each orderer of a channel: its organisation's name, where clients reach it, and its consenter, which is its next on that host.
+/// Each orderer of a channel: its organisation's name, where clients reach it, and its consenter, which has that address or is its next on that host.
 pub fn orderers(bundle: &Bundle) -> Vec<(&str, &str, Consenter)> {
     let Some(orderer) = bundle.orderer() else { return Vec::new() };
     let (mut consenters, mut found) = (orderer.raft().unwrap_or_default().consenters, Vec::new());
@@ -79,7 +79,12 @@ pub fn orderers(bundle: &Bundle) -> Vec<(&str, &str, Consenter)> {
             let is_own = |it: &Consenter| {
                 cas.iter().any(|ca| has_issued(ca, &it.server_tls_cert) == Some(true))
             };
-            let at = consenters.iter().position(|it| it.host == host_of(address) && is_own(it));
+            // Fabric's orderers usually have one port for both, and the two lists can be in any order.
+            let is_free = |it: &Consenter| {
+                it.host == host_of(address) && !organisation.endpoints.contains(&address_of(it))
+            };
+            let at = consenters.iter().position(|it| address_of(it) == *address && is_own(it));
+            let at = at.or_else(|| consenters.iter().position(|it| is_free(it) && is_own(it)));
             found.extend(at.map(|at| (name.as_str(), address.as_str(), consenters.remove(at))));
         }
     }
