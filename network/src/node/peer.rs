@@ -1,5 +1,6 @@
 //! A peer: from its configuration to [`carecord_peer::Peer`].
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -7,7 +8,7 @@ use carecord_chaincode::Chaincode;
 use carecord_comm::{ClientAuth, TlsIdentity};
 use carecord_monitoring::PeerMetrics;
 use carecord_msp::{Msp, Signer};
-use carecord_peer::{Peer, PeerConfig, PeerTls};
+use carecord_peer::{BuilderSource, Peer, PeerConfig, PeerTls};
 use carecord_proto::block;
 use futures::FutureExt;
 
@@ -30,12 +31,14 @@ const VAULT: &str = "vault";
 /// Runs the peer until it is told to end or cannot go on.
 pub(super) async fn run(
     config: &NodeConfig,
+    path: &Path,
     observed: &Observed,
     built_in: Vec<Arc<dyn Chaincode>>,
     catch_up: &CatchUp,
 ) -> Outcome<()> {
     let identity = config.identity()?;
-    let peer = Peer::open(peer_config(config, &identity, observed, built_in)?)
+    let settings = peer_config(config, &identity, observed, built_in)?;
+    let peer = Peer::open(PeerConfig { builders: builders(path), ..settings })
         .map_err(|error| failed(config, &error))?;
     for (_, newest) in config.channels.iter().filter_map(|it| host::newest_kept(it).ok()) {
         peer.expect_configuration(newest);
@@ -107,6 +110,17 @@ fn peer_config(
     peer.chaincode_values = config.chaincode_values.clone();
     peer.metrics = PeerMetrics::new(observed.registry.clone());
     Ok(peer)
+}
+
+/// Reads the file at each use, so that builders are enabled and disabled without a restart.
+fn builders(path: &Path) -> BuilderSource {
+    // Clients see this text, and a parser's message can quote the file.
+    const UNREADABLE: &str =
+        "the peer cannot read its configuration file; `carecord chaincode builders list` shows why";
+    let path = path.to_owned();
+    Arc::new(move || {
+        NodeConfig::load(&path).map(|it| it.chaincode_builders).map_err(|_| UNREADABLE.to_owned())
+    })
 }
 
 fn failed(config: &NodeConfig, error: &carecord_peer::Error) -> Failure {

@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 
 use super::block::add_held;
 use super::keys::{self, COLUMN, HashedKey, Spot};
 use super::store::PrivateStore;
+use crate::query::Scope;
 use crate::state::{Engine, EngineError, Key, Range, WriteBatch, damaged, successor};
 
 /// Rows that are read, and purges that are completed, in one go.
@@ -106,7 +108,11 @@ impl PrivateStore {
 
     /// Writes the files anew in which purged bytes may lie, here and in `state`; gives how many purges are complete with
     /// that, none while an older view is open.
-    pub(crate) fn rewrite(&self, state: &dyn Engine) -> Result<usize, EngineError> {
+    pub(crate) fn rewrite(
+        &self,
+        state: &dyn Engine,
+        committing: &Mutex<()>,
+    ) -> Result<usize, EngineError> {
         let _one_at_a_time = self.rewriting.lock();
         let (from, to) = keys::all(b"Z");
         let rows = self.engine.scan(COLUMN, &from, &to, CHUNK)?;
@@ -117,6 +123,8 @@ impl PrivateStore {
         for key in &pending {
             left.push(self.marker(key)?);
         }
+        // A commit stores its markers before it deletes values and index entries from the state.
+        drop(committing.lock());
         if pending.is_empty() || !state.rewrite(&state_ranges(&pending))? {
             return Ok(0);
         }
@@ -147,7 +155,7 @@ fn covers(purged: &HashedKey, at: &Marker, key: &HashedKey, spot: &Spot) -> bool
     purged == key && at.covers(spot.block, spot.tx)
 }
 
-/// Values and names of the collections concerned; whole collections, for RocksDB writes bounds into its log file.
+/// Values, names and index entries of the collections concerned; whole collections, for RocksDB writes bounds into its log file.
 fn state_ranges(pending: &[HashedKey]) -> Vec<Range> {
     let collections: BTreeSet<_> =
         pending.iter().map(|key| (&key.namespace, &key.collection)).collect();
@@ -158,6 +166,7 @@ fn state_ranges(pending: &[HashedKey]) -> Vec<Range> {
         for key in [value, name] {
             ranges.push((key.column(), key.bytes(), successor(key.bytes())));
         }
+        ranges.push(Scope::new(namespace, collection).index_range());
     }
     ranges
 }
