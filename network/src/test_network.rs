@@ -4,7 +4,7 @@
 
 mod ca_variant;
 
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::Ipv4Addr;
 
 use crate::bringup::ca_registrar;
 use crate::codes::Code;
@@ -12,6 +12,7 @@ use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
 use crate::state::host::host_of;
 use crate::state::{NetworkFile, NodeEntry, replace_file, replace_secret};
+use crate::topology::is_loopback;
 
 pub(crate) use ca_variant::{enrol_admins, is_root_link, link_files};
 
@@ -19,12 +20,6 @@ pub(crate) use ca_variant::{enrol_admins, is_root_link, link_files};
 const SECRET: &str = "adminpw";
 /// A file beside the registrar's secret, which marks that secret as publicly known.
 const LOOPBACK_ONLY: &str = "loopback-only";
-const LOCALHOST: &str = "localhost";
-
-pub(crate) fn is_loopback(host: &str) -> bool {
-    host == LOCALHOST
-        || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
-}
 
 /// Gives the registrar of a new CA the publicly known secret.
 pub(crate) fn use_known_secret(ca: &NodeEntry) -> Outcome<()> {
@@ -53,7 +48,7 @@ pub(crate) fn refuse_exposure(config: &NodeConfig) -> Outcome<()> {
 pub(crate) fn configure_nodes(file: &NetworkFile) -> Outcome<()> {
     // Applications also dial 127.0.0.1, and `localhost` may resolve to ::1 first.
     let ipv4 = |address: &str| {
-        address.strip_prefix(LOCALHOST).map(|port| format!("{}{port}", Ipv4Addr::LOCALHOST))
+        address.strip_prefix("localhost").map(|port| format!("{}{port}", Ipv4Addr::LOCALHOST))
     };
     file.nodes.iter().try_for_each(|node| {
         let mut config = NodeConfig::load(&node.config_file)?;

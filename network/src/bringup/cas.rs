@@ -90,7 +90,7 @@ pub fn add(
     roles: Vec<String>,
 ) -> Outcome<NetworkFile> {
     let entry = file.organisation(organisation)?.clone();
-    let settings = Settings::of(dir);
+    let settings = Settings::read(&dir.topology());
     let own = settings.cas.get(organisation).cloned().unwrap_or_default();
     let name = own.name.unwrap_or_else(|| {
         format!("ca-{}", entry.domain.split('.').next().unwrap_or(&entry.domain))

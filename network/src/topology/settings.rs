@@ -1,9 +1,10 @@
 //! The settings of a topology file that still apply after the network is created.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::path::Path;
 
 use super::{check, raw};
-use crate::state::NetworkDir;
 
 #[derive(Debug, Default)]
 pub(crate) struct Settings {
@@ -30,12 +31,18 @@ impl Settings {
     }
 
     /// The defaults for a host directory, which has no topology file.
-    pub(crate) fn of(dir: &NetworkDir) -> Self {
-        Self::parse(&std::fs::read_to_string(dir.topology()).unwrap_or_default())
+    pub(crate) fn read(path: &Path) -> Self {
+        Self::parse(&std::fs::read_to_string(path).unwrap_or_default())
     }
 
     /// The ports that are fixed for CAs.
     pub(crate) fn ca_ports(&self) -> Vec<u16> {
         self.cas.values().flat_map(|ca| [ca.port, ca.operations_port]).flatten().collect()
     }
+}
+
+/// Whether a test network may listen on `host`.
+pub(crate) fn is_loopback(host: &str) -> bool {
+    host == "localhost"
+        || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
 }

@@ -189,7 +189,7 @@ impl Up {
 fn for_applications(dir: &NetworkDir, output: Output) {
     let updated = dir.read().and_then(|file| {
         connection_profile::write(&file)?;
-        if Settings::of(dir).test_network {
+        if Settings::read(&dir.topology()).test_network {
             output.note(
                 "for development only: every user of this machine can enrol at the CAs as admin",
             );

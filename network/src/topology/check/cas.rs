@@ -7,9 +7,8 @@ use toml::Spanned;
 use super::words::Seen;
 use super::{Checker, DEFAULT_HOST, plain};
 use crate::codes::Code;
-use crate::test_network::is_loopback;
-use crate::topology::raw;
 use crate::topology::settings::{CaSettings, Settings};
+use crate::topology::{is_loopback, raw};
 
 impl Checker<'_> {
     /// `seen` has the names and addresses of the peers and orderers.
