@@ -14,6 +14,11 @@ use crate::{
     codes, metadata,
 };
 
+/// Runs the function of this name over a stub, with the transaction's arguments.
+pub type Dispatch<'a> = &'a dyn Fn(&mut dyn Stub, &str) -> Result<Bytes, ContractError>;
+/// See [`Contracts::intercept`].
+pub type Interceptor = fn(&mut Context<'_>, &str, Dispatch<'_>) -> Result<Bytes, ContractError>;
+
 /// A chaincode made of contracts.
 pub struct Contracts {
     name: &'static str,
@@ -22,6 +27,7 @@ pub struct Contracts {
     functions: BTreeMap<(&'static str, &'static str), (usize, usize)>,
     default: Option<&'static str>,
     glossary: fn() -> Glossary,
+    interceptor: Interceptor,
     /// The metadata as they are answered.
     published: OnceLock<Bytes>,
     pub(crate) callers: Callers,
@@ -44,6 +50,7 @@ impl Contracts {
             functions,
             default: None,
             glossary: Glossary::default,
+            interceptor: |context, function, dispatch| dispatch(context.stub(), function),
             published: OnceLock::new(),
             callers: Callers::default(),
         }
@@ -59,6 +66,11 @@ impl Contracts {
     /// What the metadata explain beside the functions.
     pub fn glossary(self, glossary: fn() -> Glossary) -> Self {
         Self { glossary, ..self }
+    }
+
+    /// Gives every call to `interceptor`, with the function's name. It can refuse the call, or dispatch it over another stub.
+    pub fn intercept(self, interceptor: Interceptor) -> Self {
+        Self { interceptor, ..self }
     }
 
     /// The published metadata, as JSON.
@@ -115,7 +127,9 @@ impl Contracts {
         if function == metadata::METADATA_FUNCTION {
             return Ok(self.published.get_or_init(|| self.metadata().to_string().into()).clone());
         }
-        self.find(function)?.call(&mut Context::within(stub, self), args)
+        (self.interceptor)(&mut Context::within(stub, self), function, &|stub, function| {
+            self.find(function)?.call(&mut Context::within(stub, self), args)
+        })
     }
 }
 

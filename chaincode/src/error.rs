@@ -156,6 +156,12 @@ pub mod codes {
         Class::InvalidArgument,
         "compare the value with the limits in the documentation of the function",
     );
+    /// The call belongs on another channel, or this channel has only a part of the answer.
+    pub const CHANNEL: &ErrorCode = &ErrorCode::new(
+        "CR-CC-011",
+        Class::FailedPrecondition,
+        "`carecord explain CR-CC-011` lists what works with home channels",
+    );
     /// The caller's role may not call the function.
     pub const ROLE: &ErrorCode = &ErrorCode::new(
         "CR-CC-020",
@@ -165,5 +171,5 @@ pub mod codes {
 
     /// All of them, for the documentation pages.
     pub const ALL: &[&ErrorCode] =
-        &[FUNCTION, ARITY, TYPE, PEER, TRANSIENT, CREATOR, STALE, FAILED, VALUE, ROLE];
+        &[FUNCTION, ARITY, TYPE, PEER, TRANSIENT, CREATOR, STALE, FAILED, VALUE, CHANNEL, ROLE];
 }

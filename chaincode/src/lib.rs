@@ -29,7 +29,7 @@ pub use argument::{ARGUMENT_BYTES_MAX, Argument, Raw, Reply, Schema, parse_json}
 pub use caller::{Caller, CallerError, ROLE_ATTRIBUTE};
 pub use context::{Context, Proxy};
 pub use contract::{Contract, Function, Handler, Mode, RustTypes};
-pub use dispatch::Contracts;
+pub use dispatch::{Contracts, Dispatch, Interceptor};
 pub use error::{Class, ContractError, ErrorCode, codes};
 pub use metadata::{Glossary, METADATA_FUNCTION};
 pub use response::Response;

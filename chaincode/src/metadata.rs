@@ -15,7 +15,7 @@ pub const METADATA_FUNCTION: &str = "org.hyperledger.fabric:GetMetadata";
 const SCHEMA: &str =
     "https://hyperledger.github.io/fabric-chaincode-node/main/api/contract-schema.json";
 /// What any call can end with, whatever the function does.
-const ANY_CALL: [&ErrorCode; 7] = [
+const ANY_CALL: [&ErrorCode; 8] = [
     codes::ARITY,
     codes::TYPE,
     codes::PEER,
@@ -23,6 +23,7 @@ const ANY_CALL: [&ErrorCode; 7] = [
     codes::CREATOR,
     codes::STALE,
     codes::FAILED,
+    codes::CHANNEL,
 ];
 
 /// What functions name and do not explain.

@@ -128,6 +128,10 @@ fn name(
 }
 
 fn refuse_strangers(session: &Session, parent: &str, sides: [&str; 2]) -> Outcome<()> {
+    if carecord_health::home::parent(parent).is_some() {
+        return Err(Failure::new(Code::NoCircle, "home channels do not support claims")
+            .hint(carecord_chaincode::codes::CHANNEL.hint));
+    }
     let members = &session.file().channel(Some(parent))?.organisations;
     match sides.iter().find(|side| members.iter().all(|member| member != *side)) {
         Some(stranger) => Err(Failure::new(

@@ -16,6 +16,7 @@ mod debug;
 mod demo;
 mod explain;
 mod help;
+mod home;
 mod host;
 mod identity;
 mod ledger;
@@ -121,6 +122,9 @@ enum Command {
     /// Manage circles: bilateral claims channels of one insurer and one hospital.
     #[command(subcommand)]
     Circle(circle::Circle),
+    /// Manage home channels, which keep a hospital's care from the other members (preview).
+    #[command(subcommand)]
+    Home(home::Home),
     /// Manage remote patient monitoring: devices, rules and alerts.
     Monitor(monitor::Monitor),
     /// Publish, approve and take part in research studies.
@@ -322,6 +326,7 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Money(command) => in_runtime(command.run(output)),
         Command::Claim(command) => in_runtime(command.run(output, crate::circles::found)),
         Command::Circle(command) => in_runtime(command.run(output)),
+        Command::Home(command) => in_runtime(command.run(output)),
         Command::Monitor(command) => in_runtime(command.run(output)),
         Command::Study(command) => in_runtime(command.run(output)),
         Command::Question(command) => in_runtime(command.run(output)),

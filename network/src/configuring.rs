@@ -76,7 +76,20 @@ pub struct Changed {
 }
 
 /// Reads the configuration, edits it, signs and submits the update, and waits until it is in force.
+///
+/// The channel's home channels then get its new membership.
 pub async fn change(
+    session: &Session,
+    change: &Change<'_>,
+    edit: impl FnOnce(&mut ConfigGroup) -> Outcome<()>,
+) -> Outcome<Changed> {
+    let changed = change_one(session, change, edit).await?;
+    crate::homes::members::follow(session, change.channel).await;
+    Ok(changed)
+}
+
+/// [`change`] on that channel alone.
+pub(crate) async fn change_one(
     session: &Session,
     change: &Change<'_>,
     edit: impl FnOnce(&mut ConfigGroup) -> Outcome<()>,

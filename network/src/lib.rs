@@ -22,6 +22,7 @@ pub mod configuring;
 pub mod demo;
 pub mod founding;
 mod further_host;
+mod homes;
 mod hsm;
 pub mod members;
 pub mod membership;

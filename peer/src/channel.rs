@@ -100,6 +100,11 @@ impl Channel {
         self.freshness.is_current() || self.is_shut_out()
     }
 
+    /// Whether home channels may take people's status from this copy of their main channel.
+    pub fn serves_homes(&self) -> bool {
+        self.freshness.is_current() && !self.is_shut_out()
+    }
+
     /// Whether an organisation is a member of the channel, as far as a peer of `own_msp_id` can know.
     pub fn has_member(&self, msp_id: &str, own_msp_id: &str) -> bool {
         let is_listed = self.bundle().application().is_some_and(|it| it.group_of(msp_id).is_some());

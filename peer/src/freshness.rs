@@ -5,7 +5,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use carecord_health::circle;
+use carecord_health::home;
 use carecord_proto::orderer::{
     SeekInfo, SeekNewest, SeekPosition,
     deliver_response::Type,
@@ -46,18 +46,18 @@ fn is_recent(confirmed: &Option<Instant>) -> bool {
     confirmed.is_some_and(|at| at.elapsed() <= STATUS_DELAY_MAX)
 }
 
-/// Gives a peer that has just started or reconnected a moment to confirm the main channel of `channel`, if that is a circle.
+/// Gives a peer that has just started or reconnected a moment to confirm the main channel of `channel`, if it has one.
 pub(crate) async fn wait_for_parent(peer: &Peer, channel: &str) {
-    let parent = circle::parent(channel).and_then(|parent| peer.channel(parent));
+    let parent = home::or_circle_parent(channel).and_then(|parent| peer.channel(parent));
     if let Some(parent) = parent.filter(|parent| !parent.serves_circles()) {
         // Without a confirmation the chaincode's first read of the main channel fails, and names the cause.
         let _ = timeout(WAIT, parent.freshness().confirmed.subscribe().wait_for(is_recent)).await;
     }
 }
 
-/// Keeps confirming the main channel of `channel`, if that is a circle, until the task is dropped.
+/// Keeps confirming the main channel of `channel`, if it has one, until the task is dropped.
 pub(crate) async fn confirm_parent(peer: Arc<Peer>, channel: String) {
-    let Some(parent) = circle::parent(&channel) else { return };
+    let Some(parent) = home::or_circle_parent(&channel) else { return };
     let parent = loop {
         match peer.channel(parent) {
             Some(parent) => break parent,

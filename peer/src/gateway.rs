@@ -9,6 +9,7 @@ mod commit_status;
 mod endorse;
 mod endorsers;
 mod evaluate;
+mod forward;
 mod layouts;
 mod plan;
 mod submit;
@@ -47,6 +48,9 @@ impl gateway_server::Gateway for GatewayService {
         &self,
         request: Request<EvaluateRequest>,
     ) -> Result<Response<EvaluateResponse>, Status> {
+        if let Some(answer) = forward::to_holder(&self.peer, &request).await {
+            return answer;
+        }
         let deadline = deadline(&request);
         let evaluating = evaluate::evaluate(&self.peer, request.into_inner());
         Ok(in_time(deadline, "evaluate timeout expired", evaluating).await?.into())
@@ -56,6 +60,9 @@ impl gateway_server::Gateway for GatewayService {
         &self,
         request: Request<EndorseRequest>,
     ) -> Result<Response<EndorseResponse>, Status> {
+        if let Some(answer) = forward::to_holder(&self.peer, &request).await {
+            return answer;
+        }
         let deadline = deadline(&request);
         let at_most = request.metadata().contains_key(carecord_comm::AT_MOST);
         Ok(endorse::endorse(&self.peer, request.into_inner(), at_most, deadline).await?.into())
@@ -65,6 +72,9 @@ impl gateway_server::Gateway for GatewayService {
         &self,
         request: Request<SubmitRequest>,
     ) -> Result<Response<SubmitResponse>, Status> {
+        if let Some(answer) = forward::to_holder(&self.peer, &request).await {
+            return answer;
+        }
         let deadline = deadline(&request);
         let submitting = submit::submit(&self.peer, request.into_inner(), deadline);
         let late = "submit timeout expired while broadcasting to ordering service";
@@ -75,6 +85,9 @@ impl gateway_server::Gateway for GatewayService {
         &self,
         request: Request<SignedCommitStatusRequest>,
     ) -> Result<Response<CommitStatusResponse>, Status> {
+        if let Some(answer) = forward::to_holder(&self.peer, &request).await {
+            return answer;
+        }
         let deadline = deadline(&request);
         let waiting = commit_status::commit_status(&self.peer, request.into_inner());
         in_time(deadline, "context deadline exceeded", waiting).await

@@ -35,6 +35,7 @@ mod error;
 mod events;
 mod freshness;
 mod gateway;
+mod homes;
 mod membership;
 mod orderers;
 mod peer;

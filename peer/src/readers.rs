@@ -11,7 +11,7 @@ use carecord_channel::readers::{Access, Denied, ReadPath, Reader};
 use carecord_health::{
     NAME as HEALTH,
     audience::{self, Holder},
-    circle,
+    home,
     ids::KeyHash,
     model::Subject,
 };
@@ -43,10 +43,10 @@ pub(crate) fn check(
     Standing::of(peer, channel, creator).check(path)
 }
 
-/// Whether `channel` is a bilateral one whose main channel this peer has no current copy of. A person who is refused
+/// Whether `channel` is a bilateral or home channel whose main channel this peer has no current copy of. A person who is refused
 /// meanwhile should try again, or ask another peer.
 pub(crate) fn is_status_stale(peer: &Peer, channel: &Channel) -> bool {
-    let main = circle::parent(channel.id()).and_then(|name| peer.channel(name));
+    let main = home::or_circle_parent(channel.id()).and_then(|name| peer.channel(name));
     main.is_some_and(|main| !main.serves_circles())
 }
 
@@ -79,7 +79,7 @@ impl Standing {
 
     fn of_person(peer: &Peer, channel: &Channel, creator: &Bytes, reader: Reader) -> Option<Self> {
         let caller = Caller::from_creator(creator).ok()?;
-        let holder = match (holder(channel, &caller)?, circle::parent(channel.id())) {
+        let holder = match (holder(channel, &caller)?, home::or_circle_parent(channel.id())) {
             (here, None) => here,
             (here, Some(parent)) => {
                 in_circle(&here, holder(&*main_channel(peer, parent, creator)?, &caller)?)

@@ -135,6 +135,8 @@ pub fn statement(
     seq: u64,
     previous: Option<&Kid>,
 ) -> Vec<u8> {
+    // Keys are registered on the main channel, and count on its home channels too.
+    let channel = crate::home::parent(channel).unwrap_or(channel);
     let mut out = Vec::with_capacity(256);
     for field in [
         STATEMENT_DOMAIN,

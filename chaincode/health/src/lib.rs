@@ -24,6 +24,8 @@ pub mod error;
 pub mod events;
 mod glossary;
 pub mod governance;
+pub mod home;
+pub mod homes;
 pub mod identity;
 pub mod ids;
 pub mod keys;
@@ -67,6 +69,9 @@ pub fn chaincode() -> Contracts {
         passport::contract(),
         links::contract(),
         questions::contract(),
+        homes::contract(),
     ];
-    Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts).glossary(glossary::glossary)
+    Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts)
+        .glossary(glossary::glossary)
+        .intercept(homes::routing::route)
 }

@@ -3,7 +3,9 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    error, identity,
+    error,
+    homes::placement,
+    identity,
     ids::{Id, KeyHash, MspId},
     keys::custodian_id,
     model::{Org, Subject},
@@ -11,7 +13,7 @@ use crate::{
     vocabulary::{OrgKind, Role},
 };
 
-const REFUSED_BY_PARENT: &str =
+pub(crate) const REFUSED_BY_PARENT: &str =
     "the main channel has removed the caller's organisation or revoked the certificate";
 
 /// The caller's organisation as its certificate names it.
@@ -100,6 +102,7 @@ fn is_refused_by_parent(context: &mut Context<'_>) -> Result<bool, ContractError
 /// A person by id, active or not; in a circle with their status on the main channel.
 pub(crate) fn find(context: &mut Context<'_>, id: &Id) -> Result<Option<Subject>, ContractError> {
     let Some(entered) = stored(context, id)? else { return Ok(None) };
+    placement::check(context, &entered)?;
     let on_parent = status::of_parent(context, |parent| {
         Ok((stored(parent, id)?, parent.stub().is_member(entered.msp.as_str())))
     })?;

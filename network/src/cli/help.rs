@@ -28,6 +28,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
             "money",
             "claim",
             "circle",
+            "home",
             "study",
             "monitor",
             "storage",

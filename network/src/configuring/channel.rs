@@ -2,10 +2,13 @@
 
 use std::time::{Duration, Instant};
 
-use carecord_channel::genesis::{ChannelLevel, ChannelSpec, OrganizationSpec, genesis_block};
+use carecord_channel::genesis::{
+    ChannelLevel, ChannelSpec, OrganizationSpec, edited_genesis_block,
+};
+use carecord_health::home;
 use carecord_msp::keystore;
 use carecord_proto::block;
-use carecord_proto::common::Block;
+use carecord_proto::common::{Block, ConfigGroup};
 use carecord_proto::msp::MspConfig;
 use carecord_proto::protos::AnchorPeer;
 use prost::Message;
@@ -61,7 +64,7 @@ pub async fn create_channel(
 
 /// The configuration from which a new channel takes its organisations: a circle's parent's, else the first channel's if that answers.
 async fn known(session: &Session, entry: &ChannelEntry) -> Outcome<Option<Current>> {
-    let (file, parent) = (session.file(), carecord_health::circle::parent(&entry.name));
+    let (file, parent) = (session.file(), home::or_circle_parent(&entry.name));
     let read = async {
         let channel = file.channel(parent)?;
         super::current(
@@ -133,9 +136,18 @@ fn genesis(session: &Session, channel: &ChannelEntry, known: Option<&Current>) -
         );
         spec.application.organizations.push(member.map_err(wrong)?);
     }
+    let main = known.filter(|_| home::parent(&channel.name).is_some());
+    if main.is_some() {
+        crate::homes::config::set_policies(&mut spec.application)?;
+    }
+    let visitors = |root: &mut ConfigGroup| {
+        if let Some(main) = main {
+            crate::homes::config::copy_members(root, &main.bundle, &channel.organisations);
+        }
+    };
     let mut nonce = vec![0; NONCE_BYTES];
     getrandom::fill(&mut nonce).map_err(|error| Failure::new(Code::Genesis, error))?;
-    genesis_block(&spec, nonce.into(), crate::bringup::now_unix_s()).map_err(wrong)
+    edited_genesis_block(&spec, visitors, nonce.into(), crate::bringup::now_unix_s()).map_err(wrong)
 }
 
 /// As the other channel has it: the folder knows of no revocation.

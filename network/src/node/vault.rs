@@ -12,8 +12,9 @@ use carecord_comm::vault::maintenance_server::MaintenanceServer;
 use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_server::VaultServer;
 use carecord_health::access::{MainChannel, value_in_circle};
-use carecord_health::circle;
 use carecord_health::events::RECORD_ERASED;
+use carecord_health::home;
+use carecord_health::homes::value_at_home;
 use carecord_msp::Signer;
 use carecord_peer::{Channel, Peer};
 use carecord_proto::envelope;
@@ -201,14 +202,17 @@ impl Ledger for OwnLedger {
 
     fn health_value(&self, channel: &str, key: &str) -> Option<Vec<u8>> {
         let own = self.0.channel(channel)?;
-        let Some(main) = circle::parent(channel) else { return stored(&own, key) };
-        let in_circle = |key: &str| stored(&own, key);
-        let Some(main) = self.0.channel(main).filter(|main| main.serves_circles()) else {
-            return value_in_circle(&in_circle, None, key);
+        let Some(main) = home::or_circle_parent(channel) else { return stored(&own, key) };
+        let is_home = home::parent(channel).is_some();
+        let value = if is_home { value_at_home } else { value_in_circle };
+        let serves = if is_home { Channel::serves_homes } else { Channel::serves_circles };
+        let here = |key: &str| stored(&own, key);
+        let Some(main) = self.0.channel(main).filter(|main| serves(main)) else {
+            return value(&here, None, key);
         };
         let state = &|key: &str| stored(&main, key);
         let is_member = &|msp_id: &str| main.has_member(msp_id, self.0.signer().msp_id());
-        value_in_circle(&in_circle, Some(&MainChannel { state, is_member }), key)
+        value(&here, Some(&MainChannel { state, is_member }), key)
     }
 
     fn health_range(

@@ -155,7 +155,9 @@ fn run(
         }),
     };
     let interest = Some(chaincode::interest(&simulation.touched));
-    Ok(Simulated { executed, results: simulation.public, interest, outgoing })
+    let is_ok = executed.response.is_endorsable();
+    let results = crate::homes::disclosed(channel, name, is_ok, simulation.public);
+    Ok(Simulated { executed, results, interest, outgoing })
 }
 
 /// | status | channel | answer |

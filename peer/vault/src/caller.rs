@@ -16,10 +16,7 @@ use prost::Message;
 
 use crate::limits::{NONCE_BYTES, REQUEST_WINDOW_SECONDS};
 use crate::once::{Moment, Once};
-use crate::{Error, Ledger};
-
-/// The policy that a caller's signature must satisfy.
-const POLICY: &str = "/Channel/Application/Readers";
+use crate::{Error, Ledger, visitors};
 
 /// What every header says of its sender.
 pub(crate) trait Header: Message + Default {
@@ -53,7 +50,7 @@ impl<H: Header> Verified<H> {
     }
 }
 
-/// Checks receiver, time, identity, signature and the channel's Readers policy.
+/// Checks receiver, time, identity, signature and the channel's policy.
 ///
 /// `own` is this vault's name, and `answers_to` tells which receivers it stands for.
 pub(crate) fn verify<H: Header>(
@@ -89,12 +86,16 @@ pub(crate) fn verify<H: Header>(
         data: signed.request.clone(),
         signature: signed.signature.clone(),
     };
-    bundle.evaluate(POLICY, &[data]).map_err(refused)?;
+    let reader = Reader::of(&identity);
+    for (channel, policy) in visitors::policies(header.channel(), H::CALL, reader) {
+        let bundle = ledger.bundle(channel).ok_or(Error::Unauthenticated)?;
+        bundle.evaluate(policy, std::slice::from_ref(&data)).map_err(refused)?;
+    }
     let caller = Caller::from_creator(header.identity()).map_err(refused)?;
     let key = KeyHash::new(caller.key_hash).ok_or(Error::Unauthenticated)?;
     let peer = dsl::role(&caller.msp_id, MspRoleType::Peer);
     let is_peer = identity.validate().and_then(|()| identity.satisfies(&peer)).is_ok();
-    Ok(Verified { key, msp_id: caller.msp_id, is_peer, reader: Reader::of(&identity), header })
+    Ok(Verified { key, msp_id: caller.msp_id, is_peer, reader, header })
 }
 
 /// The name under which the ledger knows the key of an identity.

@@ -41,6 +41,7 @@ mod transfers;
 mod tree;
 mod uploads;
 mod verify;
+mod visitors;
 mod wraps;
 
 use std::sync::Arc;

@@ -64,6 +64,7 @@ const sentences = () => ({
   "CR-VLT-031": t(
     "You do not have access to this record. Ask the patient to share it. This attempt appears in their access log.",
   ),
+  "CR-CC-011": t("This involves records that the portal cannot reach. Contact your hospital."),
   "CR-CC-022": t("Your account is not active. Contact the organisation where you signed up."),
   "CR-CC-025": t(
     "You are not authorised for emergency access. Ask an authorised colleague, or contact your registrar.",

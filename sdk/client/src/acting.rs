@@ -1,6 +1,7 @@
 //! A user's authenticated session on one channel, with retries. The commands and the claims client share it.
 
 mod circling;
+mod homes;
 
 use std::sync::Arc;
 

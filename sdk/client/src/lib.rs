@@ -21,6 +21,7 @@ pub mod codes;
 pub mod commands;
 pub mod contacts;
 pub mod error;
+pub mod homes;
 pub mod insurer;
 mod missing;
 pub mod output;

@@ -1,6 +1,7 @@
 //! One chaincode: evaluate and submit.
 
 use bytes::Bytes;
+use carecord_health::homes::main_channel_only;
 
 use crate::{Error, Network, ProposalBuilder};
 
@@ -9,13 +10,15 @@ use crate::{Error, Network, ProposalBuilder};
 pub struct Contract {
     network: Network,
     chaincode: String,
+    /// See [`crate::health::Person::main_channel_only`].
+    pub(crate) is_main_only: bool,
 }
 
 // === impl Contract ===
 
 impl Contract {
     pub(crate) fn new(network: Network, chaincode: &str) -> Self {
-        Self { network, chaincode: chaincode.to_owned() }
+        Self { network, chaincode: chaincode.to_owned(), is_main_only: false }
     }
 
     /// The chaincode's name.
@@ -30,6 +33,8 @@ impl Contract {
 
     /// Starts a proposal of `function`, for transient data, chosen organisations or single steps.
     pub fn proposal(&self, function: &str) -> ProposalBuilder {
+        let part = if self.is_main_only { main_channel_only(function) } else { None };
+        let function = part.as_deref().unwrap_or(function);
         ProposalBuilder::new(self.network.clone(), &self.chaincode, function)
     }
 

@@ -6,6 +6,7 @@ mod channels;
 mod claims;
 mod consent;
 mod emergency;
+mod homes;
 mod identity;
 mod keeping;
 mod links;
@@ -56,6 +57,7 @@ const PARTS: &[Part] = &[
     keeping::move_home,
     people::return_home,
     identity::leave,
+    homes::open,
 ];
 
 /// Plays the whole journey and tells what came of it; an error if somebody could not do what is theirs.

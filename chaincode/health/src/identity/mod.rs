@@ -15,7 +15,7 @@ mod key;
 pub(crate) mod keys;
 mod locate;
 mod org;
-mod person;
+pub(crate) mod person;
 mod recovery;
 mod relations;
 

@@ -5,6 +5,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use crate::{
     consent, error,
     events::{SUBJECT_CHANGED, SUBJECT_REGISTERED, SubjectChange},
+    homes::placement,
     identity::{keys, recovery},
     ids::{Commitment, Id, KeyHash, MspId},
     keys::EncryptionKey,
@@ -46,6 +47,7 @@ pub(super) fn register_patient(
 ) -> Result<PublicSubject, ContractError> {
     let home = person::admin_org_of(context, OrgKind::Hospital)?.msp;
     let subject = register(context, id, key_hash, Role::Patient, home.clone())?;
+    placement::check_new_patient(context, &home, &subject.id)?;
     let epoch = consent::keys::epoch(&subject.id);
     context.put(&epoch, &0_u64)?;
     policy::protect(context, &home, &[epoch, keys::subject(&subject.id)])?;
@@ -83,7 +85,7 @@ pub(super) fn register_member(
     Ok(register(context, id, key_hash, role, org.msp)?.into())
 }
 
-fn register(
+pub(crate) fn register(
     context: &mut Context<'_>,
     id: Id,
     key_hash: KeyHash,

@@ -7,7 +7,7 @@ use carecord_chaincode::{Context, ContractError};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    identity,
+    home, identity,
     ids::{Id, MspId},
     model::{Orgs, Record},
 };
@@ -26,7 +26,9 @@ pub(super) fn complete(
     let orgs: Option<Orgs> = context.get(&identity::keys::orgs())?;
     let mut others = orgs.map_or_else(Vec::new, |orgs| orgs.msps);
     if record.keepers.is_empty() {
-        record.keepers.push(record.org.clone());
+        // The author's organisation need not hold a home channel.
+        let is_at_home = home::parent(context.channel_id()).is_some();
+        record.keepers.push(if is_at_home { &record.home } else { &record.org }.clone());
     }
     // An organisation stays registered after it is removed from the channel.
     others.retain(|org| !record.keepers.contains(org) && context.stub().is_member(org.as_str()));

@@ -26,6 +26,7 @@ mod ending;
 mod erasure;
 mod governance;
 mod guardians;
+mod homes;
 mod identity;
 mod keepers;
 mod leak;

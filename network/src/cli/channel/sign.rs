@@ -139,6 +139,7 @@ impl Submit {
         });
         let session = Session::open(&self.folder.dir)?;
         configuring::follow(&session).await;
+        crate::homes::members::follow(&session, &channel.name).await;
         if let Some(out) = &self.out {
             output.text(&network::export(&session, channel, out).await?);
         }

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use carecord_health::circle;
+use carecord_health::home;
 use clap::Args;
 use prost::Message;
 use serde_json::json;
@@ -147,12 +147,15 @@ impl Target {
         Session::open(&self.folder.dir)
     }
 
-    /// The same for each circle of the channel that has, or lacks, the orderer `name`.
+    /// The same for each circle and home channel that has, or lacks, the orderer `name`.
     fn circles(&self, name: &str, has: bool) -> Outcome<Vec<Self>> {
         let session = self.open()?;
         let parent = &session.file().channel(self.channel.as_deref())?.name;
-        let circles =
-            session.file().channels.iter().filter(|it| circle::parent(&it.name) == Some(parent));
+        let circles = session
+            .file()
+            .channels
+            .iter()
+            .filter(|it| home::or_circle_parent(&it.name) == Some(parent));
         let due = circles.filter(|it| it.orderers.iter().any(|other| other == name) == has);
         Ok(due.map(|it| Self { channel: Some(it.name.clone()), ..self.clone() }).collect())
     }

@@ -15,7 +15,7 @@ impl TxStub<'_, '_> {
     ) -> Result<(), String> {
         let other = self.call.peer.channel(channel);
         let other = other.ok_or_else(|| format!("this peer has not joined channel {channel}"))?;
-        if !other.serves_circles() {
+        if !other.serves_circles() || crate::homes::is_behind(self.call.peer, self.channel.id()) {
             return Err(format!(
                 "no orderer has confirmed within {} s that this peer's copy of channel {channel} is current",
                 STATUS_DELAY_MAX.as_secs()

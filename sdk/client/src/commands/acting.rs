@@ -105,7 +105,7 @@ impl<S: Args> By<S> {
 
 impl Acting {
     fn new(session: Session, person: Person, caller: &Caller, output: Output) -> Outcome<Self> {
-        let channel = caller.chain.channel(&session)?.to_owned();
+        let channel = crate::homes::channel_of(&person).to_owned();
         let user = caller.user(&session)?.clone();
         Ok(Self { session: Arc::new(session), user, person, channel, output })
     }

@@ -21,6 +21,7 @@ use crate::clock::{moment, now_unix_s};
 use crate::commands::acting::meant;
 use crate::commands::target::Caller;
 use crate::error::{Exit, Failure, Missing, Outcome};
+use crate::homes::channel_of;
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
 use crate::state::{ChannelEntry, UserEntry};
@@ -113,7 +114,7 @@ impl Trail {
             Some(AUDITOR) => {
                 self.under_mandate(session).await.map(|(places, id)| (places, Some(id)))?
             }
-            _ => (self.caller.everywhere(session).await?, None),
+            _ => (Box::pin(self.own_places(session)).await?, None),
         };
         let mut all = Vec::new();
         for (channel, person) in &places {
@@ -132,11 +133,24 @@ impl Trail {
         Ok(all)
     }
 
+    /// The caller on the channel, in its circles and on its home channels. An audit log is never shown in part.
+    async fn own_places(&self, session: &Session) -> Outcome<Vec<(String, Person)>> {
+        let mut places = self.caller.everywhere(session).await?;
+        let homes = session.homes(self.caller.user(session)?, &mut places[0].1).await?;
+        let reached = homes.each(async |person| person.subject(person.id()).await).await;
+        places.extend(reached.iter().map(|(person, _)| place(person)));
+        homes.complete().map(|()| places)
+    }
+
     /// An auditor on the channel and in every circle of their organisation, and the mandate that counts in all of them.
     async fn under_mandate(&self, session: &Session) -> Outcome<(Vec<(String, Person)>, Id)> {
         let (user, channel) = (self.caller.user(session)?, self.caller.chain.channel(session)?);
-        let person = self.caller.person(session).await?;
-        let mandates = person.my_mandates().await.map_err(|error| from_sdk(&error))?;
+        let mut person = self.caller.person(session).await?;
+        let homes = session.homes(user, &mut person).await?;
+        let mut mandates = person.my_mandates().await.map_err(|error| from_sdk(&error))?;
+        let at_homes = homes.each(async |person| person.my_mandates().await).await;
+        homes.complete()?;
+        mandates.extend(at_homes.iter().flat_map(|(_, mandates)| mandates).cloned());
         let hold = mandates.into_iter().filter(|mandate| mandate.holds(now_unix_s()));
         let id = |mandate: &Mandate| mandate.id.to_string();
         let mandate = meant("mandate", hold, id, self.mandate.as_deref());
@@ -144,7 +158,13 @@ impl Trail {
             Exit::NotFound => self.no_mandate(),
             _ => failure,
         })?;
+        if let Some((home, _)) = at_homes.iter().find(|(_, given)| given.contains(&mandate)) {
+            return Ok((vec![place(home)], mandate.id));
+        }
         let mut places = vec![(channel.to_owned(), person)];
+        if mandate.org.is_some() {
+            places.extend(at_homes.iter().map(|(home, _)| place(home)));
+        }
         for circle in session.ready_circles(channel, &user.organisation) {
             places.push((circle.name.clone(), session.person(user, &circle.name)?));
         }
@@ -168,6 +188,10 @@ impl Trail {
             )
         }))
     }
+}
+
+fn place(person: &Person) -> (String, Person) {
+    (channel_of(person).to_owned(), person.clone())
 }
 
 async fn list(trail: &Trail, output: Output) -> Outcome<()> {

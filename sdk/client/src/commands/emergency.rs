@@ -6,14 +6,14 @@ use carecord_health::consent::Outcome as Verdict;
 use carecord_health::error as refusal;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Purpose;
-use carecord_sdk::health::{approve_emergency, name_emergency};
+use carecord_sdk::health::{Person, approve_emergency, calls, name_emergency};
 use clap::{Args, Subcommand};
 use serde_json::json;
 
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Thing, meant, spelt};
+use crate::commands::acting::{Acting, By, Thing, spelt};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 
@@ -123,6 +123,7 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
             "the reason is empty, but an auditor needs it for the review",
         ));
     }
+    let me = &me.for_patient(&of).await?;
     let now = now_unix_s();
     let grants = me.ask(async |person| person.grants_for_me().await).await?;
     let holds = grants.iter().find(|grant| {
@@ -151,10 +152,11 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
     let record = match given.and_then(Id::new) {
         Some(id) => id,
         None => {
-            let records = me.ask(async |person| person.records_for_me(purpose).await).await?;
-            meant("record", records, |it| it.id.to_string(), given)?.id
+            let records = async |person: &Person| person.records_for_me(purpose).await;
+            me.select(("record", given), records, |it| Some(it.id.clone())).await?.1.id
         }
     };
+    let me = me.for_record(&record).await?;
     let opened = me.change(async |person| person.open_in_emergency(&record).await).await?;
     std::fs::write(&step.out, &opened.content).map_err(|error| Failure::file(&step.out, &error))?;
     me.show("access", &json!({"record": record, "txId": opened.tx_id, "out": step.out}));
@@ -163,7 +165,26 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
 
 async fn review(me: &Acting, step: Reviewed) -> Outcome<()> {
     let Reviewed { emergency, verdict } = step;
+    let me = with_emergency(me, &emergency).await?;
     let reviewed = me.change(async |it| it.review_emergency(&emergency, verdict).await).await?;
     me.show("emergency", &reviewed);
+    if verdict == Verdict::Unjustified && carecord_health::home::parent(&me.channel).is_some() {
+        me.output.warning("the practitioner's designation has ended on this home channel only. Ask their organisation to call identity:EndEmergency on the main channel");
+    }
     Ok(())
+}
+
+/// The auditor on the channel that has an emergency.
+async fn with_emergency(me: &Acting, id: &Id) -> Outcome<Acting> {
+    let (me, homes) = me.and_homes().await?;
+    let has_it = async |person: &Person| match person.call(calls::consent::get_emergency(id)).await
+    {
+        Err(error) if error.is_refused(refusal::ABSENT.id) => Ok(false),
+        found => found.map(|_| true),
+    };
+    if homes.is_empty() || me.ask(&has_it).await? {
+        return Ok(me);
+    }
+    let found = homes.find(&has_it).await?;
+    Ok(me.through(found.unwrap_or(&me.person)))
 }

@@ -121,7 +121,7 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     }
     // Circles first: they need both their members, and whatever is refused there leaves the channel's key as it is.
     for there in places.iter().rev() {
-        there.change(async |person| person.rotate_key(next.clone()).await).await?;
+        there.at_registry()?.change(async |person| person.rotate_key(next.clone()).await).await?;
     }
     Wallet::use_next(&me.user)?;
     for there in &places {
@@ -162,7 +162,11 @@ async fn rewrap(me: &Acting, purpose: Purposeful) -> Outcome<()> {
     let role = me.role_of(me.own_id()).await?;
     let purpose = purpose.purpose(Some(role))?;
     let mut sealed = Vec::new();
-    for there in me.everywhere().await? {
+    let (me, homes) = me.and_homes().await?;
+    let mut places = me.everywhere().await?;
+    let reached = homes.each(async |person| person.subject(person.id()).await).await;
+    places.extend(reached.iter().map(|(person, _)| me.through(person)));
+    for there in places {
         let records = match role {
             Role::Patient => there.ask(async |person| person.my_records().await).await?,
             _ => {
@@ -174,7 +178,7 @@ async fn rewrap(me: &Acting, purpose: Purposeful) -> Outcome<()> {
         sealed.extend(seal_again(&there, records, purpose).await?);
     }
     me.list("records", &sealed, [("RECORD", "/id"), ("PATIENT", "/owner")]);
-    Ok(())
+    homes.complete()
 }
 
 /// Seals the keys of records to all who may read them now; answers those of which the caller had one.

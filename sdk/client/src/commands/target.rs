@@ -128,6 +128,8 @@ impl Caller {
     }
 
     /// The caller, who must be registered: else every later refusal would name another cause.
+    ///
+    /// A patient of a home channel is returned on that channel.
     pub async fn person(&self, session: &Session) -> Outcome<Person> {
         let user = self.user(session)?;
         session.prefer_current_peers(user, self.chain.channel(session)?).await?;
@@ -144,12 +146,13 @@ impl Caller {
                 "register the person first: `carecord identity register --dir {dir} {name}`"
             ))
         })?;
-        Ok(person)
+        session.at_own_home(user, person).await
     }
 
     /// The same, and then in each circle in which they are entered; each with its channel.
     pub async fn everywhere(&self, session: &Session) -> Outcome<Vec<(String, Person)>> {
-        let (channel, here) = (self.chain.channel(session)?, self.person(session).await?);
+        let here = self.person(session).await?;
+        let channel = crate::homes::channel_of(&here);
         let circles = session.in_circles(self.user(session)?, channel).await?;
         Ok([(channel.to_owned(), here)].into_iter().chain(circles).collect())
     }
@@ -158,6 +161,9 @@ impl Caller {
     pub(super) async fn at_another_member(&self, session: &Session) -> Option<Person> {
         let channel = self.chain.channel(session).ok();
         let channel = channel.filter(|it| carecord_health::circle::parent(it).is_none())?;
+        if let Some(person) = session.at_witnesses(self.user(session).ok()?, channel).await {
+            return Some(person);
+        }
         let person = session.person(self.user(session).ok()?, channel).ok()?;
         let person = person.through_other_members().ok()?;
         person.contract().evaluate(WHO_AM_I, Vec::<String>::new()).await.ok()?;

@@ -25,6 +25,10 @@ export const FUNCTIONS = {
     submit: "SetRetentionPolicy SetSeat StartCampaign AttestGoal ClaimReward EndCampaign",
     evaluate: "GetPolicies Campaign Permissions",
   },
+  homes: {
+    submit: "Agree RegisterPatient",
+    evaluate: "List ChannelOf HasRecord",
+  },
   identity: {
     submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey RevokeKey NameEmergency ApproveEmergency EndEmergency RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact ConfirmPatient UnconfirmPatient",
     evaluate: "Orgs Me Get Keys Custodian Emergency Guardians Wards GetRecovery Directory Locate Confirmations",

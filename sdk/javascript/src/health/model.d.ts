@@ -419,6 +419,18 @@ export interface Contracts {
     /** Lists every permission that the calling patient has given. For patient. */
     permissions(after: string, limit: number): Promise<Permissions>;
   };
+  homes: {
+    /** Agrees to a home channel, first as its hospital and then as each of its two witnesses. For hospital-admin. */
+    agree(hospital: string, witnesses: string[]): Promise<Home>;
+    /** Registers a patient of a hospital with a home channel: call it there first, then on the main channel. For hospital-admin. */
+    registerPatient(subjectId: string, keyHash: string): Promise<void>;
+    /** Lists the open home channels. For any member. */
+    list(): Promise<Home[]>;
+    /** Returns the name of the channel that has a patient's care. For any member. */
+    channelOf(patientId: string): Promise<string>;
+    /** Returns whether a record is on this channel, or was erased from it. For practitioner, auditor, regulator, hospital-admin. */
+    hasRecord(recordId: string): Promise<boolean>;
+  };
   identity: {
     /** Registers the caller's organisation. For hospital-admin. */
     registerOrg(kind: ("hospital" | "insurer" | "research")): Promise<Org>;
@@ -1326,6 +1338,12 @@ export type Hold = {
   owner: string;
   released?: ("pay" | "refund") | null;
   until: number;
+};
+export type Home = {
+  channel: string;
+  hospital: string;
+  pending: string[];
+  witnesses: string[];
 };
 export type Instalment = {
   amount: number;

@@ -104,8 +104,9 @@ impl Person {
         except: &[MspId],
         ask: impl Fn(Vault) -> F,
     ) -> Result<(MspId, T), Error> {
-        let mut orgs = vec![(record.org.clone(), self.lines_to(&record.org)?)];
-        for org in self.organisations()?.iter().filter(|org| **org != record.org) {
+        let first = self.first_vault(record);
+        let mut orgs = vec![(first.clone(), self.lines_to(first)?)];
+        for org in self.organisations()?.iter().filter(|org| *org != first) {
             orgs.push((org.clone(), self.lines_to(org)?));
         }
         orgs.retain(|(org, _)| !except.contains(org));

@@ -23,6 +23,7 @@ mod failover;
 mod governance;
 mod guardians;
 mod hiding;
+mod homes;
 mod identity;
 mod keepers;
 mod keeping;
@@ -188,10 +189,10 @@ impl Person {
         function: &str,
         args: &[String],
     ) -> Result<T, Error> {
-        let home = self.gateway().signer().msp_id();
+        let (home, network) = self.primary();
         let mut tries = 0..AGREED_TRIES;
         loop {
-            let own = Box::pin(answer(self.network(), home, function, args));
+            let own = Box::pin(answer(network, home, function, args));
             let another = Box::pin(self.answer_of_another(function, args));
             let (own, other) = futures::join!(own, another);
             let same = match (&own, other?) {
@@ -219,7 +220,7 @@ impl Person {
         function: &str,
         args: &[String],
     ) -> Result<Option<Result<Bytes, Error>>, Error> {
-        let home = self.gateway().signer().msp_id();
+        let (home, _) = self.primary();
         let mut others = Vec::from_iter(self.elsewhere.iter().filter(|(org, _)| *org != home));
         others.sort_by_cached_key(|(_, network)| network.gateway.lines.is_silent());
         let mut asking = InTurn::new((0..others.len()).map(|at| {

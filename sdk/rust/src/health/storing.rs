@@ -144,8 +144,7 @@ impl Person {
         // First: a record whose key could be wrapped to nobody must not come to be.
         let readers = self.recipients(patient, tags).await?;
         let binding = Binding { record_id: upload.id.as_str(), version: 1 };
-        let org =
-            MspId::new(self.gateway().signer().msp_id()).ok_or(Error::Answer("own MSP id"))?;
+        let org = MspId::new(self.primary().0).ok_or(Error::Answer("own MSP id"))?;
         let (sent, commitment) = content.store(&self.vault(&org)?, &upload.key, binding).await?;
         let new = NewRecord {
             id: upload.id.clone(),
@@ -196,7 +195,7 @@ impl Person {
         };
         let key = DataKey::random()?;
         let binding = Binding { record_id: record.id.as_str(), version: record.version + 1 };
-        let vault = self.vault(&record.org)?;
+        let vault = self.vault(self.first_vault(record))?;
         let (sent, commitment) = Source::Bytes(content).store(&vault, &key, binding).await?;
         let new = NewVersion {
             id: record.id.clone(),

@@ -114,8 +114,11 @@ impl Named {
 
 pub(super) async fn list(caller: &Caller, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let person = caller.person(&session).await?;
-    let mandates = person.my_mandates().await.map_err(|error| from_sdk(&error))?;
+    let mut person = caller.person(&session).await?;
+    let homes = session.homes(caller.user(&session)?, &mut person).await?;
+    let mut mandates = person.my_mandates().await.map_err(|error| from_sdk(&error))?;
+    let at_homes = homes.each(async |person| person.my_mandates().await).await;
+    mandates.extend(at_homes.into_iter().flat_map(|(_, mandates)| mandates));
     output.result(&json!({"schema": "carecord.mandates/v1", "mandates": mandates}), || {
         let (now, names) = (now_unix_s(), session.names());
         let row = |mandate: &Mandate| {
@@ -138,7 +141,7 @@ pub(super) async fn list(caller: &Caller, output: Output) -> Outcome<()> {
         };
         table(["MANDATE", "TRAIL OF", "ACTS SINCE", "UNTIL", "STATE"], mandates.iter().map(row))
     });
-    Ok(())
+    homes.complete()
 }
 
 fn show(output: Output, mandate: &Mandate, said: impl FnOnce() -> String) {

@@ -61,7 +61,7 @@ pub(super) async fn request(me: &Acting, step: Ask, found: Found) -> Outcome<()>
         until: now_unix_s() + i64::from(step.days) * DAY_S,
         delegate: None,
     };
-    let mut there = me.clone();
+    let mut there = me.for_patient(&new.patient).await?;
     if (role, &new.purposes[..]) == (Role::Insurer, &[Purpose::Payment]) && !step.no_circle {
         let home = me.at_home(&new.patient).await?.msp;
         there = me
@@ -96,8 +96,12 @@ pub(super) async fn reject(me: &Acting, thing: Thing) -> Outcome<()> {
 
 /// What the caller may do, as somebody whom patients permitted something.
 pub(super) async fn permissions(me: &Acting, _: Nothing) -> Outcome<()> {
-    me.list("grants", &me.joined(async |person| person.grants_for_me().await).await?, COLUMNS);
-    Ok(())
+    let (me, homes) = me.and_homes().await?;
+    let mut grants = me.joined(async |person| person.grants_for_me().await).await?;
+    let at_homes = homes.each(async |person| person.grants_for_me().await).await;
+    grants.extend(at_homes.into_iter().flat_map(|(_, grants)| grants));
+    me.list("grants", &grants, COLUMNS);
+    homes.complete()
 }
 
 pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {

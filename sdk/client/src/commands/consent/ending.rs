@@ -100,6 +100,7 @@ pub(in crate::commands) async fn revoke_without_home(
 
 pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
     let (patient, reader) = (me.id_of(&step.patient)?, me.id_of(&step.from)?);
+    let me = &me.for_patient(&patient).await?;
     let args = [patient.to_string(), reader.to_string()];
     let answer =
         me.administer(async |it| it.submit("consent:EndAccessFor", args.clone()).await).await?;

@@ -1,11 +1,11 @@
 //! Consent that is passed on: from one practitioner to the next, under the patient's grant.
 
-use carecord_health::consent::{Grantee, NewReferral, Referral, ReferralStatus};
+use carecord_health::consent::{Grant, Grantee, NewReferral, Referral, ReferralStatus};
 use carecord_health::vocabulary::Verb;
-use carecord_sdk::health::random_id;
+use carecord_sdk::health::{Person, random_id};
 use clap::Args;
 
-use crate::commands::acting::{Acting, Nothing, Thing, meant};
+use crate::commands::acting::{Acting, Nothing, Thing};
 use crate::error::Outcome;
 use crate::session::from_sdk;
 
@@ -21,12 +21,12 @@ pub(in crate::commands) struct Passed {
 /// Passes on what the caller may read, for as long as they may.
 pub(super) async fn refer(me: &Acting, step: Passed) -> Outcome<()> {
     let own = me.own_id().clone();
-    let grants = me.ask(async |person| person.grants_for_me().await).await?;
-    let mine = grants.into_iter().filter(|grant| {
+    let grants = async |person: &Person| person.grants_for_me().await;
+    let mine = |grant: &Grant| {
         let to_me = matches!(&grant.grantee, Grantee::Subject { subject } if *subject == own);
-        to_me && grant.delegate.is_some() && grant.revoked.is_none()
-    });
-    let grant = meant("grant", mine, |grant| grant.id.to_string(), step.grant.id.as_deref())?;
+        (to_me && grant.delegate.is_some() && grant.revoked.is_none()).then(|| grant.id.clone())
+    };
+    let (me, grant) = me.select(("grant", step.grant.id.as_deref()), grants, mine).await?;
     let new = NewReferral {
         id: random_id().map_err(|error| from_sdk(&error))?,
         grant: grant.id,
@@ -49,18 +49,20 @@ pub(super) async fn referrals(me: &Acting, _: Nothing) -> Outcome<()> {
         ("STATE", "/status"),
         ("UNTIL", "/grant/until"),
     ];
-    me.list("referrals", &told(me).await?, columns);
-    Ok(())
+    let (all, complete) = me.across_homes(received).await?;
+    me.list("referrals", &Vec::from_iter(all.into_iter().map(|(_, it)| it)), columns);
+    complete
 }
 
 pub(super) async fn accept(me: &Acting, thing: Thing) -> Outcome<()> {
-    let offered = told(me).await?.into_iter().filter(|it| it.status == ReferralStatus::Offered);
-    let referral = meant("referral", offered, |it| it.grant.id.to_string(), thing.id.as_deref())?;
+    let offered =
+        |it: &Referral| (it.status == ReferralStatus::Offered).then(|| it.grant.id.clone());
+    let (me, referral) = me.select(("referral", thing.id.as_deref()), received, offered).await?;
     let id = &referral.grant.id;
     me.show("grant", &me.change(async |person| person.accept_referral(id).await).await?);
     Ok(())
 }
 
-async fn told(me: &Acting) -> Outcome<Vec<Referral>> {
-    me.ask(async |person| person.my_referrals().await).await
+async fn received(person: &Person) -> Result<Vec<Referral>, carecord_sdk::Error> {
+    person.my_referrals().await
 }

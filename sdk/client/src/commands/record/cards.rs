@@ -72,7 +72,7 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
     }
     let value = json!({"schema": "carecord.records/v1", "records": records, "cards": cards});
     output.result(&value, || listed(&records, &cards, &session.names()));
-    Ok(())
+    places.homes.complete()
 }
 
 fn listed(records: &[Record], cards: &BTreeMap<Id, Card>, names: &Names) -> String {

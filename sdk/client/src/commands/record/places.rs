@@ -1,4 +1,4 @@
-//! Where somebody's records lie: on the channel, and as sealed claims in its circles.
+//! Where somebody's records lie: on the channel, on home channels, and as sealed claims in its circles.
 
 use std::collections::BTreeMap;
 
@@ -12,12 +12,14 @@ use tokio::sync::OnceCell;
 use crate::codes::Code;
 use crate::commands::target::Caller;
 use crate::error::Outcome;
+use crate::homes::Homes;
 use crate::output::Output;
 use crate::session::{Session, from_sdk};
 
 pub(super) struct Places {
     /// The caller on the channel, then in each circle.
     persons: Vec<Person>,
+    pub(super) homes: Homes,
     role: Option<Role>,
     /// The records of the circles, with their place among the persons.
     in_circles: OnceCell<BTreeMap<Id, usize>>,
@@ -27,7 +29,12 @@ impl Places {
     pub(super) async fn of(caller: &Caller, session: &Session) -> Outcome<Self> {
         let persons =
             caller.everywhere(session).await?.into_iter().map(|(_, person)| person).collect();
-        Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
+        Self::new(caller, session, persons).await
+    }
+
+    async fn new(caller: &Caller, session: &Session, mut persons: Vec<Person>) -> Outcome<Self> {
+        let homes = session.homes(caller.user(session)?, &mut persons[0]).await?;
+        Ok(Self { persons, homes, role: caller.role(session)?, in_circles: OnceCell::new() })
     }
 
     /// Like [`Places::of`], but a circle with a damaged ledger does not keep the chart from being read.
@@ -40,7 +47,7 @@ impl Places {
             Err(failure) if failure.code() == Code::LedgerDamaged.text() => {
                 let persons = vec![caller.person(session).await?];
                 output.warning("records of claims are missing, because the peer cannot open a ledger. `carecord network status` names it");
-                Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
+                Self::new(caller, session, persons).await
             }
             places => places,
         }
@@ -48,10 +55,11 @@ impl Places {
 
     /// The records that they may open: a patient's own, and those of others.
     pub(super) async fn openable(&self, purpose: Purpose) -> Outcome<Vec<Record>> {
-        Ok(self.openable_in_each(purpose).await?.into_iter().flat_map(|it| it.1).collect())
+        let all = self.openable_in_each(purpose).await?;
+        self.homes.complete().map(|()| all.into_iter().flat_map(|it| it.1).collect())
     }
 
-    /// The same, place by place.
+    /// The same, place by place. It leaves out home channels that do not answer: see [`Homes::complete`].
     pub(super) async fn openable_in_each(
         &self,
         purpose: Purpose,
@@ -65,12 +73,14 @@ impl Places {
             records.extend(person.records_for_me(purpose).await.map_err(|error| from_sdk(&error))?);
             all.push((person, records));
         }
+        all.extend(self.homes.each(async |person| person.records_for_me(purpose).await).await);
         Ok(all)
     }
 
-    /// They in the circle that has a record; else on the channel.
+    /// They in the circle or on the home channel that has a record; else on the channel.
     pub(super) async fn keeping(&self, record: &Id) -> Outcome<&Person> {
-        Ok(&self.persons[self.place_of(record).await?])
+        let person = &self.persons[self.place_of(record).await?];
+        Ok(Box::pin(self.homes.with_record(person, record)).await?.unwrap_or(person))
     }
 
     /// `records` in their order, those together that follow each other in one place.

@@ -74,8 +74,12 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
     let words = Words::new(&step.words.join(" "))
         .ok_or_else(|| Failure::new(Code::Argument, "no search term is given"))?;
     let session = step.caller.open()?;
-    let (me, purpose) =
-        (&step.caller.person(&session).await?, step.purpose.purpose(step.caller.role(&session)?)?);
+    let mut me = step.caller.person(&session).await?;
+    if let Some(name) = &step.patient {
+        let patient = Wallet::id_of(&session, name)?;
+        me = session.for_patient(step.caller.user(&session)?, &me, &patient).await?;
+    }
+    let (me, purpose) = (&me, step.purpose.purpose(step.caller.role(&session)?)?);
     let records = match (&step.patient, step.all_patients) {
         (Some(name), _) => me.records_of(&Wallet::id_of(&session, name)?, purpose).await,
         (None, true) => me.records_for_me(purpose).await,

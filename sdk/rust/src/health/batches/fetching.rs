@@ -63,7 +63,7 @@ impl Person {
     ) -> BTreeMap<&'a Id, Bytes> {
         let mut by_vault = BTreeMap::<&MspId, Vec<&Record>>::new();
         for record in records.iter().filter(|it| it.size <= CONTENT_BYTES_PER_ANSWER) {
-            by_vault.entry(&record.org).or_default().push(record);
+            by_vault.entry(self.first_vault(record)).or_default().push(record);
         }
         let mut requests = Vec::new();
         for (org, records) in by_vault {

@@ -8,6 +8,7 @@ pub mod channels;
 pub mod claims;
 pub mod consent;
 pub mod governance;
+pub mod homes;
 pub mod identity;
 pub mod links;
 pub mod passport;

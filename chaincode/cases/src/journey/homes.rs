@@ -1,0 +1,32 @@
+//! Each hospital opens a home channel and registers a patient for it. This comes last, because it changes what lists answer.
+
+use serde_json::json;
+
+use crate::{
+    cast::Cast,
+    play::{Play, args},
+};
+
+const ROUTING: &str = "every client has to find the right channel";
+
+pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
+    let holders = |c: &mut Cast| {
+        args![c.org("hospital-admin"), json!([c.org("insurer-admin"), c.org("research-admin")])]
+    };
+    for holder in ["hospital-admin", "insurer-admin", "research-admin"] {
+        play.by(holder).org().call("homes:Agree", holders)?;
+    }
+    play.by("hospital-admin")
+        .own()
+        .call("homes:RegisterPatient", |c| args![c.new_id("resident"), c.commitment()])?;
+    play.by("practitioner").public(ROUTING).call("homes:List", |_| Vec::new())?;
+    play.by("practitioner")
+        .public(ROUTING)
+        .free(&["resident"])
+        .call("homes:ChannelOf", |c| args![c.id("resident")])?;
+    play.by("practitioner")
+        .public(ROUTING)
+        .free(&["record"])
+        .call("homes:HasRecord", |c| args![c.id("record")])?;
+    Ok(())
+}

@@ -1,0 +1,142 @@
+//! Consent on a home channel counts only if the hospital endorsed it.
+//!
+//! Any two holders can create a state key, because a new key has no key-level policy yet. Two witnesses could so forge a grant,
+//! and clients would then wrap new records' keys for its grantee. Each patient therefore has one key that needs the hospital's
+//! endorsement. It lists the hashes of the patient's grants, group links and referrals. An entry that is not listed is ignored.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+use carecord_chaincode::{Context, ContractError, Stub, StubError, codes::CHANNEL, key::split};
+use serde::de::DeserializeOwned;
+use sha2::{Digest, Sha256};
+
+use super::{model::hashes_key, shared::table};
+use crate::{
+    consent::{self, EmergencyMode, EmergencyPreset, Grant, Grantee, Referral},
+    identity::{self, EmergencyRole},
+    ids::Id,
+    vocabulary::{Purpose, Verb},
+};
+
+type Hashes = BTreeSet<String>;
+
+/// The lists that one call has read, and the consent entries that it has written.
+#[derive(Default)]
+pub(super) struct Confirmations {
+    committed: BTreeMap<Id, Hashes>,
+    /// A deletion is an empty value.
+    written: BTreeMap<String, Bytes>,
+}
+
+impl Confirmations {
+    /// Whether a stored entry is listed, or need not be.
+    pub(super) fn covers(
+        &mut self,
+        stub: &mut dyn Stub,
+        key: &str,
+        value: &[u8],
+    ) -> Result<bool, StubError> {
+        if !needs_hash(key, value) {
+            return Ok(true);
+        }
+        let Some(patient) = patient_of(key, value) else { return Ok(false) };
+        if !self.committed.contains_key(&patient) {
+            // A list changes together with its entries, and those are in the read set. Its version would tell a visitor
+            // when the patient last gave a grant.
+            let hashes = peek(stub, &hashes_key(&patient))?.unwrap_or_default();
+            self.committed.insert(patient.clone(), hashes);
+        }
+        Ok(self.committed.get(&patient).is_some_and(|it| it.contains(&hash(key, value))))
+    }
+
+    pub(super) fn note_write(&mut self, key: &str, value: &Bytes) {
+        if is_consent(key) {
+            self.written.insert(key.to_owned(), value.clone());
+        }
+    }
+
+    /// Updates the lists for what the call wrote. That write is what requires the hospital's endorsement.
+    pub(super) fn store(self, context: &mut Context<'_>) -> Result<(), ContractError> {
+        let mut changes = BTreeMap::<Id, Vec<(String, bool)>>::new();
+        for (key, new) in self.written {
+            let old = context.bytes(&key)?.unwrap_or_default();
+            for (value, is_new) in [(old, false), (new, true)] {
+                if let Some(patient) = patient_of(&key, &value).filter(|_| needs_hash(&key, &value))
+                {
+                    changes.entry(patient).or_default().push((hash(&key, &value), is_new));
+                }
+            }
+        }
+        for (patient, changes) in changes {
+            let key = hashes_key(&patient);
+            let missing = || CHANNEL.because("the patient is not registered on this home channel");
+            let mut hashes: Hashes = context.get(&key)?.ok_or_else(missing)?;
+            for (hash, is_new) in changes {
+                hashes.remove(&hash);
+                hashes.extend(is_new.then_some(hash));
+            }
+            context.put(&key, &hashes)?;
+        }
+        Ok(())
+    }
+}
+
+/// An entry that is not listed, if it is a break-glass grant: those must be possible while the hospital is down.
+///
+/// It reads as revoked if the patient forbids emergency access, or if the practitioner's designation has ended.
+pub(super) fn as_break_glass(
+    view: &mut dyn Stub,
+    key: &str,
+    value: &[u8],
+) -> Result<Option<Bytes>, StubError> {
+    let Some(mut grant) = parse::<Grant>(value) else { return Ok(None) };
+    let Grantee::Subject { subject } = &grant.grantee else { return Ok(None) };
+    let is_break_glass = grant.purposes == [Purpose::EmergencyTreatment]
+        && grant.verbs == [Verb::Read]
+        && key == consent::keys::grant(&grant.patient, &grant.grantee.tag(), &grant.id)
+        && view.peek_state(&consent::keys::emergency(&grant.id))?.is_some();
+    if !is_break_glass {
+        return Ok(None);
+    }
+    let preset: Option<EmergencyPreset> =
+        peek(view, &consent::keys::emergency_preset(&grant.patient))?;
+    let role: Option<EmergencyRole> = peek(view, &identity::keys::emergency_role(subject))?;
+    let holds = preset.is_none_or(|it| it.mode != EmergencyMode::Forbid)
+        && role.as_ref().is_some_and(EmergencyRole::holds);
+    if !holds && view.timestamp().seconds < grant.until {
+        grant.revoked = Some(role.and_then(|it| it.ended).unwrap_or(grant.created));
+    }
+    Ok(serde_json::to_vec(&grant).ok().map(Bytes::from))
+}
+
+fn is_consent(key: &str) -> bool {
+    matches!(table(key), "grant" | "linked" | "links" | "referral")
+}
+
+/// A revoked grant permits nothing, so it leaves the list.
+fn needs_hash(key: &str, value: &[u8]) -> bool {
+    let is_revoked =
+        || table(key) == "grant" && parse::<Grant>(value).is_some_and(|it| it.revoked.is_some());
+    is_consent(key) && !value.is_empty() && !is_revoked()
+}
+
+fn patient_of(key: &str, value: &[u8]) -> Option<Id> {
+    match split(key).ok()? {
+        ("referral", _) => Some(parse::<Referral>(value)?.grant.patient),
+        ("links", attributes) => Id::new(*attributes.get(1)?),
+        (_, attributes) => Id::new(*attributes.first()?),
+    }
+}
+
+fn hash(key: &str, value: &[u8]) -> String {
+    hex::encode(Sha256::new().chain_update(Sha256::digest(key)).chain_update(value).finalize())
+}
+
+fn peek<T: DeserializeOwned>(stub: &mut dyn Stub, key: &str) -> Result<Option<T>, StubError> {
+    Ok(stub.peek_state(key)?.and_then(|value| parse(&value)))
+}
+
+fn parse<T: DeserializeOwned>(value: &[u8]) -> Option<T> {
+    serde_json::from_slice(value).ok()
+}

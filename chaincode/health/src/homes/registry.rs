@@ -1,0 +1,125 @@
+//! Which hospitals have a home channel, and which patients are on it.
+
+use carecord_chaincode::{Context, ContractError, codes};
+
+use super::model::{Home, WITNESSES, any_open_key, hashes_key, home_of_key};
+use crate::{
+    circle, consent, error, home, identity,
+    ids::{Id, KeyHash, MspId},
+    page, person, policy, records,
+    vocabulary::{OrgKind, Role},
+};
+
+/// `Agree(hospital, witnesses)`: idempotent. The hospital can name other witnesses until the channel is open.
+pub(super) fn agree(
+    context: &mut Context<'_>,
+    hospital: MspId,
+    mut witnesses: Vec<MspId>,
+) -> Result<Home, ContractError> {
+    let caller = person::admin_org(context)?.msp;
+    if circle::parent(context.channel_id()).is_some() {
+        return Err(error::STATE.because("a circle cannot have home channels"));
+    }
+    witnesses.sort();
+    witnesses.dedup();
+    let channel = home::name(context.channel_id(), hospital.as_str());
+    let key = Home::key(&channel);
+    let mut home = match context.get::<Home>(&key)? {
+        Some(home) if home.witnesses == witnesses && home.holders().any(|it| *it == caller) => home,
+        _ if caller != hospital => {
+            return Err(error::ABSENT.because("the hospital has not proposed this to the caller"));
+        }
+        Some(home) if home.is_open() => {
+            return Err(error::STATE.because("the home channel is open with other witnesses"));
+        }
+        _ => {
+            check_proposal(context, &witnesses)?;
+            Home { channel, hospital, pending: witnesses.clone(), witnesses }
+        }
+    };
+    home.pending.retain(|it| *it != caller);
+    context.put(&key, &home)?;
+    if home.is_open() {
+        context.put(&any_open_key(), &true)?;
+    }
+    Ok(home)
+}
+
+fn check_proposal(context: &mut Context<'_>, witnesses: &[MspId]) -> Result<(), ContractError> {
+    let hospital = person::admin_org_of(context, OrgKind::Hospital)?.msp;
+    if witnesses.len() != WITNESSES || witnesses.contains(&hospital) {
+        return Err(codes::VALUE.because("name two other organisations").at("/witnesses"));
+    }
+    for witness in witnesses {
+        let is_registered = context.bytes(&identity::keys::org(witness))?.is_some();
+        if !is_registered || !context.stub().is_member(witness.as_str()) {
+            return Err(error::ABSENT.because(format!("{witness} is not a registered member")));
+        }
+    }
+    Ok(())
+}
+
+/// `RegisterPatient(subjectId, keyHash)`.
+pub(super) fn register_patient(
+    context: &mut Context<'_>,
+    id: Id,
+    key_hash: KeyHash,
+) -> Result<(), ContractError> {
+    let hospital = person::admin_org_of(context, OrgKind::Hospital)?.msp;
+    let channel = home::name(main_channel(context), hospital.as_str());
+    if !context.get::<Home>(&Home::key(&channel))?.is_some_and(|it| it.is_open()) {
+        return Err(error::STATE.because("the caller's hospital has no open home channel"));
+    }
+    if context.channel_id() == channel {
+        return prepare(context, &hospital, &id);
+    }
+    identity::person::register(context, id.clone(), key_hash, Role::Patient, hospital.clone())?;
+    context.put(&home_of_key(&id), &channel)?;
+    policy::protect(context, &hospital, &[home_of_key(&id), identity::keys::subject(&id)])
+}
+
+/// Creates the patient's keys that cannot change without the hospital. Whatever they held before the registration is discarded.
+fn prepare(context: &mut Context<'_>, hospital: &MspId, id: &Id) -> Result<(), ContractError> {
+    if person::stored(context, id)?.is_some() {
+        return Err(error::TAKEN.because("the subject id is taken").at("/subjectId"));
+    }
+    let (epoch, hashes) = (consent::keys::epoch(id), hashes_key(id));
+    // These reads invalidate a delayed duplicate, which would otherwise reset both keys.
+    context.bytes(&epoch)?;
+    context.bytes(&hashes)?;
+    context.put(&epoch, &0_u64)?;
+    context.put(&hashes, &Vec::<String>::new())?;
+    policy::protect(context, hospital, &[epoch, hashes])
+}
+
+/// `List()`.
+pub(super) fn list(context: &mut Context<'_>) -> Result<Vec<Home>, ContractError> {
+    let mut homes = Vec::new();
+    for channel in page::whole(context, "home", &[])?.into_iter().flatten() {
+        homes.extend(context.get(&Home::key(&channel))?.filter(Home::is_open));
+    }
+    Ok(homes)
+}
+
+/// `ChannelOf(patientId)`: the main channel for every id that has no home channel.
+pub(super) fn channel_of(context: &mut Context<'_>, patient: Id) -> Result<String, ContractError> {
+    let home = context.get(&home_of_key(&patient))?;
+    Ok(home.unwrap_or_else(|| main_channel(context).to_owned()))
+}
+
+/// `HasRecord(recordId)`.
+pub(super) fn has_record(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
+    person::actor(context)?;
+    is_here(context, &id)
+}
+
+/// Whether this channel has a record or its tombstone.
+pub(super) fn is_here(context: &mut Context<'_>, record: &Id) -> Result<bool, ContractError> {
+    let stub = context.stub();
+    Ok(stub.peek_state(&records::keys::record(record))?.is_some()
+        || stub.peek_state(&records::keys::erased(record))?.is_some())
+}
+
+fn main_channel<'a>(context: &'a Context<'_>) -> &'a str {
+    home::parent(context.channel_id()).unwrap_or_else(|| context.channel_id())
+}

@@ -1,0 +1,184 @@
+//! The state as the contracts see it on a home channel, so that they run there unchanged.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use carecord_chaincode::{
+    Context, ContractError, KeyModification, KeyValue, Response, Stub, StubError, Timestamp,
+    codes::CHANNEL,
+};
+
+use super::{
+    confirmed::{Confirmations, as_break_glass},
+    model::Home,
+    shared::{Source, merge, source, table},
+};
+use crate::model::Orgs;
+
+/// A home channel's stub, with people and organisations from the main channel, and without unconfirmed consent.
+pub(super) struct HomeView<'a> {
+    stub: &'a mut dyn Stub,
+    main: String,
+    home: Home,
+    confirmations: Confirmations,
+    /// Whether the call tried to change what belongs to the main channel.
+    is_misplaced: bool,
+}
+
+impl<'a> HomeView<'a> {
+    pub(super) fn new(stub: &'a mut dyn Stub, main: String, home: Home) -> Self {
+        Self { stub, main, home, confirmations: Confirmations::default(), is_misplaced: false }
+    }
+
+    /// Completes the call of `function` that gave `answer`.
+    pub(super) fn finish(
+        self,
+        function: &str,
+        answer: Result<Bytes, ContractError>,
+    ) -> Result<Bytes, ContractError> {
+        if self.is_misplaced {
+            return Err(CHANNEL.because("this call changes a registration on the main channel"));
+        }
+        if answer.is_ok() && function != "consent:BreakGlass" {
+            self.confirmations.store(&mut Context::new(self.stub))?;
+        }
+        answer
+    }
+
+    /// The value that counts under a key. `stored` reads the home channel's own.
+    fn read(
+        &mut self,
+        key: &str,
+        stored: impl FnOnce(&mut dyn Stub) -> Result<Option<Bytes>, StubError>,
+    ) -> Result<Option<Bytes>, StubError> {
+        let at_home = match source(key) {
+            // Key-level policies and key-share holders are chosen from this list.
+            _ if table(key) == "orgs" => {
+                let holders = Orgs { msps: self.home.holders().cloned().collect() };
+                return Ok(serde_json::to_vec(&holders).ok().map(Bytes::from));
+            }
+            Source::Home => {
+                let value = stored(self.stub)?;
+                return value.map_or(Ok(None), |value| self.confirmed(key, value));
+            }
+            Source::Both => stored(self.stub)?.map(Vec::from),
+            Source::Main => None,
+        };
+        self.on_main(|main| {
+            let on_main = main.peek_state(key)?.map(Vec::from);
+            Ok(merge(key, on_main, at_home.clone(), &|msp| main.is_member(msp)).map(Bytes::from))
+        })
+    }
+
+    fn confirmed(&mut self, key: &str, value: Bytes) -> Result<Option<Bytes>, StubError> {
+        match self.confirmations.covers(self.stub, key, &value)? {
+            true => Ok(Some(value)),
+            false => as_break_glass(self, key, &value),
+        }
+    }
+
+    fn on_main<T>(
+        &mut self,
+        read: impl Fn(&mut dyn Stub) -> Result<T, StubError>,
+    ) -> Result<T, StubError> {
+        let mut answer = Err(StubError::Unavailable("the main channel"));
+        self.stub.read_channel(&self.main, &mut |main| answer = read(main))?;
+        answer
+    }
+
+    fn note_write(&mut self, key: &str, value: &Bytes) {
+        self.is_misplaced |= source(key) == Source::Main;
+        self.confirmations.note_write(key, value);
+    }
+}
+
+impl Stub for HomeView<'_> {
+    fn get_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        self.read(key, |stub| stub.get_state(key))
+    }
+
+    fn peek_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        self.read(key, |stub| stub.peek_state(key))
+    }
+
+    fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError> {
+        self.note_write(key, &value);
+        self.stub.put_state(key, value)
+    }
+
+    fn del_state(&mut self, key: &str) -> Result<(), StubError> {
+        self.note_write(key, &Bytes::new());
+        self.stub.del_state(key)
+    }
+
+    fn range(&mut self, start: &str, end: &str, limit: usize) -> Result<Vec<KeyValue>, StubError> {
+        if source(start) == Source::Main {
+            return self.on_main(|main| main.range(start, end, limit));
+        }
+        // Callers take a short answer for the end of the range, so each ignored entry is replaced by a later one.
+        let (mut entries, mut start) = (Vec::new(), start.to_owned());
+        while entries.len() < limit {
+            let wanted = limit - entries.len();
+            let stored = self.stub.range(&start, end, wanted)?;
+            let next = stored.get(wanted - 1).map(|last| format!("{}\0", last.key));
+            for KeyValue { key, value } in stored {
+                entries.extend(self.confirmed(&key, value)?.map(|value| KeyValue { key, value }));
+            }
+            let Some(next) = next else { break };
+            start = next;
+        }
+        Ok(entries)
+    }
+
+    fn history(&mut self, _: &str, _: usize) -> Result<Vec<KeyModification>, StubError> {
+        Err(StubError::Unavailable("the history of a key"))
+    }
+
+    fn args(&self) -> &[Bytes] {
+        self.stub.args()
+    }
+
+    fn tx_id(&self) -> &str {
+        self.stub.tx_id()
+    }
+
+    fn channel_id(&self) -> &str {
+        self.stub.channel_id()
+    }
+
+    fn creator(&self) -> &Bytes {
+        self.stub.creator()
+    }
+
+    fn timestamp(&self) -> Timestamp {
+        self.stub.timestamp()
+    }
+
+    fn transient(&self) -> &BTreeMap<String, Bytes> {
+        self.stub.transient()
+    }
+
+    fn get_state_validation_parameter(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
+        self.stub.get_state_validation_parameter(key)
+    }
+
+    fn set_state_validation_parameter(
+        &mut self,
+        key: &str,
+        policy: Bytes,
+    ) -> Result<(), StubError> {
+        self.stub.set_state_validation_parameter(key, policy)
+    }
+
+    fn invoke_chaincode(&mut self, chaincode: &str, args: Vec<Bytes>, channel: &str) -> Response {
+        self.stub.invoke_chaincode(chaincode, args, channel)
+    }
+
+    fn set_event(&mut self, name: &str, payload: Bytes) -> Result<(), StubError> {
+        self.stub.set_event(name, payload)
+    }
+
+    fn is_member(&self, msp_id: &str) -> bool {
+        self.stub.is_member(msp_id)
+    }
+}

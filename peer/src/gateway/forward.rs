@@ -1,0 +1,221 @@
+//! Forwards calls on a home channel to a holder's gateway, if this peer does not hold the channel or is a witness that is behind (decision 70).
+//!
+//! Only calls of the peer's own organisation are forwarded, and only to other organisations. No call is forwarded twice.
+
+use std::{future::Future, sync::Arc, time::Instant};
+
+use carecord_channel::{SignedData, acl::PEER_PROPOSE};
+use carecord_comm::{
+    AT_MOST, InTurn, MAX_MESSAGE_BYTES, deadline, gateway::gateway_client::GatewayClient,
+};
+use carecord_health::{home, homes::Home};
+use carecord_proto::{
+    envelope,
+    gateway::{
+        CommitStatusRequest, CommitStatusResponse, EndorseRequest, EndorseResponse,
+        EvaluateRequest, EvaluateResponse, SignedCommitStatusRequest, SubmitRequest,
+        SubmitResponse,
+    },
+    proposal,
+    protos::SignedProposal,
+};
+use futures::{FutureExt, future::BoxFuture};
+use prost::Message;
+use tonic::{Code, Request, Response, Status, transport::Channel as Connection};
+
+use super::in_time;
+use crate::{acl, channel::Channel, freshness, homes, peer::Peer, remote::RemotePeer};
+
+type Client = GatewayClient<Connection>;
+type Answer<T> = Result<Response<<T as Call>::Reply>, Status>;
+
+/// Stands for a transaction id in the simulation that reads a home channel's holders.
+const LOOKUP: &str = "home-holders";
+const NOT_SERVED: &str =
+    "this peer does not hold the home channel, or is behind on the main channel";
+
+/// A gateway call that can be forwarded.
+pub(super) trait Call: Clone + Send + Sync + 'static {
+    type Reply: Send;
+    /// Whether the call runs the chaincode, and so needs a current copy of the main channel.
+    const SIMULATES: bool;
+    /// The channel and the caller's signature, if this is a well-formed call on a home channel.
+    fn at_home(&self) -> Option<(String, SignedData)>;
+    /// Whether the caller wants this organisation's own answer.
+    fn targets(&self, _msp_id: &str) -> bool {
+        false
+    }
+    fn send(to: Client, request: Request<Self>) -> impl Future<Output = Answer<Self>> + Send;
+}
+
+/// A holder's answer, or `None` if this peer handles the call itself.
+pub(super) async fn to_holder<T: Call>(peer: &Peer, request: &Request<T>) -> Option<Answer<T>> {
+    let (channel, signed) = request.get_ref().at_home()?;
+    let is_held = peer.channel(&channel).is_some_and(|it| !it.is_shut_out());
+    if is_held && T::SIMULATES {
+        freshness::wait_for_parent(peer, &channel).await;
+    }
+    if is_held && !(T::SIMULATES && homes::is_behind(peer, &channel)) {
+        return None;
+    }
+    let main = peer.channel(home::parent(&channel)?)?;
+    // A client takes this peer's answer for its organisation's. Two witnesses must never pass for the hospital and a witness.
+    let own = peer.config().signer.msp_id();
+    if home::name(main.id(), own) == channel || request.get_ref().targets(own) {
+        return Some(Err(Status::unavailable(NOT_SERVED)));
+    }
+    Some(match holders(peer, &main, &channel, signed) {
+        Ok(holders) => {
+            let late = "no holder of the home channel answered in time";
+            in_time(deadline(request), late, ask(holders, request)).await
+        }
+        Err(status) => Err(status),
+    })
+}
+
+/// The peers to which this caller's call may go: those that answer come first, and among them the hospital's.
+fn holders(
+    peer: &Peer,
+    main: &Channel,
+    channel: &str,
+    signed: SignedData,
+) -> Result<Vec<Arc<RemotePeer>>, Status> {
+    let (bundle, own) = (main.bundle(), peer.config().signer.msp_id());
+    if !bundle.msps().identity(&signed.identity).is_ok_and(|it| it.msp_id() == own) {
+        return Err(Status::unavailable(NOT_SERVED));
+    }
+    acl::check_signed(&bundle, PEER_PROPOSE, signed).map_err(Status::permission_denied)?;
+    let home = entry(main, channel)
+        .ok_or_else(|| Status::unavailable("this peer knows no such home channel"))?;
+    let mut peers = peer.remote_peers().of_channel(&bundle).to_vec();
+    peers.retain(|it| {
+        it.node.msp_id != own && home.holders().any(|msp| msp.as_str() == it.node.msp_id)
+    });
+    peers.sort_by_cached_key(|it| (!it.answers(), it.node.msp_id != home.hospital.as_str()));
+    Ok(peers)
+}
+
+fn entry(main: &Channel, channel: &str) -> Option<Home> {
+    let mut state = main.ledger().simulator(LOOKUP).ok()?;
+    let value = state.get(carecord_health::NAME, &Home::key(channel)).ok()??;
+    carecord_chaincode::serde_json::from_slice(&value).ok()
+}
+
+/// Asks one holder after the other. A transaction that two of them submit is committed once.
+fn ask<T: Call>(holders: Vec<Arc<RemotePeer>>, request: &Request<T>) -> BoxFuture<'_, Answer<T>> {
+    let asking = async move {
+        let mut turns = InTurn::new((0..holders.len()).map(|at| {
+            let client = Client::new(holders[at].connection().2);
+            let client = client.max_decoding_message_size(MAX_MESSAGE_BYTES);
+            (T::send(client, copy(request)).boxed(), holders[at].presence.silence())
+        }));
+        let mut cause = "no peer of a holder is known".to_owned();
+        while let Some(answer) = turns.next().await {
+            match answer {
+                Err(status) if is_unavailable(&status) => status.message().clone_into(&mut cause),
+                answer => return answer,
+            }
+        }
+        Err(Status::unavailable(format!("no holder of the home channel is available: {cause}")))
+    };
+    asking.boxed()
+}
+
+/// A status with a source comes from the connection, and not from the holder.
+fn is_unavailable(status: &Status) -> bool {
+    status.code() == Code::Unavailable || std::error::Error::source(status).is_some()
+}
+
+/// The same call, with the caller's timeout and limit on endorsers.
+fn copy<T: Clone>(request: &Request<T>) -> Request<T> {
+    let mut copy = Request::new(request.get_ref().clone());
+    if let Some(limit) = request.metadata().get(AT_MOST) {
+        copy.metadata_mut().insert(AT_MOST, limit.clone());
+    }
+    if let Some(deadline) = deadline(request) {
+        copy.set_timeout(deadline.saturating_duration_since(Instant::now()));
+    }
+    copy
+}
+
+fn of_proposal(channel: &str, signed: &SignedProposal) -> Option<(String, SignedData)> {
+    check_name(channel)?;
+    let opened = proposal::Opened::open(signed).ok()?;
+    if opened.channel_id() != channel || opened.chaincode != carecord_health::NAME {
+        return None;
+    }
+    let (data, signature) = (signed.proposal_bytes.clone(), signed.signature.clone());
+    Some((
+        channel.to_owned(),
+        SignedData { identity: opened.signature_header.creator, data, signature },
+    ))
+}
+
+fn check_name(channel: &str) -> Option<()> {
+    home::parent(channel)?;
+    carecord_channel::config::names::check_channel_id(channel).ok()
+}
+
+impl Call for EvaluateRequest {
+    type Reply = EvaluateResponse;
+    const SIMULATES: bool = true;
+
+    fn at_home(&self) -> Option<(String, SignedData)> {
+        of_proposal(&self.channel_id, self.proposed_transaction.as_ref()?)
+    }
+
+    fn targets(&self, msp_id: &str) -> bool {
+        self.target_organizations.iter().any(|it| it == msp_id)
+    }
+
+    async fn send(mut to: Client, request: Request<Self>) -> Answer<Self> {
+        to.evaluate(request).await
+    }
+}
+
+impl Call for EndorseRequest {
+    type Reply = EndorseResponse;
+    const SIMULATES: bool = true;
+
+    fn at_home(&self) -> Option<(String, SignedData)> {
+        of_proposal(&self.channel_id, self.proposed_transaction.as_ref()?)
+    }
+
+    async fn send(mut to: Client, request: Request<Self>) -> Answer<Self> {
+        to.endorse(request).await
+    }
+}
+
+impl Call for SubmitRequest {
+    type Reply = SubmitResponse;
+    const SIMULATES: bool = false;
+
+    fn at_home(&self) -> Option<(String, SignedData)> {
+        check_name(&self.channel_id)?;
+        let prepared = self.prepared_transaction.as_ref()?;
+        let identity = envelope::Opened::open(prepared).ok()?.signature_header.creator;
+        let (data, signature) = (prepared.payload.clone(), prepared.signature.clone());
+        Some((self.channel_id.clone(), SignedData { identity, data, signature }))
+    }
+
+    async fn send(mut to: Client, request: Request<Self>) -> Answer<Self> {
+        to.submit(request).await
+    }
+}
+
+impl Call for SignedCommitStatusRequest {
+    type Reply = CommitStatusResponse;
+    const SIMULATES: bool = false;
+
+    fn at_home(&self) -> Option<(String, SignedData)> {
+        let CommitStatusRequest { channel_id, identity, .. } =
+            CommitStatusRequest::decode(self.request.clone()).ok()?;
+        check_name(&channel_id)?;
+        let (data, signature) = (self.request.clone(), self.signature.clone());
+        Some((channel_id, SignedData { identity, data, signature }))
+    }
+
+    async fn send(mut to: Client, request: Request<Self>) -> Answer<Self> {
+        to.commit_status(request).await
+    }
+}

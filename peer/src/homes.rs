@@ -1,0 +1,33 @@
+//! What a holder of a home channel withholds from callers who may write to it but not read it (decision 70).
+
+use bytes::Bytes;
+use carecord_channel::{SignedData, acl::EVENT_BLOCK};
+use carecord_health::home;
+use carecord_proto::rwset::TxRwSet;
+
+use crate::{acl, channel::Channel, peer::Peer};
+
+/// Refuses a visitor of a home channel a service that Fabric opens to all writers.
+pub(crate) fn check_holder(channel: &Channel, caller: &SignedData) -> Result<(), String> {
+    match home::parent(channel.id()) {
+        Some(_) => acl::check_signed(&channel.bundle(), EVENT_BLOCK, caller.clone()),
+        None => Ok(()),
+    }
+}
+
+/// Whether `channel` is a home channel, and this peer cannot tell people's current status on its main channel.
+pub(crate) fn is_behind(peer: &Peer, channel: &str) -> bool {
+    home::parent(channel)
+        .is_some_and(|main| peer.channel(main).is_none_or(|main| !main.serves_homes()))
+}
+
+/// The read-write set as the caller gets it. On a home channel, a query or a refused call has none.
+///
+/// Its reads would name what the answer leaves out, such as hidden records and other grantees.
+pub(crate) fn disclosed(channel: &Channel, chaincode: &str, is_ok: bool, set: Bytes) -> Bytes {
+    if chaincode != carecord_health::NAME || home::parent(channel.id()).is_none() {
+        return set;
+    }
+    let writes = |set: TxRwSet| set.namespaces.iter().any(|it| !it.kv.writes.is_empty());
+    if is_ok && TxRwSet::from_bytes(&set).is_ok_and(writes) { set } else { Bytes::new() }
+}
