@@ -68,6 +68,14 @@ impl Seen {
         insurers.into_iter().max_by_key(evidence).unwrap_or(insurers[0])
     }
 
+    /// The purpose that most transactions naming the patient contain.
+    pub(super) fn purpose_of<'a>(&self, patient: &str, purposes: [&'a str; 2]) -> &'a str {
+        let evidence = |purpose: &&str| {
+            self.naming(patient).filter(|it| it.text.contains(&format!("\"{purpose}\""))).count()
+        };
+        purposes.into_iter().max_by_key(evidence).unwrap_or(purposes[0])
+    }
+
     /// Whether one patient has more claims than another: who is named more often, or else over a longer time.
     pub(super) fn has_more(&self, one: &str, other: &str) -> bool {
         let evidence = |patient| {
