@@ -23,6 +23,7 @@ mod connection_profile;
 pub mod demo;
 pub mod founding;
 mod further_host;
+mod homes;
 mod hsm;
 mod import;
 pub mod members;

@@ -23,6 +23,7 @@ mod failover;
 mod governance;
 mod guardians;
 mod hiding;
+mod homes;
 mod identity;
 mod keepers;
 mod keeping;
@@ -205,10 +206,10 @@ impl Person {
         function: &str,
         args: &[String],
     ) -> Result<T, Error> {
-        let home = self.gateway().signer().msp_id();
+        let (home, network) = self.primary();
         let at_home = match self.is_relayed {
             true => self.elsewhere.get(home).ok_or(Error::Untrusted(NOBODY_ELSE))?,
-            false => self.network(),
+            false => network,
         };
         let mut tries = 0..AGREED_TRIES;
         loop {
@@ -240,7 +241,7 @@ impl Person {
         function: &str,
         args: &[String],
     ) -> Result<Option<Result<Bytes, Error>>, Error> {
-        let home = self.gateway().signer().msp_id();
+        let (home, _) = self.primary();
         let mut others = Vec::from_iter(self.elsewhere.iter().filter(|(org, _)| *org != home));
         others.sort_by_cached_key(|(_, network)| network.gateway.lines.is_silent());
         let mut asking = InTurn::new((0..others.len()).map(|at| {
