@@ -41,6 +41,10 @@ fn translate(mut rest: &[u8]) -> String {
                 let quoted = before(quoted, br"\E").unwrap_or(quoted);
                 (quoted.len() + 4, quoted.iter().map(literal).collect())
             }
+            // In PCRE, a hyphen after a character type starts no range.
+            ([b'\\', kind, b'-', ..], true) if b"dDsSwWhv".contains(kind) => {
+                (3, escape(kind) + &literal(&b'-'))
+            }
             ([b'\\', escaped, ..], _) => (2, escape(escaped)),
             ([b'[', ..], false) => {
                 in_class = true;
@@ -96,4 +100,15 @@ fn literal(byte: &u8) -> String {
 
 fn before<'a>(bytes: &'a [u8], end: &[u8]) -> Option<&'a [u8]> {
     bytes.windows(end.len()).position(|window| window == end).map(|at| &bytes[..at])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Pattern;
+
+    #[test]
+    fn a_hyphen_after_a_character_type_is_literal() {
+        let pattern = Pattern::new(r"^[\w-.]+$").unwrap();
+        assert_eq!(["a-b.c", "a,b"].map(|it| pattern.matches(it).unwrap()), [true, false]);
+    }
 }
