@@ -21,7 +21,7 @@ const ONE: &str = "OR('AMSP.peer','BMSP.peer')";
 const BOTH: &str = "AND('AMSP.peer','BMSP.peer')";
 const APPROVE: &[u8] = b"ApproveChaincodeDefinitionForMyOrg";
 
-fn packed(files: &[(&str, &[u8])]) -> Vec<u8> {
+pub(crate) fn packed(files: &[(&str, &[u8])]) -> Vec<u8> {
     let mut archive = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::fast()));
     for (name, bytes) in files {
         let mut header = tar::Header::new_gnu();
