@@ -4,6 +4,7 @@
 
 use std::{future::Future, sync::Arc, time::Instant};
 
+use carecord_chaincode::Caller;
 use carecord_channel::{SignedData, acl::PEER_PROPOSE};
 use carecord_comm::{
     AT_MOST, InTurn, MAX_MESSAGE_BYTES, deadline, gateway::gateway_client::GatewayClient,
@@ -52,18 +53,23 @@ pub(super) trait Call: Clone + Send + Sync + 'static {
 pub(super) async fn to_holder<T: Call>(peer: &Peer, request: &Request<T>) -> Option<Answer<T>> {
     let (channel, signed) = request.get_ref().at_home()?;
     let is_held = peer.channel(&channel).is_some_and(|it| !it.is_shut_out());
-    if is_held && T::SIMULATES {
+    let own = peer.config().signer.msp_id();
+    let is_own_user = || Caller::from_creator(&signed.identity).is_ok_and(|it| it.msp_id == own);
+    let is_behind = || T::SIMULATES && homes::is_behind(peer, &channel);
+    // Another organisation's gateway should not wait: it has two more holders to ask.
+    if is_held && is_behind() && is_own_user() {
         freshness::wait_for_parent(peer, &channel).await;
     }
-    if is_held && !(T::SIMULATES && homes::is_behind(peer, &channel)) {
+    if is_held && !is_behind() {
         return None;
     }
-    let main = peer.channel(home::parent(&channel)?)?;
     // A client takes this peer's answer for its organisation's. Two witnesses must never pass for the hospital and a witness.
-    let own = peer.config().signer.msp_id();
-    if home::name(main.id(), own) == channel || request.get_ref().targets(own) {
+    let main = home::parent(&channel)?;
+    let may_forward =
+        is_own_user() && home::name(main, own) != channel && !request.get_ref().targets(own);
+    let Some(main) = peer.channel(main).filter(|_| may_forward) else {
         return Some(Err(Status::unavailable(NOT_SERVED)));
-    }
+    };
     Some(match holders(peer, &main, &channel, signed) {
         Ok(holders) => {
             let late = "no holder of the home channel answered in time";
@@ -81,9 +87,6 @@ fn holders(
     signed: SignedData,
 ) -> Result<Vec<Arc<RemotePeer>>, Status> {
     let (bundle, own) = (main.bundle(), peer.config().signer.msp_id());
-    if !bundle.msps().identity(&signed.identity).is_ok_and(|it| it.msp_id() == own) {
-        return Err(Status::unavailable(NOT_SERVED));
-    }
     acl::check_signed(&bundle, PEER_PROPOSE, signed).map_err(Status::permission_denied)?;
     let home = entry(main, channel)
         .ok_or_else(|| Status::unavailable("this peer knows no such home channel"))?;

@@ -3,11 +3,19 @@
 mod probes;
 mod scenario;
 
-use carecord::error::Outcome;
+use std::time::Duration;
+
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
+use carecord::session::takes_connections;
+use carecord::state::replace_file;
 
 use super::town::{Town, topology};
 use crate::{Context, Finding};
 use scenario::Scenario;
+
+const START: Duration = Duration::from_secs(60);
+const POLL: Duration = Duration::from_millis(100);
 
 pub(super) async fn visitor(context: &Context) -> Outcome<Finding> {
     let mut scenario = begin(context, "home-visitor").await?;
@@ -50,13 +58,36 @@ pub(super) async fn failover(context: &Context) -> Outcome<Finding> {
         scenario.town.trial.restart().await?;
         scenario.play("record open $RECORD --as doctor-D => CR-VLT-031").await?;
     }
+    without_main_channel(&mut scenario).await?;
     scenario.town.trial.kill(&["a", "b", "c"]).await?;
     scenario.play("consent permissions --as doctor-D => CR-GW-001 +$OLD_GRANT").await?;
     let figure = format!(
-        "each of 3 holders killed, then all three: {} commands as expected",
+        "each of 3 holders killed, one without the main channel, then all killed: {} commands as expected",
         scenario.steps
     );
     Ok(Finding::new(figure, true))
+}
+
+/// The hospital's peer serves, but cannot tell anybody's status.
+async fn without_main_channel(scenario: &mut Scenario) -> Outcome<()> {
+    scenario.play("consent grant --to doctor-D --as p-c => GRANT=/grant/id").await?;
+    let trial = &scenario.town.trial;
+    let peer = trial.session().file().node("a")?;
+    trial.kill(&["a"]).await?;
+    for (path, _) in crate::disk::files(&peer.data_dir.join("ledgers/care"))? {
+        replace_file(&path, b"this ledger cannot be opened")?;
+    }
+    trial.spawn(peer)?;
+    let started = async {
+        while !takes_connections(peer) {
+            tokio::time::sleep(POLL).await;
+        }
+    };
+    tokio::time::timeout(START, started).await.map_err(|it| Failure::new(Code::Deadline, it))?;
+    let lines = "record open $RECORD --as doctor-D => +penicillin
+        consent revoke $GRANT --as p-c
+        record open $RECORD --as doctor-D => CR-VLT-031";
+    scenario.play(lines).await
 }
 
 async fn begin(context: &Context, name: &str) -> Outcome<Scenario> {
