@@ -139,3 +139,22 @@ fn every_code_is_explained_and_an_unknown_one_ends_with_3() {
     assert_eq!(code, 3);
     assert!(said.starts_with("error CR-CLI-003: "), "{said}");
 }
+
+#[test]
+fn a_copy_of_a_network_directory_is_refused_but_a_link_is_not() {
+    let root = tempfile::tempdir().unwrap();
+    let [original, copy, link] = ["original", "copy", "link"].map(|it| root.path().join(it));
+    json(&["network", "init", "--demo", "--dir", text(&original)]);
+    assert!(
+        std::process::Command::new("cp")
+            .arg("-a")
+            .args([&original, &copy])
+            .status()
+            .unwrap()
+            .success()
+    );
+    let (_, said) = failure(&["network", "down", "--dir", text(&copy)]);
+    assert!(said.contains("CR-NET-020") && said.contains("this is a copy of"), "{said}");
+    std::os::unix::fs::symlink(&original, &link).unwrap();
+    json(&["network", "down", "--dir", text(&link)]);
+}

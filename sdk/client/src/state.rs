@@ -7,6 +7,7 @@ mod files;
 pub mod host;
 mod lookup;
 
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
@@ -257,7 +258,23 @@ impl NetworkDir {
         }
         let file: NetworkFile =
             serde_json::from_slice(&text).map_err(|error| damaged(error.to_string()))?;
-        if file.is_host() { self.completed(file) } else { Ok(file) }
+        if file.is_host() { self.completed(file) } else { self.refuse_copy(&file).map(|()| file) }
+    }
+
+    /// A single directory's paths are absolute, so a command in a copy would change the original.
+    fn refuse_copy(&self, file: &NetworkFile) -> Outcome<()> {
+        let Some(node) = file.nodes.first() else { return Ok(()) };
+        let Some(original) = node.config_file.ancestors().nth(3) else { return Ok(()) };
+        let has_nodes = |dir: &Path| dir.join("nodes").join(&node.name).exists();
+        let id = |dir: &Path| dir.metadata().ok().map(|it| (it.dev(), it.ino()));
+        if id(original) == id(&self.root) || !has_nodes(original) || !has_nodes(&self.root) {
+            return Ok(());
+        }
+        let cause =
+            format!("this is a copy of {}, and its files still point there", original.display());
+        Err(Failure::new(Code::NodeConfig, cause).at(self.root.display()).hint(
+            "nothing was done. Use the original, or create a new network in an empty directory",
+        ))
     }
 
     /// Writes `network.json`, so that a crash leaves the old or the new one.
