@@ -56,6 +56,9 @@ struct Host {
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct HostReport {
     schema: String,
+    /// SHA-256 of this host's part of the plan.
+    #[serde(default)]
+    plan_hash: String,
     pub(crate) dir: PathBuf,
     pub(crate) ledgers: Vec<LedgerReport>,
 }
@@ -116,11 +119,25 @@ impl Host {
         };
         let now = self.chains().map(|(node, chain)| (&node.plan.name, hex::encode(chain.tip)));
         if now.eq(report.ledgers.iter().map(|it| (&it.node, it.header_hash.clone()))) {
-            return Ok(Some(report));
+            return self.refuse_other_plan(&report).map(|()| Some(report));
         }
         Err(failure::changed("the Fabric nodes or their blocks differ from those that were imported here")
             .at(self.dir.root().display())
             .hint("do not start this directory if Fabric has committed more blocks. Import all hosts again into new directories"))
+    }
+
+    fn plan_hash(&self) -> Outcome<String> {
+        let json = serde_json::to_vec(&self.plan).map_err(failure::plan)?;
+        Ok(hex::encode(carecord_proto::hash::sha256(&[&json[..]])))
+    }
+
+    fn refuse_other_plan(&self, report: &HostReport) -> Outcome<()> {
+        if report.plan_hash == self.plan_hash()? {
+            return Ok(());
+        }
+        Err(failure::plan("this host was already imported with another plan")
+            .at(self.dir.root().display())
+            .hint("if the host has never been started, delete its directory and import again. Otherwise edit its node.toml"))
     }
 
     fn write(&self, ports: &mut Vec<u16>, output: Output) -> Outcome<HostReport> {
@@ -135,7 +152,12 @@ impl Host {
         }
         self.chains().try_for_each(|(_, chain)| chain.check_unchanged())?;
         let dir = self.dir.root().to_owned();
-        let report = HostReport { schema: RECORD_SCHEMA.to_owned(), dir, ledgers };
+        let report = HostReport {
+            schema: RECORD_SCHEMA.to_owned(),
+            plan_hash: self.plan_hash()?,
+            dir,
+            ledgers,
+        };
         if let Some(credentials) = &self.credentials {
             let json = serde_json::to_vec_pretty(&report).map_err(failure::plan)?;
             replace_file(&self.dir.root().join(RECORD), &json)?;

@@ -32,6 +32,7 @@ pub(crate) use builders::Builders;
 pub use builders::{Builder, BuilderSource, chaincode_log};
 pub(crate) use definitions::{Definitions, follow_rebuilds};
 pub(crate) use indexes::maintain_indexes;
+pub use packages::check_package;
 pub(crate) use interest::interest;
 pub(crate) use invoke::{invoke, invoke_system};
 pub(crate) use packages::{Own, Packages};

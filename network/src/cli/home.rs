@@ -74,7 +74,7 @@ async fn list(session: &Session, chain: &Chain, output: Output) -> Outcome<()> {
         rows.push([hospital.clone(), witnesses.join(", "), state.to_owned(), home.name.clone()]);
     }
     output.result(&json!({"schema": "carecord.homes/v1", "homes": entries}), || {
-        table(["HOSPITAL", "WITNESSES", "STATE", "CHANNEL"], rows.into_iter())
+        table(["HOSPITAL", "WITNESSES", "STATE", "CHANNEL"], rows)
     });
     Ok(())
 }

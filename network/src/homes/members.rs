@@ -27,7 +27,8 @@ pub(crate) async fn sync(session: &Session, main: &str) -> Outcome<()> {
     let (homes, mut result) = (Vec::from_iter(session.file().homes(main)), Ok(()));
     for home in homes {
         let updated = update(session, main, home).await;
-        result = result.and(updated.map_err(|it| it.at(format!("channel {}", home.name))));
+        result =
+            result.and_then(|()| updated.map_err(|it| it.at(format!("channel {}", home.name))));
     }
     result
 }

@@ -54,6 +54,14 @@ fn of_node(node: &Source) -> Outcome<Vec<String>> {
     if !files::list(&data.join("chaincodes"))?.is_empty() {
         notices.push("packages of the legacy lifecycle (lscc) are not imported.".to_owned());
     }
+    for path in &node.packages {
+        if let Err(why) =
+            carecord_peer::check_package(&files::read(path)?, &node.plan.chaincode_values)
+        {
+            let name = files::name(path);
+            notices.push(format!("the package {name} will not run: {why}. If it needs `chaincode_values`, add them to the plan."));
+        }
+    }
     if !node.packages.is_empty() {
         notices.push("chaincode packages are copied, but images and builds are not. Source packages need `carecord chaincode builders enable`.".to_owned());
     }

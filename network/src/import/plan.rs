@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use carecord_ca::layout::{OrganisationFolder, Tree};
 use carecord_health::vocabulary::OrgKind;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::{failure, files};
 use crate::configuring::port_of;
@@ -23,7 +23,7 @@ pub(super) struct Plan {
 }
 
 /// The nodes of one organisation on one machine.
-#[derive(Deserialize)]
+#[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct HostPlan {
     pub(super) dir: PathBuf,
@@ -44,7 +44,7 @@ pub(super) struct HostPlan {
     orderers: Vec<NodePlan>,
 }
 
-#[derive(Clone, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NodePlan {
     pub(super) name: String,

@@ -19,3 +19,13 @@ pub(crate) use archive::Files;
 pub(crate) use content::{Code, Own, released_service};
 pub(crate) use source::{MAX_STATEDB_BYTES, STATEDB, unpack};
 pub(crate) use store::{Installed, Packages, file_stem};
+
+/// Fails with the reason if a peer with these `chaincode_values` could not load a package of a service or of source code.
+pub fn check_package(
+    package: &[u8],
+    values: &std::collections::BTreeMap<String, serde_json::Value>,
+) -> Result<(), String> {
+    use content::Refused::{Malformed, Unsupported};
+    let own = Own { built_in: Vec::new(), values: values.clone() };
+    content::read(package, &own).map(drop).map_err(|(Malformed(why) | Unsupported(why))| why)
+}

@@ -39,7 +39,7 @@ fn imported_hosts_continue_at_the_next_block() {
         let error = fabric.import(&["--check"]).unwrap_err();
         assert!(error.contains("CR-IMP-001") && error.contains(cause), "{error}");
     }
-    fabric.write("plan.toml", plan);
+    fabric.write("plan.toml", &plan);
 
     (1..=3).for_each(|steps| fabric.kill_after(steps, &[]));
     let report = fabric.import(&[]).unwrap();
@@ -58,6 +58,12 @@ fn imported_hosts_continue_at_the_next_block() {
         report,
         "a repeated import leaves finished hosts alone"
     );
+    fabric.write(
+        "plan.toml",
+        plan.replace("listen =", "require_client_certificate = true, listen ="),
+    );
+    let error = fabric.import(&[]).unwrap_err();
+    assert!(error.contains("already imported with another plan"), "{error}");
 }
 
 /// The orderer adopts the chain a few seconds after its start.
