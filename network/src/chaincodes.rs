@@ -14,6 +14,7 @@ mod calls;
 mod collections;
 mod definition;
 mod deploy;
+mod in_use;
 mod index_files;
 mod logs;
 mod package;
@@ -30,7 +31,9 @@ pub use calls::{Installed, committed, committed_all, install, installed, readine
 pub use collections::collections;
 pub use definition::{Definition, policy};
 pub use deploy::{Deployed, Deployment, deploy};
+pub(crate) use in_use::packages_in_use;
 pub use logs::Log;
+pub(crate) use logs::Supervised;
 pub use package::{Content, Package};
 pub use reached::unreached;
 pub use shown::{collection_names, key_policy_text, policy_text, rule_text};

@@ -29,12 +29,12 @@ use carecord_proto::{
 };
 
 pub(crate) use builders::Builders;
-pub use builders::{Builder, BuilderSource, chaincode_log};
+pub use builders::{Builder, BuilderSource, ChaincodeStatus, chaincode_log};
 pub(crate) use definitions::{Definitions, follow_rebuilds};
 pub(crate) use indexes::maintain_indexes;
-pub use packages::check_package;
 pub(crate) use interest::interest;
 pub(crate) use invoke::{invoke, invoke_system};
+pub use packages::check_package;
 pub(crate) use packages::{Own, Packages};
 pub(crate) use service::Services;
 

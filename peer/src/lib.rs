@@ -46,7 +46,7 @@ mod readers;
 mod remote;
 mod snapshot;
 
-pub use chaincode::{Builder, BuilderSource, chaincode_log, check_package};
+pub use chaincode::{Builder, BuilderSource, ChaincodeStatus, chaincode_log, check_package};
 pub use channel::Channel;
 pub use config::{PeerConfig, PeerTls, RemoteNode, SimulateOn, Timeouts};
 pub use error::Error;

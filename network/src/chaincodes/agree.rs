@@ -50,7 +50,7 @@ pub async fn propose(
     let (definition, _) = wanted.next(session, channel).await?;
     let package_id = match wanted.package {
         Some(package) => Some(deploy::install_everywhere(session, channel, package).await?),
-        None => None,
+        None => wanted.kept(session, channel).await?.into_values().next().map(|it| it.package_id),
     };
     Ok(Proposed { channel: channel.name.clone(), definition, package_id })
 }

@@ -21,7 +21,7 @@ pub fn refuse_unknown(name: &str) -> Outcome<()> {
     let names: Vec<&str> = known.iter().map(|chaincode| chaincode.name()).collect();
     let cause = format!("no chaincode {name:?} is built into the peers, and no package is given");
     let hint = format!(
-        "nothing was approved. The built-in chaincodes are {}. Any other needs --package",
+        "nothing was approved. The built-in chaincodes are {}. Any other needs --package or --source",
         names.join(", ")
     );
     Err(Failure::new(Code::ChaincodePackage, cause).hint(hint))

@@ -8,6 +8,7 @@ use carecord_proto::protos::CollectionConfigPackage;
 
 use super::calls::{self, Approval};
 use super::definition::Definition;
+use super::in_use::{InUse, packages_in_use};
 use super::package::Package;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -28,7 +29,7 @@ pub struct Deployment<'a> {
     pub init_required: Option<bool>,
     /// Static collections.
     pub collections: Option<CollectionConfigPackage>,
-    /// The package to run; none: what is built into the peers.
+    /// The package to run; none: the built-in chaincode of this name, or else the packages in use.
     pub package: Option<&'a Package>,
 }
 
@@ -61,10 +62,12 @@ pub async fn deploy(
         Some(id) if same => !runs(session, channel, &definition, id).await?,
         _ => false,
     };
+    let kept = wanted.kept(session, channel).await?;
     // Builds have the peers' own time limit.
     let deadline = Instant::now() + patience;
     let approvals = channel.organisations.iter().map(|organisation| {
-        let package_id = package_id.as_deref();
+        let package_id =
+            package_id.as_deref().or_else(|| Some(&kept.get(organisation)?.package_id));
         let approval = Approval { definition: &definition, organisation, package_id };
         approve(session, channel, approval, deadline)
     });
@@ -123,6 +126,18 @@ impl<'a> Deployment<'a> {
             collections: None,
             package: None,
         }
+    }
+
+    /// The packages that organisations approve again, because no other is given.
+    pub(super) async fn kept(
+        &self,
+        session: &Session,
+        channel: &ChannelEntry,
+    ) -> Outcome<BTreeMap<String, InUse>> {
+        if self.package.is_some() || super::refuse_unknown(self.name).is_ok() {
+            return Ok(BTreeMap::new());
+        }
+        packages_in_use(session, channel, self.name).await
     }
 
     /// Its definition, and whether that is the one in force.

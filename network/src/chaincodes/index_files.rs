@@ -24,10 +24,33 @@ pub(super) fn read(meta_inf: &Path) -> Outcome<Files> {
 /// Refuses a file that peers would skip.
 pub(super) fn check(files: &Files) -> Outcome<()> {
     let indexes = Indexes::read(files);
-    let Some((file, reason)) = indexes.rejected().first_key_value() else { return Ok(()) };
+    let Some((file, reason)) = indexes.rejected().first_key_value() else {
+        return check_names(files);
+    };
     Err(Failure::new(Code::ChaincodePackage, format!("invalid index definition: {reason}"))
         .at(file)
         .hint(r#"correct or remove the file. An example: {"index":{"fields":["ward"]},"ddoc":"visits","name":"byWard"}"#))
+}
+
+/// Refuses different indexes with one name, because peers would keep only the last.
+fn check_names(files: &Files) -> Outcome<()> {
+    let mut seen = BTreeMap::new();
+    for (file, bytes) in files {
+        let json: serde_json::Value = serde_json::from_slice(bytes).unwrap_or_default();
+        for index in Indexes::read(&[(file.clone(), bytes.clone())].into()).all() {
+            let name = [&index.collection, &index.design, &index.name].map(String::clone);
+            if let Some((other, definition)) = seen.insert(name, (file, json["index"].clone()))
+                && definition != json["index"]
+            {
+                let cause =
+                    format!("{other} defines a different index with the same ddoc and name");
+                return Err(Failure::new(Code::ChaincodePackage, cause)
+                    .at(file)
+                    .hint("rename one of the indexes, or remove its file"));
+            }
+        }
+    }
+    Ok(())
 }
 
 fn add(files: &mut Files, path: &Path, name: &str) -> Outcome<()> {
@@ -44,4 +67,21 @@ fn add(files: &mut Files, path: &Path, name: &str) -> Outcome<()> {
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn different_indexes_cannot_share_a_name() {
+        let file = |path: &str, field: &str| {
+            let index = serde_json::json!({"index": {"fields": [field]}, "ddoc": "d", "name": "n"});
+            (format!("META-INF/{FOLDER}/{path}.json"), index.to_string().into_bytes())
+        };
+        let beside = |path, field| check(&[file("indexes/a", "ward"), file(path, field)].into());
+        beside("indexes/b", "ward").unwrap();
+        beside("collections/c/indexes/b", "bed").unwrap();
+        assert_eq!(beside("indexes/b", "bed").unwrap_err().code(), "CR-LC-001");
+    }
 }

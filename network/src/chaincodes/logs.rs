@@ -1,8 +1,11 @@
-//! The output of source chaincode, read from the data directories of local peers.
+//! The state and output of source chaincode, read from the data directories of local peers.
 
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
 use std::path::PathBuf;
+
+use carecord_peer::ChaincodeStatus;
+use serde::Serialize;
 
 use crate::error::Outcome;
 use crate::node::config::NodeConfig;
@@ -38,5 +41,31 @@ impl Log {
         bytes.truncate(bytes.iter().rposition(|byte| *byte == b'\n').map_or(0, |last| last + 1));
         self.offset += bytes.len() as u64;
         Ok(String::from_utf8_lossy(&bytes).lines().map(str::to_owned).collect())
+    }
+}
+
+/// The state of one source package on one peer.
+#[derive(Debug, Serialize)]
+pub(crate) struct Supervised {
+    pub(crate) peer: String,
+    #[serde(flatten)]
+    pub(crate) status: ChaincodeStatus,
+    log: PathBuf,
+}
+
+impl Supervised {
+    /// The packages that a running local peer supervises.
+    pub(crate) fn on(peer: &NodeEntry) -> Vec<Self> {
+        let Ok(config) = NodeConfig::load(&peer.config_file) else { return Vec::new() };
+        let with_log = |status: ChaincodeStatus| {
+            let log = carecord_peer::chaincode_log(&config.data_dir, &status.package_id);
+            Self { peer: peer.name.clone(), status, log }
+        };
+        ChaincodeStatus::read_all(&config.data_dir).into_iter().map(with_log).collect()
+    }
+
+    pub(crate) fn problem(&self) -> Option<String> {
+        let (reason, log) = (self.status.problem.as_ref()?, self.log.display());
+        Some(format!("{}: chaincode does not start: {reason}. See {log}", self.peer))
     }
 }

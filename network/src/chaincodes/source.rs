@@ -67,17 +67,18 @@ impl Source {
     /// Packages the files. Equal files give equal bytes.
     pub fn package(&self, label: &str) -> Outcome<Package> {
         check_label(label)?;
-        let mut files = Vec::new();
+        let (mut files, mut indexes) = (Vec::new(), index_files::Files::new());
         for (name, stamp) in &self.files {
             let path = self.root.join(name);
             let bytes = fs::read(&path).map_err(|error| Failure::file(&path, &error))?;
             if name.starts_with("META-INF/statedb/") && name.ends_with(".json") {
-                index_files::check(&[(name.clone(), bytes.clone())].into())?;
+                indexes.insert(name.clone(), bytes.clone());
             }
             let prefix = if Path::new(name).starts_with(META_INF) { "" } else { "src/" };
             let mode = if stamp.is_executable { 0o755 } else { 0o644 };
             files.push((format!("{prefix}{name}"), mode, bytes));
         }
+        index_files::check(&indexes)?;
         let code = packed_with_modes(files.iter().map(|(name, mode, it)| (&**name, *mode, &**it)))?;
         let (kind, path) = match &self.language {
             Language::Node(_) => ("node", ""),

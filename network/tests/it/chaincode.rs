@@ -41,6 +41,10 @@ fn a_chaincode_is_deployed_called_upgraded_and_listed() {
     let packages = installed["packages"].as_array().unwrap();
     assert_eq!(packages.len(), 2, "one on each peer");
     assert_eq!(packages[0]["runs"][0], "care/book:2.0");
+
+    let either = "OR('HospitalAMSP.peer', 'HospitalBMSP.peer')";
+    assert_eq!(deploy(&["--policy", either])["sequence"], 3);
+    assert_eq!(json(&get)["result"], "v", "the package stays");
 }
 
 #[test]

@@ -8,7 +8,7 @@
 //! | `packages/LABEL.HASH/build` | a finished [`Build`]; it is renamed into place |
 //! | `packages/LABEL.HASH/output.log` | what the builder and the chaincode printed |
 //! | `home` | `HOME` of the shipped builders, with the caches of npm, Go, Gradle and Maven |
-//! | `tmp` | unfinished builds, and the credentials of running processes |
+//! | `tmp` | unfinished builds, and the status and credentials of running processes |
 
 mod build;
 mod command;
@@ -17,6 +17,7 @@ mod output;
 mod process;
 mod sandbox;
 mod shipped;
+mod status;
 
 use std::{
     fs, io,
@@ -36,6 +37,7 @@ pub(super) use command::Step;
 pub use config::{Builder, BuilderSource};
 pub(super) use output::Output;
 pub(super) use process::Process;
+pub use status::ChaincodeStatus;
 
 /// How long `detect`, `build` and `release` may take together.
 const BUILD_TIMEOUT: Duration = Duration::from_secs(15 * 60);
@@ -113,10 +115,16 @@ impl Builders {
     }
 
     /// The build of an installed package. It is made again if it is missing, or if its builder is gone.
-    pub(super) async fn ensure(&self, package: &Installed) -> Result<(Builder, Build), String> {
+    /// In that case `on_build` is called first.
+    pub(super) async fn ensure(
+        &self,
+        package: &Installed,
+        on_build: impl FnOnce(),
+    ) -> Result<(Builder, Build), String> {
         if let Some(found) = self.reusable(package, &self.enabled()?) {
             return Ok(found);
         }
+        on_build();
         let bytes = tokio::fs::read(&package.file).await;
         let bytes = bytes.map_err(|error| format!("cannot read the package: {error}"))?;
         let built = self.build(package, bytes.into(), &self.output(package)).await?;

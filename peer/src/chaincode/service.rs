@@ -11,6 +11,7 @@ mod requests;
 
 use std::{
     collections::BTreeMap,
+    path::Path,
     sync::{Arc, Weak},
     time::Instant,
 };
@@ -24,6 +25,7 @@ use prost::Message;
 use tokio::{runtime::Handle, sync::Semaphore, time::timeout_at};
 
 use super::{
+    builders::chaincode_log,
     packages::{Code, Installed},
     stub::TxStub,
 };
@@ -176,7 +178,12 @@ impl Service {
     }
 
     fn not_launched(&self, reason: &str) -> String {
-        format!("could not launch chaincode {}: {reason}", self.package)
+        let text = format!("could not launch chaincode {}: {reason}", self.package);
+        if matches!(self.origin, Origin::External(_)) {
+            return text;
+        }
+        let log = chaincode_log(Path::new(""), &self.package);
+        format!("{text}. See {} in the peer's data directory", log.display())
     }
 
     async fn dial(&self, endpoint: &Endpoint) -> Result<Arc<Line>, String> {

@@ -6,7 +6,7 @@ use carecord_comm::{
     ClientTls, Endpoint, TlsIdentity, dial,
     protos::chaincode_support_client::ChaincodeSupportClient,
 };
-use carecord_peer::Builder;
+use carecord_peer::{Builder, ChaincodeStatus};
 use carecord_proto::protos::{ChaincodeId, ChaincodeMessage, Response, chaincode_message::Type};
 use futures::{StreamExt, stream};
 use prost::Message;
@@ -65,6 +65,11 @@ impl Host {
         client.process(signed).await.expect("answered").response.expect("a response")
     }
 
+    fn states(&self) -> Vec<String> {
+        let all = ChaincodeStatus::read_all(&self.world.peer(0).config().data_dir);
+        all.into_iter().map(|it| it.state).collect()
+    }
+
     fn report(&self, file: &str) -> String {
         fs::read_to_string(self.builder.path().join(file)).unwrap_or_default()
     }
@@ -117,6 +122,7 @@ async fn only_the_started_process_can_register_and_only_once() {
     host.deploy("b", 1, "b").await;
     let (own, other) = (host.started("a").await, host.started("b").await);
     assert_eq!((&own["chaincode_id"], &own["mspid"]), (&json!(id), &json!("AMSP")));
+    assert!(own["peer_address"].as_str().unwrap().starts_with("localhost:"));
     assert!(register(&own, None).await.is_err());
     assert!(register(&own, Some(&other)).await.is_err());
     let mut stream = register(&own, Some(&own)).await.unwrap();
@@ -162,6 +168,8 @@ async fn a_failed_start_is_retried_and_callers_do_not_see_its_output() {
     let id = host.deploy("a", 1, "").await;
     let text = host.call("a").await.message;
     assert!(text.contains("exit status: 7") && !text.contains("confidential"), "{text}");
+    assert!(text.contains("output.log"), "{text}");
+    assert_eq!(host.states(), ["failing"]);
     let log = carecord_peer::chaincode_log(&host.world.peer(0).config().data_dir, &id);
     eventually(|| fs::read_to_string(&log).ok()?.matches("confidential").nth(1).map(drop)).await;
 }
@@ -175,4 +183,19 @@ async fn a_released_connection_is_dialled() {
     let id = host.deploy("a", 1, &json!({"address": served.address()}).to_string()).await;
     *puppet.id.lock().unwrap() = id;
     assert_eq!(host.call("a").await.status, 200);
+}
+
+#[tokio::test]
+async fn callers_and_operators_see_that_a_lost_build_is_being_made() {
+    let slow_again = r#"mkdir "$REPORTS/built" || sleep 600"#;
+    let mut host = Host::with(&[("build", slow_again), ("run", "sleep 600")]).await;
+    host.deploy("a", 1, "").await;
+    eventually(|| (host.states() == ["starting"]).then_some(())).await;
+    let builds = host.world.peer(0).config().data_dir.join("chaincode-builds");
+    host.world.peers[0].stop().await;
+    fs::remove_dir_all(builds.join("packages")).unwrap();
+    host.world.peers[0].start().await;
+    let text = host.call("a").await.message;
+    assert!(text.contains("still building") && text.contains("output.log"), "{text}");
+    assert_eq!(host.states(), ["building"]);
 }

@@ -71,6 +71,11 @@ async fn agree(session: &Session, proposed: &Proposed, path: &Path, output: Outp
             path.display()
         ),
     });
+    if let Some(id) = package_id.as_ref().filter(|_| !missing.is_empty()) {
+        lines.push(format!(
+            "That needs the package {id} on their peers. A member without it runs the same `carecord chaincode deploy` instead, with a copy of the source directory or package file"
+        ));
+    }
     output.result(&value, || lines.join("\n"));
     Ok(())
 }

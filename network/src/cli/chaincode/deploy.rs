@@ -20,8 +20,8 @@ pub(in crate::cli) struct Deploy {
     chain: Chain,
     /// Name of the chaincode.
     name: String,
-    /// Version of the chaincode. Default: the committed version, or 1.0 for new chaincode. With --source: the start of
-    /// the package's hash.
+    /// Version of the chaincode. Default: the committed version, or 1.0 for new chaincode. With --source, or a package
+    /// that replaces such a version: the start of the package's hash.
     #[arg(long, value_name = "VERSION")]
     version: Option<String>,
     /// Endorsement policy: a channel policy's path or a policy expression. Default: the committed policy, or the
@@ -34,7 +34,7 @@ pub(in crate::cli) struct Deploy {
     /// Private data collections file, in Fabric's JSON format. Default: the committed collections, or none.
     #[arg(long, value_name = "FILE")]
     collections: Option<PathBuf>,
-    /// Package to install and run. Default: the built-in chaincode of this name.
+    /// Package to install and run. Default: the built-in chaincode of this name, or else the package in use.
     #[arg(long, value_name = "FILE")]
     package: Option<PathBuf>,
     /// Directory of a Node.js, Go or Java chaincode project to package, install and run.
@@ -62,6 +62,29 @@ pub(super) async fn check_policy(
 // === impl Deploy ===
 
 impl Deploy {
+    /// The package's hash as a version: for source, and where the committed version is an older package's hash.
+    async fn hash_version(
+        &self,
+        session: &Session,
+        channel: &ChannelEntry,
+        package: Option<&Package>,
+    ) -> Outcome<Option<String>> {
+        let Some(package) = package.filter(|_| self.version.is_none()) else { return Ok(None) };
+        let uses_hash = self.source.is_some()
+            || chaincodes::packages_in_use(session, channel, &self.name)
+                .await?
+                .values()
+                .any(|it| source::is_version_of(&it.version, &it.package_id));
+        Ok(uses_hash.then(|| source::version(package)))
+    }
+
+    /// Refuses a name that is neither built in nor run by a package.
+    async fn require_code(&self, session: &Session, channel: &ChannelEntry) -> Outcome<()> {
+        let Err(unknown) = chaincodes::refuse_unknown(&self.name) else { return Ok(()) };
+        let in_use = chaincodes::packages_in_use(session, channel, &self.name).await?;
+        if in_use.is_empty() { Err(unknown) } else { Ok(()) }
+    }
+
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = self.chain.open()?;
         let channel = session.file().channel(self.chain.channel.as_deref())?;
@@ -70,9 +93,9 @@ impl Deploy {
             Some(source) => Some(Source::scan(source)?.without(&out).package(&self.name)?),
             None => self.package.as_deref().map(Package::read).transpose()?,
         };
-        let hash = package.as_ref().filter(|_| self.source.is_some()).map(source::version);
+        let hash = self.hash_version(&session, channel, package.as_ref()).await?;
         if package.is_none() {
-            chaincodes::refuse_unknown(&self.name)?;
+            self.require_code(&session, channel).await?;
         }
         check_policy(&session, channel, self.policy.as_deref()).await?;
         let wanted = Deployment {

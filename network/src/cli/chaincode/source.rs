@@ -18,6 +18,11 @@ pub(super) fn version(package: &Package) -> String {
     hex::encode(&Sha256::digest(&package.bytes)[..VERSION_BYTES])
 }
 
+/// Whether `version` is what [`version`] gives for the package with this id.
+pub(super) fn is_version_of(version: &str, package_id: &str) -> bool {
+    package_id.rsplit_once(':').and_then(|(_, hash)| hash.get(..2 * VERSION_BYTES)) == Some(version)
+}
+
 pub(super) fn logs(session: &Session, channel: &ChannelEntry, id: &str) -> Outcome<Vec<Log>> {
     let peers = session.file().peers_on(channel).filter(|peer| peer.is_here());
     peers.map(|peer| Log::of(peer, id)).collect()
@@ -44,4 +49,16 @@ pub(super) async fn require_started(
     Err(Failure::new(Code::ChaincodeRefused, first).hint(
         "the definition is committed, and the peers keep trying to start it. Fix the chaincode and deploy it again",
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_generated_version_is_told_from_a_chosen_one() {
+        let package = Package { bytes: vec![1] };
+        assert!(is_version_of(&version(&package), &package.id("a")));
+        assert!(!is_version_of(&version(&package)[..1], &package.id("a")));
+    }
 }

@@ -6,6 +6,7 @@ use clap::Args;
 use serde::Serialize;
 
 use crate::bringup::{self, NodeStatus};
+use crate::chaincodes::Supervised;
 use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
@@ -32,6 +33,8 @@ struct Shown<'a> {
     #[serde(flatten)]
     own: bringup::Status,
     services: Vec<ServiceStatus>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    chaincodes: Vec<Supervised>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     members: BTreeMap<&'a str, Vec<Seen>>,
 }
@@ -65,16 +68,21 @@ impl Status {
         problems.extend(
             services.iter().filter_map(|it| Some(format!("{}: {}", it.name, it.problem.as_ref()?))),
         );
+        let (is_rest_healthy, chaincodes) = (problems.is_empty(), supervised(&session, &status));
+        problems.extend(chaincodes.iter().filter_map(Supervised::problem));
         let shown = Shown {
             own: bringup::Status { healthy: problems.is_empty(), ..status.clone() },
             services,
+            chaincodes,
             members,
         };
         output.result(&shown, || shown.tables());
         if problems.is_empty() {
             return Ok(());
         }
-        let hint = if are_nodes_healthy {
+        let hint = if is_rest_healthy {
+            "the nodes are healthy, and keep trying to start the chaincode. Fix its builder, or deploy a corrected version"
+        } else if are_nodes_healthy {
             "the nodes are healthy. Look at the service's log, and see `carecord explain CarecordServiceDown`"
         } else if lack.is_some() {
             "`carecord network up` starts this host's nodes. If the members' certificates have an unknown issuer, see `carecord network refresh --help`; if most orderers are lost for good, docs/operate/recovery.md has the way back"
@@ -89,6 +97,13 @@ impl Status {
         };
         Err(Failure::new(Code::Unhealthy, problems.join("\n  ")).hint(hint))
     }
+}
+
+fn supervised(session: &Session, status: &bringup::Status) -> Vec<Supervised> {
+    let is_up = |name: &str| {
+        status.nodes.iter().any(|it| it.name == name && (it.healthy || it.pid.is_some()))
+    };
+    session.file().nodes_of("peer").filter(|it| is_up(&it.name)).flat_map(Supervised::on).collect()
 }
 
 // === impl Shown ===
@@ -107,7 +122,13 @@ impl Shown<'_> {
                 seen.iter().map(member_row),
             )
         });
-        Vec::from_iter(own.into_iter().chain(members)).join("\n\n")
+        let row = |it: &Supervised| {
+            [&it.peer, &it.status.state, &it.status.package_id].map(String::clone)
+        };
+        let chaincodes = (!self.chaincodes.is_empty()).then(|| {
+            table(["PEER", "STATE", "CHAINCODE PACKAGE"], self.chaincodes.iter().map(row))
+        });
+        Vec::from_iter(own.into_iter().chain(chaincodes).chain(members)).join("\n\n")
     }
 }
 

@@ -10,12 +10,17 @@ use std::{
 
 use carecord_comm::Endpoint;
 use carecord_monitoring::ChaincodeMetrics;
-use tokio::{sync::watch, time::sleep};
+use parking_lot::Mutex;
+use tempfile::TempDir;
+use tokio::{
+    sync::watch,
+    time::{sleep, timeout},
+};
 
 use super::{count_launch, line::Line, register::Listener};
 use crate::{
     chaincode::{
-        builders::{Build, Builder, Builders, Process, Step},
+        builders::{Build, Builder, Builders, ChaincodeStatus, Process, Step},
         packages::Installed,
     },
     peer::Peer,
@@ -23,6 +28,10 @@ use crate::{
 
 /// How long a process may take to register, as in Fabric.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(300);
+/// Calls wait during this much of a build. It is below the usual timeout of clients, so that they get the reason.
+const BUILD_WAIT: Duration = Duration::from_secs(3);
+/// Calls wait during this much of a start.
+const START_WAIT: Duration = Duration::from_secs(30);
 /// The delay before the first restart. It doubles with each further one.
 const MIN_RESTART_DELAY: Duration = Duration::from_millis(250);
 /// The longest delay after a process that had registered. It is short, because any caller may be able to crash it.
@@ -43,8 +52,14 @@ pub(super) enum Route {
     Service(Endpoint),
 }
 
-/// None while the chaincode is being built or started.
-type State = Option<Result<Route, String>>;
+#[derive(Clone)]
+enum State {
+    Building(Instant),
+    Starting(Instant),
+    Ready(Route),
+    /// It stays so during retries, until one succeeds.
+    Failing(String),
+}
 
 /// Supervised chaincode. Dropping this value stops it.
 pub(super) struct Launched(watch::Receiver<State>);
@@ -55,6 +70,8 @@ struct Supervisor {
     msp_id: String,
     metrics: ChaincodeMetrics,
     state: watch::Sender<State>,
+    /// Holds the [`ChaincodeStatus`], which is removed with the supervisor.
+    status: Mutex<Option<TempDir>>,
 }
 
 /// Why chaincode that had started ended, or why it did not start.
@@ -62,13 +79,14 @@ type Ended = Result<String, Box<dyn Error + Send + Sync>>;
 
 impl Launched {
     pub(super) fn start(peer: &Peer, package: &Arc<Installed>) -> Self {
-        let (state, receiver) = watch::channel(None);
+        let (state, receiver) = watch::channel(State::Starting(Instant::now()));
         let supervisor = Supervisor {
             package: Arc::clone(package),
             builders: Arc::clone(peer.builders()),
             msp_id: peer.config().signer.msp_id().to_owned(),
             metrics: peer.config().metrics.chaincode.clone(),
             state,
+            status: Mutex::default(),
         };
         peer.spawn(async move {
             tokio::select! {
@@ -81,17 +99,22 @@ impl Launched {
         Self(receiver)
     }
 
-    /// Waits while the chaincode starts or restarts. After a failed start, returns the reason at once.
+    /// Waits a limited time for a build or start. After a failed start, returns the reason at once.
     pub(super) async fn route(&self) -> Result<Route, String> {
         let mut state = self.0.clone();
         loop {
             let current = state.borrow_and_update().clone();
-            match current {
-                Some(Ok(Route::Process(line))) if !line.is_open() => {}
-                Some(settled) => return settled,
-                None => {}
-            }
-            state.changed().await.map_err(|_| "the peer is stopping")?;
+            let (wait, doing) = match current {
+                State::Ready(Route::Process(line)) if !line.is_open() => (START_WAIT, "restarting"),
+                State::Ready(route) => return Ok(route),
+                State::Failing(reason) => return Err(reason),
+                State::Building(at) => (BUILD_WAIT.saturating_sub(at.elapsed()), "building"),
+                State::Starting(at) => (START_WAIT.saturating_sub(at.elapsed()), "starting"),
+            };
+            timeout(wait, state.changed())
+                .await
+                .map_err(|_| format!("it is still {doing}; try again later"))?
+                .map_err(|_| "the peer is stopping")?;
         }
     }
 }
@@ -104,7 +127,7 @@ impl Supervisor {
             match self.attempt().await {
                 Ok(reason) => {
                     tracing::warn!(package, reason, "chaincode ended and will be restarted");
-                    self.state.send_replace(None);
+                    self.set(State::Starting(Instant::now()));
                     let is_stable = started.elapsed() > STABLE;
                     delay =
                         delay.min(if is_stable { MIN_RESTART_DELAY } else { MAX_RESTART_DELAY });
@@ -112,23 +135,53 @@ impl Supervisor {
                 Err(reason) => {
                     tracing::warn!(package, %reason, retry_in = ?delay, "chaincode did not start");
                     count_launch(&self.metrics, package, started, false);
-                    self.state.send_replace(Some(Err(reason.to_string())));
+                    self.set(State::Failing(reason.to_string()));
                 }
             }
             tokio::select! {
                 () = sleep(delay) => delay = MAX_RETRY_DELAY.min(delay * 2),
                 () = until(|| self.builders.enabled().ok() != configured) => {
-                    self.state.send_replace(None);
+                    self.set(State::Starting(Instant::now()));
                     delay = MIN_RESTART_DELAY;
                 }
             }
         }
     }
 
+    fn set(&self, state: State) {
+        if let Err(error) = self.publish(&state) {
+            tracing::warn!(package = self.package.id, %error, "cannot write the status of chaincode");
+        }
+        self.state.send_replace(state);
+    }
+
+    fn set_unless_failing(&self, state: State) {
+        let is_failing = matches!(*self.state.borrow(), State::Failing(_));
+        if !is_failing {
+            self.set(state);
+        }
+    }
+
+    fn publish(&self, state: &State) -> io::Result<()> {
+        let (state, problem) = match state {
+            State::Building(_) => ("building", None),
+            State::Starting(_) => ("starting", None),
+            State::Ready(Route::Process(_)) => ("running", None),
+            State::Ready(Route::Service(_)) => ("external", None),
+            State::Failing(reason) => ("failing", Some(reason.clone())),
+        };
+        let (package_id, state) = (self.package.id.clone(), state.to_owned());
+        let mut kept = self.status.lock();
+        let directory = kept.take().map_or_else(|| self.builders.scratch(), Ok)?;
+        ChaincodeStatus { package_id, state, problem }.write(kept.insert(directory).path())
+    }
+
     async fn attempt(&self) -> Ended {
-        let (builder, build) = self.builders.ensure(&self.package).await?;
+        let on_build = || self.set_unless_failing(State::Building(Instant::now()));
+        let (builder, build) = self.builders.ensure(&self.package, on_build).await?;
+        self.set_unless_failing(State::Starting(Instant::now()));
         let Some(endpoint) = &build.service else { return self.run(&builder, &build).await };
-        self.state.send_replace(Some(Ok(Route::Service(endpoint.clone()))));
+        self.set(State::Ready(Route::Service(endpoint.clone())));
         Ok(self.reconfigured(&builder).await)
     }
 
@@ -166,7 +219,7 @@ impl Supervisor {
         };
         count_launch(&self.metrics, package, started, true);
         tracing::info!(package, pid = process.id(), "chaincode process registered");
-        self.state.send_replace(Some(Ok(Route::Process(Arc::clone(&line)))));
+        self.set(State::Ready(Route::Process(Arc::clone(&line))));
         Ok(tokio::select! {
             status = process.wait() => exited(status),
             () = until(|| !line.is_open()) => "its stream ended".to_owned(),

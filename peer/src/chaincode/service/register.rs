@@ -25,6 +25,9 @@ use super::line::Line;
 use crate::config::MAX_SERVICE_CALLS;
 
 const LOOPBACK: &str = "127.0.0.1";
+/// The name that processes dial, because Node.js refuses an IP address as a TLS server name.
+/// gRPC clients try each address of a name, so it may resolve to `::1` first.
+const HOST: &str = "localhost";
 
 type Stream = (Streaming<ChaincodeMessage>, mpsc::Sender<ChaincodeMessage>);
 
@@ -66,7 +69,7 @@ impl Listener {
         msp_id: &str,
     ) -> io::Result<Vec<(&'static str, OsString)>> {
         let (address, Pair { certificate, key }) =
-            (self.server.address().to_string(), &self.client);
+            (format!("{HOST}:{}", self.server.address().port()), &self.client);
         let description = json!({
             "chaincode_id": package, "peer_address": address, "mspid": msp_id,
             "client_cert": certificate, "client_key": key, "root_cert": self.root,
@@ -129,7 +132,7 @@ fn certificates() -> Result<(String, Pair, Pair), rcgen::Error> {
     let root = ca.self_signed(&key)?.pem();
     let issuer = Issuer::new(ca, key);
     let issue = |name: &str, purpose| {
-        let mut params = CertificateParams::new([LOOPBACK, "localhost"].map(String::from))?;
+        let mut params = CertificateParams::new([LOOPBACK, HOST].map(String::from))?;
         params.distinguished_name.push(DnType::CommonName, name);
         params.extended_key_usages = vec![purpose];
         let key = KeyPair::generate()?;
