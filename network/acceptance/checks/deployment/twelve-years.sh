@@ -37,7 +37,8 @@ leave_users_out() {
     --aki "$(openssl x509 -in "$stolen" -noout -ext authorityKeyIdentifier | tail -n 1 | tr -d ' :')"
 }
 
-are_left_out() { [ "$(expiring Hospital 0 | grep -Ec "$LEFT_OUT.*/signcerts/")" = 3 ]; }
+# In the network directory itself, `cert check` omits revoked users.
+are_left_out() { [ "$(expiring Hospital/organizations 0 | grep -Ec "$LEFT_OUT.*/signcerts/")" = 3 ]; }
 
 # The insurer has had renewal switched off for 300 days.
 switch_renewal_on() {
