@@ -144,7 +144,7 @@ fn every_code_is_explained_and_an_unknown_one_ends_with_3() {
 fn a_copy_of_a_network_directory_is_refused_but_a_link_is_not() {
     let root = tempfile::tempdir().unwrap();
     let [original, copy, link] = ["original", "copy", "link"].map(|it| root.path().join(it));
-    json(&["network", "init", "--demo", "--dir", text(&original)]);
+    json(&["network", "init", "--dir", text(&original)]);
     assert!(
         std::process::Command::new("cp")
             .arg("-a")

@@ -46,7 +46,12 @@ impl Host {
             ..Builder::default()
         };
         let mut world = World::without_peers(&["AMSP"]).await;
-        world.add_peer(0, |it| it.builders = Arc::new(move || Ok(vec![enabled.clone()]))).await;
+        world
+            .add_peer(0, |it| {
+                it.builders = Arc::new(move || Ok(vec![enabled.clone()]));
+                it.timeouts = carecord_peer::Timeouts::default();
+            })
+            .await;
         Self { world, builder }
     }
 
