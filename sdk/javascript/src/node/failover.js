@@ -2,7 +2,9 @@
 
 import { isOutOfService } from "../error.js";
 
-/** How long a call waits before its peer is probed, and how long the probe may take. */
+/** How long a call waits before its peer is probed. It is short, because a leader election and a vault's wait can follow. */
+const BEFORE_PROBE_MS = 150;
+/** How long the probe may take. */
 const PROBE_MS = 500;
 
 /**
@@ -20,15 +22,15 @@ export async function inTurn([peer, ...others], call, probe, passOver) {
     () => true,
     (error) => !isOutOfService(error),
   );
-  for (;;) {
-    const answered = await within(isAnswered);
+  for (let wait = BEFORE_PROBE_MS; ; wait = PROBE_MS) {
+    const answered = await within(wait, isAnswered);
     if (answered) return answer;
     if (answered === false) break;
     const responds = probe(peer).then(
       () => true,
       () => false,
     );
-    if (!(await within(Promise.race([responds, isAnswered])))) break;
+    if (!(await within(PROBE_MS, Promise.race([responds, isAnswered])))) break;
   }
   passOver(peer);
   const next = inTurn(others, call, probe, passOver);
@@ -38,9 +40,9 @@ export async function inTurn([peer, ...others], call, probe, passOver) {
 /** @template T @param {Promise<T>} first @param {Promise<T>} second */
 const orElse = (first, second) => first.catch((error) => (isOutOfService(error) ? second : Promise.reject(error)));
 
-/** The value, or nothing if it is late. @param {Promise<boolean>} value @returns {Promise<boolean | undefined>} */
-const within = (value) =>
+/** The value, or nothing if it is late. @param {number} ms @param {Promise<boolean>} value @returns {Promise<boolean | undefined>} */
+const within = (ms, value) =>
   new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(undefined), PROBE_MS);
+    const timer = setTimeout(() => resolve(undefined), ms);
     value.then(resolve).finally(() => clearTimeout(timer));
   });
