@@ -61,6 +61,7 @@ give_grants() {
 }
 
 revoke_without_circle() {
+  # shellcheck disable=SC2086 # Each list is a command of several words.
   for list in "consent list" "audit list"; do
     carecord $list --as nora -o json | jq -e .incomplete
     carecord $list --as nora 2>&1 | grep "this answer is incomplete"
