@@ -12,7 +12,7 @@ mod status;
 
 pub(crate) use add::{Addition, add};
 pub(crate) use anchors::remove;
-pub(crate) use custodian::require_shared_key;
+pub(crate) use custodian::{create_first_key, require_shared_key};
 pub(crate) use export::Export;
 pub(crate) use status::{problems, replicas};
 

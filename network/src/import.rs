@@ -34,6 +34,7 @@ use crate::bringup;
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::state::{NetworkDir, read_text, replace_file};
+use crate::topology::OrganisationRole as Role;
 
 /// In an imported host directory: what was imported.
 const RECORD: &str = "import.json";
@@ -149,6 +150,9 @@ impl Host {
                 ledgers.push(ledgers::import(&self.plan.msp_id, node, chain, &data, output)?);
             }
             node.copy_packages(&data)?;
+            if node.role == Role::Peer && self.credentials.is_some() {
+                crate::further_host::create_first_key(&data)?;
+            }
         }
         self.chains().try_for_each(|(_, chain)| chain.check_unchanged())?;
         let dir = self.dir.root().to_owned();

@@ -7,6 +7,15 @@ use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
 use crate::state::NetworkDir;
 
+/// Gives a peer from another system its first key. No shares exist yet, so it may differ from those of the other hosts.
+pub(crate) fn create_first_key(data_dir: &Path) -> Outcome<()> {
+    let path = data_dir.join(super::CUSTODIAN_KEY);
+    let vault = path.with_file_name("");
+    std::fs::create_dir_all(&vault).map_err(|error| Failure::file(&vault, &error))?;
+    let created = carecord_vault::custodian_key(&path);
+    created.map(drop).map_err(|error| Failure::new(Code::Vault, error).at(path.display()))
+}
+
 /// Keeps a vault that has lost its key from generating another one while the organisation has further hosts.
 pub(crate) fn require_shared_key(config: &NodeConfig, key_file: &Path) -> Outcome<()> {
     if key_file.exists() {

@@ -44,6 +44,8 @@ fn imported_hosts_continue_at_the_next_block() {
     (1..=3).for_each(|steps| fabric.kill_after(steps, &[]));
     let report = fabric.import(&[]).unwrap();
     assert!(report["notices"].to_string().contains("OrdererMSP: no root CA keys"), "{report}");
+    let key = Path::new(hosts[1].dir()).join("nodes/peer0/data/vault/custodian.key");
+    assert!(key.exists(), "without it, an organisation's second peer refuses to start");
     hosts.iter().for_each(|host| _ = host.run("network up --detach"));
     let member = &hosts[1];
     let read = member.run("chaincode query --as Admin bench get key");
