@@ -114,7 +114,10 @@ impl Trail {
             Some(AUDITOR) => {
                 self.under_mandate(session).await.map(|(places, id)| (places, Some(id)))?
             }
-            _ => (Box::pin(self.own_places(session)).await?, None),
+            _ => {
+                let own = self.caller.everywhere(session).await?;
+                (Box::pin(self.with_homes(session, own)).await?, None)
+            }
         };
         self.read(session, &places, mandate.as_ref()).await
     }
@@ -129,7 +132,8 @@ impl Trail {
             return Ok((self.everywhere(session).await?, false));
         }
         let places = self.caller.where_readable(session, output).await?;
-        Ok((self.read(session, &places.items, None).await?, places.is_incomplete))
+        let all = Box::pin(self.with_homes(session, places.items)).await?;
+        Ok((self.read(session, &all, None).await?, places.is_incomplete))
     }
 
     async fn read(
@@ -155,9 +159,12 @@ impl Trail {
         Ok(all)
     }
 
-    /// The caller on the channel, in its circles and on its home channels. An audit log is never shown in part.
-    async fn own_places(&self, session: &Session) -> Outcome<Vec<(String, Person)>> {
-        let mut places = self.caller.everywhere(session).await?;
+    /// Adds the home channels to the caller's `places`.
+    async fn with_homes(
+        &self,
+        session: &Session,
+        mut places: Vec<(String, Person)>,
+    ) -> Outcome<Vec<(String, Person)>> {
         let homes = session.homes(self.caller.user(session)?, &mut places[0].1).await?;
         let reached = homes.each(async |person| person.subject(person.id()).await).await;
         places.extend(reached.iter().map(|(person, _)| place(person)));

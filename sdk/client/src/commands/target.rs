@@ -167,7 +167,8 @@ impl Caller {
         session: &Session,
         output: Output,
     ) -> Outcome<Partial<(String, Person)>> {
-        let (channel, here) = (self.chain.channel(session)?, self.person(session).await?);
+        let here = self.person(session).await?;
+        let channel = crate::homes::channel_of(&here);
         let mut places =
             Partial::of(session.ask_circles(self.user(session)?, channel).await, output)?;
         places.items.insert(0, (channel.to_owned(), here));
