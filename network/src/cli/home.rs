@@ -26,9 +26,6 @@ pub(super) enum Home {
         /// The two other organisations that hold the channel. They see its transactions, by pseudonym.
         #[arg(long, required = true, value_delimiter = ',', value_name = "ORGANISATION")]
         witness: Vec<String>,
-        /// Confirm that this network is for evaluation. Home channels are not ready for real patients.
-        #[arg(long, required = true)]
-        preview: bool,
     },
     /// List the home channels and their holders.
     List {

@@ -46,8 +46,8 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
         town.run(&format!("identity register doctor-{visitor}")).await?;
     }
     let open = score(&mut town, "main").await?;
-    town.run("home create A --preview --witness B,C").await?;
-    town.run("home create B --preview --witness A,C").await?;
+    town.run("home create A --witness B,C").await?;
+    town.run("home create B --witness A,C").await?;
     let apart = score(&mut town, "home").await?;
     let sees = open.doctors_purposes_volumes == [PATIENTS; 3]
         && open.record_ids == PATIENTS
