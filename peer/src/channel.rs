@@ -19,6 +19,7 @@ use crate::{
     events::{CommittedBlock, Crowded, Events, TxStatus},
     freshness::Freshness,
     privdata::{Keeper, Notes},
+    readiness::Readiness,
     snapshot::Snapshots,
 };
 
@@ -30,6 +31,7 @@ pub struct Channel {
     halted: Mutex<Option<String>>,
     is_shut_out: AtomicBool,
     freshness: Freshness,
+    readiness: Readiness,
     snapshots: Snapshots,
     notes: Notes,
     keeper: Keeper,
@@ -50,6 +52,7 @@ impl Channel {
             halted: Mutex::default(),
             is_shut_out: AtomicBool::default(),
             freshness: Freshness::default(),
+            readiness: Readiness::default(),
             snapshots,
             notes,
             keeper: Keeper::default(),
@@ -113,6 +116,10 @@ impl Channel {
 
     pub(crate) fn freshness(&self) -> &Freshness {
         &self.freshness
+    }
+
+    pub(crate) fn readiness(&self) -> &Readiness {
+        &self.readiness
     }
 
     /// Notes what the orderers say of this peer; gives what was noted before.

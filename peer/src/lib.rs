@@ -43,6 +43,7 @@ mod per_channel;
 mod privdata;
 mod puller;
 mod readers;
+mod readiness;
 mod remote;
 mod snapshot;
 

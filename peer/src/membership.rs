@@ -93,6 +93,11 @@ impl Membership {
     }
 }
 
+/// The height of another peer's ledger now, if that peer answers.
+pub(crate) async fn height(peer: &Peer, channel: &Channel, other: &RemotePeer) -> Option<u64> {
+    Some(service::ask(peer, channel, other).await.ok()?.height)
+}
+
 async fn own(peer: &Arc<Peer>, channel: &Arc<Channel>) -> Result<Member, String> {
     let (asked, on) = (Arc::clone(peer), Arc::clone(channel));
     let introduced = tokio::task::spawn_blocking(move || introduce(&asked, &on)).await;

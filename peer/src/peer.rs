@@ -1,15 +1,9 @@
 //! The peer as a whole: its channels, its chaincodes, its connections, its listener.
 
-use std::{
-    collections::BTreeMap,
-    io::Write,
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+mod ledgers;
 
-use bytes::Bytes;
-use carecord_blocks::storage::create_folder;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+
 use carecord_chaincode::Chaincode;
 use carecord_comm::{
     MAX_MESSAGE_BYTES, Server, ServerHandle, ServerTls,
@@ -21,9 +15,7 @@ use carecord_comm::{
 };
 use carecord_ledger::Ledger;
 use carecord_msp::Signer;
-use carecord_proto::{block, common::Block};
 use parking_lot::{Mutex, RwLock};
-use prost::Message;
 use tokio::{
     net::TcpListener,
     runtime,
@@ -50,17 +42,13 @@ use crate::{
     membership::{Membership, MembershipService},
     orderers::Orderers,
     privdata::{self, PrivateDataService, Pushers},
-    puller,
+    puller, readiness,
     remote::{RemotePeers, tls_roots},
     snapshot::{self, Joining, SnapshotService, Snapshots},
 };
 
-/// The folder of the ledgers, one folder a channel.
-const LEDGERS: &str = "ledgers";
 /// The folder of chaincode packages.
 const PACKAGES: &str = "chaincodes";
-/// The folder of joins that are not finished: one genesis block a channel, removed when its ledger is complete.
-const JOINING: &str = "joining";
 /// What the health check and the gateway say about a channel that is not served.
 const UNOPENED: &str = "CR-LED-002 a ledger cannot be opened";
 
@@ -202,44 +190,6 @@ impl Peer {
         let server = server.serve(listener, routes)?;
         tracing::info!(address = %server.address(), "peer serves");
         Ok(Handle { peer: Arc::clone(self), server })
-    }
-
-    /// Joins the channel that a block begins, and follows it.
-    pub fn join(self: &Arc<Self>, genesis: &Block) -> Result<Arc<Channel>, Error> {
-        let channel_id =
-            block::channel_id(genesis).map_err(|error| Error::JoinBlock(error.to_string()))?;
-        let bundle = carecord_channel::Bundle::from_block(genesis)
-            .map_err(|error| Error::JoinBlock(error.to_string()))?;
-        if bundle.application().is_none() {
-            return Err(Error::JoinBlock(
-                "Invalid configuration block, missing Application configuration group".to_owned(),
-            ));
-        }
-        let _one_at_a_time = self.joining.lock();
-        if self.has_joined(&channel_id) {
-            return Err(Error::AlreadyJoined(channel_id));
-        }
-        let joining = self.note_joining(&channel_id, genesis)?;
-        self.create(&channel_id, genesis, &joining)
-    }
-
-    /// Joins the channel of the snapshot in `folder`, and follows it from the block after the snapshot's last.
-    pub fn join_from(self: &Arc<Self>, folder: &Path) -> Result<Arc<Channel>, Error> {
-        let failed = |channel: &str, source| Error::Ledger { channel: channel.to_owned(), source };
-        let snapshot = carecord_ledger::Snapshot::read(folder)
-            .map_err(|error| failed("", carecord_ledger::Error::from(error)))?;
-        let channel = snapshot.channel;
-        let _one_at_a_time = self.joining.lock();
-        if self.has_joined(&channel) {
-            return Err(Error::AlreadyJoined(channel));
-        }
-        let ledger = Ledger::join(
-            &self.ledgers().join(&channel),
-            folder,
-            self.config.ledger_options(&channel),
-        )
-        .map_err(|source| failed(&channel, source))?;
-        self.follow(ledger)
     }
 
     pub(crate) fn joining_by_snapshot(&self) -> &Joining {
@@ -389,87 +339,6 @@ impl Peer {
         }
     }
 
-    /// A ledger that cannot be opened is left as it is. That is an error only if no channel remains.
-    fn open_ledgers(self: &Arc<Self>) -> Result<(), Error> {
-        self.finish_joins()?;
-        let mut first_error = None;
-        for folder in entries(&self.ledgers())? {
-            let channel = name(&folder);
-            // A name with a dot in front is a ledger that was never finished.
-            if channel.starts_with('.') || self.channel(&channel).is_some() {
-                continue;
-            }
-            let opened = Ledger::open(&folder, self.config.ledger_options(&channel))
-                .map_err(|source| Error::Ledger { channel: channel.clone(), source });
-            if let Err(error) = opened.and_then(|ledger| self.follow(ledger)) {
-                tracing::error!(%channel, %error, "the channel is not served");
-                // An open ledger has a block at least, so an alert can tell.
-                self.config.metrics.ledger.height.with_label_values(&[&channel]).set(0);
-                self.unopened.write().insert(channel, format!("{UNOPENED}: {error}"));
-                first_error.get_or_insert(error);
-            }
-        }
-        first_error.filter(|_| self.channels().is_empty()).map_or(Ok(()), Err)
-    }
-
-    /// Keeps the genesis block until the ledger is complete, so that a crash in between is made good at the next start.
-    fn note_joining(&self, channel_id: &str, genesis: &Block) -> Result<PathBuf, Error> {
-        let folder = self.config.data_dir.join(JOINING);
-        let path = folder.join(channel_id);
-        create_folder(&folder)
-            .and_then(|()| std::fs::File::create(&path))
-            .and_then(|mut file| {
-                file.write_all(&genesis.encode_to_vec())?;
-                file.sync_all()?;
-                std::fs::File::open(&folder)?.sync_all()
-            })
-            .map_err(|source| Error::Folder { path: path.clone(), source })?;
-        Ok(path)
-    }
-
-    fn create(
-        self: &Arc<Self>,
-        channel_id: &str,
-        genesis: &Block,
-        joining: &Path,
-    ) -> Result<Arc<Channel>, Error> {
-        let ledger = Ledger::create(
-            &self.ledgers().join(channel_id),
-            genesis,
-            self.config.ledger_options(channel_id),
-        )
-        .map_err(|source| Error::Ledger { channel: channel_id.to_owned(), source })?;
-        std::fs::remove_file(joining)
-            .map_err(|source| Error::Folder { path: joining.to_owned(), source })?;
-        self.follow(ledger)
-    }
-
-    /// Ends the joins that a crash has cut short. A block that was not written whole was never acted upon.
-    fn finish_joins(self: &Arc<Self>) -> Result<(), Error> {
-        let folder = self.config.data_dir.join(JOINING);
-        for path in entries(&folder)? {
-            let bytes = std::fs::read(&path)
-                .map_err(|source| Error::Folder { path: path.clone(), source })?;
-            match Block::decode(Bytes::from(bytes)) {
-                Ok(genesis)
-                    if carecord_channel::Bundle::from_block(&genesis).is_ok()
-                        // Else only the note was left to remove, or its removal did not reach the disk.
-                        && !self.is_complete(&name(&path)) =>
-                {
-                    self.create(&name(&path), &genesis, &path)?;
-                }
-                _ => std::fs::remove_file(&path)
-                    .map_err(|source| Error::Folder { path: path.clone(), source })?,
-            }
-        }
-        Ok(())
-    }
-
-    fn is_complete(&self, channel_id: &str) -> bool {
-        Ledger::open(&self.ledgers().join(channel_id), self.config.ledger_options(channel_id))
-            .is_ok()
-    }
-
     fn follow(self: &Arc<Self>, ledger: Ledger) -> Result<Arc<Channel>, Error> {
         let data = &self.config.data_dir;
         let snapshots = Snapshots::open(data, ledger.channel_id())
@@ -486,6 +355,7 @@ impl Peer {
         self.channels.write().insert(id, Arc::clone(&channel));
         self.take_over_roots();
         self.spawn(puller::pull(Arc::clone(self), Arc::clone(&channel)));
+        self.spawn(readiness::monitor(Arc::clone(self), Arc::clone(&channel)));
         self.spawn(freshness::confirm_parent(Arc::clone(self), channel.id().to_owned()));
         self.spawn(crate::chaincode::maintain_indexes(Arc::clone(&channel)));
         self.spawn(privdata::keep(Arc::clone(self), Arc::clone(&channel)));
@@ -502,10 +372,6 @@ impl Peer {
     /// The ways to other peers for private data.
     pub(crate) fn pushers(&self) -> &Pushers {
         &self.pushers
-    }
-
-    fn ledgers(&self) -> PathBuf {
-        self.config.data_dir.join(LEDGERS)
     }
 
     fn stop_tasks(&self) {
@@ -539,21 +405,4 @@ impl Handle {
         self.peer.stop_tasks();
         self.server.stop(grace).await;
     }
-}
-
-/// The entries of a folder, which is made if it is not there, by name.
-fn entries(folder: &Path) -> Result<Vec<PathBuf>, Error> {
-    let read = || -> std::io::Result<Vec<PathBuf>> {
-        create_folder(folder)?;
-        let mut entries: Vec<_> = std::fs::read_dir(folder)?
-            .map(|entry| Ok(entry?.path()))
-            .collect::<std::io::Result<_>>()?;
-        entries.sort();
-        Ok(entries)
-    };
-    read().map_err(|source| Error::Folder { path: folder.to_owned(), source })
-}
-
-fn name(folder: &Path) -> String {
-    folder.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default()
 }

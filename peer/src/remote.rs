@@ -140,7 +140,14 @@ impl RemotePeers {
         if let Some(known) = dialled.get(&node) {
             return Some(Arc::clone(known));
         }
-        let connection = match connect(&node, self.identity.as_ref()) {
+        let peer = Arc::new(self.dial(&node)?);
+        dialled.insert(node, Arc::clone(&peer));
+        Some(peer)
+    }
+
+    /// A peer with a new connection, which no other call uses.
+    pub(crate) fn dial(&self, node: &RemoteNode) -> Option<RemotePeer> {
+        let connection = match connect(node, self.identity.as_ref()) {
             Ok(connection) => connection,
             Err(error) => {
                 tracing::warn!(address = node.address, %error, "peer cannot be dialled");
@@ -155,16 +162,7 @@ impl RemotePeers {
             .max_encoding_message_size(MAX_MESSAGE_BYTES);
         let (known, down_until) = (node.clone(), Mutex::default());
         let presence = Presence::new(connection.clone());
-        let peer = Arc::new(RemotePeer {
-            node: known,
-            presence,
-            connection,
-            client,
-            private_data,
-            down_until,
-        });
-        dialled.insert(node, Arc::clone(&peer));
-        Some(peer)
+        Some(RemotePeer { node: known, presence, connection, client, private_data, down_until })
     }
 }
 

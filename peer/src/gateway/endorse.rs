@@ -28,7 +28,7 @@ use super::{
     layouts::{need, no_metadata},
     plan::{Differs, PeerIndex, Plan},
 };
-use crate::{channel::Channel, endorser::Purpose, peer::Peer};
+use crate::{channel::Channel, endorser::Purpose, peer::Peer, readiness};
 
 const FIRST_LATE: &str = "endorsement timeout expired while collecting first endorsement";
 const LATE: &str = "endorsement timeout expired while collecting endorsements";
@@ -82,6 +82,7 @@ pub(super) async fn endorse(
     let opened =
         Opened::open(&signed).map_err(|error| Status::invalid_argument(error.to_string()))?;
     peer.refuse_unopened(opened.channel_id())?;
+    readiness::require(peer, opened.channel_id(), &opened.chaincode).await?;
     let channel = peer.channel(opened.channel_id());
     let mut endorsers = endorsers(peer, channel.as_ref(), &opened.chaincode);
     let mut named = request.endorsing_organizations;

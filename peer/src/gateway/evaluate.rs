@@ -15,7 +15,7 @@ use super::{
     endorsers::{Endorser, endorsers},
     no_config,
 };
-use crate::{endorser::Purpose, peer::Peer};
+use crate::{endorser::Purpose, peer::Peer, readiness};
 
 /// Asks one peer after the other until one answers.
 pub(super) async fn evaluate(
@@ -29,6 +29,7 @@ pub(super) async fn evaluate(
     let target = Target::of(&signed).map_err(|error| {
         Status::invalid_argument(format!("failed to unpack transaction proposal: {error}"))
     })?;
+    readiness::require(peer, &target.channel_id, &target.chaincode).await?;
     let candidates = candidates(peer, &target, request.target_organizations)?;
     Ok(EvaluateResponse { result: Some(ask(peer, &candidates, &signed).await?) })
 }

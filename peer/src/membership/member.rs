@@ -21,6 +21,8 @@ pub(crate) struct Member {
     pub(crate) pki_id: [u8; 32],
     /// The chaincodes that it runs, with the sequence numbers of their definitions.
     pub(crate) chaincodes: BTreeMap<String, String>,
+    /// The height of its ledger.
+    pub(crate) height: u64,
     /// Its own words, for clients.
     pub(crate) introduction: discovery::Peer,
 }
@@ -59,7 +61,7 @@ impl Member {
         }
         let chaincodes = properties.chaincodes.into_iter();
         let chaincodes = chaincodes.map(|chaincode| (chaincode.name, chaincode.version)).collect();
-        Ok(Self { identity, pki_id, chaincodes, introduction })
+        Ok(Self { identity, pki_id, chaincodes, height: properties.ledger_height, introduction })
     }
 }
 

@@ -18,6 +18,7 @@ mod packages;
 mod private_data;
 mod puller;
 mod puppet;
+mod returning;
 mod revocation;
 mod rich_queries;
 mod rows;

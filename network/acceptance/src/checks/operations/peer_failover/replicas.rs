@@ -1,6 +1,7 @@
 //! What each of the hospital's two vaults holds in the end, asked directly.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
@@ -9,10 +10,14 @@ use carecord::state::{NodeEntry, UserEntry, read_text};
 use carecord_health::model::Record;
 use carecord_sdk::Error;
 use carecord_sdk::vault::{PeerAt, Vault};
+use tokio::time::{sleep, timeout};
 
 use super::{ALICE, CLIENT_HOST, KINDS};
 use crate::lab::Lab;
 use crate::trial::CHANNEL;
+
+/// A returning vault deletes erased content in its next sweep. Sweeps after erasures are at most a minute apart.
+const SWEEP_TIMEOUT: Duration = Duration::from_secs(70);
 
 /// Adds every difference to `wrong`, and returns the number of records. All grants to the doctor are revoked by now.
 pub(super) async fn compare(
@@ -32,12 +37,18 @@ pub(super) async fn compare(
             count += 1;
         }
         for cid in erased.iter().filter(|_| name == ALICE) {
-            if vaults[0].get(cid).await.is_ok() || vaults[1].get(cid).await.is_ok() {
+            if timeout(SWEEP_TIMEOUT, until_deleted(&vaults, cid)).await.is_err() {
                 wrong.push(format!("a vault has the erased content {cid}"));
             }
         }
     }
     Ok(count)
+}
+
+async fn until_deleted(vaults: &[Vault; 2], cid: &str) {
+    while vaults[0].get(cid).await.is_ok() || vaults[1].get(cid).await.is_ok() {
+        sleep(Duration::from_secs(1)).await;
+    }
 }
 
 fn vaults(session: &Session, user: &UserEntry) -> Outcome<[Vault; 2]> {
