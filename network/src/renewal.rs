@@ -59,8 +59,8 @@ pub use pass::{due, lock};
 pub(crate) use pass::{is_on, revocation_lists};
 pub use person::user;
 pub use replaced::is_replaced;
-pub(crate) use revoked::revoked_among;
 pub use revoked::{Revoked, revoke};
+pub(crate) use revoked::{mark_revoked, revoked_among};
 pub use schedule::renews_at;
 pub(crate) use settings::Settings;
 

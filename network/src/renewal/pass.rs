@@ -79,23 +79,32 @@ async fn renew_organisation(
 
 /// The CRLs of the channels and of the CA node. Either may list a certificate that the other does not.
 pub(crate) async fn revocation_lists(session: &Session, organisation: &str) -> Outcome<Vec<Bytes>> {
+    // One unavailable circle must not let a host's certificates expire.
+    let may_use_stored = |position| position > 0 && session.file().is_host();
+    let mut crls = lists_of_channels(session, organisation, may_use_stored).await?;
+    crls.extend(lists_of_ca(session, organisation)?);
+    Ok(crls)
+}
+
+/// The CRLs of an organisation's channels. `may_use_stored` says, by position, which unreachable channels are read from the directory.
+pub(super) async fn lists_of_channels(
+    session: &Session,
+    organisation: &str,
+    may_use_stored: impl Fn(usize) -> bool,
+) -> Outcome<Vec<Bytes>> {
     let (file, mut crls) = (session.file(), Vec::new());
     let channels = file.channels.iter().filter(|channel| is_on(session, channel, organisation));
     for (position, channel) in channels.enumerate() {
-        let bundle = match configuring::current(session, channel, file.reader(organisation)?).await
-        {
+        let reading = configuring::current(session, channel, file.reader(organisation)?);
+        let bundle = match Box::pin(reading).await {
             Ok(current) => current.bundle,
-            // One unavailable circle must not let a host's certificates expire.
-            Err(_) if position > 0 && file.is_host() => {
-                newest_kept(&channel.genesis_file)?.1.into()
-            }
+            Err(_) if may_use_stored(position) => newest_kept(&channel.genesis_file)?.1.into(),
             Err(failure) => return Err(failure),
         };
         if let Some(root) = &bundle.config().channel_group {
             crls.extend(configuring::lists(root, organisation)?);
         }
     }
-    crls.extend(lists_of_ca(session, organisation)?);
     Ok(crls)
 }
 

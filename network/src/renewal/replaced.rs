@@ -11,7 +11,7 @@ use crate::state::{UserEntry, read_credential, replace_file};
 /// Folder beside the MSP; an MSP that is loaded does not look at it.
 const FOLDER: &str = "replaced";
 
-fn folder(certificate_file: &Path) -> PathBuf {
+pub(super) fn folder(certificate_file: &Path) -> PathBuf {
     let home = certificate_file.ancestors().nth(3);
     home.map(|home| home.join(FOLDER)).unwrap_or_else(|| FOLDER.into())
 }

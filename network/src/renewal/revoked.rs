@@ -1,12 +1,14 @@
 //! Taking a person's certificates back: at the organisation's running CA, which then gives them no other, and by a list.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 
 use bytes::Bytes;
 use carecord_ca::client::Registration;
 use carecord_proto::common::ConfigGroup;
 
-use super::{at_ca, is_on, organisation, replaced};
+use super::pass::lists_of_channels;
+use super::{at_ca, organisation, replaced};
 use crate::certificates::Certificate;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
@@ -14,8 +16,7 @@ use crate::configuring;
 use crate::error::{Failure, Outcome};
 use crate::membership::{client, registrar, said};
 use crate::session::Session;
-use crate::state::host::newest_kept;
-use crate::state::{NodeEntry, UserEntry};
+use crate::state::{NodeEntry, UserEntry, replace_file};
 
 const REASON: &str = "unspecified";
 const KIND: &str = "client";
@@ -54,27 +55,36 @@ pub async fn revoke(session: &Session, users: &[&UserEntry]) -> Outcome<Revoked>
 
 /// Those of `users` whose current certificate is on the CRL of a channel.
 ///
-/// For a channel that cannot be read, as after an expiry, the newest configuration in the directory counts.
+/// For a channel that cannot be read, as after an expiry, the newest configuration in the directory counts, with the marks of
+/// [`mark_revoked`].
 pub(crate) async fn revoked_among<'a>(
     session: &Session,
     users: &[&'a UserEntry],
 ) -> Outcome<Vec<&'a UserEntry>> {
-    let (file, mut crls) = (session.file(), Vec::new());
+    let mut crls = Vec::new();
     for organisation in BTreeSet::from_iter(users.iter().map(|it| &it.organisation)) {
-        for channel in file.channels.iter().filter(|it| is_on(session, it, organisation)) {
-            let reading = configuring::current(session, channel, file.reader(organisation)?);
-            let bundle = match Box::pin(reading).await {
-                Ok(current) => current.bundle,
-                Err(_) => newest_kept(&channel.genesis_file)?.1.into(),
-            };
-            if let Some(root) = &bundle.config().channel_group {
-                crls.extend(configuring::lists(root, organisation)?);
-            }
-        }
+        crls.extend(lists_of_channels(session, organisation, |_| true).await?);
     }
     let is_listed = |it: &Certificate| crls.iter().any(|crl| configuring::is_listed(crl, it));
-    let is_revoked = |user: &&UserEntry| Certificate::of_user(user).iter().any(is_listed);
+    let is_revoked = |user: &&UserEntry| {
+        Certificate::of_user(user).iter().any(|it| is_listed(it) || marker(user, it).exists())
+    };
     Ok(users.iter().copied().filter(is_revoked).collect())
+}
+
+/// Marks an organisation's revoked users on disk. A single-directory network keeps no configuration that it could read while stopped.
+pub(crate) async fn mark_revoked(session: &Session, organisation: &str) -> Outcome<()> {
+    let users = session.file().users.iter().filter(|it| it.organisation == organisation);
+    for user in revoked_among(session, &Vec::from_iter(users)).await? {
+        Certificate::of_user(user)
+            .iter()
+            .try_for_each(|it| replace_file(&marker(user, it), b""))?;
+    }
+    Ok(())
+}
+
+fn marker(user: &UserEntry, certificate: &Certificate) -> PathBuf {
+    replaced::folder(&user.certificate_file).join(format!("{}.revoked", certificate.fingerprint))
 }
 
 /// Revokes identities at a CA; the list it has then. Who is not known there becomes known as revoked, so that no

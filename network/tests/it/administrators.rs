@@ -48,3 +48,14 @@ fn what_is_away_is_not_passed_over(dir: &str) {
     let bench = &listed["chaincodes"][0];
     assert_eq!(bench["policy"], "AND('HospitalAMSP.peer', 'HospitalBMSP.peer')", "{listed}");
 }
+
+#[test]
+fn a_stopped_network_without_a_ca_renews_no_revoked_user() {
+    let network = Running::of_text(TOPOLOGY);
+    let dir = network.dir();
+    json(&["cert", "revoke", "--dir", dir, "--user", "client-a"]);
+    json(&["network", "down", "--dir", dir]);
+    let (_, said) = failure(&["cert", "renew", "--dir", dir, "--user", "client-a"]);
+    assert!(said.contains("certificate was revoked"), "{said}");
+    json(&["cert", "renew", "--dir", dir, "--user", "Admin@HospitalA"]);
+}

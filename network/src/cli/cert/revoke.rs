@@ -62,6 +62,7 @@ impl Revoke {
         let session = Session::open(&self.folder.dir)?;
         let list = |root: &ConfigGroup| source.list(&session, root);
         let done = renewal::put_in_force(&session, admin, &self.channel, list).await?;
+        renewal::mark_revoked(&session, &admin.organisation).await?;
         let rows: Vec<_> = done
             .iter()
             .map(|(channel, block)| json!({"channel": channel, "block": block}))
