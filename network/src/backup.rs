@@ -31,6 +31,7 @@ use serde::Serialize;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::further_host::CUSTODIAN_KEY;
 use crate::node::config::NodeConfig;
 use crate::state::NodeEntry;
 use collect::Collector;
@@ -49,8 +50,6 @@ const MSP: &str = "msp";
 const TLS: &str = "tls";
 /// First blocks of its channels.
 const CHANNELS: &str = "channels";
-/// The one private key among a peer's data.
-const CUSTODIAN_KEY: &str = "vault/custodian.key";
 /// What a database's file is called behind the database's name.
 const ROWS: &str = "rows";
 

@@ -21,7 +21,7 @@ use crate::error::{Failure, Outcome};
 use crate::state::{NetworkFile, NodeEntry};
 
 /// The vault's key for break-glass access, below a peer's data directory. All replicas have the same one.
-const CUSTODIAN_KEY: &str = "vault/custodian.key";
+pub(crate) const CUSTODIAN_KEY: &str = "vault/custodian.key";
 
 /// The peer of this host.
 fn own_peer(file: &NetworkFile) -> Outcome<&NodeEntry> {

@@ -70,7 +70,10 @@ impl Vault {
 pub(super) async fn warn_of_missing(session: &Session, node: Option<String>, output: Output) {
     let folder = Folder { dir: session.dir().root().to_owned() };
     let verify = Verify { folder, node, repair: false };
-    let (reports, _) = verify.reports(session).await.unwrap_or_default();
+    let (reports, unanswered) = verify.reports(session).await.unwrap_or_default();
+    if unanswered.is_some() {
+        output.warning("the vault did not answer, so this backup was not checked for missing records. Run `carecord vault verify` when the peer is up");
+    }
     if let Err(failure) = verify.verdict(&reports) {
         output.warning(&format!(
             "this backup is incomplete; {}. Run `carecord vault verify --repair`, and back up again",

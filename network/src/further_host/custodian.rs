@@ -5,7 +5,6 @@ use std::path::Path;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
-use crate::state::NetworkDir;
 
 /// Gives a peer from another system its first key. No shares exist yet, so it may differ from those of the other hosts.
 pub(crate) fn create_first_key(data_dir: &Path) -> Outcome<()> {
@@ -21,8 +20,7 @@ pub(crate) fn require_shared_key(config: &NodeConfig, key_file: &Path) -> Outcom
     if key_file.exists() {
         return Ok(());
     }
-    let mut dirs = config.msp_dir.ancestors().filter_map(|it| NetworkDir::new(it).ok());
-    let Some(dir) = dirs.find(NetworkDir::has_network) else { return Ok(()) };
+    let Some(dir) = config.network_dir() else { return Ok(()) };
     let file = dir.read()?;
     let Some(other) = file.peers().find(|it| it.msp_id == config.msp_id && !it.is_here()) else {
         return Ok(());

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::Kind;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::state::NetworkDir;
 
 const COMMENT: &str = "# Configuration of one node; `carecord node run` reads this file.\n\n";
 
@@ -184,6 +185,12 @@ impl Default for LogConfig {
 // === impl NodeConfig ===
 
 impl NodeConfig {
+    /// The network directory that contains the node's files, if there is one.
+    pub(crate) fn network_dir(&self) -> Option<NetworkDir> {
+        let mut dirs = self.msp_dir.ancestors().filter_map(|it| NetworkDir::new(it).ok());
+        dirs.find(NetworkDir::has_network)
+    }
+
     /// Reads the file; a mistake is shown with its line.
     pub fn load(path: &Path) -> Outcome<Self> {
         let text = std::fs::read_to_string(path).map_err(|error| match error.kind() {

@@ -17,7 +17,6 @@ use crate::clock::now_unix_s;
 use crate::configuring::{is_listed, msps};
 use crate::renewal::Settings;
 use crate::session::Session;
-use crate::state::NetworkDir;
 
 /// How often certificates are looked at.
 const INTERVAL: Duration = Duration::from_secs(30);
@@ -107,9 +106,8 @@ fn note_roots(seen: &mut BTreeMap<Series, i64>, config: &NodeConfig) {
 
 /// The organisation's staff in the node's network directory, as whom commands and portals act. Labelled by role, not by name.
 fn note_users(seen: &mut BTreeMap<Series, i64>, config: &NodeConfig, bundles: &[Arc<Bundle>]) {
-    let mut dirs = config.msp_dir.ancestors().filter_map(|it| NetworkDir::new(it).ok());
     // Without a channel, the node cannot tell who is revoked.
-    let dir = dirs.find(NetworkDir::has_network).filter(|_| !bundles.is_empty());
+    let dir = config.network_dir().filter(|_| !bundles.is_empty());
     let Some(session) = dir.and_then(|it| Session::open(it.root()).ok()) else { return };
     // Users who are excepted from renewal are meant to expire.
     let excepted = Settings::load(&session).map(|it| it.except).unwrap_or_default();
