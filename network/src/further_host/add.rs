@@ -112,7 +112,6 @@ async fn catch_up(dir: &NetworkDir, place: &Place) -> Outcome<()> {
     }
     anchors::announce(&session, &address).await?;
     configuring::follow(&session).await;
-    let mut all = replicas(&session).await?;
-    all.retain(|it| it.address == address);
+    let all = replicas(&session).await?;
     problems(&all).map_or(Ok(()), |it| Err(Failure::new(Code::Waiting, it)))
 }
