@@ -3,6 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { chromium } from "playwright-core";
+import { HOMES, patientsAtHome } from "../../sdk/javascript/test/homes.js";
 import { network } from "../../sdk/javascript/test/network.js";
 
 export const onPath = (name) => `${execFileSync("sh", ["-c", `command -v ${name}`])}`.trim();
@@ -30,6 +31,11 @@ export async function check(work, launch = browser) {
   let figure = "broken off";
   try {
     figure = await work(stage);
+    if (HOMES) {
+      const count = await patientsAtHome(stage.net.dir);
+      figure += `; ${count} patients on home channels`;
+      if (!count) stage.wrong.push("no patient was on a home channel");
+    }
   } catch (error) {
     stage.wrong.push(`${error.stack}`.slice(0, 900));
     await stage.last?.page.screenshot({ path: `${SHOTS}/broken-off.png`, fullPage: true });

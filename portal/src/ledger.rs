@@ -3,14 +3,39 @@
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::session::{from_sdk, retry};
+use carecord_health::homes::Home;
+use carecord_health::ids::Id;
 use carecord_sdk::{Contract, Gateway};
 use serde::de::DeserializeOwned;
+
+const NO_SUCH_FUNCTION: &str = "CR-CC-001";
 
 pub(crate) struct Ledger(pub(crate) Contract);
 
 impl Ledger {
     pub(crate) fn at(gateway: &Gateway, channel: &str) -> Self {
-        Self(gateway.network(channel).contract(carecord_health::NAME))
+        Self(gateway.network(channel).contract(carecord_health::NAME).routed())
+    }
+
+    /// The ledger of the channel that has a record. `None` if the record may be on a home channel that does not answer.
+    pub(crate) async fn with_record(&self, record: &Id) -> Outcome<Option<Self>> {
+        let find = || async {
+            match Box::pin(self.0.for_object("record", record.as_str())).await {
+                Err(error) if !error.missing_homes().is_empty() => Ok(None),
+                found => found.map(|it| Some(Self(it))),
+            }
+        };
+        retry(find).await.map_err(|error| from_sdk(&error))
+    }
+
+    pub(crate) fn channel(&self) -> &str {
+        self.0.network().name()
+    }
+
+    /// Peers of an earlier release have no home channels.
+    pub(crate) async fn homes(&self) -> Outcome<Vec<Home>> {
+        let homes = self.ask("homes:List", &[]).await;
+        homes.or_else(|it| if it.code() == NO_SUCH_FUNCTION { Ok(Vec::new()) } else { Err(it) })
     }
 
     pub(crate) async fn ask<T: DeserializeOwned>(

@@ -77,7 +77,7 @@ async fn status(
     State(portal): State<Arc<Portal>>,
     Signed(key, _): Signed<IgnoredAny>,
 ) -> Answer<Json<Value>> {
-    portal.at_work(move |portal| Ok(status_of(portal, &portal.known_caller(&key)?))).await
+    portal.at_work(move |portal| status_of(portal, &portal.known_caller(&key)?)).await
 }
 
 /// Idempotent. A new number replaces the old one, and keeps its waiting news and its rate limit.
@@ -87,11 +87,11 @@ async fn subscribe(
 ) -> Answer<Json<Value>> {
     let work = move |portal: &Portal| {
         let user = portal.active_caller(&key)?;
-        if !is_available(portal, &user) {
+        if !is_available(portal, &user)? {
             return Err(Refusal::Forbidden("text notifications are not available to this account"));
         }
-        store(portal, &user, asked, blocks::height(portal)?)?;
-        Ok(status_of(portal, &user))
+        store(portal, &user, asked)?;
+        status_of(portal, &user)
     };
     portal.at_work(work).await
 }
@@ -104,12 +104,14 @@ async fn unsubscribe(
     let work = move |portal: &Portal| {
         let user = portal.known_caller(&key)?;
         portal.subscribers().remove(&user.id)?;
-        Ok(status_of(portal, &user))
+        status_of(portal, &user)
     };
     portal.at_work(work).await
 }
 
-fn store(portal: &Portal, user: &PublicSubject, asked: Subscribe, height: u64) -> Answer<()> {
+fn store(portal: &Portal, user: &PublicSubject, asked: Subscribe) -> Answer<()> {
+    let height = blocks::height(portal, &portal.config.channel)?;
+    let home_height = blocks::own_home(portal)?.map_or(Ok(0), |it| blocks::height(portal, &it))?;
     let Subscribe { registration_reference_id: reference, phone, otp, language } = asked;
     let mut subscribers = portal.subscribers();
     let known = subscribers.get(&user.id);
@@ -122,18 +124,28 @@ fn store(portal: &Portal, user: &PublicSubject, asked: Subscribe, height: u64) -
             return Err(Refusal::Spent);
         }
     }
-    let (next_block, schedule) =
-        known.map_or_else(|| (height, Schedule::default()), |it| (it.next_block, it.schedule));
+    let (next_block, next_home_block, schedule) = known.map_or_else(
+        || (height, home_height, Schedule::default()),
+        |it| (it.next_block, it.next_home_block, it.schedule),
+    );
     let (id, key) = (user.id.clone(), user.key_hash.clone());
     let language = language.filter(|it| it.len() <= LANGUAGE_BYTES_MAX);
-    Ok(subscribers.put(Subscriber { id, key, phone, language, next_block, schedule })?)
+    Ok(subscribers.put(Subscriber {
+        id,
+        key,
+        phone,
+        language,
+        next_block,
+        next_home_block,
+        schedule,
+    })?)
 }
 
-fn is_available(portal: &Portal, user: &PublicSubject) -> bool {
-    user.role == Role::Patient && portal.can_notify()
+fn is_available(portal: &Portal, user: &PublicSubject) -> Outcome<bool> {
+    Ok(user.role == Role::Patient && portal.can_notify() && blocks::covers(portal, &user.id)?)
 }
 
-fn status_of(portal: &Portal, user: &PublicSubject) -> Json<Value> {
+fn status_of(portal: &Portal, user: &PublicSubject) -> Answer<Json<Value>> {
     let phone = portal.subscribers().get(&user.id).map(|it| it.phone);
-    Json(json!({"available": is_available(portal, user), "phone": phone}))
+    Ok(Json(json!({"available": is_available(portal, user)?, "phone": phone})))
 }

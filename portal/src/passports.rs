@@ -3,6 +3,8 @@
 //! An issuer tells the portal which record a revocation id stands for. The ledger must not hold that pair: it would lead from a
 //! passport to its patient's pseudonym.
 
+mod lapsing;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Weak};
@@ -16,7 +18,7 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_client::state::{read_text, replace_secret};
 use carecord_health::error::TAKEN;
 use carecord_health::ids::{Id, KeyHash};
-use carecord_health::passport::{CHECKED_MAX, CertifiedVersion, Issuer, Standing};
+use carecord_health::passport::{CertifiedVersion, Issuer, Standing};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -48,6 +50,7 @@ struct Stored {
 
 /// The registered passports that are not yet revoked on the ledger.
 pub(crate) struct Passports {
+    known_lapsed: Mutex<BTreeSet<Revocation>>,
     directory: PathBuf,
     by_issuer: Mutex<BTreeMap<KeyHash, BTreeMap<Id, CertifiedVersion>>>,
 }
@@ -61,19 +64,17 @@ impl Passports {
                 .map_err(|error| Failure::new(Code::File, error).at(path.display()))?;
             by_issuer.entry(issuer).or_default().insert(rid, certifies);
         }
-        Ok(Self { directory, by_issuer: Mutex::new(by_issuer) })
+        Ok(Self { directory, by_issuer: Mutex::new(by_issuer), known_lapsed: Mutex::default() })
     }
 
     /// The revocation ids whose record no longer holds.
     pub(crate) async fn lapsed(&self, ledger: &Ledger) -> Outcome<BTreeSet<Revocation>> {
-        let (registered, mut lapsed) = (self.registered(), BTreeSet::new());
-        for batch in registered.chunks(CHECKED_MAX) {
-            let versions = json!(Vec::from_iter(batch.iter().map(|(_, certified)| certified)));
-            let ended: Vec<CertifiedVersion> =
-                ledger.ask("passport:Lapsed", &[&versions.to_string()]).await?;
-            let found = batch.iter().filter(|(_, certified)| ended.contains(certified));
-            lapsed.extend(found.map(|(revocation, _)| revocation.clone()));
-        }
+        let registered = self.registered();
+        let mut lapsed = Box::pin(lapsing::find(ledger, &registered)).await?;
+        // A home channel that stops answering must not make a lapsed passport valid again.
+        let mut known = self.known_lapsed.lock();
+        lapsed.extend(registered.into_iter().map(|it| it.0).filter(|it| known.contains(it)));
+        known.clone_from(&lapsed);
         Ok(lapsed)
     }
 

@@ -20,10 +20,10 @@ export async function newPatient(stage, name) {
   return patient;
 }
 
-/** Of another hospital than the patients. */
-export async function newDoctor(stage) {
-  const doctor = await user(stage, unique("doctor"), "HospitalB", "practitioner");
-  await stage.net.run("visit", "qualify", doctor.login, "dermatology", "--as", "registrar-b");
+/** By default of another hospital than the patients. */
+export async function newDoctor(stage, hospital = "B") {
+  const doctor = await user(stage, unique("doctor"), `Hospital${hospital}`, "practitioner");
+  await stage.net.run("visit", "qualify", doctor.login, "dermatology", "--as", `registrar-${hospital.toLowerCase()}`);
   return doctor;
 }
 

@@ -2,17 +2,20 @@
 
 import assert from "node:assert/strict";
 import { all, randomId } from "../../../sdk/javascript/src/index.js";
+import { HOMES } from "../../../sdk/javascript/test/homes.js";
 import { fund } from "./cast.js";
 import { newDoctor, newPatient, whileFailing } from "./clinic.js";
 
 const [ROOM, VIDEO] = ["Room 12, 1 Example Street", "https://video.example/{room}"];
+/** With mixed channels, patients of a home channel use the shared pool. */
+const IS_OWN_POOL = HOMES === "all";
 const DATE = new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10);
 
 export async function visits(stage) {
   const [ada, ben, doc] = [
     await newPatient(stage, "Ada Synthetic"),
     await newPatient(stage, "Ben Synthetic"),
-    await newDoctor(stage),
+    await newDoctor(stage, IS_OWN_POOL ? "A" : "B"),
   ];
   const [patient, rival] = [await ada.open({ timezoneId: "Asia/Tokyo" }), await ben.open({ timezoneId: "UTC" })];
   const cast = { stage, ada, ben, doc, patient, rival, doctor: await doc.open({ timezoneId: "Asia/Kolkata" }) };
@@ -62,6 +65,7 @@ async function booking({ doc, patient, rival }) {
   await patient.shot("visit-choose-time");
   await choose(patient, doc, /^12:30/, "A mole <b>has grown</b>");
   await choose(rival, doc, /^0?3:30/, "Dry skin on both hands");
+  await patient[HOMES === "mixed" ? "sees" : "misses"]("Every organisation in the network can see this booking");
   await patient.shot("visit-confirm");
   await patient.click("Book this visit");
   await patient.sees("Your visit is booked.", ROOM, "A mole <b>has grown</b>");
@@ -142,8 +146,11 @@ async function paid(cast) {
 async function metered(cast) {
   const { ada, doc, patient, doctor } = cast;
   const [id, start] = [randomId(), Math.floor(Date.now() / 1000) + 900];
-  await doc.person.contracts.appointments.offerSlots([{ id, start, end: start + 1800, mode: "phone" }], { rate: 60 });
+  const slots = [{ id, start, end: start + 1800, mode: "phone" }];
+  if (IS_OWN_POOL) await doc.person.contracts.appointments.reserveSlots(slots);
+  await doc.person.forOwnHospital((it) => it.contracts.appointments.offerSlots(slots, { rate: 60 }));
   await ada.person.contracts.appointments.book(randomId(), id);
+  if (IS_OWN_POOL) await patient.click("Confirm with a deposit of 18.00 CARE");
   await patient.click("Check in");
   await doctor.click("Start visit");
   await patient.sees(/0:0[2-9] · 0\.60\sCARE/);
@@ -162,7 +169,7 @@ async function metered(cast) {
 async function requested(cast) {
   const { patient, doctor } = cast;
   await patient.click("Request any doctor");
-  await patient.fill({ specialty: { label: "Dermatology" } });
+  await patient.fill({ specialty: { label: "Dermatology" }, ...(HOMES === "mixed" && { shared: true }) });
   await patient.click("Send request");
   await doctor.go("#/inbox");
   await doctor.unfold("Offer a time");

@@ -24,18 +24,42 @@ const PEER_TIMEOUT: Duration = Duration::from_secs(60);
 /// For each patient, their news and the numbers of its blocks.
 pub(super) type Found = BTreeMap<Id, Vec<(u64, News)>>;
 
-pub(super) fn height(portal: &Portal) -> Outcome<u64> {
+/// The home channel of the portal's hospital, once it is open.
+pub(super) fn own_home(portal: &Portal) -> Outcome<Option<String>> {
+    let view = portal.folder.view();
+    let homes = wait_for(view.ledger.homes())?;
+    Ok(homes.into_iter().find(|it| it.hospital.as_str() == view.msp_id).map(|it| it.channel))
+}
+
+/// Whether a patient's care is on the main channel or on the hospital's home channel. The portal reads no other.
+pub(super) fn covers(portal: &Portal, patient: &Id) -> Outcome<bool> {
+    let view = portal.folder.view();
+    let mut others = wait_for(view.ledger.homes())?;
+    others.retain(|it| it.hospital.as_str() != view.msp_id);
+    if others.is_empty() {
+        return Ok(true);
+    }
+    let channel: String = wait_for(view.ledger.ask("homes:ChannelOf", &[patient.as_str()]))?;
+    Ok(others.iter().all(|it| it.channel != channel))
+}
+
+pub(super) fn height(portal: &Portal, channel: &str) -> Outcome<u64> {
     let view = portal.folder.view();
     let peer = view.session.file().peer_of(&portal.config.organisation)?;
-    wait_for(chain::height(&view.session, peer, &portal.config.channel))
+    wait_for(chain::height(&view.session, peer, channel))
 }
 
 /// Both ends are included.
-pub(super) fn news_between(portal: &Portal, first: u64, last: u64) -> Outcome<Found> {
+pub(super) fn news_between(
+    portal: &Portal,
+    channel: &str,
+    first: u64,
+    last: u64,
+) -> Outcome<Found> {
     let (view, mut found) = (portal.folder.view(), Found::new());
     let peer = view.session.file().peer_of(&portal.config.organisation)?;
     let range = Range::Between(first, last);
-    wait_for(chain::stream(&view.session, peer, &portal.config.channel, range, |read| {
+    wait_for(chain::stream(&view.session, peer, channel, range, |read| {
         let all = block::flags(&read).iter().zip(block::envelopes(&read));
         let valid = all.filter(|(flag, _)| **flag == TxValidationCode::Valid as u8);
         for (patient, news) in valid.filter_map(|it| entries(it.1)).flatten().filter_map(news_of) {

@@ -21,6 +21,9 @@ pub(super) struct Subscriber {
     pub(super) language: Option<String>,
     /// Earlier blocks have no unnoticed news for them, so reading a block twice sends nothing twice.
     pub(super) next_block: u64,
+    /// The same for the hospital's home channel. It is 0 if that was created after they subscribed.
+    #[serde(default)]
+    pub(super) next_home_block: u64,
     pub(super) schedule: Schedule,
 }
 

@@ -11,6 +11,7 @@ use carecord_client::state::{read_text, replace_secret};
 use carecord_health::ids::Id;
 
 use super::schedule::News;
+use super::subscribers::Subscriber;
 use super::{DIRECTORY, blocks};
 use crate::Portal;
 use crate::codes::sms::Message;
@@ -25,6 +26,7 @@ const MESSAGES_PER_ROUND: usize = 20;
 const ROUNDS_PER_SWEEP: usize = 1_800;
 /// Holds the number of the first block that was not read yet.
 const CURSOR_FILE: &str = "next-block";
+const HOME_CURSOR_FILE: &str = "next-home-block";
 
 pub(super) async fn run(portal: Weak<Portal>) {
     for count in (0..ROUNDS_PER_SWEEP).cycle() {
@@ -40,7 +42,7 @@ fn round(portal: &Portal, sweeps: bool) -> Answer<Duration> {
         let ids = Vec::from_iter(portal.subscribers().all().map(|it| it.id.clone()));
         ids.iter().try_for_each(|id| remove_if_closed(portal, id))?;
     }
-    let is_behind = read_blocks(portal)?;
+    let is_behind = read_channels(portal)?;
     for (news, id) in due(portal) {
         if deliver(portal, &id, news).is_err() {
             tracing::warn!("a notification was not sent");
@@ -49,18 +51,36 @@ fn round(portal: &Portal, sweeps: bool) -> Answer<Duration> {
     Ok(if is_behind { Duration::ZERO } else { PAUSE })
 }
 
+/// Returns whether blocks are left.
+fn read_channels(portal: &Portal) -> Outcome<bool> {
+    if portal.subscribers().all().next().is_none() {
+        return Ok(false);
+    }
+    let mut is_behind = read_blocks(portal, &portal.config.channel)?;
+    if let Some(home) = blocks::own_home(portal)? {
+        match read_blocks(portal, &home) {
+            Ok(has_more) => is_behind |= has_more,
+            Err(failure) => tracing::warn!(%failure, "notifications cannot read the home channel"),
+        }
+    }
+    Ok(is_behind)
+}
+
 /// Stores the news before the cursor, so that a crash loses none. Returns whether blocks are left.
-fn read_blocks(portal: &Portal) -> Outcome<bool> {
-    let oldest = portal.subscribers().all().map(|it| it.next_block).min();
+fn read_blocks(portal: &Portal, channel: &str) -> Outcome<bool> {
+    let is_home = channel != portal.config.channel;
+    let next_of = |it: &Subscriber| if is_home { it.next_home_block } else { it.next_block };
+    let oldest = portal.subscribers().all().map(next_of).min();
     let Some(oldest) = oldest else { return Ok(false) };
-    let cursor = portal.home.join(DIRECTORY).join(CURSOR_FILE);
+    let cursor =
+        portal.home.join(DIRECTORY).join(if is_home { HOME_CURSOR_FILE } else { CURSOR_FILE });
     let first = oldest.max(read_text(&cursor).ok().and_then(|it| it.parse().ok()).unwrap_or(0));
-    let height = blocks::height(portal)?;
+    let height = blocks::height(portal, channel)?;
     let end = height.min(first.saturating_add(BLOCKS_PER_ROUND));
     if end <= first {
         return Ok(false);
     }
-    let found = match blocks::news_between(portal, first, end - 1) {
+    let found = match blocks::news_between(portal, channel, first, end - 1) {
         // A peer that joined from a snapshot never gets them.
         Err(failure) if failure.code() == Code::NoBlock.text() => {
             tracing::warn!(first, end, "notifications skip blocks that the peer does not have");
@@ -70,9 +90,10 @@ fn read_blocks(portal: &Portal) -> Outcome<bool> {
     };
     for (patient, all) in found {
         portal.subscribers().update(&patient, |subscriber| {
-            let next = subscriber.next_block;
-            all.iter().filter(|it| it.0 >= next).for_each(|it| subscriber.schedule.add(it.1));
-            subscriber.next_block = next.max(end);
+            let Subscriber { next_block, next_home_block, schedule, .. } = subscriber;
+            let next = if is_home { next_home_block } else { next_block };
+            all.iter().filter(|it| it.0 >= *next).for_each(|it| schedule.add(it.1));
+            *next = end.max(*next);
         })?;
     }
     replace_secret(&cursor, end.to_string().as_bytes())?;

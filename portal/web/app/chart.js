@@ -26,7 +26,7 @@ export async function chartOf(me, patient) {
   const records =
     patient === me.id
       ? (await Promise.all([all(me.contracts.records.listMine), titlesRevision(me)]))[0]
-      : (await me.readable()).filter((it) => it.owner === patient);
+      : await me.readableOf(patient);
   const chart = sorted(await me.withCards(records));
   await learnNames(me, patient, chart);
   return chart;

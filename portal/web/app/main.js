@@ -1,6 +1,7 @@
 // From the address to the page.
 
 import { filled, h, landmark } from "./dom.js";
+import { clearMissingHomes, incompleteNotice } from "./missing-homes.js";
 import { unlessOutage } from "./outage.js";
 import { outagePage, PUBLIC, preload, routesOf } from "./routes.js";
 import { notice, showConnection, showFooter, showHeader } from "./shell.js";
@@ -19,6 +20,7 @@ let sharedLink = "";
 async function show(said) {
   const [turn, main] = [++asked, landmark("main")];
   main.ariaBusy = "true";
+  clearMissingHomes();
   const { title, content, wide, banner } = await pageOf(address(), turn).catch(failed);
   if (turn !== asked) return;
   const heading = h("h1", { tabindex: -1, dir: "auto" }, title);
@@ -26,7 +28,7 @@ async function show(said) {
   document.title = `${document.querySelector("header [aria-current]")?.textContent ?? t("Your health records")} · Carecord`;
   banner?.prepend(heading);
   main.classList.toggle("wide", Boolean(wide));
-  filled(main, banner ?? heading, filled(notice, said), ...content).ariaBusy = "false";
+  filled(main, banner ?? heading, filled(notice, said), incompleteNotice, ...content).ariaBusy = "false";
   if (turn > 1) heading.focus({ preventScroll: true });
   scrollTo(0, 0);
 }

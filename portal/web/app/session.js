@@ -4,6 +4,7 @@ import { SIGNED_OUT } from "../../../sdk/javascript/src/portal.js";
 import { pause } from "../../../sdk/javascript/src/wire/patience.js";
 import { forget, keep, recall } from "./device.js";
 import { watchingMentions } from "./mentions.js";
+import { nameHospitals, showMissingHome } from "./missing-homes.js";
 import { PATIENCE_MS, portal, resumeDevice } from "./portal.js";
 import { CarecordError, connect, encryptionKey, randomId, signingKey, unbase64 } from "./sdk.js";
 import { fromOpenTab, hold, isIdle, touch } from "./tabs.js";
@@ -127,8 +128,9 @@ export async function connected(kept, org = kept.mspId) {
   const person = await connect(
     kept.role === "patient" ? watchingMentions(at.transport, (ids) => session.lookUp(ids)) : at.transport,
     { id: kept.id, identity, keys, decisions: kept.decisions ? unbase64(kept.decisions) : undefined },
-    { patienceMs: PATIENCE_MS },
+    { patienceMs: PATIENCE_MS, onMissingHome: showMissingHome },
   );
+  nameHospitals(at.network.names);
   /** @type {Session} */
   const session = new Session(kept, person.through(person.gateway.at(org)), at);
   return session;

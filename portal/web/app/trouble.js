@@ -1,6 +1,7 @@
 // Error messages: what happened and what to do, followed by the error code for support staff.
 
 import { h } from "./dom.js";
+import { unreachableText } from "./missing-homes.js";
 import { t } from "./texts.js";
 
 /** @import { CarecordError } from "./sdk.js" */
@@ -11,7 +12,7 @@ export class Mistake extends Error {}
 /** @param {unknown} thrown */
 export function told(thrown) {
   if (thrown instanceof Mistake) return [thrown.message];
-  const { code, message, unsure, effect } = /** @type {CarecordError} */ (thrown);
+  const { code, message, unsure, effect, missingHomes } = /** @type {CarecordError} */ (thrown);
   if (typeof code !== "string")
     return [
       navigator.onLine ? unexpected() : t("You are offline. Check your connection and try again."),
@@ -19,7 +20,9 @@ export function told(thrown) {
     ];
   const sentence = unsure
     ? t("The connection was lost, so we cannot tell whether this went through. Check before you try again.")
-    : sentences()[code];
+    : missingHomes
+      ? unreachableText(missingHomes)
+      : sentences()[code];
   const rest = effect === "partial" && !unsure && ` ${t("Only part of this was completed. Try again to finish it.")}`;
   const more = code === "CR-POR-011" && h("a", { href: "#/trust" }, t("About this warning"));
   return [sentence ?? unexpected(), rest, more && " ", more, h("small", { lang: "en" }, `${code}: ${message}`)];

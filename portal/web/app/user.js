@@ -143,13 +143,27 @@ export class Session {
   /** The records of others that the caller may open. Titles and names from any other record are forgotten. */
   async readable() {
     const records = await this.person.records.forMe(this.purpose);
-    const ids = new Set(records.map((it) => it.id));
-    for (const [key, { id, owner }] of this.#cards) if (owner !== this.id && !ids.has(id)) this.#cards.delete(key);
-    const known = Object.entries(this.kept.names ?? {});
-    const names = known.filter(([, { record }]) => ids.has(record));
-    if (names.length < known.length) await this.remember({ names: Object.fromEntries(names) });
+    await this.#forgetAllBut(records);
     this.#listed = performance.now();
     return records;
+  }
+
+  /** The same for one patient. Only their channel is asked, and it has to answer. @param {string} patient */
+  async readableOf(patient) {
+    const records = await this.person.forPatient(patient, (it) => it.records.forMe(this.purpose));
+    await this.#forgetAllBut(records, patient);
+    return records.filter((it) => it.owner === patient);
+  }
+
+  /** @param {Listed[]} records @param {string} [patient] the only one whose titles and name may be forgotten */
+  async #forgetAllBut(records, patient) {
+    const ids = new Set(records.map((it) => it.id));
+    const stays = (/** @type {string} */ owner, /** @type {string} */ id) =>
+      ids.has(id) || (patient && owner !== patient);
+    for (const [key, { id, owner }] of this.#cards) if (owner !== this.id && !stays(owner, id)) this.#cards.delete(key);
+    const known = Object.entries(this.kept.names ?? {});
+    const names = known.filter(([owner, { record }]) => stays(owner, record));
+    if (names.length < known.length) await this.remember({ names: Object.fromEntries(names) });
   }
 
   /** Whether patients' names are kept that were not checked lately. */

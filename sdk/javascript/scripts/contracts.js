@@ -1,5 +1,6 @@
 // From the metadata of the health contracts to the two files that make their calls.
 
+import { grouped } from "../src/health/chart.js";
 import { careTables } from "./care-tables.js";
 import { python } from "./python.js";
 
@@ -14,7 +15,7 @@ import { python } from "./python.js";
  * @property {Record<string, Schema>} [properties]
  * @property {string[]} [required]
  */
-/** @typedef {{ name: string, description: string, tag: string[], parameters: { name: string, schema: Schema, required: boolean }[], returns: Schema | null, "x-roles": string[], "x-transient": string[] }} Declared */
+/** @typedef {{ name: string, description: string, tag: string[], parameters: { name: string, schema: Schema, required: boolean }[], returns: Schema | null, "x-roles": string[], "x-route": { by: string } | null, "x-transient": string[] }} Declared */
 /** @typedef {{ contracts: Record<string, { transactions: Declared[] }>, components: { schemas: Record<string, Schema> } }} Metadata */
 
 const HEAD = "// Written by scripts/generate.js from the contracts' metadata.\n";
@@ -35,7 +36,19 @@ function functions({ contracts }) {
     const of = (/** @type {string} */ tag) => transactions.filter((it) => it.tag[0] === tag).map((it) => it.name);
     return `  ${contract}: {\n    submit: "${of("submit").join(" ")}",\n    evaluate: "${of("evaluate").join(" ")}",\n  },\n`;
   });
-  return `${HEAD}\nexport const FUNCTIONS = {\n${rows.join("")}};\n`;
+  return `${HEAD}\nexport const FUNCTIONS = {\n${rows.join("")}};\n\nexport const ROUTES = [\n${routes(contracts).join("")}];\n`;
+}
+
+/** Each route with its functions. The functions of the main channel are left out. @param {Metadata["contracts"]} contracts */
+function routes(contracts) {
+  const all = Object.entries(contracts).flatMap(([contract, { transactions }]) =>
+    transactions.map((it) => ({ name: `${contract}:${it.name}`, route: it["x-route"] })),
+  );
+  const routed = all.filter((it) => it.route && it.route.by !== "main");
+  return Array.from(
+    grouped(routed, (it) => JSON.stringify(it.route)),
+    ([route, some]) => `  { route: ${route}, names: "${some.map((it) => it.name).join(" ")}" },\n`,
+  );
 }
 
 class Model {

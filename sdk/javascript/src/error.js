@@ -14,6 +14,7 @@
  * @property {boolean} [retryable] whether the same call may succeed later, and has had no effect
  * @property {boolean} [unsure] whether a transaction was sent of which nobody said what became of it
  * @property {number} [comeAgainMs] when to come again, if a crowded peer said so
+ * @property {import("./routing/missing.js").MissingHome[]} [missingHomes] the home channels that did not answer
  */
 
 /** From the weakest to the strongest. @type {Effect[]} */
@@ -33,6 +34,7 @@ export class CarecordError extends Error {
     this.retryable = details.retryable ?? false;
     this.unsure = details.unsure ?? false;
     this.comeAgainMs = details.comeAgainMs;
+    this.missingHomes = details.missingHomes;
     /** Whether the cause may pass by itself, whatever the call has changed. Only an idempotent call may be repeated on this alone. */
     this.transient = this.retryable;
     /** @type {Effect} */

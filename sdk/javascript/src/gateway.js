@@ -8,6 +8,9 @@ import { encode, Message } from "./wire/protobuf.js";
 /** @import { Bytes } from "./bytes.js" */
 /** @import { SigningKey } from "./crypto/signature.js" */
 /** @import { Call, Proposal } from "./proposal.js" */
+/** @import { Home } from "./health/model.js" */
+/** @import { Router, Send } from "./routing/router.js" */
+/** @import { Located } from "./routing/target.js" */
 /** @import { Tally } from "./tally.js" */
 /** @import { Transport } from "./wire/grpc.js" */
 /** @typedef {{ mspId: string, certificate: string, key: SigningKey }} Identity the certificate in PEM */
@@ -28,6 +31,15 @@ const POLICY_CONFLICT = /changed in this block/;
 const ACCESSES = ["records:Open", "records:OpenAndGet", "records:OpenMine", "records:OpenMany", "records:Browse"];
 
 export class Gateway {
+  /** Without a router, every call goes to the transport's channel. @type {Router | undefined} */
+  router;
+  /** The patient or object on whose channel the calls stay. @type {Located | undefined} */
+  pinnedTo;
+  /** Set on a home channel. @type {Home | undefined} */
+  home;
+  /** On a home channel, the gateway of the main channel. @type {Gateway | undefined} */
+  #main;
+
   /**
    * @param {Transport} transport @param {Identity} identity @param {number} [patienceMs] for how long a failure may pass
    * @param {Tally} [tally] where the writes of an operation are noted
@@ -43,7 +55,11 @@ export class Gateway {
   }
 
   /** Runs a call on one peer; nothing is ordered. @param {Call} call */
-  evaluate = (call) => patiently(this.patienceMs, () => this.evaluateAt(this.org, call));
+  evaluate = (call) =>
+    this.query(call, (there, it) => patiently(there.patienceMs, () => there.evaluateAt(there.org, it)));
+
+  /** Runs `send` on each channel that has a part of the answer. @param {Call} call @param {Send<Bytes>} send @returns {Promise<Bytes>} */
+  query = (call, send) => this.router?.evaluate(this, call, send) ?? send(this, call);
 
   /** One try, at this organisation's peer. @param {string} org @param {Call} call */
   async evaluateAt(org, call) {
@@ -55,15 +71,37 @@ export class Gateway {
   within = (tally) => this.at(this.org, tally);
 
   /** The same identity at the gateway of another member. @param {string} org @param {Tally} [tally] @returns {Gateway} */
-  at = (org, tally = this.tally) =>
-    Object.assign(new Gateway(this.transport, this.identity, this.patienceMs, tally), { org });
+  at = (org, tally = this.tally) => {
+    const { router, pinnedTo, home } = this;
+    const gateway = new Gateway(this.transport, this.identity, this.patienceMs, tally);
+    gateway.#main = this.#main?.at(org);
+    return Object.assign(gateway, { org, router, pinnedTo, home });
+  };
+
+  /** The same identity on a home channel, or else on the main channel. The result does not route. @param {Home} [home] @returns {Gateway} */
+  on(home) {
+    const main = this.#main ?? this;
+    const [{ transport, org }, { identity, patienceMs, tally }] = [main, this];
+    if (!home) return Object.assign(new Gateway(transport, identity, patienceMs, tally), { org });
+    const holders = [home.hospital, ...home.witnesses].filter((it) => Object.hasOwn(transport.peers, it));
+    const peers = Object.fromEntries(holders.map((it) => [it, transport.peers[it]]));
+    const gateway = new Gateway({ ...transport, channel: home.channel, peers }, identity, patienceMs, tally);
+    gateway.#main = main;
+    // A gateway that does not hold the channel forwards only the calls of its own organisation.
+    const serves = org === identity.mspId || holders.includes(org);
+    return Object.assign(gateway, { home, org: serves ? org : (holders.find((it) => it !== identity.mspId) ?? org) });
+  }
 
   /**
    * Ends when the call is valid on the ledger. It counts once, however often it is tried.
    * @param {Call} call @param {(result: Bytes) => Promise<void>} [endorsed] runs before the transaction is sent to be ordered
    * @returns {Promise<Committed>}
    */
-  submit = (call, endorsed) => patiently(this.patienceMs, () => this.#submit(call, endorsed));
+  submit = (call, endorsed) => {
+    /** @type {Send<Committed>} */
+    const send = (there, it) => patiently(there.patienceMs, () => there.#submit(it, endorsed));
+    return this.router?.submit(this, call, send) ?? send(this, call);
+  };
 
   /** Waits until a peer has a transaction, and fails unless it is valid. @param {string} txId @param {string} [org] */
   async status(txId, org = this.org) {
@@ -87,7 +125,7 @@ export class Gateway {
     const [result, txId] = [resultOf(proposal, prepared), proposal.txId];
     await endorsed?.(result);
     const request = encode({ 1: txId, 2: this.transport.channel, 3: await this.signed(prepared) });
-    const isAccess = call.chaincode === "health" && ACCESSES.includes(`${call.args[0]}`);
+    const isAccess = call.chaincode === "health" && ACCESSES.includes(`${call.args[0]}`.replace(/^main:/, ""));
     const settle = isAccess ? undefined : this.tally?.begin("ledger");
     const refusal = await this.#order(txId, request);
     settle?.(!refusal);

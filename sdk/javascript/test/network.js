@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { connect, encryptionKey, makeWords, secretsOf, signingKey } from "../src/index.js";
+import { createHomes } from "./homes.js";
 
 /** The program at a network's folder. */
 export function commands(dir, cwd = dir, program = process.env.CARECORD_BIN ?? "carecord") {
@@ -36,6 +37,7 @@ export async function network(...people) {
     rmSync(root, { recursive: true });
   };
   try {
+    await createHomes(run);
     for (const name of people) await run("identity", "register", name);
   } catch (error) {
     await down();

@@ -121,10 +121,33 @@ pub(super) const CHECKS: &[Check] = &[
                served or told to retry",
         work: |it| Box::pin(script(it, "load")),
     },
+    Check {
+        name: "portal-homes",
+        group: "privacy",
+        goal: "A running portal follows a new home channel and a moved patient. With any one holder down, a patient revokes and a \
+               visiting doctor opens. Two witnesses cannot name a reader. Pages name a hospital that cannot be reached",
+        work: |it| Box::pin(script(it, "homes")),
+    },
+    Check {
+        name: "portal-roles-homes",
+        group: "privacy",
+        goal: "The stories of portal-roles hold with all patients on home channels",
+        work: |it| Box::pin(with_homes(it, "roles", "all")),
+    },
+    Check {
+        name: "portal-roles-mixed",
+        group: "privacy",
+        goal: "The stories of portal-roles hold with patients on a home channel and on the main channel",
+        work: |it| Box::pin(with_homes(it, "roles", "mixed")),
+    },
 ];
 
 async fn script(context: &Context, name: &str) -> Outcome<Finding> {
     script::verdict(script::check(context, "portal", name)).await
+}
+
+async fn with_homes(context: &Context, name: &str, homes: &str) -> Outcome<Finding> {
+    script::verdict(script::check(context, "portal", name).env("HOMES", homes)).await
 }
 
 async fn vectors(context: &Context) -> Outcome<Finding> {

@@ -70,13 +70,19 @@ impl Seeder {
     }
 
     pub(super) async fn settle(&self) -> Outcome<()> {
+        for home in self.session.file().homes(&self.channel) {
+            Box::pin(chain::settle(&self.session, &home.name)).await?;
+        }
         Box::pin(chain::settle(&self.session, &self.channel)).await
     }
 
     /// Submits a transaction. It is no failure if an interrupted run, or a user, has already made the change.
     pub(super) async fn submit(&self, user: &str, function: &str, args: &[Value]) -> Outcome<()> {
-        let contract =
-            people::contract(&self.session, self.session.file().user(user)?, &self.channel)?;
+        let entry = self.session.file().user(user)?;
+        let contract = match people::is_person(entry) {
+            true => self.person(user)?.contract().clone(),
+            false => people::contract(&self.session, entry, &self.channel)?.routed(),
+        };
         let text = |arg: &Value| arg.as_str().map_or_else(|| arg.to_string(), str::to_owned);
         match ledger(|| contract.submit(function, args.iter().map(text))).await {
             Err(failure) if !failure.is(TAKEN) && !failure.is(STATE) => Err(failure),

@@ -115,7 +115,11 @@ async function loadOthers(me, patient, purpose) {
   // Emergency keys open contents only, so those records have no titles.
   const records =
     purpose === "ETREAT"
-      ? sorted((await all(me.contracts.records.listForMe, purpose)).filter((it) => it.owner === patient))
+      ? sorted(
+          (await me.person.forPatient(patient, (it) => all(it.contracts.records.listForMe, purpose))).filter(
+            (it) => it.owner === patient,
+          ),
+        )
       : await chartOf(me, patient);
   return { records, contents: await contentsOf(me, withinLimits(records, purpose), purpose) };
 }

@@ -104,7 +104,10 @@ export async function openInvitation(patient, secret, birthDate) {
  * @param {User & { role?: string }} staff @param {string} patient @param {Details} details
  */
 export async function confirmAtDesk(staff, patient, details) {
-  const [receiver, salted] = [await staff.person.receiver(patient), { ...details, salt: randomId() }];
+  const [receiver, salted] = [
+    await staff.person.forPatient(patient, (it) => it.receiver(patient)),
+    { ...details, salt: randomId() },
+  ];
   const { enc, ciphertext } = await seal(packed(salted), receiver.public, CONTEXT, utf8(patient), random(32));
   const statement = await statementOf(staff, salted, joined([enc, ciphertext]));
   await request(staff, "confirm", { patient, statement });

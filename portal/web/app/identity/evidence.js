@@ -37,8 +37,13 @@ const REGISTRATION_TYPES = "Patient Organization Practitioner PractitionerRole R
 
 /** @param {Person} person @param {string[]} patients */
 export async function confirmationsOf(person, patients) {
+  return (await person.perChannel(patients, (id) => id, confirmationsHere)).flat();
+}
+
+/** Asked on the patients' own channel, so that only its holders learn who is looked up. @param {Person} person @param {string[]} patients */
+async function confirmationsHere(person, patients) {
   const asked = pieces(patients, PATIENTS_AT_ONCE).map((some) =>
-    person.agreed.identity.confirmations(some).catch(unlessOlderPeer),
+    person.crossChecked.identity.confirmations(some).catch(unlessOlderPeer),
   );
   return (await Promise.all(asked)).flatMap((it) => it ?? []);
 }
@@ -65,7 +70,8 @@ export async function evidenceOf(reader, chart, confirmations) {
   for (const record of wanted.filter(mayRegister)) {
     const source = registrationIn(record, contents.get(record.id)?.content);
     if (!source) continue;
-    if (!(await isByClinician(reader, record))) evidence.claimed ??= { ...source, recordNumber: undefined };
+    if (!(await reader.person.forPatient(record.owner, (person) => isByClinician({ ...reader, person }, record))))
+      evidence.claimed ??= { ...source, recordNumber: undefined };
     else if (!evidence.withdrawn.includes(record.org)) evidence.confirmed.push({ ...source, org: record.org });
   }
   return evidence;
@@ -80,9 +86,9 @@ function profileIn(records) {
 /** Whether a clinician of the record's hospital wrote its current version. @param {Reader} reader @param {Listed} record */
 async function isByClinician({ person, purpose }, record) {
   if (record.author === record.owner) return false;
-  const current = (await person.agreed.records.history(record.id, purpose)).at(-1);
+  const current = (await person.crossChecked.records.history(record.id, purpose)).at(-1);
   if (current?.version !== record.version) return false;
-  const author = await person.agreed.identity.get(current.author);
+  const author = await person.crossChecked.identity.get(current.author);
   return author.role === "practitioner" && author.msp === record.org;
 }
 

@@ -1,7 +1,7 @@
 // Unread marks, which all of a user's devices share. Senders do not see them.
 
-import { byKeepers, grouped, idsOf } from "../../../../sdk/javascript/src/health/chart.js";
-import { needed } from "../../../../sdk/javascript/src/health/keepers.js";
+import { carded } from "../../../../sdk/javascript/src/health/cards.js";
+import { grouped, idsOf, ownerOf } from "../../../../sdk/javascript/src/health/chart.js";
 import { isMessage } from "../chart.js";
 import { readPrivate, updatePrivate } from "../private-store.js";
 import { bounded, unmarked, withMarks } from "./marks.js";
@@ -55,10 +55,8 @@ export function markSeen(me, records, done) {
  * @param {Session} me @param {Listed[]} records with their metadata
  */
 export async function sortOut(me, records) {
-  const finding = byKeepers(records.filter((it) => !it.card)).map((alike) =>
-    me.person.atVaults(alike[0].keepers, needed(alike[0]), undefined, (vault) => vault.findCards(idsOf(alike))),
-  );
-  const unknown = new Set((await Promise.all(finding)).flat(2));
+  const untitled = records.filter((it) => !it.card);
+  const unknown = new Set(idsOf((await me.person.perChannel(untitled, ownerOf, carded)).flat()));
   return {
     messages: records.filter(isMessage),
     others: records.filter((it) => !isMessage(it) && !unknown.has(it.id)),

@@ -15,7 +15,8 @@ export function newsOf(me) {
   return async () => {
     const events = await list();
     const hasNews = events.some((it) => seen?.has(it) === false);
-    seen = new Set(events);
+    // Earlier events stay, so that a home channel that comes back brings no false news.
+    seen = new Set([...(seen ?? []), ...events]);
     return hasNews;
   };
 }

@@ -11,11 +11,13 @@ import { isUpcoming, scheduleOf } from "../visit.js";
 import { MODES, SPECIALTIES, said } from "../words.js";
 import { byDay, depositOf, feeOf, lengthOf, TIME_ZONE, timeOf, whenOf } from "./labels.js";
 import { locationLine } from "./locations.js";
+import { confirmVisit, freeSlots, hasOwnPool, isOwnSlot } from "./pools.js";
 import { addReason, reasonFields, refuseIfBlocked } from "./reason.js";
 
-/** @import { BookablePractitioner, FreeSlot, Slot } from "../model.js" */
+/** @import { BookablePractitioner, FreeSlot, Match, Slot } from "../model.js" */
 /** @import { Session } from "../session.js" */
 
+const LOW_BALANCE = "CR-CC-062";
 const DAYS_AT_ONCE = 7;
 /** The contract's limit on a patient's upcoming visits. */
 const UPCOMING_MAX = 10;
@@ -27,7 +29,7 @@ let pending = { doctor: "", reason: "" };
 export async function bookingPage(me, doctor, slot) {
   const title = t("Book a visit");
   if (!doctor) return { title, content: [link("#/visits", t("Back to visits")), await doctors(me)] };
-  const [free] = await Promise.all([all(me.contracts.appointments.listFreeSlots, doctor), me.lookUp([doctor])]);
+  const [free] = await Promise.all([freeSlots(me, doctor), me.lookUp([doctor])]);
   const chosen = free.find((it) => it.slot.id === slot);
   const content = chosen
     ? [link(`#/visits/book/${doctor}`, t("Choose another time")), await confirmation(me, chosen)]
@@ -40,7 +42,8 @@ const noLongerFree = () => t("This time is no longer available. Please choose an
 /** @param {Session} me */
 async function doctors(me) {
   const name = (/** @type {BookablePractitioner} */ it) => me.nameOf(it.practitioner, it.org);
-  const listed = (await all(me.contracts.appointments.listBookable)).sort((a, b) => name(a).localeCompare(name(b)));
+  const byId = new Map((await all(me.contracts.appointments.listBookable)).map((it) => [it.practitioner, it]));
+  const listed = [...byId.values()].sort((a, b) => name(a).localeCompare(name(b)));
   const doctorRow = (/** @type {BookablePractitioner} */ it) =>
     row(
       h("strong", { dir: "auto" }, name(it)),
@@ -81,7 +84,7 @@ function times(me, doctor, free) {
 
 /** @param {Session} me @param {FreeSlot} free */
 async function confirmation(me, { slot, offer }) {
-  const [rate, request] = [offer?.rate ?? 0, randomId()];
+  const [rate, request] = [offer?.rate ?? 0, { id: randomId() }];
   const booking = form(reasonFields(), t("Book this visit"), (typed) => book(me, request, slot, typed.text("reason")));
   if (pending.doctor === slot.practitioner) booking.querySelector("textarea")?.append(pending.reason);
   const where =
@@ -105,24 +108,38 @@ async function confirmation(me, { slot, offer }) {
           { amount: money(depositOf(slot, rate)) },
         ),
       ),
+    (await hasOwnPool(me)) &&
+      !(await isOwnSlot(me, slot.id)) &&
+      faint(t("Every organisation in the network can see this booking, without your name or the reason.")),
     booking,
   );
 }
 
-/** The slot is taken first, so that a doctor learns nothing from a booking that fails. @param {Session} me @param {string} request @param {Slot} slot @param {string} reason */
+/** The slot is taken first, so that a doctor learns nothing from a booking that fails. @param {Session} me @param {{ id: string }} request @param {Slot} slot @param {string} reason */
 async function book(me, request, slot, reason) {
   if (!reason) throw new Mistake(t("Enter a reason for the visit."));
   pending = { doctor: slot.practitioner, reason };
   await refuseIfBlocked(me, slot.practitioner);
   const visit = await me.contracts.appointments
-    .book(request, slot.id)
-    .catch((error) => recovered(me, request, slot, error));
+    .book(request.id, slot.id)
+    .catch((error) => recovered(me, request.id, slot, error));
+  if (visit.status === "accepted") await payOrCancel(me, request, visit);
   pending = { doctor: "", reason: "" };
   const outcome = await addReason(me, visit, reason).then(
     () => t("Your visit is booked."),
     () => t("Your visit is booked, but the reason may not have reached the doctor. Please check it below."),
   );
   go(outcome, "#/visits");
+}
+
+/** In a hospital's own pool the deposit is a second step. Without the money, the slot is given up. @param {Session} me @param {{ id: string }} request @param {Match} visit */
+async function payOrCancel(me, request, visit) {
+  await confirmVisit(me, visit).catch(async (error) => {
+    if (error.code !== LOW_BALANCE) throw error;
+    await me.contracts.appointments.cancel(request.id);
+    request.id = randomId();
+    throw error;
+  });
 }
 
 /** The visit, if an earlier attempt booked it. Otherwise explains the failure. @param {Session} me @param {string} request @param {Slot} slot @param {unknown} error */
@@ -132,7 +149,7 @@ async function recovered(me, request, slot, error) {
     all(me.contracts.appointments.listFreeSlots, slot.practitioner),
   ]).catch(() => Promise.reject(error));
   const upcoming = visits.filter((it) => isUpcoming(me, it));
-  const booked = upcoming.find((it) => it.request === request);
+  const booked = visits.find((it) => it.request === request && (isUpcoming(me, it) || it.status === "accepted"));
   if (booked) return booked;
   if (Object(error).unsure) throw error;
   if (upcoming.some((it) => it.start < slot.end && slot.start < it.end))

@@ -3,9 +3,9 @@
 import { STATE, unlessAbsent } from "../../../../sdk/javascript/src/health/refusals.js";
 import { h } from "../dom.js";
 import { explained } from "../explained.js";
-import { amount, amountField, choice, countField, field, form } from "../forms.js";
+import { amount, amountField, box, choice, countField, field, form } from "../forms.js";
 import { card, faint, folded, link, onDemand, row, rows } from "../parts.js";
-import { all, randomId } from "../sdk.js";
+import { randomId } from "../sdk.js";
 import { go } from "../shell.js";
 import { apart, t } from "../texts.js";
 import { Mistake } from "../trouble.js";
@@ -13,6 +13,7 @@ import { MODES, said } from "../words.js";
 import { slotsIn } from "./hours.js";
 import { feeOf, lengthOf, TIME_ZONE, whenOf } from "./labels.js";
 import { httpsLink, ownLocations } from "./locations.js";
+import { freeSlots, hasOwnPool, offerSlots, withdrawSlot } from "./pools.js";
 import { step } from "./row.js";
 
 /** @import { Typed } from "../forms.js" */
@@ -32,8 +33,7 @@ const ROOM = "{room}";
 
 /** @param {Session} me */
 export async function timesPage(me) {
-  const { appointments } = me.contracts;
-  const [free, locations] = await Promise.all([all(appointments.listFreeSlots, me.id), ownLocations(me)]);
+  const [free, locations, hasChoice] = await Promise.all([freeSlots(me, me.id), ownLocations(me), hasOwnPool(me)]);
   const known = Object.entries(locations);
   const slotRow = (/** @type {FreeSlot} */ { slot, offer }) =>
     row(
@@ -43,11 +43,11 @@ export async function timesPage(me) {
         apart(locations[offer?.location ?? ""]?.text ?? said(MODES, slot.mode)),
         offer ? feeOf(offer.rate) : t("For open requests only"),
       ],
-      step(t("Remove"), () => appointments.withdrawSlot(slot.id), false),
+      step(t("Remove"), () => withdrawSlot(me, slot.id), false),
     );
   const content = [
     link("#/visits", t("Back to visits")),
-    known.length > 0 && card(t("Publish times"), hoursForm(me, locations, free.at(-1)?.offer?.rate ?? 0)),
+    known.length > 0 && card(t("Publish times"), hoursForm(me, locations, free.at(-1)?.offer?.rate ?? 0, hasChoice)),
     card(
       t("Your locations"),
       rows(
@@ -96,8 +96,8 @@ function locationForm(me, id, old) {
   });
 }
 
-/** @param {Session} me @param {Record<string, Location>} locations @param {number} rate */
-function hoursForm(me, locations, rate) {
+/** @param {Session} me @param {Record<string, Location>} locations @param {number} rate @param {boolean} hasChoice of pools */
+function hoursForm(me, locations, rate, hasChoice) {
   const tomorrow = new Date(1000 * (me.now() + 86_400)).toLocaleDateString("sv");
   const fields = [
     choice(
@@ -115,15 +115,23 @@ function hoursForm(me, locations, rate) {
       countField(t("Minutes per visit"), "minutes", 30, 5, MINUTES_A_DAY),
       amountField(t("Fee per minute (CARE)"), "rate", (rate / 100).toFixed(2)),
     ),
+    hasChoice &&
+      box(
+        t(
+          "Offer these times to all patients in the network. Every organisation can then see the bookings, without names.",
+        ),
+        "shared",
+        false,
+      ),
     faint(t("Times are in your time zone ({zone}).", { zone: TIME_ZONE })),
   ];
   return form(fields, t("Publish"), async (typed) => {
     const offer = { location: typed.text("location"), rate: Number(amount(typed.text("rate"))) };
     const slots = typedSlots(me, typed).map((it) => ({ ...it, id: randomId(), mode: locations[offer.location].mode }));
     await ensureProfile(me, offer.rate);
-    await me.contracts.appointments
-      .offerSlots(slots, offer)
-      .catch(explained(STATE, t("These times overlap with times that you have already published.")));
+    await offerSlots(me, slots, offer, typed.has("shared")).catch(
+      explained(STATE, t("These times overlap with times that you have already published.")),
+    );
     go(t("Times published: {count}", { count: slots.length }));
   });
 }

@@ -1,12 +1,13 @@
 // A patient's request for a visit with any doctor of a specialty.
 
 import { h } from "../dom.js";
-import { amount, amountField, choice, form } from "../forms.js";
+import { amount, amountField, box, choice, form } from "../forms.js";
 import { faint, link } from "../parts.js";
 import { randomId } from "../sdk.js";
 import { go } from "../shell.js";
 import { t } from "../texts.js";
 import { MODES, SPECIALTIES } from "../words.js";
+import { hasOwnPool } from "./pools.js";
 
 /** @import { Typed } from "../forms.js" */
 /** @import { AppointmentsTerms, Specialty } from "../model.js" */
@@ -16,7 +17,7 @@ const WITHIN_SECONDS = 14 * 86_400;
 const MINUTES = 20;
 
 /** @param {Session} me */
-export function requestPage(me) {
+export async function requestPage(me) {
   const fields = [
     faint(
       t(
@@ -27,6 +28,14 @@ export function requestPage(me) {
     choice(t("How soon do you need the visit?"), "urgency", Object.entries(URGENCIES).slice(1), "3"),
     choice(t("Type of visit"), "mode", Object.entries(MODES)),
     amountField(t("Maximum fee (CARE)"), "budget", "20"),
+    (await hasOwnPool(me)) &&
+      box(
+        t(
+          "Also ask doctors of other hospitals. Every organisation in the network can then see the request, without your name.",
+        ),
+        "shared",
+        false,
+      ),
   ];
   const requesting = form(fields, t("Send request"), (typed) => request(me, typed));
   return {
@@ -45,19 +54,21 @@ export const URGENCIES = {
 
 /** @param {Session} me @param {Typed} typed */
 async function request(me, typed) {
-  await me.contracts.appointments.request({
-    id: randomId(),
-    specialty: /** @type {Specialty} */ (typed.text("specialty")),
-    urgency: Number(typed.text("urgency")),
-    terms: {
-      periods: [{ start: me.now() + 60, end: me.now() + WITHIN_SECONDS }],
-      languages: [...new Set([document.documentElement.lang, "en"])],
-      mode: /** @type {AppointmentsTerms["mode"]} */ (typed.text("mode")),
-      minutes: MINUTES,
-      pay: { budget: Number(amount(typed.text("budget"))) },
-      prefs: [],
-      reach: [],
-    },
-  });
+  const send = (/** @type {Session["person"]} */ person) =>
+    person.contracts.appointments.request({
+      id: randomId(),
+      specialty: /** @type {Specialty} */ (typed.text("specialty")),
+      urgency: Number(typed.text("urgency")),
+      terms: {
+        periods: [{ start: me.now() + 60, end: me.now() + WITHIN_SECONDS }],
+        languages: [...new Set([document.documentElement.lang, "en"])],
+        mode: /** @type {AppointmentsTerms["mode"]} */ (typed.text("mode")),
+        minutes: MINUTES,
+        pay: { budget: Number(amount(typed.text("budget"))) },
+        prefs: [],
+        reach: [],
+      },
+    });
+  await (typed.has("shared") ? send(me.person) : me.person.forPatient(me.id, send));
   go(t("Your request has been sent."), "#/visits");
 }

@@ -53,7 +53,10 @@ const fits = ({ terms: { periods, minutes, pay } }, { slot: { start, end }, offe
 /** @param {Session} me @param {Request} request */
 async function offering(me, request) {
   const { appointments } = me.contracts;
-  const free = (await all(appointments.listFreeSlots, me.id)).filter((it) => fits(request, it));
+  const inPool = await me.person.forObject("request", request.id, (it) =>
+    all(it.contracts.appointments.listFreeSlots, me.id),
+  );
+  const free = inPool.filter((it) => fits(request, it));
   if (!free.length)
     return [
       faint(t("None of your available times fits this request's dates, length and maximum fee.")),

@@ -8,6 +8,7 @@ import { hex, randomId, sha256 } from "../sdk.js";
 import { go } from "../shell.js";
 import { money, t } from "../texts.js";
 import { cost, isCurrent, isOpen, OFF, timingOf } from "../visit.js";
+import { isRefundable, refund, startVisit, withdrawSlot } from "./pools.js";
 import { reasonLine } from "./reason.js";
 import { step, visitRow } from "./row.js";
 
@@ -55,7 +56,7 @@ function stepsOf(me, visit) {
   return [
     status === "offered" && !hasBegun && step(t("Accept"), () => appointments.accept(id)),
     status === "offered" && step(t("Decline"), () => appointments.decline(id), false),
-    status === "checked-in" && step(t("Start visit"), () => appointments.start(id)),
+    status === "checked-in" && step(t("Start visit"), () => startVisit(me, visit)),
     status === "running" && step(t("End visit"), () => appointments.stop(id)),
     (status === "accepted" || (status === "confirmed" && !hasBegun)) &&
       button(t("Cancel visit"), () => cancel(me, visit), { sure }),
@@ -64,17 +65,20 @@ function stepsOf(me, visit) {
     payment &&
       isUnpaid &&
       !payment.closing &&
-      step(t("Refund deposit"), () => channels.closeUnilateral(payment.id, {}), false),
+      step(
+        t("Refund deposit"),
+        () => (isRefundable(visit) ? refund(me, visit) : channels.closeUnilateral(payment.id, {})),
+        false,
+      ),
   ];
 }
 
 /** @param {Session} me @param {Visit} visit */
 async function cancel(me, visit) {
-  const { release, withdrawSlot } = me.contracts.appointments;
-  await release(visit.id);
+  await me.contracts.appointments.release(visit.id);
   const isRemoved =
     timingOf(me, visit).hasBegun ||
-    (await withdrawSlot(visit.slot).then(
+    (await withdrawSlot(me, visit.slot).then(
       () => true,
       () => false,
     ));

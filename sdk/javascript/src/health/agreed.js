@@ -11,13 +11,33 @@ import { patiently } from "../wire/patience.js";
 /** @import { Gateway } from "../gateway.js" */
 /** @import { Call } from "../proposal.js" */
 
-/** @param {Gateway} gateway @param {Call} call */
-export const agreed = (gateway, call) =>
+/** On a home channel, one of the two is the hospital: two witnesses could otherwise name a reader. @param {Gateway} gateway @param {Call} call */
+export const agreed = (gateway, call) => gateway.query(call, (there, it) => twoAlike(there, it, true));
+
+/** The same, but two witnesses can answer while the hospital is down. No key may depend on it. @param {Gateway} gateway @param {Call} call */
+export const crossChecked = (gateway, call) => gateway.query(call, (there, it) => twoAlike(there, it, false));
+
+/** An evaluation by one peer; through a portal, the audit log needs two. @param {Gateway} gateway @param {Call} call */
+export const evaluated = (gateway, call) =>
+  gateway.transport.roots && `${call.args[0]}`.startsWith("audit:")
+    ? crossChecked(gateway, call)
+    : gateway.evaluate(call);
+
+/** The answer of the gateway's own organisation, which a portal cannot alter. @param {Gateway} gateway @param {Call} call */
+export const signedByOwn = (gateway, call) => patiently(gateway.patienceMs, () => answerOf(gateway, gateway.org, call));
+
+/** @param {Gateway} gateway @param {Call} call @param {boolean} needsHospital */
+const twoAlike = (gateway, call, needsHospital) =>
   patiently(gateway.patienceMs, async () => {
-    const [first, { peers, roots }] = [gateway.org, gateway.transport];
+    const [{ org: first, home }, { peers, roots }] = [gateway, gateway.transport];
+    const ask = (/** @type {string} */ org) => answerOf(gateway, org, call);
+    if (home) {
+      const witnesses = home.witnesses.filter((org) => Object.hasOwn(peers, org));
+      if (needsHospital || first === home.hospital) return fromTwo([home.hospital], witnesses, ask, same);
+      const holders = Object.keys(peers).values();
+      return fromTwo(holders, holders, ask, same);
+    }
     const others = Object.keys(peers).filter((org) => org !== first && org !== gateway.identity.mspId);
-    const ask = (/** @type {string} */ org) =>
-      roots ? verifiedAt(gateway, roots, org, call) : gateway.evaluateAt(org, call);
     if (Object.keys(peers).some((org) => org !== first)) return fromTwo([first], others, ask, same);
     const result = await ask(first);
     // The portal lists the peers, so only the pinned configuration can say that there is no second organisation.
@@ -26,9 +46,11 @@ export const agreed = (gateway, call) =>
     return result;
   });
 
-/** An evaluation by one peer; through a portal, the audit log needs two. @param {Gateway} gateway @param {Call} call */
-export const evaluated = (gateway, call) =>
-  gateway.transport.roots && `${call.args[0]}`.startsWith("audit:") ? agreed(gateway, call) : gateway.evaluate(call);
+/** @param {Gateway} gateway @param {string} org @param {Call} call */
+function answerOf(gateway, org, call) {
+  const { roots } = gateway.transport;
+  return roots ? verifiedAt(gateway, roots, org, call) : gateway.evaluateAt(org, call);
+}
 
 /** @param {Gateway} gateway @param {TrustRoots} roots @param {string} org @param {Call} call */
 async function verifiedAt(gateway, roots, org, call) {

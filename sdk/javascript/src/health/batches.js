@@ -20,7 +20,7 @@ import { unlessOlderPeer } from "./refusals.js";
  * The result for one record. `stored` is when its version was stored, in seconds since 1970.
  * @typedef {{ id: string } & (Opened & { stored: number, error?: undefined } | { error: CarecordError })} Result
  */
-/** @typedef {(id: string, purpose: Purpose) => Promise<Opened>} OpenOne */
+/** @typedef {(me: Caller, id: string) => Promise<Opened>} OpenOne */
 /** @typedef {Map<string, Map<string, Wrap | undefined>>} Shares by vault and record; `undefined` where a vault has none for the reader */
 
 /** Records that one `records:OpenMany` opens. */
@@ -40,7 +40,7 @@ export async function* openMany(me, records, purpose, openOne) {
   /** @type {Promise<Result[]>[]} */
   const running = [];
   for (const batch of charts.flatMap((chart) => inParts(chart, OPEN_MANY_MAX, BATCH_BYTES_MAX))) {
-    const results = openBatch(me, batch, purpose, openOne);
+    const results = me.forPatient(batch[0].owner, (there) => openBatch(there, batch, purpose, openOne));
     // A failure is thrown when its batch's turn comes, and is of no interest if the caller stops before that.
     results.catch(() => {});
     if (running.push(results) === BATCHES_AT_ONCE) yield* (await running.shift()) ?? [];
@@ -51,7 +51,7 @@ export async function* openMany(me, records, purpose, openOne) {
 /** @param {Caller} me @param {Record[]} batch @param {Purpose} purpose @param {OpenOne} openOne @returns {Promise<Result[]>} */
 async function openBatch(me, batch, purpose, openOne) {
   const alone = async (/** @type {string} */ id) => {
-    const opened = await openOne(id, purpose);
+    const opened = await openOne(me, id);
     return { ...opened, stored: await storedAt(me, opened.record, purpose) };
   };
   // Custodians release their shares for one record per transaction.
@@ -138,7 +138,9 @@ async function smallContents(me, records) {
   const byVault = [...grouped(small, (it) => it.org).values()];
   const parts = byVault.flatMap((some) => inParts(some, CONTENTS_PER_REQUEST, CONTENT_BYTES_PER_ANSWER));
   const fetched = await limited(parts, async (part) => {
-    const sent = await attempt(() => me.vault(part[0].org).getMany(part.map((it) => it.cid)));
+    const sent = await attempt(() =>
+      me.vault(me.gateway.home?.hospital ?? part[0].org).getMany(part.map((it) => it.cid)),
+    );
     return part.map(({ id }, at) => /** @type {const} */ ([id, sent?.[at]]));
   });
   return new Map(fetched.flat());

@@ -3,10 +3,12 @@
 import { hex } from "../bytes.js";
 import { hmac, sha256 } from "../crypto/hash.js";
 import { isOutOfService, untrusted } from "../error.js";
+import { mainOf } from "../routing/names.js";
 import { Tally } from "../tally.js";
 import { Vault } from "../vault.js";
 import { enough, patiently } from "../wire/patience.js";
-import { agreed, evaluated } from "./agreed.js";
+import { agreed, crossChecked, evaluated } from "./agreed.js";
+import { grouped } from "./chart.js";
 import { call, contracts, parsed } from "./contracts.js";
 import { verified } from "./registration.js";
 import { withPlan } from "./unfinished.js";
@@ -14,6 +16,7 @@ import { withPlan } from "./unfinished.js";
 /** @import { Bytes } from "../bytes.js" */
 /** @import { EncryptionKey } from "../crypto/x25519.js" */
 /** @import { Committed, Gateway } from "../gateway.js" */
+/** @import { Located } from "../routing/target.js" */
 
 /** Its hash is a public key to which nobody has the private one. */
 const NOBODYS_KEY = "carecord-own-secret-v1";
@@ -30,6 +33,67 @@ export class Caller {
     this.contracts = contracts({ submit, evaluate: (it) => evaluated(gateway, it) });
     /** The same, as peers of two organisations answer alike. */
     this.agreed = contracts({ submit, evaluate: (it) => agreed(gateway, it) });
+  }
+
+  /** Like `agreed`, but any two holders of a home channel may answer. It is for display: no key may depend on it. */
+  get crossChecked() {
+    const { gateway } = this;
+    return contracts({
+      submit: async (it) => (await gateway.submit(it)).result,
+      evaluate: (it) => crossChecked(gateway, it),
+    });
+  }
+
+  /**
+   * Runs `work` on the channel that has a patient's care. The vaults and the lists of its `me` are those of that channel.
+   * It runs a second time if the patient has just moved.
+   * @template T @param {string} id @param {(me: this) => Promise<T>} work
+   */
+  forPatient(id, work) {
+    return this.#pinned({ by: "patient", id }, work);
+  }
+
+  /** The same, on the channel that has an object, such as a `record`. @template T @param {string} kind @param {string} id @param {(me: this) => Promise<T>} work */
+  forObject(kind, id, work) {
+    return this.gateway.pinnedTo || !/^[0-9a-f]{32}$/.test(id)
+      ? work(this)
+      : this.#pinned({ by: "object", kind, id }, work);
+  }
+
+  /** The same, on the home channel of the caller's organisation, or else the main channel. @template T @param {(me: this) => Promise<T>} work */
+  forOwnHospital(work) {
+    return this.#pinned({ by: "hospital", id: this.org }, work);
+  }
+
+  /**
+   * Runs `work` on each channel, with the items of that channel's patients.
+   * @template I, T @param {I[]} items @param {(item: I) => string} patientOf @param {(me: this, items: I[]) => Promise<T>} work
+   */
+  async perChannel(items, patientOf, work) {
+    const { router } = this.gateway;
+    /** @type {Map<string, string>} */
+    const channels = new Map();
+    for (const id of new Set(items.map(patientOf)))
+      channels.set(id, (await router?.locator.locate(this.gateway.on(), { by: "patient", id }))?.channel ?? "");
+    const results = [];
+    for (const some of grouped(items, (it) => channels.get(patientOf(it)) ?? "").values())
+      results.push(await this.#pinned({ by: "patient", id: patientOf(some[0]) }, (me) => work(me, some), false));
+    return results;
+  }
+
+  /**
+   * A patient's channel is looked up again, because a vault cannot say that they have moved.
+   * @template T @param {Located} target @param {(me: this) => Promise<T>} work
+   */
+  #pinned(target, work, reload = target.by === "patient") {
+    const { router, pinnedTo } = this.gateway;
+    if (!router || (pinnedTo?.by === target.by && pinnedTo.id === target.id)) return work(this);
+    return router.pinned(this.gateway, target, (gateway) => work(this.through(gateway)), reload);
+  }
+
+  /** An operation on a patient's channel. @template T @param {string} patient @param {(me: this) => Promise<T>} work */
+  operationFor(patient, work) {
+    return this.operation((me) => me.forPatient(patient, work));
   }
 
   /**
@@ -52,7 +116,7 @@ export class Caller {
    * @param {(me: this, plan: P, isRepeat: boolean) => Promise<T>} work
    */
   async resumable(name, parts, makePlan, work) {
-    const about = JSON.stringify([name, this.gateway.transport.channel, this.id, parts.map((it) => it.length)]);
+    const about = JSON.stringify([name, mainOf(this.gateway.transport.channel), this.id, parts.map((it) => it.length)]);
     const digest = hex(await sha256([about, ...parts]));
     return withPlan(digest, makePlan, (plan, isRepeat) => this.operation((me) => work(me, plan, isRepeat)));
   }

@@ -4,7 +4,7 @@ import { same } from "../bytes.js";
 import { openCard, sealCard } from "../card.js";
 import { CarecordError } from "../error.js";
 import { unwrapBeginning } from "../wrap.js";
-import { byKeepers, grouped, idsOf } from "./chart.js";
+import { byKeepers, grouped, idsOf, ownerOf } from "./chart.js";
 import { fromShares, needed } from "./keepers.js";
 import { ABSENT, unlessOlderPeer } from "./refusals.js";
 
@@ -39,18 +39,24 @@ export async function storeSealedCard(me, record, sealed, committed) {
 
 /** The records, each with its card if it has one. @param {Caller} me @param {Record[]} records @param {Purpose} purpose @returns {Promise<Listed[]>} */
 export async function withCards(me, records, purpose) {
+  const cards = new Map((await me.perChannel(records, ownerOf, (there, some) => cardsOf(there, some, purpose))).flat());
+  return records.map((record) => ({ ...record, ...cards.get(record.id) }));
+}
+
+/** @param {Caller} me @param {Record[]} records of one channel @param {Purpose} purpose */
+async function cardsOf(me, records, purpose) {
   /** @type {Map<string, Pick<Listed, "card" | "retitled">>} */
   const cards = new Map();
-  for (const [patient, chart] of grouped(await carded(me, records), (record) => record.owner)) {
+  for (const [patient, chart] of grouped(await carded(me, records), ownerOf)) {
     const committed = await me.noted("records:Browse", patient, purpose);
     const groups = await Promise.all(byKeepers(chart).map((alike) => released(me, alike, committed)));
     for (const [id, card] of groups.flat()) cards.set(id, card);
   }
-  return records.map((record) => ({ ...record, ...cards.get(record.id) }));
+  return [...cards];
 }
 
-/** @param {Caller} me @param {Record[]} records */
-async function carded(me, records) {
+/** Those that have a card. @param {Caller} me @param {Record[]} records of one channel */
+export async function carded(me, records) {
   const finding = byKeepers(records).map((alike) =>
     me.atVaults(alike[0].keepers, needed(alike[0]), undefined, (vault) => vault.findCards(idsOf(alike))),
   );

@@ -25,6 +25,9 @@ export const byKeepers = (records) => [...grouped(records, (record) => `${record
 /** @param {Record[]} records */
 export const idsOf = (records) => records.map((record) => record.id);
 
+/** @param {Record} record */
+export const ownerOf = (record) => record.owner;
+
 /**
  * Goes on where it was broken off; answers the records to which the caller has no key.
  * @param {Caller} me @param {Record[]} records the caller's, whose keepers two peers agree on @param {Receiver} to

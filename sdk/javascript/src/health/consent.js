@@ -22,16 +22,21 @@ export class Consent {
     this.#me = me;
   }
 
+  /** An operation on the caller's own channel. @template T @param {(me: Caller) => Promise<T>} work */
+  #own(work) {
+    return this.#me.operationFor(this.#me.id, work);
+  }
+
   /**
    * Writes a grant; if it is to one person, what it covers is wrapped to them, apart from the records in `keyless`.
    * The same consent given twice is one grant, which ends at the later of the two ends.
    * @param {Omit<NewGrant, "id"> & { id?: string }} grant
    */
-  give = (grant) => this.#me.operation(async (me) => followed(me, await grantOnce(me, grant)));
+  give = (grant) => this.#own(async (me) => followed(me, await grantOnce(me, grant)));
 
   /** Grants what was asked for. @param {string} request */
   approve = (request) =>
-    this.#me.operation(async (me) => {
+    this.#own(async (me) => {
       const grant = await me.contracts.consent.approve(request).catch(async (error) => {
         const grants = hasCode(error, ABSENT) ? await all(me.contracts.consent.listMine) : [];
         return grants.find((it) => it.id === request && !it.revoked) ?? Promise.reject(error);
@@ -41,7 +46,7 @@ export class Consent {
 
   /** Ends a grant, and takes back the keys that no other one covers. @param {Grant} grant */
   revoke({ id, grantee }) {
-    return this.#me.operation(async (me) => {
+    return this.#own(async (me) => {
       await me.contracts.consent.revoke(id).catch((error) => hasCode(error, STATE) || Promise.reject(error));
       if ("subject" in grantee) await takeKeysBack(me, grantee.subject);
     });
@@ -58,7 +63,7 @@ export class Consent {
 
   /** Ends all of a person's access, in every circle too: their permits, their right to write and their messages. @param {string} reader */
   endAccess(reader) {
-    return this.#me.operation(async (me) => {
+    return this.#own(async (me) => {
       const ended = await me.contracts.consent.endAccess(reader);
       await takeKeysBack(me, reader);
       return ended;
@@ -67,12 +72,12 @@ export class Consent {
 
   /** Wraps to a reader the keys of all that they may read now; answers the records to which the caller has none. @param {string} reader */
   handKeysOn(reader) {
-    return this.#me.operation((me) => sealReadable(me, reader));
+    return this.#own((me) => sealReadable(me, reader));
   }
 
   /** @param {string} reader */
   takeKeysBack(reader) {
-    return this.#me.operation((me) => takeKeysBack(me, reader));
+    return this.#own((me) => takeKeysBack(me, reader));
   }
 
   /**
@@ -80,8 +85,8 @@ export class Consent {
    * `keyless` are the records to which the caller has no key.
    * @param {Grant} grant the caller's @param {string} to
    */
-  refer({ id, purposes, until, scope }, to) {
-    return this.#me.operation(async (me) => {
+  refer({ id, purposes, until, scope, patient }, to) {
+    return this.#me.operationFor(patient, async (me) => {
       const referral = await referOnce(me, { grant: id, to, verbs: ["read"], purposes, until, scope });
       return { ...referral, keyless: await handOnReferred(me, referral) };
     });

@@ -8,14 +8,15 @@ import { attempt, patiently } from "../wire/patience.js";
 /** @import { Caller } from "./caller.js" */
 /** @import { Record } from "./model.js" */
 
-/** The ciphertext, from the vault of the author's organisation or from one that has a copy. @param {Caller} me @param {Record} record */
+/** The ciphertext, from the vault of the author's organisation or the home channel's hospital, or from one that has a copy. @param {Caller} me @param {Record} record */
 export function sealedOf(me, { org, cid }) {
+  const first = me.gateway.home?.hospital ?? org;
   return patiently(me.gateway.patienceMs, () =>
     me
-      .vault(org)
+      .vault(first)
       .get(cid)
       .catch(async (error) => {
-        for (const other of Object.keys(me.gateway.transport.peers).filter((it) => it !== org)) {
+        for (const other of Object.keys(me.gateway.transport.peers).filter((it) => it !== first)) {
           const copy = await attempt(() => me.vault(other).get(cid));
           if (copy) return copy;
         }

@@ -5,7 +5,7 @@ import { NEEDED } from "../crypto/shares.js";
 import { CarecordError } from "../error.js";
 import { attempt } from "../wire/patience.js";
 import { mendCard } from "./cards.js";
-import { byKeepers, idsOf, sealReadable } from "./chart.js";
+import { byKeepers, idsOf, ownerOf, sealReadable } from "./chart.js";
 import { all } from "./contracts.js";
 import { accessToShare, handOut, needed } from "./keepers.js";
 import { unlessAbsent } from "./refusals.js";
@@ -36,7 +36,13 @@ export const deliverAside = (me, records, purpose) => attempt(() => deliver(me.a
  * @param {Caller} me @param {Record[]} records that the caller may open for `purpose` @param {Purpose} purpose
  */
 export async function deliver(me, records, purpose, repairsMax = Number.POSITIVE_INFINITY) {
-  const { byReader, toRepair, keyless } = await missing(me, lookedAfter(me, records));
+  const own = lookedAfter(me, records);
+  return (await me.perChannel(own, ownerOf, (there, some) => deliverHere(there, some, purpose, repairsMax))).flat();
+}
+
+/** @param {Caller} me @param {Record[]} records of one channel @param {Purpose} purpose @param {number} repairsMax */
+async function deliverHere(me, records, purpose, repairsMax) {
+  const { byReader, toRepair, keyless } = await missing(me, records);
   for (const [reader, ids] of byReader) await sealReadable(me, reader, ids);
   /** @type {unknown} */
   let failure;
@@ -52,6 +58,8 @@ export async function deliver(me, records, purpose, repairsMax = Number.POSITIVE
 
 /** @param {Caller} me @param {string} id @param {Purpose} purpose */
 async function repair(me, id, purpose) {
+  const { home, router } = me.gateway;
+  if (home && purpose !== "PATRQT") await router?.locator.checkOnlyOn(me.gateway.on(), home, id);
   const opened = await accessToShare(me, id, purpose);
   await handOut(me, opened, await me.agreed.consent.recipientsOf(id));
   if (opened.isLacking && opened.record.owner === me.id) await mendCard(me, opened.record);

@@ -426,12 +426,24 @@ export interface Contracts {
     agree(hospital: string, witnesses: string[]): Promise<Home>;
     /** Registers a patient of a hospital with a home channel: call it there first, then on the main channel. For hospital-admin. */
     registerPatient(subjectId: string, keyHash: string): Promise<void>;
+    /** Agrees to replace a witness, first as the hospital and then as the new witness and the one that stays. For hospital-admin. */
+    replaceWitness(hospital: string, old: string, new: string): Promise<Home>;
+    /** Reports as a new witness that its vault is filled, and how many items it could not recover. For hospital-admin. */
+    finishReplacement(hospital: string, missing: number): Promise<Home>;
+    /** Replaces the caller's notice to the other holders of a home channel. For hospital-admin. */
+    post(hospital: string, topic: string, text: string): Promise<void>;
+    /** Lists the notices of a home channel's holders. For hospital-admin. */
+    notices(hospital: string): Promise<HomeNotice[]>;
+    /** Lists the patients on a hospital's home channel. For hospital-admin. */
+    residents(hospital: string, after: string): Promise<Page<string>>;
+    /** Lists the home channels, including those that are not open yet. For any member. */
+    listAll(): Promise<Home[]>;
     /** Lists the open home channels. For any member. */
     list(): Promise<Home[]>;
     /** Returns the name of the channel that has a patient's care. For any member. */
     channelOf(patientId: string): Promise<string>;
-    /** Returns whether a record is on this channel, or was erased from it. For practitioner, auditor, regulator, hospital-admin. */
-    hasRecord(recordId: string): Promise<boolean>;
+    /** Returns a proof if this channel has the object whose id matches a prefix and a hash. For any member. */
+    find(kind: string, prefix: string, digest: string): Promise<string | null>;
   };
   identity: {
     /** Registers the caller's organisation. For hospital-admin. */
@@ -1278,6 +1290,11 @@ export type Fold = {
   currency: Currency;
   transactions: string[];
 };
+export type FormerWitness = {
+  org: string;
+  released: boolean;
+  successor: string;
+};
 export type FreeSlot = {
   offer?: SlotOffer | null;
   slot: Slot;
@@ -1345,9 +1362,17 @@ export type Hold = {
 };
 export type Home = {
   channel: string;
+  former: FormerWitness[];
   hospital: string;
+  joining?: string | null;
   pending: string[];
+  replacement?: WitnessReplacement | null;
   witnesses: string[];
+};
+export type HomeNotice = {
+  org: string;
+  text: string;
+  topic: string;
 };
 export type Instalment = {
   amount: number;
@@ -2424,6 +2449,11 @@ export type WardCall = {
   function: string;
 };
 export type Warning = "uncoveredLines" | "duplicateLines" | "originalMissing" | "numberInUse" | "payeeNotRegistered";
+export type WitnessReplacement = {
+  new: string;
+  old: string;
+  pending: string[];
+};
 export type YearUsage = {
   currency: string;
   deductible: number;

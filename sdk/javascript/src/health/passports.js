@@ -55,7 +55,7 @@ async function issue(me, id, { holder, title, facts: places, eu, portal }, plan)
   const issuer = await issuerOf(me);
   if (issuer?.standing !== "active") throw uncertifiable("the caller's hospital has not named them an issuer");
   const { record, content } = await me.records.open(id, "TREAT");
-  await checkWriters(me, record);
+  await me.forPatient(record.owner, (there) => checkWriters(there, record));
   const facts = certifiable(jsonIn(savedText(content)), now).facts.filter((_, at) => places?.includes(at) ?? true);
   if (!facts.length)
     throw uncertifiable(

@@ -1,6 +1,8 @@
 // A person at work: where everything of the health application begins.
 
 import { Gateway } from "../gateway.js";
+import { isMain } from "../routing/names.js";
+import { Router } from "../routing/router.js";
 import { kidOf } from "../wrap.js";
 import { Caller } from "./caller.js";
 import { Consent } from "./consent.js";
@@ -10,6 +12,7 @@ import { registration } from "./registration.js";
 /** @import { Bytes } from "../bytes.js" */
 /** @import { EncryptionKey } from "../crypto/x25519.js" */
 /** @import { Identity } from "../gateway.js" */
+/** @import { MissingHome } from "../routing/missing.js" */
 /** @import { Transport } from "../wire/grpc.js" */
 /**
  * @typedef {object} Wallet
@@ -27,7 +30,7 @@ export class Person extends Caller {
 
   /** The same person in a circle. @param {string} channel @param {string[]} members their MSP ids */
   inCircle(channel, members) {
-    const { transport, identity, patienceMs, tally } = this.gateway;
+    const { transport, identity, patienceMs, tally } = this.gateway.on();
     const peers = Object.fromEntries(Object.entries(transport.peers).filter(([org]) => members.includes(org)));
     return this.through(new Gateway({ ...transport, channel, peers, circles: undefined }, identity, patienceMs, tally));
   }
@@ -47,8 +50,15 @@ export class Person extends Caller {
   }
 }
 
-/** @param {Transport} transport @param {Wallet} wallet @param {{ patienceMs?: number }} [options] for how long a failure may pass: 10 s */
-export const connect = async (transport, { id, identity, keys, decisions }, { patienceMs } = {}) =>
-  Object.assign(new Person(new Gateway(transport, identity, patienceMs), id, await kidOf(keys[0].public), keys), {
-    decisions,
-  });
+/**
+ * @typedef {object} Options
+ * @property {number} [patienceMs] for how long a failure may pass: 10 s
+ * @property {(home: MissingHome) => void} [onMissingHome] called when a list lacks a home channel's part. Without it, such a list fails
+ */
+
+/** On a main channel, the person finds the home channels automatically. @param {Transport} transport @param {Wallet} wallet @param {Options} [options] */
+export async function connect(transport, { id, identity, keys, decisions }, { patienceMs, onMissingHome } = {}) {
+  const gateway = new Gateway(transport, identity, patienceMs);
+  if (isMain(transport.channel)) gateway.router = new Router(id, onMissingHome);
+  return Object.assign(new Person(gateway, id, await kidOf(keys[0].public), keys), { decisions });
+}

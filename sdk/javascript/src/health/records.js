@@ -41,7 +41,7 @@ export class Records {
     if (content.length > CONTENT_BYTES_MAX)
       throw invalid(`a record takes at most ${CONTENT_BYTES_MAX} bytes here`, "`carecord record add` takes more");
     if (card) checkCard(card);
-    return storeRecord(this.#me, content, { id, patient, tags, card });
+    return this.#me.forPatient(patient, (me) => storeRecord(me, content, { id, patient, tags, card }));
   }
 
   /** The caller's own, as patient, with their cards. Keys that their readers lack are delivered. */
@@ -80,11 +80,18 @@ export class Records {
   /** Gives a record its first card, as its patient or as its author who may open it; another one only as its patient. @param {string} id @param {Card} card @param {Purpose} purpose */
   async setCard(id, card, purpose) {
     checkCard(card);
-    await this.#me.operation(async (me) => storeCard(me, await accessToShare(me, id, purpose), card));
+    await this.#me.operation((caller) =>
+      caller.forObject("record", id, async (me) => storeCard(me, await accessToShare(me, id, purpose), card)),
+    );
   }
 
   /** Asks the ledger for access; fetches, decrypts and verifies. For ETREAT two custodians give the key. @param {string} id @param {Purpose} purpose */
   async open(id, purpose) {
+    return this.#me.forObject("record", id, (me) => new Records(me).#openHere(id, purpose));
+  }
+
+  /** @param {string} id @param {Purpose} purpose */
+  async #openHere(id, purpose) {
     const { record, dataKey, committed } = await (purpose === "ETREAT"
       ? this.#inEmergency(id)
       : this.#mended(id, purpose));
@@ -99,12 +106,12 @@ export class Records {
    * @param {Record[]} records @param {Purpose} purpose
    */
   openMany(records, purpose) {
-    return openMany(this.#me, records, purpose, (id) => this.open(id, purpose));
+    return openMany(this.#me, records, purpose, (me, id) => new Records(me).#openHere(id, purpose));
   }
 
   /** From now on only its patient opens it, whatever was granted. @param {Record} record */
   hide(record) {
-    return this.#me.operation(async (me) => {
+    return this.#me.operationFor(this.#me.id, async (me) => {
       const readers = await readersOf(me, record);
       await setHidden(me, record, true);
       for (const { key } of readers) await deleteWraps(me, [record], key.registration.kid);
@@ -113,7 +120,7 @@ export class Records {
 
   /** Lets the grants decide again. @param {Record} record */
   unhide(record) {
-    return this.#me.operation(async (me) => {
+    return this.#me.operationFor(this.#me.id, async (me) => {
       await setHidden(me, record, false);
       const agreed = await me.agreed.records.get(record.id, "PATRQT");
       for (const { subject } of await readersOf(me, record)) await sealChart(me, [agreed], await me.receiver(subject));
@@ -122,27 +129,28 @@ export class Records {
 
   /** Ends it for good, unless a law or an order keeps it; answers the receipts of the vaults that are there, also for one that is erased already. @param {string} id */
   erase(id) {
-    return this.#me.operation(async (me) => {
+    const erase = async (/** @type {Caller} */ me) => {
       const committed = await me.noted("records:Erase", id).catch(async (error) => {
         const left = hasCode(error, ABSENT) ? await me.agreed.records.tombstone(id).catch(unlessAbsent) : undefined;
         return left?.owner === me.id ? undefined : Promise.reject(error);
       });
       const orgs = Object.keys(me.gateway.transport.peers);
       return (await me.atVaults(orgs, 1, committed, (vault) => vault.deleteMany([id]))).flat();
-    });
+    };
+    return this.#me.operation((me) => me.forObject("record", id, erase));
   }
 
   /** A patient who opens a record stores again what a keeper has missed; a failure leaves it to the next time. @param {string} id @param {Purpose} purpose */
   async #mended(id, purpose) {
     const opened = await access(this.#me, id, purpose);
-    const mend = async () => {
-      const me = this.#me.aside();
+    const mend = async (/** @type {Caller} */ me) => {
       const record = await me.agreed.records.get(id, purpose);
       if (record.dataKey !== opened.record.dataKey) return;
       await handOut(me, { ...opened, record }, await me.agreed.consent.recipientsOf(id));
       await mendCard(me, record);
     };
-    if (opened.isLacking && opened.record.owner === this.#me.id) await attempt(mend);
+    if (opened.isLacking && opened.record.owner === this.#me.id)
+      await attempt(() => this.#me.aside().forPatient(this.#me.id, mend));
     return opened;
   }
 

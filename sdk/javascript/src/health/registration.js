@@ -4,6 +4,7 @@ import { base64, bigEndian, framed, hex, unbase64 } from "../bytes.js";
 import { sha256 } from "../crypto/hash.js";
 import { verifies } from "../crypto/signature.js";
 import { untrusted } from "../error.js";
+import { mainOf } from "../routing/names.js";
 import { kidOf, SUITE } from "../wrap.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -35,7 +36,7 @@ export async function verified(channel, owner, registered) {
 const statement = (channel, owner, { kid, suite, key, seq, previous }) =>
   framed([
     "carecord-encryption-key-v1",
-    channel,
+    mainOf(channel),
     owner,
     kid,
     bigEndian(suite, 4),

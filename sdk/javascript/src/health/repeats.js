@@ -5,6 +5,7 @@
 import { hex } from "../bytes.js";
 import { hmac } from "../crypto/hash.js";
 import { CarecordError, hasCode } from "../error.js";
+import { mainOf } from "../routing/names.js";
 import { all } from "./contracts.js";
 import { TAKEN, unlessAbsent } from "./refusals.js";
 import { termsOf } from "./terms.js";
@@ -72,5 +73,5 @@ const holdsAs = (me, grant, wish) =>
 async function ids(me, subject) {
   const key = await me.secret(IDS);
   return async (/** @type {number} */ number) =>
-    hex((await hmac(key, [`${me.gateway.transport.channel} ${number} ${subject}`])).subarray(0, 16));
+    hex((await hmac(key, [`${mainOf(me.gateway.transport.channel)} ${number} ${subject}`])).subarray(0, 16));
 }

@@ -50,7 +50,9 @@ async function addNew(me, { id, dataKey, content, patient, tags, card }) {
     await seal(dataKey, binding, content),
     card && (await sealCard(dataKey, binding, card)),
   ];
-  const cid = await patiently(me.gateway.patienceMs, () => me.vault(me.org).put(sealed, binding));
+  const cid = await patiently(me.gateway.patienceMs, () =>
+    me.vault(me.gateway.home?.hospital ?? me.org).put(sealed, binding),
+  );
   const stored = { cid, size: sealed.length, suite: FORMAT, commitment: await commitment(dataKey, content) };
   let pendingAt = 0;
   const add = call("records:Add", [{ ...stored, id, patient, dataKey: randomId(), tags }]);

@@ -10,6 +10,7 @@ import { direct } from "./grpc.js";
 import { Folder, unknown } from "./network.js";
 
 /** @import { Bytes } from "../bytes.js" */
+/** @import { Options } from "../health/person.js" */
 /** @import { Entry } from "./network.js" */
 /**
  * All that is asked of somebody's two private keys, so that an HSM or a key service can hold them.
@@ -20,7 +21,7 @@ import { Folder, unknown } from "./network.js";
 
 /**
  * @param {string} dir of a whole network, or of one host @param {string} name as for `--as`
- * @param {{ channel?: string, patienceMs?: number, keys?: Keys }} [options]
+ * @param {Options & { channel?: string, keys?: Keys }} [options]
  */
 export async function fromFolder(dir, name, options = {}) {
   const folder = new Folder(dir);

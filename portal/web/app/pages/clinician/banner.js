@@ -39,7 +39,7 @@ export async function bannerOf(health, mayRead) {
  */
 export async function recordBanner(me, patient, purpose) {
   if (purpose === "ETREAT") return bannerOf(await healthOf(me, patient, purpose), true);
-  const records = (await me.readable()).filter((it) => it.owner === patient);
+  const records = await me.readableOf(patient);
   const [identity] = await identitiesOf(me, new Map([[patient, records]]));
   return bannerFrom(
     identity,

@@ -22,10 +22,10 @@ const MONTH_SECONDS = 30 * 86_400;
 
 /** @param {Session} me @param {string} patient */
 export async function page(me, patient, topic = "") {
-  const { consent, identity, research } = me.contracts;
+  const { identity, research } = me.contracts;
   const [health, grants, studies] = await Promise.all([
     healthOf(me, patient),
-    all(consent.listForMe),
+    me.person.forPatient(patient, (it) => all(it.contracts.consent.listForMe)),
     all(research.list),
     identity.get(patient),
     me.learnNames(),

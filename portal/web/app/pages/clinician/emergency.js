@@ -26,7 +26,10 @@ const REASONS = [
 
 /** @param {Session} me @param {string} patient */
 export async function page(me, patient, topic = "") {
-  const [grants] = await Promise.all([all(me.contracts.consent.listForMe), me.contracts.identity.get(patient)]);
+  const [grants] = await Promise.all([
+    me.person.forPatient(patient, (it) => all(it.contracts.consent.listForMe)),
+    me.contracts.identity.get(patient),
+  ]);
   const own = grants.filter(
     (it) => it.patient === patient && it.effect === "permit" && it.verbs.includes("read") && me.now() < it.until,
   );

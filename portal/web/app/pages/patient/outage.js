@@ -13,7 +13,9 @@ import { t } from "../../texts.js";
 
 /** @param {Session} me a session at another member's gateway */
 export async function page(me) {
-  const permits = inForce(me, await all(me.person.agreed.consent.listMine)).filter((it) => it.effect === "permit");
+  const permits = inForce(me, await all(me.person.crossChecked.consent.listMine)).filter(
+    (it) => it.effect === "permit",
+  );
   return {
     title: t("Your hospital cannot be reached"),
     content: [

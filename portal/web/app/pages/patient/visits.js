@@ -11,6 +11,7 @@ import { moment, money, t } from "../../texts.js";
 import { cost, isCurrent, isOpen, isUpcoming, OFF, timingOf, visitsOf, watch } from "../../visit.js";
 import { bookingPage } from "../../visits/booking.js";
 import { depositOf } from "../../visits/labels.js";
+import { confirmVisit, isRefundable, refund } from "../../visits/pools.js";
 import { addReason, reasonFields, reasonLine, shareReason, unshareReason } from "../../visits/reason.js";
 import { requestPage } from "../../visits/requesting.js";
 import { calendarButton, step, VISITS_AT_ONCE, visitRow } from "../../visits/row.js";
@@ -68,7 +69,9 @@ function ownRow(me, visit) {
 
 /** The reason, or the step that is missing before the doctor can read one. @param {Session} me @param {Visit} visit */
 async function reasonPart(me, visit) {
-  const record = await me.contracts.records.authored(visit.request).catch(unlessAbsent);
+  const record = await me.person
+    .forPatient(me.id, (it) => it.contracts.records.authored(visit.request))
+    .catch(unlessAbsent);
   const adding = () =>
     form(reasonFields(visit.request), t("Send to the doctor"), (typed) =>
       addReason(me, visit, typed.text("reason")).then(() => go()),
@@ -93,7 +96,7 @@ function stepsOf(me, visit) {
   const amount = `${depositOf(visit, rate)}`;
   const confirming = rate ? t("Confirm with a deposit of {amount}", { amount: money(amount) }) : t("Confirm");
   return [
-    status === "accepted" && !hasBegun && step(confirming, () => appointments.confirm(id, { mode: "uni", amount })),
+    status === "accepted" && !hasBegun && step(confirming, () => confirmVisit(me, visit)),
     ["offered", "accepted"].includes(status) && step(t("Decline"), () => appointments.decline(id), false),
     status === "confirmed" && canCheckIn && step(t("Check in"), () => appointments.checkIn(id)),
     ["confirmed", "cancelled", "released"].includes(status) && !hasBegun && calendarButton(me, visit),
@@ -106,6 +109,8 @@ function stepsOf(me, visit) {
 /** @param {Session} me @param {Visit} visit */
 async function cancel(me, visit) {
   await me.contracts.appointments.cancel(visit.request);
+  // After a failure the page offers the refund.
+  if (isRefundable(visit)) await refund(me, visit).catch(() => {});
   const outcome = await unshareReason(me, visit).then(
     () => t("The visit has been cancelled."),
     () => t("The visit has been cancelled, but the doctor may still be able to read its reason. Check under Sharing."),
@@ -130,7 +135,8 @@ function paymentSteps(me, visit) {
       step(t("Pay {amount}", { amount: money(invoice.total) }), () =>
         me.contracts.channels.payInvoice(payment.id, invoice.hash),
       ),
-    (OFF.includes(status) || isNeverBilled) && refunding(me, payment),
+    (OFF.includes(status) || isNeverBilled) &&
+      (isRefundable(visit) ? step(t("Collect refund"), () => refund(me, visit)) : refunding(me, payment)),
   ];
 }
 

@@ -1,0 +1,77 @@
+// Visits in a hospital's own pool are on its home channel. Reserved times and deposits are on the main channel (decision 73).
+
+import { ABSENT, STATE } from "../../../../sdk/javascript/src/health/refusals.js";
+import { attempt, patiently } from "../../../../sdk/javascript/src/wire/patience.js";
+import { all } from "../sdk.js";
+import { depositOf } from "./labels.js";
+
+/** @import { Contracts, Match } from "../model.js" */
+/** @import { Person } from "../sdk.js" */
+/** @import { Session } from "../session.js" */
+/** @import { Visit } from "../visit.js" */
+/** @typedef {Parameters<Contracts["appointments"]["offerSlots"]>} Offered */
+
+/** For how long a holder may lack the main channel's newest block. */
+const LAG_MS = 10_000;
+
+/** A call at home that depends on a transaction which the main channel has just committed. @template T @param {() => Promise<T>} call */
+const afterMain = (call) => patiently(LAG_MS, call, (error) => [ABSENT, STATE].includes(error.code));
+
+/** @param {Person} person */
+const isAtHome = async (person) => Boolean(person.gateway.home);
+
+/** Whether the user can choose between their hospital's own pool and the shared one. @param {Session} me */
+export const hasOwnPool = ({ role, person, id }) =>
+  role === "patient" ? person.forPatient(id, isAtHome) : person.forOwnHospital(isAtHome);
+
+/** Of all pools, the earliest first. @param {Session} me @param {string} doctor */
+export const freeSlots = async (me, doctor) =>
+  (await all(me.contracts.appointments.listFreeSlots, doctor)).sort((a, b) => a.slot.start - b.slot.start);
+
+/** @param {Session} me @param {string} slot */
+export const isOwnSlot = (me, slot) => me.person.forObject("slot", slot, isAtHome);
+
+/** @param {Session} me @param {Offered[0]} slots @param {Offered[1]} offer @param {boolean} isShared */
+export async function offerSlots(me, slots, offer, isShared) {
+  const { appointments } = me.contracts;
+  if (isShared || !(await hasOwnPool(me))) return appointments.offerSlots(slots, offer);
+  await appointments.reserveSlots(slots);
+  try {
+    return await me.person.forOwnHospital((it) => afterMain(() => it.contracts.appointments.offerSlots(slots, offer)));
+  } catch (error) {
+    // The reservation would keep the clinician from publishing these times again.
+    if (!Object(error).unsure) await attempt(() => appointments.releaseSlots(slots.map((it) => it.id)));
+    throw error;
+  }
+}
+
+/** @param {Session} me @param {string} slot */
+export async function withdrawSlot(me, slot) {
+  const isReserved = await isOwnSlot(me, slot);
+  await me.contracts.appointments.withdrawSlot(slot);
+  if (isReserved) await me.contracts.appointments.releaseSlots([slot]);
+}
+
+/** Confirms a visit, and pays its deposit. @param {Session} me @param {Match} visit */
+export async function confirmVisit(me, visit) {
+  const { appointments } = me.contracts;
+  const deposit = /** @type {const} */ ({ mode: "uni", amount: `${depositOf(visit, visit.rate)}` });
+  const terms = (await hasOwnPool(me)) && (await appointments.depositTerms(visit.id, deposit));
+  if (!terms) return appointments.confirm(visit.id, deposit);
+  await appointments.openDeposit(terms);
+  return afterMain(() => appointments.confirm(visit.id, deposit));
+}
+
+/** Whether the clinician has not accepted the deposit yet. Either side can then refund it at once. @param {Visit} visit */
+export const isRefundable = ({ payment }) => payment?.status === "proposed";
+
+/** @param {Session} me @param {Visit} visit */
+export const refund = (me, visit) => me.contracts.appointments.refundDeposit(visit.channel ?? "");
+
+/** @param {Session} me @param {Visit} visit */
+export async function startVisit(me, visit) {
+  const start = () => me.contracts.appointments.start(visit.id);
+  if (!visit.payment || !isRefundable(visit)) return start();
+  await me.contracts.channels.accept(visit.payment.id);
+  return afterMain(start);
+}

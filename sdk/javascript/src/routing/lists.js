@@ -1,0 +1,64 @@
+// A list that spans channels. One page joins a page of each channel, and its bookmark holds the bookmarks of the unfinished ones.
+
+import { utf8 } from "../bytes.js";
+import { jsonIn, object, text } from "../formats/json.js";
+import { parsed } from "../health/contracts.js";
+import { unlessWrongChannel } from "../health/refusals.js";
+import { incomplete, unlessMissing } from "./missing.js";
+import { mainOnly, textsOf } from "./target.js";
+
+/** @import { Bytes } from "../bytes.js" */
+/** @import { Gateway } from "../gateway.js" */
+/** @import { Home, Page } from "../health/model.js" */
+/** @import { Call } from "../proposal.js" */
+/** @import { MissingHome } from "./missing.js" */
+/** @import { Router, Send } from "./router.js" */
+/** @import { List } from "./target.js" */
+/** @typedef {{ router: Router, main: Gateway, call: Call, list: List, send: Send<Bytes> }} Query */
+
+/** @param {Query} query @returns {Promise<Bytes>} */
+export async function spanning(query) {
+  const { router, main, call, list, send } = query;
+  const { locator } = router;
+  const after = list.bookmark === undefined ? "" : (textsOf(call)[list.bookmark + 1] ?? "");
+  if (after.startsWith("{")) return joined(query, await locator.homes(main), object(jsonIn(after)));
+  if (!locator.knowsHomes() || (list.isOwn && !(await locator.own(main)))) {
+    // The main channel answers only if it has the whole list.
+    const whole = await send(main, call).catch(unlessWrongChannel);
+    if (whole) return whole;
+  }
+  const homes = await locator.homes(main, true);
+  const only = list.object && (await locator.locate(main, list.object, { reload: true }));
+  if (only) return send(main.on(only), call);
+  const own = list.isOwn && (await locator.own(main, true));
+  const starts = (own ? [own] : homes).map((it) => [it.channel, after]);
+  return joined(query, homes, { [main.transport.channel]: after, ...Object.fromEntries(starts) });
+}
+
+/** @param {Query} query @param {Home[]} homes @param {ReturnType<typeof object>} bookmarks of the channels to ask */
+async function joined(query, homes, bookmarks) {
+  const { router, main, list } = query;
+  /** @type {MissingHome[]} */
+  const missing = [];
+  const ask = async (/** @type {Gateway} */ there) => {
+    const { channel } = there.transport;
+    return channel in bookmarks ? { channel, ...(await pageOf(query, there, text(bookmarks[channel]))) } : undefined;
+  };
+  const answers = await Promise.all([ask(main), ...homes.map((home) => unlessMissing(main, home, missing, ask))]);
+  if (missing.length && !router.onMissingHome) throw incomplete(missing);
+  for (const home of missing) router.onMissingHome?.(home);
+  const pages = answers.filter((it) => it !== undefined);
+  for (const { channel, items } of pages) router.locator.noteListed(channel, items);
+  const [items, unfinished] = [pages.flatMap((it) => it.items), pages.filter((it) => it.next)];
+  const next = unfinished.length
+    ? JSON.stringify(Object.fromEntries(unfinished.map((it) => [it.channel, it.next])))
+    : "";
+  return utf8(JSON.stringify(list.bookmark === undefined ? items : { items, next }));
+}
+
+/** @param {Query} query @param {Gateway} there @param {string} after @returns {Promise<Page<object>>} */
+async function pageOf({ call, list: { bookmark }, send }, there, after) {
+  const resumed = { ...call, args: call.args.map((it, at) => (at - 1 === bookmark ? after : it)) };
+  const answer = parsed(await send(there, there.home ? resumed : mainOnly(resumed)));
+  return bookmark === undefined ? { items: answer, next: "" } : answer;
+}

@@ -1,0 +1,131 @@
+// Finds the home channels, and the channel that has a patient or an object (decision 71).
+
+import { hex } from "../bytes.js";
+import { sha256 } from "../crypto/hash.js";
+import { unreachable, untrusted } from "../error.js";
+import { agreed, signedByOwn } from "../health/agreed.js";
+import { call, parsed } from "../health/contracts.js";
+import { unlessOlderPeer } from "../health/refusals.js";
+import { Cache } from "./cache.js";
+import { incomplete, unlessMissing } from "./missing.js";
+import { homeName } from "./names.js";
+
+/** @import { Gateway } from "../gateway.js" */
+/** @import { Home } from "../health/model.js" */
+/** @import { MissingHome } from "./missing.js" */
+/** @import { Located } from "./target.js" */
+
+const LIST = "homes:List";
+/** The hex digits of an id that a probe shows. */
+const PREFIX_DIGITS = 8;
+
+/** Each method takes a gateway of the main channel that does not route. */
+export class Locator {
+  #caller;
+  /** @type {Cache<Home[]>} */
+  #homes = new Cache();
+  /** @type {Cache<string | undefined>} */
+  #channels = new Cache();
+  /** The home channels on which the caller has found something. Objects are looked for there first. @type {Set<string>} */
+  #visited = new Set();
+
+  /** @param {string} caller the caller's id */
+  constructor(caller) {
+    this.#caller = caller;
+  }
+
+  knowsHomes = () => Boolean(this.#homes.last(LIST)?.length);
+
+  /** @param {Gateway} main */
+  homes = (main, reload = false) => this.#homes.get(LIST, () => this.#list(main), reload);
+
+  /**
+   * The home channel that has it. Nothing means the main channel.
+   * @param {Gateway} main @param {Located} target @param {{ reload?: boolean, refusedBy?: string }} [options]
+   * @returns {Promise<Home | undefined>}
+   */
+  async locate(main, target, { reload = false, refusedBy } = {}) {
+    if (target.by === "hospital") return (await this.homes(main, true)).find((it) => it.hospital === target.id);
+    const homes = await this.homes(main, Boolean(refusedBy));
+    if (!homes.length) return undefined;
+    const [key, find] =
+      target.by !== "object"
+        ? [target.id, () => channelOf(main, target.id)]
+        : [`${target.kind} ${target.id}`, () => this.#search(main, homes, target, refusedBy)];
+    const channel = await this.#channels.get(key, find, reload || Boolean(refusedBy));
+    if (!channel || channel === main.transport.channel) return undefined;
+    const isIt = (/** @type {Home} */ it) => it.channel === channel;
+    const home = homes.find(isIt) ?? (await this.homes(main, true)).find(isIt);
+    if (!home) throw unreachable(`the main channel does not list the home channel ${channel}`);
+    this.#visited.add(channel);
+    return home;
+  }
+
+  /** The caller's own home channel. @param {Gateway} main */
+  own = (main, reload = false) => this.locate(main, { by: "patient", id: this.#caller }, { reload });
+
+  /**
+   * Fails if a record of `home` is also on a channel whose key shares that hospital keeps. With a second key-share holder, it
+   * could have copied the record to a patient of its own, to make the author wrap the key for other readers.
+   * @param {Gateway} main @param {Home} home @param {string} id
+   */
+  async checkOnlyOn(main, home, id) {
+    const witnessed = (await this.homes(main)).filter((it) => it.witnesses.includes(home.hospital));
+    const places = [main, ...witnessed.map((it) => main.on(it).at(it.hospital))];
+    const found = await Promise.all(
+      places.map((it) => has(it, { kind: "record", id }, (probe) => signedByOwn(it, probe))),
+    );
+    if (found.includes(true)) throw untrusted("two channels have a record with this id");
+  }
+
+  /** Forgets the channel of a patient whose records another channel lists. @param {string} channel @param {{ owner?: string }[]} items */
+  noteListed(channel, items) {
+    if (items.length) this.#visited.add(channel);
+    for (const { owner } of items) if (owner && this.#channels.last(owner) !== channel) this.#channels.forget(owner);
+  }
+
+  /** The list says whose signatures count, so two organisations must confirm each change of it. @param {Gateway} main */
+  async #list(main) {
+    const known = this.#homes.last(LIST) ?? [];
+    const listed = (await main.evaluate(call(LIST, [])).then(parsed, unlessOlderPeer)) ?? [];
+    if (JSON.stringify(listed) === JSON.stringify(known)) return known;
+    /** @type {Home[]} */
+    const homes = parsed(await agreed(main, call(LIST, [])));
+    for (const { channel, hospital } of homes)
+      if (channel !== (await homeName(main.transport.channel, hospital)))
+        throw untrusted(`${channel} is not the home channel of ${hospital}`);
+    return homes;
+  }
+
+  /** @param {Gateway} main @param {Home[]} homes @param {{ kind: string, id: string }} wanted @param {string} [refusedBy] */
+  async #search(main, homes, wanted, refusedBy) {
+    if (main.transport.channel !== refusedBy && (await has(main, wanted))) return main.transport.channel;
+    /** @type {MissingHome[]} */
+    const missing = [];
+    const ask = async (/** @type {Home} */ home) =>
+      (await unlessMissing(main, home, missing, (there) => has(there, wanted))) ? home.channel : Promise.reject();
+    // A witness knows a patient's ids, so its own home channel could claim them. The patient's channel answers first.
+    const own = (await this.own(main))?.channel;
+    const roundOf = (/** @type {Home} */ { channel }) => (channel === own ? 0 : this.#visited.has(channel) ? 1 : 2);
+    const candidates = homes.filter((it) => it.channel !== refusedBy);
+    for (const round of [0, 1, 2].map((number) => candidates.filter((it) => roundOf(it) === number))) {
+      const found = await Promise.any(round.map(ask)).catch(() => undefined);
+      if (found) return found;
+      if (missing.some((it) => it.channel === own)) break;
+    }
+    if (missing.length) throw incomplete(missing);
+    return undefined;
+  }
+}
+
+/** Only the caller's own gateway learns who is looked up. @param {Gateway} main @param {string} patient @returns {Promise<string | undefined>} */
+const channelOf = async (main, patient) =>
+  /^[0-9a-f]{32}$/.test(patient) ? parsed(await signedByOwn(main, call("homes:ChannelOf", [patient]))) : undefined;
+
+/** A channel that lacks the object does not learn its id. @param {Gateway} gateway @param {{ kind: string, id: string }} wanted */
+async function has(gateway, { kind, id }, ask = gateway.evaluate) {
+  const hash = async (/** @type {string} */ label) =>
+    hex(await sha256([`${label}:${gateway.transport.channel}:${id}`]));
+  const answer = await ask(call("homes:Find", [kind, id.slice(0, PREFIX_DIGITS), await hash("probe")]));
+  return parsed(answer) === (await hash("found"));
+}
