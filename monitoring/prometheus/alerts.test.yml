@@ -416,6 +416,17 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordVaultReplicaBehind", node="a"}'}
 
+  - name: a home channel keeps lagging
+    interval: 1m
+    input_series:
+      - {series: 'carecord_home_channels_lagging{node="a"}', values: 1x20}
+      - {series: 'carecord_home_channels_lagging{node="b"}', values: 1x5 0x5 1x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 18m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordHomeChannelLagging", node="a"}'}
+
   - name: records lack copies for hours
     interval: 1m
     input_series:

@@ -160,6 +160,15 @@ groups:
           description: "The organisation has only one copy of its newest key shares."
           runbook_url: docs/operate/runbook.md#carecordvaultreplicabehind
 
+      - alert: CarecordHomeChannelLagging
+        expr: carecord_home_channels_lagging > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "a home channel at {{ or $labels.node $labels.instance }} lags behind the main channel's membership"
+          description: "New members and certificates from new roots are refused there, and a removed holder may still get its blocks."
+          runbook_url: docs/operate/runbook.md#carecordhomechannellagging
+
       - alert: CarecordRecordsUnderReplicated
         expr: carecord_vault_short_contents > 0
         for: 2h

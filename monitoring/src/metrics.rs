@@ -219,6 +219,14 @@ fn describe(collector: &impl Collector) -> Vec<Description> {
 // === impl PeerMetrics ===
 
 impl PeerMetrics {
+    /// Registers the number of home channels that lag behind their main channel.
+    pub fn homes_lagging(registry: &Registry) -> prometheus::IntGauge {
+        registry.int_gauge(
+            "carecord_home_channels_lagging",
+            "Home channels of this organisation that lack a change of members, CRLs or witnesses at this peer.",
+        )
+    }
+
     /// Registers the metrics of a peer; once per registry.
     pub fn new(registry: Registry) -> Self {
         Self {

@@ -112,6 +112,7 @@ fn registered() -> BTreeSet<String> {
     CertificateMetrics::new(&registry);
     CertificateMetrics::hsm_unavailable(&registry);
     carecord_monitoring::VaultMetrics::replicas_behind(&registry);
+    PeerMetrics::homes_lagging(&registry);
     ServiceMetrics::new(&registry);
     PortalMetrics::new(&registry);
     SyncMetrics::new(&registry);

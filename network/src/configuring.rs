@@ -89,7 +89,7 @@ pub async fn change(
 }
 
 /// [`change`] on that channel alone.
-pub(crate) async fn change_one(
+async fn change_one(
     session: &Session,
     change: &Change<'_>,
     edit: impl FnOnce(&mut ConfigGroup) -> Outcome<()>,

@@ -1,83 +1,57 @@
-//! Creating a hospital's home channel, and registering patients on it (decision 70).
+//! Creating home channels, and keeping them in step with the main channel (decisions 70 and 74).
 //!
-//! Place in the flow: `carecord home` and `carecord identity register`, in a network directory that has all holders' administrators.
+//! Place in the flow: `carecord home` records a decision on the main channel. That command and every holder's peer then take
+//! the steps that follow from it: `local` in a single directory, and `host` among hosts.
 
+mod agreement;
+pub(crate) mod certify;
 pub(crate) mod config;
+pub(crate) mod declared;
+mod host;
+mod ledger;
+mod local;
 pub(crate) mod members;
+pub(crate) mod shares;
+pub(crate) mod status;
+pub(crate) mod watch;
 
-use std::time::Duration;
+use std::fs::{File, TryLockError};
+use std::time::{Duration, Instant};
 
 use carecord_health::home;
 use carecord_health::homes::WITNESSES;
-use carecord_health::ids::MspId;
 use carecord_health::vocabulary::OrgKind;
-use carecord_sdk::health::calls;
 
-use crate::chaincodes::{self, Deployment};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::session::{Session, from_sdk, retry};
-use crate::state::{ChannelEntry, UserEntry, alone};
-use crate::wallet::{Wallet, key_hash};
-use crate::{chain, circles, configuring, people};
+use crate::output::Output;
+use crate::people;
+use crate::session::Session;
+pub(crate) use agreement::Agreement;
+pub(crate) use ledger::Main;
 
 const PATIENCE: Duration = Duration::from_secs(60);
+const PAUSE: Duration = Duration::from_secs(1);
+const LOCK_POLL: Duration = Duration::from_millis(50);
 
-/// Creates and opens a hospital's home channel. Idempotent. Clients are not affected before the last step.
+/// Creates and opens a hospital's home channel in a single directory. Idempotent.
 pub(crate) async fn create(
     session: &Session,
     main: &str,
     hospital: &str,
     witnesses: &[String],
 ) -> Outcome<()> {
-    let dir = session.dir();
-    let _alone = alone(&dir.genesis(main))?;
-    let session = Session::open(dir.root())?;
-    let entry = plan(&session, main, hospital, witnesses)?;
-    for holder in &entry.organisations {
-        people::register_organisation(&session, main, holder).await?;
-    }
-    if session.file().channel(Some(&entry.name)).is_err() {
-        Box::pin(configuring::create_channel(&session, &entry, PATIENCE)).await?;
-    }
-    let session = Session::open(dir.root())?;
-    let health = circles::health_in(&entry.name);
-    Box::pin(chaincodes::deploy(&session, &entry, &Deployment::of(&health), PATIENCE)).await?;
-    open(&session, main, &entry.organisations).await
+    let main = Main { session, name: main };
+    Box::pin(local::create(main, &holders(main, hospital, witnesses)?)).await
 }
 
-/// Registers a patient on their hospital's home channel. Returns false if `user` is no patient, or there is no such channel.
-pub(crate) async fn register_patient(
-    session: &Session,
-    main: &str,
-    user: &UserEntry,
-) -> Outcome<bool> {
-    let Some(home) = session.file().hospital_home(main, user) else { return Ok(false) };
-    let registrar = session.file().registrar(&user.organisation)?;
-    let call = calls::homes::register_patient(Wallet::open(user)?.id(), &key_hash(user)?);
-    for channel in [home.name.as_str(), main] {
-        let contract = people::contract(session, registrar, channel)?;
-        people::once(|| call.send(&contract)).await?;
+/// The hospital and its witnesses, if they can hold a home channel.
+fn holders(main: Main<'_>, hospital: &str, witnesses: &[String]) -> Outcome<Vec<String>> {
+    let (file, refuse) = (main.session.file(), |cause: String| Failure::new(Code::Argument, cause));
+    if home::or_circle_parent(main.name).is_some() {
+        return Err(refuse("only a main channel can have home channels".to_owned()));
     }
-    chain::settle(session, &home.name).await.map(|()| true)
-}
-
-/// The channel's entry in the network directory, if these organisations can hold it.
-fn plan(
-    session: &Session,
-    main: &str,
-    hospital: &str,
-    witnesses: &[String],
-) -> Outcome<ChannelEntry> {
-    let (file, refuse) = (session.file(), |cause: String| Failure::new(Code::Argument, cause));
-    if file.is_host() || home::or_circle_parent(main).is_some() {
-        return Err(refuse(
-            "home channels are supported only for the main channel of a single-directory network"
-                .to_owned(),
-        ));
-    }
-    let name = home::name(main, &file.organisation(hospital)?.msp_id);
-    if people::kind_of(file, hospital) != OrgKind::Hospital {
+    if people::kind(main.session, &file.organisation(hospital)?.name)? != OrgKind::Hospital {
         return Err(refuse(format!("{hospital} is not a hospital")));
     }
     let mut holders = witnesses.to_vec();
@@ -88,31 +62,59 @@ fn plan(
             .hint("name them with --witness FIRST,SECOND"));
     }
     holders.insert(0, hospital.to_owned());
-    let ChannelEntry { organisations: members, orderers, .. } = file.channel(Some(main))?;
+    let members = &file.channel(Some(main.name))?.organisations;
     if let Some(other) = holders.iter().find(|it| !members.contains(it)) {
-        return Err(refuse(format!("{other} is not a member of channel {main}"))
+        return Err(refuse(format!("{other} is not a member of channel {}", main.name))
             .hint(format!("its members are {}", members.join(", "))));
     }
-    if file.channel(Some(&name)).is_ok_and(|it| it.organisations != holders) {
-        return Err(refuse(format!("{hospital} already has a home channel with other witnesses"))
-            .hint("`carecord home list` shows them. A witness cannot be replaced"));
-    }
-    let genesis_file = session.dir().genesis(&name);
-    Ok(ChannelEntry { name, organisations: holders, orderers: orderers.clone(), genesis_file })
+    Ok(holders)
 }
 
-/// Each holder agrees on the main channel, the hospital first.
-async fn open(session: &Session, main: &str, holders: &[String]) -> Outcome<()> {
-    let msp_id = |name: &String| -> Outcome<MspId> {
-        MspId::new(session.file().organisation(name)?.msp_id.clone())
-            .ok_or_else(|| Failure::new(Code::Argument, "the MSP id is not valid").at(name))
-    };
-    let msp_ids = holders.iter().map(msp_id).collect::<Outcome<Vec<_>>>()?;
-    let agree = calls::homes::agree(&msp_ids[0], &msp_ids[1..]);
-    for holder in holders {
-        let contract = people::contract(session, session.file().registrar(holder)?, main)?;
-        retry(|| agree.send(&contract)).await.map_err(|error| from_sdk(&error))?;
-        chain::settle(session, main).await?;
+fn other_witnesses(hospital: &str) -> Failure {
+    Failure::new(
+        Code::Argument,
+        format!("{hospital} already has a home channel with other witnesses"),
+    )
+    .hint("`carecord home list` shows them, and `carecord home replace-witness` changes one")
+}
+
+/// Keeps the directory's other commands and peers from changing home channels until the result is dropped.
+async fn lock(session: &Session) -> Outcome<File> {
+    let path = session.dir().genesis("homes").with_extension("lock");
+    let file = File::create(&path).map_err(|error| Failure::file(&path, &error))?;
+    loop {
+        match file.try_lock() {
+            Ok(()) => return Ok(file),
+            Err(TryLockError::WouldBlock) => tokio::time::sleep(LOCK_POLL).await,
+            Err(TryLockError::Error(error)) => return Err(Failure::file(&path, &error)),
+        }
+    }
+}
+
+/// Repeats `step` until it succeeds, and says what it waits for.
+pub(crate) async fn until<F: Future<Output = Outcome<()>>>(
+    timeout: Duration,
+    output: Output,
+    step: impl Fn() -> F,
+) -> Outcome<()> {
+    let (begun, mut told) = (Instant::now(), String::new());
+    while let Err(failure) = step().await {
+        if [Code::DiskFull, Code::Genesis].iter().any(|it| failure.code() == it.text()) {
+            return Err(failure);
+        }
+        let cause = failure.placed_cause();
+        if begun.elapsed() >= timeout {
+            return Err(waiting(cause).hint("run the same command again to resume"));
+        }
+        if cause != told {
+            output.note(&format!("waiting: {cause}"));
+            told = cause;
+        }
+        tokio::time::sleep(PAUSE).await;
     }
     Ok(())
+}
+
+fn waiting(cause: String) -> Failure {
+    Failure::new(Code::Waiting, cause)
 }

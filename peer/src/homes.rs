@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use carecord_channel::{SignedData, acl::EVENT_BLOCK};
 use carecord_health::home;
-use carecord_proto::rwset::TxRwSet;
+use carecord_proto::{protos::ChaincodeInterest, rwset::TxRwSet};
 
 use crate::{acl, channel::Channel, peer::Peer};
 
@@ -30,4 +30,22 @@ pub(crate) fn disclosed(channel: &Channel, chaincode: &str, is_ok: bool, set: By
     }
     let writes = |set: TxRwSet| set.namespaces.iter().any(|it| !it.kv.writes.is_empty());
     if is_ok && TxRwSet::from_bytes(&set).is_ok_and(writes) { set } else { Bytes::new() }
+}
+
+/// The endorsements that a gateway must collect. On a home channel, a key-level policy does not replace the chaincode's.
+pub(crate) fn planned(channel: &Channel, mut interest: ChaincodeInterest) -> ChaincodeInterest {
+    if home::parent(channel.id()).is_some() {
+        interest.chaincodes.iter_mut().for_each(|it| it.disregard_namespace_policy = false);
+    }
+    interest
+}
+
+/// Whether `channel` is another organisation's home channel. Only the hospital's peers read it from a circle (decision 73).
+pub(crate) fn is_foreign(peer: &Peer, channel: &str) -> bool {
+    home::parent(channel).is_some_and(|main| home::name(main, peer.signer().msp_id()) != channel)
+}
+
+/// The name of this organisation's home channel, if `channel` is a circle. The home channel need not exist.
+pub(crate) fn read_by_circle(peer: &Peer, channel: &str) -> Option<String> {
+    carecord_health::circle::parent(channel).map(|main| home::name(main, peer.signer().msp_id()))
 }

@@ -2,6 +2,9 @@
 //!
 //! One organisation alone can then never rewrite a patient's grants, epoch or record, whatever the channel's policy for
 //! the chaincode is. With a single organisation on the channel there is no other, and the chaincode's policy holds.
+//!
+//! On a home channel the chaincode's policy applies as well, and asks for two holders. A key-level policy there names only the
+//! hospital, so that it stays valid when a witness is replaced.
 
 use bytes::Bytes;
 use carecord_chaincode::{Context, ContractError};
@@ -19,6 +22,9 @@ pub(crate) fn protect(
     home: &MspId,
     keys: &[String],
 ) -> Result<(), ContractError> {
+    if is_at_home(context) {
+        return protect_at_home(context, keys);
+    }
     let orgs: Option<Orgs> = context.get(&identity::keys::orgs())?;
     let Some(policy) = home_and_one_other(home, &orgs.map_or_else(Vec::new, |o| o.msps)) else {
         return Ok(());
@@ -36,6 +42,9 @@ pub(crate) fn protect_both(
     other: &MspId,
     keys: &[String],
 ) -> Result<(), ContractError> {
+    if is_at_home(context) {
+        return protect_at_home(context, keys);
+    }
     let Some(policy) = home_and_one_other(one, std::slice::from_ref(other)) else {
         return Ok(());
     };
@@ -53,12 +62,58 @@ pub(crate) fn protect_jointly(
     context: &mut Context<'_>,
     keys: &[String],
 ) -> Result<(), ContractError> {
+    if is_at_home(context) {
+        return Ok(());
+    }
     let orgs: Option<Orgs> = context.get(&identity::keys::orgs())?;
     let Some(policy) = majority(&orgs.map_or_else(Vec::new, |o| o.msps)) else { return Ok(()) };
     for key in keys {
         context.protect(key, policy.clone())?;
     }
     Ok(())
+}
+
+/// Like [`protect`], for the main channel's keys of a patient of a home channel. A majority of the members can endorse instead,
+/// so that the patient can leave a hospital that was removed.
+pub(crate) fn protect_movable(
+    context: &mut Context<'_>,
+    hospital: &MspId,
+    keys: &[String],
+) -> Result<(), ContractError> {
+    let mut others =
+        context.get(&identity::keys::orgs())?.map_or_else(Vec::new, |it: Orgs| it.msps);
+    others.retain(|it| it != hospital && context.stub().is_member(it.as_str()));
+    let members = others.len() + 1;
+    let majority = i32::try_from(members / 2 + 1).expect("a channel has few organisations");
+    let of_others = |count| n_out_of(count, (1..members).map(signed_by).collect());
+    let with_hospital = n_out_of(2, vec![signed_by(0), of_others(1)]);
+    let envelope = SignaturePolicyEnvelope {
+        version: 0,
+        rule: Some(n_out_of(1, vec![with_hospital, of_others(majority)])),
+        identities: std::iter::once(hospital).chain(&others).map(peer_of).collect(),
+    };
+    keys.iter().try_for_each(|key| context.protect(key, envelope.encode_to_vec().into()))
+}
+
+fn is_at_home(context: &Context<'_>) -> bool {
+    crate::home::parent(context.channel_id()).is_some()
+}
+
+/// A home channel lists its hospital first among its organisations.
+fn protect_at_home(context: &mut Context<'_>, keys: &[String]) -> Result<(), ContractError> {
+    let holders: Option<Orgs> = context.get(&identity::keys::orgs())?;
+    let policy = holders.and_then(|it| it.msps.first().map(only));
+    let policy =
+        policy.ok_or_else(|| crate::error::STATE.because("the channel has no hospital"))?;
+    keys.iter().try_for_each(|key| context.protect(key, policy.clone()))
+}
+
+/// The policy `org.peer`, serialised.
+pub fn only(org: &MspId) -> Bytes {
+    let rule = Some(n_out_of(1, vec![signed_by(0)]));
+    SignaturePolicyEnvelope { version: 0, rule, identities: vec![peer_of(org)] }
+        .encode_to_vec()
+        .into()
 }
 
 /// More than half of the organisations and at least two, serialised; none if there are fewer than two.

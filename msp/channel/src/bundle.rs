@@ -31,6 +31,8 @@ pub const ORDERER_WRITERS: &str = "/Channel/Orderer/Writers";
 pub const LIFECYCLE_ENDORSEMENT: &str = "/Channel/Application/LifecycleEndorsement";
 /// The path of the policy over transactions of chaincodes that have none of their own.
 pub const ENDORSEMENT: &str = "/Channel/Application/Endorsement";
+/// The administrators of any two holders. Only a home channel has this policy (decision 74).
+pub const HOLDERS: &str = "/Channel/Application/CarecordHolders";
 
 /// One configuration of a channel. Replaced as a whole by the next; share it in an `Arc`.
 #[derive(Debug)]
@@ -164,6 +166,11 @@ impl Bundle {
     /// The policy at `path`; one that rejects if there is none.
     pub fn policy(&self, path: &str) -> Arc<Policy> {
         self.policies.get(path)
+    }
+
+    /// Whether a key-level policy applies in addition to the chaincode's. That is so on a channel that has [`HOLDERS`].
+    pub fn key_policies_are_additional(&self) -> bool {
+        !self.policy(HOLDERS).is_reject()
     }
 
     /// Whether the good ones among `signatures` satisfy the policy at `path`.

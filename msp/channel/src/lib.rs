@@ -29,8 +29,8 @@ mod witness;
 
 pub use application::{ApplicationConfig, ApplicationError, ApplicationOrganization};
 pub use bundle::{
-    BLOCK_VALIDATION, Bundle, CHANNEL_READERS, CHANNEL_WRITERS, ENDORSEMENT, LIFECYCLE_ENDORSEMENT,
-    ORDERER_WRITERS, ROOT,
+    BLOCK_VALIDATION, Bundle, CHANNEL_READERS, CHANNEL_WRITERS, ENDORSEMENT, HOLDERS,
+    LIFECYCLE_ENDORSEMENT, ORDERER_WRITERS, ROOT,
 };
 pub use capabilities::{
     ApplicationCapabilities, CapabilityError, ChannelCapabilities, OrdererCapabilities,

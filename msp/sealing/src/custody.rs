@@ -57,6 +57,11 @@ fn split(key: &[u8; 32], of: Of<'_>, count: usize) -> Result<Vec<Share>, Error> 
     shares::split(key, NEEDED, count, &of.seed(key, b""))
 }
 
+/// A custodian encrypts a recovered share to its own key, for storage.
+pub fn store_share(share: &Share, of: Of<'_>, own: Receiver<'_>) -> Result<Wrap, Error> {
+    seal(share, of, own, (STORED, ""), &Seed::random())
+}
+
 /// A custodian opens its own share.
 pub fn open_share(sealed: &Wrap, of: Of<'_>, custodian: &EncryptionKey) -> Result<Share, Error> {
     open(sealed, of, custodian, (STORED, ""))

@@ -8,6 +8,7 @@
 
 pub mod custody;
 mod key;
+pub mod recovery;
 mod schedule;
 mod seed;
 pub mod shares;

@@ -9,6 +9,8 @@ use zeroize::{Zeroize, ZeroizeOnDrop};
 pub(crate) const SEALING: u64 = 0;
 /// The stream that a split takes its coefficients from.
 pub(crate) const SPLITTING: u64 = 1;
+/// The stream that masks a part of a share.
+pub(crate) const MASKING: u64 = 2;
 
 /// 32 bytes that nobody can guess who does not hold the secret that they come from.
 #[derive(Clone, Zeroize, ZeroizeOnDrop)]

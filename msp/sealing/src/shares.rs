@@ -77,7 +77,7 @@ fn weight(number: u8, shares: &[Share]) -> u8 {
 }
 
 /// The product in the field.
-fn multiply(mut a: u8, mut b: u8) -> u8 {
+pub(crate) fn multiply(mut a: u8, mut b: u8) -> u8 {
     let mut product = 0;
     for _ in 0..8 {
         product ^= a & (b & 1).wrapping_neg();
@@ -89,7 +89,7 @@ fn multiply(mut a: u8, mut b: u8) -> u8 {
 }
 
 /// What times `a` is 1: the 254th power; 0 for 0.
-fn inverse(a: u8) -> u8 {
+pub(crate) fn inverse(a: u8) -> u8 {
     let mut power = a;
     for _ in 0..6 {
         power = multiply(multiply(power, power), a);

@@ -10,6 +10,7 @@ use super::{CatchUp, RESUME_HINT, RETRY, is_main, require_peers, waiting};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::homes::watch::is_replaced;
 use crate::session::Session;
 use crate::state::ChannelEntry;
 use crate::{configuring, members};
@@ -37,7 +38,8 @@ impl CatchUp {
             }
             let host = self.session()?.filter(|it| it.file().is_host());
             for channel in peer.channels() {
-                if !is_main(channel.id()) || channel.is_shut_out() {
+                let is_out = channel.is_shut_out() || is_replaced(peer, channel.id());
+                if !is_main(channel.id()) || is_out {
                     continue;
                 }
                 let listed = host.as_ref().and_then(|it| Some((it, it.file().channel(Some(channel.id())).ok()?)));

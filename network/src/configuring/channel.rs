@@ -16,6 +16,7 @@ use prost::Message;
 use super::{Current, consenters};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::homes::config::Wanted;
 use crate::participation;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkFile, NodeEntry, OrganisationEntry, replace_file};
@@ -137,17 +138,14 @@ fn genesis(session: &Session, channel: &ChannelEntry, known: Option<&Current>) -
         spec.application.organizations.push(member.map_err(wrong)?);
     }
     let main = known.filter(|_| home::parent(&channel.name).is_some());
-    if main.is_some() {
-        crate::homes::config::set_policies(&mut spec.application)?;
-    }
-    let visitors = |root: &mut ConfigGroup| {
-        if let Some(main) = main {
-            crate::homes::config::copy_members(root, &main.bundle, &channel.organisations);
-        }
-    };
+    let holders = channel.organisations.iter().filter_map(|it| file.organisation(it).ok());
+    let holders = holders.map(|it| it.msp_id.clone());
+    let (home, mut shaped) = (main.map(|it| Wanted::new(&it.bundle, holders)).transpose()?, Ok(()));
+    let shape = |root: &mut ConfigGroup| shaped = home.map_or(Ok(()), |it| it.shape(root));
     let mut nonce = vec![0; NONCE_BYTES];
     getrandom::fill(&mut nonce).map_err(|error| Failure::new(Code::Genesis, error))?;
-    edited_genesis_block(&spec, visitors, nonce.into(), crate::bringup::now_unix_s()).map_err(wrong)
+    let block = edited_genesis_block(&spec, shape, nonce.into(), crate::bringup::now_unix_s());
+    shaped.and_then(|()| block.map_err(wrong))
 }
 
 /// As the other channel has it: the folder knows of no revocation.

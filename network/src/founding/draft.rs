@@ -130,6 +130,17 @@ pub(super) fn first_block(
     chaincodes: &[String],
     made_unix_s: i64,
 ) -> Outcome<Block> {
+    edited_first_block(channel, members, chaincodes, made_unix_s, leave_ordering_to_members)
+}
+
+/// The same, with the policies that `edit` sets.
+pub(crate) fn edited_first_block(
+    channel: &str,
+    members: &[Member],
+    chaincodes: &[String],
+    made_unix_s: i64,
+    edit: impl FnOnce(&mut ConfigGroup),
+) -> Outcome<Block> {
     let mut spec = ChannelSpec::new(channel);
     spec.level = ChannelLevel::V3_0;
     if let Some(demonstration) = Topology::load(None)?.0.channels.first() {
@@ -143,7 +154,7 @@ pub(super) fn first_block(
         }
     }
     let nonce = Bytes::copy_from_slice(&sha256(&[chaincodes.join(" ").as_bytes()])[..NONCE_BYTES]);
-    edited_genesis_block(&spec, leave_ordering_to_members, nonce, made_unix_s)
+    edited_genesis_block(&spec, edit, nonce, made_unix_s)
         .map_err(|error| Failure::new(Code::Genesis, error))
 }
 

@@ -205,7 +205,7 @@ impl Member {
     }
 
     /// As one who orders, if it does.
-    pub(super) fn ordering(&self) -> Outcome<Option<(OrganizationSpec, Consenter)>> {
+    pub(crate) fn ordering(&self) -> Outcome<Option<(OrganizationSpec, Consenter)>> {
         let Some(Orderer { address, cluster_address, certificate }) = self.orderer.clone() else {
             return Ok(None);
         };
@@ -230,7 +230,7 @@ impl Member {
 }
 
 impl Orderer {
-    fn of(address: &str, consenter: &Consenter) -> Self {
+    pub(crate) fn of(address: &str, consenter: &Consenter) -> Self {
         Self {
             address: address.to_owned(),
             cluster_address: address_of(consenter),

@@ -110,6 +110,7 @@ async fn catch_up(dir: &NetworkDir, place: &Place) -> Outcome<()> {
         }
         founding::caught_up(&session, channel, file.reader("")?).await?;
     }
+    crate::homes::members::join_all(&session).await?;
     anchors::announce(&session, &address).await?;
     configuring::follow(&session).await;
     let all = replicas(&session).await?;

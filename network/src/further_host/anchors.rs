@@ -62,7 +62,8 @@ async fn change_all(
     let peer = own_peer(session.file())?;
     let (signers, nodes) = (&[session.file().admin(&peer.organisation)?], &[peer]);
     let mut changed = Vec::new();
-    for channel in session.file().channels.iter().map(|it| it.name.as_str()) {
+    let channels = session.file().channels.iter().map(|it| it.name.as_str());
+    for channel in channels.filter(|it| carecord_health::home::parent(it).is_none()) {
         let change = Change { channel, signers, nodes, patience: TIMEOUT, force: false };
         let edit = |root: &mut ConfigGroup| edit_anchors(root, &peer.organisation, edit);
         match Box::pin(configuring::change(session, &change, edit)).await {

@@ -109,7 +109,10 @@ impl Export {
         file.channel(None)?;
         let (own, admin) = (file.organisation(&peer.organisation)?, file.reader("")?);
         let mut channels = Vec::new();
-        for channel in &file.channels {
+        // A host finds its home channels on the main channel.
+        for channel in
+            file.channels.iter().filter(|it| carecord_health::home::parent(&it.name).is_none())
+        {
             let history = configuring::history(session, channel, admin).await?;
             channels.push(Charter::new(history, Vec::new()).written());
         }

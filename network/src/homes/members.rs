@@ -1,75 +1,70 @@
-//! Copies changes of the main channel's membership to its home channels.
+//! Brings changes of the main channel's membership to its home channels.
 //!
 //! Revocations and removals of visitors do not wait for this, because holders check every caller against the main channel.
 
-use carecord_channel::Bundle;
+use std::collections::BTreeSet;
 
-use super::{PATIENCE, config};
-use crate::codes::Code;
-use crate::configuring::{self, Change};
+use carecord_health::home;
+
+use super::{Main, PATIENCE, host, local, lock, until};
 use crate::error::Outcome;
 use crate::output::{Format, Output};
-use crate::session::{Session, takes_connections};
-use crate::state::ChannelEntry;
+use crate::session::Session;
+use crate::state::{ChannelEntry, NetworkFile};
 
-/// [`sync`] after a configuration update. That update is in force already, so a failure here is a warning.
+/// Whether an organisation's definition on `channel` is a copy from the main channel, which its own commands must not change.
+pub(crate) fn is_copied(file: &NetworkFile, channel: &ChannelEntry, organisation: &str) -> bool {
+    let main = home::parent(&channel.name).and_then(|it| file.channel(Some(it)).ok());
+    main.is_some_and(|main| main.organisations.iter().any(|it| it == organisation))
+}
+
+/// Runs after a configuration update. That update is in force already, so a failure is a warning. Among hosts, the peers do this.
 pub(crate) async fn follow(session: &Session, channel: &str) {
-    if let Err(failure) = Box::pin(sync(session, channel)).await {
+    if session.file().is_host() || session.file().homes(channel).next().is_none() {
+        return;
+    }
+    if let Err(failure) = Box::pin(local::sync(Main { session, name: channel })).await {
         Output::new(Format::Table, false).note(&format!(
-            "a home channel does not have this change: {}. Run `carecord home sync`",
+            "a home channel does not have this change yet: {}. Its peers keep trying",
             failure.placed_cause()
         ));
     }
 }
 
-/// Updates every home channel of `main` that differs from it. One that fails does not stop the others.
-pub(crate) async fn sync(session: &Session, main: &str) -> Outcome<()> {
-    let (homes, mut result) = (Vec::from_iter(session.file().homes(main)), Ok(()));
-    for home in homes {
-        let updated = update(session, main, home).await;
-        result =
-            result.and_then(|()| updated.map_err(|it| it.at(format!("channel {}", home.name))));
+/// Takes the next steps for every home channel that this directory holds. Fails with what is still awaited.
+pub(crate) async fn sync(main: Main<'_>) -> Outcome<()> {
+    if !main.session.file().is_host() {
+        return Box::pin(local::sync(main)).await;
     }
-    result
+    let (_lock, mut outcome) = (lock(main.session).await?, Ok(()));
+    for home in main.homes().await? {
+        let advanced = Box::pin(host::advance(main, &home)).await;
+        outcome = outcome.and(advanced);
+    }
+    outcome
 }
 
-async fn update(session: &Session, main: &str, home: &ChannelEntry) -> Outcome<()> {
-    let file = session.file();
-    let hospital = file.admin(home.organisations.first().map_or("", String::as_str))?;
-    let main = configuring::current(session, file.channel(Some(main))?, hospital).await?.bundle;
-    let remaining = without_removed(home, &main);
-    let signers =
-        remaining.organisations.iter().map(|it| file.admin(it)).collect::<Outcome<Vec<_>>>()?;
-    let mut nodes = configuring::nodes_of(session, &remaining);
-    nodes.retain(|node| takes_connections(node));
-    let change = Change {
-        channel: &home.name,
-        signers: &signers,
-        nodes: &nodes,
-        patience: PATIENCE,
-        force: false,
-    };
-    let changed = configuring::change_one(session, &change, |root| {
-        config::copy_members(root, &main, &home.organisations);
-        Ok(())
-    });
-    match changed.await {
-        Err(failure) if failure.code() != Code::ConfigSame.text() => Err(failure),
-        _ if remaining == *home => Ok(()),
-        _ => store(session, &remaining),
+/// Waits until this directory's home channels are current. A certificate that they do not accept yet would lock its owner out.
+pub(crate) async fn settle(session: &Session) -> Outcome<()> {
+    let mains = session.file().channels.iter().filter_map(|it| home::parent(&it.name));
+    for name in BTreeSet::from_iter(mains) {
+        Box::pin(until(PATIENCE, Output::silent(), || sync(Main { session, name }))).await?;
     }
+    Ok(())
 }
 
-fn without_removed(home: &ChannelEntry, main: &Bundle) -> ChannelEntry {
-    let (mut home, members) = (home.clone(), config::members(main));
-    home.organisations.retain(|it| members.contains_key(it));
-    home
-}
-
-fn store(session: &Session, home: &ChannelEntry) -> Outcome<()> {
-    let mut file = session.dir().read()?;
-    for entry in file.channels.iter_mut().filter(|it| it.name == home.name) {
-        entry.organisations.clone_from(&home.organisations);
+/// Joins a further host to its organisation's home channels. Fails until `session` has them all.
+pub(crate) async fn join_all(session: &Session) -> Outcome<()> {
+    let (file, own) = (session.file(), &session.file().reader("")?.msp_id);
+    for entry in file.channels.iter().filter(|it| home::or_circle_parent(&it.name).is_none()) {
+        let main = Main { session, name: &entry.name };
+        // A channel without the health chaincode has no list.
+        let homes = main.homes().await.unwrap_or_default();
+        let mut held = homes.iter().filter(|it| it.is_open() && it.is_held_by(own));
+        if held.any(|it| file.channel(Some(&it.channel)).is_err()) {
+            Box::pin(sync(main)).await?;
+            return Err(super::waiting("the peer is joining its home channels".to_owned()));
+        }
     }
-    session.dir().write(&file)
+    Ok(())
 }

@@ -9,12 +9,14 @@ use std::time::Duration;
 use carecord_channel::Bundle;
 use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_comm::vault::maintenance_server::MaintenanceServer;
+use carecord_comm::vault::moves_server::MovesServer;
+use carecord_comm::vault::recovery_server::RecoveryServer;
 use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_server::VaultServer;
-use carecord_health::access::{MainChannel, value_in_circle};
+use carecord_health::access::{MainChannel, key_at_home, value_in_circle};
 use carecord_health::events::RECORD_ERASED;
 use carecord_health::home;
-use carecord_health::homes::value_at_home;
+use carecord_health::homes::{current_keepers, value_at_home};
 use carecord_msp::Signer;
 use carecord_peer::{Channel, Peer};
 use carecord_proto::envelope;
@@ -75,6 +77,7 @@ pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcom
     let repairing = service.clone();
     tokio::spawn(async move { repairing.keep_repairing().await });
     tokio::spawn(follow_erasures(Arc::clone(peer), service.clone()));
+    tokio::spawn(super::moves::follow(Arc::clone(peer), service.clone()));
     let (replicating, joined) = (service.clone(), Arc::clone(peer));
     let channels = move || Vec::from_iter(joined.channels().iter().map(|it| it.id().to_owned()));
     tokio::spawn(async move { replicating.keep_replicas(channels).await });
@@ -99,6 +102,8 @@ pub(super) fn add_to(routes: Routes, vault: &VaultService, gate: &Gate<CatchUp>)
     routes
         .add_service(InterceptedService::new(clients, gate.clone()))
         .add_service(InterceptedService::new(MaintenanceServer::new(vault.clone()), gate.clone()))
+        .add_service(InterceptedService::new(RecoveryServer::new(vault.clone()), gate.clone()))
+        .add_service(InterceptedService::new(MovesServer::new(vault.clone()), gate.clone()))
         .add_service(InterceptedService::new(replicas, gate.clone()))
 }
 
@@ -169,7 +174,7 @@ fn limits(settings: &VaultConfig) -> Limits {
 }
 
 /// The committed value of a key of the health chaincode.
-fn stored(channel: &Channel, key: &str) -> Option<Vec<u8>> {
+pub(super) fn stored(channel: &Channel, key: &str) -> Option<Vec<u8>> {
     let mut state = channel.ledger().simulator(READER).ok()?;
     Some(state.get(carecord_health::NAME, key).ok()??.to_vec())
 }
@@ -215,6 +220,10 @@ impl Ledger for OwnLedger {
         let own = self.0.channel(channel)?;
         let Some(main) = home::or_circle_parent(channel) else { return stored(&own, key) };
         let is_home = home::parent(channel).is_some();
+        if let Some(key) = key_at_home(key).filter(|_| !is_home) {
+            let own_home = self.0.channel(&home::name(main, self.0.signer().msp_id()))?;
+            return stored(&own_home, &key);
+        }
         let value = if is_home { value_at_home } else { value_in_circle };
         let serves = if is_home { Channel::serves_homes } else { Channel::serves_circles };
         let here = |key: &str| stored(&own, key);
@@ -223,7 +232,8 @@ impl Ledger for OwnLedger {
         };
         let state = &|key: &str| stored(&main, key);
         let is_member = &|msp_id: &str| main.has_member(msp_id, self.0.signer().msp_id());
-        value(&here, Some(&MainChannel { state, is_member }), key)
+        let found = value(&here, Some(&MainChannel { state, is_member }), key)?;
+        Some(if is_home { current_keepers(state, channel, key, found) } else { found })
     }
 
     fn health_range(

@@ -25,13 +25,18 @@ const ADVICE: &str = "`carecord cert renew --due` shows the cause";
 
 /// Starts renewal for the network directory that contains a node's `nodes/NAME/node.toml`.
 pub(crate) fn start_in_node(config_file: &Path) {
-    let config_file = std::path::absolute(config_file).unwrap_or_default();
-    let nodes = config_file.ancestors().nth(2).filter(|nodes| nodes.ends_with("nodes"));
-    let dir = nodes.and_then(Path::parent).and_then(|root| NetworkDir::new(root).ok());
-    match dir.filter(NetworkDir::has_network) {
+    match directory_of(config_file) {
         Some(dir) => start(dir.root().to_owned(), Output::silent()),
         None => tracing::info!("no automatic renewal: the node is not in a network directory"),
     }
+}
+
+/// The network directory that contains a node's configuration file.
+pub(crate) fn directory_of(config_file: &Path) -> Option<NetworkDir> {
+    let config_file = std::path::absolute(config_file).unwrap_or_default();
+    let nodes = config_file.ancestors().nth(2).filter(|nodes| nodes.ends_with("nodes"));
+    let dir = nodes.and_then(Path::parent).and_then(|root| NetworkDir::new(root).ok());
+    dir.filter(NetworkDir::has_network)
 }
 
 /// Renews before a command and while it runs, unless the directory has nodes that do so.
@@ -80,7 +85,7 @@ fn repeat(root: &Path, output: Output) {
 }
 
 /// Reads the directory anew, and keeps no connection open afterwards.
-fn in_session<T>(root: &Path, work: impl AsyncFnOnce(&Session) -> T) -> Outcome<T> {
+pub(crate) fn in_session<T>(root: &Path, work: impl AsyncFnOnce(&Session) -> T) -> Outcome<T> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(|error| Failure::new(Code::Renew, error))?;
     let session = Session::open(root)?;

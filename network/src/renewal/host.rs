@@ -45,6 +45,7 @@ pub async fn propose(
 
 /// Puts the next certificate in force, once every channel names it.
 pub(super) async fn finish(session: &Session, node: &NodeEntry) -> Outcome<Renewed> {
+    crate::homes::members::settle(session).await?;
     let tls = NodeConfig::load(&node.config_file)?.tls;
     let next = read_text(&tls.next().certificate).unwrap_or_default();
     if let Some(current) = lacking(session, node, next.as_bytes()).await? {

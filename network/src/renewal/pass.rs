@@ -118,8 +118,11 @@ pub(super) fn lists_of_ca(session: &Session, organisation: &str) -> Outcome<Vec<
     Ok(vec![list(false)?, list(true)?])
 }
 
-/// Whether the organisation is a member of the channel, or orders it.
+/// Whether the organisation is a member of the channel, or orders it. A home channel takes members' MSPs from its main channel.
 pub(crate) fn is_on(session: &Session, channel: &ChannelEntry, organisation: &str) -> bool {
+    if crate::homes::members::is_copied(session.file(), channel, organisation) {
+        return false;
+    }
     let of =
         |node: &String| session.file().node(node).is_ok_and(|n| n.organisation == organisation);
     channel.organisations.iter().any(|name| name == organisation) || channel.orderers.iter().any(of)

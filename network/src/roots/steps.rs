@@ -87,7 +87,7 @@ impl<'a> Rotation<'a> {
         }
         let mut record = self.record_in([Phase::Adding, Phase::Added])?;
         self.install(&record)?;
-        publish(&mut channels, &record).await?;
+        publish(self.session, &mut channels, &record).await?;
         self.reissue_descriptor()?;
         self.enter(&mut record, Phase::Added)
     }
@@ -110,10 +110,10 @@ impl<'a> Rotation<'a> {
         // The organisation may have joined a channel since the roots were added.
         let mut channels = Channel::all(self.session, &self.own.name).await?;
         self.follow_ca_host(&channels, &record, Phase::Active)?;
-        publish(&mut channels, &record.at(Phase::Added)).await?;
+        publish(self.session, &mut channels, &record.at(Phase::Added)).await?;
         self.switch_issuer(&mut record).await?;
         // Users on other machines renew when they see the new roots listed first.
-        publish(&mut channels, &record).await?;
+        publish(self.session, &mut channels, &record).await?;
         let renewals = Box::pin(renewal::due(self.session)).await?;
         self.refuse_local_holders(&record).await.map_err(|refusal| {
             renewals.into_iter().find_map(|(_, renewed)| renewed.err()).unwrap_or(refusal)
@@ -139,7 +139,7 @@ impl<'a> Rotation<'a> {
             }
         }
         self.enter(&mut record, Phase::Retiring)?;
-        publish(&mut channels, &record).await?;
+        publish(self.session, &mut channels, &record).await?;
         let _lock = renewal::lock(self.session.dir())?;
         self.folder.root_keys().iter().try_for_each(|keys| trust::remove(&keys.previous))?;
         self.install(&record)?;
@@ -269,10 +269,10 @@ impl<'a> Rotation<'a> {
     }
 }
 
-async fn publish(channels: &mut [Channel<'_>], record: &Record) -> Outcome<()> {
+async fn publish(session: &Session, channels: &mut [Channel<'_>], record: &Record) -> Outcome<()> {
     channels.iter().try_for_each(|it| it.check(&record.old.and(&record.new)))?;
     for channel in channels {
         channel.publish(record).await?;
     }
-    Ok(())
+    crate::homes::members::settle(session).await
 }

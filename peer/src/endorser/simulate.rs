@@ -154,7 +154,8 @@ fn run(
             set: TxPvtRwSet::from_bytes(set).map_err(|error| error.to_string())?,
         }),
     };
-    let interest = Some(chaincode::interest(name, simulation.touched));
+    let interest =
+        Some(crate::homes::planned(channel, chaincode::interest(name, simulation.touched)));
     let is_ok = executed.response.is_endorsable();
     let results = crate::homes::disclosed(channel, name, is_ok, simulation.public);
     Ok(Simulated { executed, results, interest, outgoing })

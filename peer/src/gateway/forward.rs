@@ -52,7 +52,8 @@ pub(super) trait Call: Clone + Send + Sync + 'static {
 /// A holder's answer, or `None` if this peer handles the call itself.
 pub(super) async fn to_holder<T: Call>(peer: &Peer, request: &Request<T>) -> Option<Answer<T>> {
     let (channel, signed) = request.get_ref().at_home()?;
-    let is_held = peer.channel(&channel).is_some_and(|it| !it.is_shut_out());
+    let is_held = peer.channel(&channel).is_some_and(|it| !it.is_shut_out())
+        && is_seated::<T>(peer, &channel);
     let own = peer.config().signer.msp_id();
     let is_own_user = || Caller::from_creator(&signed.identity).is_ok_and(|it| it.msp_id == own);
     let is_behind = || T::SIMULATES && homes::is_behind(peer, &channel);
@@ -96,6 +97,15 @@ fn holders(
     });
     peers.sort_by_cached_key(|it| (!it.answers(), it.node.msp_id != home.hospital.as_str()));
     Ok(peers)
+}
+
+/// A former witness still has the old ledger. A new one runs no chaincode for clients until it has caught up.
+fn is_seated<T: Call>(peer: &Peer, channel: &str) -> bool {
+    let (main, own) = (home::parent(channel), peer.config().signer.msp_id());
+    main.and_then(|main| entry(&*peer.channel(main)?, channel)).is_none_or(|home| {
+        let is_joining = home.joining.as_ref().is_some_and(|it| it.as_str() == own);
+        home.is_held_by(own) && !(T::SIMULATES && is_joining)
+    })
 }
 
 fn entry(main: &Channel, channel: &str) -> Option<Home> {

@@ -8,8 +8,9 @@ use carecord_channel::readers::Reader;
 use carecord_health::ids::KeyHash;
 use carecord_proto::carecord::vault::{
     CardsHeader, ChartHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader, GetHeader,
-    MergeHeader, ProveHeader, PutHeader, PutWrapsHeader, RefusalsHeader, ReleaseShareHeader,
-    ReleaseWrapHeader, ReplicasHeader, SignedRequest, VerifyHeader,
+    HandOverHeader, MergeHeader, PartsHeader, ProveHeader, PutHeader, PutWrapsHeader,
+    ReceiveHeader, RecoverHeader, RefusalsHeader, ReleaseShareHeader, ReleaseWrapHeader,
+    ReplicasHeader, SignedRequest, VerifyHeader,
 };
 use carecord_proto::common::msp_role::MspRoleType;
 use prost::Message;
@@ -160,6 +161,10 @@ header! {
     MergeHeader = "Merge",
     ReplicasHeader = "Replicas",
     VerifyHeader = "Verify",
+    RecoverHeader = "Recover",
+    PartsHeader = "Parts",
+    ReceiveHeader = "Receive",
+    HandOverHeader = "HandOver",
 }
 
 #[cfg(test)]

@@ -97,7 +97,7 @@ impl Inner {
         Ok(released)
     }
 
-    fn custodian_kid(&self) -> String {
+    pub(crate) fn custodian_kid(&self) -> String {
         let suite = carecord_sealing::SUITE;
         carecord_health::keys::kid(suite, self.custodian.public()).to_string()
     }

@@ -95,7 +95,7 @@ impl Store {
 }
 
 impl Neighbour {
-    fn name(&self) -> String {
+    pub(crate) fn name(&self) -> String {
         vault_name(&self.msp_id, &self.address)
     }
 }

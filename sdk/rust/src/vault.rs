@@ -6,7 +6,9 @@ mod custody;
 mod failover;
 mod keys;
 mod large;
+mod moves;
 mod proof;
+mod recover;
 mod verify;
 
 use std::sync::Arc;

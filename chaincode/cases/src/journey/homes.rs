@@ -1,5 +1,7 @@
 //! Each hospital opens a home channel and registers a patient for it. This comes last, because it changes what lists answer.
 
+mod witnesses;
+
 use serde_json::json;
 
 use crate::{
@@ -19,6 +21,7 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     play.by("hospital-admin")
         .own()
         .call("homes:RegisterPatient", |c| args![c.new_id("resident"), c.commitment()])?;
+    super::emergency::end_as_approver(play)?;
     play.by("practitioner").public(ROUTING).call("homes:List", |_| Vec::new())?;
     play.by("practitioner")
         .public(ROUTING)
@@ -26,7 +29,7 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
         .call("homes:ChannelOf", |c| args![c.id("resident")])?;
     play.by("practitioner")
         .public(ROUTING)
-        .free(&["record"])
-        .call("homes:HasRecord", |c| args![c.id("record")])?;
-    Ok(())
+        .call("homes:Find", |c| args!["record", "0123abcd", c.commitment()])?;
+    super::moves::begin_and_cancel(play)?;
+    witnesses::replace(play)
 }

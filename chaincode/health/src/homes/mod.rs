@@ -3,30 +3,45 @@
 //! | module | job |
 //! |---|---|
 //! | `registry` | which hospitals have a home channel, and registering their patients |
+//! | `witnesses` | replacing a witness |
+//! | `notices` | what the holders' hosts tell each other |
 //! | `placement` | refuses calls about a person on the wrong channel |
-//! | `routing` | runs before every function, and lists what a home channel supports |
+//! | `routing` | runs before every function, and refuses calls on the wrong channel |
+//! | `routes`, `route` | the table of how each function's channel is found, and its meaning |
+//! | `objects` | finds the channel that has an object |
 //! | `view` | the state as contracts see it on a home channel |
 //! | `shared` | the part of that state which comes from the main channel |
 //! | `confirmed` | the part which counts only with the hospital's endorsement |
+//! | `attested` | brings a fact of a home channel to the main channel |
 
-mod confirmed;
-mod model;
+pub(crate) mod attested;
+pub(crate) mod confirmed;
+pub(crate) mod model;
+mod notices;
+mod objects;
 pub(crate) mod placement;
 mod registry;
+pub(crate) mod route;
+mod routes;
 pub(crate) mod routing;
 mod shared;
 mod view;
+mod witnesses;
 
 use carecord_chaincode::{Contract, Function, codes};
 
 use crate::{
-    error::{ABSENT, ORG, PERSON, STATE, TAKEN},
+    error::{ABSENT, ORG, STATE, TAKEN},
     events::SUBJECT_REGISTERED,
 };
 
-pub use model::{Home, WITNESSES};
-pub use routing::main_channel_only;
+pub use model::{FormerWitness, Home, WITNESSES, WitnessReplacement};
+pub use notices::HomeNotice;
+pub use objects::Probe;
+pub(crate) use registry::home_of;
+pub use route::{List, MAIN_ONLY, Target};
 pub use shared::value_at_home;
+pub use witnesses::{current_keepers, vault_key, versions};
 
 const ADMIN: &[&str] = &["hospital-admin"];
 
@@ -54,6 +69,62 @@ pub(crate) fn contract() -> Contract {
             .errors(&[ORG, STATE, TAKEN])
             .events(&[SUBJECT_REGISTERED]),
         )
+        .function(
+            Function::submit(
+                "ReplaceWitness",
+                "agrees to replace a witness, first as the hospital and then as the new witness and the one that stays",
+                &["hospital", "old", "new"],
+                witnesses::replace,
+            )
+            .roles(ADMIN)
+            .errors(&[ORG, ABSENT, STATE, codes::VALUE]),
+        )
+        .function(
+            Function::submit(
+                "FinishReplacement",
+                "reports as a new witness that its vault is filled, and how many items it could not recover",
+                &["hospital", "missing"],
+                witnesses::finish,
+            )
+            .roles(ADMIN)
+            .errors(&[ORG, ABSENT]),
+        )
+        .function(
+            Function::submit(
+                "Post",
+                "replaces the caller's notice to the other holders of a home channel",
+                &["hospital", "topic", "text"],
+                notices::post,
+            )
+            .roles(ADMIN)
+            .errors(&[ORG, ABSENT, STATE, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
+                "Notices",
+                "lists the notices of a home channel's holders",
+                &["hospital"],
+                notices::list,
+            )
+            .roles(ADMIN)
+            .errors(&[ABSENT]),
+        )
+        .function(
+            Function::evaluate(
+                "Residents",
+                "lists the patients on a hospital's home channel",
+                &["hospital", "after"],
+                registry::residents,
+            )
+            .roles(ADMIN)
+            .errors(&[codes::VALUE]),
+        )
+        .function(Function::evaluate(
+            "ListAll",
+            "lists the home channels, including those that are not open yet",
+            &[],
+            registry::list_all,
+        ))
         .function(Function::evaluate("List", "lists the open home channels", &[], registry::list))
         .function(Function::evaluate(
             "ChannelOf",
@@ -63,12 +134,11 @@ pub(crate) fn contract() -> Contract {
         ))
         .function(
             Function::evaluate(
-                "HasRecord",
-                "returns whether a record is on this channel, or was erased from it",
-                &["recordId"],
-                registry::has_record,
+                "Find",
+                "returns a proof if this channel has the object whose id matches a prefix and a hash",
+                &["kind", "prefix", "digest"],
+                objects::find,
             )
-            .roles(&["practitioner", "auditor", "regulator", "hospital-admin"])
-            .errors(&[ORG, PERSON]),
+            .errors(&[crate::error::LIMIT]),
         )
 }

@@ -4,6 +4,7 @@
 //! |---|---|---|
 //! | main | `home` channel | [`Home`] |
 //! | main | `homes` | `true`, once a home channel is open |
+//! | main | `homenotice` channel, holder, topic | [`super::HomeNotice`] |
 //! | main | `homeof` patient | the name of the patient's home channel |
 //! | home | `consenthashes` patient | hashes of the consent entries that the hospital endorsed |
 
@@ -28,10 +29,58 @@ json_object! {
         pub witnesses: Vec<MspId>,
         /// The witnesses that have not agreed yet.
         pub pending: Vec<MspId>,
+        /// A replacement of a witness that is not agreed yet.
+        pub replacement: Option<WitnessReplacement>,
+        /// A new witness that is still fetching the ledger and its key shares.
+        pub joining: Option<MspId>,
+        /// The witnesses that were replaced.
+        pub former: Vec<FormerWitness>,
+    }
+}
+
+json_object! {
+    /// A hospital's proposal to replace a witness.
+    pub struct WitnessReplacement {
+        /// The witness that leaves.
+        pub old: MspId,
+        /// The organisation that replaces it.
+        pub new: MspId,
+        /// Who has not agreed yet, of the new witness and the one that stays.
+        pub pending: Vec<MspId>,
+    }
+}
+
+json_object! {
+    /// An organisation that no longer holds a home channel.
+    pub struct FormerWitness {
+        /// The organisation.
+        pub org: MspId,
+        /// The current witness that has its share numbers.
+        pub successor: MspId,
+        /// Whether the successor has recovered everything, so that this organisation's vault deletes its copies.
+        pub released: bool,
     }
 }
 
 impl Home {
+    /// An open home channel whose witnesses have never changed.
+    pub fn new(channel: String, hospital: MspId, witnesses: Vec<MspId>) -> Self {
+        let (pending, former) = (Vec::new(), Vec::new());
+        Self { channel, hospital, witnesses, pending, replacement: None, joining: None, former }
+    }
+
+    /// Whether the organisation with this MSP id is the hospital or a current witness.
+    pub fn is_held_by(&self, msp_id: &str) -> bool {
+        self.holders().any(|it| it.as_str() == msp_id)
+    }
+
+    /// The range of state keys that has all entries.
+    pub fn key_range() -> (String, String) {
+        let start = build("home", &[]);
+        let end = format!("{start}{}", char::MAX);
+        (start, end)
+    }
+
     /// The state key of a home channel's entry on the main channel.
     pub fn key(channel: &str) -> String {
         build("home", &[channel])
@@ -52,10 +101,10 @@ pub(super) fn any_open_key() -> String {
     build("homes", &[])
 }
 
-pub(super) fn home_of_key(patient: &Id) -> String {
+pub(crate) fn home_of_key(patient: &Id) -> String {
     build("homeof", &[patient.as_str()])
 }
 
-pub(super) fn hashes_key(patient: &Id) -> String {
+pub(crate) fn hashes_key(patient: &Id) -> String {
     build("consenthashes", &[patient.as_str()])
 }

@@ -3,14 +3,15 @@
 use carecord_chaincode::{Context, ContractError, codes};
 
 use super::model::{Home, WITNESSES, any_open_key, hashes_key, home_of_key};
+use super::notices;
 use crate::{
     circle, consent, error, home, identity,
     ids::{Id, KeyHash, MspId},
-    page, person, policy, records,
+    page, person, policy,
     vocabulary::{OrgKind, Role},
 };
 
-/// `Agree(hospital, witnesses)`: idempotent. The hospital can name other witnesses until the channel is open.
+/// `Agree(hospital, witnesses)`: idempotent. The hospital can name other witnesses until the channel exists.
 pub(super) fn agree(
     context: &mut Context<'_>,
     hospital: MspId,
@@ -26,15 +27,16 @@ pub(super) fn agree(
     let key = Home::key(&channel);
     let mut home = match context.get::<Home>(&key)? {
         Some(home) if home.witnesses == witnesses && home.holders().any(|it| *it == caller) => home,
-        _ if caller != hospital => {
-            return Err(error::ABSENT.because("the hospital has not proposed this to the caller"));
+        _ if caller != hospital => return Err(not_proposed()),
+        Some(home) if home.is_open() || notices::has_genesis(context, &home)? => {
+            return Err(error::STATE.because("the home channel exists with other witnesses"));
         }
-        Some(home) if home.is_open() => {
-            return Err(error::STATE.because("the home channel is open with other witnesses"));
-        }
-        _ => {
+        earlier => {
             check_proposal(context, &witnesses)?;
-            Home { channel, hospital, pending: witnesses.clone(), witnesses }
+            for witness in earlier.iter().flat_map(|it| &it.witnesses) {
+                notices::clear(context, &channel, witness)?;
+            }
+            Home { pending: witnesses.clone(), ..Home::new(channel, hospital, witnesses) }
         }
     };
     home.pending.retain(|it| *it != caller);
@@ -50,13 +52,25 @@ fn check_proposal(context: &mut Context<'_>, witnesses: &[MspId]) -> Result<(), 
     if witnesses.len() != WITNESSES || witnesses.contains(&hospital) {
         return Err(codes::VALUE.because("name two other organisations").at("/witnesses"));
     }
-    for witness in witnesses {
-        let is_registered = context.bytes(&identity::keys::org(witness))?.is_some();
-        if !is_registered || !context.stub().is_member(witness.as_str()) {
-            return Err(error::ABSENT.because(format!("{witness} is not a registered member")));
-        }
+    witnesses.iter().try_for_each(|it| check_member(context, it))
+}
+
+pub(super) fn check_member(context: &mut Context<'_>, org: &MspId) -> Result<(), ContractError> {
+    let is_registered = context.bytes(&identity::keys::org(org))?.is_some();
+    if !is_registered || !context.stub().is_member(org.as_str()) {
+        return Err(error::ABSENT.because(format!("{org} is not a registered member")));
     }
     Ok(())
+}
+
+/// A hospital's home channel, open or not.
+pub(super) fn get(context: &mut Context<'_>, hospital: &MspId) -> Result<Home, ContractError> {
+    let key = Home::key(&home::name(context.channel_id(), hospital.as_str()));
+    context.get(&key)?.ok_or_else(not_proposed)
+}
+
+pub(super) fn not_proposed() -> ContractError {
+    error::ABSENT.because("the hospital has not proposed this to the caller")
 }
 
 /// `RegisterPatient(subjectId, keyHash)`.
@@ -75,7 +89,7 @@ pub(super) fn register_patient(
     }
     identity::person::register(context, id.clone(), key_hash, Role::Patient, hospital.clone())?;
     context.put(&home_of_key(&id), &channel)?;
-    policy::protect(context, &hospital, &[home_of_key(&id), identity::keys::subject(&id)])
+    policy::protect_movable(context, &hospital, &[home_of_key(&id), identity::keys::subject(&id)])
 }
 
 /// Creates the patient's keys that cannot change without the hospital. Whatever they held before the registration is discarded.
@@ -94,11 +108,34 @@ fn prepare(context: &mut Context<'_>, hospital: &MspId, id: &Id) -> Result<(), C
 
 /// `List()`.
 pub(super) fn list(context: &mut Context<'_>) -> Result<Vec<Home>, ContractError> {
+    Ok(list_all(context)?.into_iter().filter(Home::is_open).collect())
+}
+
+/// `ListAll()`.
+pub(super) fn list_all(context: &mut Context<'_>) -> Result<Vec<Home>, ContractError> {
     let mut homes = Vec::new();
     for channel in page::whole(context, "home", &[])?.into_iter().flatten() {
-        homes.extend(context.get(&Home::key(&channel))?.filter(Home::is_open));
+        homes.extend(context.get::<Home>(&Home::key(&channel))?);
     }
     Ok(homes)
+}
+
+/// `Residents(hospital, after)`: a page can be empty although more follow.
+pub(super) fn residents(
+    context: &mut Context<'_>,
+    hospital: MspId,
+    after: String,
+) -> Result<page::Page<Id>, ContractError> {
+    /// How many patients of all home channels one call looks at.
+    const SCANNED: usize = 1_000;
+    let channel = home::name(context.channel_id(), hospital.as_str());
+    let (all, mut items) = (page::index(context, "homeof", &[], &after, SCANNED)?, Vec::new());
+    for patient in all.items.into_iter().flatten().filter_map(Id::new) {
+        if channel_of(context, patient.clone())? == channel {
+            items.push(patient);
+        }
+    }
+    Ok(page::Page { items, next: all.next })
 }
 
 /// `ChannelOf(patientId)`: the main channel for every id that has no home channel.
@@ -107,17 +144,13 @@ pub(super) fn channel_of(context: &mut Context<'_>, patient: Id) -> Result<Strin
     Ok(home.unwrap_or_else(|| main_channel(context).to_owned()))
 }
 
-/// `HasRecord(recordId)`.
-pub(super) fn has_record(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
-    person::actor(context)?;
-    is_here(context, &id)
-}
-
-/// Whether this channel has a record or its tombstone.
-pub(super) fn is_here(context: &mut Context<'_>, record: &Id) -> Result<bool, ContractError> {
-    let stub = context.stub();
-    Ok(stub.peek_state(&records::keys::record(record))?.is_some()
-        || stub.peek_state(&records::keys::erased(record))?.is_some())
+/// A patient's home channel, if they have one. These reads are in no read set.
+pub(crate) fn home_of(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<Option<Home>, ContractError> {
+    let channel: Option<String> = context.peek(&home_of_key(patient))?;
+    channel.map_or(Ok(None), |channel| context.peek(&Home::key(&channel)))
 }
 
 fn main_channel<'a>(context: &'a Context<'_>) -> &'a str {

@@ -71,6 +71,7 @@ impl<'a> HomeView<'a> {
     }
 
     fn confirmed(&mut self, key: &str, value: Bytes) -> Result<Option<Bytes>, StubError> {
+        let value = self.home.with_current_keepers(key, value);
         match self.confirmations.covers(self.stub, key, &value)? {
             true => Ok(Some(value)),
             false => as_break_glass(self, key, &value),
@@ -176,6 +177,14 @@ impl Stub for HomeView<'_> {
 
     fn set_event(&mut self, name: &str, payload: Bytes) -> Result<(), StubError> {
         self.stub.set_event(name, payload)
+    }
+
+    fn read_channel(
+        &mut self,
+        channel: &str,
+        read: &mut dyn FnMut(&mut dyn Stub),
+    ) -> Result<(), StubError> {
+        self.stub.read_channel(channel, read)
     }
 
     fn is_member(&self, msp_id: &str) -> bool {

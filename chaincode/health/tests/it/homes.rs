@@ -1,12 +1,14 @@
 //! Hospital A's home channel, with the insurer and the research institute as witnesses. Hospital B's doctor visits.
 
+mod relations;
+
 use carecord_chaincode::{
     Chaincode, Response, Stub,
     key::composite,
     serde_json::{self, Value, json},
     test_util::{KeyKind, MemoryLedger, TestIdentity},
 };
-use carecord_health::{home, ids::MspId, policy::home_and_one_other};
+use carecord_health::{home, ids::MspId, policy::only};
 
 use crate::town::{
     PUBLISHED, Person, Town, add_record, assert_valid, grant, grant_to, key_registration, opens,
@@ -138,7 +140,7 @@ fn two_witnesses_cannot_forge_a_grant() {
     let mut home = Home::new();
     let key = ("health".to_owned(), composite("consenthashes", &[&home.patient.id]).unwrap());
     let holders = HOLDERS.map(|it| MspId::new(it).unwrap());
-    assert_eq!(home.town.ledger.state()[&key].policy, home_and_one_other(&holders[0], &holders));
+    assert_eq!(home.town.ledger.state()[&key].policy, Some(only(&holders[0])));
     for _ in 0..8 {
         let granted = home.after(Home::permit);
         home.forge(&granted);

@@ -2,10 +2,13 @@
 
 mod bystander;
 mod bystander_care;
+mod home_hosts;
 mod homes;
 mod judge;
 mod many_circles;
+mod recorder;
 pub(super) mod town;
+pub(super) mod variants;
 
 use crate::Check;
 
@@ -27,8 +30,8 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "bystander-care",
         group: "privacy",
-        goal: "On the main channel, an observer with two other members' disks infers every patient's doctor, purpose and volume. \
-               On home channels it gets at most 12 of 16 right, finds no record id, and receives no request",
+        goal: "With two other members' disks and received requests, an observer infers 95 % of the doctors, purposes and volumes \
+               on the main channel. On home channels it does no better than chance, and sees no patient, record or grant of a treatment",
         work: |context| Box::pin(bystander_care::check(context)),
     },
     Check {
@@ -39,10 +42,47 @@ pub(super) const CHECKS: &[Check] = &[
         work: |context| Box::pin(homes::visitor(context)),
     },
     Check {
+        name: "home-money",
+        group: "privacy",
+        goal: "A patient of a home channel uses both appointment pools, a study and claims. Denials count in the circle, and the \
+               main channel has no private id",
+        work: |context| Box::pin(homes::money::run(context)),
+    },
+    Check {
         name: "home-failover",
         group: "privacy",
         goal: "With any one holder of a home channel down, a patient revokes, and a visiting doctor opens a record and gets \
                emergency access. With all three down, a list says that it is incomplete",
         work: |context| Box::pin(homes::failover(context)),
+    },
+    Check {
+        name: "home-routing",
+        group: "privacy",
+        goal: "A running SDK client notices new home channels, lists and opens records on all of them, and names one that is down",
+        work: |context| Box::pin(homes::routing::routing(context)),
+    },
+    homes::relations::CHECK,
+    super::growth::homes::CHECK,
+    super::systems::ON_HOMES,
+    Check {
+        name: "home-hosts",
+        group: "privacy",
+        goal: "On several hosts, a home channel is created, follows CRLs, members and roots by itself, and survives a cut-off \
+               holder, a restore and the replacement of a dead witness",
+        work: |it| Box::pin(crate::lab::apart(it, "home-hosts", Box::pin(home_hosts::check(it)))),
+    },
+    Check {
+        name: "home-move",
+        group: "privacy",
+        goal: "A patient moves from the main channel to a home, on, back, and away from a removed hospital, with all their care. \
+               Interruptions, a competing move and revocations lose nothing, and old vaults keep nothing",
+        work: |context| Box::pin(homes::moves::check(context)),
+    },
+    Check {
+        name: "home-witness",
+        group: "privacy",
+        goal: "After both witnesses are replaced, the new ones alone open old records. A former holder gets no blocks, and a \
+               former witness's endorsement does not count",
+        work: |context| Box::pin(homes::witness::check(context)),
     },
 ];

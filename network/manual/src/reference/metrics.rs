@@ -19,6 +19,7 @@ metrics start with `carecord_`. No label identifies a patient. A metric with lab
 pub(super) fn page() -> String {
     let peer = PeerMetrics::new(Registry::default()).registry;
     carecord_monitoring::VaultMetrics::replicas_behind(&peer);
+    PeerMetrics::homes_lagging(&peer);
     let orderer = Registry::default();
     OrdererMetrics::new(orderer.clone());
     orderer.tell_leaders(Vec::new);

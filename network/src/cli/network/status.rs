@@ -11,6 +11,7 @@ use crate::cli::host;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::homes::status::{self as homes, HomeStatus};
 use crate::members::{self, Seen};
 use crate::output::{Output, table};
 use crate::services::{self, ServiceStatus};
@@ -35,6 +36,8 @@ struct Shown<'a> {
     services: Vec<ServiceStatus>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     chaincodes: Vec<Supervised>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    homes: Vec<HomeStatus>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     members: BTreeMap<&'a str, Vec<Seen>>,
 }
@@ -70,17 +73,22 @@ impl Status {
         );
         let (is_rest_healthy, chaincodes) = (problems.is_empty(), supervised(&session, &status));
         problems.extend(chaincodes.iter().filter_map(Supervised::problem));
+        let (is_only_homes, (homes, of_homes)) = (problems.is_empty(), homes::held(&session).await);
+        problems.extend(of_homes);
         let shown = Shown {
             own: bringup::Status { healthy: problems.is_empty(), ..status.clone() },
             services,
             chaincodes,
+            homes,
             members,
         };
         output.result(&shown, || shown.tables());
         if problems.is_empty() {
             return Ok(());
         }
-        let hint = if is_rest_healthy {
+        let hint = if is_only_homes {
+            "the nodes are healthy. See `carecord explain CarecordHomeChannelLagging`"
+        } else if is_rest_healthy {
             "the nodes are healthy, and keep trying to start the chaincode. Fix its builder, or deploy a corrected version"
         } else if are_nodes_healthy {
             "the nodes are healthy. Look at the service's log, and see `carecord explain CarecordServiceDown`"
@@ -128,7 +136,8 @@ impl Shown<'_> {
         let chaincodes = (!self.chaincodes.is_empty()).then(|| {
             table(["PEER", "STATE", "CHAINCODE PACKAGE"], self.chaincodes.iter().map(row))
         });
-        Vec::from_iter(own.into_iter().chain(chaincodes).chain(members)).join("\n\n")
+        let homes = (!self.homes.is_empty()).then(|| homes::text(&self.homes));
+        Vec::from_iter(own.into_iter().chain(chaincodes).chain(members).chain(homes)).join("\n\n")
     }
 }
 

@@ -11,6 +11,8 @@ use crate::codes::Code;
 use crate::configuring::{self, Proposal, organisation};
 use crate::error::{Failure, Outcome};
 use crate::founding::{self, Card};
+use crate::homes::Main;
+use crate::homes::status::has_patients;
 use crate::output::Output;
 
 #[derive(Debug, Args)]
@@ -121,6 +123,12 @@ impl Leave {
         if !user.admin {
             let cause = format!("{} is not an administrator of {name}", user.name);
             return Err(Failure::new(Code::ConfigSignatures, cause).hint("name one with --as"));
+        }
+        let main = Main { session: &session, name: &self.reader.current(&session).await?.channel };
+        if Box::pin(has_patients(main, &name)).await? {
+            let cause = format!("{name} still has patients on its home channel");
+            return Err(Failure::new(Code::ConfigDangerous, cause)
+                .hint("move them to other hospitals first. `carecord org suspend` removes a member regardless"));
         }
         dismiss(&self.reader, &name, "leaves", &self.out, output).await
     }

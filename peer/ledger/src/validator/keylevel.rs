@@ -3,7 +3,7 @@
 //! | a written key has | what its write needs |
 //! |---|---|
 //! | a parameter changed earlier in this block | cannot be met |
-//! | a stored parameter | that policy; one that is no policy cannot be met |
+//! | a stored parameter | that policy; one that is no policy cannot be met. On a home channel, the rows below apply too |
 //! | none, in a collection with its own policy | the collection's |
 //! | none | the chaincode's |
 //!
@@ -106,7 +106,12 @@ impl NamespaceCheck<'_, '_> {
             None => Ok(self.default_lack(place.collection)),
             Some(policy) => {
                 self.asked_any = true;
-                Ok(self.key_lack(place, &policy))
+                Ok(match self.key_lack(place, &policy) {
+                    None if self.policies.key_policies_are_additional => {
+                        self.default_lack(place.collection)
+                    }
+                    lack => lack,
+                })
             }
         }
     }

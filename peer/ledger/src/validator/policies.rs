@@ -46,11 +46,18 @@ pub(super) struct Policies<'a> {
     state: StateView<'a>,
     namespaces: BTreeMap<String, Arc<Namespace>>,
     compiled: BTreeMap<Bytes, Demand>,
+    pub(super) key_policies_are_additional: bool,
 }
 
 impl<'a> Policies<'a> {
     pub(super) fn new(bundle: &'a Bundle, state: StateView<'a>) -> Self {
-        Policies { bundle, state, namespaces: BTreeMap::new(), compiled: BTreeMap::new() }
+        Policies {
+            bundle,
+            state,
+            namespaces: BTreeMap::new(),
+            compiled: BTreeMap::new(),
+            key_policies_are_additional: bundle.key_policies_are_additional(),
+        }
     }
 
     pub(super) fn namespace(&mut self, name: &str) -> Result<Arc<Namespace>, EngineError> {

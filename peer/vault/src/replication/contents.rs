@@ -25,7 +25,7 @@ struct Wanted {
 }
 
 impl VaultService {
-    pub(super) async fn merge_contents(
+    pub(crate) async fn merge_contents(
         &self,
         sender: &Neighbour,
         rows: Vec<ReplicatedRow>,

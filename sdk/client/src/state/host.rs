@@ -167,6 +167,12 @@ impl NetworkFile {
     fn meet_members(&mut self, bundle: &Bundle, genesis_file: &Path) -> Vec<String> {
         let mut names = Vec::new();
         for (name, member) in bundle.application().into_iter().flat_map(|it| &it.organizations) {
+            // Only the holders of a home channel have peers on it.
+            if carecord_health::home::parent(bundle.channel_id()).is_some()
+                && member.anchor_peers.is_empty()
+            {
+                continue;
+            }
             for anchor in &member.anchor_peers {
                 let address = format!("{}:{}", anchor.host, anchor.port);
                 self.meet(away("peer", (name, &member.msp_id), &address, genesis_file));

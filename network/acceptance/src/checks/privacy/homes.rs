@@ -1,7 +1,13 @@
 //! Home channels through the commands. Hospital A's is held by A, B and C. Hospital D visits.
 
+pub(super) mod money;
+pub(super) mod moves;
 mod probes;
+pub(super) mod relations;
+pub(super) mod routing;
 mod scenario;
+mod stranger;
+pub(super) mod witness;
 
 use std::time::Duration;
 
@@ -23,7 +29,8 @@ pub(super) async fn visitor(context: &Context) -> Outcome<Finding> {
     scenario.town.trial.reopen()?;
     let session = scenario.town.trial.session();
     let refused = probes::ledger_access(session).await?;
-    let calls = probes::read_sets(&scenario).await?;
+    let calls =
+        probes::read_sets(&scenario).await? + stranger::learns_nothing(&mut scenario).await?;
     scenario.play(include_str!("homes/membership.txt")).await?;
     let steps = scenario.steps;
     let figure = format!(

@@ -24,9 +24,12 @@ pub(super) async fn ledger_access(session: &Session) -> Outcome<usize> {
         return Err(failed("a witness's administrator was refused"));
     }
     let mut refused = 0;
-    for user in
-        [&peer_of_d(session)?, file.admin("D")?, file.registrar("D")?, file.user("doctor-D")?]
-    {
+    for user in [
+        &peer_identity(session, "D")?,
+        file.admin("D")?,
+        file.registrar("D")?,
+        file.user("doctor-D")?,
+    ] {
         let served = served(session, user).await?;
         if served.contains(&true) {
             return Err(failed(format!(
@@ -104,23 +107,23 @@ async fn discover(session: &Session, user: &UserEntry) -> Outcome<()> {
     }
 }
 
-/// The signing identity of D's peer.
-fn peer_of_d(session: &Session) -> Outcome<UserEntry> {
-    let domain = &session.file().organisation("D")?.domain;
+/// The signing identity of an organisation's peer.
+pub(super) fn peer_identity(session: &Session, name: &str) -> Outcome<UserEntry> {
+    let domain = &session.file().organisation(name)?.domain;
     let organisation = OrganisationFolder::new(&session.dir().organizations(), Tree::Peers, domain);
-    let peer = organisation.and_then(|it| it.node("d")).map_err(failed)?;
+    let peer = organisation.and_then(|it| it.node(&name.to_lowercase())).map_err(failed)?;
     Ok(UserEntry {
-        name: "d".to_owned(),
+        name: name.to_lowercase(),
         certificate_file: peer.certificate(),
         key_file: peer.key(),
-        ..session.file().admin("D")?.clone()
+        ..session.file().admin(name)?.clone()
     })
 }
 
-fn channel() -> String {
+pub(super) fn channel() -> String {
     home::name(CHANNEL, "AMSP")
 }
 
-fn failed(cause: impl std::fmt::Display) -> Failure {
+pub(super) fn failed(cause: impl std::fmt::Display) -> Failure {
     Failure::new(Code::Short, cause)
 }

@@ -1,0 +1,70 @@
+//! Has a holder's vault recover its key shares and ciphertexts from the two other holders.
+
+use carecord_health::homes::Home;
+use carecord_sdk::health::calls;
+use carecord_sdk::vault::{PeerAt, Vault};
+use serde::Serialize;
+
+use super::Main;
+use crate::error::Outcome;
+use crate::session::{Session, from_sdk};
+
+/// The result for one vault and one home channel.
+#[derive(Serialize)]
+pub(crate) struct Repaired {
+    pub(crate) hospital: String,
+    pub(crate) holder: String,
+    /// Key shares and cards that it stored.
+    pub(crate) recovered: u64,
+    /// Key shares and ciphertexts that the other two could not supply.
+    pub(crate) missing: u64,
+}
+
+/// Repairs this directory's vaults, for one hospital's home channel or for all.
+pub(crate) async fn repair_all(main: Main<'_>, hospital: Option<&str>) -> Outcome<Vec<Repaired>> {
+    let homes = match hospital {
+        Some(hospital) => vec![main.home(hospital).await?],
+        None => main.homes().await?,
+    };
+    let mut all = Vec::new();
+    for home in homes.iter().filter(|it| it.is_open()) {
+        for own in &main.session.file().organisations {
+            let is_joining = home.joining.as_ref().is_some_and(|it| it.as_str() == own.msp_id);
+            if home.is_held_by(&own.msp_id) && !is_joining {
+                all.push(repair(main, home, &own.name).await);
+            }
+        }
+    }
+    all.into_iter().collect()
+}
+
+/// A new witness also reports the result on the main channel, which ends the replacement.
+pub(super) async fn repair(main: Main<'_>, home: &Home, holder: &str) -> Outcome<Repaired> {
+    let (mut recovered, mut missing) = recover(main.session, &home.channel, holder).await?;
+    if missing > 0 {
+        // A client may have been in the middle of storing or deleting its shares.
+        let again = recover(main.session, &home.channel, holder).await?;
+        (recovered, missing) = (recovered + again.0, again.1);
+    }
+    let own = main.msp_id(holder)?;
+    if home.former.iter().any(|it| it.successor == own && !it.released) {
+        main.call(holder, calls::homes::finish_replacement(&home.hospital, missing)).await?;
+    }
+    let (hospital, holder) = (main.name_of(&home.hospital), holder.to_owned());
+    Ok(Repaired { hospital, holder, recovered, missing })
+}
+
+async fn recover(session: &Session, channel: &str, holder: &str) -> Outcome<(u64, u64)> {
+    let (peer, admin) = (session.file().peer_of(holder)?, session.file().admin(holder)?);
+    let at = PeerAt { channel: session.connect(peer, admin)?, address: peer.address.clone() };
+    let vault = Vault::new(&at, &peer.msp_id, channel, session.signer(admin)?);
+    let (mut cursor, mut recovered, mut missing) = (String::new(), 0, 0);
+    loop {
+        let page = Box::pin(vault.recover_page(&cursor)).await.map_err(|it| from_sdk(&it))?;
+        (recovered, missing) = (recovered + page.recovered, missing + page.missing);
+        if page.cursor.is_empty() {
+            return Ok((recovered, missing));
+        }
+        cursor = page.cursor;
+    }
+}

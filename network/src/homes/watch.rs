@@ -1,0 +1,136 @@
+//! Runs in every peer: looks in its own ledgers for home channels that need a step, and has the network directory take it.
+
+mod seen;
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use carecord_monitoring::PeerMetrics;
+use carecord_peer::Peer;
+use carecord_vault::VaultService;
+use tokio::sync::{oneshot, watch};
+use tokio::time::{sleep, timeout};
+
+use super::{Main, members, shares, waiting};
+use crate::catch_up;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::renewal::automatic::{directory_of, in_session};
+use crate::session::Session;
+use crate::state::{NetworkDir, host};
+use seen::Seen;
+pub(crate) use seen::is_replaced;
+
+/// The pause between two looks at the ledgers, and before the first retry. Each further retry waits twice as long.
+const TICK: Duration = Duration::from_secs(2);
+/// The longest pause between two passes of a holder's host. Its orderer's state and certificate are on no ledger.
+const PASS_INTERVAL: Duration = Duration::from_secs(60);
+/// In a single directory, the command that changed the main channel gets this long to update the home channels itself.
+const COMMAND_FIRST: Duration = Duration::from_secs(15);
+
+/// Starts watching. A peer outside a network directory has no administrator's key, and only reports.
+pub(crate) fn start(config_file: &Path, peer: &Arc<Peer>, vault: &VaultService, is_restored: bool) {
+    let (dir, (tell, told)) = (directory_of(config_file), watch::channel(Vec::new()));
+    tokio::spawn(look(Arc::clone(peer), vault.clone(), tell));
+    if let Some(dir) = dir {
+        tokio::spawn(act(dir, Arc::clone(peer), told, is_restored));
+    }
+}
+
+async fn look(peer: Arc<Peer>, vault: VaultService, tell: watch::Sender<Vec<Seen>>) {
+    let gauge = PeerMetrics::homes_lagging(&peer.config().metrics.registry);
+    let (mut heights, mut seen, mut released) = (0, Vec::new(), BTreeSet::new());
+    loop {
+        let now: u64 = peer.channels().iter().map(|it| *it.height().borrow()).sum();
+        if std::mem::replace(&mut heights, now) != now {
+            seen = Seen::all(&peer);
+        }
+        if *tell.borrow() != seen {
+            gauge.set(seen.iter().map(|it| i64::from(it.lags(&peer))).sum());
+            released
+                .retain(|name| seen.iter().any(|it| it.is_released && it.home.channel == *name));
+            tell.send_replace(seen.clone());
+        }
+        for Seen { home, is_released, .. } in &seen {
+            let is_due = *is_released && !released.contains(&home.channel);
+            if is_due && vault.release_home(home.channel.clone()).await.is_ok() {
+                tracing::info!(
+                    channel = home.channel,
+                    "the vault has no data of this former home channel"
+                );
+                released.insert(home.channel.clone());
+            }
+        }
+        sleep(TICK).await;
+    }
+}
+
+async fn act(
+    dir: NetworkDir,
+    peer: Arc<Peer>,
+    mut told: watch::Receiver<Vec<Seen>>,
+    mut repairs: bool,
+) {
+    let mut pause = TICK;
+    while told.wait_for(|it| !it.is_empty()).await.is_ok() {
+        let is_host = dir.read().is_ok_and(|it| it.is_host());
+        if !is_host {
+            sleep(COMMAND_FIRST).await;
+        }
+        let mut due = told.borrow_and_update().clone();
+        due.retain(|it| is_host || repairs || it.lags(&peer));
+        let mains = BTreeSet::from_iter(due.iter().map(|it| it.main.clone()));
+        let outcome = pass(dir.root().to_owned(), mains, repairs).await;
+        due.iter().for_each(|it| expect_newest(&dir, &peer, it));
+        match outcome {
+            Ok(()) => (pause, repairs) = (PASS_INTERVAL, false),
+            Err(failure) => {
+                tracing::info!(
+                    code = failure.code(),
+                    "a home channel waits; see `carecord home sync`"
+                );
+            }
+        }
+        let has_news = timeout(pause, told.changed()).await.is_ok();
+        pause = if has_news { TICK } else { (pause * 2).min(PASS_INTERVAL) };
+    }
+}
+
+/// The orderers and roots that an old ledger names may all have been replaced.
+fn expect_newest(dir: &NetworkDir, peer: &Peer, seen: &Seen) {
+    if let Ok((_, newest)) = host::newest_kept(&dir.genesis(&seen.home.channel))
+        && Some(newest.sequence()) > seen.sequence
+    {
+        peer.expect_configuration(newest);
+    }
+}
+
+/// Uses a thread, because locks and calls to the orderer's administration block.
+async fn pass(root: PathBuf, mains: BTreeSet<String>, repairs: bool) -> Outcome<()> {
+    if mains.is_empty() {
+        return Ok(());
+    }
+    let (done, outcome) = oneshot::channel();
+    let work = move || {
+        let _ = done.send(in_session(&root, async |it| steps(it, &mains, repairs).await));
+    };
+    let thread = std::thread::Builder::new().name("homes".to_owned()).stack_size(8 << 20);
+    thread.spawn(work).map_err(|it| Failure::new(Code::NodeStopped, it))?;
+    outcome.await.map_err(|it| Failure::new(Code::NodeStopped, it))??
+}
+
+async fn steps(session: &Session, mains: &BTreeSet<String>, repairs: bool) -> Outcome<()> {
+    if catch_up::is_pending(session.file()) {
+        return Err(waiting("this host is catching up after a restore".to_owned()));
+    }
+    for name in mains {
+        members::sync(Main { session, name }).await?;
+        if repairs {
+            shares::repair_all(Main { session, name }, None).await?;
+            tracing::info!("the key shares of the home channels are recovered");
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,81 @@
+//! What a peer's own ledgers say about its organisation's home channels.
+
+use carecord_health::homes::{Home, HomeNotice};
+use carecord_health::{NAME, home};
+use carecord_peer::{Channel, Peer};
+
+use crate::homes::config::Wanted;
+
+/// Stands for a transaction id. These simulations only read.
+const READER: &str = "homes";
+
+/// A home channel that the organisation holds or held, with everything whose change can make a step due.
+#[derive(Clone, PartialEq)]
+pub(super) struct Seen {
+    pub(super) main: String,
+    pub(super) home: Home,
+    /// Whether a successor has all of this organisation's key shares.
+    pub(super) is_released: bool,
+    /// The sequence of the channel's configuration, if the peer has joined it.
+    pub(super) sequence: Option<u64>,
+    main_sequence: u64,
+    notices: Vec<Option<Vec<u8>>>,
+}
+
+impl Seen {
+    pub(super) fn all(peer: &Peer) -> Vec<Self> {
+        let (signer, mut all) = (peer.signer(), Vec::new());
+        for main in peer.channels().iter().filter(|it| home::or_circle_parent(it.id()).is_none()) {
+            for home in homes(main).unwrap_or_default() {
+                let former = home.former.iter().find(|it| it.org.as_str() == signer.msp_id());
+                if former.is_some() || home.is_held_by(signer.msp_id()) {
+                    all.push(Self {
+                        main: main.id().to_owned(),
+                        is_released: former.is_some_and(|it| it.released),
+                        sequence: peer.channel(&home.channel).map(|it| it.bundle().sequence()),
+                        main_sequence: main.bundle().sequence(),
+                        notices: HomeNotice::keys(&home)
+                            .iter()
+                            .map(|it| stored(main, it))
+                            .collect(),
+                        home,
+                    });
+                }
+            }
+        }
+        all
+    }
+
+    /// Whether this peer's copy of an open channel lacks a change of the main channel.
+    pub(super) fn lags(&self, peer: &Peer) -> bool {
+        let is_current = || {
+            let wanted = Wanted::of(&peer.channel(&self.main)?.bundle(), &self.home).ok()?;
+            let updates = wanted.updates(&peer.channel(&self.home.channel)?.bundle()).ok()?;
+            Some(updates.is_empty() && self.home.joining.is_none())
+        };
+        self.home.is_open()
+            && self.home.is_held_by(peer.signer().msp_id())
+            && is_current() != Some(true)
+    }
+}
+
+/// Whether `channel` is a home channel that this peer's organisation no longer holds.
+pub(crate) fn is_replaced(peer: &Peer, channel: &str) -> bool {
+    let main = home::parent(channel).and_then(|it| peer.channel(it));
+    let home = main.and_then(|main| Home::read(&|key: &str| stored(&main, key), channel));
+    home.is_some_and(|it| !it.is_held_by(peer.signer().msp_id()))
+}
+
+fn homes(main: &Channel) -> Option<Vec<Home>> {
+    let (mut state, (start, end)) = (main.ledger().simulator(READER).ok()?, Home::key_range());
+    let (range, mut homes) = (state.range(NAME, &start, &end).ok()?, Vec::new());
+    while let Some((_, value)) = state.next(range).ok()? {
+        homes.extend(serde_json::from_slice::<Home>(&value).ok());
+    }
+    Some(homes)
+}
+
+fn stored(main: &Channel, key: &str) -> Option<Vec<u8>> {
+    let mut state = main.ledger().simulator(READER).ok()?;
+    Some(state.get(NAME, key).ok()??.to_vec())
+}
