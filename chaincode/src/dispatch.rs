@@ -28,6 +28,7 @@ pub struct Contracts {
     default: Option<&'static str>,
     glossary: fn() -> Glossary,
     interceptor: Interceptor,
+    annotate: fn(&mut serde_json::Value),
     /// The metadata as they are answered.
     published: OnceLock<Bytes>,
     pub(crate) callers: Callers,
@@ -51,6 +52,7 @@ impl Contracts {
             default: None,
             glossary: Glossary::default,
             interceptor: |context, function, dispatch| dispatch(context.stub(), function),
+            annotate: |_| (),
             published: OnceLock::new(),
             callers: Callers::default(),
         }
@@ -73,14 +75,21 @@ impl Contracts {
         Self { interceptor, ..self }
     }
 
+    /// Lets `annotate` add to the published metadata.
+    pub fn annotate(self, annotate: fn(&mut serde_json::Value)) -> Self {
+        Self { annotate, ..self }
+    }
+
     /// The published metadata, as JSON.
     pub fn metadata(&self) -> serde_json::Value {
-        metadata::document(
+        let mut document = metadata::document(
             (self.name, self.version),
             self.default,
             &self.contracts,
             &(self.glossary)(),
-        )
+        );
+        (self.annotate)(&mut document);
+        document
     }
 
     /// Every function as (contract, function, roles that may call it), for tests generated from the declaration.

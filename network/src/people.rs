@@ -171,9 +171,6 @@ pub async fn register_key(session: &Session, channel: &str, user: &UserEntry) ->
 
 async fn enter(session: &Session, channel: &str, user: &UserEntry) -> Outcome<()> {
     let role = health_role(user)?;
-    if Box::pin(crate::homes::register_patient(session, channel, user)).await? {
-        return Ok(());
-    }
     let admin = session.file().registrar(&user.organisation)?;
     let contract = contract(session, admin, channel)?;
     let wallet = Wallet::open(user)?;

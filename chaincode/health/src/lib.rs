@@ -33,6 +33,7 @@ pub mod links;
 pub mod merkle;
 pub mod model;
 pub mod motion;
+pub mod moves;
 pub mod page;
 pub mod passport;
 mod person;
@@ -70,8 +71,10 @@ pub fn chaincode() -> Contracts {
         links::contract(),
         questions::contract(),
         homes::contract(),
+        moves::contract(),
     ];
     Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts)
         .glossary(glossary::glossary)
+        .annotate(homes::route::annotate)
         .intercept(homes::routing::route)
 }

@@ -61,6 +61,10 @@ impl Acting {
         let done = self.ask(call).await?;
         // A peer that is down is not waited for; it changes nothing about what was done.
         let _ = chain::settle(&self.session, &self.channel).await;
+        // Only a holder can ask for a home channel's height.
+        for home in self.person.visited_homes() {
+            let _ = chain::settle(&self.session, &home).await;
+        }
         Ok(done)
     }
 

@@ -1,24 +1,35 @@
 //! One chaincode: evaluate and submit.
 
-use bytes::Bytes;
-use carecord_health::homes::main_channel_only;
+use std::sync::Arc;
 
+use bytes::Bytes;
+
+use crate::routing::Router;
 use crate::{Error, Network, ProposalBuilder};
 
 /// A chaincode on a channel; cheap to clone.
 #[derive(Clone)]
 pub struct Contract {
-    network: Network,
+    pub(crate) network: Network,
     chaincode: String,
-    /// See [`crate::health::Person::main_channel_only`].
-    pub(crate) is_main_only: bool,
+    pub(crate) router: Option<Arc<Router>>,
+    /// Whether calls stay on this channel, except those that only the main channel runs.
+    pub(crate) is_pinned: bool,
+    /// The MSP ids of the holders, if the router has pinned it to a home channel.
+    pub(crate) holders: Option<Arc<[String]>>,
 }
 
 // === impl Contract ===
 
 impl Contract {
     pub(crate) fn new(network: Network, chaincode: &str) -> Self {
-        Self { network, chaincode: chaincode.to_owned(), is_main_only: false }
+        Self {
+            network,
+            chaincode: chaincode.to_owned(),
+            router: None,
+            is_pinned: false,
+            holders: None,
+        }
     }
 
     /// The chaincode's name.
@@ -31,10 +42,8 @@ impl Contract {
         &self.network
     }
 
-    /// Starts a proposal of `function`, for transient data, chosen organisations or single steps.
+    /// Starts a proposal of `function`, for transient data, chosen organisations or single steps. It is not routed.
     pub fn proposal(&self, function: &str) -> ProposalBuilder {
-        let part = if self.is_main_only { main_channel_only(function) } else { None };
-        let function = part.as_deref().unwrap_or(function);
         ProposalBuilder::new(self.network.clone(), &self.chaincode, function)
     }
 
@@ -44,7 +53,7 @@ impl Contract {
         function: &str,
         args: impl IntoIterator<Item = A>,
     ) -> Result<Bytes, Error> {
-        self.proposal(function).arguments(args).build()?.evaluate().await
+        self.query(self.proposal(function).arguments(args)).await
     }
 
     /// Endorses, orders and awaits the commit of `function`; its result counts only if the code is VALID.
@@ -53,6 +62,14 @@ impl Contract {
         function: &str,
         args: impl IntoIterator<Item = A>,
     ) -> Result<Bytes, Error> {
-        self.proposal(function).arguments(args).build()?.commit().await
+        self.commit(self.proposal(function).arguments(args)).await
+    }
+
+    /// Endorses and submits a proposal, and returns its result after a valid commit.
+    pub(crate) async fn commit(&self, proposal: ProposalBuilder) -> Result<Bytes, Error> {
+        let transaction = self.endorse(proposal).await?;
+        let result = transaction.result().clone();
+        transaction.submit().await?.wait_valid().await?;
+        Ok(result)
     }
 }

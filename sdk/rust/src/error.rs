@@ -27,7 +27,7 @@ pub enum Error {
     /// The gateway answered with an error; `details` name the nodes behind it.
     #[error("{step} failed: {} ({:?}){}", .status.message(), .status.code(), detail_text(.details))]
     Gateway {
-        /// The step at which it failed: evaluate, endorse, submit, commit status, chaincode events or vault. It is
+        /// The step at which it failed: evaluate, endorse, submit, commit status, chaincode events, routing or vault. It is
         /// `operation` for an error of another kind after a write, see [`Error::underlying`].
         step: &'static str,
         /// The gRPC status.
@@ -221,7 +221,9 @@ impl Error {
     fn is_interruption(&self) -> bool {
         match self.underlying() {
             Self::Gateway { status, .. } => {
-                status.code() == tonic::Code::Unavailable || is_broken(status)
+                // Repeating an incomplete list at once would ask every channel again, and wait for the silent one.
+                self.missing_homes().is_empty()
+                    && (status.code() == tonic::Code::Unavailable || is_broken(status))
             }
             Self::Commit { code, cause, .. } => is_conflict(*code, cause.as_deref()),
             _ => false,

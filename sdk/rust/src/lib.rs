@@ -27,6 +27,7 @@ pub mod proof;
 mod proposal;
 pub mod questions;
 mod refusal;
+mod routing;
 pub mod seal;
 mod span;
 pub mod spreadsheet;

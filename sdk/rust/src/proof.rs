@@ -85,6 +85,8 @@ pub struct Proven {
 }
 
 /// Checks a proof against a configuration of its channel: that of the time, or any later one with the same organisations.
+///
+/// A proof from a home channel can also be checked against its main channel's configuration.
 pub fn verify(bytes: &[u8], bundle: &Bundle) -> Result<Proven, Error> {
     match EntryProof::decode(bytes) {
         Ok(proof) if proof.version == ENTRY_VERSION && proof.encode_to_vec() != bytes => {

@@ -4,12 +4,15 @@ use std::collections::BTreeMap;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
+use carecord_health::homes::{MAIN_ONLY, Target};
 use carecord_proto::gateway::{EndorseRequest, EvaluateRequest};
 use carecord_proto::proposal::{Request, build_request};
 use carecord_proto::protos::SignedProposal;
+use futures::future::BoxFuture;
 use prost::Message;
 
 use crate::effect::is_change;
+use crate::routing::frozen;
 use crate::span::Span;
 use crate::{Error, Network, Transaction};
 
@@ -17,6 +20,7 @@ use crate::{Error, Network, Transaction};
 const NONCE_BYTES: usize = 24;
 
 /// Collects what a proposal is to contain.
+#[derive(Clone)]
 pub struct ProposalBuilder {
     network: Network,
     chaincode: String,
@@ -62,6 +66,34 @@ impl ProposalBuilder {
         }
     }
 
+    pub(crate) fn function(&self) -> &str {
+        std::str::from_utf8(&self.args[0]).unwrap_or_default()
+    }
+
+    pub(crate) fn target(&self) -> Target {
+        Target::of(self.function(), &self.args[1..])
+    }
+
+    /// An argument as text. It is empty if there is none.
+    pub(crate) fn argument(&self, at: usize) -> &str {
+        self.args.get(at + 1).and_then(|it| std::str::from_utf8(it).ok()).unwrap_or_default()
+    }
+
+    pub(crate) fn with_argument(&self, at: usize, value: &str) -> Self {
+        let mut copy = self.clone();
+        if let Some(argument) = copy.args.get_mut(at + 1) {
+            *argument = value.to_owned().into();
+        }
+        copy
+    }
+
+    /// A copy for another channel, with `prefix` before the function's name.
+    pub(crate) fn on(&self, network: &Network, prefix: &str) -> Self {
+        let mut copy = Self { network: network.clone(), ..self.clone() };
+        copy.args[0] = format!("{prefix}{}", self.function()).into();
+        copy
+    }
+
     /// Appends arguments.
     pub fn arguments<A: Into<Bytes>>(mut self, args: impl IntoIterator<Item = A>) -> Self {
         self.args.extend(args.into_iter().map(Into::into));
@@ -96,7 +128,8 @@ impl ProposalBuilder {
     pub fn build(self) -> Result<Proposal, Error> {
         let mut nonce = vec![0; NONCE_BYTES];
         getrandom::fill(&mut nonce).map_err(|_| Error::NoRandomness)?;
-        let is_change = self.args.first().is_none_or(|it| is_change(&self.chaincode, it));
+        let is_change =
+            is_change(&self.chaincode, self.function().trim_start_matches(MAIN_ONLY).as_bytes());
         let (proposal, tx_id) = build_request(Request {
             channel_id: self.network.name.clone(),
             chaincode: self.chaincode,
@@ -142,16 +175,23 @@ impl Proposal {
         Ok(answer.result.ok_or(Error::Answer("evaluation without result"))?.payload)
     }
 
-    /// Endorses and submits it, and returns its result after a valid commit.
-    pub(crate) async fn commit(self) -> Result<Bytes, Error> {
-        let transaction = self.endorse().await?;
-        let result = transaction.result().clone();
-        transaction.submit().await?.wait_valid().await?;
-        Ok(result)
+    /// Has it endorsed as the chaincode's policy asks.
+    ///
+    /// If a patient's move is in the way, this first submits `moves:Interrupt` on the main channel.
+    pub async fn endorse(self) -> Result<Transaction, Error> {
+        let at_home =
+            carecord_health::home::parent(self.network.name()).map(|_| Box::new(self.clone()));
+        match (self.endorse_once().await, at_home) {
+            (Err(error), Some(again)) if error.is_refused(frozen::FROZEN) => {
+                let home = again.network.clone();
+                let repeated: BoxFuture<'_, _> = Box::pin(frozen::endorse(*again, home));
+                repeated.await
+            }
+            (answer, _) => answer,
+        }
     }
 
-    /// Has it endorsed as the chaincode's policy asks.
-    pub async fn endorse(self) -> Result<Transaction, Error> {
+    pub(crate) async fn endorse_once(self) -> Result<Transaction, Error> {
         let span = Span::begin(&self.tx_id);
         let gateway = &self.network.gateway;
         let message = EndorseRequest {

@@ -73,7 +73,7 @@ impl<S: Args> By<S> {
         let Self { caller, step } = self;
         let taken = Box::pin(async {
             let session = caller.open()?;
-            match caller.person(&session).await {
+            match caller.served_at_home(&session).await {
                 Err(failure) if failure.is_of_network() => {
                     let person = caller.at_another_member(&session).await.ok_or(failure)?;
                     output.warning(HOME_IS_DOWN);
@@ -105,7 +105,7 @@ impl<S: Args> By<S> {
 
 impl Acting {
     fn new(session: Session, person: Person, caller: &Caller, output: Output) -> Outcome<Self> {
-        let channel = crate::homes::channel_of(&person).to_owned();
+        let channel = caller.chain.channel(&session)?.to_owned();
         let user = caller.user(&session)?.clone();
         Ok(Self { session: Arc::new(session), user, person, channel, output })
     }

@@ -21,7 +21,7 @@ use crate::clock::{moment, now_unix_s};
 use crate::commands::acting::meant;
 use crate::commands::target::Caller;
 use crate::error::{Exit, Failure, Missing, Outcome};
-use crate::homes::channel_of;
+use crate::homes::across;
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
 use crate::state::{ChannelEntry, UserEntry};
@@ -104,82 +104,63 @@ impl Audit {
     }
 }
 
+/// The entries that could be read, each with the name of its main channel or circle.
+struct Log {
+    entries: Vec<(Entry, Rc<str>)>,
+    lacks_circle: bool,
+    /// Fails if a home channel did not answer.
+    complete: Outcome<()>,
+}
+
 // === impl Trail ===
 
 impl Trail {
     /// Of the channel and its circles, each entry with the name of its own.
     async fn everywhere(&self, session: &Session) -> Outcome<Vec<(Entry, Rc<str>)>> {
+        let Log { entries, complete, .. } = self.read(session, None).await?;
+        complete.map(|()| entries)
+    }
+
+    /// With `warn`, a circle with a damaged ledger is skipped. An auditor gets everything or a failure.
+    async fn read(&self, session: &Session, warn: Option<Output>) -> Outcome<Log> {
         let role = self.caller.user(session)?.role.as_deref();
-        let (places, mandate) = match role {
+        let (places, mandate, lacks_circle) = match role {
             Some(AUDITOR) => {
-                self.under_mandate(session).await.map(|(places, id)| (places, Some(id)))?
+                self.under_mandate(session).await.map(|(places, id)| (places, Some(id), false))?
             }
-            _ => {
-                let own = self.caller.everywhere(session).await?;
-                (Box::pin(self.with_homes(session, own)).await?, None)
-            }
+            _ => self
+                .caller
+                .places(session, warn)
+                .await
+                .map(|it| (it.items, None, it.is_incomplete))?,
         };
-        self.read(session, &places, mandate.as_ref()).await
-    }
-
-    /// The same, and whether a circle with a damaged ledger was skipped. An auditor gets everything or a failure.
-    async fn where_readable(
-        &self,
-        session: &Session,
-        output: Output,
-    ) -> Outcome<(Vec<(Entry, Rc<str>)>, bool)> {
-        if self.caller.user(session)?.role.as_deref() == Some(AUDITOR) {
-            return Ok((self.everywhere(session).await?, false));
-        }
-        let places = self.caller.where_readable(session, output).await?;
-        let all = Box::pin(self.with_homes(session, places.items)).await?;
-        Ok((self.read(session, &all, None).await?, places.is_incomplete))
-    }
-
-    async fn read(
-        &self,
-        session: &Session,
-        places: &[(String, Person)],
-        mandate: Option<&Id>,
-    ) -> Outcome<Vec<(Entry, Rc<str>)>> {
-        let (role, mut all) = (self.caller.user(session)?.role.as_deref(), Vec::new());
+        let (mut entries, mut complete) = (Vec::new(), Ok(()));
         for (channel, person) in places {
-            let entries = match (mandate, role) {
+            let found = match (&mandate, role) {
                 (Some(mandate), _) => person.audit_under(mandate).await,
                 (None, Some(PATIENT)) => person.my_audit().await,
-                (None, _) => person.my_acts().await,
+                (None, _) => {
+                    let (acts, answered) = across(&person, async |it| it.my_acts().await).await?;
+                    complete = complete.and(answered);
+                    Ok(acts)
+                }
             };
-            let channel: Rc<str> = channel.as_str().into();
-            let entries = entries.map_err(|error| from_sdk(&error))?.into_iter();
-            all.extend(entries.map(|entry| (entry, Rc::clone(&channel))));
+            let channel: Rc<str> = channel.into();
+            let found = found.map_err(|error| from_sdk(&error))?.into_iter();
+            entries.extend(found.map(|entry| (entry, Rc::clone(&channel))));
         }
-        if places.len() > 1 {
-            all.sort_by_key(|(entry, _)| entry.at);
-        }
-        Ok(all)
-    }
-
-    /// Adds the home channels to the caller's `places`.
-    async fn with_homes(
-        &self,
-        session: &Session,
-        mut places: Vec<(String, Person)>,
-    ) -> Outcome<Vec<(String, Person)>> {
-        let homes = session.homes(self.caller.user(session)?, &mut places[0].1).await?;
-        let reached = homes.each(async |person| person.subject(person.id()).await).await;
-        places.extend(reached.iter().map(|(person, _)| place(person)));
-        homes.complete().map(|()| places)
+        entries.sort_by_key(|(entry, _)| entry.at);
+        Ok(Log { entries, lacks_circle, complete })
     }
 
     /// An auditor on the channel and in every circle of their organisation, and the mandate that counts in all of them.
     async fn under_mandate(&self, session: &Session) -> Outcome<(Vec<(String, Person)>, Id)> {
         let (user, channel) = (self.caller.user(session)?, self.caller.chain.channel(session)?);
-        let mut person = self.caller.person(session).await?;
-        let homes = session.homes(user, &mut person).await?;
-        let mut mandates = person.my_mandates().await.map_err(|error| from_sdk(&error))?;
-        let at_homes = homes.each(async |person| person.my_mandates().await).await;
-        homes.complete()?;
-        mandates.extend(at_homes.iter().flat_map(|(_, mandates)| mandates).cloned());
+        let person = self.caller.person(session).await?;
+        let (mandates, complete) = across(&person, async |it| it.my_mandates().await).await?;
+        if mandates.iter().all(|it| Some(it.id.as_str()) != self.mandate.as_deref()) {
+            complete?;
+        }
         let hold = mandates.into_iter().filter(|mandate| mandate.holds(now_unix_s()));
         let id = |mandate: &Mandate| mandate.id.to_string();
         let mandate = meant("mandate", hold, id, self.mandate.as_deref());
@@ -187,12 +168,15 @@ impl Trail {
             Exit::NotFound => self.no_mandate(),
             _ => failure,
         })?;
-        if let Some((home, _)) = at_homes.iter().find(|(_, given)| given.contains(&mandate)) {
-            return Ok((vec![place(home)], mandate.id));
-        }
         let mut places = vec![(channel.to_owned(), person)];
-        if mandate.org.is_some() {
-            places.extend(at_homes.iter().map(|(home, _)| place(home)));
+        if let Some(patient) = &mandate.patient {
+            let person =
+                places[0].1.for_patient(patient).await.map_err(|error| from_sdk(&error))?;
+            // Circles cannot read an authorisation that is on a home channel.
+            if person.channel_name() != channel {
+                return Ok((places, mandate.id));
+            }
+            places[0].1 = person;
         }
         for circle in session.ready_circles(channel, &user.organisation) {
             places.push((circle.name.clone(), session.person(user, &circle.name)?));
@@ -219,13 +203,10 @@ impl Trail {
     }
 }
 
-fn place(person: &Person) -> (String, Person) {
-    (channel_of(person).to_owned(), person.clone())
-}
-
 async fn list(trail: &Trail, output: Output) -> Outcome<()> {
     let session = trail.caller.open()?;
-    let (entries, is_incomplete) = trail.where_readable(&session, output).await?;
+    let Log { entries, lacks_circle, complete } = trail.read(&session, Some(output)).await?;
+    let is_incomplete = lacks_circle || complete.is_err();
     let entries = Vec::from_iter(entries.into_iter().map(|(entry, _)| entry));
     let notice = trail.notice(&session)?;
     output.result(
@@ -258,7 +239,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
         },
     );
     notice.iter().for_each(|notice| output.note(notice));
-    Ok(())
+    complete
 }
 
 /// The name that `audit prove` takes: the start of the transaction id, and of the object's id if the transaction has several entries.

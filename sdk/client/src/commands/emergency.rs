@@ -1,8 +1,10 @@
 //! `carecord emergency`: reading without the patient's consent, in everyone's sight.
 
+mod uses;
+
 use std::path::PathBuf;
 
-use carecord_health::consent::Outcome as Verdict;
+use carecord_health::consent::{EmergencyMode, EmergencyPreset, Outcome as Verdict};
 use carecord_health::error as refusal;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Purpose;
@@ -13,7 +15,7 @@ use serde_json::json;
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
-use crate::commands::acting::{Acting, By, Thing, spelt};
+use crate::commands::acting::{Acting, By, Nothing, Thing, spelt};
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
 
@@ -40,6 +42,14 @@ enum Command {
     /// The auditor belongs to the patient's organisation. If that is also the practitioner's, the auditor belongs to
     /// the organisation that approved the designation.
     Review(By<Reviewed>),
+    /// List when a practitioner used break-glass access in the last seven days, on all channels (auditor).
+    Uses(By<Named>),
+    /// End a practitioner's designation for break-glass access (administrator of either organisation that gave it).
+    End(By<Named>),
+    /// Forbid break-glass access to your records, and delete their emergency key shares (patient).
+    Forbid(By<Nothing>),
+    /// Allow break-glass access to all your records again (patient).
+    Allow(By<Nothing>),
 }
 
 #[derive(Debug, Args)]
@@ -89,6 +99,10 @@ impl Emergency {
             Command::Declare(by) => by.act(output, declare).await,
             Command::Open(by) => by.act(output, open).await,
             Command::Review(by) => by.act(output, review).await,
+            Command::Uses(by) => by.act(output, uses::list).await,
+            Command::End(by) => by.administer(output, end).await,
+            Command::Forbid(by) => by.act(output, forbid).await,
+            Command::Allow(by) => by.act(output, allow).await,
         }
     }
 }
@@ -156,7 +170,6 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
             me.select(("record", given), records, |it| Some(it.id.clone())).await?.1.id
         }
     };
-    let me = me.for_record(&record).await?;
     let opened = me.change(async |person| person.open_in_emergency(&record).await).await?;
     std::fs::write(&step.out, &opened.content).map_err(|error| Failure::file(&step.out, &error))?;
     me.show("access", &json!({"record": record, "txId": opened.tx_id, "out": step.out}));
@@ -165,26 +178,34 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
 
 async fn review(me: &Acting, step: Reviewed) -> Outcome<()> {
     let Reviewed { emergency, verdict } = step;
-    let me = with_emergency(me, &emergency).await?;
     let reviewed = me.change(async |it| it.review_emergency(&emergency, verdict).await).await?;
     me.show("emergency", &reviewed);
-    if verdict == Verdict::Unjustified && carecord_health::home::parent(&me.channel).is_some() {
-        me.output.warning("the practitioner's designation has ended on this home channel only. Ask their organisation to call identity:EndEmergency on the main channel");
-    }
+    uses::warn_reviewer(me, &reviewed.by).await;
     Ok(())
 }
 
-/// The auditor on the channel that has an emergency.
-async fn with_emergency(me: &Acting, id: &Id) -> Outcome<Acting> {
-    let (me, homes) = me.and_homes().await?;
-    let has_it = async |person: &Person| match person.call(calls::consent::get_emergency(id)).await
-    {
-        Err(error) if error.is_refused(refusal::ABSENT.id) => Ok(false),
-        found => found.map(|_| true),
-    };
-    if homes.is_empty() || me.ask(&has_it).await? {
-        return Ok(me);
-    }
-    let found = homes.find(&has_it).await?;
-    Ok(me.through(found.unwrap_or(&me.person)))
+async fn end(me: &Acting, step: Named) -> Outcome<()> {
+    let who = me.id_of(&step.practitioner)?;
+    me.administer(async |admin| calls::identity::end_emergency(&who).send(admin).await).await?;
+    me.show("ended", &who);
+    Ok(())
+}
+
+async fn forbid(me: &Acting, _: Nothing) -> Outcome<()> {
+    set_mode(me, EmergencyMode::Forbid).await?;
+    me.note("without a grant, no doctor can now read your records, even if you are unconscious");
+    Ok(())
+}
+
+async fn allow(me: &Acting, _: Nothing) -> Outcome<()> {
+    set_mode(me, EmergencyMode::Allow).await
+}
+
+/// Keeps the tags of the patient's emergency summary.
+async fn set_mode(me: &Acting, mode: EmergencyMode) -> Outcome<()> {
+    let earlier = me.ask(async |person| person.permissions().await).await?.emergency;
+    let preset = EmergencyPreset { mode, ..earlier };
+    me.change(async |person| person.set_emergency(&preset).await).await?;
+    me.show("emergency", &preset);
+    Ok(())
 }

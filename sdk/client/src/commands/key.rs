@@ -16,6 +16,7 @@ use crate::commands::acting::{Acting, By, Nothing};
 use crate::commands::consent::left_out;
 use crate::commands::target::Purposeful;
 use crate::error::{Failure, Outcome};
+use crate::homes::across;
 use crate::output::Output;
 use crate::session::{from_sdk, retry};
 use crate::state::{NetworkDir, UserEntry};
@@ -121,7 +122,7 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     }
     // Circles first: they need both their members, and whatever is refused there leaves the channel's key as it is.
     for there in places.iter().rev() {
-        there.at_registry()?.change(async |person| person.rotate_key(next.clone()).await).await?;
+        there.change(async |person| person.rotate_key(next.clone()).await).await?;
     }
     Wallet::use_next(&me.user)?;
     for there in &places {
@@ -162,23 +163,21 @@ async fn rewrap(me: &Acting, purpose: Purposeful) -> Outcome<()> {
     let role = me.role_of(me.own_id()).await?;
     let purpose = purpose.purpose(Some(role))?;
     let mut sealed = Vec::new();
-    let (me, homes) = me.and_homes().await?;
-    let mut places = me.everywhere().await?;
-    let reached = homes.each(async |person| person.subject(person.id()).await).await;
-    places.extend(reached.iter().map(|(person, _)| me.through(person)));
-    for there in places {
+    let mut complete = Ok(());
+    for there in me.everywhere().await? {
         let records = match role {
             Role::Patient => there.ask(async |person| person.my_records().await).await?,
             _ => {
-                let readable =
-                    there.ask(async |person| person.records_for_me(purpose).await).await?;
+                let (readable, answered) =
+                    across(&there.person, async |it| it.records_for_me(purpose).await).await?;
+                complete = complete.and(answered);
                 readable.into_iter().filter(|record| record.author == *me.own_id()).collect()
             }
         };
         sealed.extend(seal_again(&there, records, purpose).await?);
     }
     me.list("records", &sealed, [("RECORD", "/id"), ("PATIENT", "/owner")]);
-    homes.complete()
+    complete
 }
 
 /// Seals the keys of records to all who may read them now; answers those of which the caller had one.

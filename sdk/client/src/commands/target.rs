@@ -132,8 +132,6 @@ impl Caller {
     }
 
     /// The caller, who must be registered: else every later refusal would name another cause.
-    ///
-    /// A patient of a home channel is returned on that channel.
     pub async fn person(&self, session: &Session) -> Outcome<Person> {
         let user = self.user(session)?;
         session.prefer_current_peers(user, self.chain.channel(session)?).await?;
@@ -150,28 +148,41 @@ impl Caller {
                 "register the person first: `carecord identity register --dir {dir} {name}`"
             ))
         })?;
-        session.at_own_home(user, person).await
+        Ok(person)
     }
 
-    /// The same, and then in each circle in which they are entered; each with its channel.
+    /// Like [`Caller::person`], but it also fails if a patient's hospital cannot serve their home channel.
+    pub(super) async fn served_at_home(&self, session: &Session) -> Outcome<Person> {
+        let person = self.person(session).await?;
+        let at_home = person.at_own_home().await.map_err(|error| from_sdk(&error))?;
+        if at_home.channel_name() != person.channel_name() {
+            let own = [&self.user(session)?.msp_id];
+            let proposal = at_home.contract().proposal(WHO_AM_I).organisations(own);
+            async { proposal.build()?.evaluate().await }.await.map_err(|error| from_sdk(&error))?;
+        }
+        Ok(person)
+    }
+
+    /// The caller on the channel, and then in each circle in which they are entered; each with its channel.
     pub async fn everywhere(&self, session: &Session) -> Outcome<Vec<(String, Person)>> {
-        let here = self.person(session).await?;
-        let channel = crate::homes::channel_of(&here);
-        let circles = session.in_circles(self.user(session)?, channel).await?;
-        Ok([(channel.to_owned(), here)].into_iter().chain(circles).collect())
+        Ok(self.places(session, None).await?.items)
     }
 
-    /// Like [`Caller::everywhere`], but a circle with a damaged ledger is skipped with a warning.
-    pub(super) async fn where_readable(
+    /// The same. With `warn`, a circle with a damaged ledger is skipped with a warning.
+    pub(super) async fn places(
         &self,
         session: &Session,
-        output: Output,
+        warn: Option<Output>,
     ) -> Outcome<Partial<(String, Person)>> {
-        let here = self.person(session).await?;
-        let channel = crate::homes::channel_of(&here);
-        let mut places =
-            Partial::of(session.ask_circles(self.user(session)?, channel).await, output)?;
-        places.items.insert(0, (channel.to_owned(), here));
+        let (here, user) = (self.person(session).await?, self.user(session)?);
+        let channel = here.channel_name().to_owned();
+        let mut places = match warn {
+            Some(output) => Partial::of(session.ask_circles(user, &channel).await, output)?,
+            None => {
+                Partial { items: session.in_circles(user, &channel).await?, is_incomplete: false }
+            }
+        };
+        places.items.insert(0, (channel, here));
         Ok(places)
     }
 
@@ -179,9 +190,6 @@ impl Caller {
     pub(super) async fn at_another_member(&self, session: &Session) -> Option<Person> {
         let channel = self.chain.channel(session).ok().filter(|_| self.chain.node.is_none());
         let channel = channel.filter(|it| carecord_health::circle::parent(it).is_none())?;
-        if let Some(person) = session.at_witnesses(self.user(session).ok()?, channel).await {
-            return Some(person);
-        }
         let person = session.person(self.user(session).ok()?, channel).ok()?;
         let person = person.through_other_members().ok()?;
         person.contract().evaluate(WHO_AM_I, Vec::<String>::new()).await.ok()?;

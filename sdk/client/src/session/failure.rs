@@ -48,6 +48,9 @@ pub fn from_sdk(error: &Error) -> Failure {
 }
 
 fn described(error: &Error) -> Failure {
+    if !error.missing_homes().is_empty() {
+        return incomplete(error);
+    }
     if let Some(refused) = error.refused() {
         return of_refused(refused);
     }
@@ -121,6 +124,16 @@ impl Failure {
     pub fn is_of_record(&self) -> bool {
         self.code().starts_with(VAULT_CODE) || self.cause().starts_with(VAULT_STEP)
     }
+}
+
+fn incomplete(error: &Error) -> Failure {
+    let homes = error.missing_homes().iter();
+    let each = homes
+        .map(|it| format!("the home channel of {} did not answer ({})", it.msp_id, it.message));
+    let cause = format!("the result is incomplete: {}", Vec::from_iter(each).join("; "));
+    Failure::new(Code::GatewayUnreachable, cause).hint(
+        "repeat the command later. A record on another channel can still be opened by its full id",
+    )
 }
 
 fn of_status(step: &str, code: Grpc, text: &str) -> Failure {

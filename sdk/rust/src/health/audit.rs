@@ -5,7 +5,7 @@ use carecord_proto::carecord::attestation::EntryProof;
 use prost::Message;
 use tonic::Status;
 
-use super::{Person, json};
+use super::{Person, UNKNOWN_PEER, json};
 use crate::proof::{ENTRY_VERSION, ORGANISATIONS_MIN};
 use crate::{Error, attestation};
 
@@ -15,13 +15,15 @@ impl Person {
     ///
     /// What comes of it is checked by [`crate::proof::verify`], by anyone, without a network.
     pub async fn prove(&self, entry: &Entry) -> Result<Vec<u8>, Error> {
-        let network = self.network();
+        let me = &*self.at_object("transaction", &entry.tx).await?;
+        let network = me.network();
         let request = attestation::request(network, &entry.tx, json(entry).into())?;
         let mut proof = EntryProof { version: ENTRY_VERSION, statements: Vec::new() };
         let mut missing = None;
-        for (org, peer) in self.organisations()?.iter().zip(self.peers.values()) {
+        for org in &me.organisations()? {
+            let peer = me.peers.get(org.as_str()).ok_or(UNKNOWN_PEER)?;
             let asked = attestation::attest(peer.channel.clone(), request.clone());
-            match self.lines_to(org)?.unless_silent(asked).await {
+            match me.lines_to(org)?.unless_silent(asked).await {
                 Some(Ok(statement)) => proof.statements.push(statement),
                 Some(Err(status)) => missing = Some(status),
                 None => missing = Some(Status::unavailable("a peer is silent")),

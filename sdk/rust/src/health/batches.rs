@@ -54,6 +54,10 @@ impl<'a> Batch<'a> {
         charts.into_values().flat_map(batches).map(Self).collect()
     }
 
+    fn patient(&self) -> &Id {
+        &self.0[0].owner
+    }
+
     /// Its records; there is at least one.
     pub fn records(&self) -> &[&'a Record] {
         &self.0
@@ -71,22 +75,24 @@ impl Person {
         purpose: Purpose,
     ) -> Result<Vec<Result<OpenedVersion, Error>>, Error> {
         let Some((results, tx_id)) = self.decided(batch, purpose).await? else {
-            let alone = batch.0.iter().map(|record| self.open_alone(&record.id, purpose));
+            let me = &*self.at(batch.patient()).await?;
+            let alone = batch.0.iter().map(|record| me.open_alone(&record.id, purpose));
             return in_order(alone.collect()).await;
         };
+        let me = &*self.at(batch.patient()).await?;
         let permitted = Vec::from_iter(results.iter().filter_map(|it| it.record.as_ref()));
         let (shares, contents) = futures::join!(
-            Box::pin(self.shares(&permitted, &tx_id)),
-            Box::pin(self.small_contents(&permitted))
+            Box::pin(me.shares(&permitted, &tx_id)),
+            Box::pin(me.small_contents(&permitted))
         );
         let (shares, contents, tx_id) = (&shares, &contents, tx_id.as_str());
         let each = results.iter().map(|result| async move {
             let Some(record) = &result.record else {
                 return Ok(Err(Error::Denied { tx_id: tx_id.to_owned() }));
             };
-            match self.decrypted(record, shares, contents.get(&record.id), tx_id).await {
+            match me.decrypted(record, shares, contents.get(&record.id), tx_id).await {
                 Ok(Some(opened)) => Ok(Ok(OpenedVersion { opened, stored: result.stored })),
-                Ok(None) => Box::pin(self.open_alone(&record.id, purpose)).await,
+                Ok(None) => Box::pin(me.open_alone(&record.id, purpose)).await,
                 Err(error) => Ok(Err(error)),
             }
         });
@@ -96,7 +102,8 @@ impl Person {
     /// Logs one more access to each record of a batch, and fetches nothing; [`Error::Denied`] if one is not permitted now.
     pub async fn note_batch(&self, batch: &Batch<'_>, purpose: Purpose) -> Result<(), Error> {
         let Some((results, tx_id)) = self.decided(batch, purpose).await? else {
-            let alone = batch.0.iter().map(|it| persist(move || self.note_access(&it.id, purpose)));
+            let me = &*self.at(batch.patient()).await?;
+            let alone = batch.0.iter().map(|it| persist(move || me.note_access(&it.id, purpose)));
             return in_order(alone.collect()).await.map(drop);
         };
         match results.iter().all(|it| it.record.is_some()) {

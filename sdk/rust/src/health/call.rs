@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use carecord_health::homes::Target;
 use carecord_health::ids::MspId;
 use carecord_health::page::{PAGE_MAX, Page};
 use futures::future::BoxFuture;
@@ -102,6 +103,8 @@ impl<T> Call<T> {
     }
 
     /// Evaluates the call, or submits it and waits for a valid commit, as the function is declared.
+    ///
+    /// It goes to the home channel that it belongs on, see [`Contract::routed`].
     pub async fn send(&self, contract: &Contract) -> Result<T, Error> {
         (self.decode)(&self.request.send(contract).await?)
     }
@@ -128,10 +131,10 @@ impl Request {
 
     /// Boxed, so that the futures of all callers stay small.
     fn send(&self, contract: &Contract) -> BoxFuture<'static, Result<Bytes, Error>> {
-        let (proposal, is_submit) = (self.proposal(contract), self.is_submit);
+        let (proposal, is_submit, contract) =
+            (self.proposal(contract), self.is_submit, contract.routed_once());
         Box::pin(async move {
-            let proposal = proposal.build()?;
-            if is_submit { proposal.commit().await } else { proposal.evaluate().await }
+            if is_submit { contract.commit(proposal).await } else { contract.query(proposal).await }
         })
     }
 }
@@ -155,7 +158,12 @@ impl Person {
         &self,
         page: impl Fn(&str, u32) -> Call<Page<T>>,
     ) -> Result<Vec<T>, Error> {
-        follow_bookmarks(|after| self.preview(page(&after, PAGE_MAX))).await
+        let Request { function, arguments, .. } = page("", PAGE_MAX).request;
+        let page = &page;
+        let read = |me: Self| async move {
+            follow_bookmarks(|after| me.preview(page(&after, PAGE_MAX))).await
+        };
+        Box::pin(self.whole_list(Target::of(function, &arguments), read)).await
     }
 
     /// See [`Self::agreed`]. Transient fields are not sent, because any organisation may be asked.

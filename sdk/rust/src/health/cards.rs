@@ -46,6 +46,18 @@ impl Person {
         records: &[Record],
         purpose: Purpose,
     ) -> Result<BTreeMap<Id, Card>, Error> {
+        let mut cards = BTreeMap::new();
+        for (me, records) in self.by_channel(records).await? {
+            cards.extend(me.cards_here(&records, purpose).await?);
+        }
+        Ok(cards)
+    }
+
+    async fn cards_here(
+        &self,
+        records: &[Record],
+        purpose: Purpose,
+    ) -> Result<BTreeMap<Id, Card>, Error> {
         let mut charts = BTreeMap::<&Id, Vec<Record>>::new();
         for record in self.carded(records).await? {
             charts.entry(&record.owner).or_default().push(record.clone());
@@ -63,6 +75,7 @@ impl Person {
         sealed: Bytes,
         tx_id: &str,
     ) -> Result<(), Error> {
+        let me = &*self.at(&record.owner).await?;
         let sealed = &SealedCard {
             record_id: record.id.to_string(),
             data_key_id: record.data_key.to_string(),
@@ -70,8 +83,8 @@ impl Person {
             ..SealedCard::default()
         };
         let store = |keeper| async move {
-            self.known_at(keeper, tx_id).await?;
-            self.vault(keeper)?.put_card(sealed.clone()).await
+            me.known_at(keeper, tx_id).await?;
+            me.vault(keeper)?.put_card(sealed.clone()).await
         };
         at_keepers(std::slice::from_ref(record), store).await.map(drop)
     }

@@ -49,14 +49,15 @@ impl Person {
         records: &[Record],
         to: &SealTo,
     ) -> Result<Vec<Record>, Error> {
+        let me = &*self.at(&self.id).await?;
         let mut left = Vec::new();
         for records in records.chunks(RECORDS_PER_REQUEST) {
-            let Some(unsealed) = self.unsealed(records, &to.kid).await? else {
+            let Some(unsealed) = me.unsealed(records, &to.kid).await? else {
                 left.extend_from_slice(records);
                 continue;
             };
             let batches =
-                Vec::from_iter(unsealed.chunks(OPENED_MAX).map(|it| self.seal_batch(it, to)));
+                Vec::from_iter(unsealed.chunks(OPENED_MAX).map(|it| me.seal_batch(it, to)));
             left.extend(stream::iter(batches).buffered(BATCHES_AT_ONCE).try_concat().await?);
         }
         Ok(left)
@@ -140,9 +141,10 @@ impl Person {
     ///
     /// A vault that is away drops its share itself when it is back and its ledger knows that the consent has ended.
     pub(super) async fn delete_wraps(&self, records: &[Record], kid: &Kid) -> Result<(), Error> {
+        let me = &*self.at(&self.id).await?;
         for records in records.chunks(RECORDS_PER_REQUEST) {
             let delete = |keeper| async move {
-                let (vault, mut tries) = (self.vault(keeper)?, 1..DELETE_TRIES);
+                let (vault, mut tries) = (me.vault(keeper)?, 1..DELETE_TRIES);
                 loop {
                     match vault.delete_many(kept_by(keeper, records), Some(kid.as_str())).await {
                         Err(_) if tries.next().is_some() => tokio::time::sleep(DELETE_PAUSE).await,

@@ -104,15 +104,16 @@ impl Person {
         except: &[MspId],
         ask: impl Fn(Vault) -> F,
     ) -> Result<(MspId, T), Error> {
-        let first = self.first_vault(record);
-        let mut orgs = vec![(first.clone(), self.lines_to(first)?)];
-        for org in self.organisations()?.iter().filter(|org| *org != first) {
-            orgs.push((org.clone(), self.lines_to(org)?));
+        let me = &*self.at(&record.owner).await?;
+        let first = me.first_vault(record);
+        let mut orgs = Vec::from_iter(me.lines_to(first).map(|lines| (first.clone(), lines)));
+        for org in me.organisations()?.iter().filter(|org| *org != first) {
+            orgs.push((org.clone(), me.lines_to(org)?));
         }
         orgs.retain(|(org, _)| !except.contains(org));
         let mut asking = InTurn::new((0..orgs.len()).map(|at| {
             let (org, presence) = &orgs[at];
-            let answer = self.vault(org).map(&ask).map(Box::pin);
+            let answer = me.vault(org).map(&ask).map(Box::pin);
             let answer = async move { answer?.await };
             (answer.map(move |answer| (at, answer)), presence.silence())
         }));

@@ -76,11 +76,20 @@ impl Person {
         purpose: Purpose,
         repairs_max: usize,
     ) -> Result<Vec<Id>, Error> {
-        let records = self.looked_after(records);
-        if records.is_empty() {
-            return Ok(Vec::new());
+        let mut results = Vec::new();
+        for (me, records) in self.by_channel(&self.looked_after(records)).await? {
+            results.push(Box::pin(me.deliver_here(&records, purpose, repairs_max)).await);
         }
-        let Missing { by_reader, mut to_repair, keyless } = self.missing(&records).await?;
+        Ok(results.into_iter().collect::<Result<Vec<_>, _>>()?.concat())
+    }
+
+    async fn deliver_here(
+        &self,
+        records: &[Record],
+        purpose: Purpose,
+        repairs_max: usize,
+    ) -> Result<Vec<Id>, Error> {
+        let Missing { by_reader, mut to_repair, keyless } = self.missing(records).await?;
         let chart = if by_reader.is_empty() { Vec::new() } else { self.agreed_chart().await? };
         for (reader, lacking) in by_reader {
             to_repair.extend(self.deliver_to(&reader, lacking, &chart).await?);

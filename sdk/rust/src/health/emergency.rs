@@ -69,8 +69,9 @@ impl Person {
     /// Opens a record of a patient for whom the caller broke the glass.
     pub async fn open_in_emergency(&self, record: &Id) -> Result<Opened, Error> {
         let (record, tx_id) = self.permitted(record, Purpose::EmergencyTreatment).await?;
-        let key = self.released_by_custodians(&record, &tx_id).await?;
-        self.content(Access { record, key, tx_id }).await
+        let me = &*self.at(&record.owner).await?;
+        let key = me.released_by_custodians(&record, &tx_id).await?;
+        me.content(Access { record, key, tx_id }).await
     }
 
     /// The data key of the first two custodians whose shares belong together.
@@ -128,12 +129,13 @@ impl Person {
 
     /// A vault that is away drops its shares when it sees the preset; nothing is released meanwhile.
     async fn delete_emergency_shares(&self, records: &[Record]) -> Result<(), Error> {
-        for keeper in &self.organisations()? {
-            let Some(key) = self.custodian(keeper).await? else { continue };
-            let (vault, kid) = (self.vault(keeper)?, key.registration.kid.as_str());
+        let me = &*self.at(&self.id).await?;
+        for keeper in &me.organisations()? {
+            let Some(key) = me.custodian(keeper).await? else { continue };
+            let (vault, kid) = (me.vault(keeper)?, key.registration.kid.as_str());
             for ids in kept_by(keeper, records).chunks(RECORDS_PER_REQUEST) {
                 let deleted = vault.delete_many(ids.to_vec(), Some(kid));
-                match self.lines_to(keeper)?.unless_silent(deleted).await {
+                match me.lines_to(keeper)?.unless_silent(deleted).await {
                     Some(Err(error)) if !error.is_transient() => return Err(error),
                     _ => {}
                 }
@@ -177,7 +179,10 @@ impl Person {
 
     /// What an organisation's vault refused to whom; for auditors.
     pub async fn refusals_at(&self, org: &MspId) -> Result<Vec<Refusal>, Error> {
-        self.vault(org)?.refusals().await
+        let ask = |me: Self| async move {
+            if me.holds(org.as_str()) { me.vault(org)?.refusals().await } else { Ok(Vec::new()) }
+        };
+        self.across(ask).await?.complete()
     }
 }
 

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use carecord_health::ids::Id;
 
 use super::{Person, calls};
-use crate::lines::Lines;
 use crate::{Error, Gateway};
 
 impl Person {
@@ -13,8 +12,8 @@ impl Person {
     ///
     /// All peers of that gateway must belong to that organisation.
     pub fn with_peers_of(mut self, msp_id: &str, gateway: &Gateway) -> Self {
-        if let Some(network) = Arc::make_mut(&mut self.elsewhere).get_mut(msp_id) {
-            network.gateway.lines = Arc::clone(&gateway.lines);
+        if let Some(known) = Arc::make_mut(&mut self.elsewhere).get_mut(msp_id) {
+            known.lines = Arc::clone(&gateway.lines);
         }
         self
     }
@@ -24,11 +23,12 @@ impl Person {
     /// Those gateways see every call, with its transient data. Changes that the home organisation must endorse still fail.
     pub fn through_other_members(&self) -> Result<Self, Error> {
         let home = self.gateway().signer().msp_id();
-        let others = self.elsewhere.iter().filter(|(org, _)| *org != home);
-        let lines = Lines::joined(others.map(|(_, network)| &*network.gateway.lines));
-        let lines = lines.ok_or(Error::Untrusted("no other organisation's peer is known"))?;
-        let network = self.gateway().over(lines).network(self.network().name());
-        Ok(Self { contract: network.contract(carecord_health::NAME), ..self.clone() })
+        let others = self.elsewhere.iter().filter(|(org, _)| *org != home && self.holds(org));
+        let others = others.map(|(org, gateway)| (org.clone(), Arc::clone(&gateway.lines)));
+        let contract = self.contract.through(others.collect());
+        Ok(self.with_contract(
+            contract.ok_or(Error::Untrusted("no other organisation's peer is known"))?,
+        ))
     }
 
     /// Revokes a permit and its referrals through the other members. The vaults delete the reader's key shares by themselves. Idempotent.

@@ -1,6 +1,7 @@
 //! Who is who: organisations, people, and the keys that people vouch for.
 
 use carecord_health::error::ABSENT;
+use carecord_health::home;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::{Id, KeyHash, Kid, MspId};
 use carecord_health::keys::{self, EncryptionKey, KeyRegistration};
@@ -9,11 +10,14 @@ use carecord_proto::hash::sha256;
 use data_encoding::BASE64;
 
 use super::{Person, json, parse};
+use crate::effect::aside;
 use crate::vault::Vault;
 use crate::wrap::SUITE;
 use crate::{Contract, Error};
 
 /// Registers a person of the caller's organisation under a pseudonym; an administrator's act.
+///
+/// A new patient of a hospital with a home channel is registered there.
 pub async fn register_person(
     admin: &Contract,
     id: &Id,
@@ -29,8 +33,24 @@ pub async fn register_person(
             "identity:RegisterMember"
         }
     };
-    admin.submit(function, args).await?;
-    Ok(())
+    match admin.submit(function, args.clone()).await {
+        Err(error) if error.is_wrong_channel() && role == Role::Patient => {
+            match admin.routed().router {
+                Some(router) => Box::pin(register_at_home(&router.pin(None), args)).await,
+                None => Err(error),
+            }
+        }
+        registered => registered.map(drop),
+    }
+}
+
+/// Prepares the hospital's home channel, and then registers the patient on the main channel. Only the second step takes the id.
+async fn register_at_home(main: &Contract, args: Vec<String>) -> Result<(), Error> {
+    let gateway = main.network().gateway();
+    let channel = home::name(main.network().name(), gateway.signer().msp_id());
+    let at_home = gateway.network(&channel).contract(main.chaincode());
+    aside(at_home.submit("homes:RegisterPatient", args.clone())).await?;
+    main.submit("homes:RegisterPatient", args).await.map(drop)
 }
 
 /// Registers the key of the vault of the administrator's organisation as custodian, if the ledger has another one or none.
@@ -70,7 +90,12 @@ impl Person {
 
     /// Like [`Self::subject`], but peers of two organisations must give the same answer.
     pub(super) async fn agreed_subject(&self, id: &Id) -> Result<PublicSubject, Error> {
-        self.agreed("identity:Get", &[id.to_string()]).await
+        let args = [id.to_string()];
+        match *id == self.id {
+            true => self.agreed("identity:Get", &args).await,
+            // Only the holders of a patient's channel may learn whom the patient asks about.
+            false => self.at(&self.id).await?.agreed("identity:Get", &args).await,
+        }
     }
 
     pub(super) fn statement(

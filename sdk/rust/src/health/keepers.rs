@@ -60,6 +60,7 @@ impl Person {
         at: &BTreeSet<&MspId>,
         needed: usize,
     ) -> Result<(), Error> {
+        let me = &*self.at(&record.owner).await?;
         let count = record.keepers.len();
         let shares = |wrap: &Wrap| match wrap.share {
             0 => wrap::in_shares(wrap, key, count),
@@ -70,8 +71,8 @@ impl Person {
             let number = if count == 1 { 0 } else { place as u32 + 1 };
             let shares = shares.iter().filter(|wrap| wrap.share == number).cloned().collect();
             async move {
-                self.known_at(keeper, under.tx_id).await?;
-                let vault = self.vault(keeper)?;
+                me.known_at(keeper, under.tx_id).await?;
+                let vault = me.vault(keeper)?;
                 vault.put_wraps(record.id.as_str(), shares, under.referral).await
             }
         };
@@ -82,11 +83,12 @@ impl Person {
 
     /// The data key that the keepers release for a committed access: of the first two that agree.
     pub(super) async fn released(&self, record: &Record, tx_id: &str) -> Result<DataKey, Error> {
+        let me = &*self.at(&record.owner).await?;
         let ask = |keeper| async move {
             let answer = async {
-                self.known_at(keeper, tx_id).await?;
-                let (id, kid) = (record.id.as_str(), self.kid());
-                self.vault(keeper)?.release_wrap(id, kid.as_str(), tx_id).await
+                me.known_at(keeper, tx_id).await?;
+                let (id, kid) = (record.id.as_str(), me.kid());
+                me.vault(keeper)?.release_wrap(id, kid.as_str(), tx_id).await
             };
             (keeper, answer.await)
         };
@@ -94,13 +96,13 @@ impl Person {
         let mut answers = Answers::default();
         while let Some((keeper, answer)) = asked.next().await {
             // After a key recovery the vaults release what was wrapped to the lost key.
-            if answer.as_ref().is_ok_and(|share| !self.holds_key_of(share)) {
+            if answer.as_ref().is_ok_and(|share| !me.holds_key_of(share)) {
                 answers.without.push(keeper);
                 continue;
             }
             answers.add(keeper, answer);
-            let Some(key) = self.joined(record, &answers) else { continue };
-            if self.id == record.owner {
+            let Some(key) = me.joined(record, &answers) else { continue };
+            if me.id == record.owner {
                 // Only the owner can mend everybody's wraps, so only the owner waits for the last answer.
                 let rest = async {
                     while let Some((keeper, answer)) = asked.next().await {
@@ -108,11 +110,11 @@ impl Person {
                     }
                 };
                 let _ = tokio::time::timeout(LAST_PATIENCE, rest).await;
-                self.mend((record, &key), &answers, tx_id).await;
+                me.mend((record, &key), &answers, tx_id).await;
             }
             return Ok(key);
         }
-        self.check_key_is_possible(record, &answers)?;
+        me.check_key_is_possible(record, &answers)?;
         let apart = Error::Untrusted(
             "what the vaults released does not fit together; let the owner open it",
         );
@@ -236,9 +238,10 @@ impl Person {
     /// For an owner whose vaults were restored from old backups, or an author who may read the record. What is there stays.
     pub async fn repair_wraps(&self, record: &Id, purpose: Purpose) -> Result<(), Error> {
         let access = self.access(record, purpose).await?;
+        let me = &*self.at(&access.record.owner).await?;
         let at = access.record.keepers.iter().collect();
         let version = (&access.record, &access.key);
-        persist(|| self.store_again(version, &at, &access.tx_id, purpose)).await
+        persist(|| me.store_again(version, &at, &access.tx_id, purpose)).await
     }
 
     /// Refuses to store wraps where one lying peer would have them: two organisations' peers must name the same keepers.
@@ -247,8 +250,10 @@ impl Person {
         record: &Record,
         purpose: Purpose,
     ) -> Result<(), Error> {
+        let me = &*self.at(&record.owner).await?;
         let args = [record.id.to_string(), purpose.as_str().to_owned()];
-        let agreed: Record = self.agreed("records:Get", &args).await?;
+        Box::pin(me.check_is_original(record)).await?;
+        let agreed: Record = me.agreed("records:Get", &args).await?;
         match agreed.keepers == record.keepers {
             true => Ok(()),
             false => {

@@ -91,8 +91,10 @@ impl Person {
         tombstones: &[Tombstone],
         tx_id: Option<&str>,
     ) -> Result<Vec<Erased>, Error> {
-        let orgs = self.organisations()?;
-        let asked = Vec::from_iter(orgs.iter().map(|org| self.receipts_of(org, tombstones, tx_id)));
+        let patient = tombstones.first().map_or(&self.id, |it| &it.owner);
+        let me = &*self.at(patient).await?;
+        let orgs = me.organisations()?;
+        let asked = Vec::from_iter(orgs.iter().map(|org| me.receipts_of(org, tombstones, tx_id)));
         let answers = futures::future::join_all(asked).await;
         let erased = |(at, tombstone): (usize, &Tombstone)| {
             let (mut receipts, mut silent) = (Vec::new(), Vec::new());
@@ -109,7 +111,8 @@ impl Person {
 
     /// An organisation's receipt that its vault has no key to an erased record of the caller's.
     pub async fn deletion_receipt(&self, org: &MspId, record: &Id) -> Result<SignedReceipt, Error> {
-        let answer = self.vault(org)?.delete_wraps_with_receipt(record.as_str(), None).await?;
+        let me = &*self.at(&self.id).await?;
+        let answer = me.vault(org)?.delete_wraps_with_receipt(record.as_str(), None).await?;
         answer.receipt.ok_or(Error::Answer("a deletion without receipt"))
     }
 
@@ -139,7 +142,7 @@ impl Person {
 /// Takes over a patient who wants to come; an administrator's act, after a certificate was issued for the patient's key.
 pub async fn accept_transfer(admin: &Contract, patient: &Id) -> Result<(), Error> {
     operation(async {
-        admin.submit("records:AcceptTransfer", [patient.to_string()]).await?;
+        admin.routed_once().submit("records:AcceptTransfer", [patient.to_string()]).await?;
         move_on(admin, patient).await
     })
     .await
@@ -150,7 +153,7 @@ pub async fn move_on(admin: &Contract, patient: &Id) -> Result<(), Error> {
     operation(async {
         loop {
             let args = [patient.to_string(), MOVED_AT_ONCE.to_string()];
-            let way: Move = parse(&admin.submit("records:MoveOn", args).await?)?;
+            let way: Move = parse(&admin.routed_once().submit("records:MoveOn", args).await?)?;
             if way.is_done() {
                 return Ok(());
             }

@@ -29,7 +29,9 @@ mod keepers;
 mod keeping;
 #[rustfmt::skip]
 mod methods;
+mod moves;
 mod notes;
+mod pools;
 mod providing;
 mod questions;
 mod quorum;
@@ -38,6 +40,7 @@ mod recovery;
 mod referrals;
 mod repeats;
 mod research;
+mod review;
 mod rotation;
 mod sharing;
 mod storage;
@@ -46,6 +49,7 @@ mod systems;
 mod telemetry;
 mod token;
 mod uploads;
+mod visits;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -53,6 +57,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use carecord_comm::InTurn;
+use carecord_health::homes::Target;
 use carecord_health::ids::{Id, Kid, MspId};
 use carecord_health::page::Page;
 use serde::de::DeserializeOwned;
@@ -62,6 +67,7 @@ use crate::vault::{PeerAt, Vault};
 use crate::wrap::EncryptionKey;
 use crate::{Contract, Error, Gateway, Network};
 
+pub use crate::routing::{MissingHome, Partial};
 pub use appointments::{run_batch, verify_batch};
 pub use batches::{Batch, OpenedVersion};
 pub use call::Call;
@@ -72,6 +78,7 @@ pub use ending::{resume, suspend};
 pub use identity::{register_custodian, register_person};
 pub use keeping::{Erased, accept_transfer, move_on};
 pub use methods::*;
+pub use pools::freeze_batch;
 pub use providing::{Settled, Tended};
 pub use records::{Content, Opened};
 pub use recovery::KeyChange;
@@ -101,9 +108,10 @@ pub struct Person {
     encryption: EncryptionKey,
     /// The key before, to which some data keys may still be sealed.
     former: Option<EncryptionKey>,
+    /// The peers of all members. Only the holders have a home channel: see [`Self::holds`].
     peers: Peers,
-    /// The channel as each of them shows it.
-    elsewhere: Arc<BTreeMap<String, Network>>,
+    /// The gateway of each of them.
+    elsewhere: Arc<BTreeMap<String, Gateway>>,
     /// Who may see a claim beside its two sides.
     witnesses: Vec<MspId>,
     /// Whether the gateway belongs to another organisation.
@@ -115,10 +123,10 @@ pub struct Person {
 impl Person {
     /// A person with this id, acting through `home` with this encryption key.
     pub fn new(id: Id, home: &Network, encryption: EncryptionKey, peers: Peers) -> Self {
-        let contract = home.contract(carecord_health::NAME);
+        let contract = home.contract(carecord_health::NAME).routed_for(Some(id.clone()));
         let at = |(org, peer): (&String, &PeerAt)| {
             let gateway = Gateway::new(peer.channel.clone(), Arc::clone(home.gateway().signer()));
-            (org.clone(), gateway.network(home.name()))
+            (org.clone(), gateway)
         };
         let elsewhere = Arc::new(peers.iter().map(at).collect());
         Self {
@@ -167,10 +175,10 @@ impl Person {
         self.network().gateway()
     }
 
-    /// The organisations whose peers are known.
+    /// The organisations that have the channel, and whose peers are known.
     fn organisations(&self) -> Result<Vec<MspId>, Error> {
         let id = |name: &String| MspId::new(name.clone()).ok_or(Error::Answer("an MSP id"));
-        self.peers.keys().map(id).collect()
+        self.peers.keys().filter(|org| self.holds(org)).map(id).collect()
     }
 
     fn vault(&self, org: &MspId) -> Result<Vault, Error> {
@@ -182,11 +190,11 @@ impl Person {
 
     /// The channel as another organisation's peer shows it to this person.
     fn network_at(&self, org: &MspId) -> Result<Network, Error> {
-        self.elsewhere.get(org.as_str()).cloned().ok_or(UNKNOWN_PEER)
+        Ok(self.elsewhere.get(org.as_str()).ok_or(UNKNOWN_PEER)?.network(self.channel_name()))
     }
 
     fn lines_to(&self, org: &MspId) -> Result<&Arc<Lines>, Error> {
-        Ok(&self.elsewhere.get(org.as_str()).ok_or(UNKNOWN_PEER)?.gateway.lines)
+        Ok(&self.elsewhere.get(org.as_str()).ok_or(UNKNOWN_PEER)?.lines)
     }
 
     async fn evaluate<T: DeserializeOwned>(
@@ -206,10 +214,21 @@ impl Person {
         function: &str,
         args: &[String],
     ) -> Result<T, Error> {
-        let (home, network) = self.primary();
-        let at_home = match self.is_relayed {
-            true => self.elsewhere.get(home).ok_or(Error::Untrusted(NOBODY_ELSE))?,
-            false => network,
+        let attempt = |there, prefix| async move {
+            self.with_contract(there).agreed_here(&format!("{prefix}{function}"), args).await
+        };
+        parse(&Box::pin(self.contract.route(&Target::of(function, args), attempt)).await?)
+    }
+
+    async fn agreed_here(&self, function: &str, args: &[String]) -> Result<Bytes, Error> {
+        let home = self.primary()?;
+        let at_home = &match self.is_relayed || self.is_on_home_channel() {
+            true => self
+                .elsewhere
+                .get(home)
+                .ok_or(Error::Untrusted(NOBODY_ELSE))?
+                .network(self.channel_name()),
+            false => self.network().clone(),
         };
         let mut tries = 0..AGREED_TRIES;
         loop {
@@ -224,7 +243,7 @@ impl Person {
                 (_, None) => true,
             };
             if same {
-                return parse(&own?);
+                return own;
             }
             if tries.next().is_none() {
                 // What the own peer could not do says more than that another one could.
@@ -241,14 +260,17 @@ impl Person {
         function: &str,
         args: &[String],
     ) -> Result<Option<Result<Bytes, Error>>, Error> {
-        let (home, _) = self.primary();
-        let mut others = Vec::from_iter(self.elsewhere.iter().filter(|(org, _)| *org != home));
+        let home = self.primary()?;
+        let others = self.elsewhere.iter().filter(|(org, _)| *org != home && self.holds(org));
+        let mut others =
+            Vec::from_iter(others.map(|(org, it)| (org, it.network(self.channel_name()))));
         others.sort_by_cached_key(|(_, network)| network.gateway.lines.is_silent());
         let mut asking = InTurn::new((0..others.len()).map(|at| {
-            let (org, network) = others[at];
+            let (org, network) = &others[at];
             (answer(network, org, function, args), network.gateway.lines.silence())
         }));
-        let mut unreached = false;
+        // A home channel always has witnesses, whether or not their peers are known.
+        let mut unreached = self.is_on_home_channel();
         while let Some(answer) = asking.next().await {
             match answer {
                 Err(error) if error.is_unreached() => unreached = true,
@@ -275,8 +297,8 @@ impl Person {
         function: &str,
         args: impl IntoIterator<Item = String>,
     ) -> Result<(T, String), Error> {
-        let proposal = self.contract.proposal(function).arguments(args).build()?;
-        let transaction = proposal.endorse().await?;
+        let proposal = self.contract.proposal(function).arguments(args);
+        let transaction = self.contract.endorse(proposal).await?;
         let result = parse(transaction.result())?;
         let commit = transaction.submit().await?;
         commit.wait_valid().await?;
@@ -289,7 +311,8 @@ impl Person {
         function: &str,
         args: &[String],
     ) -> Result<Vec<T>, Error> {
-        pages(args, |args| self.evaluate(function, args)).await
+        let read = |me: Self| async move { pages(args, |args| me.evaluate(function, args)).await };
+        Box::pin(self.whole_list(Target::of(function, args), read)).await
     }
 
     /// The same of a list on which data keys hang, see [`Self::agreed`].
@@ -344,11 +367,11 @@ pub fn random_id() -> Result<Id, Error> {
 }
 
 /// Reads a result; nothing at all is JSON's null.
-fn parse<T: DeserializeOwned>(bytes: &Bytes) -> Result<T, Error> {
+pub(crate) fn parse<T: DeserializeOwned>(bytes: &Bytes) -> Result<T, Error> {
     let bytes: &[u8] = if bytes.is_empty() { b"null" } else { bytes };
     serde_json::from_slice(bytes).map_err(|_| Error::Answer("a result of the health chaincode"))
 }
 
-fn json(value: &impl serde::Serialize) -> String {
+pub(crate) fn json(value: &impl serde::Serialize) -> String {
     serde_json::to_string(value).expect("our own types are always JSON")
 }

@@ -74,8 +74,8 @@ impl Person {
     /// A refusal is [`Error::Denied`]: the attempt is on the ledger, as a permitted one would be.
     pub async fn open_record(&self, record: &Id, purpose: Purpose) -> Result<Opened, Error> {
         let (record, tx_id) = self.permitted(record, purpose).await?;
-        let (key, sealed) =
-            futures::try_join!(self.released(&record, &tx_id), self.sealed(&record))?;
+        let me = &*self.at(&record.owner).await?;
+        let (key, sealed) = futures::try_join!(me.released(&record, &tx_id), me.sealed(&record))?;
         opened(Access { record, key, tx_id }, &sealed)
     }
 

@@ -4,7 +4,11 @@ use carecord_health::ids::{Id, Kid};
 use carecord_health::keys::EncryptionKey as Registered;
 
 use super::{Person, json};
-use crate::Error;
+use crate::effect::persist;
+use crate::{Error, operation};
+
+/// Most transactions that bring one fact of a home channel to the main channel.
+const STEPS_MAX: usize = 3;
 
 /// What happened to somebody's encryption key since it was last seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,7 +25,34 @@ pub enum KeyChange {
 
 impl Person {
     /// Puts the caller's new certificate and encryption key in the place of lost ones.
+    ///
+    /// For a patient of a home channel that takes several transactions. If it is interrupted, call it again.
     pub async fn finish_recovery(&self) -> Result<(), Error> {
+        operation(async {
+            let home = self.at(&self.id).await?;
+            if home.is_on_home_channel() {
+                let main = self.on_channel(self.main_channel()).await?;
+                for there in [&*home, &main] {
+                    there.submit_until_done("identity:ConfirmRecovery", &self.id).await?;
+                }
+            }
+            self.replace_lost_key().await
+        })
+        .await
+    }
+
+    /// Calls a function about a person until it returns true.
+    pub(super) async fn submit_until_done(&self, function: &str, person: &Id) -> Result<(), Error> {
+        for _ in 0..STEPS_MAX {
+            let is_done: bool = persist(|| self.submit(function, [person.to_string()])).await?;
+            if is_done {
+                return Ok(());
+            }
+        }
+        Err(Error::Answer("a confirmation by the home channel's holders"))
+    }
+
+    async fn replace_lost_key(&self) -> Result<(), Error> {
         let last = self.agreed_subject(self.id()).await?.encryption_key.map(|key| key.registration);
         let (seq, previous) = last.map_or((1, None), |last| (last.seq + 1, Some(last.kid)));
         let args = [self.id().to_string(), json(&self.statement(seq, previous)?)];
@@ -42,7 +73,8 @@ impl Person {
 
     /// What happened to somebody's encryption key since this client saw `pinned`.
     pub async fn key_change(&self, id: &Id, pinned: &Kid) -> Result<KeyChange, Error> {
-        let chain: Vec<Registered> = self.agreed("identity:Keys", &[id.to_string()]).await?;
+        let chain: Vec<Registered> =
+            self.at(&self.id).await?.agreed("identity:Keys", &[id.to_string()]).await?;
         Ok(change(&chain, pinned))
     }
 }

@@ -34,14 +34,15 @@ impl Person {
     }
 
     async fn hand_on_referred(&self, referral: &Referral) -> Result<(), Error> {
+        let me = &*self.at(&referral.grant.patient).await?;
         let grant = &referral.grant;
         let Some(purpose) = grant.purposes.first() else { return Ok(()) };
         let is_covered = |record: &Record| {
             record.owner == grant.patient && in_scope(&grant.scope, &Facts::from(record))
         };
         let (records, to) =
-            futures::try_join!(self.readable(*purpose), self.agreed_subject(&referral.to))?;
+            futures::try_join!(me.readable(*purpose), me.agreed_subject(&referral.to))?;
         let covered = records.iter().filter(|record| is_covered(record));
-        self.open_and_hand_on(covered, *purpose, (&to, grant.id.as_str())).await.map(drop)
+        me.open_and_hand_on(covered, *purpose, (&to, grant.id.as_str())).await.map(drop)
     }
 }

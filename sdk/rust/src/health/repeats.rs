@@ -77,6 +77,7 @@ impl Person {
     /// Like [`Person::refer`], but the id of `new` is ignored: a referral of the caller's on the same terms that has not ended is
     /// returned, with the keys that its receiver lacks handed on.
     pub async fn refer_once(&self, new: &NewReferral) -> Result<Referral, Error> {
+        let me = &*self.at_object("grant", new.grant.as_str()).await?;
         let grantee = Grantee::Subject { subject: new.to.clone() };
         let terms = terms(
             Effect::Permit,
@@ -86,12 +87,12 @@ impl Person {
             new.delegate,
         );
         let subject = format!("{} {} {terms}", new.grant, new.until);
-        let (key, mut number) = (self.id_key()?, 0);
+        let (key, mut number) = (me.id_key()?, 0);
         loop {
-            let id = self.derived_id(&key, &subject, number);
-            match self.referral(&id).await? {
+            let id = me.derived_id(&key, &subject, number);
+            match me.referral(&id).await? {
                 Some(earlier) if earlier.status == ReferralStatus::Ended => number += 1,
-                _ => return self.refer(&NewReferral { id, ..new.clone() }).await,
+                _ => return me.refer(&NewReferral { id, ..new.clone() }).await,
             }
         }
     }
@@ -140,7 +141,7 @@ impl Person {
     }
 
     fn derived_id(&self, key: &hmac::Key, subject: &str, number: usize) -> Id {
-        let text = format!("{} {number} {subject}", self.network().name());
+        let text = format!("{} {number} {subject}", self.main_channel());
         Id::new(hex::encode(&hmac::sign(key, text.as_bytes()).as_ref()[..16]))
             .expect("16 bytes are 32 hex digits")
     }

@@ -33,28 +33,29 @@ impl Person {
 
     async fn hand_on_lacking(&self, grant: &Grant, own: Purpose) -> Result<Vec<Id>, Error> {
         let Grantee::Subject { subject } = &grant.grantee else { return Ok(vec![]) };
+        let me = &*self.at(&grant.patient).await?;
         let records = async {
-            match grant.patient == *self.id() {
-                true => self.agreed_chart().await,
-                false => self.readable(own).await,
+            match grant.patient == *me.id() {
+                true => me.agreed_chart().await,
+                false => me.readable(own).await,
             }
         };
         // Of the claims alone the insurer needs the keys, unless the patient names more.
         let claims = async {
-            match grant.purposes.contains(&Purpose::Payment) && grant.patient == *self.id() {
-                true => self.claims().await,
+            match grant.purposes.contains(&Purpose::Payment) && grant.patient == *me.id() {
+                true => me.claims().await,
                 false => Ok(vec![]),
             }
         };
         let (mut records, claims, to) =
-            futures::try_join!(records, claims, self.agreed_subject(subject))?;
+            futures::try_join!(records, claims, me.agreed_subject(subject))?;
         records.retain(covered_by(grant, &to, &claims));
-        if grant.patient == *self.id() && !records.is_empty() {
-            records = self.seal_chart(&records, &self.key_of(&to)?).await?;
+        if grant.patient == *me.id() && !records.is_empty() {
+            records = me.seal_chart(&records, &me.key_of(&to)?).await?;
         }
-        let passed_on = grant.parent.is_some() && grant.patient != *self.id();
+        let passed_on = grant.parent.is_some() && grant.patient != *me.id();
         let referral = if passed_on { grant.id.as_str() } else { "" };
-        self.open_and_hand_on(records.iter(), own, (&to, referral)).await
+        me.open_and_hand_on(records.iter(), own, (&to, referral)).await
     }
 
     /// The one person to whom a new grant permits records by name, and those records; none if there is more to it, or something

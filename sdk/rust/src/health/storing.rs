@@ -81,7 +81,7 @@ impl Person {
         content: &[u8],
         tags: &[Id],
     ) -> Result<Record, Error> {
-        let about = json(&(self.network().name(), &self.id, patient, tags));
+        let about = json(&(self.main_channel(), &self.id, patient, tags));
         let digest = sha256(&[about.as_bytes(), content]);
         let (earlier, mut content) = (Upload::recall(&digest), Source::Bytes(content));
         let was_sent = earlier.is_some();
@@ -144,9 +144,10 @@ impl Person {
         self.check_message(patient, card).await?;
         // First: a record whose key could be wrapped to nobody must not come to be.
         let readers = self.recipients(patient, tags).await?;
+        let me = &*self.at(patient).await?;
         let binding = Binding { record_id: upload.id.as_str(), version: 1 };
-        let org = MspId::new(self.primary().0).ok_or(Error::Answer("own MSP id"))?;
-        let (sent, commitment) = content.store(&self.vault(&org)?, &upload.key, binding).await?;
+        let org = MspId::new(me.primary()?).ok_or(Error::Answer("own MSP id"))?;
+        let (sent, commitment) = content.store(&me.vault(&org)?, &upload.key, binding).await?;
         let new = NewRecord {
             id: upload.id.clone(),
             patient: patient.clone(),
@@ -157,7 +158,7 @@ impl Person {
             commitment,
             tags: (!tags.is_empty()).then(|| tags.to_vec()),
         };
-        Box::pin(self.commit_version(("records:Add", json(&new)), &upload.key, readers, card)).await
+        Box::pin(me.commit_version(("records:Add", json(&new)), &upload.key, readers, card)).await
     }
 
     /// Stores the next version of a record, sealed under a key of its own; the earlier one cannot be opened any more.
@@ -191,12 +192,18 @@ impl Person {
     ) -> Result<Record, Error> {
         // Owner and author also learn who was granted this very record.
         let readers = match [&record.owner, &record.author].contains(&&self.id) {
-            true => self.agreed("consent:RecipientsOf", &[record.id.to_string()]).await?,
+            true => {
+                self.at(&record.owner)
+                    .await?
+                    .agreed("consent:RecipientsOf", &[record.id.to_string()])
+                    .await?
+            }
             false => self.recipients(&record.owner, &record.tags).await?,
         };
+        let me = &*self.at(&record.owner).await?;
         let key = DataKey::random()?;
         let binding = Binding { record_id: record.id.as_str(), version: record.version + 1 };
-        let vault = self.vault(self.first_vault(record))?;
+        let vault = me.vault(me.first_vault(record))?;
         let (sent, commitment) = Source::Bytes(content).store(&vault, &key, binding).await?;
         let new = NewVersion {
             id: record.id.clone(),
@@ -208,7 +215,7 @@ impl Person {
             commitment,
         };
         let call = ("records:AddVersion", json(&new));
-        let written = Box::pin(self.commit_version(call, &key, readers, card)).await?;
+        let written = Box::pin(me.commit_version(call, &key, readers, card)).await?;
         written.handed_out.map(|()| written.record)
     }
 
@@ -227,6 +234,7 @@ impl Person {
         let pending_at = self.store_pending((&record, key), &readers, card.clone()).await?;
         let commit = transaction.submit().await?;
         commit.wait_valid().await?;
+        self.remember(&record.id);
 
         let (version, tx_id) = ((&record, key), commit.tx_id());
         let mut handed_out = persist(|| self.hand_out(version, &readers, tx_id)).await;
@@ -294,16 +302,17 @@ impl Person {
         more: &[Recipient],
         tx_id: &str,
     ) -> Result<(), Error> {
+        let me = &*self.at(&record.owner).await?;
         let id = [record.id.to_string()];
         let (mut readers, custody) = futures::try_join!(
-            Box::pin(self.agreed::<Vec<Recipient>>("consent:RecipientsOf", &id)),
-            Box::pin(self.emergency_shares(record, key)),
+            Box::pin(me.agreed::<Vec<Recipient>>("consent:RecipientsOf", &id)),
+            Box::pin(me.emergency_shares(record, key)),
         )?;
         let known = BTreeSet::from_iter(readers.iter().map(|it| it.subject.clone()));
         readers.extend(more.iter().filter(|it| !known.contains(&it.subject)).cloned());
-        let mut wraps = self.wraps((record, key), readers)?;
+        let mut wraps = me.wraps((record, key), readers)?;
         wraps.extend(custody);
-        self.store_wraps((record, key), &wraps, Under { tx_id, referral: "" }).await
+        me.store_wraps((record, key), &wraps, Under { tx_id, referral: "" }).await
     }
 
     /// The record that an earlier call with this draft has committed, with its key handed out; none if there is no such record.
@@ -312,10 +321,11 @@ impl Person {
         draft: Draft<'_>,
         content: &mut Source<'_>,
     ) -> Result<Option<Record>, Error> {
+        let me = &*self.at(draft.patient).await?;
         let Draft { upload, patient, tags, .. } = draft;
-        let Some(record) = self.authored(&upload.id).await? else { return Ok(None) };
+        let Some(record) = me.authored(&upload.id).await? else { return Ok(None) };
         let is_same = (&record.owner, &record.author, record.tags.as_slice())
-            == (patient, &self.id, tags)
+            == (patient, &me.id, tags)
             && (record.version, record.status) == (1, RecordStatus::Active)
             && record.size == seal::sealed_bytes(content.len()?);
         if !is_same {
@@ -323,15 +333,15 @@ impl Person {
         }
         let key = match content.commitment(&upload.key)? == record.commitment {
             true => upload.key.clone(),
-            false => match self.own_key_to(&record).await? {
+            false => match me.own_key_to(&record).await? {
                 Some(key) if content.commitment(&key)? == record.commitment => key,
                 Some(_) => return Ok(None),
                 // The patient's client delivers what is missing.
                 None => return Ok(Some(record)),
             },
         };
-        let more = self.recipients(patient, tags).await?;
-        persist(|| self.hand_out((&record, &key), &more, "")).await?;
+        let more = me.recipients(patient, tags).await?;
+        persist(|| me.hand_out((&record, &key), &more, "")).await?;
         Ok(Some(record))
     }
 

@@ -84,7 +84,7 @@ impl Person {
         cid: ContentId,
         gap: Option<GapReason>,
     ) -> Result<Tip, Error> {
-        let channel = self.network().name().to_owned();
+        let channel = self.main_channel().to_owned();
         let from = samples.all().first().map_or(to, |sample| sample.at_ms);
         let mut batch = NewBatch {
             link: link.clone(),

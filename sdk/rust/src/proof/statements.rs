@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use carecord_channel::Bundle;
 use carecord_health::audit::Entry;
+use carecord_health::home;
 use carecord_proto::carecord::attestation::{EntryProof, SignedStatement, TransactionStatement};
 use carecord_proto::protos::TxValidationCode;
 use prost::Message;
@@ -36,9 +37,15 @@ fn attested(
 ) -> Result<String, Error> {
     let statement = read(signed)?;
     let peer = bundle.witness(&statement.identity, &signed.statement, &signed.signature)?;
+    // Only the holders have a home channel's configuration. Its members are those of the main channel.
+    let channels = [Some(first.channel_id.as_str()), home::parent(&first.channel_id)];
     let same = [
         ("version", statement.version == ENTRY_VERSION),
-        ("channel", statement.channel_id == bundle.channel_id()),
+        (
+            "channel",
+            statement.channel_id == first.channel_id
+                && channels.contains(&Some(bundle.channel_id())),
+        ),
         ("block number", statement.number == first.number),
         ("header", statement.header_hash == first.header_hash),
         ("transaction", statement.transaction_id == first.transaction_id),

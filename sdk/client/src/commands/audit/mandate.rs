@@ -13,6 +13,7 @@ use crate::codes::Code;
 use crate::commands::record::parse_id;
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
+use crate::homes::across;
 use crate::output::{Output, table};
 use crate::session::from_sdk;
 use crate::wallet::Wallet;
@@ -114,11 +115,8 @@ impl Named {
 
 pub(super) async fn list(caller: &Caller, output: Output) -> Outcome<()> {
     let session = caller.open()?;
-    let mut person = caller.person(&session).await?;
-    let homes = session.homes(caller.user(&session)?, &mut person).await?;
-    let mut mandates = person.my_mandates().await.map_err(|error| from_sdk(&error))?;
-    let at_homes = homes.each(async |person| person.my_mandates().await).await;
-    mandates.extend(at_homes.into_iter().flat_map(|(_, mandates)| mandates));
+    let person = caller.person(&session).await?;
+    let (mandates, complete) = across(&person, async |it| it.my_mandates().await).await?;
     output.result(&json!({"schema": "carecord.mandates/v1", "mandates": mandates}), || {
         let (now, names) = (now_unix_s(), session.names());
         let row = |mandate: &Mandate| {
@@ -141,7 +139,7 @@ pub(super) async fn list(caller: &Caller, output: Output) -> Outcome<()> {
         };
         table(["MANDATE", "TRAIL OF", "ACTS SINCE", "UNTIL", "STATE"], mandates.iter().map(row))
     });
-    homes.complete()
+    complete
 }
 
 fn show(output: Output, mandate: &Mandate, said: impl FnOnce() -> String) {

@@ -12,6 +12,7 @@ use crate::commands::Found;
 use crate::commands::acting::{Acting, Nothing, Thing, meant};
 use crate::commands::target::Purposeful;
 use crate::error::Outcome;
+use crate::homes::across;
 use crate::session::from_sdk;
 
 const DAY_S: i64 = 86_400;
@@ -61,7 +62,7 @@ pub(super) async fn request(me: &Acting, step: Ask, found: Found) -> Outcome<()>
         until: now_unix_s() + i64::from(step.days) * DAY_S,
         delegate: None,
     };
-    let mut there = me.for_patient(&new.patient).await?;
+    let mut there = me.clone();
     if (role, &new.purposes[..]) == (Role::Insurer, &[Purpose::Payment]) && !step.no_circle {
         let home = me.at_home(&new.patient).await?.msp;
         there = me
@@ -103,13 +104,16 @@ pub(super) async fn reject(me: &Acting, thing: Thing) -> Outcome<()> {
 
 /// What the caller may do, as somebody whom patients permitted something.
 pub(super) async fn permissions(me: &Acting, _: Nothing) -> Outcome<()> {
-    let (me, homes) = me.and_homes().await?;
-    let (mut grants, lacks_circle) = me.joined_readable(async |p| p.grants_for_me().await).await?;
-    let at_homes = homes.each(async |person| person.grants_for_me().await).await;
-    grants.extend(at_homes.into_iter().flat_map(|(_, grants)| grants));
-    let is_incomplete = lacks_circle || homes.complete().is_err();
+    let places = me.gather_readable(async |person| Ok(vec![person.clone()])).await?;
+    let (mut grants, mut complete) = (Vec::new(), Ok(()));
+    for (_, person) in &places.items {
+        let (found, answered) = across(person, async |it| it.grants_for_me().await).await?;
+        grants.extend(found);
+        complete = complete.and(answered);
+    }
+    let is_incomplete = places.is_incomplete || complete.is_err();
     me.list_beside("grants", &grants, COLUMNS, serde_json::json!({"incomplete": is_incomplete}));
-    homes.complete()
+    complete
 }
 
 pub(super) async fn explain(me: &Acting, step: About) -> Outcome<()> {

@@ -78,6 +78,8 @@ pub(in crate::commands) async fn revoke_without_home(
     ward: Option<&Id>,
     what: Revoked,
 ) -> Outcome<()> {
+    // Members that do not hold the patient's home channel must not see whose grant is revoked.
+    let me = &me.for_patient(ward.unwrap_or_else(|| me.own_id())).await?;
     let patient = Patient { me, ward, is_home_down: true };
     let Some(name) = what.from else { return patient.revoke_one(what.grant.as_deref()).await };
     let theirs = match (me.id_of(&name), me.msp_of(&name)) {
@@ -100,7 +102,6 @@ pub(in crate::commands) async fn revoke_without_home(
 
 pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
     let (patient, reader) = (me.id_of(&step.patient)?, me.id_of(&step.from)?);
-    let me = &me.for_patient(&patient).await?;
     let args = [patient.to_string(), reader.to_string()];
     let answer =
         me.administer(async |it| it.submit("consent:EndAccessFor", args.clone()).await).await?;
@@ -274,6 +275,9 @@ impl Patient<'_> {
             return self.waiting();
         }
         let held = || grants.iter().filter(|(_, it)| it.grantee == theirs);
+        if !me.person.visited_homes().is_empty() {
+            self.revoke_in_circles(&theirs).await?;
+        }
         let mut places = Vec::from_iter(held().map(|(there, _)| there));
         places.dedup_by_key(|there| there.channel.clone());
         for there in places {
@@ -288,6 +292,19 @@ impl Patient<'_> {
             return Ok(());
         }
         me.note("a new grant to this person lets them in again; they can still declare a new emergency if they are authorised for break-glass access");
+        Ok(())
+    }
+
+    /// An ending on a home channel counts in the circles at once, but they go on listing the person's permits.
+    async fn revoke_in_circles(&self, grantee: &Grantee) -> Outcome<()> {
+        for (there, grant) in self.grants().await?.items {
+            if there.is_in_circle() && grant.grantee == *grantee && permits(&grant) {
+                let ended = self.end_grant(&there, &grant).await;
+                ended.map_err(|it| {
+                    it.hint("the access has ended; repeat the command to update the list of grants")
+                })?;
+            }
+        }
         Ok(())
     }
 

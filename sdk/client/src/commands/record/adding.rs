@@ -48,7 +48,6 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
     let session = step.caller.open()?;
     let person = step.caller.person(&session).await?;
     let patient = patient(step, &session, &person)?;
-    let person = session.for_patient(step.caller.user(&session)?, &person, &patient).await?;
     let mut content = files::content(&step.file)?;
     let about = json!([person.contract().network().name(), patient, card, id]).to_string();
     let name = digest(&about, &mut content).map_err(|error| Failure::file(&step.file, &error))?;

@@ -48,8 +48,11 @@ pub(super) async fn title(
     let session = caller.open()?;
     let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
     let (person, purpose) = (places.keeping(&id).await?, purpose.purpose(caller.role(&session)?)?);
-    let mut meant = places.openable(purpose).await?;
-    meant.retain(|record| record.id == id);
+    let (all, complete) = places.openable_in_each(purpose).await?;
+    let meant = Vec::from_iter(all.into_iter().flat_map(|it| it.1).filter(|it| it.id == id));
+    if meant.is_empty() {
+        complete?;
+    }
     let before = person.cards(&meant, purpose).await.map_err(|error| from_sdk(&error))?;
     let card = before.into_values().fold(card, Card::over);
     person.set_card(&id, &card, purpose).await.map_err(|error| from_sdk(&error))?;
@@ -63,16 +66,17 @@ pub(super) async fn list(caller: &Caller, purpose: &Purposeful, output: Output) 
     let places = Places::for_reading(caller, &session, output).await?;
     let purpose = purpose.purpose(caller.role(&session)?)?;
     let (mut records, mut cards) = (Vec::new(), BTreeMap::new());
-    for (person, openable) in places.openable_in_each(purpose).await? {
+    let (all, complete) = places.openable_in_each(purpose).await?;
+    for (person, openable) in all {
         match person.cards(&openable, purpose).await {
             Ok(found) => cards.extend(found),
             Err(error) => output.note(&format!("titles are missing: {}", from_sdk(&error).cause())),
         }
         records.extend(openable);
     }
-    let value = json!({"schema": "carecord.records/v1", "records": records, "cards": cards});
+    let value = json!({"schema": "carecord.records/v1", "records": records, "cards": cards, "incomplete": complete.is_err()});
     output.result(&value, || listed(&records, &cards, &session.names()));
-    places.homes.complete()
+    complete
 }
 
 fn listed(records: &[Record], cards: &BTreeMap<Id, Card>, names: &Names) -> String {

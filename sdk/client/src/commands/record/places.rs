@@ -11,14 +11,13 @@ use tokio::sync::OnceCell;
 
 use crate::commands::target::Caller;
 use crate::error::Outcome;
-use crate::homes::Homes;
+use crate::homes::across;
 use crate::output::Output;
 use crate::session::{Session, from_sdk};
 
 pub(super) struct Places {
     /// The caller on the channel, then in each circle.
     persons: Vec<Person>,
-    pub(super) homes: Homes,
     role: Option<Role>,
     /// The records of the circles, with their place among the persons.
     in_circles: OnceCell<BTreeMap<Id, usize>>,
@@ -26,14 +25,13 @@ pub(super) struct Places {
 
 impl Places {
     pub(super) async fn of(caller: &Caller, session: &Session) -> Outcome<Self> {
-        let persons =
-            caller.everywhere(session).await?.into_iter().map(|(_, person)| person).collect();
-        Self::new(caller, session, persons).await
+        Self::new(caller, session, None).await
     }
 
-    async fn new(caller: &Caller, session: &Session, mut persons: Vec<Person>) -> Outcome<Self> {
-        let homes = session.homes(caller.user(session)?, &mut persons[0]).await?;
-        Ok(Self { persons, homes, role: caller.role(session)?, in_circles: OnceCell::new() })
+    async fn new(caller: &Caller, session: &Session, warn: Option<Output>) -> Outcome<Self> {
+        let places = caller.places(session, warn).await?.items;
+        let persons = places.into_iter().map(|(_, person)| person).collect();
+        Ok(Self { persons, role: caller.role(session)?, in_circles: OnceCell::new() })
     }
 
     /// Like [`Places::of`], but a circle with a damaged ledger does not keep the chart from being read.
@@ -42,39 +40,38 @@ impl Places {
         session: &Session,
         output: Output,
     ) -> Outcome<Self> {
-        let places = caller.where_readable(session, output).await?.items;
-        let persons = places.into_iter().map(|(_, person)| person).collect();
-        Self::new(caller, session, persons).await
+        Self::new(caller, session, Some(output)).await
     }
 
     /// The records that they may open: a patient's own, and those of others.
     pub(super) async fn openable(&self, purpose: Purpose) -> Outcome<Vec<Record>> {
-        let all = self.openable_in_each(purpose).await?;
-        self.homes.complete().map(|()| all.into_iter().flat_map(|it| it.1).collect())
+        let (all, complete) = self.openable_in_each(purpose).await?;
+        complete.map(|()| all.into_iter().flat_map(|it| it.1).collect())
     }
 
-    /// The same, place by place. It leaves out home channels that do not answer: see [`Homes::complete`].
+    /// The same, place by place. The inner failure names the home channels that did not answer.
     pub(super) async fn openable_in_each(
         &self,
         purpose: Purpose,
-    ) -> Outcome<Vec<(&Person, Vec<Record>)>> {
-        let mut all = Vec::new();
+    ) -> Outcome<(Vec<(&Person, Vec<Record>)>, Outcome<()>)> {
+        let (mut all, mut complete) = (Vec::new(), Ok(()));
         for person in &self.persons {
             let mut records = Vec::new();
             if self.role == Some(Role::Patient) {
                 records.extend(person.my_records().await.map_err(|error| from_sdk(&error))?);
             }
-            records.extend(person.records_for_me(purpose).await.map_err(|error| from_sdk(&error))?);
+            let (shared, answered) =
+                across(person, async |it| it.records_for_me(purpose).await).await?;
+            records.extend(shared);
+            complete = complete.and(answered);
             all.push((person, records));
         }
-        all.extend(self.homes.each(async |person| person.records_for_me(purpose).await).await);
-        Ok(all)
+        Ok((all, complete))
     }
 
-    /// They in the circle or on the home channel that has a record; else on the channel.
+    /// They in the circle that has a record; else on the channel.
     pub(super) async fn keeping(&self, record: &Id) -> Outcome<&Person> {
-        let person = &self.persons[self.place_of(record).await?];
-        Ok(Box::pin(self.homes.with_record(person, record)).await?.unwrap_or(person))
+        Ok(&self.persons[self.place_of(record).await?])
     }
 
     /// `records` in their order, those together that follow each other in one place.

@@ -13,6 +13,7 @@ use super::opened;
 use crate::codes::Code;
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
+use crate::homes::across;
 use crate::output::{Output, table};
 use crate::session::from_sdk;
 use crate::wallet::Wallet;
@@ -74,15 +75,16 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
     let words = Words::new(&step.words.join(" "))
         .ok_or_else(|| Failure::new(Code::Argument, "no search term is given"))?;
     let session = step.caller.open()?;
-    let mut me = step.caller.person(&session).await?;
-    if let Some(name) = &step.patient {
-        let patient = Wallet::id_of(&session, name)?;
-        me = session.for_patient(step.caller.user(&session)?, &me, &patient).await?;
-    }
-    let (me, purpose) = (&me, step.purpose.purpose(step.caller.role(&session)?)?);
+    let me = &step.caller.person(&session).await?;
+    let purpose = step.purpose.purpose(step.caller.role(&session)?)?;
+    let mut complete = Ok(());
     let records = match (&step.patient, step.all_patients) {
         (Some(name), _) => me.records_of(&Wallet::id_of(&session, name)?, purpose).await,
-        (None, true) => me.records_for_me(purpose).await,
+        (None, true) => {
+            let records;
+            (records, complete) = across(me, async |it| it.records_for_me(purpose).await).await?;
+            Ok(records)
+        }
         (None, false)
             if step.caller.role(&session)? == Some(carecord_health::vocabulary::Role::Patient) =>
         {
@@ -116,12 +118,13 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
         "schema": "carecord.finds/v1", "finds": report.found, "records": records.len(),
         "notSearched": Vec::from_iter(report.unread.iter().map(|(record, _)| record)),
         "notOpened": report.unopened, "attachmentsNotSearched": report.attachments,
+        "incomplete": complete.is_err(),
     });
     output.result(&value, || {
         table(["RECORD", "PATIENT", "WHEN", "KIND", "WHAT"], report.found.iter().map(row))
     });
     output.note(&report.notes(records.len()));
-    Ok(())
+    complete
 }
 
 impl<'a> Report<'a> {

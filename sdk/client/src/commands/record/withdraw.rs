@@ -26,7 +26,6 @@ pub(super) async fn withdraw(me: &Acting, step: Misfiled) -> Outcome<()> {
         let refusal = Failure::new(Code::Argument, "only a registrar can erase a misfiled record");
         return Err(refusal.hint("withdraw it without --erase, and ask your registrar to erase it"));
     }
-    let me = &me.for_record(&id).await?;
     let there = withdraw_where_it_is(me, &id).await?;
     if step.erase {
         let erased =

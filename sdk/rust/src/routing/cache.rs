@@ -1,0 +1,74 @@
+//! What a client remembers about channels. Entries expire, and their number is limited.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use carecord_health::home;
+use carecord_health::homes::Home;
+
+const LIFETIME: Duration = Duration::from_secs(60);
+/// Most patients and objects whose channel is remembered. A full cache starts again.
+const PLACES_MAX: usize = 10_000;
+
+#[derive(Default)]
+pub(super) struct Cache {
+    homes: Option<(Instant, Arc<[Home]>)>,
+    /// The channel, by kind and id.
+    places: BTreeMap<(&'static str, String), (Instant, String)>,
+    /// The home channels on which the caller has found something.
+    pub(super) visited: BTreeSet<String>,
+}
+
+impl Cache {
+    pub(super) fn homes(&self, now: Instant) -> Option<Arc<[Home]>> {
+        self.homes.as_ref().filter(|(until, _)| now < *until).map(|(_, homes)| Arc::clone(homes))
+    }
+
+    pub(super) fn set_homes(&mut self, homes: Arc<[Home]>, now: Instant) {
+        self.visited.retain(|channel| homes.iter().any(|it| it.channel == *channel));
+        self.homes = Some((now + LIFETIME, homes));
+    }
+
+    pub(super) fn place(&self, kind: &'static str, id: &str, now: Instant) -> Option<String> {
+        let (until, channel) = self.places.get(&(kind, id.to_owned()))?;
+        (now < *until).then(|| channel.clone())
+    }
+
+    pub(super) fn set_place(&mut self, kind: &'static str, id: &str, channel: &str, now: Instant) {
+        if self.places.len() >= PLACES_MAX {
+            self.places.clear();
+        }
+        self.places.insert((kind, id.to_owned()), (now + LIFETIME, channel.to_owned()));
+        self.visit(channel);
+    }
+
+    pub(super) fn visit(&mut self, channel: &str) {
+        self.visited.extend(home::parent(channel).map(|_| channel.to_owned()));
+    }
+
+    /// A patient moves with all their objects, so one outdated entry casts doubt on the others.
+    pub(super) fn forget(&mut self) {
+        self.homes = None;
+        self.places.clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn entries_expire_and_their_number_is_limited() {
+        let (mut cache, now) = (Cache::default(), Instant::now());
+        cache.set_homes(Arc::new([]), now);
+        for id in (0..=PLACES_MAX).rev() {
+            cache.set_place("record", &id.to_string(), "care", now);
+        }
+        assert!(cache.places.len() <= PLACES_MAX);
+        assert_eq!(cache.place("record", "0", now).as_deref(), Some("care"));
+        assert_eq!(cache.place("grant", "0", now), None);
+        assert_eq!(cache.place("record", "0", now + LIFETIME), None);
+        assert!(cache.homes(now).is_some() && cache.homes(now + LIFETIME).is_none());
+    }
+}

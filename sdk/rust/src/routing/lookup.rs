@@ -1,0 +1,205 @@
+//! Finds home channels, patients and objects. Only the search for an object leaves the caller's own gateway.
+
+use std::sync::{Arc, MutexGuard, PoisonError};
+use std::time::Instant;
+
+use carecord_health::NAME;
+use carecord_health::homes::{Home, Probe, Target};
+use carecord_health::ids::{Id, MspId};
+use carecord_health::page::Page;
+use futures::StreamExt;
+use futures::future::BoxFuture;
+use futures::stream::FuturesUnordered;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+
+use super::cache::Cache;
+use super::partial::incomplete;
+use super::{MissingHome, Router};
+use crate::health::parse;
+use crate::{Contract, Error, Network};
+
+/// The kind of object that a record is.
+pub(crate) const RECORD: &str = "record";
+const PATIENT: &str = "patient";
+/// Lists whose entries are usually the subject of the next call, each with their kind.
+const LEARNED_FROM: [(&str, &str); 3] =
+    [("records:ListMine", RECORD), ("records:ListForMe", RECORD), ("consent:ListForMe", "grant")];
+
+#[derive(Deserialize)]
+struct Listed {
+    id: Id,
+}
+
+impl Router {
+    pub(super) fn cache(&self) -> MutexGuard<'_, Cache> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn visited(&self) -> Vec<String> {
+        self.cache().visited.iter().cloned().collect()
+    }
+
+    pub(crate) fn remember(&self, kind: &'static str, id: &str, channel: &str) {
+        self.cache().set_place(kind, id, channel, Instant::now());
+    }
+
+    /// Remembers the channel of the objects in an answer.
+    pub(super) fn learn(&self, channel: &str, function: &str, answer: &[u8]) {
+        let Some((_, kind)) = LEARNED_FROM.iter().find(|(it, _)| *it == function) else { return };
+        let Ok(page) = serde_json::from_slice::<Page<Listed>>(answer) else { return };
+        for entry in page.items {
+            self.remember(kind, entry.id.as_str(), channel);
+        }
+    }
+
+    pub(crate) async fn homes(&self) -> Result<Arc<[Home]>, Error> {
+        let known = self.cache().homes(Instant::now());
+        match known {
+            Some(homes) => Ok(homes),
+            None => self.current_homes().await,
+        }
+    }
+
+    /// The open home channels, in the order of their names.
+    pub(crate) async fn current_homes(&self) -> Result<Arc<[Home]>, Error> {
+        let homes: Vec<Home> = match evaluate(&self.main, "homes:List", Vec::new()).await {
+            Err(error) if error.is_of_older_peer() => Vec::new(),
+            homes => homes?,
+        };
+        let homes = Arc::from(homes);
+        self.cache().set_homes(Arc::clone(&homes), Instant::now());
+        Ok(homes)
+    }
+
+    /// The contract, pinned to a channel.
+    pub(crate) async fn on(self: &Arc<Self>, channel: &str) -> Result<Contract, Error> {
+        if channel == self.main_name() {
+            return Ok(self.pin(None));
+        }
+        let mut homes = self.homes().await?;
+        if homes.iter().all(|it| it.channel != channel) {
+            homes = self.current_homes().await?;
+        }
+        let home = homes.iter().find(|it| it.channel == channel);
+        let home = home.ok_or(Error::Untrusted("the main channel lists no such home channel"))?;
+        self.cache().visit(channel);
+        Ok(self.pin(Some(home)))
+    }
+
+    /// The contract on a target's channel. An object is not looked for on the channel `except`.
+    pub(crate) fn locate<'a>(
+        self: &'a Arc<Self>,
+        target: &'a Target,
+        except: Option<&'a str>,
+    ) -> BoxFuture<'a, Result<Option<Contract>, Error>> {
+        Box::pin(async move {
+            let channel = match target {
+                Target::Own => Some(self.own_channel().await?),
+                Target::Patient(patient) => Some(self.channel_of(patient).await?),
+                Target::Object(kind, id) => self.channel_with(kind, id, except).await?,
+                Target::Main | Target::Any | Target::List(_) => None,
+            };
+            let Some(channel) = channel else { return Ok(None) };
+            self.on(&channel).await.map(Some)
+        })
+    }
+
+    pub(super) async fn own_channel(&self) -> Result<String, Error> {
+        match &self.caller {
+            Some(caller) => self.channel_of(caller).await,
+            None => Ok(self.main_name().to_owned()),
+        }
+    }
+
+    async fn channel_of(&self, patient: &Id) -> Result<String, Error> {
+        let known = self.cache().place(PATIENT, patient.as_str(), Instant::now());
+        match known {
+            Some(channel) => Ok(channel),
+            None => self.current_channel_of(patient).await,
+        }
+    }
+
+    pub(crate) async fn current_channel_of(&self, patient: &Id) -> Result<String, Error> {
+        let channel: String =
+            evaluate(&self.main, "homes:ChannelOf", vec![patient.to_string()]).await?;
+        self.remember(PATIENT, patient.as_str(), &channel);
+        Ok(channel)
+    }
+
+    pub(super) async fn channel_with(
+        &self,
+        kind: &'static str,
+        id: &str,
+        except: Option<&str>,
+    ) -> Result<Option<String>, Error> {
+        let known = self.cache().place(kind, id, Instant::now());
+        if known.is_some() && known.as_deref() != except {
+            return Ok(known);
+        }
+        let found =
+            match except != Some(self.main_name()) && has(&self.main, None, kind, id).await? {
+                true => Some(self.main_name().to_owned()),
+                false => self.home_with(kind, id, except).await?,
+            };
+        Ok(found.inspect(|channel| self.remember(kind, id, channel)))
+    }
+
+    /// Asks a patient's own home channel, then those of the caller's hospital and earlier calls, and only then the others.
+    async fn home_with(
+        &self,
+        kind: &str,
+        id: &str,
+        except: Option<&str>,
+    ) -> Result<Option<String>, Error> {
+        let (homes, visited) = (self.current_homes().await?, self.visited());
+        let own = self.main.gateway.signer().msp_id();
+        let candidates = homes.iter().filter(|it| Some(it.channel.as_str()) != except);
+        let own_channel = self.own_channel().await?;
+        let (first, candidates): (Vec<_>, Vec<_>) =
+            candidates.partition(|it| it.channel == own_channel);
+        let candidates = candidates.into_iter();
+        let (likely, others): (Vec<_>, Vec<_>) =
+            candidates.partition(|it| it.hospital.as_str() == own || visited.contains(&it.channel));
+        let mut missing = Vec::new();
+        for round in [first, likely, others] {
+            let mut answers = FuturesUnordered::new();
+            for home in round {
+                answers
+                    .push(async move { (home, has(&self.network_of(home), None, kind, id).await) });
+            }
+            while let Some((home, answer)) = answers.next().await {
+                match answer {
+                    Ok(true) => return Ok(Some(home.channel.clone())),
+                    Ok(false) => {}
+                    Err(error) => missing.push(MissingHome::new(home, error)),
+                }
+            }
+        }
+        if missing.is_empty() { Ok(None) } else { Err(incomplete(&missing)) }
+    }
+}
+
+/// Whether a channel has an object. With `org`, only that organisation's peer may answer.
+pub(crate) async fn has(
+    network: &Network,
+    org: Option<&MspId>,
+    kind: &str,
+    id: &str,
+) -> Result<bool, Error> {
+    let Probe { prefix, digest, expected } = Probe::new(network.name(), id);
+    let proposal =
+        network.contract(NAME).proposal("homes:Find").arguments([kind.to_owned(), prefix, digest]);
+    let proposal = proposal.organisations(org.map(MspId::as_str)).build()?;
+    Ok(parse::<Option<String>>(&Box::pin(proposal.evaluate()).await?)? == Some(expected))
+}
+
+/// Evaluates a function on exactly this channel.
+pub(super) async fn evaluate<T: DeserializeOwned>(
+    network: &Network,
+    function: &str,
+    args: Vec<String>,
+) -> Result<T, Error> {
+    let proposal = network.contract(NAME).proposal(function).arguments(args).build()?;
+    parse(&Box::pin(proposal.evaluate()).await?)
+}
