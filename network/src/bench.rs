@@ -12,6 +12,7 @@ mod submit;
 
 pub use evaluate::evaluate;
 pub use health::{HealthReport, health};
+pub(crate) use health::{HomesReport, health_run};
 pub use limit::verify_us;
 pub use submit::submit;
 

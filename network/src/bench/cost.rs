@@ -1,6 +1,8 @@
 //! What a run costs: CPU time, disk, syncs of every node.
 
 use std::collections::BTreeMap;
+use std::fs::Metadata;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
 
@@ -18,11 +20,15 @@ const COPIES: &str = "carecord_vault_copies_total";
 const COPIES_PAUSE: Duration = Duration::from_secs(1);
 const COPIES_ASKED_MAX: usize = 60;
 
+const DISK_BLOCK: u64 = 512;
+const CLIENT: &str = "client";
+
 /// What had been spent at one moment.
 #[derive(Debug, Default)]
 pub(super) struct Snapshot {
     cpu: BTreeMap<String, Duration>,
     disk_bytes: u64,
+    bytes_per_peer: u64,
     fsyncs: BTreeMap<String, u64>,
 }
 
@@ -33,6 +39,8 @@ pub(super) struct Spent {
     pub(super) cpu_seconds: BTreeMap<String, f64>,
     /// Growth of all nodes' data.
     pub(super) disk_bytes: u64,
+    /// Mean growth of a peer's files. Space that is only reserved does not count.
+    pub(super) bytes_per_peer: u64,
     /// Syncs by metric, all nodes together.
     pub(super) fsyncs: BTreeMap<String, u64>,
 }
@@ -40,18 +48,21 @@ pub(super) struct Spent {
 /// Looks at all nodes of the network and at this process.
 pub(super) fn snapshot(file: &NetworkFile) -> Snapshot {
     let mut snapshot = Snapshot::default();
-    snapshot.cpu.insert("client".to_owned(), own_cpu());
+    snapshot.cpu.insert(CLIENT.to_owned(), own_cpu());
     for node in &file.nodes {
         if let Some(cpu) = Process::of_file(&node.pid_file).and_then(Process::cpu) {
             snapshot.cpu.insert(node.name.clone(), cpu);
         }
-        snapshot.disk_bytes += folder_bytes(&node.data_dir);
+        snapshot.disk_bytes += folder_bytes(&node.data_dir, |it| it.blocks() * DISK_BLOCK);
         if let Ok((200, metrics)) = http_get(node, "/metrics") {
             for (name, count) in values(&metrics, &SYNCS) {
                 *snapshot.fsyncs.entry(name).or_default() += count;
             }
         }
     }
+    let peers =
+        Vec::from_iter(file.nodes_of("peer").map(|it| folder_bytes(&it.data_dir, Metadata::len)));
+    snapshot.bytes_per_peer = peers.iter().sum::<u64>() / peers.len().max(1) as u64;
     snapshot
 }
 
@@ -89,8 +100,17 @@ impl Snapshot {
         Spent {
             cpu_seconds: cpu.collect(),
             disk_bytes: later.disk_bytes.saturating_sub(self.disk_bytes),
+            bytes_per_peer: later.bytes_per_peer.saturating_sub(self.bytes_per_peer),
             fsyncs: fsyncs.collect(),
         }
+    }
+}
+
+impl Spent {
+    /// CPU time without the client's.
+    pub(super) fn node_cpu_ms(&self) -> f64 {
+        let nodes = self.cpu_seconds.iter().filter(|(name, _)| *name != CLIENT);
+        nodes.map(|(_, seconds)| seconds * 1000.0).sum()
     }
 }
 
@@ -104,16 +124,14 @@ fn values<'a>(metrics: &'a str, names: &'a [&str]) -> impl Iterator<Item = (Stri
     })
 }
 
-/// Bytes that the files below `folder` occupy on the disk.
-fn folder_bytes(folder: &Path) -> u64 {
-    use std::os::unix::fs::MetadataExt;
-    const BLOCK: u64 = 512;
+/// The total size of the files below `folder`.
+fn folder_bytes(folder: &Path, size: fn(&Metadata) -> u64) -> u64 {
     let Ok(entries) = std::fs::read_dir(folder) else { return 0 };
     entries
         .filter_map(Result::ok)
         .map(|entry| match entry.metadata() {
-            Ok(metadata) if metadata.is_dir() => folder_bytes(&entry.path()),
-            Ok(metadata) => metadata.blocks() * BLOCK,
+            Ok(metadata) if metadata.is_dir() => folder_bytes(&entry.path(), size),
+            Ok(metadata) => size(&metadata),
             Err(_) => 0,
         })
         .sum()

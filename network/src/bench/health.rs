@@ -6,6 +6,7 @@
 //! that doctor holds the plaintext. Afterwards the ledger is read: every transaction has left one entry in the trail.
 
 mod first_read;
+mod homes;
 mod town;
 mod trail;
 mod work;
@@ -13,12 +14,12 @@ mod work;
 use serde::Serialize;
 
 use super::{HEALTH, Plan, Report, cost, load};
-use crate::chain;
 use crate::error::Outcome;
 use crate::output::Output;
 use crate::session::Session;
+pub(crate) use homes::HomesReport;
 use town::Town;
-use trail::Trail;
+use trail::Meter;
 
 /// Result of a health run: a [`Report`] and what only this workload has.
 #[derive(Debug, Clone, Serialize)]
@@ -51,17 +52,33 @@ pub async fn health(
     patients: usize,
     output: Output,
 ) -> Outcome<HealthReport> {
-    let town = Town::settled(session, plan, patients, output).await?;
+    Ok(Box::pin(health_run(session, plan, patients, None, output)).await?.0)
+}
+
+/// Like [`health`], with a fixed number of `calls` if one is given. Also returns the figures of home channels.
+pub(crate) async fn health_run(
+    session: &Session,
+    plan: &Plan,
+    patients: usize,
+    calls: Option<u64>,
+    output: Output,
+) -> Outcome<(HealthReport, Option<HomesReport>)> {
+    let town = &Box::pin(Town::settled(session, plan, patients, output)).await?;
     cost::copied(session.file()).await;
-    let begun = trail::height(session, plan).await?;
-    let before = cost::snapshot(session.file());
-    let (mut tally, reads) = tokio::join!(
-        load::run(plan.in_flight, plan.seconds, |number| town.work(number)),
-        load::run(first_read::LANES, plan.seconds, |number| town.first_read(number)),
-    );
-    let spent = before.until(&cost::snapshot(session.file()));
-    chain::settle(session, &plan.channel).await?;
-    let Trail { transactions, audit_entries } = trail::since(session, plan, begun).await?;
+    let meter = Meter::start(session, plan).await?;
+    let work = |number| town.retrying(move || town.work(number));
+    let read = |number| town.first_read(number);
+    let (mut tally, reads) = match calls {
+        Some(calls) => tokio::join!(
+            load::run_count(plan.in_flight, calls, work),
+            load::run_count(first_read::LANES, calls.div_ceil(first_read::EVERY), read),
+        ),
+        None => tokio::join!(
+            load::run(plan.in_flight, plan.seconds, work),
+            load::run(first_read::LANES, plan.seconds, read),
+        ),
+    };
+    let (spent, phase) = meter.stop().await?;
     let first_reads = reads.latencies_us.len() as u64;
     let (refused, done) = (tally.refused + tally.denied, tally.latencies_us.len() as u64);
     let told = done + tally.denied + first_reads * first_read::TRANSACTIONS;
@@ -69,15 +86,16 @@ pub async fn health(
         *tally.errors.entry(kind).or_default() += times;
     }
     let reads = load::Latencies::new(reads.latencies_us);
-    Ok(HealthReport {
+    let report = HealthReport {
         load: Report::new(HEALTH, plan, tally, spent),
         patients,
         refused,
         told,
-        transactions,
-        audit_entries,
+        transactions: phase.main.transactions + phase.homes.transactions,
+        audit_entries: phase.main.audit_entries + phase.homes.audit_entries,
         first_reads,
         first_read_p50_ms: reads.quantile_ms(0.50),
         first_read_p99_ms: reads.quantile_ms(0.99),
-    })
+    };
+    Ok((report, HomesReport::of(session, plan, town, phase).await?))
 }

@@ -1,8 +1,9 @@
 //! `carecord bench`.
 
 use clap::{Args, Subcommand};
+use serde::Serialize;
 
-use crate::bench::{self, HealthReport, Plan, Report};
+use crate::bench::{self, HealthReport, HomesReport, Plan, Report};
 use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -16,6 +17,15 @@ const SECONDS_MAX: u64 = 24 * 3600;
 const KEYS_MAX: u64 = 100_000_000;
 /// As many as the client can hold the keys of.
 const PATIENTS_MAX: u64 = 100_000;
+const CALLS_MAX: u64 = 100_000_000;
+
+#[derive(Serialize)]
+struct HealthResult<'a> {
+    #[serde(flatten)]
+    report: &'a HealthReport,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    homes: Option<&'a HomesReport>,
+}
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Bench {
@@ -45,13 +55,17 @@ pub(super) enum Bench {
     /// Measure a health workload: record opens, consent grants and telemetry batches in equal parts.
     ///
     /// The benchmark registers its own users. Every tenth call must be denied and is not counted. Afterwards it checks
-    /// that the audit log has one entry for each transaction.
+    /// that the audit log has one entry for each transaction. On a home channel, every fourth patient has a doctor of a
+    /// hospital that does not hold the channel, if there is one.
     Health {
         #[command(flatten)]
         load: Load,
         /// Number of patients, each with a doctor, a record and a device.
         #[arg(long, default_value_t = 1_000, value_name = "N")]
         patients: u64,
+        /// Make this many calls, instead of running for a fixed time.
+        #[arg(long, conflicts_with = "seconds", value_name = "N")]
+        calls: Option<u64>,
     },
 }
 
@@ -90,12 +104,16 @@ impl Bench {
                 let plan = Plan { mixed_keys: clients.mixed_keys, ..load.plan(&session)? };
                 bench::evaluate(&session, &plan, keys, output).await?
             }
-            Self::Health { load, patients } => {
+            Self::Health { load, patients, calls } => {
                 let session = load.chain.open()?;
                 range("patients", patients, PATIENTS_MAX)?;
                 let plan = load.plan(&session)?;
-                let report = bench::health(&session, &plan, patients as usize, output).await?;
-                output.result(&report, || format!("{}\n{}", people(&report.load), town(&report)));
+                range("calls", calls.unwrap_or(1), CALLS_MAX)?;
+                let run = bench::health_run(&session, &plan, patients as usize, calls, output);
+                let (report, homes) = Box::pin(run).await?;
+                output.result(&HealthResult { report: &report, homes: homes.as_ref() }, || {
+                    format!("{}\n{}", people(&report.load), town(&report))
+                });
                 return answered(&report.load);
             }
         };

@@ -1,6 +1,7 @@
 //! Group `growth`: silent neighbours, too many callers, ten times the size. Sizes are compared within one run.
 
 pub(super) mod consortium;
+pub(super) mod homes;
 mod large_files;
 mod many_records;
 mod organisations;

@@ -16,10 +16,11 @@ use carecord_sdk::{Contract, Error, Network};
 use futures::{StreamExt, TryStreamExt, stream};
 use tokio::sync::Mutex;
 
+use super::homes::Phase;
+use super::trail::{self, Meter};
 use super::work::until;
 use crate::bench::Plan;
 use crate::bringup::{ca_failure, load_cas, now_unix_s};
-use crate::chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
@@ -31,6 +32,8 @@ use crate::wallet::key_hash_of;
 const IN_FLIGHT: usize = 256;
 /// Doctors for whom patients decide, in each organisation.
 const DOCTORS: usize = 8;
+/// One in so many patients of a home channel has doctors whose organisation does not hold it.
+const VISITED_EVERY: usize = 4;
 /// The role of who registers people; no role of the health contracts.
 const REGISTRAR: &str = "hospital-admin";
 const DAYS: u32 = 7;
@@ -44,6 +47,11 @@ pub(super) struct Town {
     pub(super) visitors: Vec<Person>,
     /// A doctor to whom nobody grants anything.
     pub(super) stranger: Person,
+    pub(super) has_homes: bool,
+    /// What it cost to register the patients and their encryption keys.
+    pub(super) registration: Phase,
+    /// For each hospital, the hospitals that do not hold its home channel. Empty if it has none.
+    outsiders: Vec<Vec<usize>>,
 }
 
 /// A patient and what is theirs.
@@ -66,6 +74,7 @@ pub(super) struct Device {
 
 /// An organisation that enrols people and registers them.
 struct Home {
+    name: String,
     msp_id: String,
     cas: Organisation,
     network: Network,
@@ -116,23 +125,29 @@ impl Town {
         for registrar in &registrars {
             once(|| register_org(registrar, OrgKind::Hospital)).await?;
         }
-        let settle = || chain::settle(session, &plan.channel);
+        let settle = || trail::settle(session, plan);
         settle().await?;
-        let everybody = patients.iter().chain(&devices).chain(&doctors);
-        each(everybody, |new| {
-            register_person(&registrars[new.home], new.person.id(), &new.key, new.role)
-        })
-        .await?;
-        settle().await?;
+        register(session, plan, &registrars, devices.iter().chain(&doctors).collect()).await?;
+        let meter = Meter::start(session, plan).await?;
+        register(session, plan, &registrars, patients.iter().collect()).await?;
+        let (_, registration) = meter.stop().await?;
         step.progress("registered");
-        each(patients.iter().chain(&doctors), |new| new.person.register_key()).await?;
-        settle().await?;
 
         let stranger = doctors.pop().expect("there is one more").person;
         let visitors = doctors.split_off(DOCTORS * homes.len());
         let [doctors, visitors] =
             [doctors, visitors].map(|group| group.into_iter().map(|new| new.person).collect());
-        let town = Self { patients: Vec::new(), doctors, visitors, stranger };
+        let outsiders = homes.iter().map(|it| it.outsiders(session, plan, &homes)).collect();
+        let has_homes = file.homes(&plan.channel).next().is_some();
+        let town = Self {
+            patients: Vec::new(),
+            doctors,
+            visitors,
+            stranger,
+            has_homes,
+            registration,
+            outsiders,
+        };
         let drafts: Vec<_> = patients.into_iter().zip(devices).enumerate().collect();
         let links = each(&drafts, |(number, (patient, device))| {
             town.begin(*number, &patient.person, device.person.id())
@@ -153,9 +168,23 @@ impl Town {
         Ok(Self { patients, ..town })
     }
 
+    /// The hospital of a patient's doctors, if it does not hold the patient's home channel.
+    pub(super) fn visiting_hospital(&self, patient: usize) -> Option<usize> {
+        let (own, rank) = (patient % self.outsiders.len(), patient / self.outsiders.len());
+        let others = &self.outsiders[own];
+        let choice = (own + rank / VISITED_EVERY).checked_rem(others.len())?;
+        (own + rank).is_multiple_of(VISITED_EVERY).then(|| others[choice])
+    }
+
+    /// Patients and doctors are both numbered through the hospitals in turn.
+    fn doctor_of(&self, patient: usize) -> usize {
+        let (doctor, own) = (patient % self.doctors.len(), patient % self.outsiders.len());
+        doctor - own + self.visiting_hospital(patient).unwrap_or(own)
+    }
+
     /// A patient lets a doctor read, and wants to be measured.
     async fn begin(&self, number: usize, patient: &Person, device: &Id) -> Result<Id, Error> {
-        let doctor = &self.doctors[number % self.doctors.len()];
+        let doctor = &self.doctors[self.doctor_of(number)];
         patient.grant(doctor.id(), Purpose::Treatment, until(), None).await?;
         Ok(patient.link_device(device, until()).await?.id)
     }
@@ -172,9 +201,26 @@ impl Town {
         let record = patient.add_record(patient.id(), &content).await?.id;
         let tip = device.chain(link).await?.tip.ok_or(Error::Untrusted("a link has no chain"))?;
         let device = Device { person: device.clone(), link: link.clone(), tip: Mutex::new(tip) };
-        let doctor = number % self.doctors.len();
+        let doctor = self.doctor_of(number);
         Ok(Patient { person: patient.clone(), doctor, record, content, device })
     }
+}
+
+/// Registers people and their encryption keys. Devices have none.
+async fn register(
+    session: &Session,
+    plan: &Plan,
+    registrars: &[Contract],
+    people: Vec<&Newcomer>,
+) -> Outcome<()> {
+    each(&people, |new| {
+        register_person(&registrars[new.home], new.person.id(), &new.key, new.role)
+    })
+    .await?;
+    trail::settle(session, plan).await?;
+    each(people.iter().filter(|new| new.role != Role::Device), |new| new.person.register_key())
+        .await?;
+    trail::settle(session, plan).await
 }
 
 /// Whether an organisation has people who show that it is no hospital.
@@ -216,11 +262,18 @@ impl Home {
         let network = session.gateway(admin, plan.node.as_deref())?.network(&plan.channel);
         let network = network.follow().await.map_err(|error| from_sdk(&error))?;
         Ok(Self {
+            name: name.to_owned(),
             msp_id: organisation.msp_id.clone(),
             cas,
             network,
             peers: session.peers(admin, &plan.channel)?,
         })
+    }
+
+    fn outsiders(&self, session: &Session, plan: &Plan, all: &[Self]) -> Vec<usize> {
+        let name = carecord_health::home::name(&plan.channel, &self.msp_id);
+        let Ok(channel) = session.file().channel(Some(&name)) else { return Vec::new() };
+        (0..all.len()).filter(|it| !channel.organisations.contains(&all[*it].name)).collect()
     }
 
     /// A certificate for somebody new; their key never leaves this process.

@@ -6,60 +6,101 @@ use carecord_proto::protos::TxValidationCode;
 use carecord_proto::rwset::TxRwSet;
 use carecord_proto::wellformed::open_envelope;
 use carecord_proto::{block, transaction};
+use futures::future::try_join_all;
+use prost::Message;
 
+use super::homes::{Ledgers, Phase};
 use crate::bench::Plan;
+use crate::bench::cost::{self, Snapshot, Spent};
 use crate::chain::{self, Range};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::session::Session;
 use crate::state::NodeEntry;
 
-/// Valid transactions of the health chaincode, and the entries of the trail that they wrote.
-#[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Trail {
-    pub(super) transactions: u64,
-    pub(super) audit_entries: u64,
+/// Measures one phase of a run, on the plan's channel and its home channels.
+pub(super) struct Meter<'a> {
+    session: &'a Session,
+    plan: &'a Plan,
+    /// Each channel, with the peer that is asked and its height at the start.
+    starts: Vec<(&'a str, &'a NodeEntry, u64)>,
+    before: Snapshot,
 }
 
-/// How many blocks there are.
-pub(super) async fn height(session: &Session, plan: &Plan) -> Outcome<u64> {
-    chain::height(session, peer(session, plan)?, &plan.channel).await
-}
-
-/// What stands in the blocks from `first` on.
-pub(super) async fn since(session: &Session, plan: &Plan, first: u64) -> Outcome<Trail> {
-    let mut trail = Trail::default();
-    let last = height(session, plan).await?.saturating_sub(1);
-    if last < first {
-        return Ok(trail);
+impl<'a> Meter<'a> {
+    pub(super) async fn start(session: &'a Session, plan: &'a Plan) -> Outcome<Self> {
+        let mut starts = Vec::new();
+        for channel in channels(session, plan) {
+            let peer = peer(session, plan, channel)?;
+            starts.push((channel, peer, chain::height(session, peer, channel).await?));
+        }
+        Ok(Self { session, plan, starts, before: cost::snapshot(session.file()) })
     }
-    let peer = peer(session, plan)?;
-    let range = Range::Between(first, last);
-    chain::stream(session, peer, &plan.channel, range, |block| {
-        trail.read(&block).ok_or_else(|| {
-            let cause = format!("a transaction of block {} cannot be read", block::number(&block));
-            Failure::new(Code::Benchmark, cause).at(&peer.name)
-        })
-    })
-    .await?;
-    Ok(trail)
+
+    /// Waits until every peer has committed the phase's blocks, so that their work is counted.
+    pub(super) async fn stop(self) -> Outcome<(Spent, Phase)> {
+        let Self { session, plan, starts, before } = self;
+        settle(session, plan).await?;
+        let spent = before.until(&cost::snapshot(session.file()));
+        let (mut main, mut homes) = (Ledgers::default(), Ledgers::default());
+        for (channel, peer, first) in starts {
+            let ledgers = if channel == plan.channel { &mut main } else { &mut homes };
+            ledgers.read_from(session, peer, channel, first).await?;
+        }
+        let (cpu_ms, bytes_per_peer) = (spent.node_cpu_ms(), spent.bytes_per_peer);
+        Ok((spent, Phase { cpu_ms, bytes_per_peer, main, homes }))
+    }
 }
 
-fn peer<'a>(session: &'a Session, plan: &Plan) -> Outcome<&'a NodeEntry> {
+/// Waits until the peers of each channel are at one height.
+pub(super) async fn settle(session: &Session, plan: &Plan) -> Outcome<()> {
+    let all = channels(session, plan).into_iter().map(|it| chain::settle(session, it));
+    try_join_all(all).await.map(drop)
+}
+
+fn channels<'a>(session: &'a Session, plan: &'a Plan) -> Vec<&'a str> {
+    let homes = session.file().homes(&plan.channel).map(|it| it.name.as_str());
+    homes.chain([plan.channel.as_str()]).collect()
+}
+
+fn peer<'a>(session: &'a Session, plan: &Plan, channel: &str) -> Outcome<&'a NodeEntry> {
     let file = session.file();
     match &plan.node {
-        Some(name) => file.node(name),
-        None => {
-            let members = &file.channel(Some(&plan.channel))?.organisations;
+        Some(name) if channel == plan.channel => file.node(name),
+        _ => {
+            let members = &file.channel(Some(channel))?.organisations;
             file.peer_of(members.first().map_or("", String::as_str))
         }
     }
 }
 
-// === impl Trail ===
+impl Ledgers {
+    /// Adds a channel's blocks from `first` on.
+    async fn read_from(
+        &mut self,
+        session: &Session,
+        peer: &NodeEntry,
+        channel: &str,
+        first: u64,
+    ) -> Outcome<()> {
+        let last = chain::height(session, peer, channel).await?.saturating_sub(1);
+        if last < first {
+            return Ok(());
+        }
+        chain::stream(session, peer, channel, Range::Between(first, last), |block| {
+            self.read(&block).ok_or_else(|| {
+                let cause =
+                    format!("a transaction of block {} cannot be read", block::number(&block));
+                Failure::new(Code::Benchmark, cause).at(&peer.name)
+            })
+        })
+        .await?;
+        Ok(())
+    }
 
-impl Trail {
     fn read(&mut self, block: &Block) -> Option<()> {
+        self.blocks += 1;
+        self.bytes += block.encoded_len() as u64;
         let flags = block::flags(block).iter().zip(block::envelopes(block));
         for (_, bytes) in flags.filter(|(flag, _)| **flag == TxValidationCode::Valid as u8) {
             let envelope = open_envelope(bytes).ok()?;

@@ -1,5 +1,6 @@
 //! What the people of the town do, call by call.
 
+use std::borrow::Cow;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use carecord_health::consent::{Grantee, NewGrant};
@@ -10,11 +11,12 @@ use carecord_health::telemetry::words::GapReason;
 use carecord_health::telemetry::{BATCH_MS_MAX, SEAM_MS};
 use carecord_health::vocabulary::{Decision, Purpose, Verb};
 use carecord_sdk::Error;
-use carecord_sdk::health::{Samples, random_id};
+use carecord_sdk::health::{Person, Samples, random_id};
 
 use super::town::{Patient, Town};
 use crate::bench::load::End;
 use crate::clock::now_unix_s;
+use crate::session::retry;
 
 /// Each so many-th call of a kind must be refused.
 const REFUSED_EVERY: u64 = 10;
@@ -53,6 +55,26 @@ impl Town {
         }
     }
 
+    /// On a home channel, two concurrent grants of one patient conflict. The call is then repeated, as the commands do.
+    pub(super) async fn retrying<T, F: Future<Output = Result<T, Error>>>(
+        &self,
+        call: impl Fn() -> F,
+    ) -> Result<T, Error> {
+        if self.has_homes { Box::pin(retry(call)).await } else { call().await }
+    }
+
+    /// Looks up a patient's channel, as a client does that opens a chart.
+    pub(super) async fn at<'a>(
+        &self,
+        caller: &'a Person,
+        patient: &Patient,
+    ) -> Result<Cow<'a, Person>, Error> {
+        if !self.has_homes {
+            return Ok(Cow::Borrowed(caller));
+        }
+        caller.for_patient(patient.person.id()).await.map(Cow::Owned)
+    }
+
     fn patient(&self, turn: u64) -> &Patient {
         &self.patients[turn as usize % self.patients.len()]
     }
@@ -60,6 +82,7 @@ impl Town {
     /// The patient's doctor opens a record; a stranger is denied it.
     async fn open(&self, patient: &Patient, refused: bool) -> Result<End, Error> {
         let reader = if refused { &self.stranger } else { &self.doctors[patient.doctor] };
+        let reader = self.at(reader, patient).await?;
         let args = [patient.record.to_string(), Purpose::Treatment.as_str().to_owned()];
         let answer = reader.contract().submit("records:Open", args).await?;
         let access: RecordAccess = serde_json::from_slice(&answer)
@@ -98,6 +121,7 @@ impl Town {
     async fn anchor(&self, turn: u64, refused: bool) -> Result<End, Error> {
         let device = &self.patient(turn).device;
         let by = if refused { &self.patient(turn + 1).device.person } else { &device.person };
+        let by = if refused { self.at(by, self.patient(turn)).await? } else { Cow::Borrowed(by) };
         let mut tip = device.tip.lock().await;
         let to = now_ms().max(tip.to + SAMPLES);
         let from = tip.to.max(to - BATCH_MS_MAX);

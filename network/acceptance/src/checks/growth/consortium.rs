@@ -5,7 +5,27 @@ pub(super) const USER: &str = "client";
 
 /// Three orderers and a peer for each hospital; the first has `spare` more.
 pub(super) fn topology(hospitals: usize, spare: usize) -> String {
-    let names = Vec::from_iter((0..hospitals).map(|number| format!("H{number:02}")));
+    with_chaincode(hospitals, spare, "bench")
+}
+
+/// The same with the health chaincode, and a registrar at each hospital.
+pub(super) fn health_topology(hospitals: usize) -> String {
+    let registrar = |name: String| {
+        format!(
+            "[[users]]\nname = 'registrar-{name}'\norganisation = '{name}'\nrole = 'hospital-admin'\n"
+        )
+    };
+    let mut text = with_chaincode(hospitals, 0, "health");
+    text.extend((0..hospitals).map(hospital).map(registrar));
+    text
+}
+
+pub(super) fn hospital(number: usize) -> String {
+    format!("H{number:02}")
+}
+
+fn with_chaincode(hospitals: usize, spare: usize, chaincode: &str) -> String {
+    let names = Vec::from_iter((0..hospitals).map(hospital));
     let orderers = ["orderer1", "orderer2", "orderer3"];
     let mut text = format!("name = 'consortium'\n{}", organisation("Orderer", "orderer"));
     text.extend(names.iter().map(|name| organisation(name, "peer")));
@@ -14,7 +34,7 @@ pub(super) fn topology(hospitals: usize, spare: usize) -> String {
     text.extend((0..spare).map(|number| node(&format!("spare{number}"), "H00")));
     text + &format!(
         "[[channels]]\nname = 'care'\norganisations = {names:?}\norderers = {orderers:?}\n\
-         [[channels.chaincodes]]\nname = 'bench'\nversion = '1.0'\n\
+         [[channels.chaincodes]]\nname = '{chaincode}'\nversion = '1.0'\n\
          [[users]]\nname = '{USER}'\norganisation = 'H00'\nrole = 'practitioner'\n"
     )
 }
