@@ -117,8 +117,7 @@ pub async fn settle(session: &Session, channel: &str) -> Outcome<()> {
         return Err(Failure::new(Code::GatewayUnreachable, cause));
     };
     for (node, _) in peers.into_iter().zip(heights).filter(|(_, height)| height.is_some()) {
-        let deadline =
-            tokio::time::Instant::now() + if node.is_here() { SETTLE } else { SETTLE_AWAY };
+        let deadline = tokio::time::Instant::now() + settle_timeout(session, node);
         while height_if_there(session, node, channel).await?.is_some_and(|it| it < target) {
             if tokio::time::Instant::now() >= deadline {
                 if !node.is_here() {
@@ -131,4 +130,13 @@ pub async fn settle(session: &Session, channel: &str) -> Outcome<()> {
         }
     }
     Ok(())
+}
+
+fn settle_timeout(session: &Session, peer: &NodeEntry) -> Duration {
+    match (peer.is_here(), session.file().has_several_peers(&peer.organisation)) {
+        (true, _) => SETTLE,
+        // It may be returning from an outage. Its organisation's other peer serves until it has caught up.
+        (false, true) => ANSWER_REDUNDANT,
+        (false, false) => SETTLE_AWAY,
+    }
 }
