@@ -17,7 +17,7 @@ use tokio::{
     time::{Instant, sleep, timeout},
 };
 
-use crate::{channel::Channel, orderers::Orderer, peer::Peer, puller};
+use crate::{channel::Channel, homes, orderers::Orderer, peer::Peer, puller};
 
 /// The longest time for which a circle can miss a change of status. Beyond it the peer refuses calls in its circles.
 pub const STATUS_DELAY_MAX: Duration = Duration::from_secs(30);
@@ -49,15 +49,26 @@ fn is_recent(confirmed: &Option<Instant>) -> bool {
 /// Gives a peer that has just started or reconnected a moment to confirm the main channel of `channel`, if it has one.
 pub(crate) async fn wait_for_parent(peer: &Peer, channel: &str) {
     let parent = home::or_circle_parent(channel).and_then(|parent| peer.channel(parent));
-    if let Some(parent) = parent.filter(|parent| !parent.serves_circles()) {
+    let own_home = homes::read_by_circle(peer, channel).and_then(|name| peer.channel(&name));
+    for parent in [parent, own_home] {
+        let Some(parent) = parent.filter(|parent| !parent.serves_circles()) else { continue };
         // Without a confirmation the chaincode's first read of the main channel fails, and names the cause.
         let _ = timeout(WAIT, parent.freshness().confirmed.subscribe().wait_for(is_recent)).await;
     }
 }
 
-/// Keeps confirming the main channel of `channel`, if it has one, until the task is dropped.
+/// Keeps confirming the main channel of `channel`, if it has one, until the task is dropped. A circle also needs the own home channel.
 pub(crate) async fn confirm_parent(peer: Arc<Peer>, channel: String) {
     let Some(parent) = home::or_circle_parent(&channel) else { return };
+    let own_home = async {
+        if let Some(name) = homes::read_by_circle(&peer, &channel) {
+            keep_confirming(Arc::clone(&peer), &name).await;
+        }
+    };
+    tokio::join!(keep_confirming(Arc::clone(&peer), parent), own_home);
+}
+
+async fn keep_confirming(peer: Arc<Peer>, parent: &str) {
     let parent = loop {
         match peer.channel(parent) {
             Some(parent) => break parent,

@@ -30,12 +30,13 @@ use crate::{
     identity::{self, Guardian},
     ids::{ContentId, Id, KeyHash, Kid, MspId},
     model::{DataKey, Record, RecordStatus, Subject, Tombstone, Version},
+    moves::vaults::is_away,
     records,
     vocabulary::{Decision, Role},
 };
 
 pub use crate::events::{ACCESS_SECONDS_MAX, EVIDENCE_FORM};
-pub use circle::{MainChannel, value_in_circle};
+pub use circle::{MainChannel, key_at_home, value_in_circle};
 pub use custody::{emergency_granted, forbids_emergencies, is_custodian};
 pub use held::held_keys;
 pub use list::Browsing;
@@ -134,7 +135,8 @@ fn still_granted_to(
 ) -> Result<(), NotGranted> {
     let record: Record = read(state, &records::keys::record(&evidence.record))?;
     let unchanged = evidence.data_key.as_ref() == Some(&record.data_key)
-        && epoch(state, &record.owner, reader.role)? == evidence.epoch;
+        && epoch(state, &record.owner, reader.role)? == evidence.epoch
+        && !circle::is_ended_at_home(state, &record.owner, &reader.id, evidence.at);
     let key = reader.encryption_key.as_ref().ok_or(NotGranted::Withdrawn)?;
     let own_key = evidence.recipient.as_ref() == Some(&key.registration.kid);
     let readable =
@@ -171,6 +173,7 @@ pub fn may_put_wraps_at(
     let theirs = subject.id == owner || subject.id == key.author;
     subject.active
         && key.record == *record
+        && !is_away(state, &owner)
         && (theirs || is_guardian(state, &owner, &subject.id, now))
 }
 
@@ -256,6 +259,9 @@ pub use facts::is_erased;
 
 /// A patient's consent epoch as the contract counts it for a reader of this role.
 fn epoch(state: &dyn Committed, owner: &Id, reader: Role) -> Result<u64, NotGranted> {
+    if is_away(state, owner) {
+        return Err(NotGranted::Withdrawn);
+    }
     let here: u64 = read(state, &consent::keys::epoch(owner))?;
     let is_missing = |at: &u64| state.value(&consent::keys::extra_epoch(owner, *at)).is_none();
     let here = here.saturating_add((0..u64::MAX).find(is_missing).unwrap_or_default());

@@ -263,7 +263,15 @@ impl Stub for TxStub<'_, '_> {
         channel: &str,
         read: &mut dyn FnMut(&mut dyn Stub),
     ) -> Result<(), StubError> {
+        if crate::homes::is_foreign(self.call.peer, channel) && !self.is_checked_by_holders(channel)
+        {
+            return Err(StubError::Unavailable("another hospital's home channel"));
+        }
         self.on_channel(channel, read).map_err(StubError::Peer)
+    }
+
+    fn endorser(&self) -> Option<&str> {
+        Some(self.call.peer.config().signer.msp_id())
     }
 
     fn is_member(&self, msp_id: &str) -> bool {

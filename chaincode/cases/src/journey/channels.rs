@@ -11,7 +11,7 @@ use crate::{
 /// The blocks of a window, and its seconds.
 const WINDOW: (usize, i64) = (6, 2 * 3600);
 
-fn new_channel(c: &mut Cast, mode: &str, payee: u64, seconds: i64) -> Value {
+pub(super) fn new_channel(c: &mut Cast, mode: &str, payee: u64, seconds: i64) -> Value {
     json!({"payee": c.id("practitioner"), "mode": mode, "currency": "CARE", "rate": "60",
            "depositPayer": "600", "depositPayee": payee.to_string(), "expires": c.now + seconds})
 }

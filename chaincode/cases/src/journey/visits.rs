@@ -4,7 +4,8 @@ use serde_json::json;
 
 use super::{
     DAY,
-    appointments::{new_slot, request},
+    appointments::{new_slot, publish, request},
+    channels::new_channel,
 };
 use crate::play::{Play, args};
 
@@ -17,7 +18,23 @@ fn step(play: &mut Play<'_>, by: &'static str, function: &str) -> Result<(), Str
     Ok(())
 }
 
+/// The deposit of a visit in a hospital's own pool is opened on the main channel.
+fn deposit(play: &mut Play<'_>) -> Result<(), String> {
+    let terms = play.by("patient").call("appointments:DepositTerms", |c| {
+        args![c.id("match"), json!({"mode": "uni", "amount": "60"})]
+    })?;
+    let opened = play
+        .by("patient")
+        .own()
+        .only_at_home()
+        .call("appointments:OpenDeposit", |c| args![terms[c.side]])?;
+    play.note("deposit", &opened.map(|it| json!([it["id"]])), "/0")
+}
+
 fn confirm(play: &mut Play<'_>) -> Result<(), String> {
+    if play.homes.is_some() {
+        deposit(play)?;
+    }
     play.by("patient").call("appointments:Confirm", |c| {
         args![c.id("match"), json!({"mode": "uni", "amount": "60"})]
     })?;
@@ -26,8 +43,7 @@ fn confirm(play: &mut Play<'_>) -> Result<(), String> {
 
 /// A slot after these seconds, and a request that the practitioner picks for it.
 fn picked(play: &mut Play<'_>, after: i64, reason: Option<&'static str>) -> Result<(), String> {
-    play.by("practitioner")
-        .call("appointments:PublishSlots", |c| args![new_slot(c, "slot", after)])?;
+    publish(play, "appointments:PublishSlots", ("slot", after), &[])?;
     request(play, "asked")?;
     let made = match reason {
         None => play
@@ -42,8 +58,16 @@ fn picked(play: &mut Play<'_>, after: i64, reason: Option<&'static str>) -> Resu
 
 pub(super) fn take_place(play: &mut Play<'_>) -> Result<(), String> {
     step(play, "practitioner", "Accept")?;
+    play.by("patient").call("appointments:DepositTerms", |c| {
+        args![c.id("match"), json!({"mode": "uni", "amount": "60"})]
+    })?;
     confirm(play)?;
     step(play, "patient", "CheckIn")?;
+    if play.homes.is_some() {
+        play.by("practitioner")
+            .only_at_home()
+            .call("channels:Accept", |c| args![c.id("deposit")])?;
+    }
     step(play, "practitioner", "Start")?;
     step(play, "practitioner", "Stop")?;
     play.pass(2 * GRACE_SECONDS)?;
@@ -56,13 +80,34 @@ pub(super) fn take_place(play: &mut Play<'_>) -> Result<(), String> {
     play.by("patient").call("appointments:Cancel", |c| args![c.id("asked")])?;
     picked(play, 7200, Some("expertise"))?;
     step(play, "patient", "Decline")?;
-    booked(play)
+    booked(play)?;
+    for_own_pool(play)
+}
+
+/// What the main channel does for a hospital's own pool.
+fn for_own_pool(play: &mut Play<'_>) -> Result<(), String> {
+    play.by("practitioner")
+        .own()
+        .call("appointments:ReserveSlots", |c| args![new_slot(c, "reserved", 6 * DAY)])?;
+    play.by("practitioner")
+        .own()
+        .free(&["reserved"])
+        .call("appointments:ReleaseSlots", |c| args![json!([c.id("reserved")])])?;
+    let opened = play.by("patient").own().free(&["match", "practitioner"]).call(
+        "appointments:OpenDeposit",
+        |c| {
+            let mut channel = new_channel(c, "uni", 0, DAY);
+            channel["appointment"] = json!(c.id("match"));
+            args![channel]
+        },
+    )?;
+    play.note("deposit", &opened, "/id")?;
+    play.by("practitioner").call("appointments:RefundDeposit", |c| args![c.id("deposit")])?;
+    Ok(())
 }
 
 fn booked(play: &mut Play<'_>) -> Result<(), String> {
-    play.by("practitioner").own().call("appointments:OfferSlots", |c| {
-        args![new_slot(c, "offered", 5 * DAY), json!({"rate": 0})]
-    })?;
+    publish(play, "appointments:OfferSlots", ("offered", 5 * DAY), &[json!({"rate": 0})])?;
     play.by("patient").public(OFFERED).call("appointments:ListBookable", |_| args!["", "10"])?;
     play.by("patient")
         .public(OFFERED)

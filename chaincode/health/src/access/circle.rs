@@ -4,13 +4,14 @@ use carecord_chaincode::key::split;
 
 use crate::{
     committed::{Committed, read},
-    consent::keys,
+    consent::{inherited::AccessEnd, keys},
     ids::Id,
     model::Subject,
     status, store,
 };
 
 const MAIN_EPOCH: &str = "mainepoch";
+const HOME_END: &str = "homeend";
 
 /// The vault's own peer's copy of a circle's main channel.
 pub struct MainChannel<'a> {
@@ -42,4 +43,16 @@ pub fn value_in_circle(
 /// A key that no ledger stores. Under it [`value_in_circle`] gives a patient's consent epoch on the main channel.
 pub(super) fn main_epoch(patient: &Id) -> String {
     store::build(MAIN_EPOCH, &[patient.as_str()])
+}
+
+/// The key that a circle's vault must read on its own organisation's home channel, in place of `key`.
+pub fn key_at_home(key: &str) -> Option<String> {
+    let (_, ids) = split(key).ok().filter(|(table, _)| *table == HOME_END)?;
+    Some(keys::access_end(&Id::new(*ids.first()?)?, &Id::new(*ids.get(1)?)?))
+}
+
+/// In a circle: whether the patient has ended a reader's access at home since `at`.
+pub(super) fn is_ended_at_home(state: &dyn Committed, patient: &Id, reader: &Id, at: i64) -> bool {
+    let key = store::build(HOME_END, &[patient.as_str(), reader.as_str()]);
+    read::<AccessEnd>(state, &key).is_ok_and(|end| at <= end.at)
 }

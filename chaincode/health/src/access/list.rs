@@ -1,6 +1,6 @@
 //! Which cards a vault hands out against a committed `records:Browse`: those of the records that the reader could open now.
 
-use super::{ACCESS_SECONDS_MAX, CLOCK_SKEW, epoch, facts::subject};
+use super::{ACCESS_SECONDS_MAX, CLOCK_SKEW, circle, epoch, facts::subject};
 use crate::{
     claims::record_tag,
     committed::{Committed, NotGranted, read},
@@ -44,6 +44,7 @@ impl Browsing {
         if !person.active
             || !is_own
             || epoch(state, &evidence.patient, person.role)? != evidence.epoch
+            || circle::is_ended_at_home(state, &evidence.patient, &person.id, evidence.at)
         {
             return Err(NotGranted::Withdrawn);
         }

@@ -13,8 +13,9 @@ use crate::{
         },
         model::{BatchHead, BatchResult, Handed, Pool},
         outcome::{self, Origin},
+        own_pool,
         price::Price,
-        request, slots, store,
+        request, reservations, slots, store,
         words::{RequestStatus, SlotStatus},
     },
     error,
@@ -113,6 +114,7 @@ pub(super) fn stored_result(
     context: &mut Context<'_>,
     id: &Id,
 ) -> Result<BatchResult, ContractError> {
+    own_pool::check_caller(context)?;
     let result = context.get(&store::result(id))?;
     result.ok_or_else(|| error::ABSENT.because("the batch has no result").at("/batchId"))
 }
@@ -212,7 +214,10 @@ fn pair(
         None => outcome::load(context, &day.0, day.1)?,
     };
     let after = before.saturating_add(outcome::minutes(slot.start, slot.end));
-    if slot.start <= context.now() || after > practice.profile.daily_cap {
+    if slot.start <= context.now()
+        || after.saturating_add(reservations::load_elsewhere(context, &slot)?)
+            > practice.profile.daily_cap
+    {
         return Ok(false);
     }
     loads.insert(day, after);

@@ -4,17 +4,17 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     appointments::{
-        confirm,
+        answer, confirm,
         matching::{Pay, Period, Score},
         model::{Deposit, Match, NewRequest, Slot, Terms},
         offers,
         outcome::{self, Origin},
-        request, slots, store,
+        own_pool, request, slots, store,
         words::{MatchStatus, RequestStatus, SlotStatus},
     },
     channels, error,
     ids::Id,
-    person, policy,
+    policy,
     token::Amount,
 };
 
@@ -33,8 +33,10 @@ const UNSCORED: Score = Score {
 };
 
 /// `Book(requestId, slotId)`: the deposit is the fee for the whole slot.
+///
+/// In an own pool, a booking with a fee is only accepted. The patient then pays on the main channel, and confirms.
 pub(super) fn book(context: &mut Context<'_>, id: Id, slot: Id) -> Result<Match, ContractError> {
-    let patient = person::caller(context)?;
+    let patient = own_pool::patient(context)?;
     if context.bytes(&store::request(&id))?.is_some() {
         return Err(error::TAKEN.because("the request id is taken").at("/requestId"));
     }
@@ -47,6 +49,9 @@ pub(super) fn book(context: &mut Context<'_>, id: Id, slot: Id) -> Result<Match,
         return Err(error::STATE.because("the slot is no longer free").at("/slotId"));
     }
     check_agenda(context, &patient.id, &slot)?;
+    if own_pool::is_here(context) {
+        own_pool::on_main(context, |main| check_agenda(main, &patient.id, &slot))?;
+    }
     let (day, minutes) = (store::day(slot.start), outcome::minutes(slot.start, slot.end));
     let load = outcome::load(context, &slot.practitioner, day)?.saturating_add(minutes);
     context.put(&store::load(&slot.practitioner, day), &load)?;
@@ -56,6 +61,9 @@ pub(super) fn book(context: &mut Context<'_>, id: Id, slot: Id) -> Result<Match,
     let request = request::enter(context, patient, new)?;
     let made = outcome::bring_together(context, request, slot, rate, UNSCORED, Origin::Booking)?;
     policy::protect(context, &made.home, &[store::request(&made.request)])?;
+    if fee > 0 && own_pool::is_here(context) {
+        return answer::set(context, made, MatchStatus::Accepted);
+    }
     let amount = Amount(u128::from(fee));
     confirm::bind(context, made, Deposit { mode: channels::Mode::Uni, amount, payee_amount: None })
 }
@@ -80,7 +88,8 @@ fn check_agenda(context: &mut Context<'_>, patient: &Id, slot: &Slot) -> Result<
             continue;
         }
         let other = outcome::holding(context, &request)?;
-        let is_proposal = matches!(other.status, MatchStatus::Offered | MatchStatus::Accepted);
+        let is_proposal = matches!(other.status, MatchStatus::Offered | MatchStatus::Accepted)
+            && !outcome::is_booked(&other);
         if !is_proposal && other.start < slot.end && slot.start < other.end {
             return Err(error::STATE.because("the caller has another visit at that time"));
         }

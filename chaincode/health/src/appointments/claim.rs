@@ -15,7 +15,7 @@ use crate::{
         model::{Match, Pick, Request, Slot},
         offers,
         outcome::{self, Origin},
-        request, slots, store,
+        request, reservations, slots, store,
         words::{PickReason, RequestStatus, SlotStatus, Specialty},
     },
     error,
@@ -145,7 +145,9 @@ fn count_load(
     let day = store::day(slot.start);
     let before = outcome::load(context, &slot.practitioner, day)?;
     let after = before.saturating_add(outcome::minutes(slot.start, slot.end));
-    if after > practice.profile.daily_cap {
+    if after.saturating_add(reservations::load_elsewhere(context, slot)?)
+        > practice.profile.daily_cap
+    {
         return Err(error::LIMIT.because("the caller's day is full"));
     }
     context.put(&store::load(&slot.practitioner, day), &after)

@@ -1,14 +1,16 @@
 //! Confirming: the patient is bound, and their deposit is in, in one transaction or not at all.
+//!
+//! An own pool instead finds the deposit on the main channel.
 
 use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     appointments::{
-        answer,
+        answer, deposits,
         matching::Pay,
         model::{Deposit, Match, Request},
         outcome::{self, Party},
-        request,
+        own_pool, request,
         words::MatchStatus,
     },
     channels::{self, NewChannel},
@@ -30,7 +32,17 @@ pub(super) fn confirm(
     id: Id,
     deposit: Deposit,
 ) -> Result<Match, ContractError> {
-    let (found, party) = outcome::of_caller(context, &id)?;
+    let found = confirmable(context, &id, deposit.amount)?;
+    bind(context, found, deposit)
+}
+
+/// The match, if the caller can confirm it with this deposit.
+pub(super) fn confirmable(
+    context: &mut Context<'_>,
+    id: &Id,
+    amount: Amount,
+) -> Result<Match, ContractError> {
+    let (found, party) = outcome::of_caller(context, id)?;
     if party != Party::Patient {
         return Err(error::ABSENT.because("no such match of the caller as patient"));
     }
@@ -40,8 +52,8 @@ pub(super) fn confirm(
     }
     let gone = || error::STATE.because("the request of the match is gone");
     let request = request::find(context, &found.request)?.ok_or_else(gone)?;
-    check(&found, &request, deposit.amount)?;
-    bind(context, found, deposit)
+    check(&found, &request, amount)?;
+    Ok(found)
 }
 
 /// Takes the deposit, if there is one, and writes the match as confirmed.
@@ -55,7 +67,10 @@ pub(super) fn bind(
         let payer = person::signer(context)?;
         let mut book = Book::new();
         let new = channel_of(&found, deposit);
-        let channel = channels::open_for(context, &mut book, &payer, new)?;
+        let channel = match own_pool::is_here(context) {
+            true => deposits::paid(context, &payer.id, &new)?,
+            false => channels::open_for(context, &mut book, &payer, new)?,
+        };
         book.write(context)?;
         found.channel = Some(channel.id);
     }
@@ -73,7 +88,7 @@ fn check(found: &Match, request: &Request, amount: Amount) -> Result<(), Contrac
     Err(codes::VALUE.because(reason).at("/deposit/amount"))
 }
 
-fn channel_of(found: &Match, deposit: Deposit) -> NewChannel {
+pub(super) fn channel_of(found: &Match, deposit: Deposit) -> NewChannel {
     NewChannel {
         payee: found.practitioner.clone(),
         mode: deposit.mode,

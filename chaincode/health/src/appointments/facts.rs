@@ -8,7 +8,7 @@ use crate::{
     appointments::{
         matching::{Demand, Supply, weigh::LOAD_MAX},
         model::{Profile, Request, Slot},
-        outcome, profile, store,
+        outcome, profile, reservations, store,
         words::Specialty,
     },
     ids::Id,
@@ -118,7 +118,9 @@ impl Known {
         self.assigned.insert(day.clone(), assigned);
         let full = self.admitted.entry(day).or_insert(assigned);
         let after = full.saturating_add(outcome::minutes(slot.start, slot.end));
-        if after > practice.profile.daily_cap {
+        if after.saturating_add(reservations::load_elsewhere(context, slot)?)
+            > practice.profile.daily_cap
+        {
             return Ok(None);
         }
         *full = after;

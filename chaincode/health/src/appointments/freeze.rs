@@ -7,7 +7,7 @@ use crate::{
         facts::{self, Known},
         matching::{Batch, Demand, SIDE_MAX, Supply},
         model::{BatchHead, Pool},
-        request, slots, store,
+        own_pool, request, slots, store,
         words::{RequestStatus, SlotStatus, Specialty},
     },
     error,
@@ -31,6 +31,7 @@ pub(super) fn freeze(
     before: i64,
 ) -> Result<BatchHead, ContractError> {
     let org = person::admin_org(context)?.msp;
+    own_pool::check_caller(context)?;
     let at = context.now();
     if family.family() != family {
         let reason = "a pool is named by the specialty that covers the others";
@@ -129,6 +130,7 @@ fn write(context: &mut Context<'_>, head: &BatchHead, batch: &Batch) -> Result<(
 
 /// The head of a batch.
 pub(super) fn head(context: &mut Context<'_>, id: &Id) -> Result<BatchHead, ContractError> {
+    own_pool::check_caller(context)?;
     let head = context.get(&store::batch(id))?;
     head.ok_or_else(|| error::ABSENT.because("no such batch").at("/batchId"))
 }

@@ -6,7 +6,7 @@ use crate::{
     appointments::{
         claim,
         model::{Match, Request},
-        request, store,
+        own_pool, request, store,
         words::{RequestStatus, Specialty},
     },
     error,
@@ -22,6 +22,9 @@ pub(super) fn open(
     limit: u32,
 ) -> Result<Page<Request>, ContractError> {
     let practitioner = person::caller(context)?;
+    if own_pool::is_visitor(context, &practitioner) {
+        return Ok(Page { items: Vec::new(), next: String::new() });
+    }
     let family = specialty.family();
     if !claim::may_serve(context, &practitioner.id, family)? {
         return Err(error::SPECIALTY.because("the caller does not serve this specialty"));

@@ -19,6 +19,7 @@ mod booking;
 mod claim;
 mod conduct;
 mod confirm;
+mod deposits;
 pub mod events;
 mod facts;
 mod freeze;
@@ -27,9 +28,11 @@ pub mod matching;
 pub mod model;
 mod offers;
 mod outcome;
+mod own_pool;
 pub mod price;
 mod profile;
 mod request;
+mod reservations;
 mod slots;
 mod stats;
 mod store;
@@ -48,6 +51,7 @@ pub use confirm::SETTLE_SECONDS;
 pub use freeze::{BATCH_SECONDS, LATE_SECONDS_MAX};
 pub use offers::{BookablePractitioner, FreeSlot, ScheduledVisit, SlotOffer};
 pub use outcome::{DECLINES_MAX, EXCLUDED_MAX};
+pub(crate) use own_pool::has_open;
 pub use request::{KEPT_MAX, OPEN_MAX};
 pub use slots::PUBLISHED_MAX;
 pub use stats::Stats;
@@ -65,7 +69,8 @@ pub(crate) fn contract() -> Contract {
         "appointments",
         "appointment scheduling, from a patient's request to the visit",
     );
-    bookings(views(visits(answers(batches(requests(slots_of(contract)))))))
+    let contract = bookings(views(visits(answers(batches(requests(slots_of(contract)))))));
+    deposits::declare(reservations::declare(contract))
 }
 
 fn bookings(contract: Contract) -> Contract {
@@ -78,7 +83,7 @@ fn bookings(contract: Contract) -> Contract {
                 offers::offer,
             )
             .roles(PRACTITIONER)
-            .errors(&[PERSON, STATE, SPECIALTY, TAKEN, LIMIT, codes::VALUE])
+            .errors(&[PERSON, STATE, SPECIALTY, TAKEN, LIMIT, codes::VALUE, FOREIGN])
             .events(&[SLOTS_PUBLISHED]),
         )
         .function(
@@ -89,7 +94,7 @@ fn bookings(contract: Contract) -> Contract {
                 booking::book,
             )
             .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, FUNDS, codes::VALUE])
+            .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, FUNDS, codes::VALUE, FOREIGN])
             .events(&[MATCH_CHANGED]),
         )
         .function(
@@ -154,7 +159,7 @@ fn slots_of(contract: Contract) -> Contract {
                 slots::publish,
             )
             .roles(PRACTITIONER)
-            .errors(&[PERSON, STATE, SPECIALTY, TAKEN, LIMIT, codes::VALUE])
+            .errors(&[PERSON, STATE, SPECIALTY, TAKEN, LIMIT, codes::VALUE, FOREIGN])
             .events(&[SLOTS_PUBLISHED]),
         )
         .function(
@@ -175,7 +180,7 @@ fn requests(contract: Contract) -> Contract {
         .function(
             Function::submit("Request", "requests an appointment", &["request"], request::request)
                 .roles(PATIENT)
-                .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE])
+                .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE, FOREIGN])
                 .events(&[APPOINTMENT_REQUESTED]),
         )
         .function(
@@ -233,13 +238,13 @@ fn batches(contract: Contract) -> Contract {
                 freeze::freeze,
             )
             .roles(ADMIN)
-            .errors(&[ORG, TAKEN, STATE, codes::VALUE])
+            .errors(&[ORG, TAKEN, STATE, codes::VALUE, FOREIGN])
             .events(&[BATCH_FROZEN]),
         )
         .function(
             Function::submit("RunMatching", "computes the matching of a frozen batch", &["batchId"], batch::run)
                 .roles(ADMIN)
-                .errors(&[ORG, ABSENT, STATE, LIMIT])
+                .errors(&[ORG, ABSENT, STATE, LIMIT, FOREIGN])
                 .events(&[BATCH_RUN]),
         )
         .function(
@@ -250,7 +255,7 @@ fn batches(contract: Contract) -> Contract {
                 batch::submit,
             )
             .roles(ADMIN)
-            .errors(&[ORG, ABSENT, STATE, PROOF])
+            .errors(&[ORG, ABSENT, STATE, PROOF, FOREIGN])
             .events(&[BATCH_RUN]),
         )
         .function(
@@ -260,11 +265,11 @@ fn batches(contract: Contract) -> Contract {
                 &["batchId"],
                 batch::verify_stored,
             )
-            .errors(&[ABSENT, PROOF]),
+            .errors(&[ABSENT, PROOF, FOREIGN]),
         )
         .function(
             Function::evaluate("GetBatch", "returns the header of a batch", &["batchId"], batch::get)
-                .errors(&[ABSENT]),
+                .errors(&[ABSENT, FOREIGN]),
         )
         .function(
             Function::evaluate(
@@ -273,7 +278,7 @@ fn batches(contract: Contract) -> Contract {
                 &["batchId", "part"],
                 batch::part,
             )
-            .errors(&[ABSENT, codes::VALUE]),
+            .errors(&[ABSENT, codes::VALUE, FOREIGN]),
         )
         .function(
             Function::evaluate(
@@ -284,7 +289,7 @@ fn batches(contract: Contract) -> Contract {
                     batch::stored_result(context, &id)
                 },
             )
-            .errors(&[ABSENT]),
+            .errors(&[ABSENT, FOREIGN]),
         )
 }
 

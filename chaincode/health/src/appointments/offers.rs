@@ -7,7 +7,7 @@ use crate::{
         confirm::SETTLE_SECONDS,
         lists,
         model::{Match, NewSlot, Slot},
-        profile, slots, store,
+        own_pool, profile, slots, store,
         words::{Mode, SlotStatus, Specialty},
     },
     channels::{self, LIFE_SECONDS_MAX},
@@ -116,16 +116,26 @@ pub(super) fn practitioners(
     after: String,
     limit: u32,
 ) -> Result<Page<BookablePractitioner>, ContractError> {
-    person::caller(context)?;
+    let caller = person::caller(context)?;
+    if own_pool::is_visitor(context, &caller) {
+        return Ok(Page { items: Vec::new(), next: String::new() });
+    }
     let listed = page::index(context, "apoffering", &[], &after, page::limit(limit)?)?;
     let mut items = Vec::new();
     for id in store::last_ids(&listed) {
-        let last: i64 = context.get(&store::offering(&id))?.unwrap_or(0);
-        if last > context.now() {
+        // Clients join the lists of both pools.
+        let is_listed_on_main = own_pool::is_here(context)
+            && own_pool::on_main(context, |main| is_offering(main, &id))?;
+        if !is_listed_on_main && is_offering(context, &id)? {
             items.extend(bookable(context, &id)?);
         }
     }
     Ok(Page { items, next: listed.next })
+}
+
+fn is_offering(context: &mut Context<'_>, practitioner: &Id) -> Result<bool, ContractError> {
+    let last: i64 = context.get(&store::offering(practitioner))?.unwrap_or(0);
+    Ok(last > context.now())
 }
 
 /// `ListFreeSlots(practitionerId, after, limit)`, in order of time.
@@ -137,7 +147,11 @@ pub(super) fn free_slots(
     after: String,
     limit: u32,
 ) -> Result<Page<FreeSlot>, ContractError> {
-    let is_own = person::caller(context)?.id == practitioner;
+    let caller = person::caller(context)?;
+    let is_own = caller.id == practitioner;
+    if own_pool::is_visitor(context, &caller) {
+        return Ok(Page { items: Vec::new(), next: String::new() });
+    }
     let (now, limit) = (context.now(), page::limit(limit)?);
     let after = if after.is_empty() { store::time(now) } else { after };
     let listed = page::index(context, "apcalendar", &[practitioner.as_str()], &after, limit)?;

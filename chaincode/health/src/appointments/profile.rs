@@ -5,7 +5,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     appointments::{
         model::{Profile, Qualification},
-        store,
+        own_pool, store,
         words::Specialty,
     },
     error, identity,
@@ -76,7 +76,7 @@ pub(super) fn check_orgs<'a>(
     named: impl Iterator<Item = &'a MspId>,
     at: &str,
 ) -> Result<(), ContractError> {
-    let known: Option<Orgs> = context.get(&identity::keys::orgs())?;
+    let known: Option<Orgs> = own_pool::on_main(context, |main| main.get(&identity::keys::orgs()))?;
     let known = known.map_or_else(Vec::new, |orgs| orgs.msps);
     for org in named {
         if !known.contains(org) {

@@ -6,7 +6,7 @@ use crate::{
     appointments::{
         matching::{Pay, score::DISTANCE},
         model::{NewRequest, Request, Terms},
-        outcome, profile, store,
+        outcome, own_pool, profile, store,
         words::{MatchStatus, RequestStatus},
     },
     error,
@@ -32,7 +32,7 @@ pub(super) fn request(
     context: &mut Context<'_>,
     new: NewRequest,
 ) -> Result<Request, ContractError> {
-    let patient = person::caller(context)?;
+    let patient = own_pool::patient(context)?;
     if !(1..=4).contains(&new.urgency) {
         return Err(codes::VALUE.because("urgency is 1 to 4").at("/request/urgency"));
     }

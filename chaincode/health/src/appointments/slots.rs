@@ -5,7 +5,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     appointments::{
         model::{NewSlot, Slot},
-        profile, store,
+        own_pool, profile, reservations, store,
         words::{SlotStatus, Specialty},
     },
     error,
@@ -38,12 +38,19 @@ pub(super) fn add(
     slots: Vec<NewSlot>,
     families: &[Specialty],
 ) -> Result<(), ContractError> {
+    own_pool::check_caller(context)?;
     check(&slots, context.now())?;
-    check_calendar(context, &practitioner.id, &slots)?;
+    for id in check_calendar(context, &practitioner.id, &slots)? {
+        let Some(other) = reservations::find(context, &id)? else { continue };
+        let reason = format!("the slot overlaps slot {id} of the hospital's own pool");
+        check_overlap(&slots, (other.start, other.end), &reason)?;
+    }
     let count = u32::try_from(slots.len()).expect("at most a hundred");
     let first = slots[0].id.clone();
     for NewSlot { id, start, end, mode } in slots {
-        if context.bytes(&store::slot(&id))?.is_some() {
+        if context.bytes(&store::slot(&id))?.is_some()
+            || reservations::find(context, &id)?.is_some()
+        {
             return Err(error::TAKEN.because("a slot id is taken").at("/slots"));
         }
         let slot = Slot {
@@ -56,6 +63,11 @@ pub(super) fn add(
             families: families.to_vec(),
             status: SlotStatus::Open,
         };
+        if reservations::is_missing(context, &slot)? {
+            let reason =
+                "reserve the slots first, with appointments:ReserveSlots on the main channel";
+            return Err(error::STATE.because(reason).at("/slots"));
+        }
         store::mark(context, &store::calendar(&slot.practitioner, slot.start, &slot.id))?;
         set_status(context, slot, SlotStatus::Open)?;
     }
@@ -83,7 +95,7 @@ pub(super) fn families(
     Ok(families)
 }
 
-fn check(slots: &[NewSlot], now: i64) -> Result<(), ContractError> {
+pub(super) fn check(slots: &[NewSlot], now: i64) -> Result<(), ContractError> {
     let refuse = |reason: String, index: usize| {
         Err(codes::VALUE.because(reason).at(format!("/slots/{index}")))
     };
@@ -108,12 +120,12 @@ fn check(slots: &[NewSlot], now: i64) -> Result<(), ContractError> {
     Ok(())
 }
 
-/// No new slot overlaps one that the practitioner has already.
-fn check_calendar(
+/// No new slot overlaps one that the practitioner has already on this channel. Returns the calendar's entries around them.
+pub(super) fn check_calendar(
     context: &mut Context<'_>,
     practitioner: &Id,
     slots: &[NewSlot],
-) -> Result<(), ContractError> {
+) -> Result<Vec<Id>, ContractError> {
     let from = slots[0].start - SLOT_SECONDS_MAX;
     let until = slots[slots.len() - 1].end;
     let limit = CALENDAR_MAX + 1;
@@ -122,14 +134,23 @@ fn check_calendar(
     if known.len() > CALENDAR_MAX {
         return Err(error::LIMIT.because("too many slots of the caller in that time"));
     }
-    for id in known {
-        let Some(other) = find(context, &id)? else { continue };
-        if let Some(at) = slots.iter().position(|s| s.start < other.end && other.start < s.end) {
-            let reason = "the slot overlaps another one of the caller";
-            return Err(error::STATE.because(reason).at(format!("/slots/{at}")));
-        }
+    for id in &known {
+        let other = find(context, id)?.filter(|it| it.status != SlotStatus::Withdrawn);
+        let Some(Slot { start, end, .. }) = other else { continue };
+        check_overlap(slots, (start, end), "the slot overlaps another one of the caller")?;
     }
-    Ok(())
+    Ok(known)
+}
+
+fn check_overlap(
+    slots: &[NewSlot],
+    (start, end): (i64, i64),
+    reason: &str,
+) -> Result<(), ContractError> {
+    match slots.iter().position(|it| it.start < end && start < it.end) {
+        Some(at) => Err(error::STATE.because(reason).at(format!("/slots/{at}"))),
+        None => Ok(()),
+    }
 }
 
 /// Most slots of a practitioner that one look at the calendar reads.
@@ -139,7 +160,9 @@ pub(super) const CALENDAR_MAX: usize = 5000;
 pub(super) fn withdraw(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let practitioner = person::caller(context)?;
     let slot = own(context, &practitioner.id, &id)?;
-    if slot.status != SlotStatus::Open {
+    // In an own pool this can be repeated, because the client may still have to release the reservation.
+    let is_repeated = own_pool::is_here(context) && slot.status == SlotStatus::Withdrawn;
+    if slot.status != SlotStatus::Open && !is_repeated {
         return Err(error::STATE.because("only an open slot can be withdrawn"));
     }
     context.delete(&store::calendar(&slot.practitioner, slot.start, &slot.id))?;
@@ -158,8 +181,13 @@ pub(super) fn own(
     slot.ok_or_else(|| error::ABSENT.because("no such slot of the caller"))
 }
 
+/// An open slot of an own pool reads as withdrawn once its reservation is released.
 pub(super) fn find(context: &mut Context<'_>, id: &Id) -> Result<Option<Slot>, ContractError> {
-    context.get(&store::slot(id))
+    let Some(mut slot) = context.get::<Slot>(&store::slot(id))? else { return Ok(None) };
+    if slot.status == SlotStatus::Open && reservations::is_missing(context, &slot)? {
+        slot.status = SlotStatus::Withdrawn;
+    }
+    Ok(Some(slot))
 }
 
 /// Writes a slot in a state, and whether its pools list it.

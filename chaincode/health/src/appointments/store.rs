@@ -9,6 +9,9 @@
 //! | `apfree` family, start, slot | a mark, while the slot is open |
 //! | `apoffer` slot | its fee and location, if patients can book it |
 //! | `apoffering` practitioner | when the last slot that they offered begins |
+//! | `apreserved` slot | on the main channel: the time of an own pool's slot, which `apcalendar` lists too |
+//! | `apreservedday` practitioner, day | minutes reserved on that day |
+//! | `apdeposit` payer, match | on the main channel: the payment channel for an own pool's match |
 //! | `aprequest` id | [`super::model::Request`] |
 //! | `apmine` patient, created, request | a mark |
 //! | `apwait` family, created, request | a mark, while the request is open |
@@ -78,6 +81,18 @@ pub(super) fn offer(slot: &Id) -> String {
 
 pub(super) fn offering(practitioner: &Id) -> String {
     build("apoffering", &[practitioner.as_str()])
+}
+
+pub(super) fn reservation(slot: &Id) -> String {
+    build("apreserved", &[slot.as_str()])
+}
+
+pub(super) fn reserved_minutes(practitioner: &Id, day: i64) -> String {
+    build("apreservedday", &[practitioner.as_str(), &time(day)])
+}
+
+pub(super) fn deposit(payer: &Id, matched: &Id) -> String {
+    build("apdeposit", &[payer.as_str(), matched.as_str()])
 }
 
 pub(super) fn request(id: &Id) -> String {

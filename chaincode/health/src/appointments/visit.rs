@@ -7,7 +7,7 @@ use crate::{
         answer, conduct,
         model::Match,
         outcome::{self, Fault, Party},
-        request, store,
+        own_pool, request, store,
         words::{MatchStatus, RequestStatus},
     },
     channels, error,
@@ -41,7 +41,8 @@ pub(super) fn start(context: &mut Context<'_>, id: Id) -> Result<Match, Contract
     only(party, Party::Practitioner)?;
     outcome::expect(&found, &[MatchStatus::CheckedIn])?;
     if let Some(id) = &found.channel
-        && !channels::find(context, id)?.is_some_and(|channel| channel.is_open())
+        && !own_pool::on_main(context, |main| channels::find(main, id))?
+            .is_some_and(|channel| channel.is_open())
     {
         let reason = "the visit's payment channel is not open: its payee accepts it first, if it was not cancelled";
         return Err(error::STATE.because(reason));

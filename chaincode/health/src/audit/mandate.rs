@@ -203,7 +203,7 @@ pub(super) fn held(
     id: &Id,
 ) -> Result<Mandate, ContractError> {
     let now = context.now();
-    let mandate = match status::parent_value(context, &keys::mandate(id))? {
+    let mandate = match outside_circle(context, auditor, id)? {
         Some(on_parent) => Some(on_parent),
         None => match find(context, id)? {
             Some(here) if is_ended_by_parent(context, &here)? => None,
@@ -213,11 +213,35 @@ pub(super) fn held(
     mandate.filter(|it| it.auditor == auditor.id && it.holds(now)).ok_or_else(absent)
 }
 
-/// Whether a mandate lies in a circle, and its patient has ever ended the auditor's access on the main channel.
+/// In a circle: a mandate of the main channel, or of the home channel of the auditor's hospital. A copy that a move left behind is ignored.
+fn outside_circle(
+    context: &mut Context<'_>,
+    auditor: &Subject,
+    id: &Id,
+) -> Result<Option<Mandate>, ContractError> {
+    let key = keys::mandate(id);
+    let home_of = |context: &mut Context<'_>, mandate: &Mandate| {
+        mandate.patient.as_ref().map_or(Ok(None), |it| consent::from_home::home(context, it))
+    };
+    if let Some(on_main) = status::parent_value(context, &key)?
+        && home_of(context, &on_main)?.is_none()
+    {
+        return Ok(Some(on_main));
+    }
+    let Some(own) = consent::from_home::of_hospital(context, &auditor.msp)? else {
+        return Ok(None);
+    };
+    let at_home = consent::from_home::read(context, &own.channel, |home| home.get(&key))?;
+    let Some(at_home) = at_home.flatten() else { return Ok(None) };
+    Ok((home_of(context, &at_home)? == Some(own)).then_some(at_home))
+}
+
+/// Whether a mandate lies in a circle, and its patient has ever ended the auditor's access outside it.
 fn is_ended_by_parent(context: &mut Context<'_>, mandate: &Mandate) -> Result<bool, ContractError> {
     let Some(patient) = &mandate.patient else { return Ok(false) };
     let key = consent::keys::access_end(patient, &mandate.auditor);
-    Ok(status::of_parent(context, |parent| parent.bytes(&key))?.flatten().is_some())
+    Ok(status::of_parent(context, |parent| parent.bytes(&key))?.flatten().is_some()
+        || consent::from_home::has_ended(context, patient, &mandate.auditor)?)
 }
 
 /// Lets the patient, or the organisation, see who may read their trail.

@@ -26,7 +26,7 @@ pub use model::{
 pub use open::{
     LIFE_SECONDS_MAX, WINDOW_BLOCKS_MAX, WINDOW_BLOCKS_MIN, WINDOW_SECONDS_MAX, WINDOW_SECONDS_MIN,
 };
-pub(crate) use open::{key_of, open_for};
+pub(crate) use open::{cancel_as_either_side, key_of, open_for, propose};
 pub use state::{SignedState, State, channel_key, final_statement, update_statement};
 
 const PAYERS: &[&str] = &["patient", "insurer"];

@@ -41,6 +41,19 @@ pub(super) fn open(context: &mut Context<'_>, new: NewChannel) -> Result<Channel
     Ok(channel)
 }
 
+/// Opens a channel that waits for its payee's acceptance, whatever its mode.
+pub(crate) fn propose(
+    context: &mut Context<'_>,
+    payer: &Subject,
+    new: NewChannel,
+) -> Result<Channel, ContractError> {
+    let mut book = Book::new();
+    let channel = Channel { status: Status::Proposed, ..open_for(context, &mut book, payer, new)? };
+    book.write(context)?;
+    ledger::save(context, &channel)?;
+    Ok(channel)
+}
+
 /// Opens a channel of `payer` within another contract's transaction, which writes the book and sets the event.
 ///
 /// One transaction opens one channel, since the channel is named after it.
@@ -166,7 +179,23 @@ pub(super) fn accept(context: &mut Context<'_>, id: ChannelId) -> Result<Channel
 
 /// `Cancel(channelId)`.
 pub(super) fn cancel(context: &mut Context<'_>, id: ChannelId) -> Result<Channel, ContractError> {
-    let (mut channel, _) = ledger::own(context, &id, &[Side::Payer])?;
+    cancel_as(context, &id, &[Side::Payer])
+}
+
+/// `appointments:RefundDeposit(channelId)`.
+pub(crate) fn cancel_as_either_side(
+    context: &mut Context<'_>,
+    id: ChannelId,
+) -> Result<Channel, ContractError> {
+    cancel_as(context, &id, Side::ALL)
+}
+
+fn cancel_as(
+    context: &mut Context<'_>,
+    id: &ChannelId,
+    sides: &[Side],
+) -> Result<Channel, ContractError> {
+    let (mut channel, _) = ledger::own(context, id, sides)?;
     channel.cancel()?;
     // Only the payer's deposit is there.
     let money = Money { currency: channel.currency, amount: channel.deposit_payer };

@@ -4,7 +4,7 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::consent::{
     decision::{Facts, Question, Reader, decide},
-    lookup as grants,
+    from_home, lookup as grants,
 };
 use crate::{
     claims::{index, model::Plan, record},
@@ -42,17 +42,21 @@ pub(super) fn check(
     facts.tags.push(record::record_tag(&plan.insurer));
     // Read, so that a withdrawal that is ordered first makes the claim invalid.
     grants::epoch(context, patient)?;
-    if may_read(context, plan, &plan.clerk, patient, &facts)? {
+    // With a home channel the two endorsers can accept different clerks. Both then read all, so that their read sets agree.
+    let may_stop = from_home::home(context, patient)?.is_none();
+    let mut is_permitted = may_read(context, plan, &plan.clerk, patient, &facts)?;
+    if is_permitted && may_stop {
         return Ok(());
     }
     for member in index::ids(context, "member", &[plan.insurer.as_str()])? {
         let is_clerk =
             person::find(context, &member)?.is_some_and(|it| it.active && it.role == Role::Insurer);
-        if is_clerk && may_read(context, plan, &member, patient, &facts)? {
-            return Ok(());
+        is_permitted |= is_clerk && may_read(context, plan, &member, patient, &facts)?;
+        if is_permitted && may_stop {
+            break;
         }
     }
-    Err(absent())
+    if is_permitted { Ok(()) } else { Err(absent()) }
 }
 
 fn may_read(
@@ -66,6 +70,7 @@ fn may_read(
     let reader =
         Reader { id: clerk.clone(), role: Role::Insurer, msp: plan.insurer.clone(), groups };
     let given = grants::grants_for(context, owner, &reader)?;
+    let given = from_home::restricted(context, owner, &reader, &given)?.unwrap_or(given);
     let question = Question {
         reader: &reader,
         owner,

@@ -149,7 +149,10 @@ fn guardianship_ended(
 }
 
 /// The grant that was passed on to make this one.
-fn origin(context: &mut Context<'_>, grant: &Grant) -> Result<Option<Grant>, ContractError> {
+pub(super) fn origin(
+    context: &mut Context<'_>,
+    grant: &Grant,
+) -> Result<Option<Grant>, ContractError> {
     let Some(id) = &grant.parent else { return Ok(None) };
     let Some(place) = context.get::<GrantRef>(&keys::grant_ref(id))? else { return Ok(None) };
     match context.get(&keys::grant(&place.patient, &place.grantee, id))? {

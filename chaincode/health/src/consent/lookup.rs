@@ -10,10 +10,11 @@ use crate::{
     claims::record::Claimed,
     consent::{
         decision::{Facts, Question, Reader, Reason, Verdict, decide},
+        from_home,
         grant::{Grant, Grantee},
         inherited, keys,
     },
-    error,
+    error, homes,
     ids::Id,
     model::{Record, RecordStatus, Subject},
     page, records, status,
@@ -126,13 +127,25 @@ pub(crate) fn denials_of_parent(
     patient: &Id,
     reader: &Reader,
 ) -> Result<Vec<Grant>, ContractError> {
-    let on_parent = status::of_parent(context, |parent| {
-        let groups = groups_of(parent, &reader.id, patient)?;
-        grants_for(parent, patient, &Reader { groups, ..reader.clone() })
+    let on_parent = status::of_parent(context, |parent| match homes::home_of(parent, patient)? {
+        Some(_) => Ok(Vec::new()),
+        None => denials(parent, patient, reader),
     })?;
     let Some(mut denials) = on_parent else { return Ok(Vec::new()) };
     let lifted = inherited::lifted_denial(context, patient, &reader.id)?;
-    denials.retain(|it| it.effect == Effect::Deny && Some(&it.id) != lifted.as_ref());
+    denials.retain(|it| Some(&it.id) != lifted.as_ref());
+    Ok(denials)
+}
+
+/// What the patient denies a reader on this channel, as denials to that person.
+pub(super) fn denials(
+    context: &mut Context<'_>,
+    patient: &Id,
+    reader: &Reader,
+) -> Result<Vec<Grant>, ContractError> {
+    let groups = groups_of(context, &reader.id, patient)?;
+    let mut denials = grants_for(context, patient, &Reader { groups, ..reader.clone() })?;
+    denials.retain(|it| it.effect == Effect::Deny);
     for denial in &mut denials {
         denial.grantee = Grantee::Subject { subject: reader.id.clone() };
     }
@@ -178,6 +191,8 @@ pub(crate) struct Consents {
     owner: Id,
     epoch: u64,
     grants: Option<Vec<Grant>>,
+    /// See [`from_home::restricted`].
+    restricted: Option<Vec<Grant>>,
 }
 
 impl Consents {
@@ -188,7 +203,7 @@ impl Consents {
     ) -> Result<Self, ContractError> {
         let (reader, epoch) = (reader(context, person, owner)?, epoch(context, owner)?);
         let grants = (reader.id == *owner).then(Vec::new);
-        Ok(Self { reader, owner: owner.clone(), epoch, grants })
+        Ok(Self { reader, owner: owner.clone(), epoch, grants, restricted: None })
     }
 
     /// The verdict on one of the patient's records, and the consent epoch. A record that its hospital withdrew is closed to everybody.
@@ -206,18 +221,26 @@ impl Consents {
         }
         let grants = match &mut self.grants {
             Some(grants) => grants,
-            unread => unread.insert(grants_for(context, owner, reader)?),
+            unread => {
+                let grants = grants_for(context, owner, reader)?;
+                self.restricted = from_home::restricted(context, owner, reader, &grants)?;
+                unread.insert(grants)
+            }
         };
         let now = context.now();
-        let verdict =
-            |record| decide(&Question { reader, owner, record, verb, purpose, now }, grants);
-        let found = verdict(record);
+        let restricted = self.restricted.as_deref();
+        let verdict = |record: &Facts| {
+            let question = Question { reader, owner, record, verb, purpose, now };
+            let own = decide(&question, grants);
+            restricted.map_or(Ok(()), |it| from_home::check(&question, &own, it)).map(|()| own)
+        };
+        let found = verdict(record)?;
         if purpose != Purpose::Payment || found.reason != Reason::Default || grants.is_empty() {
             return Ok((found, epoch));
         }
         // Claims may name records that were not sealed as claims.
         let record = Claimed::of_record(context, owner, &record.id)?.mark(record.clone());
-        Ok((verdict(&record), epoch))
+        Ok((verdict(&record)?, epoch))
     }
 }
 

@@ -8,6 +8,7 @@ pub mod decision;
 mod emergency;
 mod ended;
 mod ending;
+pub(crate) mod from_home;
 pub(crate) mod functions;
 pub mod grant;
 mod groups;
@@ -166,6 +167,16 @@ fn emergencies(contract: Contract) -> Contract {
             )
             .roles(WRITERS)
             .errors(&[PERSON, ABSENT]),
+        )
+        .function(
+            Function::evaluate(
+                "EmergencyUses",
+                "lists when a practitioner used break-glass access in the last seven days, without the patients",
+                &["subjectId"],
+                emergency::uses,
+            )
+            .roles(&["auditor"])
+            .errors(&[PERSON, LIMIT]),
         )
         .function(Function::evaluate(
             "Overdue",

@@ -16,6 +16,7 @@ use crate::{
     error,
     events::{CAMPAIGN_CHANGED, CampaignChange},
     governance::keys,
+    homes,
     ids::{Commitment, Id, MspId},
     model::Subject,
     person, policy, telemetry,
@@ -272,6 +273,10 @@ fn knows(
     who: &Subject,
     patient: &Subject,
 ) -> Result<bool, ContractError> {
+    // The main channel cannot see the grants and devices of a home channel.
+    if let Some(home) = homes::home_of(context, &patient.id)? {
+        return Ok(who.role == Role::Practitioner && who.msp == home.hospital);
+    }
     if who.role == Role::Device {
         return Ok(telemetry::measured_by(context, &who.id)?.as_ref() == Some(&patient.id));
     }

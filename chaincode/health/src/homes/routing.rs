@@ -4,14 +4,13 @@ use bytes::Bytes;
 use carecord_chaincode::{Context, ContractError, Dispatch, codes::CHANNEL};
 
 use super::{
-    model::{Home, any_open_key, home_of_key},
+    model::{Home, any_open_key},
     objects, placement,
     route::{List, MAIN_ONLY, Target},
     view::HomeView,
 };
 use crate::{
-    error, home, identity,
-    ids::Id,
+    error, home,
     moves::guard,
     person::{self, REFUSED_BY_PARENT},
     vocabulary::Role,

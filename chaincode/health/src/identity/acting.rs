@@ -12,10 +12,7 @@ use super::guardian::{Guardian, Power};
 use crate::{
     error,
     events::{GUARDIAN_AGREED, GuardianAgreement},
-    identity::{
-        guardian::limits::{absent, active},
-        keys,
-    },
+    identity::{guardian::copies, keys},
     ids::{Commitment, Id},
     person, policy,
     token::signed::framed,
@@ -53,6 +50,7 @@ const FUNCTIONS: &[(Power, &str, bool)] = &[
     (Power::Appointments, "appointments:ListMatches", false),
     (Power::Appointments, "appointments:ListVisits", false),
     (Power::Appointments, "appointments:GetMatch", false),
+    (Power::Appointments, "appointments:DepositTerms", false),
     (Power::Trail, "audit:ListMine", false),
 ];
 
@@ -93,7 +91,7 @@ pub(super) fn act_for(
     call: WardCall,
 ) -> Result<Acted, ContractError> {
     let caller = person::visitor(context)?;
-    let guardian = active(context, &patient, &caller.id)?.ok_or_else(absent)?;
+    let guardian = copies::of_caller(context, &patient, &caller.id)?;
     let known = FUNCTIONS.iter().find(|(_, name, _)| *name == call.function);
     let allowed = known.filter(|(power, _, _)| guardian.powers.contains(power));
     let Some((_, function, changes)) = allowed else {
@@ -131,7 +129,7 @@ fn agreed(
     if let Some(first) = first
         && first.by != guardian.guardian
         && now < first.at.saturating_add(AGREE_SECONDS)
-        && active(context, &guardian.patient, &first.by)?.is_some()
+        && copies::active_since(context, (&guardian.patient, &first.by), 0)?.is_some()
     {
         context.delete(&key)?;
         return Ok(true);

@@ -5,7 +5,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 use crate::{
     audit::{self, Act, Entry},
     claims::{Claimed, record_tag},
-    consent::{Grant, decision::purposes_of, lookup},
+    consent::{Grant, decision::purposes_of, from_home, lookup},
     events::LIST_ACCESS,
     ids::{Id, KeyHash},
     model::Subject,
@@ -75,6 +75,7 @@ fn evidence(
     let (reader, at) = (lookup::reader(context, person, &patient)?, context.now());
     let epoch = lookup::epoch(context, &patient)?;
     let mut grants = lookup::grants_for(context, &patient, &reader)?;
+    from_home::check_browse(context, (&patient, &reader), purpose, &grants)?;
     grants.retain(|grant| grant.revoked.is_none() && at < grant.until);
     let is_granted = purposes_of(person.role).contains(&purpose)
         && grants.iter().any(|grant| permits(grant, purpose, at));

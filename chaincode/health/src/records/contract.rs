@@ -262,7 +262,7 @@ fn opening(contract: Contract) -> Contract {
                 open::open,
             )
             .roles(READERS)
-            .errors(&[PERSON])
+            .errors(&[PERSON, ABSENT])
             .events(&[RECORD_ACCESS]),
         )
         .function(
@@ -273,7 +273,7 @@ fn opening(contract: Contract) -> Contract {
                 open::open_and_get,
             )
             .roles(READERS)
-            .errors(&[PERSON])
+            .errors(&[PERSON, ABSENT])
             .events(&[RECORD_ACCESS]),
         )
         .function(
@@ -295,7 +295,7 @@ fn opening(contract: Contract) -> Contract {
                 open::open_many,
             )
             .roles(READERS)
-            .errors(&[PERSON, LIMIT, codes::VALUE])
+            .errors(&[PERSON, ABSENT, LIMIT, codes::VALUE])
             .events(&[CHART_ACCESS]),
         )
         .function(
@@ -306,7 +306,7 @@ fn opening(contract: Contract) -> Contract {
                 browse::browse,
             )
             .roles(READERS)
-            .errors(&[PERSON, LIMIT])
+            .errors(&[PERSON, ABSENT, LIMIT])
             .events(&[LIST_ACCESS]),
         )
 }

@@ -4,6 +4,7 @@
 //! researchers on records that bear the study's id as a tag, and the reward. The ethics board of another organisation
 //! approves a study, and that organisation's peer has to endorse every change of it. Leaving ends the grant.
 
+mod at_home;
 mod data;
 pub mod duo;
 pub mod events;

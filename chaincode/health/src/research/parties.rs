@@ -4,6 +4,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use super::{
     Party, PartyStatus, Place, Study,
+    at_home::{self, Part},
     duo::{self, Consented},
     events::{PlaceChange, STUDY_ACCEPTED, STUDY_PLACE_CHANGED},
     keys, studies, tag,
@@ -12,6 +13,7 @@ use crate::{
     consent::{self, Grantee, NewGrant, NewScope},
     error,
     ids::Id,
+    model::Subject,
     page::{self, Page},
     person, policy, store,
     token::{Account, book::Book},
@@ -121,7 +123,11 @@ pub(super) fn accept(
         until: study.until,
         delegate: None,
     };
-    consent::give(context, &patient, grant)?;
+    match at_home::part(context, &patient.id)? {
+        Part::Grant => return answer_at_home(context, &patient, party, Some(grant)),
+        Part::Both => drop(consent::give(context, &patient, grant)?),
+        Part::Place => {}
+    }
     let mut book = Book::new();
     let to = Account::Person(patient.id.clone());
     let (escrow, reward) = (studies::escrow(&study.id, party.place), studies::reward(&study));
@@ -142,6 +148,9 @@ pub(super) fn accept(
 pub(super) fn decline(context: &mut Context<'_>, study: Id) -> Result<Party, ContractError> {
     let patient = person::caller(context)?;
     let (key, mut party) = offered(context, &study, &patient.id)?;
+    if at_home::part(context, &patient.id)? == Part::Grant {
+        return answer_at_home(context, &patient, party, None);
+    }
     party.status = PartyStatus::Declined;
     party.ended = Some(context.now());
     context.put(&key, &party)?;
@@ -156,10 +165,15 @@ pub(super) fn withdraw(context: &mut Context<'_>, study: Id) -> Result<Party, Co
     let key = keys::party(&study, &patient.id);
     let found: Option<Party> = context.get(&key)?;
     let mut party = found.ok_or_else(no_part)?;
+    let part = at_home::part(context, &patient.id)?;
+    if part == Part::Grant {
+        return answer_at_home(context, &patient, party, None);
+    }
     if party.status != PartyStatus::Accepted {
         return Err(error::STATE.because("the caller does not take part"));
     }
     if let Some(grant) = &party.grant
+        && part == Part::Both
         && consent::holds(context, grant)?
     {
         consent::end(context, &patient, grant)?;
@@ -169,6 +183,18 @@ pub(super) fn withdraw(context: &mut Context<'_>, study: Id) -> Result<Party, Co
     context.put(&key, &party)?;
     announce(context, STUDY_PLACE_CHANGED, &party)?;
     Ok(party)
+}
+
+/// Gives or ends the study's grant on a home channel. The party is returned as the main channel has it.
+fn answer_at_home(
+    context: &mut Context<'_>,
+    patient: &Subject,
+    party: Party,
+    grant: Option<NewGrant>,
+) -> Result<Party, ContractError> {
+    let event = if grant.is_some() { STUDY_ACCEPTED } else { STUDY_PLACE_CHANGED };
+    at_home::set_grant(context, patient, &party, grant)?;
+    announce(context, event, &party).map(|()| party)
 }
 
 /// `ListMine(after, limit)`: the studies that the calling patient has to do with.

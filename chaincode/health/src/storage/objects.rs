@@ -7,6 +7,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     error,
     events::{OBJECT_CHANGED, ObjectChange},
+    homes,
     ids::Id,
     person, policy,
     storage::{
@@ -54,6 +55,7 @@ pub(super) fn place(context: &mut Context<'_>, new: NewObject) -> Result<Object,
     quota.used =
         used.ok_or_else(|| error::LIMIT.because("the quota has no room for the object"))?;
     let mut fleet = Fleet::read(context)?;
+    fleet.limit_to_holders(context, &owner.id)?;
     let chosen = fleet.choose(&new, &[], new.copies as usize)?;
     let mut object = Object { owner: owner.id, replicas: Vec::new(), placed: new };
     for id in chosen {
@@ -121,6 +123,7 @@ pub(super) fn repair(context: &mut Context<'_>, id: Id) -> Result<Object, Contra
         fleet.exclude(&replica.provider);
     }
     let held: Vec<Id> = kept.iter().map(|replica| replica.provider.clone()).collect();
+    fleet.limit_to_holders(context, &object.owner)?;
     let chosen = fleet.choose(&object.placed, &held, lost.len())?;
     for replica in &lost {
         let rest = quota::to_the_end(&quota, replica.cost, epoch + 1)?;
@@ -233,6 +236,18 @@ impl Fleet {
 
     fn exclude(&mut self, id: &Id) {
         self.excluded.push(id.clone());
+    }
+
+    /// Only the holders' vaults get the records of a home channel, and only they learn of an erasure.
+    fn limit_to_holders(
+        &mut self,
+        context: &mut Context<'_>,
+        owner: &Id,
+    ) -> Result<(), ContractError> {
+        let Some(home) = homes::home_of(context, owner)? else { return Ok(()) };
+        let others = self.providers.values().filter(|it| home.holders().all(|org| *org != it.org));
+        self.excluded.extend(others.map(|it| it.id.clone()));
+        Ok(())
     }
 
     /// A copy counts as lost if its provider leaves, never took it on, or failed challenges in a row.

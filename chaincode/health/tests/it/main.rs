@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should stop")]
 
 mod access;
+mod across_channels;
 mod adjudication;
 mod appointments;
 mod attacks;
@@ -37,6 +38,7 @@ mod metadata;
 mod mirror;
 mod money;
 mod money_leak;
+mod moves;
 mod open_many;
 mod passport;
 mod payments;

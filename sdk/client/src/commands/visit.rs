@@ -39,7 +39,7 @@ enum Command {
     /// Cancel an appointment request, and its visit if that has not started (patient).
     Cancel(By<Thing>),
     /// Match waiting requests to open slots (administrator).
-    Match(By<arranging::Pool>),
+    Match(By<arranging::Matching>),
     /// List the waiting requests of a specialty (practitioner).
     Waiting(By<arranging::Pool>),
     /// Pick a waiting request for one of your slots (practitioner).
@@ -123,7 +123,7 @@ fn step<T>(
 }
 
 async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
-    let visits = me.ask(async |person| person.visits().await).await?;
+    let visits = visits(me).await?;
     let columns = [
         ("VISIT", "/id"),
         ("STATE", "/status"),
@@ -138,7 +138,14 @@ async fn list(me: &Acting, _: Nothing) -> Outcome<()> {
 
 /// The visit that is meant, among those in one of these states.
 async fn which(me: &Acting, given: Option<&str>, states: &[MatchStatus]) -> Outcome<Match> {
-    let visits = me.ask(async |person| person.visits().await).await?;
+    let visits = visits(me).await?;
     let fit = visits.into_iter().filter(|visit| states.contains(&visit.status));
     meant("visit", fit, |visit| visit.id.to_string(), given)
+}
+
+/// The caller's visits, oldest first.
+async fn visits(me: &Acting) -> Outcome<Vec<Match>> {
+    let mut visits = me.ask(async |person| person.visits().await).await?;
+    visits.sort_by_key(|visit| visit.made);
+    Ok(visits)
 }

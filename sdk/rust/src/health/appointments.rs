@@ -13,6 +13,7 @@ use crate::{Contract, Error};
 
 /// Has a frozen batch matched: on the ledger if it is small enough, otherwise here, with the proof handed in.
 pub async fn run_batch(admin: &Contract, head: &BatchHead) -> Result<BatchResult, Error> {
+    let admin = &admin.routed_once();
     if head.requests.max(head.slots) as usize <= matching::SOLVE_MAX {
         return parse(&admin.submit("appointments:RunMatching", [head.id.to_string()]).await?);
     }
@@ -23,7 +24,7 @@ pub async fn run_batch(admin: &Contract, head: &BatchHead) -> Result<BatchResult
 
 /// Checks the proof of a batch that was run against what was frozen, here and not at a peer.
 pub async fn verify_batch(contract: &Contract, batch: &Id) -> Result<i128, Error> {
-    let id = batch.to_string();
+    let (contract, id) = (&contract.routed_once(), batch.to_string());
     let head: BatchHead = parse(&contract.evaluate("appointments:GetBatch", [id.clone()]).await?)?;
     let result: BatchResult = parse(&contract.evaluate("appointments:GetResult", [id]).await?)?;
     let frozen = frozen(contract, &head).await?;

@@ -1,11 +1,13 @@
 //! Research: studies and places, joining and leaving, contributions and suppressed counts.
 
+use carecord_health::homes::MAIN_ONLY;
 use carecord_health::ids::{Commitment, Id};
 use carecord_health::research::duo::Consented;
 use carecord_health::research::{Acceptance, NewSearch, Party, Search};
 
 use super::{Person, json, random_id};
-use crate::Error;
+use crate::effect::persist;
+use crate::{Error, operation};
 
 /// For researchers and ethics boards.
 impl Person {
@@ -21,6 +23,31 @@ impl Person {
     /// Joins a study: consents to its use of data, and is paid.
     pub async fn join_study(&self, study: &Id, terms: Consented) -> Result<Party, Error> {
         let acceptance = Acceptance { study: study.clone(), r#use: terms, grant: random_id()? };
-        self.submit("research:Accept", [json(&acceptance)]).await
+        self.answer_study("research:Accept", json(&acceptance)).await
+    }
+
+    /// Declines an invitation to a study.
+    pub async fn decline_study(&self, study: &Id) -> Result<Party, Error> {
+        self.answer_study("research:Decline", study.to_string()).await
+    }
+
+    /// Withdraws from a study, which ends its grant.
+    pub async fn leave_study(&self, study: &Id) -> Result<Party, Error> {
+        self.answer_study("research:Withdraw", study.to_string()).await
+    }
+
+    /// A patient of a home channel answers there for the grant, and then on the main channel. Repeat it after an interruption.
+    async fn answer_study(&self, function: &str, argument: String) -> Result<Party, Error> {
+        operation(async {
+            let me = self.unpinned();
+            let party: Party = me.submit(function, [argument.clone()]).await?;
+            if !self.at_own_home().await?.is_on_home_channel() {
+                return Ok(party);
+            }
+            let (main, function) =
+                (self.on_channel(self.main_channel()).await?, format!("{MAIN_ONLY}{function}"));
+            persist(|| main.submit(&function, [argument.clone()])).await
+        })
+        .await
     }
 }

@@ -6,14 +6,13 @@ use carecord::clock::now_unix_s;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::session::from_sdk;
-use carecord_health::appointments::model::Match;
-use carecord_health::appointments::words::MatchStatus;
-use carecord_health::channels::{Channel, Invoice, Status};
+use carecord_health::appointments::model::{Deposit, Match, NewSlot};
+use carecord_health::appointments::words::{MatchStatus, Specialty};
+use carecord_health::channels::{Channel, Invoice, Mode, Status};
 use carecord_health::ids::{Commitment, Id};
-use carecord_health::page::Page;
 use carecord_health::token::Amount;
 use carecord_sdk::channel::{Memory, Payee, Payer};
-use carecord_sdk::health::{Person, random_id};
+use carecord_sdk::health::{Person, freeze_batch, random_id, run_batch};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -38,11 +37,11 @@ pub(super) async fn paid(town: &Town<'_>) -> Outcome<Finding> {
     let deposit = RATE * u128::from(MINUTES_ASKED);
     let confirmed = confirm(town, &matched, deposit).await?;
     let id = confirmed.channel.ok_or_else(|| short("no channel was opened"))?;
-    let channel = town.done(|| town.patient.agreed_channel(&id)).await?;
     let held = town.purses().await?;
     let visit = matched.id.as_str();
     let _: Value = act(town, &town.patient, "appointments:CheckIn", &[visit]).await?;
-    let _: Value = act(town, &town.doctor, "appointments:Start", &[visit]).await?;
+    town.done(|| town.doctor.start_visit(&matched.id)).await?;
+    let channel = town.done(|| town.patient.agreed_channel(&id)).await?;
     let blocks = heights(town).await?;
     let states = metered(town, &channel)?;
     let quiet = blocks == heights(town).await?;
@@ -75,31 +74,29 @@ async fn matched(town: &Town<'_>) -> Outcome<Match> {
         act(town, &town.doctor, "appointments:SetProfile", &[&profile.to_string()]).await?;
     let slot = json!([{"id": slot, "start": now + SLOT_IN, "end": now + SLOT_IN + SLOT_SECONDS,
                        "mode": "in-person"}]);
-    let _: Value =
-        act(town, &town.doctor, "appointments:PublishSlots", &[&slot.to_string()]).await?;
+    let slots: Vec<NewSlot> = read(slot.to_string().as_bytes())?;
+    town.done(|| town.doctor.publish_slots(&slots)).await?;
     let terms = json!({"periods": [{"start": now + SLOT_IN / 2, "end": now + DAY / 2}],
                        "languages": ["en"], "mode": "in-person", "minutes": MINUTES_ASKED,
                        "pay": {"budget": 2 * RATE as u64 * MINUTES_ASKED}, "prefs": [],
                        "reach": []});
     let request = json!({"id": id, "specialty": "general", "urgency": 2, "terms": terms});
-    let _: Value =
-        act(town, &town.patient, "appointments:Request", &[&request.to_string()]).await?;
+    let request = read(request.to_string().as_bytes())?;
+    town.done(|| town.patient.request_visit(&request)).await?;
     let batch = fresh()?;
-    let before = now_unix_s().to_string();
-    administer(town, "appointments:FreezeBatch", &[batch.as_str(), "general", &before]).await?;
-    administer(town, "appointments:RunMatching", &[batch.as_str()]).await?;
-    let page: Page<Match> =
-        ask(town, &town.patient, "appointments:ListMatches", &["", "10"]).await?;
-    let found = page.items.into_iter().find(|found| found.request == id);
+    let freeze = || freeze_batch(&town.registrar, &batch, Specialty::General, now_unix_s());
+    let head = town.done(freeze).await?;
+    town.done(|| run_batch(&town.registrar, &head)).await?;
+    let found =
+        town.done(|| town.patient.visits()).await?.into_iter().find(|found| found.request == id);
     let found = found.ok_or_else(|| short("the request was not matched"))?;
     let _: Value = act(town, &town.doctor, "appointments:Accept", &[found.id.as_str()]).await?;
     Ok(found)
 }
 
 async fn confirm(town: &Town<'_>, matched: &Match, deposit: u128) -> Outcome<Match> {
-    let deposit = json!({"mode": "uni", "amount": deposit.to_string()}).to_string();
-    let args = [matched.id.as_str(), &deposit];
-    let confirmed: Match = act(town, &town.patient, "appointments:Confirm", &args).await?;
+    let deposit = Deposit { mode: Mode::Uni, amount: Amount(deposit), payee_amount: None };
+    let confirmed = town.done(|| town.patient.confirm_visit(&matched.id, &deposit)).await?;
     if confirmed.status == MatchStatus::Confirmed {
         Ok(confirmed)
     } else {
@@ -155,16 +152,6 @@ async fn administer(town: &Town<'_>, function: &str, args: &[&str]) -> Outcome<V
     let args: Vec<String> = args.iter().map(|arg| (*arg).to_owned()).collect();
     let answer = town.done(|| town.registrar.submit(function, args.clone())).await?;
     read(&answer)
-}
-
-async fn ask<T: DeserializeOwned>(
-    town: &Town<'_>,
-    who: &Person,
-    function: &str,
-    args: &[&str],
-) -> Outcome<T> {
-    let args: Vec<String> = args.iter().map(|arg| (*arg).to_owned()).collect();
-    read(&town.done(|| who.contract().evaluate(function, args.clone())).await?)
 }
 
 /// A result; nothing at all is JSON's null.

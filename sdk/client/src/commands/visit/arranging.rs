@@ -52,6 +52,8 @@ pub(in crate::commands) struct Offer {
     /// Mode of the visit: in-person, video or phone.
     #[arg(long, default_value = "in-person", value_parser = spelt::<Mode>)]
     mode: Mode,
+    #[command(flatten)]
+    pool: PoolChoice,
 }
 
 #[derive(Debug, Args)]
@@ -80,6 +82,8 @@ pub(in crate::commands) struct Ask {
     /// Mode of the visit: in-person, video or phone.
     #[arg(long, default_value = "in-person", value_parser = spelt::<Mode>)]
     mode: Mode,
+    #[command(flatten)]
+    pool: PoolChoice,
 }
 
 #[derive(Debug, Args)]
@@ -87,6 +91,31 @@ pub(in crate::commands) struct Pool {
     /// Specialty, such as `general` or `cardiology`.
     #[arg(value_parser = spelt::<Specialty>)]
     specialty: Specialty,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::commands) struct Matching {
+    #[command(flatten)]
+    of: Pool,
+    #[command(flatten)]
+    pool: PoolChoice,
+}
+
+#[derive(Debug, Args)]
+struct PoolChoice {
+    /// Use the pool that all hospitals share, which every member can read. Default: the hospital's own pool, if it has a home channel.
+    #[arg(long)]
+    shared: bool,
+}
+
+impl PoolChoice {
+    async fn apply(&self, me: &Acting) -> Outcome<Acting> {
+        if !self.shared {
+            return Ok(me.clone());
+        }
+        let person = me.ask(async |person| person.in_shared_pool().await).await?;
+        Ok(Acting { person, ..me.clone() })
+    }
 }
 
 #[derive(Debug, Args)]
@@ -122,15 +151,20 @@ pub(super) async fn profile(me: &Acting, step: Terms) -> Outcome<()> {
 }
 
 pub(super) async fn offer(me: &Acting, step: Offer) -> Outcome<()> {
+    let me = &step.pool.apply(me).await?;
     let start = now_unix_s() + i64::from(step.begins_in) * MINUTE_S;
     let end = start + i64::from(step.minutes) * MINUTE_S;
     let slot = NewSlot { id: fresh()?, start, end, mode: step.mode };
     me.change(async |person| person.publish_slots(std::slice::from_ref(&slot)).await).await?;
     me.show("slot", &slot);
+    if !me.person.visited_homes().is_empty() {
+        me.note("this slot is for your hospital's patients. Offer slots to all patients with `--shared`");
+    }
     Ok(())
 }
 
 pub(super) async fn request(me: &Acting, step: Ask) -> Outcome<()> {
+    let me = &step.pool.apply(me).await?;
     let now = now_unix_s();
     let pay = match &step.insurer {
         Some(name) => Pay::Insurance { insurance: me.msp_of(name)? },
@@ -152,8 +186,9 @@ pub(super) async fn request(me: &Acting, step: Ask) -> Outcome<()> {
     Ok(())
 }
 
-pub(super) async fn bring_together(me: &Acting, pool: Pool) -> Outcome<()> {
-    let (batch, family) = (fresh()?, pool.specialty.family());
+pub(super) async fn bring_together(me: &Acting, step: Matching) -> Outcome<()> {
+    let me = &step.pool.apply(me).await?;
+    let (batch, family) = (fresh()?, step.of.specialty.family());
     loop {
         let now = now_unix_s();
         let freeze = async |admin: &Contract| freeze_batch(admin, &batch, family, now).await;
@@ -193,7 +228,8 @@ pub(super) async fn cancel(me: &Acting, thing: Thing) -> Outcome<()> {
 }
 
 pub(super) async fn waiting(me: &Acting, pool: Pool) -> Outcome<()> {
-    let requests = me.ask(async |person| person.open_requests(pool.specialty).await).await?;
+    let mut requests = me.ask(async |person| person.open_requests(pool.specialty).await).await?;
+    requests.sort_by_key(|request| request.created);
     let columns = [
         ("REQUEST", "/id"),
         ("NEEDS", "/specialty"),
@@ -207,7 +243,10 @@ pub(super) async fn waiting(me: &Acting, pool: Pool) -> Outcome<()> {
 
 pub(super) async fn pick(me: &Acting, step: Pick) -> Outcome<()> {
     let specialty = step.pool.specialty;
-    let waiting = me.ask(async |person| person.open_requests(specialty).await).await?;
+    let in_its_pool = async |person: &Person| {
+        person.for_object("slot", step.slot.as_str()).await?.open_requests(specialty).await
+    };
+    let waiting = me.ask(in_its_pool).await?;
     let request = meant("request", waiting, |it| it.id.to_string(), step.request.as_deref())?;
     let pick =
         async |person: &Person| person.pick_request(&request.id, &step.slot, step.because).await;

@@ -2,7 +2,7 @@
 
 use carecord_health::appointments::model::{Deposit, Match};
 use carecord_health::appointments::words::MatchStatus;
-use carecord_health::channels::{Channel, Close, Invoice, Mode};
+use carecord_health::channels::{Channel, Close, Invoice, Mode, Status};
 use carecord_health::ids::Commitment;
 use carecord_health::token::Amount;
 use carecord_proto::hash::sha256;
@@ -10,7 +10,7 @@ use carecord_sdk::health::{Person, random_id};
 use clap::Args;
 use serde_json::json;
 
-use super::which;
+use super::{visits, which};
 use crate::clock::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
@@ -19,7 +19,10 @@ use crate::error::{Failure, Missing, Outcome};
 use crate::session::from_sdk;
 
 /// Visits that did not take place, and those for which a practitioner may take no money.
-const REFUNDED: [MatchStatus; 6] = [
+///
+/// An accepted visit has a deposit only if its confirmation on a home channel was interrupted.
+const REFUNDED: [MatchStatus; 7] = [
+    MatchStatus::Accepted,
     MatchStatus::Done,
     MatchStatus::Declined,
     MatchStatus::Released,
@@ -110,6 +113,9 @@ pub(super) async fn refund(me: &Acting, thing: Thing) -> Outcome<()> {
         )));
     }
     match channel.closing.as_ref().map(|closing| closing.dispute_until) {
+        None if channel.status == Status::Proposed => {
+            channel = me.change(async |person| person.refund_deposit(&channel.id).await).await?;
+        }
         None => {
             let close = Close { state: None, pending: None };
             let end = async |it: &Person| match owed {
@@ -161,13 +167,22 @@ async fn unpaid(
     let open = me.ask(async |person| person.my_channels().await).await?;
     let open: Vec<Channel> =
         open.into_iter().filter(|channel| channel.paid_payee.is_none()).collect();
-    let visits = me.ask(async |person| person.visits().await).await?;
+    let visits = visits(me).await?;
     let unpaid = visits.into_iter().filter(|visit| states.contains(&visit.status));
     let unpaid = unpaid.filter_map(|visit| {
-        let channel = open.iter().find(|channel| Some(&channel.id) == visit.channel.as_ref())?;
+        let channel = open.iter().find(|channel| pays_for(channel, &visit))?;
         Some((visit, channel.clone()))
     });
     meant("visit", unpaid, |(visit, _)| visit.id.to_string(), given)
+}
+
+fn pays_for(channel: &Channel, visit: &Match) -> bool {
+    match &visit.channel {
+        Some(id) => *id == channel.id,
+        None => {
+            channel.status == Status::Proposed && channel.appointment.as_ref() == Some(&visit.id)
+        }
+    }
 }
 
 /// Begun minutes.

@@ -3,14 +3,6 @@
 use crate::Error;
 use crate::health::{calls, model};
 
-/// Freezes the open requests and slots of a pool as a batch for matching; `before` is in seconds since 1970.
-///
-/// Roles: `hospital-admin`.
-/// Calls `appointments:FreezeBatch`.
-pub async fn freeze_batch(admin: &crate::Contract, batch: &model::ids::Id, family: model::appointments::words::Specialty, before: i64) -> Result<model::appointments::model::BatchHead, Error> {
-    calls::appointments::freeze_batch(batch, &family, before).send(admin).await
-}
-
 /// Certifies the specialties of a practitioner of the caller's organisation.
 ///
 /// Roles: `hospital-admin`.
@@ -43,36 +35,12 @@ impl crate::health::Person {
         self.call(calls::appointments::amend(request, terms)).await
     }
 
-    /// Books an offered slot, and deposits its fee.
-    ///
-    /// Roles: `patient`.
-    /// Calls `appointments:Book`.
-    pub async fn book_visit(&self, request: &model::ids::Id, slot: &model::ids::Id) -> Result<model::appointments::model::Match, Error> {
-        self.call(calls::appointments::book(request, slot)).await
-    }
-
-    /// Cancels a request, and its match if the patient has not checked in.
-    ///
-    /// Roles: `patient`.
-    /// Calls `appointments:Cancel`.
-    pub async fn cancel_request(&self, request: &model::ids::Id) -> Result<(), Error> {
-        calls::appointments::cancel(request).ignore_result().send(self.contract()).await
-    }
-
     /// Checks the patient in.
     ///
     /// Roles: `patient`.
     /// Calls `appointments:CheckIn`.
     pub async fn check_in(&self, id: &model::ids::Id) -> Result<model::appointments::model::Match, Error> {
         self.call(calls::appointments::check_in(id)).await
-    }
-
-    /// Confirms a visit as its patient, and opens the payment channel for it.
-    ///
-    /// Roles: `patient`.
-    /// Calls `appointments:Confirm`.
-    pub async fn confirm_visit(&self, id: &model::ids::Id, deposit: &model::appointments::model::Deposit) -> Result<model::appointments::model::Match, Error> {
-        self.call(calls::appointments::confirm(id, deposit)).await
     }
 
     /// Declines a match.
@@ -154,52 +122,12 @@ impl crate::health::Person {
         calls::appointments::no_show(id).ignore_result().send(self.contract()).await
     }
 
-    /// Publishes slots that patients can book, with a fee and a location.
-    ///
-    /// Roles: `practitioner`.
-    /// Calls `appointments:OfferSlots`.
-    pub async fn offer_slots(&self, slots: &[model::appointments::model::NewSlot], offer: &model::appointments::SlotOffer) -> Result<(), Error> {
-        calls::appointments::offer_slots(slots, offer).ignore_result().send(self.contract()).await
-    }
-
-    /// Publishes appointment slots, which must be in order and must not overlap.
-    ///
-    /// Roles: `practitioner`.
-    /// Calls `appointments:PublishSlots`.
-    pub async fn publish_slots(&self, slots: &[model::appointments::model::NewSlot]) -> Result<(), Error> {
-        calls::appointments::publish_slots(slots).ignore_result().send(self.contract()).await
-    }
-
-    /// Releases an accepted match, which reduces the practitioner's free choice of requests.
-    ///
-    /// Roles: `practitioner`.
-    /// Calls `appointments:Release`.
-    pub async fn release_visit(&self, id: &model::ids::Id) -> Result<(), Error> {
-        calls::appointments::release(id).ignore_result().send(self.contract()).await
-    }
-
-    /// Requests an appointment.
-    ///
-    /// Roles: `patient`.
-    /// Calls `appointments:Request`.
-    pub async fn request_visit(&self, request: &model::appointments::model::NewRequest) -> Result<model::appointments::model::Request, Error> {
-        self.call(calls::appointments::request(request)).await
-    }
-
     /// Sets the caller's languages, rate, insurers and daily capacity.
     ///
     /// Roles: `practitioner`.
     /// Calls `appointments:SetProfile`.
     pub async fn set_profile(&self, profile: &model::appointments::model::Profile) -> Result<(), Error> {
         calls::appointments::set_profile(profile).ignore_result().send(self.contract()).await
-    }
-
-    /// Starts the visit.
-    ///
-    /// Roles: `practitioner`.
-    /// Calls `appointments:Start`.
-    pub async fn start_visit(&self, id: &model::ids::Id) -> Result<model::appointments::model::Match, Error> {
-        self.call(calls::appointments::start(id)).await
     }
 
     /// Returns statistics of how a practitioner's time is used between two times, in seconds since 1970.
@@ -216,13 +144,5 @@ impl crate::health::Person {
     /// Calls `appointments:Stop`.
     pub async fn stop_visit(&self, id: &model::ids::Id) -> Result<model::appointments::model::Match, Error> {
         self.call(calls::appointments::stop(id)).await
-    }
-
-    /// Withdraws an open slot.
-    ///
-    /// Roles: `practitioner`.
-    /// Calls `appointments:WithdrawSlot`.
-    pub async fn withdraw_slot(&self, slot: &model::ids::Id) -> Result<(), Error> {
-        calls::appointments::withdraw_slot(slot).ignore_result().send(self.contract()).await
     }
 }

@@ -44,14 +44,6 @@ impl crate::health::Person {
         self.call(calls::research::contribute(study, record)).await
     }
 
-    /// Declines an invitation to a study.
-    ///
-    /// Roles: `patient`.
-    /// Calls `research:Decline`.
-    pub async fn decline_study(&self, study: &model::ids::Id) -> Result<model::research::Party, Error> {
-        self.call(calls::research::decline(study)).await
-    }
-
     /// Returns a study.
     ///
     /// Roles: `patient`, `practitioner`, `researcher`, `regulator`.
@@ -98,13 +90,5 @@ impl crate::health::Person {
     /// Calls `research:Settle`.
     pub async fn settle_study(&self, study: &model::ids::Id) -> Result<model::research::Study, Error> {
         self.call(calls::research::settle(study)).await
-    }
-
-    /// Withdraws from a study.
-    ///
-    /// Roles: `patient`.
-    /// Calls `research:Withdraw`.
-    pub async fn leave_study(&self, study: &model::ids::Id) -> Result<model::research::Party, Error> {
-        self.call(calls::research::withdraw(study)).await
     }
 }

@@ -1,0 +1,115 @@
+//! The deposit for a visit of an own pool. CARE stays on the main channel, so paying and confirming are two transactions.
+//!
+//! The payment channel stays proposed until the practitioner starts the visit. Until then either side can refund it at once,
+//! so an interrupted confirmation locks no money.
+
+use carecord_chaincode::{Context, Contract, ContractError, Function, codes};
+
+use crate::{
+    appointments::{BOTH_SIDES, PATIENT, confirm, model::Deposit, own_pool, store},
+    channels::{self, Channel, ChannelId, NewChannel, Status},
+    error::{ABSENT, FUNDS, NOT_TRANSFERABLE, PERSON, STATE},
+    events::CHANNEL_CHANGED,
+    ids::Id,
+    person, policy,
+    token::Amount,
+};
+
+/// A payer's latest deposit for one match.
+#[derive(serde::Serialize, serde::Deserialize)]
+struct Paid {
+    channel: ChannelId,
+    terms: NewChannel,
+}
+
+/// Adds the functions.
+pub(super) fn declare(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::evaluate(
+                "DepositTerms",
+                "returns what to pass to OpenDeposit before a match is confirmed, or null if Confirm is enough",
+                &["matchId", "deposit"],
+                terms,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, STATE, codes::VALUE]),
+        )
+        .function(
+            Function::submit(
+                "OpenDeposit",
+                "pays the deposit for a match of a home channel into a proposed payment channel on the main channel",
+                &["channel"],
+                open,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, STATE, FUNDS, NOT_TRANSFERABLE, codes::VALUE])
+            .events(&[CHANNEL_CHANGED]),
+        )
+        .function(
+            Function::submit(
+                "RefundDeposit",
+                "returns the deposit of a proposed payment channel to its payer",
+                &["channelId"],
+                channels::cancel_as_either_side,
+            )
+            .roles(BOTH_SIDES)
+            .errors(&[PERSON, ABSENT, STATE])
+            .events(&[CHANNEL_CHANGED]),
+        )
+}
+
+/// `DepositTerms(matchId, deposit)`.
+fn terms(
+    context: &mut Context<'_>,
+    id: Id,
+    deposit: Deposit,
+) -> Result<Option<NewChannel>, ContractError> {
+    let found = confirm::confirmable(context, &id, deposit.amount)?;
+    let is_needed = own_pool::is_here(context) && deposit.amount > Amount::ZERO;
+    Ok(is_needed.then(|| confirm::channel_of(&found, deposit)))
+}
+
+/// `OpenDeposit(channel)`: idempotent.
+fn open(context: &mut Context<'_>, terms: NewChannel) -> Result<Channel, ContractError> {
+    let payer = person::caller(context)?;
+    if let Some(earlier) = find(context, &payer.id, &terms)? {
+        return Ok(earlier);
+    }
+    let key = key(&payer.id, &terms)?;
+    let channel = channels::propose(context, &payer, terms.clone())?;
+    context.put(&key, &Paid { channel: channel.id.clone(), terms })?;
+    policy::protect(context, &payer.msp, &[key])?;
+    Ok(channel)
+}
+
+/// In an own pool: the payment channel that the payer has funded on these terms.
+pub(super) fn paid(
+    context: &mut Context<'_>,
+    payer: &Id,
+    terms: &NewChannel,
+) -> Result<Channel, ContractError> {
+    let missing = || {
+        STATE.because("pay the deposit first, with appointments:OpenDeposit on the main channel")
+    };
+    own_pool::on_main(context, |main| find(main, payer, terms))?.ok_or_else(missing)
+}
+
+fn find(
+    context: &mut Context<'_>,
+    payer: &Id,
+    terms: &NewChannel,
+) -> Result<Option<Channel>, ContractError> {
+    let Some(paid) = context.get::<Paid>(&key(payer, terms)?)? else { return Ok(None) };
+    let is_funded = |it: &Channel| matches!(it.status, Status::Proposed | Status::Open);
+    let channel = channels::find(context, &paid.channel)?.filter(is_funded);
+    if channel.is_some() && paid.terms != *terms {
+        return Err(STATE.because("the visit has a deposit on other terms: refund that first"));
+    }
+    Ok(channel)
+}
+
+fn key(payer: &Id, terms: &NewChannel) -> Result<String, ContractError> {
+    let unnamed = || codes::VALUE.because("a deposit names its match").at("/channel/appointment");
+    Ok(store::deposit(payer, terms.appointment.as_ref().ok_or_else(unnamed)?))
+}

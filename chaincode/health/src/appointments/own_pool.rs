@@ -1,0 +1,68 @@
+//! A hospital's own pool is on its home channel, and the shared pool is on the main channel (decision 73).
+
+use carecord_chaincode::{Context, ContractError};
+
+use crate::{
+    appointments::{request, store, words::RequestStatus},
+    error, home,
+    ids::Id,
+    model::Subject,
+    person,
+};
+
+/// Whether the call runs in a hospital's own pool.
+pub(super) fn is_here(context: &Context<'_>) -> bool {
+    home::parent(context.channel_id()).is_some()
+}
+
+/// Runs `read` on the main channel if the call runs in an own pool, and otherwise on the call's channel.
+pub(super) fn on_main<T>(
+    context: &mut Context<'_>,
+    read: impl FnOnce(&mut Context<'_>) -> Result<T, ContractError>,
+) -> Result<T, ContractError> {
+    match home::parent(context.channel_id()).map(str::to_owned) {
+        Some(main) => context.on_channel(&main, read),
+        None => read(context),
+    }
+}
+
+/// Whether this is the own pool of another organisation than `msp_id`.
+fn is_foreign(context: &Context<'_>, msp_id: &str) -> bool {
+    let channel = context.channel_id();
+    home::parent(channel).is_some_and(|main| home::name(main, msp_id) != channel)
+}
+
+/// Whether the caller asks another hospital's own pool. Their lists are empty there.
+pub(super) fn is_visitor(context: &Context<'_>, caller: &Subject) -> bool {
+    is_foreign(context, caller.msp.as_str())
+}
+
+/// The calling patient. An own pool takes all patients of its hospital, also those whose records are on the main channel.
+pub(super) fn patient(context: &mut Context<'_>) -> Result<Subject, ContractError> {
+    let patient = person::caller(context)?;
+    check(context, patient.msp.as_str()).map(|()| patient)
+}
+
+/// Refuses a signer in another organisation's own pool.
+pub(super) fn check_caller(context: &Context<'_>) -> Result<(), ContractError> {
+    check(context, &context.caller()?.msp_id)
+}
+
+fn check(context: &Context<'_>, msp_id: &str) -> Result<(), ContractError> {
+    match is_foreign(context, msp_id) {
+        true => Err(error::FOREIGN.because("this pool belongs to another hospital")),
+        false => Ok(()),
+    }
+}
+
+/// Whether a patient has a waiting request or an unfinished visit on this channel.
+pub(crate) fn has_open(context: &mut Context<'_>, patient: &Id) -> Result<bool, ContractError> {
+    let span = (0, i64::MAX);
+    for id in store::ids_between(context, "apmine", patient.as_str(), span, request::KEPT_MAX)? {
+        let status = request::find(context, &id)?.map(|it| it.status);
+        if matches!(status, Some(RequestStatus::Open | RequestStatus::Matched)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
