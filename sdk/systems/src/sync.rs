@@ -13,6 +13,7 @@ mod parts;
 mod placing;
 mod report;
 mod resources;
+mod roster;
 mod round;
 mod update;
 mod writing;
@@ -118,24 +119,28 @@ impl Sync {
         for number in 0_u64.. {
             let round = async { rounds.next(self.ehr.links(&session, &self.caller)?).await }.await;
             if !self.once {
-                observer.round_ended(round.as_ref().map(|it| rounds.figures(it)), every);
+                observer.round_ended(round.as_ref().and_then(|it| rounds.figures(it)), every);
             }
-            match round {
+            let failure = match round {
                 Ok(report) if self.once => return report.show(&session, output).verdict(),
                 Ok(report) => {
-                    last.clear();
                     if number == 0 || report.has_news() {
                         report.show(&session, output);
                     }
+                    report.incomplete
                 }
                 Err(failure) if self.once || (number == 0 && !failure.is_of_network()) => {
                     return Err(failure);
                 }
+                Err(failure) => Some(failure),
+            };
+            match failure {
                 // What goes on failing is said once.
-                Err(failure) if std::mem::replace(&mut last, failure.to_string()) != last => {
+                Some(failure) if std::mem::replace(&mut last, failure.to_string()) != last => {
                     output.failure(&failure)
                 }
-                Err(_) => {}
+                Some(_) => {}
+                None => last.clear(),
             }
             tokio::time::sleep(Duration::from_secs(every)).await;
         }

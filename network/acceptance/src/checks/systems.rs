@@ -47,6 +47,22 @@ pub(super) const CHECKS: &[Check] = &[
     },
 ];
 
+pub(super) const ON_HOMES: Check = Check {
+    name: "home-systems",
+    group: "privacy",
+    goal: "EHR synchronisation, the FHIR API and a federated query cover patients of the main channel and of two home channels, also \
+           while patients move. A home channel that does not answer is reported, and its patients catch up afterwards",
+    work: |it| Box::pin(on_homes(it)),
+};
+
+async fn on_homes(context: &Context) -> Outcome<Finding> {
+    let hospitals = ["A", "B", "C", "D", "E", "F", "G"];
+    let topology = super::privacy::town::topology(&hospitals, &[], &["orderer1"]);
+    let trial = Trial::without_homes(context, ON_HOMES.name, &topology).await?;
+    let check = script::check(context, "sdk/systems", "homes");
+    script::verdict(check.env("CARECORD_DIR", trial.dir())).await
+}
+
 /// A script of `sdk/systems/checks`, on a network that has so many patients.
 async fn with_patients(context: &Context, name: &str, count: usize) -> Outcome<Finding> {
     with_sizes(context, name, count, &[]).await

@@ -52,7 +52,7 @@ impl Facade {
     pub(super) async fn manifest(&self, reading: &Reading<'_>, given: &Parameters) -> Answer {
         let (selection, time) = (self.check_export(given)?, moment(now_unix_s()));
         let charts = reading.charts(patients(given)?, &[]).await?;
-        let Selected { items, omissions } = selection.of(&charts, &reading.access);
+        let Selected { items, omissions } = selection.of(&charts, reading);
         let (outcome, deleted) = (omissions.outcome(), deleted(reading, &charts, &selection));
         reading.tell([]).await?;
         let mut counts = BTreeMap::<&str, usize>::new();
@@ -76,7 +76,7 @@ impl Facade {
     pub(super) async fn exported(&self, reading: &Reading<'_>, given: &Parameters) -> Answer {
         let selection = self.check_export(given)?;
         let charts = reading.charts(patients(given)?, &[]).await?;
-        let Selected { mut items, omissions } = selection.of(&charts, &reading.access);
+        let Selected { mut items, omissions } = selection.of(&charts, reading);
         let outcome = omissions.outcome();
         // A URL of an earlier release names its file with `_type`.
         let file = given.get(FILE).or_else(|| (given.get("_type")? == OUTCOME).then_some("error"));

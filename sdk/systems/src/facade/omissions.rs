@@ -3,6 +3,7 @@
 use carecord_sdk::fhir::attachment;
 use serde_json::{Value, json};
 
+use super::shelf::Reading;
 use crate::chart::{Chart, Item};
 
 /// Further issues are only counted.
@@ -11,10 +12,15 @@ const ISSUES_MAX: usize = 1_000;
 pub(super) struct Omissions(Vec<Value>);
 
 impl Omissions {
-    /// What these charts lack of these types. No types stand for all.
-    pub(super) fn of<'c>(charts: impl IntoIterator<Item = &'c Chart>, kinds: &[&str]) -> Self {
+    /// The home channels that a request did not reach, and what its charts lack of these types. No types stand for all.
+    pub(super) fn of<'c>(
+        reading: &Reading<'_>,
+        charts: impl IntoIterator<Item = &'c Chart>,
+        kinds: &[&str],
+    ) -> Self {
+        let homes = reading.missing_homes().into_iter().map(|it| issue(&it));
         let missing = charts.into_iter().flat_map(Chart::missing).filter(|it| it.affects(kinds));
-        Self(missing.map(|it| it.issue()).collect())
+        Self(homes.chain(missing.map(|it| it.issue())).collect())
     }
 
     pub(super) fn is_empty(&self) -> bool {

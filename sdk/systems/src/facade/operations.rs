@@ -23,7 +23,7 @@ impl Facade {
         let address = format!("{}/Patient/{id}/$everything", self.base);
         let (paging, selection) = (Paging::of(address, given, COUNT_MAX)?, Selection::read(given)?);
         let charts = [reading.chart(Id::new(id), &[]).await?];
-        let Selected { mut items, omissions } = selection.of(&charts, &reading.access);
+        let Selected { mut items, omissions } = selection.of(&charts, reading);
         items.sort_by_key(|it| it.kind() != "Patient");
         let page = paging.page(&self.snapshots, &items, |it| it.name());
         reading.tell(page.iter().flat_map(|it| &it.entries).copied()).await?;

@@ -23,8 +23,13 @@ pub(super) fn choose(
     token: &str,
     request: Option<&Parameters>,
     apps: &[String],
-    patients: &[Item],
+    (patients, warnings): &(Vec<Item>, Vec<String>),
 ) -> Reply {
+    let alert = |text: &String| format!("<p role=\"alert\">{}</p>", escaped(text));
+    let alerts = String::from_iter(warnings.iter().map(alert));
+    if patients.is_empty() && !alerts.is_empty() {
+        return page(503, &alerts);
+    }
     if patients.is_empty() || apps.is_empty() {
         return page(
             200,
@@ -43,7 +48,7 @@ pub(super) fn choose(
     } else {
         select("App", apps.iter().map(|it| (it.as_str(), it.clone())))
     };
-    let fields = format!("{}{}{patient}{app}", asking(request), hidden("token", token));
+    let fields = format!("{alerts}{}{}{patient}{app}", asking(request), hidden("token", token));
     page(
         200,
         &format!(

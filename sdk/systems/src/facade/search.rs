@@ -35,7 +35,7 @@ struct Matches<'c> {
 /// All that a search finds, as shown.
 pub(super) struct Found {
     pub(super) items: Vec<Item>,
-    /// False if a resource could not be compared, or a record did not open.
+    /// False if a resource could not be compared, a record did not open, or a home channel did not answer.
     pub(super) is_complete: bool,
 }
 
@@ -60,7 +60,8 @@ impl Facade {
             Err(refusal) => return reading.refused(refusal).await,
         };
         let (added, is_cut) = includes::added(&includes, &page.entries);
-        let mut omissions = Omissions::of(&charts, &Vec::from_iter(is_alone.then_some(kind)));
+        let mut omissions =
+            Omissions::of(reading, &charts, &Vec::from_iter(is_alone.then_some(kind)));
         omissions.add_undecided(undecided);
         if given.get("_content").or_else(|| given.get("_text")).is_some() {
             omissions.add_unsearched(charts.iter().flat_map(|it| it.of_kind(kind)));
@@ -86,15 +87,18 @@ impl Facade {
         let charts = reading.charts(criteria.patients(), &kinds).await?;
         let Matches { all, undecided } = Matches::of(&charts, kind, &criteria, &reading.access);
         let mut missing = charts.iter().flat_map(Chart::missing);
-        let is_complete = undecided == 0 && !missing.any(|it| it.reason == Reason::Unopened);
+        let is_complete = undecided == 0
+            && reading.missing_homes().is_empty()
+            && !missing.any(|it| it.reason == Reason::Unopened);
         let items = Vec::from_iter(all.into_iter().map(|(_, it)| it.clone()));
         reading.tell(&items).await.map(|()| Found { items, is_complete })
     }
 
-    pub(super) async fn patients(&self) -> Answer<Vec<Item>> {
-        Self::found(&self.shelf.reading(Access::User), "Patient", &Parameters::of("_sort=family"))
-            .await
-            .map(|it| it.items)
+    /// All patients, and a warning for each home channel that did not answer.
+    pub(super) async fn patients(&self) -> Answer<(Vec<Item>, Vec<String>)> {
+        let reading = self.shelf.reading(Access::User);
+        let found = Self::found(&reading, "Patient", &Parameters::of("_sort=family")).await?;
+        Ok((found.items, reading.missing_homes()))
     }
 }
 

@@ -3,8 +3,8 @@
 use super::answer::{Answer, refuse};
 use super::door::Parameters;
 use super::omissions::Omissions;
-use super::scopes::Access;
 use super::search::{Criteria, Moment, Verdict};
+use super::shelf::Reading;
 use super::types::is_fhir_type;
 use crate::chart::{Chart, Item};
 use crate::resource::structure::is_kind;
@@ -55,7 +55,7 @@ impl<'a> Selection<'a> {
     }
 
     /// A resource that a filter cannot rule out is returned.
-    pub(super) fn of<'c>(&self, charts: &'c [Chart], access: &Access) -> Selected<'c> {
+    pub(super) fn of<'c>(&self, charts: &'c [Chart], reading: &Reading<'_>) -> Selected<'c> {
         let passes = |chart: &Chart, item: &Item| {
             let own = self.filters.iter().filter(|(kind, _)| *kind == item.kind());
             own.map(|(_, it)| it.verdict(chart, item)).max() != Some(Verdict::No)
@@ -63,9 +63,9 @@ impl<'a> Selection<'a> {
         let items = charts.iter().flat_map(|chart| {
             chart.items.values().filter(move |it| self.has_type_and_age(it) && passes(chart, it))
         });
-        let mut omissions = Omissions::of(charts, &self.kinds);
+        let mut omissions = Omissions::of(reading, charts, &self.kinds);
         let asked = if self.kinds.is_empty() { &["*"][..] } else { &self.kinds };
-        if !asked.iter().all(|kind| access.covers_all(kind, "rs")) {
+        if !asked.iter().all(|kind| reading.access.covers_all(kind, "rs")) {
             omissions.add("Resources that the app's scopes do not cover are left out.");
         }
         Selected { items: items.collect(), omissions }

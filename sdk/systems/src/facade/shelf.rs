@@ -10,8 +10,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use carecord_client::error::Outcome;
-use carecord_client::session::from_sdk;
-use carecord_health::ids::Id;
+use carecord_client::session::{from_sdk, retry};
+use carecord_health::ids::{Id, MspId};
 use carecord_health::model::{Record, RecordStatus};
 use carecord_health::vocabulary::Purpose;
 use carecord_sdk::fhir::read::Document;
@@ -56,6 +56,8 @@ pub(super) struct Reading<'a> {
     noted: RefCell<BTreeMap<Id, BTreeSet<Id>>>,
     /// The records behind each chart that it has built.
     sheets: RefCell<BTreeMap<Id, Vec<Arc<Sheet>>>>,
+    /// The hospitals whose home channels did not answer a list of all patients.
+    missing_homes: RefCell<BTreeSet<MspId>>,
 }
 
 impl Shelf {
@@ -71,7 +73,13 @@ impl Shelf {
 
     pub(super) fn reading(&self, access: Access) -> Reading<'_> {
         self.expire();
-        Reading { shelf: self, access, noted: RefCell::default(), sheets: RefCell::default() }
+        Reading {
+            shelf: self,
+            access,
+            noted: RefCell::default(),
+            sheets: RefCell::default(),
+            missing_homes: RefCell::default(),
+        }
     }
 
     /// Drops records from memory once they are hidden, retracted, erased or no longer granted, also while no request comes. Never returns.
@@ -170,6 +178,16 @@ impl Reading<'_> {
         self.sheets.borrow().get(patient).cloned().unwrap_or_default()
     }
 
+    /// A warning for each home channel whose patients this request could not list.
+    pub(super) fn missing_homes(&self) -> Vec<String> {
+        let warning = |hospital: &MspId| {
+            format!(
+                "The patients of {hospital} are left out, because its home channel did not answer."
+            )
+        };
+        self.missing_homes.borrow().iter().map(warning).collect()
+    }
+
     /// A refusal is a look, too.
     pub(super) async fn refused<T>(&self, refusal: Refusal) -> Answer<T> {
         self.tell([]).await?;
@@ -184,8 +202,7 @@ impl Reading<'_> {
             }
             None => whom,
         };
-        let mut records =
-            if whom.is_none() { ledger(|| me.records_for_me(*purpose)).await? } else { Vec::new() };
+        let mut records = if whom.is_none() { self.all_readable().await? } else { Vec::new() };
         let mut lists = BTreeMap::new();
         for patient in BTreeSet::from_iter(
             whom.unwrap_or_else(|| Vec::from_iter(is_patient.then(|| me.id().clone()))),
@@ -203,6 +220,22 @@ impl Reading<'_> {
             lists.entry(record.owner.clone()).or_default().push(record);
         }
         Ok(lists)
+    }
+
+    /// The records of all patients, from the channels that answer.
+    async fn all_readable(&self) -> Outcome<Vec<Record>> {
+        let Shelf { me, purpose, .. } = self.shelf;
+        let part =
+            |there: Person| async move { retry(|| Box::pin(there.records_for_me(*purpose))).await };
+        let found = Box::pin(me.across(part)).await.map_err(|error| from_sdk(&error))?;
+        self.missing_homes.borrow_mut().extend(found.missing.into_iter().map(|it| it.hospital));
+        // Two channels can list a patient who is moving.
+        let mut seen = BTreeSet::new();
+        Ok(found
+            .items
+            .into_iter()
+            .filter(|it| seen.insert((it.owner.clone(), it.id.clone())))
+            .collect())
     }
 
     /// Leaves the records that are open already, and those whose cards say that they hold the Patient; all if none says so.

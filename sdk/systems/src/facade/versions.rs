@@ -83,7 +83,7 @@ impl Versions {
         let (mut chart, name) =
             (reading.chart(patient_of(id), &[kind]).await?, format!("{kind}/{id}"));
         let is_readable = |it: &Item| reading.access.covers(&it.value, "r");
-        let is_chart_complete = Omissions::of([&chart], &[kind]).is_empty();
+        let is_chart_complete = Omissions::of(reading, [&chart], &[kind]).is_empty();
         let deletion = (!chart.items.contains_key(&name))
             .then(|| deletions::of(reading, &chart).remove(&name))
             .flatten();

@@ -164,6 +164,11 @@ impl Journal {
         replace_secret(&file, &self.key.encrypt(patient, copy).ok_or_else(failed)?)
     }
 
+    /// The patients of whose charts there is a copy.
+    pub(super) fn copied(&self) -> impl Iterator<Item = Id> {
+        self.pages.keys().filter(|it| self.copy_file(it).exists()).cloned()
+    }
+
     pub(super) fn remove_copy(&self, patient: &Id) -> Outcome<()> {
         remove(&self.copy_file(patient))
     }

@@ -7,7 +7,7 @@ use carecord_client::error::{Failure, Outcome};
 use carecord_client::output::Output;
 use carecord_client::session::Session;
 use carecord_health::ids::Id;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::json;
 
 use crate::ehr::{Gap, LeftOut};
@@ -37,6 +37,13 @@ pub(super) struct Report {
     pub(super) flawed: Vec<Listed>,
     /// Patients who are tried again.
     pub(super) failed: Vec<Listed>,
+    /// Why there may be more patients: a home channel did not answer.
+    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "cause")]
+    pub(super) incomplete: Option<Failure>,
+}
+
+fn cause<S: Serializer>(failure: &Option<Failure>, serializer: S) -> Result<S::Ok, S::Error> {
+    failure.as_ref().map(Failure::cause).serialize(serializer)
 }
 
 #[derive(Serialize)]
@@ -129,13 +136,16 @@ impl Report {
                 not_allowing.len()
             ));
         }
-        if *patients == 0 {
+        if *patients == 0 && self.incomplete.is_none() {
             output.note("no patient lets this hospital write yet: `carecord consent allow-writing HOSPITAL --as PATIENT`");
         }
         self
     }
 
     pub(super) fn verdict(&self) -> Outcome<()> {
+        if let Some(failure) = &self.incomplete {
+            return Err(failure.clone());
+        }
         let Some(Listed { item, .. }) = self.failed.first() else { return Ok(()) };
         let cause = format!(
             "not all patients are up to date; the first for {}: {}",

@@ -1,22 +1,23 @@
 //! One round: who is due, and each of them in turn. One who fails keeps nobody else from it.
 
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use carecord_client::clock::now_unix_s;
-use carecord_client::error::Outcome;
+use carecord_client::error::{Failure, Outcome};
 use carecord_health::ids::Id;
 use futures::{StreamExt, stream};
 
 use super::journal::{Journal, LAYOUT, Page};
 use super::observer::SyncRound;
 use super::report::Report;
+use super::roster::{Placed, Roster};
 use super::update::Update;
 use super::writing::Writer;
 use crate::ehr::{
     Cause, Change, Extent, Feed, Gap, Links, Lists, People, Server, Source, fingerprint,
 };
-use crate::ledger;
 
 const PATIENTS_AT_ONCE: usize = 4;
 /// A server may show a change so many seconds after the time that it gives it.
@@ -30,7 +31,7 @@ const POLL_S: i64 = 900;
 /// Who has failed is left alone for so long, and twice as long after each further failure.
 const REST: Duration = Duration::from_secs(15);
 const REST_MAX: Duration = Duration::from_secs(900);
-/// After so many in a row for whom nobody answers, the others wait too.
+/// After so many in a row for whom nobody answers, the other patients of their channel wait too.
 const UNREACHED_MAX: usize = 8;
 
 /// What the command line says about the rounds.
@@ -46,6 +47,7 @@ pub(super) struct Rounds {
     source: Source,
     writer: Writer,
     journal: Journal,
+    roster: Roster,
     options: Options,
     /// The changes of the last round, which the next lists again; for a folder, its files' sizes and times.
     seen: BTreeSet<String>,
@@ -67,11 +69,22 @@ impl Rounds {
         let is_all_due = options.is_all_due || options.accepts_deletions;
         journal.pages.values_mut().filter(|_| is_all_due).for_each(|page| page.read = None);
         let (seen, lists, resting) = (BTreeSet::new(), (Lists::All, 0), BTreeMap::new());
-        Self { source, writer, journal, options, seen, lists, resting, is_source_faulty: false }
+        let roster = Roster::new(journal.copied());
+        Self {
+            source,
+            writer,
+            journal,
+            roster,
+            options,
+            seen,
+            lists,
+            resting,
+            is_source_faulty: false,
+        }
     }
 
     pub(super) async fn next(&mut self, links: Links) -> Outcome<Report> {
-        let allowing = ledger(|| self.writer.me.writable_patients()).await?;
+        let (allowing, incomplete) = self.roster.read(&self.writer.me).await?;
         let now = self.note_changes(&links).await?;
         let is_due = |person: &&Id| {
             let page =
@@ -79,7 +92,7 @@ impl Rounds {
             page.and_then(|it| Some(now.saturating_sub(it.read?) < self.again_s(it))) != Some(true)
                 && self.resting.get(*person).is_none_or(|(since, rest)| since.elapsed() >= *rest)
         };
-        let due = Vec::from_iter(allowing.iter().filter(is_due));
+        let due = Vec::from_iter(allowing.keys().filter(is_due));
         let known = due.iter().filter_map(|it| self.journal.pages.get(*it));
         let files = if due.is_empty() {
             None
@@ -93,7 +106,8 @@ impl Rounds {
         let files = files.map(|it| it.with_unchanged_patients(patients));
         let sorted = files.as_ref().map(|files| files.sorted());
         let people = sorted.as_ref().map(|sorted| sorted.people(&links));
-        let (mut report, pages) = self.each(&due, people.as_ref(), (&links, now)).await;
+        let (mut report, pages) =
+            self.each((&due, &allowing), people.as_ref(), (&links, now)).await;
         if let Some(sorted) = &sorted {
             report.leave(None, sorted.left_out.iter().cloned());
             report.miss(None, &sorted.absences.common);
@@ -106,22 +120,25 @@ impl Rounds {
             self.journal.pages.insert(person, page);
         }
         self.options.is_all_due = false;
-        let allowing = BTreeSet::from_iter(&allowing);
-        self.resting.retain(|person, _| allowing.contains(person));
-        for person in self.journal.pages.keys().filter(|it| !allowing.contains(it)) {
+        self.resting.retain(|person, _| self.roster.has(person));
+        for person in self.journal.pages.keys().filter(|it| !self.roster.has(it)) {
             self.journal.remove_copy(person)?;
         }
-        let not_allowing = links.listed().filter(|it| !allowing.contains(it)).cloned().collect();
-        Ok(Report { patients: allowing.len(), not_allowing, ..report })
+        let is_refusing = |person: &&Id| incomplete.is_none() && !self.roster.has(person);
+        let not_allowing = links.listed().filter(is_refusing).cloned().collect();
+        Ok(Report { patients: allowing.len(), not_allowing, incomplete, ..report })
     }
 
-    /// What monitoring learns of the round that `report` describes.
-    pub(super) fn figures(&self, report: &Report) -> SyncRound {
-        SyncRound {
+    /// What monitoring learns of the round that `report` describes. A round that lacks a home channel counts as failed.
+    pub(super) fn figures<'r>(&self, report: &'r Report) -> Result<SyncRound, &'r Failure> {
+        if let Some(failure) = &report.incomplete {
+            return Err(failure);
+        }
+        Ok(SyncRound {
             records: report.records,
             waiting_patients: self.resting.len(),
             is_source_faulty: self.is_source_faulty,
-        }
+        })
     }
 
     /// After how many seconds a patient is read again without a listed change.
@@ -209,11 +226,12 @@ impl Rounds {
 
     async fn each(
         &self,
-        due: &[&Id],
+        (due, channels): (&[&Id], &Placed),
         people: Option<&People<'_, '_>>,
         (links, now): (&Links, i64),
     ) -> (Report, Vec<(Id, Page)>) {
-        let unreached = std::cell::Cell::new(0);
+        let counts = BTreeMap::from_iter(channels.values().map(|it| (it, Cell::new(0))));
+        let unreached = |person: &Id| &counts[&channels[person]];
         let one = async |person: &&Id| {
             let mut page = Page {
                 read: None,
@@ -235,8 +253,8 @@ impl Rounds {
                 page = next;
                 Ok(report)
             });
-            unreached.set(if kept.as_ref().is_err_and(|it| it.is_of_network()) {
-                unreached.get() + 1
+            unreached(person).set(if kept.as_ref().is_err_and(|it| it.is_of_network()) {
+                unreached(person).get() + 1
             } else {
                 0
             });
@@ -248,8 +266,7 @@ impl Rounds {
                 ((*person).clone(), page),
             )
         };
-        let due =
-            stream::iter(due).take_while(|_| std::future::ready(unreached.get() < UNREACHED_MAX));
+        let due = stream::iter(due.iter().filter(|it| unreached(it).get() < UNREACHED_MAX));
         let (reports, pages): (Vec<_>, _) = due
             .map(|person| Box::pin(one(person)))
             .buffer_unordered(PATIENTS_AT_ONCE)
