@@ -141,6 +141,7 @@ pub(super) fn all() -> Vec<Check> {
         watch::CHECKS,
         hosts::CHECKS,
         privacy::CHECKS,
+        privacy::variants::CHECKS,
         portal::CHECKS,
         systems::CHECKS,
         access_cases::CHECKS,

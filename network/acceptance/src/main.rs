@@ -10,6 +10,7 @@ mod checks;
 mod disk;
 mod document;
 mod fault_cases;
+mod homes;
 mod lab;
 mod ledgers;
 mod load;
@@ -55,6 +56,8 @@ pub struct Context {
     pub binary: PathBuf,
     /// Shows progress.
     pub output: Output,
+    /// Whether the patients of its networks are on home channels.
+    pub homes: Option<homes::Homes>,
 }
 
 /// What a check found.
@@ -139,6 +142,13 @@ impl Finding {
             None => remark,
         });
         self
+    }
+
+    /// Joins the findings of two parts of a check.
+    #[must_use]
+    pub fn and(self, other: Self) -> Self {
+        let (figure, ok) = (format!("{}. Then {}", self.figure, other.figure), self.ok && other.ok);
+        other.remark.into_iter().fold(Self { figure, ok, ..self }, Self::remark)
     }
 
     /// Adds figures in full.

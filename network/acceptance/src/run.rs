@@ -9,6 +9,7 @@ use carecord::error::{Exit, Failure, Outcome};
 use carecord::output::{Format, Output, table};
 use serde::Serialize;
 
+use super::homes::{self, Homes};
 use super::provenance::Provenance;
 use super::{Check, Context, Finding, checks, status};
 
@@ -83,10 +84,12 @@ fn run(output: Output) -> Outcome<()> {
     for check in chosen {
         let step = output.step(check.name);
         let begun = Instant::now();
-        let finding = runtime.block_on((check.work)(&context)).unwrap_or_else(|failure| {
+        let finding = runtime.block_on(homes::run(&context, &check)).unwrap_or_else(|failure| {
             Finding::new("could not run", false).remark(failure.to_string())
         });
-        if let Some(page) = variable(STATUS).filter(|_| !finding.left_out)
+        // A result with HOMES must not replace the row of the ordinary run.
+        if let Some(page) =
+            variable(STATUS).filter(|_| !finding.left_out && context.homes.is_none())
             && let Err(failure) = status::record(page.as_ref(), &check, &finding, &provenance)
         {
             output.failure(&failure);
@@ -188,13 +191,14 @@ fn context(output: Output) -> Outcome<Context> {
             })?
         }
     };
+    let homes = variable(homes::VARIABLE).as_deref().map(Homes::parse).transpose()?;
     let own = std::env::current_exe()
         .map_err(|error| Failure::new(Code::File, format!("cannot find this binary: {error}")))?;
     let folder = own.parent().unwrap_or_else(|| std::path::Path::new("."));
     let work = cache().join(format!("acceptance-{}", std::process::id()));
     std::fs::create_dir_all(&work).map_err(|error| Failure::file(&work, &error))?;
     let reports = report_file().parent().map(PathBuf::from).unwrap_or_default();
-    Ok(Context { scale, work, reports, binary: folder.join("carecord"), output })
+    Ok(Context { scale, work, reports, binary: folder.join("carecord"), output, homes })
 }
 
 fn report_file() -> PathBuf {

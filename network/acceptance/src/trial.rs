@@ -13,6 +13,7 @@ use carecord::error::{Failure, Outcome};
 use carecord::process::{End, Process};
 use carecord::session::{Session, from_sdk, retry};
 use carecord::state::NodeEntry;
+use carecord_health::home;
 use carecord_sdk::{Contract, Error};
 
 use super::Context;
@@ -46,8 +47,19 @@ pub(super) struct Trial {
 // === impl Trial ===
 
 impl Trial {
-    /// Brings a new network up.
+    /// Brings a new network up, with the home channels that the context asks for.
     pub(super) async fn up(context: &Context, name: &str, topology: &str) -> Outcome<Self> {
+        let mut trial = Self::without_homes(context, name, topology).await?;
+        Box::pin(crate::homes::arrange(context, &mut trial, "Insurer")).await?;
+        Ok(trial)
+    }
+
+    /// Brings a new network up, exactly as its topology describes it.
+    pub(super) async fn without_homes(
+        context: &Context,
+        name: &str,
+        topology: &str,
+    ) -> Outcome<Self> {
         let dir = context.work.join(name);
         let _ = std::fs::remove_dir_all(&dir);
         let file = context.work.join(format!("{name}.toml"));
@@ -146,7 +158,7 @@ impl Trial {
     pub(super) fn admin(&self, name: &str) -> Outcome<Contract> {
         let user = self.session.file().user(name)?;
         let gateway = self.session.gateway(user, None)?;
-        Ok(gateway.network(CHANNEL).contract(carecord_health::NAME))
+        Ok(gateway.network(CHANNEL).contract(carecord_health::NAME).routed())
     }
 
     /// One call whose effect every peer then knows.
@@ -155,10 +167,16 @@ impl Trial {
         call: impl Fn() -> F,
     ) -> Outcome<T> {
         let result = retry(call).await.map_err(|error| from_sdk(&error))?;
+        self.settle().await?;
+        Ok(result)
+    }
+
+    /// Waits until the running peers have the same blocks on every channel.
+    pub(super) async fn settle(&self) -> Outcome<()> {
         for channel in &self.session.file().channels {
             chain::settle(&self.session, &channel.name).await?;
         }
-        Ok(result)
+        Ok(())
     }
 
     /// `kill -9`; returns when the process is gone.
@@ -217,7 +235,7 @@ impl Trial {
         let deadline = Instant::now() + AGREE_PATIENCE;
         loop {
             let reason = match self.tips().await {
-                Ok(tips) => match agreement(&tips) {
+                Ok(tips) => match self.homes_agree().await.and_then(|()| agreement(&tips)) {
                     Ok(tip) => return Ok(tip),
                     Err(reason) => reason,
                 },
@@ -228,6 +246,20 @@ impl Trial {
             }
             tokio::time::sleep(POLL).await;
         }
+    }
+
+    /// Whether the holders of each home channel have the same chain, or what differs.
+    async fn homes_agree(&self) -> Result<(), String> {
+        let file = self.session.file();
+        for channel in file.channels.iter().filter(|it| home::parent(&it.name).is_some()) {
+            let mut tips = Vec::new();
+            for peer in file.peers_on(channel) {
+                let tip = chain::tip(&self.session, peer, &channel.name).await;
+                tips.push((peer.name.clone(), tip.map_err(|failure| failure.to_string())?));
+            }
+            agreement(&tips)?;
+        }
+        Ok(())
     }
 
     /// The newest block at every node.

@@ -9,6 +9,7 @@ use clap::Args;
 use crate::codes::Code;
 use crate::demo::{self, Patient, Report};
 use crate::error::{Failure, Outcome};
+use crate::homes::declared;
 use crate::output::Output;
 use crate::process::Process;
 use crate::session::Session;
@@ -143,7 +144,7 @@ pub(super) async fn bring_up(
         return Err(channel.failure);
     }
     bringup::deploy(&session, &[], patience, output).await?;
-    Ok(())
+    Box::pin(declared::create(dir, &[], output)).await
 }
 
 /// Whether the directory holds a network that was created from the built-in demo topology.

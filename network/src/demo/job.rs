@@ -4,6 +4,7 @@ use std::future::Future;
 use std::time::Instant;
 
 use carecord_health::consent::Grant;
+use carecord_health::home;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::{Decision, Purpose};
 use carecord_sdk::Error;
@@ -21,7 +22,7 @@ use crate::error::Outcome;
 use crate::output::Output;
 use crate::people;
 use crate::session::{Session, retry};
-use crate::state::UserEntry;
+use crate::state::{ChannelEntry, UserEntry};
 
 /// Calls under way at any time.
 const IN_FLIGHT: usize = 48;
@@ -84,6 +85,7 @@ pub async fn run(
     job.refuse(name, &charts, &cast.doctor).await?;
     job.settle().await?;
     job.audit(&charts, cast.strangers.len() + 1).await;
+    job.home_agreement().await?;
     let (nodes, agrees) = job.agreement().await?;
 
     let ok = agrees && job.steps.iter().all(StepResult::is_ok);
@@ -278,7 +280,22 @@ impl Job<'_> {
 
     /// Each step builds on what the one before it has committed.
     async fn settle(&self) -> Outcome<()> {
+        for home in homes(self.session, self.channel) {
+            chain::settle(self.session, &home.name).await?;
+        }
         chain::settle(self.session, self.channel).await
+    }
+
+    /// The holders of each home channel have the same chain.
+    async fn home_agreement(&mut self) -> Outcome<()> {
+        for home in homes(self.session, self.channel) {
+            let begun = Instant::now();
+            let (_, is_equal) = agree(self.session, &home.name).await?;
+            let outcome = if is_equal { Ok(()) } else { Err("the chains differ".to_owned()) };
+            let name = format!("home channel equal at {}", home.organisations.join(", "));
+            self.note(name, 1, begun, [outcome]);
+        }
+        Ok(())
     }
 
     async fn agreement(&mut self) -> Outcome<(Vec<super::report::NodeTip>, bool)> {
@@ -308,6 +325,10 @@ impl Job<'_> {
         self.steps.push(result);
         ok
     }
+}
+
+fn homes<'a>(session: &'a Session, main: &'a str) -> impl Iterator<Item = &'a ChannelEntry> {
+    session.file().channels.iter().filter(move |it| home::parent(&it.name) == Some(main))
 }
 
 async fn refused(person: &Person, record: &Id, purpose: Purpose) -> Result<(), String> {

@@ -1,6 +1,7 @@
 //! The rules that a topology must keep, all checked in one pass so that every problem is shown at once.
 
 mod cas;
+mod homes;
 mod names;
 mod words;
 

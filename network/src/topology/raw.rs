@@ -106,6 +106,18 @@ pub(super) struct Channel {
     /// Built-in chaincodes that are deployed when the network starts.
     #[serde(default)]
     pub(super) chaincodes: Vec<Chaincode>,
+    /// Home channels that are created when the network starts. They need the chaincode `health`.
+    #[serde(default)]
+    pub(super) homes: Vec<Home>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Home {
+    /// The member whose patients are on the home channel.
+    pub(super) hospital: Spanned<String>,
+    /// The two other members that hold it. Each of the three needs a user with the role `hospital-admin`.
+    pub(super) witnesses: Vec<Spanned<String>>,
 }
 
 #[derive(Deserialize, Default)]

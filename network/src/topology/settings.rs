@@ -12,6 +12,15 @@ pub(crate) struct Settings {
     pub(crate) test_network: bool,
     /// By the name of the organisation.
     pub(crate) cas: BTreeMap<String, CaSettings>,
+    pub(crate) homes: Vec<DeclaredHome>,
+}
+
+/// A `channels.homes` section.
+#[derive(Debug)]
+pub(crate) struct DeclaredHome {
+    pub(crate) main: String,
+    pub(crate) hospital: String,
+    pub(crate) witnesses: Vec<String>,
 }
 
 /// An organisation's `ca` section.

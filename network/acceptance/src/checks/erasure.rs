@@ -9,6 +9,8 @@ use carecord::error::Outcome;
 
 use self::traces::Found;
 use self::ward::Ward;
+use crate::homes::{self, Homes};
+use crate::registered::enrol;
 use crate::trial::{DEMO, Trial};
 use crate::{Check, Context, Finding};
 
@@ -28,15 +30,28 @@ pub(super) const CHECKS: &[Check] = &[Check {
 }];
 
 async fn erasure(context: &Context) -> Outcome<Finding> {
-    let trial = Trial::up(context, "erasure", DEMO).await?;
-    let ward = Ward::settled(&trial).await?;
+    let mut trial = Trial::without_homes(context, "erasure", DEMO).await?;
+    homes::arrange(context, &mut trial, "HospitalB").await?;
+    let first = Box::pin(erase_for(&trial, "alice")).await?;
+    if context.homes != Some(Homes::Mixed) {
+        return Ok(first);
+    }
+    let at_home = enrol(trial.session(), ("HospitalA", "patient"), 1)?;
+    trial.restart().await?;
+    trial.reopen()?;
+    Ok(first.and(Box::pin(erase_for(&trial, &at_home[0].name)).await?))
+}
+
+/// Erases one of a patient's records, and leaves the network stopped.
+async fn erase_for(trial: &Trial, patient: &str) -> Outcome<Finding> {
+    let ward = Ward::settled(trial, patient).await?;
     let doomed = ward.record(VERSIONS).await?;
     let lawful = ward.record(1).await?;
     let ordered = ward.record(1).await?;
     ward.keep_by_law(&lawful.id).await?;
     ward.keep_by_order(&ordered.id).await?;
-    let away = copied(&trial, &doomed.cids).await?;
-    let before = searched(&trial, &doomed, &lawful).await?;
+    let away = copied(trial, &doomed.cids).await?;
+    let before = searched(trial, &doomed, &lawful).await?;
     trial.restart().await?;
     trial.kill(&[away.as_str()]).await?;
     let refused = ward.is_refused(&lawful.id, "CR-CC-052").await?
@@ -44,10 +59,10 @@ async fn erasure(context: &Context) -> Outcome<Finding> {
     let erased = ward.erase(&doomed.id).await?;
     trial.restart().await?;
     trial.agreed().await?;
-    let removed = removed(&trial, &doomed.cids).await;
+    let removed = removed(trial, &doomed.cids).await;
     let denied = ward.nobody_opens(&doomed.id).await?;
     let readable = ward.opens(&lawful).await? && ward.opens(&ordered).await?;
-    let after = searched(&trial, &doomed, &lawful).await?;
+    let after = searched(trial, &doomed, &lawful).await?;
     let seen = before.saw_all(&doomed) && before.saw_all(&lawful) && after.saw_all(&lawful);
     let ok =
         seen && refused && denied && readable && after.doomed == 0 && before.keys + after.keys == 0;

@@ -8,6 +8,7 @@ use std::time::Duration;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 
+use crate::homes::Homes;
 use crate::program::Program;
 use crate::trial::Trial;
 use crate::{Check, Context, Finding};
@@ -28,7 +29,12 @@ async fn read_matrix(context: &Context) -> Outcome<Finding> {
     let up = Program::new(&context.binary).args(["network", "up", "--demo", "--detach", "--dir"]);
     up.args([&dir]).succeed(PATIENCE).await?;
     let _trial = Trial::adopt(context, &dir)?;
-    let report = Box::pin(matrix::run(&context.binary, &dir, &MORE_STAFF)).await;
+    // The main channel keeps one patient in both cases, whose data the readers try to get there.
+    let before_home = context.homes.map(|homes| match homes {
+        Homes::All => [].as_slice(),
+        Homes::Mixed => ["alice", "suspended-patient"].as_slice(),
+    });
+    let report = Box::pin(matrix::run(&context.binary, &dir, &MORE_STAFF, before_home)).await;
     let matrix::Report { readers, permitted, refused, breaches, faults } =
         report.map_err(|error| Failure::new(Code::Short, error))?;
     let said = format!(

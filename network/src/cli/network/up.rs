@@ -13,6 +13,7 @@ use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
+use crate::homes::declared;
 use crate::output::{Output, table};
 use crate::portals::{self, Home};
 use crate::session::Session;
@@ -62,8 +63,11 @@ impl Up {
             return self.host(&dir, &file, output).await;
         }
         let moved = self.moved(&dir, &mut file, output)?;
-        if moved.is_empty() {
-            refuse_second_start(&dir, &file)?;
+        if moved.is_empty()
+            && let Err(refusal) = refuse_second_start(&dir, &file)
+            && !declared::is_unfinished(&dir).await
+        {
+            return Err(refusal);
         }
         let brought_up = async {
             bringup::start(&file, patience, output)?;
@@ -71,6 +75,7 @@ impl Up {
             moves::announce(&session, &moved, patience).await?;
             let unserved = bringup::ready(&session, patience, output).await?;
             bringup::deploy(&session, &unserved, patience, output).await?;
+            Box::pin(declared::create(&dir, &unserved, output)).await?;
             Ok(unserved)
         };
         let unserved = brought_up.await.inspect_err(|it| after_failure(it, &dir, &file, output))?;

@@ -22,7 +22,7 @@ impl Checker<'_> {
                 cas.insert(organisation.name.get_ref().clone(), self.ca(ca, seen));
             }
         }
-        Settings { test_network: raw.test_network, cas }
+        Settings { test_network: raw.test_network, cas, homes: self.homes(raw) }
     }
 
     fn ca(&mut self, ca: &raw::Ca, seen: &mut Seen) -> CaSettings {

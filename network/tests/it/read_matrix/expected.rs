@@ -106,8 +106,24 @@ pub(super) const PATHS: &[(Path, Scope, &str)] = {
     ]
 };
 
+/// The row for an organisation that does not hold a home channel, asked at a holder or an orderer.
+fn of_visitors(path: Path) -> &'static str {
+    match path {
+        Path::CommitStatus => "YYYYYY",
+        Path::VaultCiphertext => "---RR-",
+        Path::ProofOfKnownEntry => "YYYYY-",
+        _ => "------",
+    }
+}
+
 /// Whether `actor` must get it; `None` if it is not tried.
-pub(super) fn cell(cells: &str, actor: &Actor, stage: &Stage) -> Option<bool> {
+pub(super) fn cell(path: Path, cells: &str, actor: &Actor, stage: &Stage) -> Option<bool> {
+    let cells = match (stage.is_home, actor.is_visitor()) {
+        (true, _) if matches!(path, Path::OwnTransaction) && actor.visit.is_none() => return None,
+        (true, true) => of_visitors(path),
+        (false, true) => return None,
+        (_, false) => cells,
+    };
     let is_registered = actor.id.is_some() && (!stage.is_circle || actor.is_entered);
     let expected = match cells.as_bytes()[actor.kind as usize] {
         b'Y' => true,
@@ -125,6 +141,7 @@ pub(super) fn cell(cells: &str, actor: &Actor, stage: &Stage) -> Option<bool> {
 pub(super) fn concerns(actor: &Actor, stage: &Stage, event: &ChaincodeEvent) -> bool {
     let is_clerk = actor.user.role.as_deref() == Some("insurer") && actor.kind == Kind::Staff;
     match event.event_name.as_str() {
+        _ if actor.visit.as_ref() == Some(&event.tx_id) => true,
         "ConsentGranted" => actor.user.name == stage.grantee,
         "ClaimPlanChanged" => is_clerk,
         _ => actor.id.is_some() && subject_of(event) == actor.id,

@@ -4,6 +4,7 @@
 //! The expected values in `expected.rs` do not come from the product's table.
 
 mod expected;
+mod home;
 mod portal;
 mod probes;
 mod scene;
@@ -43,8 +44,15 @@ impl Report {
 }
 
 /// Runs the matrix on the network in `dir`; `more_staff` are further roles to try.
-pub(crate) async fn run(binary: &Path, dir: &Path, more_staff: &[&str]) -> Result<Report> {
-    let mut scene = Box::pin(Scene::set(binary, dir, more_staff)).await?;
+///
+/// With `before_home`, those patients are registered on the main channel, and the hospital then creates its home channel.
+pub(crate) async fn run(
+    binary: &Path,
+    dir: &Path,
+    more_staff: &[&'static str],
+    before_home: Option<&[&str]>,
+) -> Result<Report> {
+    let mut scene = Box::pin(Scene::set(binary, dir, more_staff, before_home)).await?;
     let mut report = Report { readers: scene.cast.len(), ..Report::default() };
     Box::pin(streams::across_suspension(&scene, &mut report)).await?;
     scene.record_events().await?;
@@ -55,7 +63,7 @@ pub(crate) async fn run(binary: &Path, dir: &Path, more_staff: &[&str]) -> Resul
                 if at > 0 && *scope != Scope::EachChannel {
                     continue;
                 }
-                if let Some(expected) = expected::cell(cells, actor, stage) {
+                if let Some(expected) = expected::cell(*path, cells, actor, stage) {
                     let what = format!("{} on {}: {path:?}", actor.user.name, stage.label);
                     report.note(&what, expected, Box::pin(probe.gets(*path)).await);
                 }

@@ -78,7 +78,7 @@ pub(super) async fn sign_up(session: &Session) -> Result<Actor> {
     let person =
         Person::new(id.clone(), &network, EncryptionKey::random(), session.peers(&user, MAIN)?);
     retry(|| person.register_key()).await?;
-    Ok(Actor { user, kind: Kind::Patient, id: Some(id), is_entered: false })
+    Ok(Actor { user, kind: Kind::Patient, id: Some(id), is_entered: false, visit: None })
 }
 
 /// A key that the network does not know, with a certificate that stands in until the portal issues one.

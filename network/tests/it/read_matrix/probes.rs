@@ -49,7 +49,7 @@ pub(super) struct Probe<'a> {
 impl<'a> Probe<'a> {
     pub(super) fn new(scene: &'a Scene, actor: &'a Actor, stage: &'a Stage) -> Result<Self> {
         let (session, user) = (&scene.session, &actor.user);
-        let is_served = !stage.is_circle || actor.is_of_circle();
+        let is_served = !actor.is_visitor() && (!stage.is_circle || actor.is_of_circle());
         let peer = session.file().peer_of(if is_served { &user.organisation } else { HOSPITAL })?;
         let network = session.gateway(user, Some(&peer.name))?.network(&stage.channel);
         Ok(Self { scene, session, actor, user, stage, peer, network })
@@ -143,8 +143,11 @@ impl<'a> Probe<'a> {
         Ok(block::header_hash(&found.header.ok_or("no header")?).to_vec())
     }
 
-    /// The one by which the reader registered their encryption key.
+    /// The one by which the reader registered their encryption key, or visited the home channel.
     fn own_transaction(&self) -> Result<String> {
+        if let Some(visit) = self.actor.visit.as_ref().filter(|_| self.stage.is_home) {
+            return Ok(visit.clone());
+        }
         let is_own = |it: &&ChaincodeEvent| {
             it.event_name == "KeyRegistered" && subject_of(it) == self.actor.id
         };
@@ -281,7 +284,7 @@ impl<'a> Probe<'a> {
         };
         let vault =
             Vault::new(&peer, &node.msp_id, &self.stage.channel, self.session.signer(self.user)?);
-        got(vault.get(&self.scene.content).await)
+        got(vault.get(&self.stage.content).await)
     }
 
     fn directory(&self, question: &Value, name: &str) -> Result<bool> {

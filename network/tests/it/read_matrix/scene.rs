@@ -16,15 +16,17 @@ use futures::TryStreamExt;
 use serde_json::Value;
 
 use super::expected::Kind;
-use super::{Result, portal};
+use super::{Result, home, portal};
 
 pub(super) const MAIN: &str = "care";
 pub(super) const HOSPITAL: &str = "HospitalA";
 /// The patient whose data nobody else may see.
 const OTHER: &str = "other-patient";
 
-/// Name, organisation and role of the readers that the demonstration network does not have.
-const NEWCOMERS: [(&str, &str, Option<&str>, Kind); 5] = [
+/// Name, organisation and role of a reader that the demonstration network does not have.
+pub(super) type Newcomer = (&'static str, &'static str, Option<&'static str>, Kind);
+
+const NEWCOMERS: [Newcomer; 5] = [
     ("no-role", HOSPITAL, None, Kind::NoRole),
     ("unregistered-doctor", HOSPITAL, Some("practitioner"), Kind::Staff),
     ("suspended-doctor", HOSPITAL, Some("practitioner"), Kind::Suspended),
@@ -47,6 +49,8 @@ pub(super) struct Actor {
     pub(super) id: Option<Id>,
     /// Whether they are registered in the bilateral channel.
     pub(super) is_entered: bool,
+    /// Their transaction on the home channel.
+    pub(super) visit: Option<String>,
 }
 
 /// One channel.
@@ -54,10 +58,13 @@ pub(super) struct Stage {
     pub(super) label: &'static str,
     pub(super) channel: String,
     pub(super) is_circle: bool,
+    pub(super) is_home: bool,
     /// Whom the other patient gave a grant here, its audit entry, and its block.
     pub(super) grantee: &'static str,
     pub(super) entry: Entry,
     pub(super) block: u64,
+    /// The other patient's ciphertext.
+    pub(super) content: String,
     /// All health events, as an administrator gets them.
     pub(super) events: Vec<ChaincodeEvent>,
 }
@@ -67,21 +74,34 @@ pub(super) struct Scene {
     pub(super) session: Session,
     pub(super) cast: Vec<Actor>,
     pub(super) stages: Vec<Stage>,
-    /// The other patient's ciphertext, and a transaction of theirs that lost a conflict.
-    pub(super) content: String,
+    /// A transaction of the other patient that lost a conflict.
     pub(super) conflict: String,
 }
 
 impl Actor {
     pub(super) fn is_of_circle(&self) -> bool {
-        self.user.organisation != "Research"
+        [HOSPITAL, "Insurer"].contains(&self.user.organisation.as_str())
+    }
+
+    pub(super) fn is_visitor(&self) -> bool {
+        self.user.organisation == home::VISITOR
     }
 }
 
 impl Scene {
-    pub(super) async fn set(binary: &Path, dir: &Path, more_staff: &[&str]) -> Result<Self> {
+    pub(super) async fn set(
+        binary: &Path,
+        dir: &Path,
+        more_staff: &[&'static str],
+        before_home: Option<&[&str]>,
+    ) -> Result<Self> {
         let more = more_staff.iter().map(|role| (*role, HOSPITAL, Some(*role), Kind::Staff));
-        let newcomers = Vec::from_iter(NEWCOMERS.into_iter().chain(more));
+        let mut newcomers = Vec::from_iter(NEWCOMERS.into_iter().chain(more));
+        let mut readers = DEMO_USERS.to_vec();
+        if before_home.is_some() {
+            newcomers.extend(home::NEWCOMERS);
+            readers.extend(home::DEMO_USERS);
+        }
         let session = Session::open(dir)?;
         let other = (OTHER, HOSPITAL, Some("patient"), Kind::Patient);
         for &(name, organisation, role, _) in newcomers.iter().chain([&other]) {
@@ -89,20 +109,27 @@ impl Scene {
             let person = NewPerson { name, role, admin: false, key: KeyKind::P256 };
             people::enrol_all(session.dir(), organisation, &[person])?;
         }
-        let (cast, stages, content, conflict) = Default::default();
-        let mut scene = Self { binary: binary.into(), session, cast, stages, content, conflict };
+        let (cast, stages, conflict) = Default::default();
+        let mut scene = Self { binary: binary.into(), session, cast, stages, conflict };
         for name in [OTHER, "doctor-a", "insurer-clerk"] {
             scene.command(&format!("identity register {name}"))?;
         }
         scene.new_plan()?;
         scene.session = Session::open(dir)?;
         scene.others_data().await?;
+        if let Some(earlier) = before_home {
+            scene.open_home(earlier).await?;
+        }
         // The readers come after it, so that a stream has passed it when their own events arrive.
-        for (name, kind) in DEMO_USERS.into_iter().chain(newcomers.iter().map(|it| (it.0, it.3))) {
+        for (name, kind) in readers.into_iter().chain(newcomers.iter().map(|it| (it.0, it.3))) {
             let actor = scene.actor(name, kind).await?;
             scene.cast.push(actor);
         }
         scene.cast.push(portal::sign_up(&scene.session).await?);
+        if before_home.is_some() {
+            scene.cast.push(scene.visiting_peer()?);
+            scene.visit_home().await?;
+        }
         scene.settle().await?;
         Ok(scene)
     }
@@ -130,25 +157,35 @@ impl Scene {
         Ok(())
     }
 
+    /// Has a patient give a grant on a channel, and add a record.
+    pub(super) async fn stage(
+        &self,
+        label: &'static str,
+        channel: &str,
+        patient: &str,
+    ) -> Result<Stage> {
+        let (session, user) = (&self.session, self.session.file().user(patient)?);
+        let is_home = carecord_health::home::parent(channel).is_some();
+        let is_circle = channel != MAIN && !is_home;
+        let (grantee, purpose) =
+            if is_circle { ("insurer-clerk", "HPAYMT") } else { ("doctor-a", "TREAT") };
+        self.command(&format!("consent grant --to {grantee} --purpose {purpose} --as {patient}"))?;
+        let entry = session.person(user, channel)?.my_audit().await?.pop().ok_or("no entry")?;
+        let (block, _) = session.gateway(user, None)?.network(channel).locate(&entry.tx).await?;
+        let person = session.person(user, MAIN)?;
+        let content = retry(|| person.add_record(person.id(), b"notes")).await?.cid.to_string();
+        let (channel, events) = (channel.to_owned(), Vec::new());
+        Ok(Stage { label, channel, is_circle, is_home, grantee, entry, block, content, events })
+    }
+
     async fn others_data(&mut self) -> Result<()> {
         let (session, file) = (&self.session, self.session.file());
         let circle = file.circle(MAIN, [HOSPITAL, "Insurer"]).ok_or("no circle was made")?;
         let user = file.user(OTHER)?;
-        for (label, channel, grantee, purpose) in [
-            ("the main channel", MAIN, "doctor-a", "TREAT"),
-            ("the circle", circle.name.as_str(), "insurer-clerk", "HPAYMT"),
-        ] {
-            self.command(&format!(
-                "consent grant --to {grantee} --purpose {purpose} --as {OTHER}"
-            ))?;
-            let entry = session.person(user, channel)?.my_audit().await?.pop().ok_or("no entry")?;
-            let network = session.gateway(user, None)?.network(channel);
-            let (block, _) = network.locate(&entry.tx).await?;
-            let (channel, is_circle, events) = (channel.to_owned(), channel != MAIN, Vec::new());
-            self.stages.push(Stage { label, channel, is_circle, grantee, entry, block, events });
+        for (label, channel) in [("the main channel", MAIN), ("the circle", circle.name.as_str())] {
+            let stage = self.stage(label, channel, OTHER).await?;
+            self.stages.push(stage);
         }
-        let person = session.person(user, MAIN)?;
-        self.content = retry(|| person.add_record(person.id(), b"notes")).await?.cid.to_string();
         let bench = session.gateway(user, None)?.network(MAIN).contract("bench");
         for account in ["from", "to"] {
             bench.submit("put", [account, "10"]).await?;
@@ -165,7 +202,7 @@ impl Scene {
     /// Registers a reader on both channels, if they are a person who is meant to be registered.
     async fn actor(&self, name: &str, kind: Kind) -> Result<Actor> {
         let (session, user) = (&self.session, self.session.file().user(name)?.clone());
-        let mut actor = Actor { user, kind, id: None, is_entered: false };
+        let mut actor = Actor { user, kind, id: None, is_entered: false, visit: None };
         let is_person = matches!(kind, Kind::Staff | Kind::Patient | Kind::Suspended);
         if !is_person || ["unregistered-doctor", "issuer"].contains(&name) {
             return Ok(actor);
@@ -182,7 +219,7 @@ impl Scene {
         Ok(Actor { id: Some(id), ..actor })
     }
 
-    /// Reads the health events of both channels, up to those of the newest block.
+    /// Reads the health events of each channel, up to those of the newest block.
     pub(super) async fn record_events(&mut self) -> Result<()> {
         let (session, file) = (&self.session, self.session.file());
         let gateway = session.gateway(file.admin(HOSPITAL)?, None)?;

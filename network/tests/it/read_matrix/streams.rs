@@ -68,12 +68,12 @@ pub(super) async fn next_block(blocks: &mut Streaming<DeliverResponse>) -> Resul
     }
 }
 
-/// Suspends the readers who are meant to be, on the main channel only, while a doctor there and a clerk in the
-/// bilateral channel have streams open.
+/// Suspends the readers who are meant to be, on the main channel only, while one of them has streams open on each channel.
 pub(super) async fn across_suspension(scene: &Scene, report: &mut Report) -> Result<()> {
     let (session, file) = (&scene.session, scene.session.file());
     let mut open = Vec::new();
-    for (name, stage) in ["suspended-doctor", "suspended-clerk"].into_iter().zip(&scene.stages) {
+    for stage in &scene.stages {
+        let name = if stage.is_circle { "suspended-clerk" } else { "suspended-doctor" };
         let user = file.user(name)?;
         let peer = file.peer_of(&user.organisation)?;
         let newest = chain::height(session, peer, &stage.channel).await? - 1;
@@ -91,6 +91,9 @@ pub(super) async fn across_suspension(scene: &Scene, report: &mut Report) -> Res
     }
     scene.settle().await?;
     scene.new_plan()?;
+    if scene.stages.iter().any(|stage| stage.is_home) {
+        scene.add_at_home().await?;
+    }
     scene.settle().await?;
     for (who, mut blocks, mut events) in open {
         let block = next_block(&mut blocks).await.map(|block| block.is_some());

@@ -18,6 +18,7 @@ use super::broken;
 use super::cast::{Channel, Org, Who};
 use super::generator::RECOVERIES_MAX;
 use crate::Context;
+use crate::homes::{self, Homes};
 use crate::registered::register_on;
 use crate::trial::{CHANNEL, Trial};
 
@@ -28,6 +29,7 @@ pub(super) struct Network {
     pub(super) trial: Trial,
     /// The names of the channels, in the order of [`Channel::ALL`].
     channels: Vec<String>,
+    homes: Option<Homes>,
 }
 
 /// The user name of a person in a history. The patient has one user for each key: `key` counts her recoveries.
@@ -41,7 +43,7 @@ pub(super) fn user_name(history: usize, who: Who, key: usize) -> String {
 
 impl Network {
     pub(super) async fn up(context: &Context, name: &str) -> Outcome<Self> {
-        let mut trial = Trial::up(context, name, &topology()).await?;
+        let mut trial = Trial::without_homes(context, name, &topology()).await?;
         people::register_organisations(trial.session(), CHANNEL, &Org::HospitalA.name()).await?;
         let mut channels = vec![CHANNEL.to_owned()];
         for clerk in Channel::CIRCLES.into_iter().filter_map(Channel::clerk) {
@@ -52,7 +54,7 @@ impl Network {
             let circle = trial.session().file().circle(CHANNEL, sides);
             channels.push(circle.ok_or_else(|| broken("the circle was not created"))?.name.clone());
         }
-        Ok(Self { trial, channels })
+        Ok(Self { trial, channels, homes: context.homes })
     }
 
     pub(super) fn session(&self) -> &Session {
@@ -78,6 +80,7 @@ impl Network {
             people::enrol_all(self.session().dir(), &org.name(), &people)?;
         }
         self.trial.reopen()?;
+        Box::pin(self.open_home(histories)).await?;
         for channel in Channel::ALL {
             let cast = || Who::REGISTERED.into_iter().filter(move |who| channel.has(*who));
             let pairs = histories.clone().flat_map(|history| cast().map(move |who| (history, who)));
@@ -86,6 +89,29 @@ impl Network {
         }
         try_join_all(histories.clone().map(|history| self.prepare_recovery(history))).await?;
         self.settle().await
+    }
+
+    /// Gives the patients' hospital its home channel. The model stays the same, because no rule of access depends on that.
+    ///
+    /// With `All`, the specialist is a visitor. With `Mixed`, a clerk is, and patient and parent are on the two channels in
+    /// all four combinations.
+    async fn open_home(&mut self, histories: &Range<usize>) -> Outcome<()> {
+        let witness = match self.homes {
+            None => return Ok(()),
+            Some(Homes::All) => Org::InsurerY,
+            Some(Homes::Mixed) => {
+                let patients =
+                    histories.clone().filter(|it| it & 1 != 0).map(|it| (it, Who::Patient));
+                let parents =
+                    histories.clone().filter(|it| it & 2 != 0).map(|it| (it, Who::Parent));
+                let earlier: Outcome<Vec<_>> =
+                    patients.chain(parents).map(|(it, who)| self.user(it, who, 0)).collect();
+                register_on(self.session(), CHANNEL, &earlier?).await?;
+                Org::HospitalB
+            }
+        };
+        let [hospital, first, second] = [Org::HospitalA, Org::InsurerX, witness].map(Org::name);
+        homes::open(&mut self.trial, &hospital, [&first, &second]).await
     }
 
     /// Names the patient's recovery contacts, and gives her later keys her id.
@@ -104,7 +130,8 @@ impl Network {
 
     /// Waits until all peers have the same blocks on every channel.
     pub(super) async fn settle(&self) -> Outcome<()> {
-        let settled = self.channels.iter().map(|name| chain::settle(self.session(), name));
+        let channels = self.session().file().channels.iter();
+        let settled = channels.map(|channel| chain::settle(self.session(), &channel.name));
         try_join_all(settled).await.map(drop)
     }
 

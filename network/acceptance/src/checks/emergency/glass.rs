@@ -3,7 +3,6 @@
 use std::future::Future;
 use std::time::Instant;
 
-use carecord::chain;
 use carecord::error::Outcome;
 use carecord::people;
 use carecord::session::{Session, from_sdk, retry};
@@ -14,6 +13,7 @@ use carecord_health::vocabulary::Purpose;
 use carecord_sdk::health::{Person, approve_emergency, name_emergency};
 use carecord_sdk::{Contract, Error};
 
+use crate::homes::{self, Homes};
 use crate::registered::registered;
 use crate::trial::{CHANNEL, DEMO, Trial};
 use crate::{Context, Finding};
@@ -47,8 +47,20 @@ struct Refusals {
 }
 
 pub(super) async fn broken(context: &Context) -> Outcome<Finding> {
-    let trial = Trial::up(context, "emergency", DEMO).await?;
-    let ward = Ward::open(&trial).await?;
+    let first = Box::pin(on_new_network(context, ["alice", "bob"])).await?;
+    if context.homes != Some(Homes::Mixed) {
+        return Ok(first);
+    }
+    // Alice is on the main channel and Bob on a home channel, so they swap parts.
+    Ok(first.and(Box::pin(on_new_network(context, ["bob", "alice"])).await?))
+}
+
+/// The second of the `patients` forbids emergency access. On a home channel, the doctor is a visitor.
+async fn on_new_network(context: &Context, patients: [&str; 2]) -> Outcome<Finding> {
+    let name = format!("emergency-{}", patients[0]);
+    let mut trial = Trial::without_homes(context, &name, DEMO).await?;
+    homes::arrange(context, &mut trial, "HospitalB").await?;
+    let ward = Ward::open(&trial, patients).await?;
     let mut refusals = Refusals::default();
     let record = ward.record(&ward.patient).await?;
     ward.forbid().await?;
@@ -70,7 +82,7 @@ pub(super) async fn broken(context: &Context) -> Outcome<Finding> {
     let (broken, opened) = opened.map_err(|error| from_sdk(&error))?;
     let took = begun.elapsed();
     let same = opened.content == CONTENT;
-    ward.settle().await?;
+    trial.settle().await?;
     refusals.note("no access", "a colleague", ward.colleague.open_in_emergency(&record).await);
 
     let (reads, last) = until_refused(doctor, &record).await;
@@ -79,7 +91,7 @@ pub(super) async fn broken(context: &Context) -> Outcome<Finding> {
     let review = [broken.grant.id.to_string(), "unjustified".to_owned()];
     let review = ward.auditor.contract().submit("consent:ReviewBreakGlass", review).await;
     review.map_err(|error| from_sdk(&error))?;
-    ward.settle().await?;
+    trial.settle().await?;
     refusals.note("CR-VLT-031", "after the review", doctor.open_in_emergency(&record).await);
     let counted = ward.counted(&record).await?;
 
@@ -130,7 +142,7 @@ impl Refusals {
 // === impl Ward ===
 
 impl<'a> Ward<'a> {
-    async fn open(trial: &'a Trial) -> Outcome<Self> {
+    async fn open(trial: &'a Trial, [patient, private]: [&str; 2]) -> Outcome<Self> {
         let new = |name: &str, role: &str| NewPerson {
             name: name.to_owned(),
             role: Some(role.to_owned()),
@@ -140,13 +152,9 @@ impl<'a> Ward<'a> {
         let enrolled = [new("bob", "patient"), new("auditor-a", "auditor")];
         people::enrol_all(trial.session().dir(), "HospitalA", &enrolled)?;
         let session = Session::open(trial.dir())?;
-        let names = ["alice", "bob", "doctor-b", "doctor-a", "auditor-a"];
+        let names = [patient, private, "doctor-b", "doctor-a", "auditor-a"];
         let [patient, private, doctor, colleague, auditor] = registered(&session, names).await?;
         Ok(Self { trial, session, patient, private, doctor, colleague, auditor })
-    }
-
-    async fn settle(&self) -> Outcome<()> {
-        chain::settle(self.trial.session(), CHANNEL).await
     }
 
     async fn done<T, F: Future<Output = Result<T, Error>>>(

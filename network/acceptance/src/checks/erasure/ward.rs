@@ -28,13 +28,6 @@ const DAY_S: i64 = 86_400;
 const HOME: &str = "HospitalAMSP";
 const INSURER: &str = "InsurerMSP";
 
-/// The patient's own, the hospital's doctor, another hospital's, and the insurer's clerk.
-const READERS: [(&str, Purpose); 3] = [
-    ("alice", Purpose::PatientRequest),
-    ("doctor-b", Purpose::Treatment),
-    ("insurer-clerk", Purpose::Payment),
-];
-
 /// A record, and what nodes have of it, as somebody with every right fetched it.
 pub(super) struct Stored {
     pub(super) id: Id,
@@ -50,6 +43,10 @@ pub(super) struct Stored {
 pub(super) struct Ward<'a> {
     trial: &'a Trial,
     patient: Person,
+    /// The channel that has the patient's care.
+    channel: String,
+    /// The patient, a doctor of another hospital, and the insurer's clerk.
+    readers: [(&'a str, Purpose); 3],
     author: Person,
     registrars: [Contract; 2],
 }
@@ -67,16 +64,22 @@ impl Stored {
 
 impl<'a> Ward<'a> {
     /// Everybody registered; the patient lets the readers read.
-    pub(super) async fn settled(trial: &'a Trial) -> Outcome<Self> {
+    pub(super) async fn settled(trial: &'a Trial, patient: &'a str) -> Outcome<Self> {
         let [author] = registered(trial.session(), ["doctor-a"]).await?;
-        let readers = registered(trial.session(), READERS.map(|(name, _)| name)).await?;
-        let patient = readers[0].clone();
-        for (reader, (_, purpose)) in readers.iter().zip(READERS).skip(1) {
+        let readers = [
+            (patient, Purpose::PatientRequest),
+            ("doctor-b", Purpose::Treatment),
+            ("insurer-clerk", Purpose::Payment),
+        ];
+        let people = registered(trial.session(), readers.map(|(name, _)| name)).await?;
+        let patient = people[0].clone();
+        let channel = trial.done(|| patient.at_own_home()).await?.channel_name().to_owned();
+        for (reader, (_, purpose)) in people.iter().zip(readers).skip(1) {
             let until = now_unix_s() + DAY_S;
             trial.done(|| patient.grant(reader.id(), purpose, until, None)).await?;
         }
         let registrars = [trial.admin("registrar-a")?, trial.admin("registrar-b")?];
-        Ok(Self { trial, patient, author, registrars })
+        Ok(Self { trial, patient, channel, readers, author, registrars })
     }
 
     /// A record of random bytes with so many versions, each opened by every reader.
@@ -104,12 +107,12 @@ impl<'a> Ward<'a> {
         let purpose = Purpose::PatientRequest;
         let key = self.trial.done(|| self.patient.data_key(&record.id, purpose)).await?;
         stored.keys.push(key.as_bytes().to_vec());
-        let sealed = self.vault(READERS[0].0)?.get(record.cid.as_str()).await;
+        let sealed = self.vault(self.readers[0].0)?.get(record.cid.as_str()).await;
         let sealed = sealed.map_err(|error| from_sdk(&error))?;
         for at in [16, sealed.len() / 2, sealed.len() - PIECE_BYTES] {
             stored.traces.push(sealed[at..at + PIECE_BYTES].to_vec());
         }
-        for (name, purpose) in READERS {
+        for (name, purpose) in self.readers {
             let user = self.trial.session().file().user(name)?;
             let reader = self.trial.session().person(user, CHANNEL)?;
             let tx_id = self.trial.done(|| opening(&reader, &record.id, purpose)).await?;
@@ -126,7 +129,7 @@ impl<'a> Ward<'a> {
         let session = self.trial.session();
         let (user, node) = (session.file().user(name)?, session.file().peer_of("HospitalA")?);
         let peer = PeerAt { channel: session.connect(node, user)?, address: node.address.clone() };
-        Ok(Vault::new(&peer, HOME, CHANNEL, session.signer(user)?))
+        Ok(Vault::new(&peer, HOME, &self.channel, session.signer(user)?))
     }
 
     /// The hospital keeps pictures for ten years, and says that this is one.
@@ -174,7 +177,7 @@ impl<'a> Ward<'a> {
 
     /// Whether every reader is denied the record.
     pub(super) async fn nobody_opens(&self, record: &Id) -> Outcome<bool> {
-        for (name, purpose) in READERS {
+        for (name, purpose) in self.readers {
             let user = self.trial.session().file().user(name)?;
             let reader = self.trial.session().person(user, CHANNEL)?;
             match retry(|| reader.open_record(record, purpose)).await {
@@ -197,6 +200,7 @@ impl<'a> Ward<'a> {
 /// Asks the ledger for access; answers the transaction, which a vault releases a wrap against.
 async fn opening(reader: &Person, record: &Id, purpose: Purpose) -> Result<String, Error> {
     let args = [record.to_string(), purpose.as_str().to_owned()];
+    let reader = reader.for_object("record", record.as_str()).await?;
     let proposal = reader.contract().proposal("records:Open").arguments(args).build()?;
     let transaction = proposal.endorse().await?;
     let evidence: Result<RecordAccess, _> = serde_json::from_slice(transaction.result());

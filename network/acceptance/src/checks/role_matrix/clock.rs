@@ -12,6 +12,7 @@ use std::time::Duration;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 
+use crate::homes::{self, Homes};
 use crate::program::Program;
 use crate::{Context, Finding};
 
@@ -65,6 +66,7 @@ pub(in crate::checks) async fn with_clock<'a>(
         .env(FILE, &file)
         .env("ONLY", name)
         .env("GROUP", "")
+        .env(homes::VARIABLE, context.homes.map_or("", Homes::word))
         .env("SCALE", context.scale.to_string())
         .env("CARECORD_REPORT", &report)
         .run(patience)

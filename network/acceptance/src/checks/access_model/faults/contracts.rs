@@ -7,6 +7,7 @@ use bytes::Bytes;
 use carecord_chaincode::{
     Chaincode, Contracts, KeyModification, KeyValue, Response, Stub, StubError, Timestamp,
 };
+use carecord_health::circle;
 
 use super::{ALL, Fault};
 
@@ -23,7 +24,7 @@ struct FaultyStub<'a> {
     real: &'a mut dyn Stub,
     args: Vec<Bytes>,
     fault: Fault,
-    /// Whether a circle reads the main channel through this stub.
+    /// Whether a circle reads the main channel or a home channel through this stub.
     is_of_parent: bool,
 }
 
@@ -123,8 +124,9 @@ impl Stub for FaultyStub<'_> {
         read: &mut dyn FnMut(&mut dyn Stub),
     ) -> Result<(), StubError> {
         let (args, fault) = (&self.args, self.fault);
+        let is_of_parent = self.is_of_parent || circle::parent(self.channel_id()).is_some();
         self.real.read_channel(channel, &mut |real| {
-            read(&mut FaultyStub { real, args: args.clone(), fault, is_of_parent: true });
+            read(&mut FaultyStub { real, args: args.clone(), fault, is_of_parent });
         })
     }
 
