@@ -1,12 +1,16 @@
-//! The accounts in a portal's directory, for commands that revoke them. The portal may be running meanwhile.
+//! The accounts in a portal's directory, for commands that add or revoke them. The portal may be running meanwhile.
 
 use std::path::Path;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use carecord_client::clock::now_unix_s;
 use carecord_client::error::Outcome;
 use carecord_health::ids::{Id, KeyHash};
+use carecord_health::vocabulary::Role;
 
 use crate::limits::REPLACED_CERTIFICATES;
-use crate::members::{self, Member};
+use crate::members::{self, Member, State};
 
 /// Somebody who signed up at a portal.
 #[derive(Debug, Clone)]
@@ -50,4 +54,20 @@ pub fn close(home: &Path, account: &Account) -> Outcome<Account> {
     // Read after the mark is written: the portal stores a new certificate before it looks for the mark.
     let member = members::find(home, &account.key)?;
     Ok(member.map_or_else(|| account.clone(), Account::from))
+}
+
+/// Adds the account of a patient who came from another hospital, unless it exists. They sign in with their recovery phrase.
+pub fn add_patient(home: &Path, id: &Id, key: &KeyHash, spki: &[u8]) -> Outcome<()> {
+    let member = Member {
+        id: id.clone(),
+        key: key.clone(),
+        spki: STANDARD.encode(spki),
+        role: Role::Patient,
+        name: None,
+        state: State::Admitted,
+        since: now_unix_s(),
+        certificate: None,
+        replaced: Vec::new(),
+    };
+    members::find(home, key)?.map_or_else(|| members::keep(home, &member), |_| Ok(()))
 }

@@ -20,7 +20,7 @@ use numbers::Numbers;
 
 const PATIENTS: &str = "patients";
 const STAFF: &str = "staff";
-/// An empty file for each revoked key. Commands write here, and never to the members' own files.
+/// An empty file for each revoked key. Commands write here, and never change a member's own file.
 const REVOKED: &str = "revoked";
 const PEPPER: &str = "pepper";
 
@@ -103,9 +103,7 @@ impl Members {
     }
 
     pub(crate) fn keep(&self, member: &Member) -> Outcome<()> {
-        let folder = if member.role == Role::Patient { PATIENTS } else { STAFF };
-        let text = serde_json::to_vec(member).expect("it is plain data");
-        replace_secret(&path(&self.home, folder, &member.key), &text)
+        keep(&self.home, member)
     }
 
     pub(crate) fn staff(&self) -> Outcome<Vec<Member>> {
@@ -125,6 +123,12 @@ pub(crate) fn pepper(home: &Path) -> Outcome<hmac::Key> {
 pub(crate) fn find(home: &Path, key: &KeyHash) -> Outcome<Option<Member>> {
     let mut paths = [PATIENTS, STAFF].into_iter().map(|folder| path(home, folder, key));
     paths.find(|path| path.exists()).map(|path| read(home, &path)).transpose()
+}
+
+pub(crate) fn keep(home: &Path, member: &Member) -> Outcome<()> {
+    let folder = if member.role == Role::Patient { PATIENTS } else { STAFF };
+    let text = serde_json::to_vec(member).expect("it is plain data");
+    replace_secret(&path(home, folder, &member.key), &text)
 }
 
 pub(crate) fn all(home: &Path) -> Outcome<Vec<Member>> {

@@ -1,6 +1,7 @@
 // Hospital A gets a home channel while clients run. The doctor is a visitor: Hospital B does not hold it.
 
 import assert from "node:assert/strict";
+import { accessToShare } from "../../../sdk/javascript/src/health/keepers.js";
 import { all, connect, Portal, textOf, utf8 } from "../../../sdk/javascript/src/index.js";
 import { behind, editing, peerOf } from "../../test/relay.js";
 import { newUser, share, store, userOf } from "../people.js";
@@ -86,13 +87,13 @@ async function forging({ stage, doctor, id }) {
   await assert.rejects(readers("homes:ChannelOf", transport.channel, WITNESSES), forged);
 }
 
-/** An author repairs key shares only if no other channel has the record's id. */
-async function copied({ doctor, other, id, record }) {
-  const { gateway, contracts, records } = doctor;
-  const [[home], twin] = [await contracts.homes.list(), await records.add(utf8("At home"), { patient: id })];
-  await records.add(utf8("On the main channel"), { patient: other.id, id: twin.id });
-  await gateway.router.locator.checkOnlyOn(gateway.on(), home, record.id);
-  await assert.rejects(gateway.router.locator.checkOnlyOn(gateway.on(), home, twin.id), { class: "DATA_LOSS" });
+/** A doctor passes a key on only if no other channel has the record's id. */
+async function copied({ doctor, other, id }) {
+  const twin = await doctor.records.add(utf8("At home"), { patient: id });
+  const unlock = () => doctor.forPatient(id, (it) => accessToShare(it, twin.id, "TREAT"));
+  await unlock();
+  await doctor.records.add(utf8("On the main channel"), { patient: other.id, id: twin.id });
+  await assert.rejects(unlock(), { class: "DATA_LOSS" });
 }
 
 /** The browser's calls to the home channel are lost. */
@@ -133,15 +134,21 @@ async function moving({ stage, early, doctor, old, channel }) {
 }
 
 async function failover({ stage, doctor, clinician, patient, id, record }) {
+  // This patient keeps a certificate of Hospital B, whose peer stays up.
+  const moved = await newUser(stage, "moved", "patient", "HospitalB");
+  const grant = await share(moved, doctor);
+  await stage.net.run("home", "approve-move", "moved", "--to", "HospitalA", "--as", "registrar-b");
+  await stage.net.run("home", "move", "moved", "--to", "HospitalA");
   for (const node of ["insurer", "research", "hospital-a"]) {
     await stage.net.run("network", "down", "--node", node);
+    assert.equal(await moved.isHomeDown(), node === "hospital-a");
     await clinician.go(`#/patient/${id}/documents`);
     await clinician.click("New letter");
     await clinician.sees("A result");
-    await patient.click("Sharing");
+    await patient.go("#/sharing");
     await patient.click(node === "hospital-a" ? "Revoke" : "Revoke access", "doctor-b");
     await assert.rejects(doctor.records.open(record.id, "TREAT"), { class: "PERMISSION_DENIED" });
-    if (node === "hospital-a") return;
+    if (node === "hospital-a") return moved.consent.revokeWithoutHome(grant.id);
     await stage.net.run("network", "up", "--detach");
     await patient.click("Unblock");
     await giveAccess(patient);

@@ -20,7 +20,7 @@ export function accessLog(me) {
     location.hash === address
       ? me.contracts.audit.listMine(after, limit)
       : Promise.reject(new Error("the page was left")),
-  );
+  ).then((entries) => entries.sort((a, b) => a.at - b.at));
 }
 
 /** @param {Session} me @param {Listed[]} records @param {number} [atOnce] lines that are shown beside the emergencies */

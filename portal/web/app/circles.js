@@ -16,6 +16,7 @@ export function circlesOf(me) {
     const orgs = Object.keys(names).filter((org) => members.includes(names[org]));
     return {
       channel,
+      members: orgs,
       other: orgs.find((org) => org !== me.person.org) ?? "",
       person: me.person.inCircle(channel, orgs),
     };

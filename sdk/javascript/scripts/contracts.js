@@ -82,7 +82,8 @@ class Model {
     // TypeScript allows no required parameter after an optional one.
     const optional = hasOptions ? ": undefined |" : "?:";
     const parameters = call.parameters.map(
-      (it) => `${it.name}${it.required ? ":" : optional} ${this.#type(it.schema, it.name)}`,
+      (it) =>
+        `${it.name === "new" ? "new_" : it.name}${it.required ? ":" : optional} ${this.#type(it.schema, it.name)}`,
     );
     if (hasOptions) parameters.push("options: Options");
     const roles = call["x-roles"].join(", ") || "any member";

@@ -55,8 +55,7 @@ export class Gateway {
   }
 
   /** Runs a call on one peer; nothing is ordered. @param {Call} call */
-  evaluate = (call) =>
-    this.query(call, (there, it) => patiently(there.patienceMs, () => there.evaluateAt(there.org, it)));
+  evaluate = (call) => this.query(call, (there, it) => patiently(there.patienceMs, () => there.#evaluate(it)));
 
   /** Runs `send` on each channel that has a part of the answer. @param {Call} call @param {Send<Bytes>} send @returns {Promise<Bytes>} */
   query = (call, send) => this.router?.evaluate(this, call, send) ?? send(this, call);
@@ -65,6 +64,14 @@ export class Gateway {
   async evaluateAt(org, call) {
     const request = await this.#request(await this.#propose(call), org);
     return (await this.#ask(org, "Evaluate", request)).answer.at(1).bytes(3);
+  }
+
+  /** On a home channel any holder may answer, so that a visitor's gateway can forward the call. @param {Call} call */
+  async #evaluate(call) {
+    if (!this.home) return this.evaluateAt(this.org, call);
+    return (await this.#ask(this.org, "Evaluate", await this.#request(await this.#propose(call)))).answer
+      .at(1)
+      .bytes(3);
   }
 
   /** The same gateway for one operation. @param {Tally} tally */
@@ -89,7 +96,10 @@ export class Gateway {
     gateway.#main = main;
     // A gateway that does not hold the channel forwards only the calls of its own organisation.
     const serves = org === identity.mspId || holders.includes(org);
-    return Object.assign(gateway, { home, org: serves ? org : (holders.find((it) => it !== identity.mspId) ?? org) });
+    return Object.assign(gateway, {
+      home,
+      org: serves ? org : (home.witnesses.find((it) => it !== identity.mspId) ?? org),
+    });
   }
 
   /**

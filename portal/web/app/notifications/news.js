@@ -30,7 +30,9 @@ function patientEvents(me) {
     let after = from;
     do {
       starts.push(after);
-      const { items, next } = await me.contracts.audit.listMine(after, PAGE_ENTRIES);
+      const { items, next } = await me.person.forPatient(me.id, (it) =>
+        it.contracts.audit.listMine(after, PAGE_ENTRIES),
+      );
       const news = items.filter((it) => ACTS.includes(it.act) && it.actor !== me.id && it.decision === "permit");
       events.push(...news.map((it) => it.tx));
       after = next;

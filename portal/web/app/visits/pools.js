@@ -21,8 +21,7 @@ const afterMain = (call) => patiently(LAG_MS, call, (error) => [ABSENT, STATE].i
 const isAtHome = async (person) => Boolean(person.gateway.home);
 
 /** Whether the user can choose between their hospital's own pool and the shared one. @param {Session} me */
-export const hasOwnPool = ({ role, person, id }) =>
-  role === "patient" ? person.forPatient(id, isAtHome) : person.forOwnHospital(isAtHome);
+export const hasOwnPool = (me) => me.person.forOwnHospital(isAtHome);
 
 /** Of all pools, the earliest first. @param {Session} me @param {string} doctor */
 export const freeSlots = async (me, doctor) =>

@@ -69,6 +69,6 @@ async function request(me, typed) {
         reach: [],
       },
     });
-  await (typed.has("shared") ? send(me.person) : me.person.forPatient(me.id, send));
+  await (typed.has("shared") ? send(me.person) : me.person.forOwnHospital(send));
   go(t("Your request has been sent."), "#/visits");
 }

@@ -3,6 +3,7 @@
 import { hex } from "../bytes.js";
 import { hmac, sha256 } from "../crypto/hash.js";
 import { isOutOfService, untrusted } from "../error.js";
+import { Gateway } from "../gateway.js";
 import { mainOf } from "../routing/names.js";
 import { Tally } from "../tally.js";
 import { Vault } from "../vault.js";
@@ -15,7 +16,7 @@ import { withPlan } from "./unfinished.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { EncryptionKey } from "../crypto/x25519.js" */
-/** @import { Committed, Gateway } from "../gateway.js" */
+/** @import { Committed } from "../gateway.js" */
 /** @import { Located } from "../routing/target.js" */
 
 /** Its hash is a public key to which nobody has the private one. */
@@ -60,7 +61,7 @@ export class Caller {
       : this.#pinned({ by: "object", kind, id }, work);
   }
 
-  /** The same, on the home channel of the caller's organisation, or else the main channel. @template T @param {(me: this) => Promise<T>} work */
+  /** The same, on the home channel of the caller's hospital, or else the main channel. @template T @param {(me: this) => Promise<T>} work */
   forOwnHospital(work) {
     return this.#pinned({ by: "hospital", id: this.org }, work);
   }
@@ -129,8 +130,22 @@ export class Caller {
     return Reflect.construct(this.constructor, [gateway, this.id, this.kid, this.keys]);
   }
 
-  /** Whether no peer of the caller's organisation answers right now. */
-  isHomeDown = () => this.gateway.evaluateAt(this.org, call("identity:Me", [])).then(() => false, isOutOfService);
+  /** The same person in a circle. @param {string} channel @param {string[]} members their MSP ids */
+  inCircle(channel, members) {
+    const { transport, identity, patienceMs, tally } = this.gateway.on();
+    const peers = Object.fromEntries(Object.entries(transport.peers).filter(([org]) => members.includes(org)));
+    return this.through(new Gateway({ ...transport, channel, peers, circles: undefined }, identity, patienceMs, tally));
+  }
+
+  /** Whether no peer of the caller's organisation, or of the hospital to which they have moved, answers right now. */
+  isHomeDown = async () => {
+    const main = this.gateway.on();
+    const isDown = (/** @type {string} */ org) =>
+      main.evaluateAt(org, call("identity:Me", [])).then(() => false, isOutOfService);
+    if (await isDown(this.org)) return true;
+    const hospital = (await this.gateway.router?.locator.own(main, true))?.hospital ?? this.org;
+    return hospital !== this.org && (!Object.hasOwn(main.transport.peers, hospital) || isDown(hospital));
+  };
 
   /** The same person at the gateway of the first other member that answers, for when their own organisation is down. */
   async throughOtherMember() {

@@ -3,6 +3,7 @@
 import { hex, randomId } from "../bytes.js";
 import { sha256 } from "../crypto/hash.js";
 import { CarecordError, hasCode } from "../error.js";
+import { attempt } from "../wire/patience.js";
 import { wrap } from "../wrap.js";
 import { deleteWraps, sealReadable } from "./chart.js";
 import { all } from "./contracts.js";
@@ -13,6 +14,7 @@ import { inScope } from "./terms.js";
 
 /** @import { Caller } from "./caller.js" */
 /** @import { Grant, NewGrant, Referral } from "./model.js" */
+/** @typedef {{ channel: string, members: string[] }} Circle */
 
 export class Consent {
   #me;
@@ -61,11 +63,15 @@ export class Consent {
     return this.#me.operation(async (me) => (await me.throughOtherMember()).contracts.consent.revokeWithoutHome(id));
   }
 
-  /** Ends all of a person's access, in every circle too: their permits, their right to write and their messages. @param {string} reader */
-  endAccess(reader) {
+  /**
+   * Ends all of a person's access, in every circle too: their permits, their right to write and their messages.
+   * @param {string} reader @param {Circle[]} [circles] the caller's, if the transport does not know them
+   */
+  endAccess(reader, circles) {
     return this.#own(async (me) => {
       const ended = await me.contracts.consent.endAccess(reader);
       await takeKeysBack(me, reader);
+      if (me.gateway.home) await revokeInCircles(me, reader, circles ?? me.gateway.transport.circles?.() ?? []);
       return ended;
     });
   }
@@ -114,6 +120,20 @@ async function takeKeysBack(me, reader) {
   const { encryptionKey } = await me.contracts.identity.get(reader);
   if (encryptionKey)
     await deleteWraps(me, await all(me.agreed.records.listClosedTo, reader), encryptionKey.registration.kid);
+}
+
+/**
+ * An ending on a home channel blocks the reader in circles at once, but those still list the permits.
+ * A circle that cannot be read is skipped.
+ * @param {Caller} me @param {string} reader @param {Circle[]} circles
+ */
+async function revokeInCircles(me, reader, circles) {
+  for (const { channel, members } of circles) {
+    const grants = await attempt(() => all(me.inCircle(channel, members).contracts.consent.listMine));
+    for (const { id, grantee, effect, revoked } of grants ?? [])
+      if (effect === "permit" && !revoked && "subject" in grantee && grantee.subject === reader)
+        await me.contracts.consent.revokeInCircles(id);
+  }
 }
 
 /** Returns the records to which the caller has no key: they must not keep the others from the receiver. @param {Caller} me @param {Referral} referral */

@@ -58,8 +58,6 @@ async function deliverHere(me, records, purpose, repairsMax) {
 
 /** @param {Caller} me @param {string} id @param {Purpose} purpose */
 async function repair(me, id, purpose) {
-  const { home, router } = me.gateway;
-  if (home && purpose !== "PATRQT") await router?.locator.checkOnlyOn(me.gateway.on(), home, id);
   const opened = await accessToShare(me, id, purpose);
   await handOut(me, opened, await me.agreed.consent.recipientsOf(id));
   if (opened.isLacking && opened.record.owner === me.id) await mendCard(me, opened.record);

@@ -2,8 +2,8 @@
 
 export const FUNCTIONS = {
   appointments: {
-    submit: "Qualify SetProfile PublishSlots WithdrawSlot Request Amend Cancel Claim ClaimBecause FreezeBatch RunMatching SubmitMatching Accept Decline Release Confirm CheckIn Start Stop NoShow OfferSlots Book",
-    evaluate: "VerifyMatching GetBatch GetBatchPart GetResult ListOpen ListMine ListMatches GetMatch GetProfile Stats ListBookable ListFreeSlots ListVisits",
+    submit: "Qualify SetProfile PublishSlots WithdrawSlot Request Amend Cancel Claim ClaimBecause FreezeBatch RunMatching SubmitMatching Accept Decline Release Confirm CheckIn Start Stop NoShow OfferSlots Book ReserveSlots ReleaseSlots OpenDeposit RefundDeposit",
+    evaluate: "VerifyMatching GetBatch GetBatchPart GetResult ListOpen ListMine ListMatches GetMatch GetProfile Stats ListBookable ListFreeSlots ListVisits DepositTerms",
   },
   audit: {
     submit: "Mandate ApproveMandate EndMandate",
@@ -19,7 +19,7 @@ export const FUNCTIONS = {
   },
   consent: {
     submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep RevokeWithoutHome Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
-    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks GetEmergency Custodians Overdue Recipients RecipientsOf ListMine ListForMe",
+    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks GetEmergency Custodians EmergencyUses Overdue Recipients RecipientsOf ListMine ListForMe",
   },
   governance: {
     submit: "SetRetentionPolicy SetSeat StartCampaign AttestGoal ClaimReward EndCampaign",
@@ -30,12 +30,16 @@ export const FUNCTIONS = {
     evaluate: "Notices Residents ListAll List ChannelOf Find",
   },
   identity: {
-    submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey RevokeKey NameEmergency ApproveEmergency EndEmergency RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact ConfirmPatient UnconfirmPatient RecordSignOuts",
+    submit: "RegisterOrg RegisterPatient RegisterPractitioner RegisterMember Suspend Reinstate UpsertProfile RegisterKey RotateKey RevokeKey NameEmergency ApproveEmergency EndEmergency ApplyReview RegisterCustodian AddGuardian ApproveGuardian AcceptGuardian EndGuardian ProveGuardianship ActFor SetRecovery StartRecovery VoteRecovery ApproveRecovery VetoRecovery ConfirmRecovery FinishRecovery AttestProvider DisputeAttestation AskVerification SettleVerification SetContact ConfirmPatient UnconfirmPatient RecordSignOuts",
     evaluate: "Orgs Me Get Keys Custodian Emergency Guardians Wards GetRecovery Directory Locate Confirmations",
   },
   links: {
     submit: "Share Open Revoke",
     evaluate: "Get Serves Mine",
+  },
+  moves: {
+    submit: "Approve Begin Cancel Interrupt Finish Freeze Prepare Import Accept",
+    evaluate: "Get Patients Export Imported",
   },
   passport: {
     submit: "NameIssuer EndIssuer Revoke",
@@ -68,24 +72,31 @@ export const FUNCTIONS = {
 };
 
 export const ROUTES = [
-  { route: {"bookmark":0,"by":"ownHospital"}, names: "appointments:ListMatches" },
-  { route: {"by":"own"}, names: "audit:ListMine audit:Mandate audit:EndMandate consent:Grant consent:Revoke consent:Explain consent:EndAccess consent:Keep consent:RevokeWithoutHome consent:Amend consent:Approve consent:Reject consent:ListRequests consent:Link consent:Unlink consent:ListLinks consent:SetEmergency consent:ListMine governance:Permissions links:Share links:Revoke links:Mine records:Hide records:Unhide records:OpenMine records:ListMine records:ListClosedTo records:Kept records:GrantWrite records:RevokeWrite telemetry:LinkDevice telemetry:ListLinks" },
+  { route: {"by":"any"}, names: "appointments:PublishSlots appointments:Request appointments:FreezeBatch appointments:Stats appointments:OfferSlots homes:RegisterPatient homes:ChannelOf homes:Find identity:Orgs identity:Me identity:Get identity:Keys identity:Custodian identity:Emergency identity:ConfirmRecovery identity:Confirmations moves:Export moves:Freeze moves:Prepare moves:Imported moves:Import moves:Accept passport:Lapsed" },
+  { route: {"argument":0,"by":"object","kind":"slot"}, names: "appointments:WithdrawSlot" },
+  { route: {"argument":0,"by":"object","kind":"request"}, names: "appointments:Amend appointments:Cancel" },
+  { route: {"argument":1,"by":"object","kind":"slot"}, names: "appointments:Claim appointments:ClaimBecause appointments:Book" },
+  { route: {"argument":0,"by":"object","kind":"batch"}, names: "appointments:RunMatching appointments:SubmitMatching appointments:VerifyMatching appointments:GetBatch appointments:GetBatchPart appointments:GetResult" },
+  { route: {"argument":0,"by":"object","kind":"match"}, names: "appointments:Accept appointments:Decline appointments:Release appointments:Confirm appointments:CheckIn appointments:Start appointments:Stop appointments:NoShow appointments:GetMatch appointments:DepositTerms" },
+  { route: {"bookmark":1,"by":"ownHospital"}, names: "appointments:ListOpen appointments:ListFreeSlots" },
+  { route: {"bookmark":0,"by":"ownHospital"}, names: "appointments:ListMine appointments:ListMatches appointments:ListBookable appointments:ListVisits" },
+  { route: {"by":"own"}, names: "audit:ListMine audit:Mandate audit:EndMandate consent:Grant consent:Revoke consent:Explain consent:EndAccess consent:Keep consent:RevokeWithoutHome consent:Amend consent:Approve consent:Reject consent:ListRequests consent:Link consent:Unlink consent:ListLinks consent:SetEmergency consent:ListMine governance:Permissions identity:SetRecovery identity:VetoRecovery links:Share links:Revoke links:Mine records:Hide records:Unhide records:OpenMine records:ListMine records:ListClosedTo records:Kept records:GrantWrite records:RevokeWrite research:Accept research:Decline research:Withdraw telemetry:LinkDevice telemetry:ListLinks" },
   { route: {"bookmark":0,"by":"all"}, names: "audit:ListMyActs audit:ListMandates consent:ListReferrals consent:ListForMe records:ListWritable telemetry:ListOpenAlerts" },
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
   { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf records:Retract records:Open records:OpenAndGet records:Get records:History records:Erase records:Withdraw records:Derive records:Tombstone records:Hold records:ReleaseHold records:Authored records:ProveCustody" },
-  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians records:OpenMany records:Browse records:Written records:ListWritten" },
+  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient records:OpenMany records:Browse records:Written records:ListWritten" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },
-  { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:BreakGlass identity:AddGuardian records:Add" },
+  { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:BreakGlass identity:AddGuardian identity:ProveGuardianship records:Add" },
   { route: {"argument":0,"by":"object","kind":"emergency"}, names: "consent:ReviewBreakGlass consent:GetEmergency" },
-  { route: {"by":"any"}, names: "homes:RegisterPatient homes:ChannelOf homes:Find identity:Orgs identity:Me identity:Get identity:Keys identity:Custodian identity:Emergency" },
+  { route: {"by":"all"}, names: "consent:EmergencyUses consent:Overdue identity:Wards" },
   { route: {"by":"ward"}, names: "identity:ActFor" },
-  { route: {"by":"all"}, names: "identity:Wards" },
   { route: {"argument":0,"by":"object","kind":"link"}, names: "links:Open links:Get links:Serves" },
   { route: {"argument":0,"by":"object","field":"id","kind":"record"}, names: "records:AddVersion" },
-  { route: {"bookmark":1,"by":"all"}, names: "records:ListForMe" },
+  { route: {"bookmark":1,"by":"all"}, names: "records:ListForMe research:Collect" },
   { route: {"argument":0,"by":"object","field":"record","kind":"record"}, names: "records:SetRetention" },
+  { route: {"argument":1,"by":"object","kind":"record"}, names: "research:Contribute" },
   { route: {"argument":0,"by":"object","kind":"device"}, names: "telemetry:AcceptLink telemetry:UnlinkDevice telemetry:GetLink telemetry:ListBatches telemetry:ListAlerts" },
   { route: {"argument":0,"by":"object","field":"link","kind":"device"}, names: "telemetry:Anchor telemetry:SetRule telemetry:ProveSample" },
   { route: {"argument":0,"by":"object","kind":"rule"}, names: "telemetry:EndRule" },

@@ -70,6 +70,8 @@ export async function accessToShare(me, id, purpose) {
   const [opened, agreed] = [await access(me, id, purpose), await me.agreed.records.get(id, purpose)];
   if (`${agreed.keepers}` !== `${opened.record.keepers}`)
     throw untrusted("a peer names other keepers of the record than others do");
+  const { home, router } = me.gateway;
+  if (home && agreed.owner !== me.id) await router?.locator.checkOnlyOn(me.gateway.on(), home, id);
   return opened;
 }
 

@@ -126,6 +126,8 @@ export interface Contracts {
     getEmergency(emergencyId: string): Promise<Emergency>;
     /** Lists the custodians of one of the caller's records, or none if its patient forbids break-glass access. For patient, practitioner. */
     custodians(recordId: string): Promise<Custodian[]>;
+    /** Lists when a practitioner used break-glass access in the last seven days, without the patients. For auditor. */
+    emergencyUses(subjectId: string): Promise<number[]>;
     /** Lists a practitioner's break-glass accesses whose review is overdue. For any member. */
     overdue(subjectId: string): Promise<string[]>;
     /** Lists the readers for whom the data key of a patient's new record must be wrapped. For patient, practitioner. */
@@ -226,6 +228,16 @@ export interface Contracts {
     listFreeSlots(practitionerId: string, after: string, limit: number): Promise<Page<FreeSlot>>;
     /** Lists the caller's matches with their mode and location, oldest first. For patient, practitioner. */
     listVisits(after: string, limit: number): Promise<Page<ScheduledVisit>>;
+    /** Reserves time on the main channel for slots that the caller then publishes on their hospital's home channel. For practitioner. */
+    reserveSlots(slots: NewSlot[]): Promise<string[]>;
+    /** Ends the reservations of slots that the caller has withdrawn on the home channel. For practitioner. */
+    releaseSlots(slotIds: string[]): Promise<void>;
+    /** Returns what to pass to OpenDeposit before a match is confirmed, or null if Confirm is enough. For patient. */
+    depositTerms(matchId: string, deposit: Deposit): Promise<NewChannel | null>;
+    /** Pays the deposit for a match of a home channel into a proposed payment channel on the main channel. For patient. */
+    openDeposit(channel: NewChannel): Promise<Channel>;
+    /** Returns the deposit of a proposed payment channel to its payer. For patient, practitioner. */
+    refundDeposit(channelId: string): Promise<Channel>;
   };
   channels: {
     /** Opens a payment channel to a practitioner with the caller's deposit. For patient, insurer. */
@@ -427,7 +439,7 @@ export interface Contracts {
     /** Registers a patient of a hospital with a home channel: call it there first, then on the main channel. For hospital-admin. */
     registerPatient(subjectId: string, keyHash: string): Promise<void>;
     /** Agrees to replace a witness, first as the hospital and then as the new witness and the one that stays. For hospital-admin. */
-    replaceWitness(hospital: string, old: string, new: string): Promise<Home>;
+    replaceWitness(hospital: string, old: string, new_: string): Promise<Home>;
     /** Reports as a new witness that its vault is filled, and how many items it could not recover. For hospital-admin. */
     finishReplacement(hospital: string, missing: number): Promise<Home>;
     /** Replaces the caller's notice to the other holders of a home channel. For hospital-admin. */
@@ -480,6 +492,8 @@ export interface Contracts {
     approveEmergency(subjectId: string): Promise<EmergencyRole>;
     /** Withdraws a break-glass designation, as either organisation. For hospital-admin. */
     endEmergency(subjectId: string): Promise<void>;
+    /** Ends a break-glass designation after an unjustified use on a home channel; call it until it returns true. For auditor. */
+    applyReview(subjectId: string): Promise<boolean>;
     /** Registers the key for which the caller's organisation receives break-glass key shares. For hospital-admin. */
     registerCustodian(registration: KeyRegistration): Promise<EncryptionKey>;
     /** Returns an organisation's custodian key. For any member. */
@@ -494,6 +508,8 @@ export interface Contracts {
     acceptGuardian(patientId: string): Promise<Guardian>;
     /** Ends a guardianship early, and revokes the permits that the guardian gave. For patient, hospital-admin. */
     endGuardian(patientId: string, guardianId: string): Promise<Guardian>;
+    /** Checks the caller's guardianship; in a circle it lets the caller act for a ward of a home channel for an hour. For patient. */
+    proveGuardianship(guardianship: Guardian): Promise<void>;
     /** Calls a function on behalf of the caller's ward. For patient. */
     actFor(patientId: string, call: WardCall): Promise<Acted>;
     /** Lists a patient's current and former guardians to the people concerned. For patient, hospital-admin. */
@@ -510,6 +526,8 @@ export interface Contracts {
     approveRecovery(patientId: string, keyHash: string): Promise<Recovery>;
     /** Vetoes the recovery of the caller's key. For patient. */
     vetoRecovery(): Promise<void>;
+    /** Confirms a recovery for the calling key: on the patient's home channel, then on the main channel until it returns true. For patient. */
+    confirmRecovery(patientId: string): Promise<boolean>;
     /** Replaces a lost certificate key with the calling key, and registers its first encryption key. For patient. */
     finishRecovery(patientId: string, registration: KeyRegistration): Promise<void>;
     /** Returns a recovery in progress to the people concerned. For any member. */
@@ -550,6 +568,34 @@ export interface Contracts {
     serves(linkId: string): Promise<boolean>;
     /** Returns the caller's links, including recently ended ones. For patient. */
     mine(): Promise<LinksLink[]>;
+  };
+  moves: {
+    /** Lets another hospital take a patient: as the patient, as their hospital, or as a witness if that hospital was removed. For patient, hospital-admin. */
+    approve(patientId: string, hospital: string): Promise<void>;
+    /** Begins or resumes a patient's move to the caller's home channel. For hospital-admin. */
+    begin(patientId: string): Promise<PatientMove>;
+    /** Cancels an unfinished move, and withdraws all approvals. For patient, hospital-admin. */
+    cancel(patientId: string): Promise<void>;
+    /** Ends the freezes on a home channel, so that a call refused with CR-CC-012 can be repeated. For any member. */
+    interrupt(channel: string): Promise<void>;
+    /** Changes the patient's channel and hospital, if both channels have the state with this digest. For hospital-admin. */
+    finish(patientId: string, digest: string): Promise<PatientMove>;
+    /** Returns a patient's latest move. For hospital-admin. */
+    get(patientId: string): Promise<PatientMove | null>;
+    /** Lists a hospital's patients who are not on the home channel of `to`. For hospital-admin. */
+    patients(hospital: string, to: string, after: string): Promise<Page<string>>;
+    /** On the source channel: returns a moving patient's state. For hospital-admin. */
+    export(patientId: string): Promise<PatientState>;
+    /** On the source channel: stops changes to the patient's state, and returns the round. For hospital-admin. */
+    freeze(patientId: string): Promise<number>;
+    /** On the destination: removes a part of the state of an earlier stay, and returns true once it can import. For hospital-admin. */
+    prepare(patientId: string): Promise<boolean>;
+    /** On the destination: returns the state imported so far. For hospital-admin. */
+    imported(patientId: string): Promise<PatientState>;
+    /** On the destination: stores rows of the patient's state, which stay hidden until the move is finished. For hospital-admin. */
+    import(patientId: string, rows: StateRow[]): Promise<void>;
+    /** On the destination: closes the import for a round, if the state has this digest. For hospital-admin. */
+    accept(patientId: string, round: number, digest: string): Promise<void>;
   };
   passport: {
     /** Authorises a practitioner of the caller's hospital to issue health credentials. For hospital-admin. */
@@ -1938,6 +1984,25 @@ export type PatientConfirmation = {
   org: string;
   patient: string;
 };
+export type PatientMove = {
+  destination: string;
+  firstRound: number;
+  former: string[];
+  from: string;
+  holders: string[];
+  patient: string;
+  round: number;
+  source: string;
+  sourceHolders: string[];
+  status: ("running" | "cancelled" | "finished");
+  to: string;
+  until: number;
+};
+export type PatientState = {
+  digest: string;
+  frozen?: number | null;
+  rows: StateRow[];
+};
 export type Pay = { insurance: string } | { budget: number };
 export type Payment = {
   amount: number;
@@ -2304,6 +2369,10 @@ export type State = {
   invoice?: string | null;
   meterSeconds: number;
   seq: number;
+};
+export type StateRow = {
+  key: string;
+  value: string;
 };
 export type Stats = {
   absent: number;

@@ -28,13 +28,6 @@ export class Person extends Caller {
   /** @type {Bytes | undefined} */
   decisions;
 
-  /** The same person in a circle. @param {string} channel @param {string[]} members their MSP ids */
-  inCircle(channel, members) {
-    const { transport, identity, patienceMs, tally } = this.gateway.on();
-    const peers = Object.fromEntries(Object.entries(transport.peers).filter(([org]) => members.includes(org)));
-    return this.through(new Gateway({ ...transport, channel, peers, circles: undefined }, identity, patienceMs, tally));
-  }
-
   /** @override @param {Gateway} gateway @returns {this} */
   through(gateway) {
     return Object.assign(super.through(gateway), { decisions: this.decisions });

@@ -22,7 +22,7 @@ export async function spanning(query) {
   const { locator } = router;
   const after = list.bookmark === undefined ? "" : (textsOf(call)[list.bookmark + 1] ?? "");
   if (after.startsWith("{")) return joined(query, await locator.homes(main), object(jsonIn(after)));
-  if (!locator.knowsHomes() || (list.isOwn && !(await locator.own(main)))) {
+  if (!locator.knowsHomes()) {
     // The main channel answers only if it has the whole list.
     const whole = await send(main, call).catch(unlessWrongChannel);
     if (whole) return whole;
@@ -30,8 +30,8 @@ export async function spanning(query) {
   const homes = await locator.homes(main, true);
   const only = list.object && (await locator.locate(main, list.object, { reload: true }));
   if (only) return send(main.on(only), call);
-  const own = list.isOwn && (await locator.own(main, true));
-  const starts = (own ? [own] : homes).map((it) => [it.channel, after]);
+  const own = list.isOwn ? await locator.ofOwnHospital(main, homes) : undefined;
+  const starts = homes.filter((it) => !list.isOwn || it.channel === own?.channel).map((it) => [it.channel, after]);
   return joined(query, homes, { [main.transport.channel]: after, ...Object.fromEntries(starts) });
 }
 

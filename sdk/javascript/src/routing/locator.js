@@ -45,7 +45,7 @@ export class Locator {
    * @returns {Promise<Home | undefined>}
    */
   async locate(main, target, { reload = false, refusedBy } = {}) {
-    if (target.by === "hospital") return (await this.homes(main, true)).find((it) => it.hospital === target.id);
+    if (target.by === "hospital") return this.ofOwnHospital(main, await this.homes(main, true));
     const homes = await this.homes(main, Boolean(refusedBy));
     if (!homes.length) return undefined;
     const [key, find] =
@@ -63,6 +63,10 @@ export class Locator {
 
   /** The caller's own home channel. @param {Gateway} main */
   own = (main, reload = false) => this.locate(main, { by: "patient", id: this.#caller }, { reload });
+
+  /** A patient who has moved may still have a certificate of their former hospital. @param {Gateway} main @param {Home[]} homes */
+  ofOwnHospital = async (main, homes) =>
+    (await this.own(main, true)) ?? homes.find((it) => it.hospital === main.identity.mspId);
 
   /**
    * Fails if a record of `home` is also on a channel whose key shares that hospital keeps. With a second key-share holder, it

@@ -36,7 +36,12 @@ export class Router {
 
   /** @template T @param {Gateway} gateway @param {Call} call @param {Send<T>} send */
   submit(gateway, call, send) {
-    return this.#route(gateway, targetOf(call, this.#caller), call, withSecondStep(this.locator, interruptingMoves(send)));
+    return this.#route(
+      gateway,
+      targetOf(call, this.#caller),
+      call,
+      withSecondStep(this.locator, interruptingMoves(send)),
+    );
   }
 
   /**

@@ -11,7 +11,7 @@ import { ROUTES } from "../health/functions.js";
  * @typedef {object} List a list that spans channels
  * @property {"list"} by
  * @property {number} [bookmark] the position of the bookmark among the arguments. Without one, the answer is an array
- * @property {boolean} isOwn whether a patient's entries are all on the main channel and on their own
+ * @property {boolean} isOwn whether only the main channel and that of the caller's hospital have entries
  * @property {Located} [object] if this is on a home channel, that channel has the whole list
  */
 /** @typedef {{ by: "main" } | { by: "any" } | Located | List} Target */

@@ -2,6 +2,7 @@
 
 import { accessLog } from "../../access-log.js";
 import { chartOf, isDocument } from "../../chart.js";
+import { circlesOf } from "../../circles.js";
 import { filled, h } from "../../dom.js";
 import { box, button, choice, form, typedIn } from "../../forms.js";
 import { given } from "../../grant.js";
@@ -62,7 +63,13 @@ function grantRow(me, grant, lasting) {
   const again =
     "subject" in grantee &&
     button(t("Repair access"), () => consent.handKeysOn(grantee.subject).then((keyless) => go(given(keyless))));
-  return permissionRow(me, grant, lasting, consent, again);
+  return permissionRow(
+    me,
+    grant,
+    lasting,
+    { endAccess: (id) => consent.endAccess(id, circlesOf(me)), revoke: (it) => consent.revoke(it) },
+    again,
+  );
 }
 
 /** Also for a clinician of the own hospital, who needs no permission to file records. @param {Session} me */
@@ -75,7 +82,7 @@ const shuttingOut = (me) =>
       ),
     ],
     t("Block clinician"),
-    (typed) => me.person.consent.endAccess(typed.text("who")).then(() => go(ended())),
+    (typed) => me.person.consent.endAccess(typed.text("who"), circlesOf(me)).then(() => go(ended())),
   );
 
 /** The ledger lists no mandates for who gave them, but the trail has them. @param {Session} me */
