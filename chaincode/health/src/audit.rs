@@ -6,6 +6,7 @@
 //! Patients read what concerns them, everybody else what they did themselves, auditors what a [`Mandate`] names.
 
 pub(crate) mod keys;
+mod log;
 mod mandate;
 
 use carecord_chaincode::{Context, Contract, ContractError, Function, Schema, codes, json_object};
@@ -15,7 +16,7 @@ use crate::{
     error::{ABSENT, FOREIGN, ORG, PERSON, STATE, TAKEN},
     ids::{Id, MspId},
     model::Subject,
-    page::{self, Page},
+    page::Page,
     person, store,
     vocabulary::{Decision, Purpose},
 };
@@ -394,7 +395,7 @@ fn list_mine(
     limit: u32,
 ) -> Result<Page<Entry>, ContractError> {
     let patient = person::caller(context)?;
-    list(context, "p", patient.id.as_str(), &after, limit)
+    log::of_patient(context, &patient.id, &after, limit)
 }
 
 fn list_my_acts(
@@ -403,7 +404,7 @@ fn list_my_acts(
     limit: u32,
 ) -> Result<Page<Entry>, ContractError> {
     let actor = person::caller(context)?;
-    let mut page = list(context, "a", actor.id.as_str(), &after, limit)?;
+    let mut page = log::list(context, "a", actor.id.as_str(), &after, limit)?;
     page.items = page.items.into_iter().map(|entry| entry.seen_by(&actor.id)).collect();
     Ok(page)
 }
@@ -421,30 +422,10 @@ fn list_for_auditor(
     let from = after.split('~').next().unwrap_or_default();
     let after = if from < since.as_str() { since } else { after };
     match (&mandate.patient, &mandate.org) {
-        (Some(patient), _) => list(context, "p", patient.as_str(), &after, limit),
-        (None, Some(org)) => list(context, "o", org.as_str(), &after, limit),
+        (Some(patient), _) => log::of_patient(context, patient, &after, limit),
+        (None, Some(org)) => log::list(context, "o", org.as_str(), &after, limit),
         (None, None) => Err(ABSENT.because("the mandate names no trail")),
     }
-}
-
-fn list(
-    context: &mut Context<'_>,
-    kind: &str,
-    whose: &str,
-    after: &str,
-    limit: u32,
-) -> Result<Page<Entry>, ContractError> {
-    let limit = page::limit(limit)?;
-    let listed = page::index(context, "trail", &[kind, whose], after, limit)?;
-    let mut items = Vec::with_capacity(listed.items.len());
-    for attributes in &listed.items {
-        if let [_, tx, object] = attributes.as_slice()
-            && let Some(object) = Id::new(object.as_str())
-        {
-            items.extend(context.get::<Entry>(&keys::audit(tx, &object))?);
-        }
-    }
-    Ok(Page { items, next: listed.next })
 }
 
 fn get(context: &mut Context<'_>, tx: TxId, object: Id) -> Result<Entry, ContractError> {

@@ -32,6 +32,7 @@ pub(crate) fn route(
     if let Some(main) = home::parent(context.channel_id()).map(str::to_owned) {
         let home = admit(context, &main)?;
         let role = role(context)?;
+        check_not_moved(context, function)?;
         return guard::guarded(context.stub(), |stub| {
             let mut view = HomeView::new(stub, main, home);
             check_at_home(&mut Context::new(&mut view), function, role)?;
@@ -44,6 +45,7 @@ pub(crate) fn route(
     if context.peek::<bool>(&any_open_key())?.is_none() {
         return dispatch(context.stub(), function);
     }
+    check_not_moved(context, function)?;
     guard::guarded(context.stub(), |stub| {
         let context = &mut Context::new(stub);
         match target(context, function) {
@@ -83,6 +85,18 @@ fn check_move(context: &mut Context<'_>, function: &str) -> Result<(), ContractE
     Ok(())
 }
 
+/// Refuses a call about an object that is stored here but hidden, so that the client looks for it again.
+fn check_not_moved(context: &mut Context<'_>, function: &str) -> Result<(), ContractError> {
+    if guard::has_marks(context.stub())?
+        && let Target::Object(kind, id) = target(context, function)
+        && objects::is_here(context, kind, &id)?
+        && !guard::guarded(context.stub(), |it| objects::is_here(&mut Context::new(it), kind, &id))?
+    {
+        return Err(CHANNEL.because("the patient is on another channel"));
+    }
+    Ok(())
+}
+
 fn check_at_home(
     context: &mut Context<'_>,
     function: &str,
@@ -94,11 +108,6 @@ fn check_at_home(
     match target(context, function) {
         Target::Patient(patient) => placement::check_patient(context, &patient),
         Target::Own if !is_regulators => placement::check_caller(context),
-        Target::Object(kind, id)
-            if guard::has_marks(context.stub())? && !objects::is_here(context, kind, &id)? =>
-        {
-            Err(CHANNEL.because("the id is unknown, or its patient has moved"))
-        }
         target if target == Target::Main || is_regulators => {
             Err(CHANNEL.because("this call runs only on the main channel"))
         }

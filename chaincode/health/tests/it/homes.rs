@@ -1,6 +1,7 @@
 //! Hospital A's home channel, with the insurer and the research institute as witnesses. Hospital B's doctor visits.
 
 mod relations;
+mod routing;
 
 use carecord_chaincode::{
     Chaincode, Response, Stub,

@@ -101,6 +101,8 @@ impl Person {
     pub(super) async fn referral(&self, id: &Id) -> Result<Option<Referral>, Error> {
         match self.evaluate("consent:GetReferral", [id.to_string()]).await {
             Err(error) if error.is_refused(ABSENT.id) || error.is_of_older_peer() => Ok(None),
+            // A home channel that patients have left answers so for every id that it lacks.
+            Err(error) if error.is_wrong_channel() => Ok(None),
             referral => referral.map(Some),
         }
     }

@@ -349,6 +349,8 @@ impl Person {
     async fn authored(&self, id: &Id) -> Result<Option<Record>, Error> {
         match self.agreed("records:Authored", &[id.to_string()]).await {
             Err(error) if error.is_refused(ABSENT.id) || error.is_of_older_peer() => Ok(None),
+            // A home channel that patients have left answers so for every id that it lacks.
+            Err(error) if error.is_wrong_channel() => Ok(None),
             record => record.map(Some),
         }
     }
