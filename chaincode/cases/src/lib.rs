@@ -24,6 +24,7 @@ mod declared;
 mod journey;
 mod malformed;
 mod play;
+mod routed;
 mod rule;
 mod signing;
 mod tally;
@@ -33,8 +34,10 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 pub use cast::{Actor, Hand, Wanted};
-pub use journey::play;
+pub use journey::{Homes, play, play_with_homes};
 pub use tally::Report;
+
+const NO_HOMES: &str = "this world has no home channels";
 
 /// The chaincode's arguments of one call and who makes it.
 #[derive(Clone)]
@@ -66,4 +69,12 @@ pub trait World {
     fn pass(&mut self, seconds: i64) -> Result<(), String>;
     /// A digest over the state of every peer; an error if they do not agree.
     fn digest(&mut self) -> Result<String, String>;
+    /// Opens a hospital's home channel, given the administrators of the hospital and of its two witnesses.
+    fn open_home(&mut self, _holders: &[Actor; 3]) -> Result<(), String> {
+        Err(NO_HOMES.to_owned())
+    }
+    /// Like [`World::call`], on the main channel or on a home channel.
+    fn call_on(&mut self, _channel: &str, calls: Vec<Call>) -> Vec<Told> {
+        vec![Err(NO_HOMES.to_owned()); calls.len()]
+    }
 }

@@ -23,6 +23,8 @@ pub(crate) struct Play<'w> {
     /// Certificates of each role and of none, which nobody registered.
     pub(crate) ghosts: Vec<Actor>,
     pub(crate) report: Report,
+    /// Where the patients are; none if all are on the main channel.
+    pub(crate) homes: Option<crate::Homes>,
     tried: BTreeSet<String>,
 }
 
@@ -80,7 +82,16 @@ impl<'w> Play<'w> {
         let ghosts = ghosts.collect::<Result<_, _>>()?;
         let functions = declared::all();
         let report = Report { functions: functions.len(), ..Report::default() };
-        Ok(Self { world, functions, casts, neighbours, ghosts, report, tried: BTreeSet::new() })
+        Ok(Self {
+            world,
+            functions,
+            casts,
+            neighbours,
+            ghosts,
+            report,
+            homes: None,
+            tried: BTreeSet::new(),
+        })
     }
 
     /// Begins a step that this part of each cast does.
@@ -195,6 +206,11 @@ impl Step<'_, '_> {
     pub(crate) fn once(mut self) -> Self {
         self.rule.once = true;
         self
+    }
+
+    /// Only the casts whose hospital has a home channel take the step.
+    pub(crate) fn only_at_home(self) -> Self {
+        if self.play.homes == Some(crate::Homes::Mixed) { self.once() } else { self }
     }
 
     /// Transient fields, made after the arguments.

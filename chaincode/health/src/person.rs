@@ -3,9 +3,7 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    error,
-    homes::placement,
-    identity,
+    error, identity,
     ids::{Id, KeyHash, MspId},
     keys::custodian_id,
     model::{Org, Subject},
@@ -66,14 +64,15 @@ fn signer_id(context: &mut Context<'_>) -> Result<Option<Id>, ContractError> {
     Ok(status::parent_value(context, &key)?.or(here))
 }
 
-fn admitted(context: &Context<'_>, subject: Option<Subject>) -> Result<Subject, ContractError> {
+fn admitted(context: &mut Context<'_>, subject: Option<Subject>) -> Result<Subject, ContractError> {
     let refuse = |reason: &str| Err(error::PERSON.because(reason));
     let Some(subject) = subject else { return refuse("the certificate's key is not registered") };
     if subject.key_hash != key_hash(context)? {
         return refuse("the certificate's key was replaced by another");
     }
-    let caller = context.caller()?;
-    if subject.msp.as_str() != caller.msp_id || caller.role() != Some(subject.role.as_str()) {
+    let is_own_org = subject.msp.as_str() == context.caller()?.msp_id
+        || crate::moves::model::is_known_to_caller(context, &subject.id)?;
+    if !is_own_org || context.caller()?.role() != Some(subject.role.as_str()) {
         return refuse("role or organisation of the certificate differ from the registration");
     }
     if !subject.active {
@@ -102,7 +101,6 @@ fn is_refused_by_parent(context: &mut Context<'_>) -> Result<bool, ContractError
 /// A person by id, active or not; in a circle with their status on the main channel.
 pub(crate) fn find(context: &mut Context<'_>, id: &Id) -> Result<Option<Subject>, ContractError> {
     let Some(entered) = stored(context, id)? else { return Ok(None) };
-    placement::check(context, &entered)?;
     let on_parent = status::of_parent(context, |parent| {
         Ok((stored(parent, id)?, parent.stub().is_member(entered.msp.as_str())))
     })?;

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::DAY;
+use super::{DAY, Homes};
 use crate::{
     cast::Cast,
     play::{Play, args},
@@ -20,6 +20,29 @@ pub(super) fn specialty(c: &Cast) -> &'static str {
 pub(super) fn new_slot(c: &mut Cast, name: &str, after: i64) -> Value {
     json!([{"id": c.new_id(name), "start": c.now + after, "end": c.now + after + 900,
             "mode": "in-person"}])
+}
+
+/// Publishes a new slot. For a hospital's own pool, the main channel reserves its time first.
+pub(super) fn publish(
+    play: &mut Play<'_>,
+    function: &str,
+    (name, after): (&str, i64),
+    more: &[Value],
+) -> Result<(), String> {
+    let homes = play.homes;
+    let is_reserved = |c: &Cast| homes == Some(Homes::All) || (homes.is_some() && c.side == 0);
+    if homes.is_some() {
+        play.by("practitioner").own().only_at_home().call("appointments:ReserveSlots", |c| {
+            let slots = new_slot(c, name, after).to_string();
+            c.hold("slots", slots.clone());
+            args![slots]
+        })?;
+    }
+    let slots = |c: &mut Cast| match is_reserved(c) {
+        true => json!(String::from_utf8_lossy(&c.held("slots"))),
+        false => new_slot(c, name, after),
+    };
+    play.by("practitioner").own().call(function, |c| [&[slots(c)][..], more].concat()).map(drop)
 }
 
 fn terms(c: &Cast, days: i64) -> Value {
@@ -60,12 +83,9 @@ pub(super) fn arrange(play: &mut Play<'_>) -> Result<(), String> {
         .public(ANYONES)
         .free(&["batch"])
         .call("appointments:SubmitMatching", |c| args![c.id("batch"), json!([]), json!([])])?;
-    play.by("practitioner")
-        .own()
-        .call("appointments:PublishSlots", |c| args![new_slot(c, "withdrawn", 10 * DAY)])?;
+    publish(play, "appointments:PublishSlots", ("withdrawn", 10 * DAY), &[])?;
     play.by("practitioner").call("appointments:WithdrawSlot", |c| args![c.id("withdrawn")])?;
-    play.by("practitioner")
-        .call("appointments:PublishSlots", |c| args![new_slot(c, "slot", 900)])?;
+    publish(play, "appointments:PublishSlots", ("slot", 900), &[])?;
     request(play, "asked")?;
     play.by("patient").call("appointments:Amend", |c| args![c.id("asked"), terms(c, 10)])?;
     play.by("practitioner").call("appointments:ListOpen", |c| args![specialty(c), "", "10"])?;

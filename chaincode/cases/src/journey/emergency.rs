@@ -24,5 +24,46 @@ pub(super) fn break_glass(play: &mut Play<'_>) -> Result<(), String> {
         .public("that a review is missing is for all to see")
         .free(&["specialist"])
         .call("consent:Overdue", |c| args![c.id("specialist")])?;
+    play.by("auditor")
+        .public("every reviewer adds up a practitioner's uses, and gets only their times")
+        .free(&["specialist"])
+        .call("consent:EmergencyUses", |c| args![c.id("specialist")])?;
     Ok(())
+}
+
+fn designate(play: &mut Play<'_>, approver: &'static str) -> Result<(), String> {
+    play.by("visited-admin").call("identity:NameEmergency", |c| args![c.id("specialist")])?;
+    play.by(approver).call("identity:ApproveEmergency", |c| args![c.id("specialist")]).map(drop)
+}
+
+/// An unjustified use on a home channel ends the designation on the main channel.
+pub(super) fn misuse(play: &mut Play<'_>) -> Result<(), String> {
+    designate(play, "insurer-admin")?;
+    play.by("specialist").call("consent:BreakGlass", |c| {
+        args![json!({"id": c.new_id("misuse"), "patient": c.id("patient"), "reason": c.commitment(), "full": true})]
+    })?;
+    play.by("auditor")
+        .once()
+        .call("consent:ReviewBreakGlass", |c| args![c.id("misuse"), "unjustified"])?;
+    for is_done in [false, false, true] {
+        let [answer, _] = play
+            .by("auditor")
+            .org()
+            .once()
+            .call("identity:ApplyReview", |c| args![c.id("specialist")])?;
+        if answer != is_done {
+            return Err(format!("identity:ApplyReview returned {answer}"));
+        }
+    }
+    Ok(())
+}
+
+/// The approving organisation's auditor needs no proof. Other auditors are tried in [`misuse`], where home channels have ledgers.
+pub(super) fn end_as_approver(play: &mut Play<'_>) -> Result<(), String> {
+    designate(play, "hospital-admin")?;
+    play.by("auditor")
+        .also(&["auditor"])
+        .free(&["specialist"])
+        .call("identity:ApplyReview", |c| args![c.id("specialist")])
+        .map(drop)
 }

@@ -1,5 +1,6 @@
 //! Organisations and people arrive, and some leave.
 
+use super::{Homes, at_home};
 use crate::{
     play::{Play, args},
     signing::{custodian, registration},
@@ -30,31 +31,37 @@ pub(super) fn arrive(play: &mut Play<'_>) -> Result<(), String> {
     ] {
         play.by(by).own().call("identity:RegisterOrg", move |_| args![kind])?;
     }
-    play.by("hospital-admin")
-        .public(NEW)
-        .free(&["patient"])
-        .call("identity:RegisterPatient", |c| args![c.id("patient"), c.key_hash("patient")])?;
+    patients(play)?;
     for (part, by) in [("practitioner", "hospital-admin"), ("specialist", "visited-admin")] {
         play.by(by)
             .public(NEW)
             .free(&["practitioner"])
             .call("identity:RegisterPractitioner", move |c| args![c.id(part), c.key_hash(part)])?;
     }
-    for (part, by, role) in MEMBERS {
-        let step = play.by(by).public(NEW).free(&["insurer"]);
-        match role {
-            "patient" => {
-                step.call("identity:RegisterPatient", move |c| args![c.id(part), c.key_hash(part)])?
-            }
-            _ => step.call("identity:RegisterMember", move |c| {
-                args![c.id(part), c.key_hash(part), role]
-            })?,
-        };
+    for (part, by, role) in MEMBERS.into_iter().filter(|it| it.2 != "patient") {
+        play.by(by)
+            .public(NEW)
+            .free(&["insurer"])
+            .call("identity:RegisterMember", move |c| args![c.id(part), c.key_hash(part), role])?;
     }
     keys(play)?;
     neighbours(play)?;
     profiles(play)?;
     emergencies(play)
+}
+
+/// A patient who is registered before their hospital's home channel opens stays on the main channel.
+fn patients(play: &mut Play<'_>) -> Result<(), String> {
+    for (part, homes, hospitals) in [("guardian", Homes::All, 2), ("patient", Homes::Mixed, 1)] {
+        if play.homes == Some(homes) {
+            at_home::open(play, hospitals)?;
+        }
+        play.by("hospital-admin")
+            .public(NEW)
+            .free(&[part])
+            .call("identity:RegisterPatient", |c| args![c.id(part), c.key_hash(part)])?;
+    }
+    Ok(())
 }
 
 fn keys(play: &mut Play<'_>) -> Result<(), String> {

@@ -109,10 +109,10 @@ fn reward(play: &mut Play<'_>) -> Result<(), String> {
     Ok(())
 }
 
-/// By the guardian, who is a patient too; nothing of theirs is needed afterwards.
+/// By the patient, with their new key; nothing of theirs is needed afterwards.
 pub(super) fn move_home(play: &mut Play<'_>) -> Result<(), String> {
-    play.by("guardian").own().call("records:Transfer", |c| args![c.org("visited-admin")])?;
-    play.by("visited-admin").org().call("records:AcceptTransfer", |c| args![c.id("guardian")])?;
-    play.by("visited-admin").org().call("records:MoveOn", |c| args![c.id("guardian"), "10"])?;
+    play.by("returned").own().call("records:Transfer", |c| args![c.org("visited-admin")])?;
+    play.by("visited-admin").org().call("records:AcceptTransfer", |c| args![c.id("patient")])?;
+    play.by("visited-admin").org().call("records:MoveOn", |c| args![c.id("patient"), "10"])?;
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! The journey, contract by contract, in the order in which one leads to the next.
 
 mod appointments;
+mod at_home;
 mod audit;
 mod channels;
 mod claims;
@@ -11,6 +12,7 @@ mod identity;
 mod keeping;
 mod links;
 mod member_accounts;
+pub(crate) mod moves;
 mod passport;
 mod payments;
 mod people;
@@ -23,6 +25,8 @@ mod token;
 mod visits;
 
 use crate::{Report, World, play::Play};
+
+pub use at_home::{Homes, play_with_homes};
 
 /// A day in seconds.
 const DAY: i64 = 86_400;
@@ -47,23 +51,38 @@ const PARTS: &[Part] = &[
     telemetry::measure,
     appointments::arrange,
     visits::take_place,
-    claims::hand_in,
-    member_accounts::work,
+    |play| without_homes(play, claims::hand_in),
+    |play| without_homes(play, member_accounts::work),
     people::relate,
-    payments::pay,
-    storage::keep,
+    |play| without_homes(play, payments::pay),
+    |play| without_homes(play, storage::keep),
     keeping::keep,
     consent::take_back,
-    keeping::move_home,
     people::return_home,
+    |play| without_homes(play, keeping::move_home),
     identity::leave,
-    homes::open,
 ];
+
+/// How the journey ends if it began without home channels.
+const FIRST_HOMES: &[Part] = &[homes::open];
 
 /// Plays the whole journey and tells what came of it; an error if somebody could not do what is theirs.
 pub fn play(world: &mut dyn World) -> Result<Report, String> {
-    let mut play = Play::begin(world)?;
-    let played = PARTS.iter().try_for_each(|part| part(&mut play));
+    let mut report = run(Play::begin(world)?, FIRST_HOMES)?;
+    report.functions -= moves::AT_DESTINATION.len() + 1;
+    report
+        .missing
+        .retain(|it| it != moves::FINISH && !moves::AT_DESTINATION.contains(&it.as_str()));
+    Ok(report)
+}
+
+/// These parts never run on a home channel. Its patients need a circle for claims, holders for storage, and `moves` for a transfer.
+fn without_homes(play: &mut Play<'_>, part: Part) -> Result<(), String> {
+    if play.homes.is_none() { part(play) } else { Ok(()) }
+}
+
+fn run(mut play: Play<'_>, ending: &[Part]) -> Result<Report, String> {
+    let played = PARTS.iter().chain(ending).try_for_each(|part| part(&mut play));
     let report = play.end();
     match played {
         Ok(()) => Ok(report),

@@ -56,7 +56,9 @@ fn guard(play: &mut Play<'_>) -> Result<(), String> {
         .public(OTHERS)
         .not(&["hospital-admin"])
         .call("identity:ApproveGuardian", both)?;
-    play.by("guardian").call("identity:AcceptGuardian", |c| args![c.id("patient")])?;
+    let accepted =
+        play.by("guardian").call("identity:AcceptGuardian", |c| args![c.id("patient")])?;
+    play.by("guardian").call("identity:ProveGuardianship", |c| args![accepted[c.side]])?;
     play.by("guardian").own().call("identity:Wards", |_| args![])?;
     play.by("guardian")
         .colleagues(&["hospital-admin"])
@@ -123,12 +125,14 @@ fn vouch(play: &mut Play<'_>) -> Result<(), String> {
     Ok(())
 }
 
-/// Weeks later: the reward is shared, and the patient has a new key.
+/// Days later: the reward is shared, and the patient has a new key.
 pub(super) fn return_home(play: &mut Play<'_>) -> Result<(), String> {
+    play.pass(carecord_health::identity::WAIT_SECONDS)?;
     play.by("patient")
         .public("whoever likes shares a reward whose time is over")
         .free(&["verification"])
         .call("identity:SettleVerification", |c| args![c.id("verification")])?;
+    play.by("returned").call("identity:ConfirmRecovery", |c| args![c.id("patient")])?;
     play.by("returned").call("identity:FinishRecovery", |c| {
         let id = c.id("patient");
         let before = c.known("patient key").map(str::to_owned);

@@ -22,6 +22,7 @@ use crate::{
     },
     error,
     events::{ConsentChange, EMERGENCY_ACCESS, EMERGENCY_REVIEWED},
+    homes::placement,
     identity,
     ids::{Commitment, Id, MspId},
     model::Subject,
@@ -236,9 +237,24 @@ pub(super) fn overdue(context: &mut Context<'_>, id: Id) -> Result<Vec<Id>, Cont
     Ok(late)
 }
 
+/// `EmergencyUses(subjectId)`: each channel enforces [`PER_DAY_MAX`] alone, so reviewers add up the uses of all channels.
+pub(super) fn uses(context: &mut Context<'_>, id: Id) -> Result<Vec<i64>, ContractError> {
+    const LISTED_DAYS: i64 = 7;
+    person::caller(context)?;
+    let since = context.now().saturating_sub(LISTED_DAYS * DAY);
+    let all = page::whole(context, "emuse", &[id.as_str()])?;
+    Ok(all.iter().filter_map(|it| it.first()?.parse().ok()).filter(|at| *at >= since).collect())
+}
+
 /// Whether the caller may break the glass now.
 fn check_right(context: &mut Context<'_>, caller: &Subject) -> Result<(), ContractError> {
     let role = identity::emergency_role(context, &caller.id)?;
+    // At home, a grant that is older than the designation reads as revoked.
+    if placement::is_at_home(context) && role.as_ref().is_some_and(|it| context.now() < it.named) {
+        return Err(
+            error::STATE.because("the designation begins after the time of the caller's clock")
+        );
+    }
     if !role.is_some_and(|role| role.org == caller.msp && role.holds()) {
         let reason = "two organisations have to name the practitioner for emergencies";
         return Err(error::EMERGENCY.because(reason));

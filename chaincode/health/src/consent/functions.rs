@@ -12,6 +12,7 @@ use crate::{
     },
     error,
     events::{CONSENT_GRANTED, CONSENT_REVOKED, ConsentChange},
+    homes::placement,
     identity::guardian::limits,
     ids::Id,
     model::{Record, Subject},
@@ -71,6 +72,7 @@ pub(crate) fn write(
     grant: &Grant,
     argument: &str,
 ) -> Result<Vec<Grant>, ContractError> {
+    placement::check_patient(context, &patient.id)?;
     limits::check_grant(context, grant)?;
     limits::note_guardian(context, patient, grant)?;
     let tag = grant.grantee.tag();

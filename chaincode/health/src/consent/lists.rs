@@ -15,7 +15,6 @@ use crate::{
         writing::{may_write, writable_patient},
     },
     error,
-    homes::placement::if_here,
     identity::{self, custodian::Custodian},
     ids::Id,
     model::{DataKey, Orgs, Record, Subject},
@@ -181,7 +180,7 @@ fn candidates(
     for org in orgs {
         let members = page::whole(context, "member", &[org.as_str()])?;
         for member in members.into_iter().flatten().filter_map(Id::new) {
-            people.extend(if_here(person::find(context, &member))?.map(|s| (s.id.clone(), s)));
+            people.extend(person::find(context, &member)?.map(|s| (s.id.clone(), s)));
         }
     }
     Ok(people)

@@ -2,12 +2,14 @@
 //!
 //! Any two holders can create a state key, because a new key has no key-level policy yet. Two witnesses could so forge a grant,
 //! and clients would then wrap new records' keys for its grantee. Each patient therefore has one key that needs the hospital's
-//! endorsement. It lists the hashes of the patient's grants, group links and referrals. An entry that is not listed is ignored.
+//! endorsement. It lists the hashes of the patient's entries in [`TABLES`]. An entry that is not listed is ignored.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use carecord_chaincode::{Context, ContractError, Stub, StubError, codes::CHANNEL, key::split};
+use carecord_chaincode::{
+    Context, ContractError, KeyValue, Stub, StubError, codes::CHANNEL, key::split,
+};
 use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
 
@@ -16,8 +18,22 @@ use crate::{
     consent::{self, EmergencyMode, EmergencyPreset, Grant, Grantee, Referral},
     identity::{self, EmergencyRole},
     ids::Id,
-    vocabulary::{Purpose, Verb},
+    vocabulary::{Effect, Purpose, Verb},
 };
+
+/// The tables whose entries lead to keys: directly, through a guardian, or by saying whose an account is.
+const TABLES: &[&str] = &[
+    "grant",
+    "linked",
+    "links",
+    "referral",
+    "guardian",
+    "agreement",
+    "contacts",
+    "recovery",
+    "recovered",
+    "confirmed",
+];
 
 type Hashes = BTreeSet<String>;
 
@@ -82,9 +98,20 @@ impl Confirmations {
     }
 }
 
+/// A listed entry, for code on another channel that reads a home channel without its view.
+pub(crate) fn get<T: DeserializeOwned>(
+    home: &mut Context<'_>,
+    key: &str,
+) -> Result<Option<T>, ContractError> {
+    let Some(value) = home.bytes(key)? else { return Ok(None) };
+    let is_listed = Confirmations::default().covers(home.stub(), key, &value)?;
+    Ok(parse(&value).filter(|_| is_listed))
+}
+
 /// An entry that is not listed, if it is a break-glass grant: those must be possible while the hospital is down.
 ///
 /// It reads as revoked if the patient forbids emergency access, or if the practitioner's designation has ended.
+/// A later designation does not revive it.
 pub(super) fn as_break_glass(
     view: &mut dyn Stub,
     key: &str,
@@ -92,26 +119,62 @@ pub(super) fn as_break_glass(
 ) -> Result<Option<Bytes>, StubError> {
     let Some(mut grant) = parse::<Grant>(value) else { return Ok(None) };
     let Grantee::Subject { subject } = &grant.grantee else { return Ok(None) };
-    let is_break_glass = grant.purposes == [Purpose::EmergencyTreatment]
-        && grant.verbs == [Verb::Read]
-        && key == consent::keys::grant(&grant.patient, &grant.grantee.tag(), &grant.id)
-        && view.peek_state(&consent::keys::emergency(&grant.id))?.is_some();
-    if !is_break_glass {
+    if !is_break_glass(view, key, &grant)? {
         return Ok(None);
     }
     let preset: Option<EmergencyPreset> =
         peek(view, &consent::keys::emergency_preset(&grant.patient))?;
     let role: Option<EmergencyRole> = peek(view, &identity::keys::emergency_role(subject))?;
     let holds = preset.is_none_or(|it| it.mode != EmergencyMode::Forbid)
-        && role.as_ref().is_some_and(EmergencyRole::holds);
+        && role.as_ref().is_some_and(|it| it.holds() && it.named <= grant.created);
     if !holds && view.timestamp().seconds < grant.until {
         grant.revoked = Some(role.and_then(|it| it.ended).unwrap_or(grant.created));
     }
     Ok(serde_json::to_vec(&grant).ok().map(Bytes::from))
 }
 
+fn is_break_glass(view: &mut dyn Stub, key: &str, grant: &Grant) -> Result<bool, StubError> {
+    Ok(grant.effect == Effect::Permit
+        && grant.purposes == [Purpose::EmergencyTreatment]
+        && grant.verbs == [Verb::Read]
+        && key == consent::keys::grant(&grant.patient, &grant.grantee.tag(), &grant.id)
+        && view.peek_state(&consent::keys::emergency(&grant.id))?.is_some())
+}
+
+/// Whether a row counts only if it is listed.
+fn must_be_listed(
+    home: &mut dyn Stub,
+    KeyValue { key, value }: &KeyValue,
+) -> Result<bool, StubError> {
+    Ok(needs_hash(key, value)
+        && !parse(value).map_or(Ok(false), |it| is_break_glass(home, key, &it))?)
+}
+
+/// A leaving patient's rows, without those that the hospital has not endorsed.
+pub(crate) fn without_forged(
+    home: &mut dyn Stub,
+    rows: Vec<KeyValue>,
+) -> Result<Vec<KeyValue>, StubError> {
+    let (mut lists, mut kept) = (Confirmations::default(), Vec::new());
+    for row in rows {
+        if !must_be_listed(home, &row)? || lists.covers(home, &row.key, &row.value)? {
+            kept.push(row);
+        }
+    }
+    Ok(kept)
+}
+
+/// The list for an arriving patient's rows.
+pub(crate) fn hashes_of(home: &mut dyn Stub, rows: &[KeyValue]) -> Result<Hashes, StubError> {
+    let mut hashes = Hashes::new();
+    for row in rows {
+        hashes.extend(must_be_listed(home, row)?.then(|| hash(&row.key, &row.value)));
+    }
+    Ok(hashes)
+}
+
 fn is_consent(key: &str) -> bool {
-    matches!(table(key), "grant" | "linked" | "links" | "referral")
+    TABLES.contains(&table(key))
 }
 
 /// A revoked grant permits nothing, so it leaves the list.

@@ -20,8 +20,9 @@ pub(super) fn table(key: &str) -> &str {
 
 pub(super) fn source(key: &str) -> Source {
     match table(key) {
-        "org" | "subject" | "keyref" | "member" | "enckey" | "custodian" | "confirmed" | "seat"
-        | "keepfor" | "home" | "homeof" => Source::Main,
+        "org" | "subject" | "keyref" | "member" | "enckey" | "custodian" | "statuschange"
+        | "seat" | "keepfor" | "apqual" | "approfile" | "study" | "studyparty" | "home"
+        | "homeof" => Source::Main,
         "emrole" | "mandate" => Source::Both,
         _ => Source::Home,
     }

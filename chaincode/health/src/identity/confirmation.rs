@@ -10,6 +10,7 @@ use crate::{
         lookup,
     },
     error,
+    homes::placement,
     identity::keys,
     ids::{Commitment, Id, MspId},
     model::Subject,
@@ -75,6 +76,7 @@ pub(super) fn list(
     }
     let mut found = Vec::new();
     for patient in &patients {
+        placement::check_patient(context, patient)?;
         if caller.id != *patient && !has_permit(context, &caller, patient)? {
             continue;
         }

@@ -5,6 +5,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 use crate::{
     error,
     events::{EMERGENCY_ROLE_CHANGED, SubjectChange},
+    homes::{attested::Fact, placement},
     identity::keys,
     ids::{Id, MspId},
     person, policy,
@@ -81,6 +82,31 @@ pub(super) fn end(context: &mut Context<'_>, id: Id) -> Result<(), ContractError
     }
     take_back(context, &id)?;
     announce(context, &EmergencyRole { ended: Some(context.now()), ..role })
+}
+
+/// `ApplyReview(subjectId)`: returns whether the designation has ended.
+///
+/// The approving organisation reviews uses at the practitioner's own hospital. It needs no proof, because it may end the
+/// designation anyway. Any other reviewer belongs to the patient's hospital, whose home channel must show the verdict.
+pub(super) fn apply_review(context: &mut Context<'_>, id: Id) -> Result<bool, ContractError> {
+    let reviewer = person::caller(context)?.msp;
+    let (key, role) = named(context, &id)?;
+    let absent = || error::ABSENT.because("no review on a home channel has ended this designation");
+    if role.approved_by.as_ref() != Some(&reviewer)
+        || placement::open_home(context, &role.org)?.is_none()
+    {
+        let home = placement::open_home(context, &reviewer)?.ok_or_else(absent)?;
+        let fact = Fact::new(&home, &["review", id.as_str(), &role.named.to_string()]);
+        if !fact.is_attested(context)? {
+            let is_ended = |it: &EmergencyRole| it.named == role.named && it.ended.is_some();
+            fact.advance(context, |home| {
+                home.get(&key)?.filter(is_ended).map(drop).ok_or_else(absent)
+            })?;
+            return Ok(false);
+        }
+    }
+    take_back(context, &id)?;
+    announce(context, &EmergencyRole { ended: Some(context.now()), ..role }).map(|()| true)
 }
 
 /// `Emergency(subjectId)`.

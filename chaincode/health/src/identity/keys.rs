@@ -21,6 +21,9 @@
 //! | `reached` contact, patient | the patient's home |
 //! | `emrole` practitioner | [`crate::identity::EmergencyRole`] |
 //! | `promised` key hash | id of the subject to whom a recovery will give the key |
+//! | `recovered` patient | on a home channel: the last recovery that concluded there |
+//! | `statuschange` patient | when a patient of a home channel was last suspended or reinstated |
+//! | `guardiancopy` patient, guardian | in a circle: a guardianship of a home channel |
 
 use crate::{
     ids::{Commitment, Id, KeyHash, MspId},
@@ -106,4 +109,16 @@ pub(crate) fn emergency_role(subject: &Id) -> String {
 
 pub(crate) fn confirmation(patient: &Id, org: &str) -> String {
     build("confirmed", &[patient.as_str(), org])
+}
+
+pub(crate) fn recovered(patient: &Id) -> String {
+    build("recovered", &[patient.as_str()])
+}
+
+pub(crate) fn status_change(patient: &Id) -> String {
+    build("statuschange", &[patient.as_str()])
+}
+
+pub(crate) fn guardian_copy(patient: &Id, guardian: &Id) -> String {
+    build("guardiancopy", &[patient.as_str(), guardian.as_str()])
 }

@@ -98,6 +98,17 @@ fn emergencies(contract: Contract) -> Contract {
         )
         .function(
             Function::submit(
+                "ApplyReview",
+                "ends a break-glass designation after an unjustified use on a home channel; call it until it returns true",
+                &["subjectId"],
+                emergency::apply_review,
+            )
+            .roles(&["auditor"])
+            .errors(&[PERSON, ABSENT, STATE])
+            .events(&[EMERGENCY_ROLE_CHANGED]),
+        )
+        .function(
+            Function::submit(
                 "RegisterCustodian",
                 "registers the key for which the caller's organisation receives break-glass key shares",
                 &["registration"],

@@ -47,7 +47,7 @@ pub(super) fn register_patient(
 ) -> Result<PublicSubject, ContractError> {
     let home = person::admin_org_of(context, OrgKind::Hospital)?.msp;
     let subject = register(context, id, key_hash, Role::Patient, home.clone())?;
-    placement::check_new_patient(context, &home, &subject.id)?;
+    placement::check_new_patient(context, &home)?;
     let epoch = consent::keys::epoch(&subject.id);
     context.put(&epoch, &0_u64)?;
     policy::protect(context, &home, &[epoch, keys::subject(&subject.id)])?;
@@ -141,6 +141,7 @@ fn set_active(context: &mut Context<'_>, id: Id, active: bool) -> Result<(), Con
     if !active {
         recovery::abandon(context, &subject)?;
     }
+    recovery::at_home::note_status_change(context, &subject)?;
     subject.active = active;
     context.put(&keys::subject(&id), &subject)?;
     context.event(SUBJECT_CHANGED, &SubjectChange { subject: id, active })

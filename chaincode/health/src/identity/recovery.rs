@@ -12,6 +12,8 @@
 //! Votes and approval are for one new key: who starts again begins at nothing. A suspension ends a recovery under way, so
 //! nobody is kept from their veto. The old key stays registered as replaced, and the new encryption key says so.
 
+pub(super) mod at_home;
+
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use super::key;
@@ -19,6 +21,7 @@ use crate::{
     audit::{self, Act},
     error,
     events::RECOVERY_CHANGED,
+    homes::{self, placement},
     identity::{events::RecoveryChange, guardian::limits::all, keys},
     ids::{Id, KeyHash, MspId},
     keys::KeyRegistration,
@@ -64,6 +67,15 @@ json_object! {
     }
 }
 
+#[derive(serde::Serialize, serde::Deserialize)]
+struct StoredContacts {
+    contacts: Vec<Id>,
+    needed: u32,
+    /// On a home channel visitors see the entry's hash. Without a salt they could try out pseudonyms.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    salt: Option<String>,
+}
+
 // === impl Recovery ===
 
 impl Recovery {
@@ -106,7 +118,8 @@ pub(super) fn set(
             .ok_or_else(|| error::ABSENT.because("no such person").at("/contacts/contacts"))?;
     }
     let key = keys::recovery_contacts(&patient.id);
-    context.put(&key, &new)?;
+    let salt = placement::is_at_home(context).then(|| context.tx_id().to_owned());
+    context.put(&key, &StoredContacts { contacts: contacts.clone(), needed: *needed, salt })?;
     policy::protect(context, &patient.msp, &[key])?;
     audit::record(context, &patient, Act::SetRecovery, &patient.id, Some(&patient))?;
     Ok(new)
@@ -144,8 +157,10 @@ pub(super) fn start(
 
 /// Who may agree: whom the patient named, or a majority of who are or were the guardians.
 fn contacts(context: &mut Context<'_>, id: &Id) -> Result<RecoveryContacts, ContractError> {
-    if let Some(named) = context.get(&keys::recovery_contacts(id))? {
-        return Ok(named);
+    if let Some(StoredContacts { contacts, needed, .. }) =
+        context.get(&keys::recovery_contacts(id))?
+    {
+        return Ok(RecoveryContacts { contacts, needed });
     }
     let guardians = all(context, id)?;
     let stayed = guardians.into_iter().filter(|g| g.accepted.is_some() && g.ended.is_none());
@@ -208,31 +223,55 @@ pub(super) fn finish(
     registration: KeyRegistration,
 ) -> Result<(), ContractError> {
     let key_hash = person::key_hash(context)?;
-    let recovery = under_way(context, &id, &key_hash)?;
-    if let Some(missing) = recovery.missing(context.now()) {
-        return Err(error::RECOVERY.because(missing));
+    let mut patient = match homes::home_of(context, &id)? {
+        Some(home) => at_home::confirmed_patient(context, &home, &id)?,
+        None => conclude(context, &id)?,
+    };
+    let replaced = std::mem::replace(&mut patient.key_hash, key_hash.clone());
+    context.put(&keys::key_ref(&key_hash), &id)?;
+    key::recover(context, patient, registration, replaced)
+}
+
+/// Closes a recovery that has all it needs, and returns the patient with their old key.
+fn conclude(context: &mut Context<'_>, id: &Id) -> Result<Subject, ContractError> {
+    let patient = ready(context, id)?;
+    context.delete(&keys::recovery(id))?;
+    audit::record(context, &patient, Act::Recover, id, Some(&patient))?;
+    Ok(patient)
+}
+
+/// The patient, if a recovery for the calling key has all it needs.
+fn ready(context: &mut Context<'_>, id: &Id) -> Result<Subject, ContractError> {
+    let key_hash = person::key_hash(context)?;
+    match under_way(context, id, &key_hash)?.missing(context.now()) {
+        Some(missing) => Err(error::RECOVERY.because(missing)),
+        None => claimed(context, id),
     }
-    let mut patient = person::patient(context, &id)?.ok_or_else(absent)?;
+}
+
+/// The patient, if the calling certificate can become theirs.
+fn claimed(context: &mut Context<'_>, id: &Id) -> Result<Subject, ContractError> {
+    let patient = person::patient(context, id)?.ok_or_else(absent)?;
     let caller = context.caller()?;
     if caller.role() != Some(Role::Patient.as_str()) || caller.msp_id != patient.msp.as_str() {
         return Err(error::PERSON.because("the certificate is not one of the patient's home"));
     }
+    let key_hash = person::key_hash(context)?;
     if context.bytes(&keys::key_ref(&key_hash))?.is_some() {
         return Err(error::TAKEN.because("the key belongs to a registered person"));
     }
-    let replaced = std::mem::replace(&mut patient.key_hash, key_hash.clone());
-    context.put(&keys::key_ref(&key_hash), &id)?;
-    context.delete(&keys::recovery(&id))?;
-    audit::record(context, &patient, Act::Recover, &id, Some(&patient))?;
-    key::recover(context, patient, registration, replaced)
+    Ok(patient)
 }
 
-/// `GetRecovery(patientId)`: for the patient, who may agree, and administrators.
+/// `GetRecovery(patientId)`: for the patient, who may agree, and administrators who hold the channel or have approved.
 pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Recovery, ContractError> {
-    let recovery: Option<Recovery> = context.get(&keys::recovery(&id))?;
+    let recovery = current(context, &id)?;
     if context.caller()?.role() == Some(Role::Admin.as_str()) {
-        person::admin_org(context)?;
-        return recovery.ok_or_else(absent);
+        let org = person::admin_org(context)?.msp;
+        let is_holder = placement::is_holder(context, &org)?;
+        return recovery
+            .filter(|it| is_holder || it.approved_by.as_ref() == Some(&org))
+            .ok_or_else(absent);
     }
     let caller = person::caller(context)?.id;
     let concerns = |r: &Recovery| r.patient == caller || r.contacts.contacts.contains(&caller);
@@ -258,7 +297,7 @@ pub(super) fn remove_voter(
 ) -> Result<(), ContractError> {
     let key = keys::recovery(patient);
     let Some(mut recovery) = context.get::<Recovery>(&key)? else { return Ok(()) };
-    let named: Option<RecoveryContacts> = context.get(&keys::recovery_contacts(patient))?;
+    let named: Option<StoredContacts> = context.get(&keys::recovery_contacts(patient))?;
     if named.is_some_and(|named| named.contacts.contains(guardian)) {
         return Ok(());
     }
@@ -267,13 +306,18 @@ pub(super) fn remove_voter(
     context.put(&key, &recovery)
 }
 
+fn current(context: &mut Context<'_>, id: &Id) -> Result<Option<Recovery>, ContractError> {
+    let changed: Option<i64> = context.peek(&keys::status_change(id))?;
+    let recovery: Option<Recovery> = context.get(&keys::recovery(id))?;
+    Ok(recovery.filter(|it| changed.is_none_or(|at| at <= it.started)))
+}
+
 fn under_way(
     context: &mut Context<'_>,
     id: &Id,
     key_hash: &KeyHash,
 ) -> Result<Recovery, ContractError> {
-    let recovery: Option<Recovery> = context.get(&keys::recovery(id))?;
-    recovery.filter(|recovery| recovery.key_hash == *key_hash).ok_or_else(absent)
+    current(context, id)?.filter(|recovery| recovery.key_hash == *key_hash).ok_or_else(absent)
 }
 
 fn save(

@@ -111,6 +111,16 @@ fn new_keys(contract: Contract) -> Contract {
         )
         .function(
             Function::submit(
+                "ConfirmRecovery",
+                "confirms a recovery for the calling key: on the patient's home channel, then on the main channel until it returns true",
+                &["patientId"],
+                recovery::at_home::confirm,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, TAKEN, STATE, RECOVERY]),
+        )
+        .function(
+            Function::submit(
                 "FinishRecovery",
                 "replaces a lost certificate key with the calling key, and registers its first encryption key",
                 &["patientId", "registration"],
@@ -263,6 +273,16 @@ fn guardians(contract: Contract) -> Contract {
 /// What follows from a guardianship.
 fn wards(contract: Contract) -> Contract {
     contract
+        .function(
+            Function::submit(
+                "ProveGuardianship",
+                "checks the caller's guardianship; in a circle it lets the caller act for a ward of a home channel for an hour",
+                &["guardianship"],
+                guardian::copies::prove,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT]),
+        )
         .function(
             Function::submit(
                 "ActFor",

@@ -17,7 +17,7 @@ use crate::{
     consent::{self, lookup},
     error,
     events::{PATIENT_MOVED, SubjectChange},
-    identity,
+    homes, identity,
     ids::{Id, MspId},
     model::{Org, Record, Subject},
     page, person, policy,
@@ -59,6 +59,7 @@ impl Move {
 /// `Transfer(org)`.
 pub(super) fn wish(context: &mut Context<'_>, to: MspId) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
+    refuse_home_patient(context, &patient.id)?;
     let key = keys::moving(&patient.id);
     let current: Option<Move> = context.get(&key)?;
     if current.as_ref().is_some_and(Move::is_under_way) {
@@ -90,6 +91,7 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
     let (Some(mut way), Some(mut patient)) = (way, patient) else {
         return Err(error::ABSENT.because("no such patient, or none who wants to come"));
     };
+    refuse_home_patient(context, &id)?;
     context.delete(&identity::keys::member(&patient.msp, &id))?;
     context.put(&identity::keys::member(&org, &id), &Role::Patient)?;
     patient.msp = org.clone();
@@ -156,6 +158,11 @@ fn take(
         _ => vec![store::build(kind, &whole)],
     };
     policy::protect(context, &patient.msp, &keys)
+}
+
+fn refuse_home_patient(context: &mut Context<'_>, patient: &Id) -> Result<(), ContractError> {
+    let reason = "a patient of a home channel changes hospital with `carecord home move`";
+    homes::home_of(context, patient)?.map_or(Ok(()), |_| Err(error::STATE.because(reason)))
 }
 
 fn stages() -> u32 {

@@ -39,7 +39,7 @@ pub(super) fn anchor(context: &mut Context<'_>, new: NewBatch) -> Result<(), Con
     let late = now_ms.saturating_sub(new.to) > LATE_MS;
     tip.gaps += u64::from(new.gap.is_some());
     (tip.seq, tip.to) = (new.seq, new.to);
-    tip.hash = statement::batch_hash(context.channel_id(), &new);
+    tip.hash = statement::batch_hash(links::signed_channel(context), &new);
     context.put(&store::tip(&link.id), &tip)?;
     let event = BatchAnchored { link: link.id.clone(), seq: new.seq, gap: new.gap.is_some(), late };
     let batch = Batch { batch: new, at: context.now(), late };
@@ -109,7 +109,7 @@ fn check_signature(context: &Context<'_>, new: &NewBatch) -> Result<(), Contract
     let refuse =
         || error::PROOF.because("the device did not sign this batch").at("/batch/signature");
     let signature = keys::decode(&new.signature).ok_or_else(refuse)?;
-    let statement = statement::batch(context.channel_id(), new);
+    let statement = statement::batch(links::signed_channel(context), new);
     let caller = context.caller()?;
     keys::verify_signature(&caller.public_key, &statement, &signature).map_err(|_| refuse())
 }

@@ -6,6 +6,8 @@ use crate::{
     consent::{decision::Facts, lookup},
     error,
     events::{DEVICE_LINKED, LinkChange},
+    home,
+    homes::{self, attested::read_if_held, placement},
     ids::Id,
     model::Subject,
     page::{self, Page},
@@ -58,12 +60,12 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<Link, Contract
     if link.status != LinkStatus::Proposed || context.now() >= link.until {
         return Err(error::STATE.because("the link is not waiting for the device"));
     }
-    if active_link(context, &device.id)?.is_some() {
+    if active_link(context, &device.id)?.is_some() || is_busy_elsewhere(context, &device)? {
         return Err(error::STATE.because("the device measures somebody already"));
     }
     link.status = LinkStatus::Active;
     link.from = context.now();
-    let hash = statement::link_hash(context.channel_id(), &id);
+    let hash = statement::link_hash(signed_channel(context), &id);
     context.put(&store::tip(&id), &Tip { seq: 0, hash, to: 0, gaps: 0 })?;
     context.put(&store::device(&device.id), &id)?;
     save(context, &link)?;
@@ -110,6 +112,27 @@ fn active_link(context: &mut Context<'_>, device: &Id) -> Result<Option<Link>, C
     let Some(id) = id else { return Ok(None) };
     let now = context.now();
     Ok(find(context, &id)?.filter(|link| now < link.until))
+}
+
+/// Whether a device measures a patient on its hospital's other channel. That hospital has both, and endorses every link.
+fn is_busy_elsewhere(context: &mut Context<'_>, device: &Subject) -> Result<bool, ContractError> {
+    let (patient, channel) = if let Some(main) =
+        home::parent(context.channel_id()).map(str::to_owned)
+    {
+        (context.on_channel(&main, |main| measured_by(main, &device.id))?, None)
+    } else {
+        let Some(home) = placement::open_home(context, &device.msp)? else { return Ok(false) };
+        let patient = read_if_held(context, &home.channel, |home| measured_by(home, &device.id))?;
+        (patient.flatten(), Some(home.channel))
+    };
+    // A move leaves a copy of the link behind.
+    let Some(patient) = patient else { return Ok(false) };
+    Ok(homes::home_of(context, &patient)?.map(|it| it.channel) == channel)
+}
+
+/// The channel's name in a device's statements. At home it is the main channel's, so that they stay valid after a move.
+pub(super) fn signed_channel<'a>(context: &'a Context<'_>) -> &'a str {
+    home::parent(context.channel_id()).unwrap_or_else(|| context.channel_id())
 }
 
 /// The patient whom a device measures now.

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
-use carecord_cases::Report;
 use carecord_cases::cast::ORGS;
+use carecord_cases::{Homes, Report, play, play_with_homes};
 
 use crate::trial::Trial;
 use crate::{Check, Context, Finding};
@@ -35,9 +35,15 @@ pub(super) const CHECKS: &[Check] = &[Check {
 }];
 
 async fn matrix(context: &Context) -> Outcome<Finding> {
-    let trial = Trial::up(context, NAME, &topology()).await?;
+    let trial = Trial::without_homes(context, NAME, &topology()).await?;
     let mut running = world::Running::new(trial)?;
-    let played = tokio::task::spawn_blocking(move || carecord_cases::play(&mut running)).await;
+    let homes = context.homes;
+    let played = tokio::task::spawn_blocking(move || match homes {
+        None => play(&mut running),
+        Some(crate::homes::Homes::All) => play_with_homes(&mut running, Homes::All),
+        Some(crate::homes::Homes::Mixed) => play_with_homes(&mut running, Homes::Mixed),
+    })
+    .await;
     let report = played
         .map_err(|error| Failure::new(Code::Short, error))?
         .map_err(|cause| Failure::new(Code::Short, cause))?;

@@ -15,7 +15,8 @@ impl TxStub<'_, '_> {
     ) -> Result<(), String> {
         let other = self.call.peer.channel(channel);
         let other = other.ok_or_else(|| format!("this peer has not joined channel {channel}"))?;
-        if !other.serves_circles() || crate::homes::is_behind(self.call.peer, self.channel.id()) {
+        let is_current = other.serves_circles() || self.is_checked_by_holders(channel);
+        if !is_current || crate::homes::is_behind(self.call.peer, self.channel.id()) {
             return Err(format!(
                 "no orderer has confirmed within {} s that this peer's copy of channel {channel} is current",
                 STATUS_DELAY_MAX.as_secs()
@@ -26,6 +27,22 @@ impl TxStub<'_, '_> {
         let Self { call, deployed, namespace, args, depth, .. } = *self;
         read(&mut TxStub::new(call, &other, &mut simulator, deployed, namespace, args, depth + 1));
         Ok(())
+    }
+
+    /// Whether this call has every holder read its own copy of the home channel `channel`, however old that is.
+    pub(super) fn is_checked_by_holders(&self, channel: &str) -> bool {
+        // The first three look for a fact that no later block undoes. The last only guards against a mistake.
+        const FUNCTIONS: [&str; 4] = [
+            "moves:Finish",
+            "identity:ConfirmRecovery",
+            "identity:ApplyReview",
+            "telemetry:AcceptLink",
+        ];
+        let is_called =
+            |name: &&str| self.args().first().is_some_and(|it| it.ends_with(name.as_bytes()));
+        carecord_health::home::parent(channel) == Some(self.channel.id())
+            && self.call.peer.channel(channel).is_some()
+            && FUNCTIONS.iter().any(is_called)
     }
 
     /// Whether this stub's channel would take a proposal of the creator. The endorser has verified the signature already.

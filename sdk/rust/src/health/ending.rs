@@ -63,8 +63,8 @@ impl Person {
     pub async fn ward_grants(&self, ward: &Id) -> Result<Vec<Grant>, Error> {
         pages(&[], |args| async move {
             let call = WardCall { function: "consent:ListMine".to_owned(), args };
-            let acted: Acted =
-                self.evaluate("identity:ActFor", [ward.to_string(), json(&call)]).await?;
+            let act = || self.evaluate("identity:ActFor", [ward.to_string(), json(&call)]);
+            let acted: Acted = self.as_guardian(ward, act).await?;
             parse(&acted.answer.unwrap_or_default().into())
         })
         .await

@@ -4,10 +4,11 @@
 //! a patient does goes through [`Person::act_for`].
 
 use carecord_health::consent::{Grant, NewGrant};
-use carecord_health::error::TAKEN;
+use carecord_health::error::{ABSENT, TAKEN};
 use carecord_health::identity::{Acted, Guardian, WardCall};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Purpose;
+use carecord_health::{NAME, circle};
 use serde::de::DeserializeOwned;
 
 use super::repeats::is_written;
@@ -28,11 +29,36 @@ impl Person {
         args: Vec<String>,
     ) -> Result<Option<T>, Error> {
         let call = WardCall { function: function.to_owned(), args };
-        let acted: Acted = self.submit("identity:ActFor", [ward.to_string(), json(&call)]).await?;
+        let act = || self.submit("identity:ActFor", [ward.to_string(), json(&call)]);
+        let acted = self.as_guardian(ward, act).await?;
         if !acted.done {
             return Ok(None);
         }
         parse(&acted.answer.unwrap_or_else(|| "null".to_owned()).into()).map(Some)
+    }
+
+    /// Runs a call of `identity:ActFor`. A circle may first need a copy of the guardianship from the ward's home channel.
+    pub(super) async fn as_guardian<F: Future<Output = Result<Acted, Error>>>(
+        &self,
+        ward: &Id,
+        act: impl Fn() -> F,
+    ) -> Result<Acted, Error> {
+        match (Box::pin(act()).await, circle::parent(self.channel_name())) {
+            (Err(error), Some(main)) if error.is_refused(ABSENT.id) => {
+                Box::pin(self.prove_guardianship(main, ward)).await?.ok_or(error)?;
+                Box::pin(act()).await
+            }
+            (acted, _) => acted,
+        }
+    }
+
+    /// Returns none if no home channel has a guardianship of the caller for this ward.
+    async fn prove_guardianship(&self, main: &str, ward: &Id) -> Result<Option<()>, Error> {
+        let main = self.with_contract(self.gateway().network(main).contract(NAME).routed());
+        let home = main.at(ward).await?;
+        let all = if home.is_on_home_channel() { home.wards().await? } else { Vec::new() };
+        let Some(own) = all.iter().find(|it| it.patient == *ward) else { return Ok(None) };
+        self.submit("identity:ProveGuardianship", [json(own)]).await.map(Some)
     }
 
     /// Grants in a ward's name, and wraps the data keys that the grant covers. Idempotent: the grant's id is the idempotency

@@ -6,6 +6,7 @@ use super::model::Guardian;
 use crate::{
     audit::{self, Act, Entry},
     consent::{grant::Grant, inherited, keys, lookup, passed, scan},
+    homes::placement,
     ids::Id,
     page, person,
     vocabulary::Effect,
@@ -15,7 +16,11 @@ use crate::{
 pub(super) fn end_all(context: &mut Context<'_>, guardian: &Guardian) -> Result<(), ContractError> {
     let Some(ward) = person::find(context, &guardian.patient)? else { return Ok(()) };
     let actor = person::actor(context)?;
-    for grant in scan::all_grants(context, &ward.id)? {
+    // The read set names every grantee. At home, a guardian who may not list the grants must not learn them from it.
+    let is_skipped =
+        placement::is_at_home(context) && !guardian.powers.contains(&super::Power::Consent);
+    let grants = if is_skipped { Vec::new() } else { scan::all_grants(context, &ward.id)? };
+    for grant in grants {
         if grant.effect == Effect::Permit
             && is_given_by(context, &grant, guardian)?
             && let Some(found) = passed::find(context, &grant.id)?

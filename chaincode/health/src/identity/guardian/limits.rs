@@ -38,6 +38,9 @@ fn find(
     patient: &Id,
     guardian: &Id,
 ) -> Result<Option<Guardian>, ContractError> {
+    if consent::from_home::home(context, patient)?.is_some() {
+        return super::copies::in_use(context, patient, guardian);
+    }
     let key = keys::guardian(patient, guardian);
     match status::parent_value(context, &key)? {
         Some(on_parent) => Ok(Some(on_parent)),
@@ -53,6 +56,7 @@ pub(crate) fn all(context: &mut Context<'_>, patient: &Id) -> Result<Vec<Guardia
     };
     let mut ids = listed(context)?;
     ids.extend(status::of_parent(context, listed)?.into_iter().flatten());
+    ids.extend(context.proxy().and_then(|it| Id::new(it.agent.as_str())));
     let mut guardians = Vec::with_capacity(ids.len());
     for id in &ids {
         guardians.extend(find(context, patient, id)?);

@@ -11,6 +11,7 @@
 //! decision, the list of recipients and the vault treat it as any other. Its end is a number that each decision compares with
 //! the transaction's time: on the 18th birthday nothing has to run. Ending it earlier revokes the permits that the guardian gave.
 
+pub(super) mod copies;
 pub(crate) mod grants;
 pub(crate) mod limits;
 mod model;
@@ -22,6 +23,7 @@ use crate::{
     consent::{functions, passed, resuming},
     error,
     events::{GUARDIAN_CHANGED, GuardianChange},
+    homes::placement,
     identity::{
         guardian::limits::{absent, active, all},
         keys, recovery,
@@ -198,11 +200,15 @@ pub(super) fn end(
 }
 
 /// `Guardians(patientId)`: for the patient, their guardians and administrators.
+///
+/// An organisation that does not hold the channel sees only the guardians that it appointed.
 pub(super) fn list(context: &mut Context<'_>, patient: Id) -> Result<Vec<Guardian>, ContractError> {
     let guardians = all(context, &patient)?;
     if context.caller()?.role() == Some(Role::Admin.as_str()) {
-        person::admin_org(context)?;
-        return Ok(guardians);
+        let org = person::admin_org(context)?.msp;
+        let is_holder = placement::is_holder(context, &org)?;
+        let has_appointed = |it: &Guardian| it.home == org || it.approved_by.as_ref() == Some(&org);
+        return Ok(guardians.into_iter().filter(|it| is_holder || has_appointed(it)).collect());
     }
     let caller = person::caller(context)?.id;
     if caller == patient || guardians.iter().any(|g| g.guardian == caller) {

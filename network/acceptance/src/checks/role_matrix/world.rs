@@ -10,9 +10,9 @@ use carecord::people::enrol_all;
 use carecord::session::retry;
 use carecord::state::UserEntry;
 use carecord_ca::{KeyKind, Person};
-use carecord_cases::{Call, Hand, Told, Wanted, World, cast::Signs};
+use carecord_cases::{Actor, Call, Hand, Told, Wanted, World, cast::Signs};
 use carecord_msp::Signer;
-use carecord_sdk::{Contract, Error};
+use carecord_sdk::{Contract, Error, Gateway};
 use futures::{StreamExt, stream};
 use tokio::runtime::Handle;
 
@@ -26,7 +26,7 @@ const IN_FLIGHT: usize = 16;
 pub(in crate::checks) struct Running {
     trial: Trial,
     runtime: Handle,
-    contracts: BTreeMap<Bytes, Contract>,
+    gateways: BTreeMap<Bytes, Gateway>,
     clock: Clock,
 }
 
@@ -46,8 +46,8 @@ impl Signs for Member {
 
 impl Running {
     pub(in crate::checks) fn new(trial: Trial) -> Outcome<Self> {
-        let (runtime, contracts) = (Handle::current(), BTreeMap::new());
-        Ok(Self { trial, runtime, contracts, clock: Clock::open()? })
+        let (runtime, gateways) = (Handle::current(), BTreeMap::new());
+        Ok(Self { trial, runtime, gateways, clock: Clock::open()? })
     }
 
     fn enrol(&mut self, wanted: &[Wanted]) -> Outcome<Vec<Hand>> {
@@ -69,20 +69,30 @@ impl Running {
         let mut hands: Vec<Hand> = Vec::with_capacity(wanted.len());
         for user in wanted.iter().filter_map(|wanted| users.get(&wanted.name)) {
             let member = Member(session.signer(user)?);
-            let network = session.gateway(user, None)?.network(CHANNEL);
-            self.contracts.insert(member.creator(), network.contract(carecord_health::NAME));
+            self.gateways.insert(member.creator(), session.gateway(user, None)?);
             hands.push(Arc::new(member));
         }
         Ok(hands)
     }
 
-    async fn all(&self, calls: Vec<Call>) -> Vec<Told> {
+    async fn tips(&self) -> Outcome<String> {
+        let (mut tips, session) = (vec![self.trial.agreed().await?], self.trial.session());
+        for home in session.file().channels.iter().filter(|it| it.name != CHANNEL) {
+            if let Some(peer) = session.file().peers_on(home).next() {
+                tips.push(carecord::chain::tip(session, peer, &home.name).await?);
+            }
+        }
+        Ok(format!("{tips:?}"))
+    }
+
+    async fn all(&self, channel: &str, calls: Vec<Call>) -> Vec<Told> {
         let commits = calls.iter().any(|call| call.commit);
         let told = stream::iter(&calls)
             .map(|call| async move {
-                let contract = self.contracts.get(&call.who.hand.creator());
-                let contract = contract.ok_or_else(|| format!("{} is unknown", call.who.name))?;
-                retry(|| one(contract, call)).await.map_err(|error| error.to_string())
+                let gateway = self.gateways.get(&call.who.hand.creator());
+                let gateway = gateway.ok_or_else(|| format!("{} is unknown", call.who.name))?;
+                let contract = gateway.network(channel).contract(carecord_health::NAME);
+                retry(|| one(&contract, call)).await.map_err(|error| error.to_string())
             })
             .buffered(IN_FLIGHT)
             .collect()
@@ -116,7 +126,19 @@ impl World for Running {
     }
 
     fn call(&mut self, calls: Vec<Call>) -> Vec<Told> {
-        self.runtime.block_on(self.all(calls))
+        self.call_on(CHANNEL, calls)
+    }
+
+    fn call_on(&mut self, channel: &str, calls: Vec<Call>) -> Vec<Told> {
+        self.runtime.block_on(self.all(channel, calls))
+    }
+
+    fn open_home(&mut self, holders: &[Actor; 3]) -> Result<(), String> {
+        let [hospital, witnesses @ ..] =
+            holders.each_ref().map(|it| it.caller.msp_id.trim_end_matches("MSP"));
+        let opened =
+            self.runtime.block_on(crate::homes::open(&mut self.trial, hospital, witnesses));
+        opened.map_err(|failure| failure.to_string())
     }
 
     fn now(&self) -> i64 {
@@ -128,7 +150,6 @@ impl World for Running {
     }
 
     fn digest(&mut self) -> Result<String, String> {
-        let tip = self.runtime.block_on(self.trial.agreed());
-        tip.map(|tip| format!("{tip:?}")).map_err(|failure| failure.to_string())
+        self.runtime.block_on(self.tips()).map_err(|failure| failure.to_string())
     }
 }
