@@ -7,8 +7,12 @@ mod transaction;
 
 use std::sync::Arc;
 
-use carecord_channel::{acl::EVENT_BLOCK, readers::ReadPath};
+use carecord_channel::{
+    acl::{EVENT_BLOCK, PEER_PROPOSE},
+    readers::{ReadPath, Reader},
+};
 use carecord_comm::attestation::attestation_server;
+use carecord_health::home;
 use carecord_proto::{
     block,
     carecord::{
@@ -79,7 +83,12 @@ impl attestation_server::Attestation for AttestationService {
         request: Request<SignedRequest>,
     ) -> Result<Response<SignedStatement>, Status> {
         let (asked, caller): (TransactionRequest, _) = hear(&self.peer, request.get_ref(), None)?;
-        acl::check_identity(&caller.channel.bundle(), EVENT_BLOCK, &caller.identity)
+        // A person who visits a home channel reads no blocks, but can prove an audit entry that they already have.
+        let may_visit = home::parent(caller.channel.id()).is_some()
+            && Reader::of(&caller.identity).is_person()
+            && !asked.entry.is_empty();
+        let resource = if may_visit { PEER_PROPOSE } else { EVENT_BLOCK };
+        acl::check_identity(&caller.channel.bundle(), resource, &caller.identity)
             .map_err(Status::permission_denied)?;
         let peer = Arc::clone(&self.peer);
         let made = tokio::task::spawn_blocking(move || transaction::attest(&peer, &caller, asked));

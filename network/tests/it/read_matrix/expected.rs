@@ -2,6 +2,7 @@
 
 use carecord_proto::protos::ChaincodeEvent;
 
+use super::home::VISITING_PEER;
 use super::scene::{Actor, Stage, subject_of};
 
 /// The columns of [`PATHS`].
@@ -111,7 +112,9 @@ fn of_visitors(path: Path) -> &'static str {
     match path {
         Path::CommitStatus => "YYYYYY",
         Path::VaultCiphertext => "---RR-",
-        Path::ProofOfKnownEntry => "YYYYY-",
+        Path::ProofOfKnownEntry => "---YY-",
+        // Fabric's ACLs open these to every writer.
+        Path::Definitions => "YYYYY-",
         _ => "------",
     }
 }
@@ -120,6 +123,7 @@ fn of_visitors(path: Path) -> &'static str {
 pub(super) fn cell(path: Path, cells: &str, actor: &Actor, stage: &Stage) -> Option<bool> {
     let cells = match (stage.is_home, actor.is_visitor()) {
         (true, _) if matches!(path, Path::OwnTransaction) && actor.visit.is_none() => return None,
+        (true, true) if actor.user.name == VISITING_PEER => return Some(false),
         (true, true) => of_visitors(path),
         (false, true) => return None,
         (_, false) => cells,

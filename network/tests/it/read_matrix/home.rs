@@ -10,6 +10,7 @@ use super::expected::Kind;
 use super::scene::{Actor, HOSPITAL, MAIN, Newcomer, Scene};
 
 pub(super) const VISITOR: &str = "HospitalB";
+pub(super) const VISITING_PEER: &str = "hospital-b";
 /// The patient of the home channel whose data nobody else may see.
 pub(super) const RESIDENT: &str = "resident";
 /// One visitor of each kind.
@@ -46,7 +47,7 @@ impl Scene {
         let (file, tree) = (self.session.file(), self.session.dir().organizations());
         let folder =
             OrganisationFolder::new(&tree, Tree::Peers, &file.organisation(VISITOR)?.domain)?;
-        let name = file.peer_of(VISITOR)?.name.clone();
+        let name = VISITING_PEER.to_owned();
         let node = folder.node(&name)?;
         let (certificate_file, key_file) = (node.certificate(), node.key());
         let user = UserEntry { name, certificate_file, key_file, ..file.admin(VISITOR)?.clone() };
