@@ -32,6 +32,7 @@ const CALLS = {
   erase: (person, { record }) => person.records.erase(record).then(() => null),
   withdraw: (person, { record }) => person.contracts.records.withdraw(record),
   deliverKeys: (person) => person.records.mine().then(() => null),
+  actFor: (person, action) => person.actFor(action.ward, action.function, action.argument).then(() => null),
   submit: (person, action) => person.noted(action.function, ...action.args).then(() => null),
 };
 

@@ -11,6 +11,7 @@ import { enough, patiently } from "../wire/patience.js";
 import { agreed, crossChecked, evaluated } from "./agreed.js";
 import { grouped } from "./chart.js";
 import { call, contracts, parsed } from "./contracts.js";
+import { actFor } from "./guardians.js";
 import { verified } from "./registration.js";
 import { withPlan } from "./unfinished.js";
 
@@ -155,6 +156,14 @@ export class Caller {
       Promise.reject(errors[0] ?? untrusted("no other organisation's peer is known")),
     );
     return this.through(this.gateway.at(org));
+  }
+
+  /**
+   * Calls a patient's function as their guardian. `done` is false while a second guardian has to make the same call.
+   * @param {string} ward @param {string} name @param {string[]} args
+   */
+  actFor(ward, name, ...args) {
+    return actFor(this, ward, { function: name, args });
   }
 
   /** For a call whose transaction the vaults have to know. @param {string} name @param {unknown[]} args */

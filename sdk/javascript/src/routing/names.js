@@ -11,3 +11,6 @@ export const mainOf = (channel) => channel.replace(/-home-[0-9a-f]{32}$/, "");
 
 /** @param {string} channel */
 export const isMain = (channel) => !/-(home|circle)-[0-9a-f]{32}$/.test(channel);
+
+/** The main channel, if `channel` is a circle. @param {string} channel */
+export const parentOfCircle = (channel) => /^(.+)-circle-[0-9a-f]{32}$/.exec(channel)?.[1];

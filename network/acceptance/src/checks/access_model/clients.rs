@@ -91,6 +91,12 @@ pub(super) enum Action {
     /// Registers the encryption key of a finished recovery in a circle.
     FollowRecovery,
     DeliverKeys,
+    /// One transaction in a ward's name.
+    ActFor {
+        ward: Id,
+        function: &'static str,
+        argument: Id,
+    },
     /// One transaction of the health contracts.
     Submit {
         function: &'static str,

@@ -261,10 +261,14 @@ impl Requests<'_> {
     }
 
     /// A function with one argument that the parent calls in the patient's name.
-    fn for_ward(&self, channel: Channel, function: &str, argument: &Id) -> Outcome<Request> {
-        let call = json!({"function": function, "args": [argument]});
+    fn for_ward(
+        &self,
+        channel: Channel,
+        function: &'static str,
+        argument: &Id,
+    ) -> Outcome<Request> {
         let action =
-            submit("identity:ActFor", [self.id(Who::Patient)?.to_string(), call.to_string()]);
+            Action::ActFor { ward: self.id(Who::Patient)?, function, argument: argument.clone() };
         Ok(self.by(Who::Parent, channel, action))
     }
 

@@ -215,7 +215,10 @@ impl History {
         (client, request): (Client, &Request),
         effect: Effect,
     ) -> Result<Value, Stop> {
-        let is_single = matches!(request.action, Action::Submit { .. } | Action::FinishRecovery);
+        let is_single = matches!(
+            request.action,
+            Action::Submit { .. } | Action::ActFor { .. } | Action::FinishRecovery
+        );
         let (deadline, mut may_be_done) = (Instant::now() + REPEATED_FOR, effect != Effect::None);
         loop {
             let answer = clients.send(client, request, None).await?;

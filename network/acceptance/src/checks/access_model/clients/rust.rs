@@ -75,6 +75,9 @@ async fn call(person: &Person, action: &Action) -> Result<Value, carecord_sdk::E
         Action::FinishRecovery => person.finish_recovery().await.map(json),
         Action::FollowRecovery => person.follow_recovery().await.map(json),
         Action::DeliverKeys => person.my_records().await.map(|_| Value::Null),
+        Action::ActFor { ward, function, argument } => {
+            person.act_for::<Value>(ward, function, vec![argument.to_string()]).await.map(json)
+        }
         Action::Submit { function, args } => {
             person.contract().submit(function, args.clone()).await.map(|_| Value::Null)
         }
