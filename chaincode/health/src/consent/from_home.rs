@@ -8,7 +8,7 @@ use carecord_chaincode::{Context, ContractError, Stub, StubError, codes::STALE};
 use crate::{
     consent::{
         decision::{Question, Reader, Reason, Verdict, decide},
-        grant::{Grant, Grantee},
+        grant::{FOREVER, Grant, Grantee},
         inherited::{self, AccessEnd},
         keys, lookup,
     },
@@ -81,9 +81,10 @@ pub(crate) fn restricted(
     let end = ending(context, &home, patient, &reader.id)?;
     for grant in grants {
         if let Some(end) = &end
-            && lifts(context, grant, end)?
+            && let Some(at) = counted.iter().position(|it| it.id == end.denial)
+            && lifts(context, grant, end, &counted[at])?
         {
-            counted.retain(|it| it.id != end.denial);
+            counted.remove(at);
         }
         if grant.revoked.is_none()
             && (grant.effect == Effect::Deny || !is_ended(context, &home, grant)?)
@@ -155,13 +156,46 @@ fn ending(
     Ok(read(context, &home.channel, |home| home.get(&keys::access_end(patient, person)))?.flatten())
 }
 
-/// The patient's own later permit to a person lets them into the circle again.
-fn lifts(context: &mut Context<'_>, grant: &Grant, end: &AccessEnd) -> Result<bool, ContractError> {
+/// The denial of an ending at home that a new permit to `person` has to lift. `earlier` are their other grants in the circle.
+///
+/// Refuses a permit that is not later than the ending, because it would be stored and never count.
+pub(super) fn denial_to_lift(
+    context: &mut Context<'_>,
+    (patient, person): (&Id, &Id),
+    earlier: &[Grant],
+) -> Result<Option<Grant>, ContractError> {
+    let Some(home) = home(context, patient)? else { return Ok(None) };
+    let Some(end) = ending(context, &home, patient, person)? else { return Ok(None) };
+    let now = context.now();
+    if now <= end.at {
+        return Err(STALE.because("this person's access was ended a moment ago; try again"));
+    }
+    let key =
+        keys::grant(patient, &Grantee::Subject { subject: person.clone() }.tag(), &end.denial);
+    let denial = read(context, &home.channel, |home| home.get::<Grant>(&key))?.flatten();
+    let Some(denial) = denial.filter(|it| it.revoked.is_none() && now < it.until) else {
+        return Ok(None);
+    };
+    for grant in earlier {
+        if lifts(context, grant, &end, &denial)? {
+            return Ok(None);
+        }
+    }
+    Ok(Some(denial))
+}
+
+/// A later permit to a person lets them into the circle again. A guardian's does not lift the patient's own ending.
+fn lifts(
+    context: &mut Context<'_>,
+    grant: &Grant,
+    end: &AccessEnd,
+    denial: &Grant,
+) -> Result<bool, ContractError> {
     let giver: Option<Id> = context.peek(&keys::given_under(&grant.id))?;
     Ok(matches!((grant.effect, &grant.grantee), (Effect::Permit, Grantee::Subject { .. }))
         && grant.parent.is_none()
         && grant.created > end.at
-        && giver.is_none_or(|it| it == grant.patient))
+        && (denial.until < FOREVER || giver.is_none_or(|it| it == grant.patient)))
 }
 
 /// Whether a permit has ended with its grantee's access, with the guardianship under which it was given, or with its origin.

@@ -4,6 +4,7 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     consent::{
+        from_home,
         grant::{FOREVER, Grant, Grantee},
         inherited::{self, AccessEnd},
         keys, lookup, passed,
@@ -28,6 +29,9 @@ pub(crate) fn resume(
     let (Effect::Permit, Grantee::Subject { subject }) = (grant.effect, &grant.grantee) else {
         return Ok(());
     };
+    if let Some(denial) = from_home::denial_to_lift(context, (&patient.id, subject), earlier)? {
+        check_may_lift(context, &denial)?;
+    }
     carry_out_parents(context, patient, subject, earlier)?;
     if !earlier.iter().any(|it| it.effect == Effect::Deny && it.revoked.is_none()) {
         return Ok(());

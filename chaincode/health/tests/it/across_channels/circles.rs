@@ -115,6 +115,16 @@ fn an_ending_counts_until_a_new_permit_names_the_person() {
 }
 
 #[test]
+fn a_permit_that_an_ending_would_void_is_refused() {
+    let Claim { mut net, patient, clerk, .. } = Claim::new();
+    net.ok(Home, &patient, &["consent:EndAccess", &clerk.id]);
+    let permit = terms(&net.town, &json!({"subject": clerk.id}), "HPAYMT", &json!({})).to_string();
+    net.now -= 1;
+    net.refused(Circle, &patient, &["consent:Grant", &permit], "CR-CC-008");
+    net.ok(Circle, &patient, &["consent:Grant", &permit]);
+}
+
+#[test]
 fn an_ended_doctor_adds_no_record() {
     let Claim { mut net, patient, .. } = Claim::new();
     let doctor = net.town.author.clone();
