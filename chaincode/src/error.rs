@@ -162,6 +162,12 @@ pub mod codes {
         Class::FailedPrecondition,
         "`carecord explain CR-CC-011` lists what works with home channels",
     );
+    /// The call would change the state of a patient who is in the last step of a move.
+    pub const MOVING: &ErrorCode = &ErrorCode::new(
+        "CR-CC-012",
+        Class::FailedPrecondition,
+        "repeat the call; if it is refused again, first submit moves:Interrupt on the main channel",
+    );
     /// The caller's role may not call the function.
     pub const ROLE: &ErrorCode = &ErrorCode::new(
         "CR-CC-020",
@@ -170,6 +176,8 @@ pub mod codes {
     );
 
     /// All of them, for the documentation pages.
-    pub const ALL: &[&ErrorCode] =
-        &[FUNCTION, ARITY, TYPE, PEER, TRANSIENT, CREATOR, STALE, FAILED, VALUE, CHANNEL, ROLE];
+    pub const ALL: &[&ErrorCode] = &[
+        FUNCTION, ARITY, TYPE, PEER, TRANSIENT, CREATOR, STALE, FAILED, VALUE, CHANNEL, MOVING,
+        ROLE,
+    ];
 }

@@ -15,7 +15,7 @@ pub const METADATA_FUNCTION: &str = "org.hyperledger.fabric:GetMetadata";
 const SCHEMA: &str =
     "https://hyperledger.github.io/fabric-chaincode-node/main/api/contract-schema.json";
 /// What any call can end with, whatever the function does.
-const ANY_CALL: [&ErrorCode; 8] = [
+const ANY_CALL: [&ErrorCode; 9] = [
     codes::ARITY,
     codes::TYPE,
     codes::PEER,
@@ -24,6 +24,7 @@ const ANY_CALL: [&ErrorCode; 8] = [
     codes::STALE,
     codes::FAILED,
     codes::CHANNEL,
+    codes::MOVING,
 ];
 
 /// What functions name and do not explain.

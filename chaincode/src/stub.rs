@@ -141,6 +141,10 @@ pub trait Stub {
     fn accepts_creator(&self) -> bool {
         true
     }
+    /// The MSP id of the peer that runs the call. A chaincode may refuse by it, but must not let it change a result.
+    fn endorser(&self) -> Option<&str> {
+        None
+    }
 
     /// A value of a private data collection.
     fn get_private_data(&mut self, _: &str, _: &str) -> Result<Option<Bytes>, StubError> {

@@ -10,6 +10,7 @@ pub(crate) mod failure;
 mod files;
 mod guard;
 mod hsm_probe;
+mod moves;
 mod listener;
 mod lost;
 mod operations;

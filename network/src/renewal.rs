@@ -57,6 +57,7 @@ pub use host::propose;
 pub use issuing::Issuer;
 pub use pass::{due, lock};
 pub(crate) use pass::{is_on, revocation_lists};
+pub(crate) use person::same_key;
 pub use person::user;
 pub use replaced::is_replaced;
 pub use revoked::{Revoked, revoke};

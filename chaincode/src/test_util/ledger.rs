@@ -90,6 +90,8 @@ pub struct MemoryLedger {
     pub other: Option<Box<MemoryLedger>>,
     /// The organisations that were removed from the channel.
     pub removed: BTreeSet<String>,
+    /// The MSP id of the peer that runs the calls to come.
+    pub endorser: Option<String>,
     name: Option<String>,
     published: Option<&'static Published>,
     calls: u64,

@@ -153,6 +153,10 @@ impl Stub for MemoryStub<'_> {
         Ok(())
     }
 
+    fn endorser(&self) -> Option<&str> {
+        self.ledger.endorser.as_deref()
+    }
+
     fn is_member(&self, msp_id: &str) -> bool {
         !self.ledger.removed.contains(msp_id)
     }

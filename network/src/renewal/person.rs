@@ -106,3 +106,9 @@ fn with_keys(
     let tls = authority.person_tls(&person, common_name, validity).map_err(failed)?;
     Ok((old.successor(authority.ca(), Some(days))?, tls))
 }
+
+/// A certificate of another organisation's CA for a user's signing key.
+pub(crate) fn same_key(user: &UserEntry, ca: &carecord_ca::Authority) -> Outcome<String> {
+    let old = Slot::new(Usage::Signing, &user.certificate_file, &user.key_file).read()?;
+    old.successor(ca, Some(DAYS))
+}

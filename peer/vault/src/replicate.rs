@@ -159,7 +159,9 @@ impl VaultService {
     /// Goes through the places of a content until there are enough copies.
     async fn look_after(&self, kept: &Kept) -> Round {
         let mut round = Round { contents: 1, ..Round::default() };
-        if self.0.is_erased(&kept.channel, &kept.record) {
+        if self.0.is_erased(&kept.channel, &kept.record)
+            || self.0.is_away(&kept.channel, &kept.record)
+        {
             return round; // the next sweep removes it
         }
         (round.short, round.unanswered) = (1, 1);

@@ -14,6 +14,7 @@
 //! | `p/` content, caller, channel, record, version | size, time, organisation | [`crate::claims`] |
 //! | `s/` channel, record, data key | who stored its wraps before it was committed, and when | [`crate::pending`] |
 //! | `r/` caller, channel, record, data key | nothing: the index for the caller's quota | [`crate::pending`] |
+//! | `a/` channel, patient, round | nothing: everything of that move has arrived | [`crate::moves`] |
 //! | `m/` vault name | nothing: it is or was a replica of this vault | [`crate::replication`] |
 //! | `x/` channel, record, recipient or `*`, data key or `*` | version of a deletion, kept for replicas | [`crate::replication`] |
 //!

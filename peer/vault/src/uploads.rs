@@ -96,7 +96,10 @@ impl Inner {
 
     /// Another vault's copy is taken if this vault's own ledger names the content, and it is not here.
     fn may_copy(&self, claim: &Claim) -> Result<(), Error> {
-        if !is_named(self, claim) || self.is_erased(&claim.channel, &claim.record) {
+        if !is_named(self, claim)
+            || self.is_away(&claim.channel, &claim.record)
+            || self.is_erased(&claim.channel, &claim.record)
+        {
             return Err(Error::Denied);
         }
         if !self.holds(&claim.cid) {

@@ -5,8 +5,18 @@ use carecord_channel::readers::Reader;
 use carecord_health::home;
 
 const READERS: &str = "/Channel/Application/Readers";
-/// The calls with which a person stores and opens records. The others describe the whole vault, and are for holders.
-const CARE: [&str; 7] = ["Put", "Get", "PutWraps", "ReleaseWrap", "ReleaseShare", "Chart", "Cards"];
+/// The calls with which a person stores, opens and erases records. The others describe the whole vault, and are for holders.
+const CARE: &[&str] = &[
+    "Put",
+    "Get",
+    "PutWraps",
+    "ReleaseWrap",
+    "ReleaseShare",
+    "Chart",
+    "Cards",
+    "DeleteWraps",
+    "Erasures",
+];
 
 /// The policies that a caller must satisfy, each with its channel.
 ///

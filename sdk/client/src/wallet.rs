@@ -277,7 +277,7 @@ pub fn key_hash_of(certificate: &[u8]) -> Outcome<KeyHash> {
 }
 
 /// Beside the folders `msp` and `tls` of the person.
-pub(crate) fn folder(user: &UserEntry) -> PathBuf {
+pub fn folder(user: &UserEntry) -> PathBuf {
     let member = user.certificate_file.ancestors().nth(3).unwrap_or_else(|| Path::new("."));
     member.join(FOLDER)
 }

@@ -53,6 +53,7 @@ pub fn may_pass_on(state: &dyn Committed, passing: &Passing<'_>, by: &KeyHash) -
         && sender.id == referral.from
         && *to == referral.to
         && behind
+        && !crate::moves::vaults::is_away(state, &record.owner)
         && now < referral.grant.until
         && referral.grant.patient == record.owner
         && referral.grant.verbs.contains(&Verb::Read)

@@ -3,7 +3,7 @@
 //! | key | value |
 //! |---|---|
 //! | `audit` tx, object | [`crate::audit::Entry`] |
-//! | `trail` `p`/`a`/`o`, patient, actor or msp, time, tx, object | a mark |
+//! | `trail` `p`/`a`/`o`, patient, actor or msp, time, tx, object | a mark, or the entry itself if it came with a move |
 //! | `mandate` id | [`crate::audit::Mandate`] |
 //! | `mandated` auditor, id | a mark |
 

@@ -49,6 +49,23 @@ pub(super) struct Header {
     pub tracking: Tracking,
 }
 
+/// Whether a patient has a claim on this channel that still has to be decided or paid.
+pub(crate) fn has_unsettled(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<bool, ContractError> {
+    for id in super::index::ids(context, keys::CLAIM_OF, &["p", patient.as_str()])? {
+        let header = Header::load(context, &id)?;
+        let is_over = header.is_decided()
+            || header.is_cancelled()
+            || header.tracking.state == ClaimState::Denied;
+        if !is_over || header.tracking.unsettled.iter().any(|it| !it.overpaid) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 impl Header {
     /// The header of a claim that arrives in this transaction.
     pub(super) fn received(context: &mut Context<'_>, claim: Claim) -> Self {

@@ -461,3 +461,13 @@ fn no_free_text_gets_into_telemetry_or_onto_the_ledger() {
     assert!(tried > 100, "{tried}");
     crate::leak::assert_no_free_text(&ward.town);
 }
+
+#[test]
+fn monitoring_moves_with_the_patient() {
+    let mut ward = Ward::new();
+    let (rule, made) = (ward.set_rule(Severity::ALL[0]), ward.make(&ward.samples(4)));
+    ward.anchor(&made);
+    ward.raise(&rule, &made, 1);
+    let Ward { town, patient, doctor, .. } = ward;
+    crate::moves::assert_everything_moves(Town { patient, doctor, ..town });
+}

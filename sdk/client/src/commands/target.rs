@@ -156,8 +156,11 @@ impl Caller {
         let person = self.person(session).await?;
         let at_home = person.at_own_home().await.map_err(|error| from_sdk(&error))?;
         if at_home.channel_name() != person.channel_name() {
-            let own = [&self.user(session)?.msp_id];
-            let proposal = at_home.contract().proposal(WHO_AM_I).organisations(own);
+            // After a move, the certificate can be that of an earlier hospital.
+            let homes = person.homes().await.map_err(|error| from_sdk(&error))?;
+            let home = homes.iter().find(|it| it.channel == at_home.channel_name());
+            let hospital = home.map(|it| it.hospital.as_str());
+            let proposal = at_home.contract().proposal(WHO_AM_I).organisations(hospital);
             async { proposal.build()?.evaluate().await }.await.map_err(|error| from_sdk(&error))?;
         }
         Ok(person)

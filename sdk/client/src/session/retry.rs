@@ -6,6 +6,7 @@ use std::time::Duration;
 use carecord_sdk::{Effect, Error, operation};
 
 const TRIES_MAX: usize = 40;
+const LOOKUPS_MAX: usize = 10;
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// Whether the same call may succeed a moment later, and has changed nothing.
@@ -21,6 +22,15 @@ pub async fn retry<T, F: Future<Output = Result<T, Error>>>(
     loop {
         match operation(call()).await {
             Err(error) if is_passing(&error) && tries < TRIES_MAX => {
+                tokio::time::sleep(PAUSE).await;
+                tries += 1;
+            }
+            // The patient has just moved, and the next try looks their channel up again.
+            Err(error)
+                if error.is_wrong_channel()
+                    && error.effect() == Effect::None
+                    && tries < LOOKUPS_MAX =>
+            {
                 tokio::time::sleep(PAUSE).await;
                 tries += 1;
             }

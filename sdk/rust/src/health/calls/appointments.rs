@@ -279,3 +279,43 @@ pub fn list_free_slots(practitioner_id: &model::ids::Id, after: &str, limit: u32
 pub fn list_visits(after: &str, limit: u32) -> Call<model::page::Page<model::appointments::ScheduledVisit>> {
     Call::evaluate("appointments:ListVisits", vec![encode(after), encode(limit)])
 }
+
+/// Reserves time on the main channel for slots that the caller then publishes on their hospital's home channel.
+///
+/// Roles: `practitioner`.
+/// The call submits `appointments:ReserveSlots`.
+pub fn reserve_slots(slots: &[model::appointments::model::NewSlot]) -> Call<Vec<model::ids::Id>> {
+    Call::submit("appointments:ReserveSlots", vec![encode(slots)])
+}
+
+/// Ends the reservations of slots that the caller has withdrawn on the home channel.
+///
+/// Roles: `practitioner`.
+/// The call submits `appointments:ReleaseSlots`.
+pub fn release_slots(slot_ids: &[model::ids::Id]) -> Call<()> {
+    Call::submit("appointments:ReleaseSlots", vec![encode(slot_ids)])
+}
+
+/// Returns what to pass to OpenDeposit before a match is confirmed, or null if Confirm is enough.
+///
+/// Roles: `patient`.
+/// The call evaluates `appointments:DepositTerms`.
+pub fn deposit_terms(match_id: &model::ids::Id, deposit: &model::appointments::model::Deposit) -> Call<Option<model::channels::NewChannel>> {
+    Call::evaluate("appointments:DepositTerms", vec![encode(match_id), encode(deposit)])
+}
+
+/// Pays the deposit for a match of a home channel into a proposed payment channel on the main channel.
+///
+/// Roles: `patient`.
+/// The call submits `appointments:OpenDeposit`.
+pub fn open_deposit(channel: &model::channels::NewChannel) -> Call<model::channels::Channel> {
+    Call::submit("appointments:OpenDeposit", vec![encode(channel)])
+}
+
+/// Returns the deposit of a proposed payment channel to its payer.
+///
+/// Roles: `patient`, `practitioner`.
+/// The call submits `appointments:RefundDeposit`.
+pub fn refund_deposit(channel_id: &model::channels::ChannelId) -> Call<model::channels::Channel> {
+    Call::submit("appointments:RefundDeposit", vec![encode(channel_id)])
+}

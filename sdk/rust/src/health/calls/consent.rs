@@ -229,6 +229,14 @@ pub fn custodians(record_id: &model::ids::Id) -> Call<Vec<model::identity::Custo
     Call::evaluate("consent:Custodians", vec![encode(record_id)])
 }
 
+/// Lists when a practitioner used break-glass access in the last seven days, without the patients.
+///
+/// Roles: `auditor`.
+/// The call evaluates `consent:EmergencyUses`.
+pub fn emergency_uses(subject_id: &model::ids::Id) -> Call<Vec<i64>> {
+    Call::evaluate("consent:EmergencyUses", vec![encode(subject_id)])
+}
+
 /// Lists a practitioner's break-glass accesses whose review is overdue.
 ///
 /// The call evaluates `consent:Overdue`.

@@ -21,6 +21,53 @@ pub fn register_patient(subject_id: &model::ids::Id, key_hash: &model::ids::KeyH
     Call::submit("homes:RegisterPatient", vec![encode(subject_id), encode(key_hash)])
 }
 
+/// Agrees to replace a witness, first as the hospital and then as the new witness and the one that stays.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `homes:ReplaceWitness`.
+pub fn replace_witness(hospital: &model::ids::MspId, old: &model::ids::MspId, new: &model::ids::MspId) -> Call<model::homes::Home> {
+    Call::submit("homes:ReplaceWitness", vec![encode(hospital), encode(old), encode(new)])
+}
+
+/// Reports as a new witness that its vault is filled, and how many items it could not recover.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `homes:FinishReplacement`.
+pub fn finish_replacement(hospital: &model::ids::MspId, missing: u64) -> Call<model::homes::Home> {
+    Call::submit("homes:FinishReplacement", vec![encode(hospital), encode(missing)])
+}
+
+/// Replaces the caller's notice to the other holders of a home channel.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `homes:Post`.
+pub fn post(hospital: &model::ids::MspId, topic: &str, text: &str) -> Call<()> {
+    Call::submit("homes:Post", vec![encode(hospital), encode(topic), encode(text)])
+}
+
+/// Lists the notices of a home channel's holders.
+///
+/// Roles: `hospital-admin`.
+/// The call evaluates `homes:Notices`.
+pub fn notices(hospital: &model::ids::MspId) -> Call<Vec<model::homes::HomeNotice>> {
+    Call::evaluate("homes:Notices", vec![encode(hospital)])
+}
+
+/// Lists the patients on a hospital's home channel.
+///
+/// Roles: `hospital-admin`.
+/// The call evaluates `homes:Residents`.
+pub fn residents(hospital: &model::ids::MspId, after: &str) -> Call<model::page::Page<model::ids::Id>> {
+    Call::evaluate("homes:Residents", vec![encode(hospital), encode(after)])
+}
+
+/// Lists the home channels, including those that are not open yet.
+///
+/// The call evaluates `homes:ListAll`.
+pub fn list_all() -> Call<Vec<model::homes::Home>> {
+    Call::evaluate("homes:ListAll", vec![])
+}
+
 /// Lists the open home channels.
 ///
 /// The call evaluates `homes:List`.
@@ -35,10 +82,9 @@ pub fn channel_of(patient_id: &model::ids::Id) -> Call<String> {
     Call::evaluate("homes:ChannelOf", vec![encode(patient_id)])
 }
 
-/// Returns whether a record is on this channel, or was erased from it.
+/// Returns a proof if this channel has the object whose id matches a prefix and a hash.
 ///
-/// Roles: `practitioner`, `auditor`, `regulator`, `hospital-admin`.
-/// The call evaluates `homes:HasRecord`.
-pub fn has_record(record_id: &model::ids::Id) -> Call<bool> {
-    Call::evaluate("homes:HasRecord", vec![encode(record_id)])
+/// The call evaluates `homes:Find`.
+pub fn find(kind: &str, prefix: &str, digest: &str) -> Call<Option<String>> {
+    Call::evaluate("homes:Find", vec![encode(kind), encode(prefix), encode(digest)])
 }

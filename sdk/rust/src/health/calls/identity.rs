@@ -138,6 +138,14 @@ pub fn end_emergency(subject_id: &model::ids::Id) -> Call<()> {
     Call::submit("identity:EndEmergency", vec![encode(subject_id)])
 }
 
+/// Ends a break-glass designation after an unjustified use on a home channel; call it until it returns true.
+///
+/// Roles: `auditor`.
+/// The call submits `identity:ApplyReview`.
+pub fn apply_review(subject_id: &model::ids::Id) -> Call<bool> {
+    Call::submit("identity:ApplyReview", vec![encode(subject_id)])
+}
+
 /// Registers the key for which the caller's organisation receives break-glass key shares.
 ///
 /// Roles: `hospital-admin`.
@@ -190,6 +198,14 @@ pub fn accept_guardian(patient_id: &model::ids::Id) -> Call<model::identity::Gua
 /// The call submits `identity:EndGuardian`.
 pub fn end_guardian(patient_id: &model::ids::Id, guardian_id: &model::ids::Id) -> Call<model::identity::Guardian> {
     Call::submit("identity:EndGuardian", vec![encode(patient_id), encode(guardian_id)])
+}
+
+/// Checks the caller's guardianship; in a circle it lets the caller act for a ward of a home channel for an hour.
+///
+/// Roles: `patient`.
+/// The call submits `identity:ProveGuardianship`.
+pub fn prove_guardianship(guardianship: &model::identity::Guardian) -> Call<()> {
+    Call::submit("identity:ProveGuardianship", vec![encode(guardianship)])
 }
 
 /// Calls a function on behalf of the caller's ward.
@@ -254,6 +270,14 @@ pub fn approve_recovery(patient_id: &model::ids::Id, key_hash: &model::ids::KeyH
 /// The call submits `identity:VetoRecovery`.
 pub fn veto_recovery() -> Call<()> {
     Call::submit("identity:VetoRecovery", vec![])
+}
+
+/// Confirms a recovery for the calling key: on the patient's home channel, then on the main channel until it returns true.
+///
+/// Roles: `patient`.
+/// The call submits `identity:ConfirmRecovery`.
+pub fn confirm_recovery(patient_id: &model::ids::Id) -> Call<bool> {
+    Call::submit("identity:ConfirmRecovery", vec![encode(patient_id)])
 }
 
 /// Replaces a lost certificate key with the calling key, and registers its first encryption key.

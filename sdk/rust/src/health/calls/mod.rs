@@ -11,6 +11,7 @@ pub mod governance;
 pub mod homes;
 pub mod identity;
 pub mod links;
+pub mod moves;
 pub mod passport;
 pub mod questions;
 pub mod records;

@@ -123,14 +123,6 @@ impl crate::health::Person {
         self.call(calls::consent::request(request)).await
     }
 
-    /// Records whether a break-glass access was justified, as an auditor of another organisation.
-    ///
-    /// Roles: `auditor`.
-    /// Calls `consent:ReviewBreakGlass`.
-    pub async fn review_emergency(&self, id: &model::ids::Id, outcome: model::consent::Outcome) -> Result<model::consent::Emergency, Error> {
-        self.call(calls::consent::review_break_glass(id, &outcome)).await
-    }
-
     /// Revokes one of the caller's grants.
     ///
     /// Roles: `patient`.

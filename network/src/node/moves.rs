@@ -1,0 +1,45 @@
+//! Has the vault delete its copies of patients who have moved away (decision 75).
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use carecord_health::moves::vaults::changes_key;
+use carecord_peer::Peer;
+use carecord_vault::VaultService;
+use carecord_vault::limits::{SWEEP_PAUSE, SWEEP_REST_MAX};
+
+use super::vault::stored;
+
+/// How soon the end of a move is noticed.
+const PAUSE: Duration = Duration::from_secs(2);
+
+/// Runs whenever a move has ended, and again until it succeeds. It also runs with each sweep, because a move can expire.
+pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
+    let (mut seen, mut due, mut retry) = (HashMap::new(), Instant::now(), PAUSE);
+    loop {
+        tokio::time::sleep(PAUSE).await;
+        let (channels, begun) = (peer.channels(), Instant::now());
+        let latest = HashMap::<_, _>::from_iter(
+            channels
+                .iter()
+                .filter_map(|it| Some((it.id().to_owned(), stored(it, &changes_key())?))),
+        );
+        if latest != seen {
+            (seen, retry) = (latest, PAUSE);
+        } else if begun < due {
+            continue;
+        }
+        due = begun + SWEEP_PAUSE;
+        for channel in &channels {
+            if let Err(status) = vault.release_moved(channel.id()).await {
+                tracing::warn!(
+                    reason = status.message(),
+                    "copies of a moved patient are kept for now"
+                );
+                (due, retry) = (begun + retry, (retry * 2).min(SWEEP_PAUSE));
+            }
+        }
+        tokio::time::sleep(begun.elapsed().min(SWEEP_REST_MAX)).await;
+    }
+}

@@ -1,0 +1,205 @@
+//! A moving patient's key shares and ciphertexts go from vault to vault (decision 75).
+//!
+//! Place in the flow: the new hospital's registrar has each destination vault fetch them before the move is finished. The old vaults
+//! have them fetch once more afterwards, and only then delete their own copies.
+
+mod hand_over;
+mod release;
+mod shares;
+
+use std::collections::BTreeSet;
+
+use carecord_channel::readers::Reader;
+use carecord_comm::vault::moves_server::Moves;
+use carecord_health::homes::versions;
+use carecord_health::ids::{Id, MspId};
+use carecord_health::model::Version;
+use carecord_health::moves::{MoveStatus, PatientMove, vaults};
+use carecord_proto::carecord::vault::{
+    HandOverResponse, ReceiveHeader, ReceiveResponse, SignedRequest,
+};
+use rocksdb::WriteBatch;
+use tonic::{Request, Response, Status};
+
+use crate::caller::Verified;
+use crate::contents::Incoming;
+use crate::copies::Kept;
+use crate::once::Once;
+use crate::replication::Lane;
+use crate::requests::id;
+use crate::service::{Inner, now};
+use crate::{Error, Neighbour, Store, VaultService};
+
+/// How many records' key shares one request asks for.
+const RECORDS_PER_REQUEST: usize = 50;
+
+/// A move to this vault.
+#[derive(Clone)]
+struct Arrival {
+    main: String,
+    moving: PatientMove,
+    once: Once,
+}
+
+impl Arrival {
+    fn is_finished(&self) -> bool {
+        self.moving.status == MoveStatus::Finished
+    }
+
+    /// The row that says that this vault has everything.
+    fn complete_key(&self) -> String {
+        let PatientMove { destination, patient, round, .. } = &self.moving;
+        format!("a/{destination}/{patient}/{round}")
+    }
+}
+
+#[tonic::async_trait]
+impl Moves for VaultService {
+    async fn receive(
+        &self,
+        request: Request<SignedRequest>,
+    ) -> Result<Response<ReceiveResponse>, Status> {
+        self.receive_patient(request.into_inner()).await.map(|()| Response::new(ReceiveResponse {}))
+    }
+
+    async fn hand_over(
+        &self,
+        request: Request<SignedRequest>,
+    ) -> Result<Response<HandOverResponse>, Status> {
+        let signed = request.into_inner();
+        self.blocking(move |inner| inner.hand_over(&signed)).await.map(Response::new)
+    }
+}
+
+impl VaultService {
+    async fn receive_patient(&self, signed: SignedRequest) -> Result<(), Status> {
+        let arrival = self.blocking(move |inner| inner.arrival(&signed)).await?;
+        let (arrival, records) = arrival.ok_or_else(|| {
+            Status::unavailable("the vault's ledger is not at this step of the move")
+        })?;
+        if self.0.store.has(&arrival.complete_key())? {
+            return Ok(());
+        }
+        for page in records.chunks(RECORDS_PER_REQUEST) {
+            self.receive_shares(&arrival, page).await?;
+            for record in page {
+                self.receive_contents(&arrival, record).await?;
+            }
+        }
+        self.wait_for_replicas(Lane::Keys).await;
+        self.wait_for_replicas(Lane::Contents).await;
+        if arrival.is_finished() {
+            let mut batch = WriteBatch::default();
+            batch.put(arrival.complete_key(), []);
+            self.blocking(move |inner| inner.store.write(batch)).await?;
+        }
+        Ok(())
+    }
+
+    async fn receive_contents(&self, arrival: &Arrival, record: &Id) -> Result<(), Status> {
+        let channel = &arrival.moving.destination;
+        let all = versions(&self.0.state(channel), record);
+        for Version { cid, record, version, size, .. } in all {
+            let kept = Kept { cid, channel: channel.clone(), record, version, size };
+            if self.keep_moved(kept.clone(), None).await.is_err() {
+                self.download_moved(arrival, kept).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn download_moved(&self, arrival: &Arrival, kept: Kept) -> Result<(), Status> {
+        // On the main channel, any member can have a copy.
+        let (holders, mut vaults) =
+            (&arrival.moving.source_holders, self.0.ledger.neighbours(&arrival.main));
+        vaults.retain(|vault| {
+            holders.is_empty() || holders.iter().any(|it| it.as_str() == vault.msp_id)
+        });
+        let mut cause = String::new();
+        for vault in &vaults {
+            let download =
+                self.download(vault, Kept { channel: arrival.main.clone(), ..kept.clone() });
+            let download = unless_silent(vault, download);
+            match async { self.keep_moved(kept.clone(), Some(download.await?)).await }.await {
+                Ok(()) => return Ok(()),
+                Err(status) => status.message().clone_into(&mut cause),
+            }
+        }
+        let Kept { record, version, .. } = kept;
+        Err(Status::unavailable(format!(
+            "no vault supplied version {version} of record {record}: {cause}"
+        )))
+    }
+
+    /// Keeps a download, or else the copy that is here already, for the destination channel.
+    async fn keep_moved(&self, kept: Kept, download: Option<Incoming>) -> Result<(), Status> {
+        self.blocking(move |inner| {
+            match download {
+                Some(download) => download.finish()?.place()?,
+                None if inner.store.has(&kept.key())?
+                    && inner.contents.has(kept.cid.as_str())? =>
+                {
+                    return Ok(());
+                }
+                None if inner.holds(&kept.cid) => {}
+                None => return Err(Error::NoContent),
+            }
+            let mut batch = WriteBatch::default();
+            Store::note_kept(&kept, &mut batch);
+            inner.store.write(batch)
+        })
+        .await
+    }
+}
+
+/// A call to another vault, which fails if that stops answering.
+async fn unless_silent<T>(
+    vault: &Neighbour,
+    call: impl Future<Output = Result<T, Status>>,
+) -> Result<T, Status> {
+    let answer =
+        carecord_comm::Presence::new(vault.connection.clone()).unless_silent(Box::pin(call)).await;
+    answer.unwrap_or_else(|| Err(Status::unavailable("no answer")))
+}
+
+impl Inner {
+    /// The move that a request names, with its records. `None` if this peer's ledgers are not at that step.
+    fn arrival(&self, signed: &SignedRequest) -> Result<Option<(Arrival, Vec<Id>)>, Error> {
+        let caller: Verified<ReceiveHeader> = self.verify(signed)?;
+        let ReceiveHeader { channel_id: main, patient_id, destination, round, finished, .. } =
+            &caller.header;
+        let (patient, state) = (id(patient_id.clone())?, self.ranged(destination));
+        let Some(moving) = vaults::move_to(&self.state(main), &patient, destination, now()) else {
+            return Ok(None);
+        };
+        let is_mover = caller.msp_id == moving.to.as_str() && caller.reader == Reader::Operator;
+        let is_held = carecord_health::home::parent(destination) == Some(main.as_str())
+            && moving.holders.contains(&self.organisation()?);
+        if !(is_held && (is_mover || caller.is_peer)) {
+            return Err(Error::Denied);
+        }
+        let mut arrival = Arrival { main: main.clone(), moving, once: caller.once() };
+        let mut round = *round;
+        if arrival.is_finished() {
+            // What the patient has deleted here since the move must not come back.
+            (round, arrival.once.at.seconds) =
+                (round.max(arrival.moving.round), arrival.moving.until);
+        }
+        let is_at_step = vaults::accepted_round(&state, &patient).unwrap_or(0) >= round
+            && (arrival.is_finished() || !finished);
+        Ok(vaults::imported_records(&state, &patient)
+            .filter(|_| is_at_step)
+            .map(|it| (arrival, it)))
+    }
+
+    /// The organisations that had key shares of these records.
+    fn former_keepers(&self, moving: &PatientMove, records: &[Id]) -> BTreeSet<MspId> {
+        let source = self.state(&moving.source);
+        let known = records.iter().filter_map(|it| vaults::keepers(&source, &moving.patient, it));
+        known.flatten().chain(moving.source_holders.iter().cloned()).collect()
+    }
+
+    fn vaults_of(&self, main: &str, org: &MspId) -> Vec<Neighbour> {
+        self.ledger.neighbours(main).into_iter().filter(|it| it.msp_id == org.as_str()).collect()
+    }
+}

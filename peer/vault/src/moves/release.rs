@@ -1,0 +1,161 @@
+//! A vault deletes its copies of a patient who is elsewhere, because it no longer learns of their revocations and erasures.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use carecord_comm::vault::moves_client::MovesClient;
+use carecord_health::homes::{Home, versions};
+use carecord_health::ids::{Id, MspId};
+use carecord_health::model::Version;
+use carecord_health::moves::{PatientMove, vaults};
+use carecord_health::{access, home};
+use carecord_proto::carecord::vault::{ReceiveHeader, SignedRequest};
+use rocksdb::WriteBatch;
+use tonic::Status;
+
+use super::unless_silent;
+use crate::copies::Kept;
+use crate::copying::{moment, nonce};
+use crate::service::{Inner, now};
+use crate::wraps::Which;
+use crate::{Error, VaultService, stale};
+
+impl VaultService {
+    /// Deletes the key shares and ciphertexts of patients who have left a channel, or whose move to it was given up.
+    ///
+    /// It keeps those that a vault of the patient's current home channel has not confirmed, and then fails.
+    pub async fn release_moved(&self, channel: &str) -> Result<(), Status> {
+        let (name, mut outcome) = (channel.to_owned(), Ok(()));
+        for (patient, records) in self.blocking(move |inner| inner.left_behind(&name)).await? {
+            let name = channel.to_owned();
+            match self.confirm_arrival(main_of(channel), &patient).await {
+                Ok(()) => {
+                    self.blocking(move |inner| inner.release_records(&name, &patient, &records))
+                        .await?
+                }
+                failed => outcome = failed,
+            }
+        }
+        outcome
+    }
+
+    async fn confirm_arrival(&self, main: &str, patient: &Id) -> Result<(), Status> {
+        let Some(moved) = vaults::finished(&self.0.state(main), patient) else { return Ok(()) };
+        let home = Home::read(&self.0.state(main), &moved.destination).ok_or(Error::Damaged)?;
+        let bundle = self.0.ledger.bundle(main).ok_or(Error::Damaged)?;
+        for org in &moved.holders {
+            let is_member =
+                bundle.application().is_some_and(|it| it.group_of(org.as_str()).is_some());
+            if is_member && home.is_held_by(org.as_str()) {
+                self.confirm_at(org, main, &moved).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn confirm_at(&self, org: &MspId, main: &str, moved: &PatientMove) -> Result<(), Status> {
+        if *org == self.0.organisation()? {
+            let signed = self.0.receive_request(self.0.name.clone(), main, moved)?;
+            return Box::pin(self.receive_patient(signed)).await;
+        }
+        let mut code = tonic::Code::Unavailable;
+        for vault in self.0.vaults_of(main, org) {
+            let signed = self.0.receive_request(vault.name(), main, moved)?;
+            match unless_silent(&vault, MovesClient::new(vault.connection.clone()).receive(signed))
+                .await
+            {
+                Ok(_) => return Ok(()),
+                Err(status) => code = status.code(),
+            }
+        }
+        Err(Status::new(
+            code,
+            format!("the vault of {org} has not confirmed that it has everything"),
+        ))
+    }
+}
+
+fn main_of(channel: &str) -> &str {
+    home::parent(channel).unwrap_or(channel)
+}
+
+impl Inner {
+    /// Whether a record's patient has left this channel, or has not arrived yet.
+    pub(crate) fn is_away(&self, channel: &str, record: &Id) -> bool {
+        let state = self.state(channel);
+        vaults::has_moves(&state)
+            && access::owner(&state, record).is_some_and(|it| vaults::is_away(&state, &it))
+    }
+
+    fn has_left(&self, channel: &str, patient: &Id) -> bool {
+        vaults::has_left(&self.state(channel), &self.state(main_of(channel)), patient, now())
+    }
+
+    /// The records of which this vault still has something, by patient.
+    fn left_behind(&self, channel: &str) -> Result<BTreeMap<Id, BTreeSet<Id>>, Error> {
+        let (state, mut found, mut last) =
+            (self.state(channel), BTreeMap::<Id, BTreeSet<Id>>::new(), None);
+        if !vaults::has_moves(&state) {
+            return Ok(found);
+        }
+        self.settle_all()?;
+        let mut note = |record: Option<Id>| {
+            if let Some(record) = record.filter(|it| last.replace(it.clone()).as_ref() != Some(it))
+                && let Some(patient) =
+                    access::owner(&state, &record).filter(|it| self.has_left(channel, it))
+            {
+                found.entry(patient).or_default().insert(record);
+            }
+            Ok(ControlFlow::Continue(()))
+        };
+        self.store
+            .each(&format!("w/{channel}/"), |key, _| note(stale::parse(key).map(|it| it.1)))?;
+        self.store.each("k/", |key, value| {
+            note(Kept::parse(key, value).filter(|it| it.channel == channel).map(|it| it.record))
+        })?;
+        Ok(found)
+    }
+
+    fn release_records(
+        &self,
+        channel: &str,
+        patient: &Id,
+        records: &BTreeSet<Id>,
+    ) -> Result<(), Error> {
+        // The patient may begin to move back meanwhile.
+        for record in records.iter().take_while(|_| self.has_left(channel, patient)) {
+            let (writing, mut batch) = (self.store.writing(), WriteBatch::default());
+            self.store.delete_rows((channel, record), Which::default(), &mut batch)?;
+            self.store.write(batch)?;
+            drop(writing);
+            for Version { cid, record, version, size, .. } in versions(&self.state(channel), record)
+            {
+                let kept = Kept { cid, channel: channel.to_owned(), record, version, size };
+                self.store.forget_kept(&kept, || self.contents.remove(kept.cid.as_str()))?;
+            }
+        }
+        self.store.compact_deleted()
+    }
+
+    fn receive_request(
+        &self,
+        vault: String,
+        main: &str,
+        moved: &PatientMove,
+    ) -> Result<SignedRequest, Error> {
+        let (timestamp, nanos) = moment();
+        self.sign(&ReceiveHeader {
+            channel_id: main.to_owned(),
+            identity: self.ledger.signer().serialized(),
+            patient_id: moved.patient.to_string(),
+            destination: moved.destination.clone(),
+            round: moved.round,
+            finished: true,
+            timestamp,
+            vault,
+            nonce: nonce()?,
+            nanos,
+            call: "Receive".to_owned(),
+        })
+    }
+}

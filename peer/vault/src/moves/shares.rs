@@ -1,0 +1,196 @@
+//! A new vault's side. It takes each share from its predecessor, or else recovers it from the two other old vaults.
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+
+use carecord_comm::MAX_MESSAGE_BYTES;
+use carecord_comm::vault::moves_client::MovesClient;
+use carecord_health::access;
+use carecord_health::ids::{Id, MspId};
+use carecord_proto::carecord::vault::{
+    HandOverHeader, HandOverResponse, HandedRecord, SharePart, SignedRequest, Wrap,
+};
+use futures::future::join_all;
+use rocksdb::WriteBatch;
+use tonic::Status;
+
+use super::{Arrival, unless_silent};
+use crate::copying::{moment, nonce};
+use crate::recovery::shares::pairs;
+use crate::service::{Inner, now};
+use crate::storing::offered;
+use crate::wraps::{Mark, Named, Storing, range, wrap_key};
+use crate::{Error, VaultService};
+
+/// A record's rows by key.
+type Rows = BTreeMap<String, (Named, Mark)>;
+
+impl VaultService {
+    pub(super) async fn receive_shares(
+        &self,
+        arrival: &Arrival,
+        records: &[Id],
+    ) -> Result<(), Status> {
+        let keepers = Vec::from_iter(self.0.former_keepers(&arrival.moving, records));
+        let asking =
+            Vec::from_iter(keepers.iter().map(|org| self.handed_by(org, arrival, records)));
+        let (mut handed, mut failure) = (BTreeMap::<String, Vec<HandedRecord>>::new(), None);
+        for (answer, org) in join_all(asking).await.into_iter().zip(&keepers) {
+            match answer {
+                Ok(answer) => answer
+                    .records
+                    .into_iter()
+                    .for_each(|it| handed.entry(it.record_id.clone()).or_default().push(it)),
+                Err(status) => failure = Some(format!("{org}: {}", status.message())),
+            }
+        }
+        for record in records {
+            let (offers, all_answered) =
+                (handed.remove(record.as_str()).unwrap_or_default(), failure.is_none());
+            let (arrival, id) = (arrival.clone(), record.clone());
+            if !self
+                .blocking(move |inner| inner.take_shares(&arrival, &id, offers, all_answered))
+                .await?
+            {
+                let cause = failure.unwrap_or_else(|| "too few old vaults have them".to_owned());
+                return Err(Status::unavailable(format!(
+                    "key shares of record {record} are missing: {cause}"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// The answer of the first of an organisation's vaults that gives one. A removed organisation has nothing.
+    async fn handed_by(
+        &self,
+        org: &MspId,
+        arrival: &Arrival,
+        records: &[Id],
+    ) -> Result<HandOverResponse, Status> {
+        if *org == self.0.organisation()? {
+            let signed = self.0.hand_over_request(self.0.name.clone(), arrival, records)?;
+            return self.blocking(move |inner| inner.hand_over(&signed)).await;
+        }
+        let mut answer = Ok(HandOverResponse::default());
+        for vault in self.0.vaults_of(&arrival.main, org) {
+            let signed = self.0.hand_over_request(vault.name(), arrival, records)?;
+            let mut client = MovesClient::new(vault.connection.clone())
+                .max_decoding_message_size(MAX_MESSAGE_BYTES);
+            answer = unless_silent(&vault, client.hand_over(signed))
+                .await
+                .map(tonic::Response::into_inner);
+            if answer.is_ok() {
+                break;
+            }
+        }
+        answer
+    }
+}
+
+impl Inner {
+    /// Returns whether this vault now has all its shares of the record.
+    fn take_shares(
+        &self,
+        arrival: &Arrival,
+        record: &Id,
+        offers: Vec<HandedRecord>,
+        all_answered: bool,
+    ) -> Result<bool, Error> {
+        let channel = arrival.moving.destination.as_str();
+        if access::share_kept(&self.state(channel), record, &self.organisation()?).is_none() {
+            return Ok(true);
+        }
+        let (own, mut masked): (Vec<_>, Vec<_>) =
+            offers.into_iter().partition(|it| it.mask_id.is_empty());
+        let [one, other] = [(); 2].map(|()| masked.pop().unwrap_or_default());
+        let can_join = !one.mask_id.is_empty() && one.mask_id == other.mask_id;
+        if own.is_empty() && !can_join {
+            return Ok(false);
+        }
+        let (mut rows, halves) = (Rows::new(), pairs([one.parts, other.parts]));
+        let known = halves.len();
+        let joined = halves.into_iter().map(|(one, other)| {
+            (self.joined((channel, record), &one, other.filter(|_| can_join)), one.by_owner)
+        });
+        let own = own
+            .iter()
+            .flat_map(|it| &it.parts)
+            .map(|it| (self.taken((channel, record), it), it.by_owner));
+        for (named, by_owner) in joined.chain(own) {
+            rows.extend(
+                named.map(|it| (wrap_key(channel, record, &it.0, &it.1), (it, Mark { by_owner }))),
+            );
+        }
+        // If all have answered, a share that only one vault knows of could not be used before the move either.
+        let is_complete = all_answered || rows.len() >= known;
+        self.store_moved(arrival, record, rows).map(|()| is_complete)
+    }
+
+    /// The row for a share that the predecessor has sent.
+    fn taken(&self, place: (&str, &Id), part: &SharePart) -> Option<Named> {
+        let wrap = part.wrap.clone()?;
+        if !wrap.recipient_kid.is_empty() {
+            return offered(wrap).ok().map(|(_, named)| named);
+        }
+        let zeros = Wrap { ciphertext: vec![0; wrap.ciphertext.len()].into(), ..wrap };
+        self.joined(place, part, Some(SharePart { wrap: Some(zeros), ..SharePart::default() }))
+    }
+
+    /// Until the move is finished, this vault mirrors the old ones. Afterwards it only adds what it lacks.
+    fn store_moved(&self, arrival: &Arrival, record: &Id, rows: Rows) -> Result<(), Error> {
+        let (channel, own) = (arrival.moving.destination.as_str(), self.organisation()?);
+        self.check_disk(0)?;
+        let (_writing, mut batch) = (self.store.writing(), WriteBatch::default());
+        let mirrors = !arrival.is_finished() && self.is_away(channel, record);
+        self.store.each(&range(channel, record), |key, _| {
+            if mirrors && !rows.contains_key(key) {
+                batch.delete(key);
+                self.store.note_deleted(channel, record, &mut batch);
+            }
+            Ok(ControlFlow::Continue(()))
+        })?;
+        for (named, mark) in rows.into_values() {
+            let is_stale = |to: Id| {
+                access::is_stale(&self.ranged(channel), record, (&to, &named.1), &own, now())
+            };
+            if Id::new(named.2.recipient_id.as_str()).is_none_or(is_stale) {
+                continue;
+            }
+            let storing = Storing { record, wraps: &[named], mark };
+            match self.store.add_rows(
+                channel,
+                &storing,
+                &|_, _, _| Ok(mirrors),
+                &arrival.once,
+                &mut batch,
+            ) {
+                Ok(_) | Err(Error::DeletedSince) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        self.store.write(batch)
+    }
+
+    fn hand_over_request(
+        &self,
+        vault: String,
+        arrival: &Arrival,
+        records: &[Id],
+    ) -> Result<SignedRequest, Error> {
+        let (timestamp, nanos) = moment();
+        self.sign(&HandOverHeader {
+            channel_id: arrival.main.clone(),
+            identity: self.ledger.signer().serialized(),
+            patient_id: arrival.moving.patient.to_string(),
+            destination: arrival.moving.destination.clone(),
+            record_ids: records.iter().map(Id::to_string).collect(),
+            finished: arrival.is_finished(),
+            timestamp,
+            vault,
+            nonce: nonce()?,
+            nanos,
+            call: "HandOver".to_owned(),
+        })
+    }
+}
