@@ -112,5 +112,6 @@ pub(super) async fn admit(main: Main<'_>, home: &Home) -> Outcome<()> {
         entry.organisations.push(new.clone());
     })?;
     Box::pin(configuring::adopt(session, entry, admin, PATIENCE)).await?;
-    shares::repair(main, home, &new).await.map(drop)
+    let session = &Session::open(session.dir().root())?;
+    shares::repair(Main { session, ..main }, home, &new).await.map(drop)
 }

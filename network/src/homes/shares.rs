@@ -6,6 +6,7 @@ use carecord_sdk::vault::{PeerAt, Vault};
 use serde::Serialize;
 
 use super::Main;
+use crate::chain;
 use crate::error::Outcome;
 use crate::session::{Session, from_sdk};
 
@@ -24,7 +25,13 @@ pub(crate) struct Repaired {
 pub(crate) async fn repair_all(main: Main<'_>, hospital: Option<&str>) -> Outcome<Vec<Repaired>> {
     let homes = match hospital {
         Some(hospital) => vec![main.home(hospital).await?],
-        None => main.homes().await?,
+        None => {
+            // A channel of which a holder has left the consortium has no two others to ask.
+            let members = &main.session.file().channel(Some(main.name))?.organisations;
+            let is_whole =
+                |home: &Home| home.holders().all(|it| members.contains(&main.name_of(it)));
+            main.homes().await?.into_iter().filter(is_whole).collect()
+        }
     };
     let mut all = Vec::new();
     for home in homes.iter().filter(|it| it.is_open()) {
@@ -57,6 +64,8 @@ pub(super) async fn repair(main: Main<'_>, home: &Home, holder: &str) -> Outcome
 async fn recover(session: &Session, channel: &str, holder: &str) -> Outcome<(u64, u64)> {
     let (peer, admin) = (session.file().peer_of(holder)?, session.file().admin(holder)?);
     let at = PeerAt { channel: session.connect(peer, admin)?, address: peer.address.clone() };
+    // A vault takes shares only for the records that its ledger has.
+    chain::settle(session, channel).await?;
     let vault = Vault::new(&at, &peer.msp_id, channel, session.signer(admin)?);
     let (mut cursor, mut recovered, mut missing) = (String::new(), 0, 0);
     loop {

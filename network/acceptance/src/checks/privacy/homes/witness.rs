@@ -2,12 +2,13 @@
 
 use bytes::Bytes;
 use carecord::chain::{self, Range};
-use carecord::configuring::broadcast;
+use carecord::codes::Code;
+use carecord::configuring::{self, Change, broadcast, organisation::APPLICATION};
 use carecord::error::{Exit, Outcome};
 use carecord::session::{Session, from_sdk};
 use carecord::state::read_text;
 use carecord_health::NAME;
-use carecord_proto::common::{ChannelHeader, Envelope, Payload};
+use carecord_proto::common::{ChannelHeader, ConfigGroup, Envelope, Payload};
 use carecord_proto::kvrwset::{KvWrite, KvrwSet};
 use carecord_proto::protos::{
     ChaincodeAction, ChaincodeActionPayload, Endorsement, ProposalResponsePayload, Transaction,
@@ -55,6 +56,7 @@ pub(in crate::checks::privacy) async fn check(context: &Context) -> Outcome<Find
             "only the new witness should have the old ciphertext and the later block",
         ));
     }
+    Box::pin(witnesses_cannot_replace_the_hospital(scenario.town.trial.session())).await?;
     scenario.play(HOSPITAL_LEAVES).await?;
     for (organisation, expected) in [("A", false), ("B", false), ("C", false), ("E", true)] {
         if gets_blocks(scenario.town.trial.session(), organisation).await? != expected {
@@ -63,6 +65,39 @@ pub(in crate::checks::privacy) async fn check(context: &Context) -> Outcome<Find
     }
     let (steps, sets) = (scenario.steps, ENDORSERS.len());
     Ok(Finding::new(format!("{steps} commands and {sets} sets of endorsers as expected"), true))
+}
+
+async fn witnesses_cannot_replace_the_hospital(session: &Session) -> Outcome<()> {
+    fn group<'a>(parent: &'a mut ConfigGroup, name: &str) -> &'a mut ConfigGroup {
+        parent.groups.entry(name.to_owned()).or_default()
+    }
+    let edits: [fn(&mut ConfigGroup); 3] = [
+        |members| members.groups.retain(|name, _| name != "A"),
+        |members| {
+            members.policies.entry("Admins".into()).or_default().mod_policy = "Writers".into()
+        },
+        |members| {
+            group(members, "A").values.entry("MSP".into()).or_default().mod_policy =
+                "Writers".into()
+        },
+    ];
+    let (channel, signers) =
+        (&channel(), &[session.file().admin("D")?, session.file().admin("E")?]);
+    let change =
+        Change { channel, signers, nodes: &[], patience: std::time::Duration::ZERO, force: true };
+    for edit in edits {
+        let changed = configuring::change(session, &change, |root| {
+            edit(group(root, APPLICATION));
+            Ok(())
+        });
+        match Box::pin(changed).await {
+            Err(failure) if failure.code() == Code::ConfigSignatures.text() => {}
+            other => {
+                return Err(failed(format!("an update by two witnesses ended with {other:?}")));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Whether a peer has a ciphertext from before the first replacement, and the id of a later record.
