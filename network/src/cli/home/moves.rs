@@ -11,7 +11,7 @@ use crate::error::{Failure, Outcome};
 use crate::homes::certify::certify;
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk, retry};
-use crate::wallet::Wallet;
+use crate::wallet::{Names, Wallet};
 
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum Moves {
@@ -88,12 +88,12 @@ impl Moves {
         if let Self::Move { selection } | Self::ApproveMove { selection, .. } = self {
             ids.extend(selection.all(session, &person).await?);
         }
-        let mut results = Vec::new();
+        let (names, mut results) = (session.names(), Vec::new());
         for id in ids {
             let result = Box::pin(self.apply(session, &person, &id)).await;
             results.push((id, result));
         }
-        report(session, results, output)
+        report(&names, results, output)
     }
 
     pub(super) fn chain(&self) -> &Chain {
@@ -144,8 +144,8 @@ fn msp_id(session: &Session, name: &str) -> Outcome<MspId> {
 }
 
 /// Prints each patient's result, and returns the first failure.
-fn report(session: &Session, results: Vec<(Id, Outcome<&str>)>, output: Output) -> Outcome<()> {
-    let (names, mut entries, mut rows) = (session.names(), Vec::new(), Vec::new());
+fn report(names: &Names, results: Vec<(Id, Outcome<&str>)>, output: Output) -> Outcome<()> {
+    let (mut entries, mut rows) = (Vec::new(), Vec::new());
     for (id, result) in &results {
         let (word, cause) =
             result.as_ref().map_or_else(|it| ("failed", Some(it.cause())), |it| (*it, None));
