@@ -36,12 +36,10 @@ async fn hospital_pool(contract: &Contract) -> Result<Contract, Error> {
     let Some(router) = contract.active_router().await? else { return Ok(contract.clone()) };
     let (homes, own) =
         (router.current_homes().await?, contract.network().gateway.signer().msp_id());
-    router
-        .on(homes
-            .iter()
-            .find(|it| it.hospital.as_str() == own)
-            .map_or(contract.network().name(), |it| &it.channel))
-        .await
+    match homes.iter().find(|it| it.hospital.as_str() == own) {
+        Some(home) => router.on(&home.channel).await,
+        None => Ok(router.pin(None)),
+    }
 }
 
 impl Person {

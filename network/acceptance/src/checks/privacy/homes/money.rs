@@ -21,7 +21,10 @@ const OFFER: SlotOffer = SlotOffer { rate: 10, location: None };
 const FEE: u128 = 300;
 
 pub(in crate::checks::privacy) async fn run(context: &Context) -> Outcome<Finding> {
-    let topology = topology(&["A", "B", "C"], &["I"], &["orderer1"]);
+    let topology = topology(&["A", "B", "C"], &["I"], &["orderer1"]).replace(
+        "'doctor-C'\norganisation = 'C'\nrole = 'practitioner'",
+        "'researcher'\norganisation = 'C'\nrole = 'researcher'",
+    );
     let mut scenario = Scenario::new(Town::of(context, "home-money", &topology).await?)?;
     let today = carecord::clock::moment(now_unix_s());
     for code in ["99213", "99214", "99215"] {
