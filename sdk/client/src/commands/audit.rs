@@ -172,11 +172,12 @@ impl Trail {
         if let Some(patient) = &mandate.patient {
             let person =
                 places[0].1.for_patient(patient).await.map_err(|error| from_sdk(&error))?;
-            // Circles cannot read an authorisation that is on a home channel.
-            if person.channel_name() != channel {
+            if person.channel_name() == channel {
+                places[0].1 = person;
+            } else if person.channel_name() != carecord_health::home::name(channel, &user.msp_id) {
+                // In a circle, only the hospital's peers can read an authorisation on its home channel.
                 return Ok((places, mandate.id));
             }
-            places[0].1 = person;
         }
         for circle in session.ready_circles(channel, &user.organisation) {
             places.push((circle.name.clone(), session.person(user, &circle.name)?));
@@ -196,7 +197,8 @@ impl Trail {
         let user = self.caller.user(session)?;
         Ok((user.role.as_deref() == Some(AUDITOR)).then(|| {
             format!(
-                "this includes the claims circles of {0}. Entries in circles without {0} are not included: an auditor of one of their members can read them",
+                "this includes the claims circles of {0}. Entries in circles without {0} are not included: an auditor of one of their members can read them. \
+                 A patient's authorisation on another hospital's home channel covers no circle",
                 user.organisation
             )
         }))

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::future::Future;
 use std::time::Duration;
 
-use carecord::chain;
 use carecord::codes::Code;
 use carecord::demo::generate;
 use carecord::error::{Failure, Outcome};
@@ -100,7 +99,7 @@ impl Cast {
         purpose: Purpose,
     ) -> Outcome<()> {
         match retry(|| reader.open_record(record, purpose)).await {
-            Err(Error::Denied { .. }) => chain::settle(self.trial.session(), CHANNEL).await,
+            Err(Error::Denied { .. }) => self.trial.settle().await,
             Err(error) => Err(from_sdk(&error)),
             Ok(_) => Err(short("a record was opened by whom the patient never allowed")),
         }
