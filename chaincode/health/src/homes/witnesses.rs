@@ -26,7 +26,8 @@ pub(super) fn replace(
     new: MspId,
 ) -> Result<Home, ContractError> {
     let (caller, mut home) = (person::admin_org(context)?.msp, registry::get(context, &hospital)?);
-    if caller == old || !(caller == new || home.is_held_by(caller.as_str())) {
+    let is_leaving = caller == old && old != hospital;
+    if is_leaving || !(caller == new || home.is_held_by(caller.as_str())) {
         return Err(registry::not_proposed());
     }
     if home.former.iter().any(|it| it.org == old && it.successor == new) {
