@@ -30,6 +30,9 @@ use crate::wallet::key_hash_of;
 
 /// Calls under way while the town is made.
 const IN_FLIGHT: usize = 256;
+const IN_FLIGHT_AT_HOMES: usize = 64;
+/// Registrations under way, times the hospitals. A majority endorses each, so more would time out in a large network.
+const REGISTRATION_LOAD: usize = 512;
 /// Doctors for whom patients decide, in each organisation.
 const DOCTORS: usize = 8;
 /// One in so many patients of a home channel has doctors whose organisation does not hold it.
@@ -149,7 +152,8 @@ impl Town {
             outsiders,
         };
         let drafts: Vec<_> = patients.into_iter().zip(devices).enumerate().collect();
-        let links = each(&drafts, |(number, (patient, device))| {
+        let in_flight = if has_homes { IN_FLIGHT_AT_HOMES } else { IN_FLIGHT };
+        let links = each(&drafts, in_flight, |(number, (patient, device))| {
             town.begin(*number, &patient.person, device.person.id())
         })
         .await?;
@@ -157,9 +161,10 @@ impl Town {
         step.progress("consents and devices");
         let drafts: Vec<_> = drafts.into_iter().zip(links).collect();
         // By itself: what is repeated because something after it failed would be refused.
-        each(&drafts, |((_, (_, device)), link)| device.person.accept_link(link)).await?;
+        each(&drafts, in_flight, |((_, (_, device)), link)| device.person.accept_link(link))
+            .await?;
         settle().await?;
-        let patients = each(&drafts, |((number, (patient, device)), link)| {
+        let patients = each(&drafts, in_flight, |((number, (patient, device)), link)| {
             town.chart(*number, &patient.person, &device.person, link)
         })
         .await?;
@@ -213,13 +218,16 @@ async fn register(
     registrars: &[Contract],
     people: Vec<&Newcomer>,
 ) -> Outcome<()> {
-    each(&people, |new| {
+    let in_flight = (REGISTRATION_LOAD / registrars.len()).clamp(1, IN_FLIGHT);
+    each(&people, in_flight, |new| {
         register_person(&registrars[new.home], new.person.id(), &new.key, new.role)
     })
     .await?;
     trail::settle(session, plan).await?;
-    each(people.iter().filter(|new| new.role != Role::Device), |new| new.person.register_key())
-        .await?;
+    each(people.iter().filter(|new| new.role != Role::Device), in_flight, |new| {
+        new.person.register_key()
+    })
+    .await?;
     trail::settle(session, plan).await
 }
 
@@ -235,6 +243,7 @@ fn has_other_trade(session: &Session, organisation: &str) -> bool {
 /// One call for each of `items`, many at a time; the answers in the same order.
 async fn each<'a, I, T, F>(
     items: impl IntoIterator<Item = &'a I>,
+    in_flight: usize,
     call: impl Fn(&'a I) -> F,
 ) -> Outcome<Vec<T>>
 where
@@ -244,7 +253,7 @@ where
     let call = &call;
     stream::iter(items)
         .map(|item| retry(move || call(item)))
-        .buffered(IN_FLIGHT)
+        .buffered(in_flight)
         .try_collect()
         .await
         .map_err(|error: Error| from_sdk(&error))

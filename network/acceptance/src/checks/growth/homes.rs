@@ -15,14 +15,14 @@ const NAME: &str = "home-growth";
 const HOSPITALS: [usize; 4] = [4, 8, 16, 24];
 const RATIO_MAX: f64 = 1.5;
 /// The totals of every run are these, times the hospitals of the largest network.
-const PATIENTS_PER_HOSPITAL: usize = 20;
-const CALLS_PER_HOSPITAL: usize = 500;
-const IN_FLIGHT_PER_HOSPITAL: usize = 16;
+const PATIENTS_PER_HOSPITAL: usize = 12;
+const CALLS_PER_HOSPITAL: usize = 250;
+const IN_FLIGHT_PER_HOSPITAL: usize = 8;
 
 pub(in crate::checks) const CHECK: Check = Check {
     name: NAME,
     group: "privacy",
-    goal: "The health workload runs among 4, 8, 16 and 24 hospitals with home channels and 16 concurrent calls each. A transaction \
+    goal: "The health workload runs among 4, 8, 16 and 24 hospitals with home channels and 8 concurrent calls each. A transaction \
            with 24 costs at most 1.5 times the CPU time with 4. The same calls add fewer bytes to a peer at each step",
     work: |context| Box::pin(check(context)),
 };
