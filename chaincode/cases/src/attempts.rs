@@ -160,14 +160,14 @@ impl Play<'_> {
     }
 
     /// The same call again: what has an id is there already.
-    pub(crate) fn repeat(&mut self, done: &Call) {
+    pub(crate) fn repeat(&mut self, done: &Call, rule: &Rule) {
         let told = self.world.call(vec![done.clone()]).pop();
         self.report.repeated += 1;
         let refused = |told: &Told| {
             let class = told.as_ref().err().map(|refusal| rule::class(refusal));
             matches!(class, Some("ALREADY_EXISTS" | "FAILED_PRECONDITION"))
         };
-        if !told.as_ref().is_some_and(refused) {
+        if !told.as_ref().is_some_and(|it| if rule.idempotent { it.is_ok() } else { refused(it) }) {
             self.report.breaches.push(format!("{} again: {told:?}", done.function));
         }
     }

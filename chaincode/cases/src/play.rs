@@ -208,6 +208,12 @@ impl Step<'_, '_> {
         self
     }
 
+    /// Repeating the call with the same new ids succeeds.
+    pub(crate) fn idempotent(mut self) -> Self {
+        self.rule.idempotent = true;
+        self
+    }
+
     /// Only the casts whose hospital has a home channel take the step.
     pub(crate) fn only_at_home(self) -> Self {
         if self.play.homes == Some(crate::Homes::Mixed) { self.once() } else { self }
@@ -254,7 +260,7 @@ impl Step<'_, '_> {
             *answer = serde_json::from_slice(&told).unwrap_or_default();
         }
         if new && named[0].1 {
-            play.repeat(&calls[0]);
+            play.repeat(&calls[0], &rule);
         }
         Ok(answers)
     }

@@ -21,6 +21,8 @@ pub(crate) struct Rule {
     pub(crate) denies: bool,
     /// The whole channel has one of it: only the first cast does it.
     pub(crate) once: bool,
+    /// Repeating the call with the same new ids succeeds.
+    pub(crate) idempotent: bool,
 }
 
 /// Why a call counts as refused, or does not.

@@ -32,11 +32,14 @@ pub(super) fn publish(
     let homes = play.homes;
     let is_reserved = |c: &Cast| homes == Some(Homes::All) || (homes.is_some() && c.side == 0);
     if homes.is_some() {
-        play.by("practitioner").own().only_at_home().call("appointments:ReserveSlots", |c| {
-            let slots = new_slot(c, name, after).to_string();
-            c.hold("slots", slots.clone());
-            args![slots]
-        })?;
+        play.by("practitioner").own().only_at_home().idempotent().call(
+            "appointments:ReserveSlots",
+            |c| {
+                let slots = new_slot(c, name, after).to_string();
+                c.hold("slots", slots.clone());
+                args![slots]
+            },
+        )?;
     }
     let slots = |c: &mut Cast| match is_reserved(c) {
         true => json!(String::from_utf8_lossy(&c.held("slots"))),

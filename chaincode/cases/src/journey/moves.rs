@@ -42,6 +42,8 @@ pub(super) fn complete(play: &mut Play<'_>) -> Result<(), String> {
     let [state, _] = freeze(play)?;
     let [prepare, import, imported, accept] = AT_DESTINATION;
     step(play, prepare, &[])?;
+    // The spoofed id is the argument. An altered row changes the digest, so `Accept` refuses it.
+    step(play, import, &[&serde_json::json!([])])?;
     step(play, import, &[&state["rows"]])?;
     step(play, imported, &[])?;
     step(play, accept, &[&state["frozen"], &state["digest"]])?;

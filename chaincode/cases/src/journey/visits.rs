@@ -88,6 +88,7 @@ pub(super) fn take_place(play: &mut Play<'_>) -> Result<(), String> {
 fn for_own_pool(play: &mut Play<'_>) -> Result<(), String> {
     play.by("practitioner")
         .own()
+        .idempotent()
         .call("appointments:ReserveSlots", |c| args![new_slot(c, "reserved", 6 * DAY)])?;
     play.by("practitioner")
         .own()
