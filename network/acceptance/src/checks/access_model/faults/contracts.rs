@@ -170,6 +170,10 @@ impl Stub for FaultyStub<'_> {
         self.real.is_member(msp_id)
     }
 
+    fn endorser(&self) -> Option<&str> {
+        self.real.endorser()
+    }
+
     fn accepts_creator(&self) -> bool {
         self.real.accepts_creator()
     }
