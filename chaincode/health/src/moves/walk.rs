@@ -43,8 +43,9 @@ const ROOTS: [&str; 18] = [
     "recovered",
     "confirmed",
 ];
-/// Tables without an index by patient. The patient's audit log names their ids.
-const LOGGED: [&str; 5] = ["erased", "grantref", "referral", "emergency", "mandate"];
+/// Tables with rows that no index by patient lists, such as a withdrawn record. The patient's audit log names their ids.
+const LOGGED: [&str; 7] =
+    ["record", "link", "erased", "grantref", "referral", "emergency", "mandate"];
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Lookup {
