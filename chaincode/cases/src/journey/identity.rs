@@ -31,6 +31,9 @@ pub(super) fn arrive(play: &mut Play<'_>) -> Result<(), String> {
     ] {
         play.by(by).own().call("identity:RegisterOrg", move |_| args![kind])?;
     }
+    play.by("hospital-admin").own().call("identity:RegisterCustodian", |c| {
+        c.actor("hospital-admin").map_or_else(|_| vec![], |admin| args![custodian(admin)])
+    })?;
     patients(play)?;
     for (part, by) in [("practitioner", "hospital-admin"), ("specialist", "visited-admin")] {
         play.by(by)
@@ -124,9 +127,6 @@ fn profiles(play: &mut Play<'_>) -> Result<(), String> {
 }
 
 fn emergencies(play: &mut Play<'_>) -> Result<(), String> {
-    play.by("hospital-admin").own().call("identity:RegisterCustodian", |c| {
-        c.actor("hospital-admin").map_or_else(|_| vec![], |admin| args![custodian(admin)])
-    })?;
     play.by("patient")
         .public("clients seal to the custodians' keys")
         .call("identity:Custodian", |c| args![c.org("hospital-admin")])?;

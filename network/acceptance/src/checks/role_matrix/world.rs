@@ -66,6 +66,10 @@ impl Running {
             let enrolled = enrol_all(session.dir(), &org.name, &people)?;
             users.extend(enrolled.into_iter().map(|user| (user.name.clone(), user)));
         }
+        // Commands infer an organisation's kind from its users, and the first hospital has strangers of every role.
+        let mut file = session.dir().read()?;
+        file.users.retain(|user| !user.name.starts_with("ghost-"));
+        session.dir().write(&file)?;
         let mut hands: Vec<Hand> = Vec::with_capacity(wanted.len());
         for user in wanted.iter().filter_map(|wanted| users.get(&wanted.name)) {
             let member = Member(session.signer(user)?);
