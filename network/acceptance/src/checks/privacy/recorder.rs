@@ -70,7 +70,8 @@ impl Recorder {
     /// All requests so far. Fails if the peer has counted more.
     pub(super) fn requests(&self) -> Outcome<Vec<Request>> {
         let (_, metrics) = http_get(&self.peer, "/metrics").map_err(failed)?;
-        let counters = metrics.lines().filter(|line| line.contains("_requests_received{"));
+        let of_server = metrics.lines().filter(|line| line.starts_with("grpc_server_"));
+        let counters = of_server.filter(|line| line.contains("_requests_received{"));
         let counts = counters.filter_map(|line| line.rsplit_once(' ')?.1.parse::<usize>().ok());
         let (counted, requests) = (counts.sum::<usize>(), self.proxy.requests().clone());
         if !(1..=requests.len()).contains(&counted) {
