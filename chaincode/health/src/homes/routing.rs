@@ -33,7 +33,8 @@ pub(crate) fn route(
         let home = admit(context, &main)?;
         let role = role(context)?;
         check_not_moved(context, function)?;
-        return guard::guarded(context.stub(), |stub| {
+        let is_list = matches!(target(context, function), Target::List(_));
+        return guard::guarded(context.stub(), is_list, |stub| {
             let mut view = HomeView::new(stub, main, home);
             check_at_home(&mut Context::new(&mut view), function, role)?;
             let answer = dispatch(&mut view, function);
@@ -46,7 +47,7 @@ pub(crate) fn route(
         return dispatch(context.stub(), function);
     }
     check_not_moved(context, function)?;
-    guard::guarded(context.stub(), |stub| {
+    guard::guarded(context.stub(), false, |stub| {
         let context = &mut Context::new(stub);
         match target(context, function) {
             Target::Patient(patient) => placement::check_patient(context, &patient)?,
@@ -90,7 +91,9 @@ fn check_not_moved(context: &mut Context<'_>, function: &str) -> Result<(), Cont
     if guard::has_marks(context.stub())?
         && let Target::Object(kind, id) = target(context, function)
         && objects::is_here(context, kind, &id)?
-        && !guard::guarded(context.stub(), |it| objects::is_here(&mut Context::new(it), kind, &id))?
+        && !guard::guarded(context.stub(), false, |it| {
+            objects::is_here(&mut Context::new(it), kind, &id)
+        })?
     {
         return Err(CHANNEL.because("the patient is on another channel"));
     }

@@ -33,7 +33,9 @@ pub(super) fn prepare(context: &mut Context<'_>, id: Id) -> Result<bool, Contrac
         _ if !clear(context, &id)? => return Ok(false),
         _ => Vec::new(),
     };
-    Mark { channel, stage: Stage::Importing, round, entry }.save(context, &id).map(|()| true)
+    Mark { channel, stage: Stage::Importing, round, at: context.now(), entry }
+        .save(context, &id)
+        .map(|()| true)
 }
 
 /// Deletes rows of an earlier stay, last first so that the rest can still be found. Returns whether all are gone.
@@ -124,7 +126,8 @@ pub(super) fn accept(
     context.put(&hashes_key(&id), &hashes)?;
     context.protect(&hashes_key(&id), policy::only(&moving.to))?;
     mark.entry.iter().try_for_each(|key| context.delete(key))?;
-    Mark { stage: Stage::Accepted, round, entry: log(context, &moving)?, ..mark }.save(context, &id)
+    Mark { stage: Stage::Accepted, round, at: context.now(), entry: log(context, &moving)?, ..mark }
+        .save(context, &id)
 }
 
 /// Writes the move into the patient's audit log, which is hidden with the rest. Returns the keys.

@@ -24,14 +24,18 @@ use crate::{
 /// Rows by key. A deletion is an empty value.
 type Rows = BTreeMap<String, Bytes>;
 
-/// Runs a call over the guarded state.
+/// Runs a call over the guarded state. `is_list` says that the call is a home channel's part of a list over all channels.
 pub(crate) fn guarded<T>(
     stub: &mut dyn Stub,
+    is_list: bool,
     call: impl FnOnce(&mut dyn Stub) -> Result<T, ContractError>,
 ) -> Result<T, ContractError> {
     let (has_marks, is_main) = (has_marks(stub)?, home::parent(stub.channel_id()).is_none());
     let mut guard = Guard { stub, has_marks, is_main, away: BTreeMap::new(), written: Rows::new() };
     let answer = call(&mut guard)?;
+    if is_list {
+        guard.check_none_arriving()?;
+    }
     guard.check_writes().map(|()| answer)
 }
 
@@ -88,6 +92,20 @@ impl Guard<'_> {
     fn shown(&mut self, key: &str, value: Option<Bytes>) -> Result<Option<Bytes>, StubError> {
         let Some(value) = value else { return Ok(None) };
         Ok((!self.is_hidden(key, &value)?).then_some(value))
+    }
+
+    /// The old channel may hide a patient already while this one still does. A list would then silently lack them.
+    fn check_none_arriving(&mut self) -> Result<(), ContractError> {
+        let context = &mut Context::new(self.stub);
+        for (patient, _) in self.away.iter().filter(|(_, is_away)| **is_away) {
+            let mark: Option<Mark> = context.peek(&Mark::key(patient))?;
+            let latest: Option<PatientMove> =
+                on_main(context, |main| main.peek(&move_key(patient)))?;
+            if mark.is_some_and(|it| it.is_arriving(latest.as_ref(), context.now())) {
+                return Err(codes::CHANNEL.because("a patient of this list is being moved here"));
+            }
+        }
+        Ok(())
     }
 
     fn note_write(&mut self, key: &str, value: &Bytes) {

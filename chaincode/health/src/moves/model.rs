@@ -25,6 +25,8 @@ use crate::{
 
 /// How long an unfinished move keeps other hospitals from beginning one: a day.
 pub const MOVE_SECONDS: i64 = 24 * 3600;
+/// How long an abandoned move can disturb lists. It is twice the time for which a holder may lag behind the main channel.
+const ARRIVAL_SECONDS: i64 = 60;
 
 vocabulary! {
     /// How far a move is.
@@ -139,6 +141,8 @@ pub(super) struct Mark {
     pub(super) channel: String,
     pub(super) stage: Stage,
     pub(super) round: u64,
+    /// When the stage began, seconds since 1970.
+    pub(super) at: i64,
     /// The keys of the move's audit log entry, which a later round replaces.
     pub(super) entry: Vec<String>,
 }
@@ -158,12 +162,23 @@ impl Mark {
             || home.or_else(|| home::parent(&self.channel)).is_some_and(|it| it != self.channel)
     }
 
-    /// A peer that is behind on the main channel errs on the side of a freeze.
     pub(super) fn is_frozen(&self, latest: Option<&PatientMove>) -> bool {
+        self.stage == Stage::Frozen && self.is_current(latest)
+    }
+
+    /// Whether other peers may already have committed the move's last step.
+    pub(super) fn is_arriving(&self, latest: Option<&PatientMove>, now: i64) -> bool {
+        self.stage == Stage::Accepted
+            && now < self.at.saturating_add(ARRIVAL_SECONDS)
+            && self.is_current(latest)
+    }
+
+    /// A peer that is behind on the main channel assumes that the mark's round goes on.
+    fn is_current(&self, latest: Option<&PatientMove>) -> bool {
         let is_over = |it: &PatientMove| {
             it.round > self.round || (it.round == self.round && it.status == MoveStatus::Cancelled)
         };
-        self.stage == Stage::Frozen && !latest.is_some_and(is_over)
+        !latest.is_some_and(is_over)
     }
 
     pub(super) fn save(

@@ -34,7 +34,7 @@ pub(super) fn freeze(context: &mut Context<'_>, id: Id) -> Result<u64, ContractE
     if context.get::<Mark>(&Mark::key(&id))?.is_some_and(|it| it.round > round) {
         return Err(codes::STALE.because("this peer does not know the move's latest round"));
     }
-    Mark { channel, stage: Stage::Frozen, round, entry: Vec::new() }
+    Mark { channel, stage: Stage::Frozen, round, at: context.now(), entry: Vec::new() }
         .save(context, &id)
         .map(|()| round)
 }

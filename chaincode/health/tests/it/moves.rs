@@ -355,3 +355,15 @@ fn every_kind_of_consent_and_record_state_moves() {
     ok(&author.identity, &["records:Withdraw", &misfiled]);
     assert_everything_moves(Town { patient, other_patient, doctor, ..town });
 }
+
+#[test]
+fn a_list_is_refused_for_a_minute_while_it_could_lack_an_arriving_patient() {
+    let mut world = World::new();
+    let (doctor, other) = (world.town.doctor.clone(), world.town.other_patient.clone());
+    let (moving, list) = (world.begin(A), ["consent:ListForMe", "", "10"]);
+    world.copy(&moving, |_| ());
+    world.town.refused(&doctor.identity, &list, "CR-CC-011");
+    assert_eq!(world.town.ok::<Value>(&other.identity, &list)["items"], json!([]));
+    world.town.ledger.now += 60;
+    assert_eq!(world.town.ok::<Value>(&doctor.identity, &list)["items"], json!([]));
+}
