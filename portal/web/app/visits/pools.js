@@ -38,7 +38,7 @@ export async function offerSlots(me, slots, offer, isShared) {
   try {
     return await me.person.forOwnHospital((it) => afterMain(() => it.contracts.appointments.offerSlots(slots, offer)));
   } catch (error) {
-    // The reservation would keep the clinician from publishing these times again.
+    // The reservation would block these times in the shared pool.
     if (!Object(error).unsure) await attempt(() => appointments.releaseSlots(slots.map((it) => it.id)));
     throw error;
   }
