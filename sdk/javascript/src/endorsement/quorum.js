@@ -5,6 +5,12 @@ import { CarecordError, unreachable } from "../error.js";
 /** Whether a signature did not hold. @param {unknown} error */
 export const isForged = (error) => error instanceof CarecordError && error.class === "DATA_LOSS";
 
+/** @type {WeakMap<Error, unknown>} */
+const refusals = new WeakMap();
+
+/** The first organisation's refusal, if `error` reports that only the second one answered. @param {Error} error */
+export const refusalBehind = (error) => refusals.get(error);
+
 /**
  * One try. Both lists may be the same iterator: then any two of its organisations are asked.
  * @template T
@@ -17,10 +23,12 @@ export async function fromTwo(first, second, ask, isAlike) {
   const isDecisive = (/** @type {CarecordError} */ error) => error.retryable || isForged(error);
   if (one.status === "rejected" && (other.status === "rejected" || isDecisive(one.reason))) throw one.reason;
   if (other.status === "rejected" && isDecisive(other.reason)) throw other.reason;
-  throw new CarecordError("CR-VLT-001", "peers of two organisations answer differently", {
+  const difference = new CarecordError("CR-VLT-001", "peers of two organisations answer differently", {
     class: "ABORTED",
     retryable: true,
   });
+  if (one.status === "rejected") refusals.set(difference, one.reason);
+  throw difference;
 }
 
 /**

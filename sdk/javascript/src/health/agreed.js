@@ -3,8 +3,9 @@
 
 import { same } from "../bytes.js";
 import { endorsedAt } from "../endorsement/answer.js";
-import { fromTwo } from "../endorsement/quorum.js";
+import { fromTwo, refusalBehind } from "../endorsement/quorum.js";
 import { notSigned } from "../endorsement/roots.js";
+import { parentOfCircle } from "../routing/names.js";
 import { patiently } from "../wire/patience.js";
 
 /** @import { TrustRoots } from "../endorsement/roots.js" */
@@ -44,6 +45,9 @@ const twoAlike = (gateway, call, needsHospital) =>
     if (roots && Object.keys((await roots.current(gateway)).organisations).length > 1)
       throw notSigned("a second organisation");
     return result;
+  }).catch((error) => {
+    // In a circle, only the hospital's peer knows what the patient has forbidden on a home channel.
+    throw (parentOfCircle(gateway.transport.channel) && refusalBehind(error)) || error;
   });
 
 /** @param {Gateway} gateway @param {string} org @param {Call} call */
