@@ -2,7 +2,7 @@
 //!
 //! | word | meaning |
 //! |---|---|
-//! | `CR-…` | the command fails with this code, or with one of several joined by commas. Without one it must succeed |
+//! | `CR-…` | the command fails with this code. Without one it must succeed |
 //! | `+TEXT`, `-TEXT` | its standard output contains, or does not contain, this text |
 //! | `NAME=/pointer` | this field of its JSON result is `$NAME` in later lines |
 
@@ -65,7 +65,7 @@ impl Scenario {
             return said.out.contains(text) == expected.starts_with('+');
         }
         let Some((name, pointer)) = expected.split_once('=') else {
-            return expected.split(',').any(|code| said.err.contains(&format!("\"{code}\"")));
+            return said.err.contains(&format!("\"{expected}\""));
         };
         let result: Value = serde_json::from_str(&said.out).unwrap_or_default();
         let Some(value) = result.pointer(pointer).and_then(Value::as_str) else { return false };
