@@ -39,6 +39,8 @@ pub(super) async fn played(cast: &mut Cast) -> Outcome<String> {
     hidden_and_shown(cast, &alice, &doctor, &records[0], &chart[0]).await?;
     refused(ABSENT, bob.hide(&records[0])).await?;
 
+    // With the same end, it would be the same grant.
+    let until = until - YEAR / 2;
     let second = cast.done(|| alice.grant(doctor.id(), Purpose::Treatment, until, None)).await?;
     cast.done(|| alice.revoke(&second.id, doctor.id())).await?;
     // What is still granted stays open, though another grant ended.
