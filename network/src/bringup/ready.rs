@@ -6,6 +6,7 @@
 
 use std::time::{Duration, Instant};
 
+use carecord_health::home;
 use prost::Message;
 
 use crate::chain;
@@ -81,6 +82,11 @@ async fn wait(
         if node.role == "orderer" && failure.code() == Code::NoBlock.text() {
             failure = take_all_in(session, channel).await.err().unwrap_or(failure);
         }
+        // A restored peer lacks the circles and home channels that are newer than its backup.
+        if node.role == "peer" && node.is_here() && home::or_circle_parent(&channel.name).is_some()
+        {
+            failure = Box::pin(rejoin(session, node, channel)).await.err().unwrap_or(failure);
+        }
         if Instant::now() >= deadline {
             return Err(failure);
         }
@@ -99,7 +105,7 @@ async fn take_all_in(session: &Session, channel: &ChannelEntry) -> Outcome<()> {
     outcome
 }
 
-/// Joins a host's orderer or peer to a channel whose data it has lost.
+/// Joins an orderer or peer to a channel whose data it has lost.
 pub(crate) async fn rejoin(
     session: &Session,
     node: &NodeEntry,

@@ -7,10 +7,11 @@ use serde::Serialize;
 
 use super::Main;
 use super::config::Wanted;
-use crate::configuring;
 use crate::error::Outcome;
 use crate::output::table;
 use crate::session::Session;
+use crate::state::ChannelEntry;
+use crate::{configuring, members};
 
 /// One home channel.
 #[derive(Serialize)]
@@ -19,7 +20,8 @@ pub(crate) struct HomeStatus {
     hospital: String,
     witnesses: Vec<String>,
     open: bool,
-    /// Only a holder can tell that the channel lags.
+    /// Whether this directory holds it. Only a holder can tell that the channel lags or is down.
+    held: bool,
     problem: Option<String>,
 }
 
@@ -32,6 +34,7 @@ pub(crate) async fn all(main: Main<'_>) -> Outcome<Vec<HomeStatus>> {
             hospital: main.name_of(&home.hospital),
             witnesses: home.witnesses.iter().map(|it| main.name_of(it)).collect(),
             open: home.is_open(),
+            held: main.session.file().channel(Some(&home.channel)).is_ok(),
             problem: problem.unwrap_or_else(|it| Some(it.placed_cause())),
             channel: home.channel,
         });
@@ -44,9 +47,7 @@ pub(crate) async fn held(session: &Session) -> (Vec<HomeStatus>, Vec<String>) {
     let (file, mut held, mut problems) = (session.file(), Vec::new(), Vec::new());
     for main in file.channels.iter().filter(|it| file.homes(&it.name).next().is_some()) {
         match Box::pin(all(Main { session, name: &main.name })).await {
-            Ok(all) => {
-                held.extend(all.into_iter().filter(|it| file.channel(Some(&it.channel)).is_ok()))
-            }
+            Ok(all) => held.extend(all.into_iter().filter(|it| it.held)),
             Err(failure) => problems.push(format!("home channels: {}", failure.placed_cause())),
         }
     }
@@ -59,7 +60,11 @@ pub(crate) async fn held(session: &Session) -> (Vec<HomeStatus>, Vec<String>) {
 
 pub(crate) fn text(homes: &[HomeStatus]) -> String {
     let row = |it: &HomeStatus| {
-        let state = it.problem.clone().unwrap_or_else(|| "ok".to_owned());
+        let state = it
+            .problem
+            .as_deref()
+            .unwrap_or(if it.held { "ok" } else { "not held here" })
+            .to_owned();
         [it.hospital.clone(), it.witnesses.join(", "), it.channel.clone(), state]
     };
     table(["HOME OF", "WITNESSES", "CHANNEL", "STATE"], homes.iter().map(row))
@@ -99,10 +104,25 @@ async fn problem(main: Main<'_>, bundle: &Bundle, home: &Home) -> Outcome<Option
     });
     let (known, file) = (awaited(main, home).or(gone).or(needed), main.session.file());
     let (None, Ok(entry)) = (&known, file.channel(Some(&home.channel))) else { return Ok(known) };
+    if let Some(outage) = Box::pin(outage(main.session, entry)).await {
+        return Ok(Some(outage));
+    }
     let reader = file.reader(entry.organisations.first().map_or("", String::as_str))?;
     let current = Box::pin(configuring::current(main.session, entry, reader)).await?;
     let lags = !Wanted::of(bundle, home)?.updates(&current.bundle)?.is_empty();
     Ok(lags.then(|| "its membership lags behind the main channel".to_owned()))
+}
+
+/// Names the holders whose peers do not serve the channel. One other host's outage is not this directory's problem.
+async fn outage(session: &Session, entry: &ChannelEntry) -> Option<String> {
+    let answers = members::heights(session, entry).await;
+    let serves =
+        |org: &str| answers.iter().any(|(it, _)| it.role == "peer" && it.organisation == org);
+    let down =
+        Vec::from_iter(entry.organisations.iter().map(String::as_str).filter(|it| !serves(it)));
+    let is_local = |org: &&str| session.file().peers_of(org).any(|it| it.is_here());
+    (down.len() > 1 || down.iter().any(is_local))
+        .then(|| format!("not served by {}", down.join(", ")))
 }
 
 /// Whether an organisation has patients on a home channel that this directory holds.

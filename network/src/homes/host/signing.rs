@@ -29,7 +29,9 @@ impl Holder<'_> {
             match configuring::submit(session, self.entry()?, self.admin, current, &envelope).await
             {
                 Ok(()) => {
-                    return Err(waiting(format!("the home channel of {hospital} is being updated")));
+                    return Err(waiting(format!(
+                        "the home channel of {hospital} is being updated"
+                    )));
                 }
                 Err(failure) => cause = format!("failed: {}", failure.cause()),
             }
