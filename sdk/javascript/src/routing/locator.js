@@ -103,19 +103,21 @@ export class Locator {
 
   /** @param {Gateway} main @param {Home[]} homes @param {{ kind: string, id: string }} wanted @param {string} [refusedBy] */
   async #search(main, homes, wanted, refusedBy) {
-    if (main.transport.channel !== refusedBy && (await has(main, wanted))) return main.transport.channel;
     /** @type {MissingHome[]} */
     const missing = [];
     const ask = async (/** @type {Home} */ home) =>
       (await unlessMissing(main, home, missing, (there) => has(there, wanted))) ? home.channel : Promise.reject();
-    // A witness knows a patient's ids, so its own home channel could claim them. The patient's channel answers first.
+    // Anybody who knows a patient's ids could reuse them on another channel. The patient's channel answers first.
     const own = (await this.own(main))?.channel;
     const roundOf = (/** @type {Home} */ { channel }) => (channel === own ? 0 : this.#visited.has(channel) ? 1 : 2);
     const candidates = homes.filter((it) => it.channel !== refusedBy);
-    for (const round of [0, 1, 2].map((number) => candidates.filter((it) => roundOf(it) === number))) {
+    for (const number of [0, 1, 2]) {
+      const round = candidates.filter((it) => roundOf(it) === number);
       const found = await Promise.any(round.map(ask)).catch(() => undefined);
       if (found) return found;
       if (missing.some((it) => it.channel === own)) break;
+      if (number === 0 && main.transport.channel !== refusedBy && (await has(main, wanted)))
+        return main.transport.channel;
     }
     if (missing.length) throw incomplete(missing);
     return undefined;

@@ -84,6 +84,18 @@ impl Person {
         }
     }
 
+    /// Whether a channel other than the patient's has a record with this id. A channel keeps only its own ids unique.
+    ///
+    /// Home channels that do not answer are skipped, so that their outage does not stop other hospitals' work.
+    pub async fn is_id_used_elsewhere(&self, patient: &Id, record: &Id) -> Result<bool, Error> {
+        let own = &self.for_patient(patient).await?;
+        let probe = |there: Self| async move {
+            let is_other = there.channel_name() != own.channel_name();
+            Ok(vec![is_other && has(there.network(), None, RECORD, record.as_str()).await?])
+        };
+        Ok(self.unpinned().across(probe).await?.items.contains(&true))
+    }
+
     /// The channels whose events the person can follow: the main channel, and the home channels that their organisation holds.
     pub async fn event_sources(&self) -> Result<Vec<Network>, Error> {
         let (homes, own) = (self.homes().await?, self.gateway().signer().msp_id());

@@ -137,15 +137,20 @@ impl Router {
         if known.is_some() && known.as_deref() != except {
             return Ok(known);
         }
-        let found =
-            match except != Some(self.main_name()) && has(&self.main, None, kind, id).await? {
-                true => Some(self.main_name().to_owned()),
-                false => self.home_with(kind, id, except).await?,
-            };
+        // A patient's own channel comes first, so that an object with the same id elsewhere cannot hide theirs.
+        let (homes, own) = (self.homes().await?, self.own_channel().await?);
+        let at_home = homes.iter().find(|it| it.channel == own).map(|it| self.network_of(it));
+        for network in at_home.iter().chain([&self.main]) {
+            if except != Some(network.name()) && has(network, None, kind, id).await? {
+                self.remember(kind, id, network.name());
+                return Ok(Some(network.name().to_owned()));
+            }
+        }
+        let found = self.home_with(kind, id, except).await?;
         Ok(found.inspect(|channel| self.remember(kind, id, channel)))
     }
 
-    /// Asks a patient's own home channel, then those of the caller's hospital and earlier calls, and only then the others.
+    /// Asks the home channels of the caller's hospital and earlier calls, and only then the others.
     async fn home_with(
         &self,
         kind: &str,
@@ -155,14 +160,10 @@ impl Router {
         let (homes, visited) = (self.current_homes().await?, self.visited());
         let own = self.main.gateway.signer().msp_id();
         let candidates = homes.iter().filter(|it| Some(it.channel.as_str()) != except);
-        let own_channel = self.own_channel().await?;
-        let (first, candidates): (Vec<_>, Vec<_>) =
-            candidates.partition(|it| it.channel == own_channel);
-        let candidates = candidates.into_iter();
         let (likely, others): (Vec<_>, Vec<_>) =
             candidates.partition(|it| it.hospital.as_str() == own || visited.contains(&it.channel));
         let mut missing = Vec::new();
-        for round in [first, likely, others] {
+        for round in [likely, others] {
             let mut answers = FuturesUnordered::new();
             for home in round {
                 answers

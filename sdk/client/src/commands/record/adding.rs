@@ -48,6 +48,9 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
     let session = step.caller.open()?;
     let person = step.caller.person(&session).await?;
     let patient = patient(step, &session, &person)?;
+    if let Some(id) = &id {
+        Box::pin(refuse_used_id(&person, &patient, id)).await?;
+    }
     let mut content = files::content(&step.file)?;
     let about = json!([person.contract().network().name(), patient, card, id]).to_string();
     let name = digest(&about, &mut content).map_err(|error| Failure::file(&step.file, &error))?;
@@ -77,6 +80,14 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
         true => failure.hint(format!("the same command{option} finishes record {}", upload.id())),
         false => failure,
     })
+}
+
+async fn refuse_used_id(person: &Person, patient: &Id, id: &Id) -> Outcome<()> {
+    if person.is_id_used_elsewhere(patient, id).await.map_err(|error| from_sdk(&error))? {
+        return Err(Failure::new(Code::Argument, "another channel has a record with this id")
+            .hint("give each record a new random id, or leave out --id"));
+    }
+    Ok(())
 }
 
 fn patient(step: &Add, session: &Session, person: &Person) -> Outcome<Id> {
