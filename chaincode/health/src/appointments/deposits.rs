@@ -6,7 +6,7 @@
 use carecord_chaincode::{Context, Contract, ContractError, Function, codes};
 
 use crate::{
-    appointments::{BOTH_SIDES, PATIENT, confirm, model::Deposit, own_pool, store},
+    appointments::{confirm, model::Deposit, own_pool, store},
     channels::{self, Channel, ChannelId, NewChannel, Status},
     error::{ABSENT, FUNDS, NOT_TRANSFERABLE, PERSON, STATE},
     events::CHANNEL_CHANGED,
@@ -32,7 +32,7 @@ pub(super) fn declare(contract: Contract) -> Contract {
                 &["matchId", "deposit"],
                 terms,
             )
-            .roles(PATIENT)
+            .roles(&["patient"])
             .errors(&[PERSON, ABSENT, STATE, codes::VALUE]),
         )
         .function(
@@ -42,7 +42,7 @@ pub(super) fn declare(contract: Contract) -> Contract {
                 &["channel"],
                 open,
             )
-            .roles(PATIENT)
+            .roles(&["patient"])
             .errors(&[PERSON, ABSENT, STATE, FUNDS, NOT_TRANSFERABLE, codes::VALUE])
             .events(&[CHANNEL_CHANGED]),
         )
@@ -53,7 +53,7 @@ pub(super) fn declare(contract: Contract) -> Contract {
                 &["channelId"],
                 channels::cancel_as_either_side,
             )
-            .roles(BOTH_SIDES)
+            .roles(&["patient", "practitioner"])
             .errors(&[PERSON, ABSENT, STATE])
             .events(&[CHANNEL_CHANGED]),
         )

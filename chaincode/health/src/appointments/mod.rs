@@ -33,6 +33,7 @@ pub mod price;
 mod profile;
 mod request;
 mod reservations;
+mod reserving;
 mod slots;
 mod stats;
 mod store;
@@ -51,7 +52,7 @@ pub use confirm::SETTLE_SECONDS;
 pub use freeze::{BATCH_SECONDS, LATE_SECONDS_MAX};
 pub use offers::{BookablePractitioner, FreeSlot, ScheduledVisit, SlotOffer};
 pub use outcome::{DECLINES_MAX, EXCLUDED_MAX};
-pub(crate) use own_pool::has_open;
+pub(crate) use request::has_open;
 pub use request::{KEPT_MAX, OPEN_MAX};
 pub use slots::PUBLISHED_MAX;
 pub use stats::Stats;
@@ -70,7 +71,7 @@ pub(crate) fn contract() -> Contract {
         "appointment scheduling, from a patient's request to the visit",
     );
     let contract = bookings(views(visits(answers(batches(requests(slots_of(contract)))))));
-    deposits::declare(reservations::declare(contract))
+    deposits::declare(reserving::declare(contract))
 }
 
 fn bookings(contract: Contract) -> Contract {

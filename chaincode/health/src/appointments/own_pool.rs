@@ -2,13 +2,7 @@
 
 use carecord_chaincode::{Context, ContractError};
 
-use crate::{
-    appointments::{request, store, words::RequestStatus},
-    error, home,
-    ids::Id,
-    model::Subject,
-    person,
-};
+use crate::{error, home, model::Subject, person};
 
 /// Whether the call runs in a hospital's own pool.
 pub(super) fn is_here(context: &Context<'_>) -> bool {
@@ -53,16 +47,4 @@ fn check(context: &Context<'_>, msp_id: &str) -> Result<(), ContractError> {
         true => Err(error::FOREIGN.because("this pool belongs to another hospital")),
         false => Ok(()),
     }
-}
-
-/// Whether a patient has a waiting request or an unfinished visit on this channel.
-pub(crate) fn has_open(context: &mut Context<'_>, patient: &Id) -> Result<bool, ContractError> {
-    let span = (0, i64::MAX);
-    for id in store::ids_between(context, "apmine", patient.as_str(), span, request::KEPT_MAX)? {
-        let status = request::find(context, &id)?.map(|it| it.status);
-        if matches!(status, Some(RequestStatus::Open | RequestStatus::Matched)) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }

@@ -223,3 +223,15 @@ pub(super) fn set_status(
     }
     context.put(&store::request(&request.id), request)
 }
+
+/// Whether a patient has a waiting request or an unfinished visit on this channel.
+pub(crate) fn has_open(context: &mut Context<'_>, patient: &Id) -> Result<bool, ContractError> {
+    let span = (0, i64::MAX);
+    for id in store::ids_between(context, "apmine", patient.as_str(), span, KEPT_MAX)? {
+        let status = find(context, &id)?.map(|it| it.status);
+        if matches!(status, Some(RequestStatus::Open | RequestStatus::Matched)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

@@ -6,7 +6,8 @@ use carecord_chaincode::{Context, ContractError};
 
 use super::{Entry, keys};
 use crate::{
-    home, homes,
+    home,
+    homes::placement,
     ids::Id,
     page::{self, Page},
     store,
@@ -37,7 +38,8 @@ pub(super) fn of_patient(
     let (log, limit) = (["p", patient.as_str()], page::limit(limit)?);
     let mut entries = read(context, log, after, limit)?;
     if let Some(main) = home::parent(context.channel_id()).map(str::to_owned)
-        && homes::home_of(context, patient)?.is_some_and(|it| it.channel == context.channel_id())
+        && placement::home_of(context, patient)?
+            .is_some_and(|it| it.channel == context.channel_id())
     {
         // An entry that a move has copied has the same place on both channels, so it counts once.
         entries.extend(context.on_channel(&main, |main| read(main, log, after, limit))?);

@@ -13,7 +13,7 @@ use crate::{
         keys, lookup,
     },
     error::ABSENT,
-    homes::{self, Home},
+    homes::{model::Home, placement},
     ids::{Id, MspId},
     records, status,
     vocabulary::{Decision, Effect, Purpose, Verb},
@@ -21,7 +21,7 @@ use crate::{
 
 /// The patient's home channel, if the call runs in a circle.
 pub(crate) fn home(context: &mut Context<'_>, patient: &Id) -> Result<Option<Home>, ContractError> {
-    Ok(status::of_parent(context, |main| homes::home_of(main, patient))?.flatten())
+    Ok(status::of_parent(context, |main| placement::home_of(main, patient))?.flatten())
 }
 
 /// A hospital's open home channel, if the call runs in a circle.

@@ -14,7 +14,8 @@ use crate::{
         grant::{Grant, Grantee},
         inherited, keys,
     },
-    error, homes,
+    error,
+    homes::placement,
     ids::Id,
     model::{Record, RecordStatus, Subject},
     page, records, status,
@@ -127,10 +128,11 @@ pub(crate) fn denials_of_parent(
     patient: &Id,
     reader: &Reader,
 ) -> Result<Vec<Grant>, ContractError> {
-    let on_parent = status::of_parent(context, |parent| match homes::home_of(parent, patient)? {
-        Some(_) => Ok(Vec::new()),
-        None => denials(parent, patient, reader),
-    })?;
+    let on_parent =
+        status::of_parent(context, |parent| match placement::home_of(parent, patient)? {
+            Some(_) => Ok(Vec::new()),
+            None => denials(parent, patient, reader),
+        })?;
     let Some(mut denials) = on_parent else { return Ok(Vec::new()) };
     let lifted = inherited::lifted_denial(context, patient, &reader.id)?;
     denials.retain(|it| Some(&it.id) != lifted.as_ref());

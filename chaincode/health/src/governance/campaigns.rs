@@ -16,7 +16,7 @@ use crate::{
     error,
     events::{CAMPAIGN_CHANGED, CampaignChange},
     governance::keys,
-    homes,
+    homes::placement,
     ids::{Commitment, Id, MspId},
     model::Subject,
     person, policy, telemetry,
@@ -274,7 +274,7 @@ fn knows(
     patient: &Subject,
 ) -> Result<bool, ContractError> {
     // The main channel cannot see the grants and devices of a home channel.
-    if let Some(home) = homes::home_of(context, &patient.id)? {
+    if let Some(home) = placement::home_of(context, &patient.id)? {
         return Ok(who.role == Role::Practitioner && who.msp == home.hospital);
     }
     if who.role == Role::Device {

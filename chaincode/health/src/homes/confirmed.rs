@@ -7,19 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use carecord_chaincode::{
-    Context, ContractError, KeyValue, Stub, StubError, codes::CHANNEL, key::split,
-};
+use carecord_chaincode::{Context, ContractError, Stub, StubError, codes::CHANNEL, key::split};
 use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};
 
-use super::{model::hashes_key, shared::table};
-use crate::{
-    consent::{self, EmergencyMode, EmergencyPreset, Grant, Grantee, Referral},
-    identity::{self, EmergencyRole},
-    ids::Id,
-    vocabulary::{Effect, Purpose, Verb},
-};
+use super::model::{hashes_key, table};
+use crate::{consent::grant::Grant, ids::Id};
 
 /// The tables whose entries lead to keys: directly, through a guardian, or by saying whose an account is.
 const TABLES: &[&str] = &[
@@ -35,7 +28,13 @@ const TABLES: &[&str] = &[
     "confirmed",
 ];
 
-type Hashes = BTreeSet<String>;
+pub(crate) type Hashes = BTreeSet<String>;
+
+/// The part of a referral that names its patient.
+#[derive(serde::Deserialize)]
+struct Referral {
+    grant: Grant,
+}
 
 /// The lists that one call has read, and the consent entries that it has written.
 #[derive(Default)]
@@ -108,77 +107,12 @@ pub(crate) fn get<T: DeserializeOwned>(
     Ok(parse(&value).filter(|_| is_listed))
 }
 
-/// An entry that is not listed, if it is a break-glass grant: those must be possible while the hospital is down.
-///
-/// It reads as revoked if the patient forbids emergency access, or if the practitioner's designation has ended.
-/// A later designation does not revive it.
-pub(super) fn as_break_glass(
-    view: &mut dyn Stub,
-    key: &str,
-    value: &[u8],
-) -> Result<Option<Bytes>, StubError> {
-    let Some(mut grant) = parse::<Grant>(value) else { return Ok(None) };
-    let Grantee::Subject { subject } = &grant.grantee else { return Ok(None) };
-    if !is_break_glass(view, key, &grant)? {
-        return Ok(None);
-    }
-    let preset: Option<EmergencyPreset> =
-        peek(view, &consent::keys::emergency_preset(&grant.patient))?;
-    let role: Option<EmergencyRole> = peek(view, &identity::keys::emergency_role(subject))?;
-    let holds = preset.is_none_or(|it| it.mode != EmergencyMode::Forbid)
-        && role.as_ref().is_some_and(|it| it.holds() && it.named <= grant.created);
-    if !holds && view.timestamp().seconds < grant.until {
-        grant.revoked = Some(role.and_then(|it| it.ended).unwrap_or(grant.created));
-    }
-    Ok(serde_json::to_vec(&grant).ok().map(Bytes::from))
-}
-
-fn is_break_glass(view: &mut dyn Stub, key: &str, grant: &Grant) -> Result<bool, StubError> {
-    Ok(grant.effect == Effect::Permit
-        && grant.purposes == [Purpose::EmergencyTreatment]
-        && grant.verbs == [Verb::Read]
-        && key == consent::keys::grant(&grant.patient, &grant.grantee.tag(), &grant.id)
-        && view.peek_state(&consent::keys::emergency(&grant.id))?.is_some())
-}
-
-/// Whether a row counts only if it is listed.
-fn must_be_listed(
-    home: &mut dyn Stub,
-    KeyValue { key, value }: &KeyValue,
-) -> Result<bool, StubError> {
-    Ok(needs_hash(key, value)
-        && !parse(value).map_or(Ok(false), |it| is_break_glass(home, key, &it))?)
-}
-
-/// A leaving patient's rows, without those that the hospital has not endorsed.
-pub(crate) fn without_forged(
-    home: &mut dyn Stub,
-    rows: Vec<KeyValue>,
-) -> Result<Vec<KeyValue>, StubError> {
-    let (mut lists, mut kept) = (Confirmations::default(), Vec::new());
-    for row in rows {
-        if !must_be_listed(home, &row)? || lists.covers(home, &row.key, &row.value)? {
-            kept.push(row);
-        }
-    }
-    Ok(kept)
-}
-
-/// The list for an arriving patient's rows.
-pub(crate) fn hashes_of(home: &mut dyn Stub, rows: &[KeyValue]) -> Result<Hashes, StubError> {
-    let mut hashes = Hashes::new();
-    for row in rows {
-        hashes.extend(must_be_listed(home, row)?.then(|| hash(&row.key, &row.value)));
-    }
-    Ok(hashes)
-}
-
 fn is_consent(key: &str) -> bool {
     TABLES.contains(&table(key))
 }
 
 /// A revoked grant permits nothing, so it leaves the list.
-fn needs_hash(key: &str, value: &[u8]) -> bool {
+pub(super) fn needs_hash(key: &str, value: &[u8]) -> bool {
     let is_revoked =
         || table(key) == "grant" && parse::<Grant>(value).is_some_and(|it| it.revoked.is_some());
     is_consent(key) && !value.is_empty() && !is_revoked()
@@ -192,14 +126,17 @@ fn patient_of(key: &str, value: &[u8]) -> Option<Id> {
     }
 }
 
-fn hash(key: &str, value: &[u8]) -> String {
+pub(super) fn hash(key: &str, value: &[u8]) -> String {
     hex::encode(Sha256::new().chain_update(Sha256::digest(key)).chain_update(value).finalize())
 }
 
-fn peek<T: DeserializeOwned>(stub: &mut dyn Stub, key: &str) -> Result<Option<T>, StubError> {
+pub(super) fn peek<T: DeserializeOwned>(
+    stub: &mut dyn Stub,
+    key: &str,
+) -> Result<Option<T>, StubError> {
     Ok(stub.peek_state(key)?.and_then(|value| parse(&value)))
 }
 
-fn parse<T: DeserializeOwned>(value: &[u8]) -> Option<T> {
+pub(super) fn parse<T: DeserializeOwned>(value: &[u8]) -> Option<T> {
     serde_json::from_slice(value).ok()
 }

@@ -25,6 +25,7 @@ pub(crate) mod route;
 mod routes;
 pub(crate) mod routing;
 mod shared;
+pub(crate) mod unconfirmed;
 mod view;
 mod witnesses;
 
@@ -38,7 +39,6 @@ use crate::{
 pub use model::{FormerWitness, Home, WITNESSES, WitnessReplacement};
 pub use notices::HomeNotice;
 pub use objects::Probe;
-pub(crate) use registry::home_of;
 pub use route::{List, MAIN_ONLY, Target};
 pub use shared::value_at_home;
 pub use witnesses::{current_keepers, vault_key, versions};
@@ -139,6 +139,6 @@ pub(crate) fn contract() -> Contract {
                 &["kind", "prefix", "digest"],
                 objects::find,
             )
-            .errors(&[crate::error::LIMIT]),
+            .errors(&[crate::error::LIMIT, codes::VALUE]),
         )
 }

@@ -108,3 +108,8 @@ pub(crate) fn home_of_key(patient: &Id) -> String {
 pub(crate) fn hashes_key(patient: &Id) -> String {
     build("consenthashes", &[patient.as_str()])
 }
+
+/// The object type of a composite key, or of the start of a range.
+pub(super) fn table(key: &str) -> &str {
+    key.split('\0').nth(1).unwrap_or_default()
+}

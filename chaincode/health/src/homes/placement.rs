@@ -13,6 +13,15 @@ use crate::{
     vocabulary::Role,
 };
 
+/// A patient's home channel, if they have one. These reads are in no read set.
+pub(crate) fn home_of(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<Option<Home>, ContractError> {
+    let channel: Option<String> = context.peek(&home_of_key(patient))?;
+    channel.map_or(Ok(None), |channel| context.peek(&Home::key(&channel)))
+}
+
 /// Whether the call runs on a home channel.
 pub(crate) fn is_at_home(context: &Context<'_>) -> bool {
     home::parent(context.channel_id()).is_some()

@@ -144,15 +144,6 @@ pub(super) fn channel_of(context: &mut Context<'_>, patient: Id) -> Result<Strin
     Ok(home.unwrap_or_else(|| main_channel(context).to_owned()))
 }
 
-/// A patient's home channel, if they have one. These reads are in no read set.
-pub(crate) fn home_of(
-    context: &mut Context<'_>,
-    patient: &Id,
-) -> Result<Option<Home>, ContractError> {
-    let channel: Option<String> = context.peek(&home_of_key(patient))?;
-    channel.map_or(Ok(None), |channel| context.peek(&Home::key(&channel)))
-}
-
 fn main_channel<'a>(context: &'a Context<'_>) -> &'a str {
     home::parent(context.channel_id()).unwrap_or_else(|| context.channel_id())
 }

@@ -1,5 +1,6 @@
 //! The state that a home channel takes from the main channel. Endorsers and vaults both follow these rules.
 
+use super::model::table;
 use crate::{access::MainChannel, committed::Committed, identity::EmergencyRole, model::Subject};
 
 /// Where a home channel reads a table.
@@ -11,11 +12,6 @@ pub(super) enum Source {
     Main,
     /// On both: see [`merge`]. Writes go to the home channel.
     Both,
-}
-
-/// The object type of a composite key, or of the start of a range.
-pub(super) fn table(key: &str) -> &str {
-    key.split('\0').nth(1).unwrap_or_default()
 }
 
 pub(super) fn source(key: &str) -> Source {

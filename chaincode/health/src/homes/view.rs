@@ -9,9 +9,10 @@ use carecord_chaincode::{
 };
 
 use super::{
-    confirmed::{Confirmations, as_break_glass},
-    model::Home,
-    shared::{Source, merge, source, table},
+    confirmed::Confirmations,
+    model::{Home, table},
+    shared::{Source, merge, source},
+    unconfirmed::as_break_glass,
 };
 use crate::model::Orgs;
 

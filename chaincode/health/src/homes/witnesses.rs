@@ -3,9 +3,8 @@
 use carecord_chaincode::{Context, ContractError, codes};
 
 use super::{
-    model::{FormerWitness, Home, WitnessReplacement},
+    model::{FormerWitness, Home, WitnessReplacement, table},
     notices, registry,
-    shared::table,
 };
 use crate::{
     committed::{Committed, read},

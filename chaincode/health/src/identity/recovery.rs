@@ -21,7 +21,7 @@ use crate::{
     audit::{self, Act},
     error,
     events::RECOVERY_CHANGED,
-    homes::{self, placement},
+    homes::placement,
     identity::{events::RecoveryChange, guardian::limits::all, keys},
     ids::{Id, KeyHash, MspId},
     keys::KeyRegistration,
@@ -223,7 +223,7 @@ pub(super) fn finish(
     registration: KeyRegistration,
 ) -> Result<(), ContractError> {
     let key_hash = person::key_hash(context)?;
-    let mut patient = match homes::home_of(context, &id)? {
+    let mut patient = match placement::home_of(context, &id)? {
         Some(home) => at_home::confirmed_patient(context, &home, &id)?,
         None => conclude(context, &id)?,
     };

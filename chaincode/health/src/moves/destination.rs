@@ -13,7 +13,7 @@ use super::{
 use crate::{
     audit::{self, Act, Entry},
     error,
-    homes::{confirmed, model::hashes_key},
+    homes::{model::hashes_key, unconfirmed},
     ids::{Commitment, Id},
     keys::custodian_id,
     policy,
@@ -122,7 +122,7 @@ pub(super) fn accept(
     if walk::state(&rows)?.digest != digest {
         return Err(error::STATE.because("the imported state has another digest").at("/digest"));
     }
-    let hashes = confirmed::hashes_of(context.stub(), &rows)?;
+    let hashes = unconfirmed::hashes_of(context.stub(), &rows)?;
     context.put(&hashes_key(&id), &hashes)?;
     context.protect(&hashes_key(&id), policy::only(&moving.to))?;
     mark.entry.iter().try_for_each(|key| context.delete(key))?;
@@ -169,7 +169,7 @@ pub(super) fn is_complete(
     }
     let mark: Option<Mark> = context.get(&Mark::key(id))?;
     Ok(mark.is_some_and(|it| it.is(Stage::Accepted, moving.round))
-        && Some(confirmed::hashes_of(context.stub(), &rows)?) == context.get(&list)?
+        && Some(unconfirmed::hashes_of(context.stub(), &rows)?) == context.get(&list)?
         && walk::state(&rows)?.digest == *digest)
 }
 

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     appointments, claims, error,
-    homes::{confirmed, model::Home},
+    homes::{model::Home, unconfirmed},
     ids::{Id, MspId},
     model::Version,
     page, storage,
@@ -72,7 +72,7 @@ impl<'a> Source<'a> {
         self.check_settled(context)?;
         let mut rows = walk::rows(context.stub(), patient, &self.studies)?;
         if self.home.is_some() {
-            rows = confirmed::without_forged(context.stub(), rows)?;
+            rows = unconfirmed::without_forged(context.stub(), rows)?;
         }
         for row in &mut rows {
             row.value = self.translate(context, row)?;

@@ -17,7 +17,8 @@ use crate::{
     consent::{self, lookup},
     error,
     events::{PATIENT_MOVED, SubjectChange},
-    homes, identity,
+    homes::placement,
+    identity,
     ids::{Id, MspId},
     model::{Org, Record, Subject},
     page, person, policy,
@@ -162,7 +163,7 @@ fn take(
 
 fn refuse_home_patient(context: &mut Context<'_>, patient: &Id) -> Result<(), ContractError> {
     let reason = "a patient of a home channel changes hospital with `carecord home move`";
-    homes::home_of(context, patient)?.map_or(Ok(()), |_| Err(error::STATE.because(reason)))
+    placement::home_of(context, patient)?.map_or(Ok(()), |_| Err(error::STATE.because(reason)))
 }
 
 fn stages() -> u32 {

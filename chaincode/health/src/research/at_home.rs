@@ -7,7 +7,8 @@ use carecord_chaincode::{Context, ContractError};
 use super::{Party, studies, tag};
 use crate::{
     consent::{self, Grantee, NewGrant, lookup},
-    home, homes,
+    home,
+    homes::placement,
     ids::Id,
     model::Subject,
     vocabulary::{Effect, Role},
@@ -26,7 +27,7 @@ pub(super) fn part(context: &mut Context<'_>, patient: &Id) -> Result<Part, Cont
     if home::parent(context.channel_id()).is_some() {
         return Ok(Part::Grant);
     }
-    Ok(if homes::home_of(context, patient)?.is_some() { Part::Place } else { Part::Both })
+    Ok(if placement::home_of(context, patient)?.is_some() { Part::Place } else { Part::Both })
 }
 
 /// Leaves `wanted` as the patient's only permit for a study. An interrupted acceptance may have left another.

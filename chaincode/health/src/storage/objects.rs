@@ -7,7 +7,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     error,
     events::{OBJECT_CHANGED, ObjectChange},
-    homes,
+    homes::placement,
     ids::Id,
     person, policy,
     storage::{
@@ -244,7 +244,7 @@ impl Fleet {
         context: &mut Context<'_>,
         owner: &Id,
     ) -> Result<(), ContractError> {
-        let Some(home) = homes::home_of(context, owner)? else { return Ok(()) };
+        let Some(home) = placement::home_of(context, owner)? else { return Ok(()) };
         let others = self.providers.values().filter(|it| home.holders().all(|org| *org != it.org));
         self.excluded.extend(others.map(|it| it.id.clone()));
         Ok(())

@@ -7,7 +7,7 @@ use crate::{
     error,
     events::{DEVICE_LINKED, LinkChange},
     home,
-    homes::{self, attested::read_if_held, placement},
+    homes::{attested::read_if_held, placement},
     ids::Id,
     model::Subject,
     page::{self, Page},
@@ -127,7 +127,7 @@ fn is_busy_elsewhere(context: &mut Context<'_>, device: &Subject) -> Result<bool
     };
     // A move leaves a copy of the link behind.
     let Some(patient) = patient else { return Ok(false) };
-    Ok(homes::home_of(context, &patient)?.map(|it| it.channel) == channel)
+    Ok(placement::home_of(context, &patient)?.map(|it| it.channel) == channel)
 }
 
 /// The channel's name in a device's statements. At home it is the main channel's, so that they stay valid after a move.

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     consent::from_home,
-    homes::{Home, confirmed, placement},
+    homes::{confirmed, model::Home, placement},
     identity::keys,
     ids::Id,
     person,

@@ -7,7 +7,7 @@ use carecord_chaincode::{Context, ContractError};
 use super::{absent, claimed, conclude, ready};
 use crate::{
     error,
-    homes::{self, Home, attested::Fact, confirmed, placement},
+    homes::{attested::Fact, confirmed, model::Home, placement},
     identity::keys,
     ids::{Id, KeyHash},
     model::Subject,
@@ -53,7 +53,7 @@ pub(in crate::identity) fn confirm(
         context.put(&key, &wanted)?;
         return policy::protect(context, &hospital, &[key]).map(|()| true);
     }
-    let Some(home) = homes::home_of(context, &id)? else {
+    let Some(home) = placement::home_of(context, &id)? else {
         return ready(context, &id).map(|_| true);
     };
     claimed(context, &id)?;
@@ -83,7 +83,7 @@ pub(in crate::identity) fn note_status_change(
     context: &mut Context<'_>,
     person: &Subject,
 ) -> Result<(), ContractError> {
-    if homes::home_of(context, &person.id)?.is_some() {
+    if placement::home_of(context, &person.id)?.is_some() {
         context.put(&keys::status_change(&person.id), &context.now())?;
     }
     Ok(())
