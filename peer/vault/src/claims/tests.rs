@@ -100,3 +100,22 @@ fn a_renewed_claim_does_not_expire_with_the_earlier_one() {
     keep(&store, &Claim { at: 99, ..old.clone() }).unwrap();
     assert!(!store.expire(&old, || panic!("it was renewed")).unwrap());
 }
+
+#[test]
+fn a_replica_learns_of_an_upload_only_when_its_file_is_in_place() {
+    let dir = tempfile::tempdir().unwrap();
+    let (store, claim) = (Store::open(&dir.path().join("db"), 0).unwrap(), claim('a', "1", 1));
+    let (file, row_is_written) = (dir.path().join("content"), std::sync::Barrier::new(2));
+    let place_slowly = || {
+        row_is_written.wait();
+        std::thread::sleep(std::time::Duration::from_millis(100));
+        std::fs::write(&file, "1").unwrap();
+        Ok(())
+    };
+    std::thread::scope(|scope| {
+        scope.spawn(|| store.keep(&claim, || false, place_slowly).unwrap());
+        row_is_written.wait();
+        assert_eq!(store.rows_to_replicate(vec![claim.key()]).unwrap().len(), 1);
+        assert!(file.exists());
+    });
+}

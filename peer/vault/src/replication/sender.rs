@@ -178,11 +178,7 @@ impl Inner {
         keys: Vec<String>,
     ) -> Result<SignedRequest, Error> {
         self.store.note_replica(to)?;
-        let mut rows = Vec::with_capacity(keys.len());
-        for key in keys {
-            let value = self.store.db.get(&key)?;
-            rows.extend(value.map(|value| ReplicatedRow { key, value: value.into() }));
-        }
+        let rows = self.store.rows_to_replicate(keys)?;
         let (timestamp, nanos) = moment();
         self.sign(&MergeHeader {
             height: self.ledger.height(&channel_id),
@@ -200,6 +196,20 @@ impl Inner {
 }
 
 impl Store {
+    /// The current rows under these keys.
+    ///
+    /// An upload writes its row before it moves its file into place, and holds the write lock for both. This waits for that
+    /// lock. Otherwise the replica could ask for the file too early, take it for lost, and confirm the row without it.
+    pub(crate) fn rows_to_replicate(&self, keys: Vec<String>) -> Result<Vec<ReplicatedRow>, Error> {
+        let _writing = self.writing();
+        let mut rows = Vec::with_capacity(keys.len());
+        for key in keys {
+            let value = self.db.get(&key)?;
+            rows.extend(value.map(|value| ReplicatedRow { key, value: value.into() }));
+        }
+        Ok(rows)
+    }
+
     /// Up to a batch of a channel's keys in a table, after the key `after`.
     fn keys_after(&self, table: Table, channel: &str, after: &str) -> Result<Vec<String>, Error> {
         let mut keys = Vec::new();
