@@ -17,11 +17,13 @@ impl Ledger {
         Self(gateway.network(channel).contract(carecord_health::NAME).routed())
     }
 
-    /// The ledger of the channel that has a record. `None` if the record may be on a home channel that does not answer.
+    /// The ledger of the channel that has a record. `None` if two channels have its id, or if it may be on one that does not answer.
     pub(crate) async fn with_record(&self, record: &Id) -> Outcome<Option<Self>> {
         let find = || async {
             match Box::pin(self.0.for_object("record", record.as_str())).await {
-                Err(error) if !error.missing_homes().is_empty() => Ok(None),
+                Err(error) if error.is_ambiguous_id() || !error.missing_homes().is_empty() => {
+                    Ok(None)
+                }
                 found => found.map(|it| Some(Self(it))),
             }
         };

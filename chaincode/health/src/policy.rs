@@ -14,7 +14,7 @@ use carecord_proto::common::{
 };
 use prost::Message;
 
-use crate::{identity, ids::MspId, model::Orgs};
+use crate::{homes::channel::is_at_home, identity, ids::MspId, model::Orgs};
 
 /// Puts the keys of a patient of `home` under that organisation and one other of the channel.
 pub(crate) fn protect(
@@ -93,10 +93,6 @@ pub(crate) fn protect_movable(
         identities: std::iter::once(hospital).chain(&others).map(peer_of).collect(),
     };
     keys.iter().try_for_each(|key| context.protect(key, envelope.encode_to_vec().into()))
-}
-
-fn is_at_home(context: &Context<'_>) -> bool {
-    crate::home::parent(context.channel_id()).is_some()
 }
 
 /// A home channel lists its hospital first among its organisations.

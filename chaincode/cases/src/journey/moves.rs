@@ -28,6 +28,7 @@ pub(super) fn begin_and_cancel(play: &mut Play<'_>) -> Result<(), String> {
     play.by(HOSPITAL)
         .public(PUBLIC)
         .call("moves:Patients", |c| args![c.org(HOSPITAL), c.org(HOSPITAL), ""])?;
+    play.by("practitioner").public("it names nobody").call("moves:LastEnded", |_| Vec::new())?;
     let home = |c: &mut Cast| {
         args![carecord_health::home::name(crate::signing::CHANNEL, &c.org(HOSPITAL))]
     };

@@ -13,6 +13,7 @@ use crate::{
         words::{MatchStatus, RequestStatus, SlotStatus},
     },
     channels, error,
+    homes::channel::{is_at_home, on_main},
     ids::Id,
     policy,
     token::Amount,
@@ -49,8 +50,8 @@ pub(super) fn book(context: &mut Context<'_>, id: Id, slot: Id) -> Result<Match,
         return Err(error::STATE.because("the slot is no longer free").at("/slotId"));
     }
     check_agenda(context, &patient.id, &slot)?;
-    if own_pool::is_here(context) {
-        own_pool::on_main(context, |main| check_agenda(main, &patient.id, &slot))?;
+    if is_at_home(context) {
+        on_main(context, |main| check_agenda(main, &patient.id, &slot))?;
     }
     let (day, minutes) = (store::day(slot.start), outcome::minutes(slot.start, slot.end));
     let load = outcome::load(context, &slot.practitioner, day)?.saturating_add(minutes);
@@ -61,7 +62,7 @@ pub(super) fn book(context: &mut Context<'_>, id: Id, slot: Id) -> Result<Match,
     let request = request::enter(context, patient, new)?;
     let made = outcome::bring_together(context, request, slot, rate, UNSCORED, Origin::Booking)?;
     policy::protect(context, &made.home, &[store::request(&made.request)])?;
-    if fee > 0 && own_pool::is_here(context) {
+    if fee > 0 && is_at_home(context) {
         return answer::set(context, made, MatchStatus::Accepted);
     }
     let amount = Amount(u128::from(fee));

@@ -10,11 +10,12 @@ use crate::{
         matching::Pay,
         model::{Deposit, Match, Request},
         outcome::{self, Party},
-        own_pool, request,
+        request,
         words::MatchStatus,
     },
     channels::{self, NewChannel},
     error,
+    homes::channel::is_at_home,
     ids::Id,
     person,
     token::{Amount, book::Book, words::Currency},
@@ -67,7 +68,7 @@ pub(super) fn bind(
         let payer = person::signer(context)?;
         let mut book = Book::new();
         let new = channel_of(&found, deposit);
-        let channel = match own_pool::is_here(context) {
+        let channel = match is_at_home(context) {
             true => deposits::paid(context, &payer.id, &new)?,
             false => channels::open_for(context, &mut book, &payer, new)?,
         };

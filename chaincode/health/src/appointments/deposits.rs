@@ -6,10 +6,11 @@
 use carecord_chaincode::{Context, Contract, ContractError, Function, codes};
 
 use crate::{
-    appointments::{confirm, model::Deposit, own_pool, store},
+    appointments::{confirm, model::Deposit, store},
     channels::{self, Channel, ChannelId, NewChannel, Status},
     error::{ABSENT, FUNDS, NOT_TRANSFERABLE, PERSON, STATE},
     events::CHANNEL_CHANGED,
+    homes::channel::{is_at_home, on_main},
     ids::Id,
     person, policy,
     token::Amount,
@@ -66,7 +67,7 @@ fn terms(
     deposit: Deposit,
 ) -> Result<Option<NewChannel>, ContractError> {
     let found = confirm::confirmable(context, &id, deposit.amount)?;
-    let is_needed = own_pool::is_here(context) && deposit.amount > Amount::ZERO;
+    let is_needed = is_at_home(context) && deposit.amount > Amount::ZERO;
     Ok(is_needed.then(|| confirm::channel_of(&found, deposit)))
 }
 
@@ -92,7 +93,7 @@ pub(super) fn paid(
     let missing = || {
         STATE.because("pay the deposit first, with appointments:OpenDeposit on the main channel")
     };
-    own_pool::on_main(context, |main| find(main, payer, terms))?.ok_or_else(missing)
+    on_main(context, |main| find(main, payer, terms))?.ok_or_else(missing)
 }
 
 fn find(

@@ -11,6 +11,7 @@ use crate::{
         words::{Mode, SlotStatus, Specialty},
     },
     channels::{self, LIFE_SECONDS_MAX},
+    homes::channel::{is_at_home, on_main},
     ids::{Id, MspId},
     page::{self, Page},
     person,
@@ -124,8 +125,8 @@ pub(super) fn practitioners(
     let mut items = Vec::new();
     for id in store::last_ids(&listed) {
         // Clients join the lists of both pools.
-        let is_listed_on_main = own_pool::is_here(context)
-            && own_pool::on_main(context, |main| is_offering(main, &id))?;
+        let is_listed_on_main =
+            is_at_home(context) && on_main(context, |main| is_offering(main, &id))?;
         if !is_listed_on_main && is_offering(context, &id)? {
             items.extend(bookable(context, &id)?);
         }

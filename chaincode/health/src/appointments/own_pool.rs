@@ -4,22 +4,6 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{error, home, model::Subject, person};
 
-/// Whether the call runs in a hospital's own pool.
-pub(super) fn is_here(context: &Context<'_>) -> bool {
-    home::parent(context.channel_id()).is_some()
-}
-
-/// Runs `read` on the main channel if the call runs in an own pool, and otherwise on the call's channel.
-pub(super) fn on_main<T>(
-    context: &mut Context<'_>,
-    read: impl FnOnce(&mut Context<'_>) -> Result<T, ContractError>,
-) -> Result<T, ContractError> {
-    match home::parent(context.channel_id()).map(str::to_owned) {
-        Some(main) => context.on_channel(&main, read),
-        None => read(context),
-    }
-}
-
 /// Whether this is the own pool of another organisation than `msp_id`.
 fn is_foreign(context: &Context<'_>, msp_id: &str) -> bool {
     let channel = context.channel_id();

@@ -5,10 +5,12 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     appointments::{
         model::{Profile, Qualification},
-        own_pool, store,
+        store,
         words::Specialty,
     },
-    error, identity,
+    error,
+    homes::channel::on_main,
+    identity,
     ids::{Id, MspId},
     model::Orgs,
     person,
@@ -76,7 +78,7 @@ pub(super) fn check_orgs<'a>(
     named: impl Iterator<Item = &'a MspId>,
     at: &str,
 ) -> Result<(), ContractError> {
-    let known: Option<Orgs> = own_pool::on_main(context, |main| main.get(&identity::keys::orgs()))?;
+    let known: Option<Orgs> = on_main(context, |main| main.get(&identity::keys::orgs()))?;
     let known = known.map_or_else(Vec::new, |orgs| orgs.msps);
     for org in named {
         if !known.contains(org) {

@@ -5,7 +5,8 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    appointments::{model::Slot, outcome, own_pool, store},
+    appointments::{model::Slot, outcome, store},
+    homes::channel::{is_at_home, on_main},
     ids::Id,
 };
 
@@ -27,12 +28,12 @@ pub(super) fn find(
 
 /// Whether a slot is in an own pool without a reservation of its time.
 pub(super) fn is_missing(context: &mut Context<'_>, slot: &Slot) -> Result<bool, ContractError> {
-    if !own_pool::is_here(context) {
+    if !is_at_home(context) {
         return Ok(false);
     }
     let needed =
         Reservation { practitioner: slot.practitioner.clone(), start: slot.start, end: slot.end };
-    Ok(own_pool::on_main(context, |main| find(main, &slot.id))? != Some(needed))
+    Ok(on_main(context, |main| find(main, &slot.id))? != Some(needed))
 }
 
 /// The minutes of a slot's day that the other pool takes from the practitioner's daily capacity.
@@ -40,8 +41,8 @@ pub(super) fn is_missing(context: &mut Context<'_>, slot: &Slot) -> Result<bool,
 /// The main channel cannot see which reserved slots are booked, so it counts all of them.
 pub(super) fn load_elsewhere(context: &mut Context<'_>, slot: &Slot) -> Result<u32, ContractError> {
     let (practitioner, day) = (&slot.practitioner, store::day(slot.start));
-    match own_pool::is_here(context) {
-        true => own_pool::on_main(context, |main| outcome::load(main, practitioner, day)),
+    match is_at_home(context) {
+        true => on_main(context, |main| outcome::load(main, practitioner, day)),
         false => Ok(context.peek(&store::reserved_minutes(practitioner, day))?.unwrap_or(0)),
     }
 }

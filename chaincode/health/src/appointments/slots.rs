@@ -10,6 +10,7 @@ use crate::{
     },
     error,
     events::{SLOT_WITHDRAWN, SLOTS_PUBLISHED, SlotChange},
+    homes::channel::is_at_home,
     ids::Id,
     model::Subject,
     person,
@@ -161,7 +162,7 @@ pub(super) fn withdraw(context: &mut Context<'_>, id: Id) -> Result<(), Contract
     let practitioner = person::caller(context)?;
     let slot = own(context, &practitioner.id, &id)?;
     // In an own pool this can be repeated, because the client may still have to release the reservation.
-    let is_repeated = own_pool::is_here(context) && slot.status == SlotStatus::Withdrawn;
+    let is_repeated = is_at_home(context) && slot.status == SlotStatus::Withdrawn;
     if slot.status != SlotStatus::Open && !is_repeated {
         return Err(error::STATE.because("only an open slot can be withdrawn"));
     }

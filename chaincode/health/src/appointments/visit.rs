@@ -7,11 +7,12 @@ use crate::{
         answer, conduct,
         model::Match,
         outcome::{self, Fault, Party},
-        own_pool, request, store,
+        request, store,
         words::{MatchStatus, RequestStatus},
     },
     channels, error,
     events::{MATCH_CHANGED, MatchChange},
+    homes::channel::on_main,
     ids::Id,
 };
 
@@ -41,7 +42,7 @@ pub(super) fn start(context: &mut Context<'_>, id: Id) -> Result<Match, Contract
     only(party, Party::Practitioner)?;
     outcome::expect(&found, &[MatchStatus::CheckedIn])?;
     if let Some(id) = &found.channel
-        && !own_pool::on_main(context, |main| channels::find(main, id))?
+        && !on_main(context, |main| channels::find(main, id))?
             .is_some_and(|channel| channel.is_open())
     {
         let reason = "the visit's payment channel is not open: its payee accepts it first, if it was not cancelled";

@@ -22,7 +22,7 @@ use crate::{
     },
     error,
     events::{ConsentChange, EMERGENCY_ACCESS, EMERGENCY_REVIEWED},
-    homes::placement,
+    homes::channel::is_at_home,
     identity,
     ids::{Commitment, Id, MspId},
     model::Subject,
@@ -250,7 +250,7 @@ pub(super) fn uses(context: &mut Context<'_>, id: Id) -> Result<Vec<i64>, Contra
 fn check_right(context: &mut Context<'_>, caller: &Subject) -> Result<(), ContractError> {
     let role = identity::emergency_role(context, &caller.id)?;
     // At home, a grant that is older than the designation reads as revoked.
-    if placement::is_at_home(context) && role.as_ref().is_some_and(|it| context.now() < it.named) {
+    if is_at_home(context) && role.as_ref().is_some_and(|it| context.now() < it.named) {
         return Err(
             error::STATE.because("the designation begins after the time of the caller's clock")
         );

@@ -7,7 +7,9 @@ use carecord_chaincode::{Context, ContractError, codes::CHANNEL};
 
 use super::model::{Home, home_of_key};
 use crate::{
-    home, identity,
+    home,
+    homes::channel::is_at_home,
+    identity,
     ids::{Id, MspId},
     person,
     vocabulary::Role,
@@ -20,11 +22,6 @@ pub(crate) fn home_of(
 ) -> Result<Option<Home>, ContractError> {
     let channel: Option<String> = context.peek(&home_of_key(patient))?;
     channel.map_or(Ok(None), |channel| context.peek(&Home::key(&channel)))
-}
-
-/// Whether the call runs on a home channel.
-pub(crate) fn is_at_home(context: &Context<'_>) -> bool {
-    home::parent(context.channel_id()).is_some()
 }
 
 /// Whether an organisation has this channel's blocks, and so learns nothing new from a query.

@@ -88,7 +88,7 @@ pub(super) const ROUTES: &[(&str, Route, &str)] = &[
     ("identity", All(None), "Wards"),
     ("links", Own, "Share Revoke Mine"),
     ("links", Object("link", at(0, "")), "Open Get Serves"),
-    ("moves", Main, "Approve Begin Cancel Interrupt Finish Get Patients"),
+    ("moves", Main, "Approve Begin Cancel Interrupt Finish Get LastEnded Patients"),
     ("moves", Any, "Export Freeze Prepare Imported Import Accept"),
     ("passport", Main, "NameIssuer EndIssuer Revoke Issuers Revoked Suspended"),
     ("passport", Any, "Lapsed"),

@@ -21,6 +21,7 @@ use crate::{
     audit::{self, Act},
     error,
     events::RECOVERY_CHANGED,
+    homes::channel::is_at_home,
     homes::placement,
     identity::{events::RecoveryChange, guardian::limits::all, keys},
     ids::{Id, KeyHash, MspId},
@@ -118,7 +119,7 @@ pub(super) fn set(
             .ok_or_else(|| error::ABSENT.because("no such person").at("/contacts/contacts"))?;
     }
     let key = keys::recovery_contacts(&patient.id);
-    let salt = placement::is_at_home(context).then(|| context.tx_id().to_owned());
+    let salt = is_at_home(context).then(|| context.tx_id().to_owned());
     context.put(&key, &StoredContacts { contacts: contacts.clone(), needed: *needed, salt })?;
     policy::protect(context, &patient.msp, &[key])?;
     audit::record(context, &patient, Act::SetRecovery, &patient.id, Some(&patient))?;

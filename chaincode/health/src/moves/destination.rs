@@ -7,12 +7,13 @@ use carecord_chaincode::{Context, ContractError, KeyValue, codes, key::split};
 
 use super::{
     guard,
-    model::{Mark, PatientMove, PatientState, Stage, StateRow, imported_key, on_main},
+    model::{Mark, PatientMove, PatientState, Stage, StateRow, imported_key},
     registry, source, tables, walk,
 };
 use crate::{
     audit::{self, Act, Entry},
     error,
+    homes::channel::on_main,
     homes::{model::hashes_key, unconfirmed},
     ids::{Commitment, Id},
     keys::custodian_id,

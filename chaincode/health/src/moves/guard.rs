@@ -11,11 +11,12 @@ use carecord_chaincode::{
 };
 
 use super::{
-    model::{Mark, PatientMove, any_mark_key, move_key, on_main},
+    model::{Mark, PatientMove, any_mark_key, move_key},
     registry, tables,
 };
 use crate::{
     error, home,
+    homes::channel::on_main,
     homes::model::home_of_key,
     ids::Id,
     store::{MARK, build},

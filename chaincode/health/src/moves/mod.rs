@@ -38,7 +38,7 @@ pub(crate) fn contract() -> Contract {
     registration().into_iter().chain(copying()).fold(contract, Contract::function)
 }
 
-fn registration() -> [Function; 7] {
+fn registration() -> [Function; 8] {
     [
         Function::submit(
             "Approve",
@@ -82,6 +82,12 @@ fn registration() -> [Function; 7] {
         .events(&[PATIENT_MOVED]),
         Function::evaluate("Get", "returns a patient's latest move", &["patientId"], registry::get)
             .roles(ADMIN),
+        Function::evaluate(
+            "LastEnded",
+            "returns a token that changes whenever a move ends, so that a client can check a list over all channels",
+            &[],
+            registry::last_ended,
+        ),
         Function::evaluate(
             "Patients",
             "lists a hospital's patients who are not on the home channel of `to`",

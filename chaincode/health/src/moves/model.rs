@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     home,
+    homes::channel::on_main,
     ids::{Commitment, Id, MspId},
     store::{MARK, build, padded},
     vocabulary::vocabulary,
@@ -210,17 +211,6 @@ pub(super) fn any_mark_key() -> String {
 
 pub(super) fn imported_key(patient: &Id, key: &str) -> String {
     build("imported", &[patient.as_str()]) + key
-}
-
-/// Runs `read` on the main channel, whichever channel the call is on.
-pub(super) fn on_main<T>(
-    context: &mut Context<'_>,
-    read: impl FnOnce(&mut Context<'_>) -> Result<T, ContractError>,
-) -> Result<T, ContractError> {
-    match home::or_circle_parent(context.channel_id()).map(str::to_owned) {
-        Some(main) => context.on_channel(&main, read),
-        None => read(context),
-    }
 }
 
 /// Whether the caller's organisation is or was the hospital of a patient who has moved.

@@ -1,10 +1,12 @@
 //! The main channel decides which move of a patient runs, and in which round.
 
 use carecord_chaincode::{Context, ContractError, codes};
+use sha2::{Digest, Sha256};
 
-use super::model::{MOVE_SECONDS, MoveStatus, PatientMove, move_key, moved_key, on_main};
+use super::model::{MOVE_SECONDS, MoveStatus, PatientMove, changes_key, move_key, moved_key};
 use crate::{
     error, home,
+    homes::channel::on_main,
     homes::model::{Home, home_of_key},
     identity,
     ids::{Id, MspId},
@@ -156,6 +158,11 @@ pub(super) fn next_round(context: &mut Context<'_>, patient: &Id) -> Result<(), 
 /// `Get(patientId)`.
 pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Option<PatientMove>, ContractError> {
     context.get(&move_key(&id))
+}
+
+/// `LastEnded()`: a hash, because the transaction's id would lead to the patient.
+pub(super) fn last_ended(context: &mut Context<'_>) -> Result<String, ContractError> {
+    Ok(hex::encode(Sha256::digest(context.bytes(&changes_key())?.unwrap_or_default())))
 }
 
 /// `Patients(hospital, to, after)`: a page can be empty although more follow.

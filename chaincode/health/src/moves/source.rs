@@ -7,13 +7,14 @@ use carecord_chaincode::{Context, ContractError, KeyValue, codes, key::split};
 use serde_json::{Value, json};
 
 use super::{
-    model::{Mark, PatientMove, PatientState, Stage, on_main},
+    model::{Mark, PatientMove, PatientState, Stage},
     registry,
     tables::table,
     walk,
 };
 use crate::{
     appointments, claims, error,
+    homes::channel::on_main,
     homes::{model::Home, unconfirmed},
     ids::{Id, MspId},
     model::Version,

@@ -23,6 +23,7 @@ use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::session::from_sdk;
+use crate::wallet::Wallet;
 use places::Places;
 
 /// A command of the group `record`.
@@ -45,6 +46,9 @@ enum Command {
         purpose: Purposeful,
         /// Id of the record. Optional if you may open only one.
         record: Option<String>,
+        /// The record's patient. Needed only if patients on two channels have a record with this id.
+        #[arg(long, requires = "record")]
+        patient: Option<String>,
         /// File to write the record to. Default: standard output.
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
@@ -115,8 +119,8 @@ impl Record {
                 let card = about.card(title)?;
                 caller.placed(cards::title(&caller, &purpose, (&record, card), output).await)
             }
-            Command::Open { caller, purpose, record, out } => {
-                let record = record.as_deref();
+            Command::Open { caller, purpose, record, patient, out } => {
+                let record = (record.as_deref(), patient.as_deref());
                 caller.placed(open(&caller, &purpose, record, out.as_deref(), output).await)
             }
             Command::Erase { caller, record } => {
@@ -140,7 +144,7 @@ impl Record {
 async fn open(
     caller: &Caller,
     purpose: &Purposeful,
-    record: Option<&str>,
+    (record, patient): (Option<&str>, Option<&str>),
     out: Option<&Path>,
     output: Output,
 ) -> Outcome<()> {
@@ -159,7 +163,10 @@ async fn open(
             .id
         }
     };
-    let person = places.keeping(&id).await?;
+    let person = &match patient {
+        Some(name) => places.keeping_for(&Wallet::id_of(&session, name)?, &id, purpose).await?,
+        None => places.keeping(&id).await?.clone(),
+    };
     let tx_id = match out.filter(|path| *path != Path::new(files::STANDARD_STREAM)) {
         Some(path) => {
             let (bytes, tx_id) = files::open(person, (&id, purpose), path).await?;

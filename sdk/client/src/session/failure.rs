@@ -103,6 +103,8 @@ fn described(error: &Error) -> Failure {
                 "if `carecord key rotate` was interrupted, run it again; else the key is delivered when the record's patient or author next lists their records, or runs `carecord key rewrap`",
             )
         }
+        Error::Untrusted(reason) if error.is_ambiguous_id() => Failure::new(Code::Argument, reason)
+            .hint("name the patient: `carecord record open ID --patient PATIENT`"),
         Error::Untrusted(reason) => Failure::new(Code::Vault, reason),
         Error::Sign(error) => Failure::new(Code::Certificate, error),
         other => Failure::new(Code::Endorse, other),

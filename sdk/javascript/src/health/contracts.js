@@ -1,5 +1,6 @@
 // A method for every function of the health contracts: `contracts.records.listMine(after, limit)`.
 
+import { settled } from "../routing/settled.js";
 import { textOf } from "../bytes.js";
 import { FUNCTIONS } from "./functions.js";
 
@@ -48,12 +49,15 @@ export const parsed = (result) => (result.length ? JSON.parse(textOf(result)) : 
  * @param {(...args: NoInfer<[...A, string, number]>) => Promise<Page<T>>} list @param {A} args @returns {Promise<T[]>}
  */
 export async function all(list, ...args) {
-  const items = [];
-  let after = "";
-  do {
-    const page = await list(...args, after, PAGE);
-    items.push(...page.items);
-    after = page.next;
-  } while (after);
-  return items;
+  const pass = async () => {
+    /** @type {Page<T> & { moved?: boolean }} */
+    let page = { items: [], next: "" };
+    const items = [];
+    do {
+      page = await list(...args, page.next, PAGE);
+      items.push(...page.items);
+    } while (page.next);
+    return { items, moved: page.moved };
+  };
+  return (await settled(pass)).items;
 }

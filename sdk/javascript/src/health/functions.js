@@ -39,7 +39,7 @@ export const FUNCTIONS = {
   },
   moves: {
     submit: "Approve Begin Cancel Interrupt Finish Freeze Prepare Import Accept",
-    evaluate: "Get Patients Export Imported",
+    evaluate: "Get LastEnded Patients Export Imported",
   },
   passport: {
     submit: "NameIssuer EndIssuer Revoke",

@@ -582,6 +582,8 @@ export interface Contracts {
     finish(patientId: string, digest: string): Promise<PatientMove>;
     /** Returns a patient's latest move. For hospital-admin. */
     get(patientId: string): Promise<PatientMove | null>;
+    /** Returns a token that changes whenever a move ends, so that a client can check a list over all channels. For any member. */
+    lastEnded(): Promise<string>;
     /** Lists a hospital's patients who are not on the home channel of `to`. For hospital-admin. */
     patients(hospital: string, to: string, after: string): Promise<Page<string>>;
     /** On the source channel: returns a moving patient's state. For hospital-admin. */

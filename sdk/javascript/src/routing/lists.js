@@ -2,9 +2,10 @@
 
 import { utf8 } from "../bytes.js";
 import { jsonIn, object, text } from "../formats/json.js";
-import { parsed } from "../health/contracts.js";
+import { call as callOf, parsed } from "../health/contracts.js";
 import { unlessWrongChannel } from "../health/refusals.js";
 import { incomplete, unlessMissing } from "./missing.js";
+import { settled } from "./settled.js";
 import { mainOnly, textsOf } from "./target.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -16,12 +17,15 @@ import { mainOnly, textsOf } from "./target.js";
 /** @import { List } from "./target.js" */
 /** @typedef {{ router: Router, main: Gateway, call: Call, list: List, send: Send<Bytes> }} Query */
 
+/** The entry of a bookmark that has the result of `moves:LastEnded` from before the first page. No channel has this name. */
+const LAST_MOVE = "_move";
+
 /** @param {Query} query @returns {Promise<Bytes>} */
 export async function spanning(query) {
   const { router, main, call, list, send } = query;
   const { locator } = router;
   const after = list.bookmark === undefined ? "" : (textsOf(call)[list.bookmark + 1] ?? "");
-  if (after.startsWith("{")) return joined(query, await locator.homes(main), object(jsonIn(after)));
+  if (after.startsWith("{")) return encoded(await joined(query, await locator.homes(main), object(jsonIn(after))));
   if (!locator.knowsHomes()) {
     // The main channel answers only if it has the whole list.
     const whole = await send(main, call).catch(unlessWrongChannel);
@@ -32,12 +36,20 @@ export async function spanning(query) {
   if (only) return send(main.on(only), call);
   const own = list.isOwn ? await locator.ofOwnHospital(main, homes) : undefined;
   const starts = homes.filter((it) => !list.isOwn || it.channel === own?.channel).map((it) => [it.channel, after]);
-  return joined(query, homes, { [main.transport.channel]: after, ...Object.fromEntries(starts) });
+  const bookmarks = { [main.transport.channel]: after, ...Object.fromEntries(starts) };
+  const { items, next } = await settled(async () => joined(query, homes, { ...bookmarks, [LAST_MOVE]: await lastMove(main) }));
+  return encoded(list.bookmark === undefined ? items : { items, next });
 }
+
+/** @param {unknown} value */
+const encoded = (value) => utf8(JSON.stringify(value));
+
+/** @param {Gateway} main @returns {Promise<string>} */
+const lastMove = (main) => main.evaluate(callOf("moves:LastEnded", [])).then(parsed);
 
 /** @param {Query} query @param {Home[]} homes @param {ReturnType<typeof object>} bookmarks of the channels to ask */
 async function joined(query, homes, bookmarks) {
-  const { router, main, list } = query;
+  const { router, main } = query;
   /** @type {MissingHome[]} */
   const missing = [];
   const ask = async (/** @type {Gateway} */ there) => {
@@ -50,10 +62,10 @@ async function joined(query, homes, bookmarks) {
   const pages = answers.filter((it) => it !== undefined);
   for (const { channel, items } of pages) router.locator.noteListed(channel, items);
   const [items, unfinished] = [pages.flatMap((it) => it.items), pages.filter((it) => it.next)];
-  const next = unfinished.length
-    ? JSON.stringify(Object.fromEntries(unfinished.map((it) => [it.channel, it.next])))
-    : "";
-  return utf8(JSON.stringify(list.bookmark === undefined ? items : { items, next }));
+  const began = bookmarks[LAST_MOVE];
+  if (!unfinished.length) return { items, next: "", moved: began !== (await lastMove(main)) };
+  const next = { ...Object.fromEntries(unfinished.map((it) => [it.channel, it.next])), [LAST_MOVE]: began };
+  return { items, next: JSON.stringify(next) };
 }
 
 /** @param {Query} query @param {Gateway} there @param {string} after @returns {Promise<Page<object>>} */

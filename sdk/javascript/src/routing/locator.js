@@ -1,23 +1,19 @@
 // Finds the home channels, and the channel that has a patient or an object (decision 71).
 
-import { hex } from "../bytes.js";
-import { sha256 } from "../crypto/hash.js";
 import { unreachable, untrusted } from "../error.js";
 import { agreed, signedByOwn } from "../health/agreed.js";
 import { call, parsed } from "../health/contracts.js";
 import { unlessOlderPeer } from "../health/refusals.js";
 import { Cache } from "./cache.js";
-import { incomplete, unlessMissing } from "./missing.js";
 import { homeName } from "./names.js";
+import { channelWith, has } from "./search.js";
 
 /** @import { Gateway } from "../gateway.js" */
 /** @import { Home } from "../health/model.js" */
-/** @import { MissingHome } from "./missing.js" */
+/** @import { Wanted } from "./search.js" */
 /** @import { Located } from "./target.js" */
 
 const LIST = "homes:List";
-/** The hex digits of an id that a probe shows. */
-const PREFIX_DIGITS = 8;
 
 /** Each method takes a gateway of the main channel that does not route. */
 export class Locator {
@@ -101,37 +97,13 @@ export class Locator {
     return homes;
   }
 
-  /** @param {Gateway} main @param {Home[]} homes @param {{ kind: string, id: string }} wanted @param {string} [refusedBy] */
+  /** @param {Gateway} main @param {Home[]} homes @param {Wanted} wanted @param {string} [refusedBy] */
   async #search(main, homes, wanted, refusedBy) {
-    /** @type {MissingHome[]} */
-    const missing = [];
-    const ask = async (/** @type {Home} */ home) =>
-      (await unlessMissing(main, home, missing, (there) => has(there, wanted))) ? home.channel : Promise.reject();
-    // Anybody who knows a patient's ids could reuse them on another channel. The patient's channel answers first.
-    const own = (await this.own(main))?.channel;
-    const roundOf = (/** @type {Home} */ { channel }) => (channel === own ? 0 : this.#visited.has(channel) ? 1 : 2);
-    const candidates = homes.filter((it) => it.channel !== refusedBy);
-    for (const number of [0, 1, 2]) {
-      const round = candidates.filter((it) => roundOf(it) === number);
-      const found = await Promise.any(round.map(ask)).catch(() => undefined);
-      if (found) return found;
-      if (missing.some((it) => it.channel === own)) break;
-      if (number === 0 && main.transport.channel !== refusedBy && (await has(main, wanted)))
-        return main.transport.channel;
-    }
-    if (missing.length) throw incomplete(missing);
-    return undefined;
+    const own = await this.own(main);
+    return channelWith({ main, homes, wanted, refusedBy, own, caller: this.#caller, visited: this.#visited });
   }
 }
 
 /** Only the caller's own gateway learns who is looked up. @param {Gateway} main @param {string} patient @returns {Promise<string | undefined>} */
 const channelOf = async (main, patient) =>
   /^[0-9a-f]{32}$/.test(patient) ? parsed(await signedByOwn(main, call("homes:ChannelOf", [patient]))) : undefined;
-
-/** A channel that lacks the object does not learn its id. @param {Gateway} gateway @param {{ kind: string, id: string }} wanted */
-async function has(gateway, { kind, id }, ask = gateway.evaluate) {
-  const hash = async (/** @type {string} */ label) =>
-    hex(await sha256([`${label}:${gateway.transport.channel}:${id}`]));
-  const answer = await ask(call("homes:Find", [kind, id.slice(0, PREFIX_DIGITS), await hash("probe")]));
-  return parsed(answer) === (await hash("found"));
-}

@@ -50,6 +50,13 @@ impl Person {
         for (me, records) in self.by_channel(records).await? {
             cards.extend(me.cards_here(&records, purpose).await?);
         }
+        // An id that two patients have gets no card, because it could be shown for the wrong one.
+        let mut owners = BTreeMap::new();
+        for record in records {
+            if *owners.entry(&record.id).or_insert(&record.owner) != &record.owner {
+                cards.remove(&record.id);
+            }
+        }
         Ok(cards)
     }
 

@@ -73,7 +73,7 @@ impl Person {
 
     /// Reads a list on all channels at once, and reports the home channels that did not answer.
     ///
-    /// The list methods themselves fail in that case, see [`Error::missing_homes`].
+    /// The list methods themselves fail in that case, see [`Error::missing_homes`]. `read` runs again if a patient moves meanwhile.
     pub async fn across<T, F: Future<Output = Result<Vec<T>, Error>>>(
         &self,
         read: impl Fn(Self) -> F,

@@ -10,6 +10,8 @@ use carecord_health::homes::Home;
 const LIFETIME: Duration = Duration::from_secs(60);
 /// Most patients and objects whose channel is remembered. A full cache starts again.
 const PLACES_MAX: usize = 10_000;
+/// Stands for the channel of an id that was seen on two. No channel has this name.
+const IN_DOUBT: &str = "";
 
 #[derive(Default)]
 pub(super) struct Cache {
@@ -32,7 +34,7 @@ impl Cache {
 
     pub(super) fn place(&self, kind: &'static str, id: &str, now: Instant) -> Option<String> {
         let (until, channel) = self.places.get(&(kind, id.to_owned()))?;
-        (now < *until).then(|| channel.clone())
+        (now < *until && channel != IN_DOUBT).then(|| channel.clone())
     }
 
     pub(super) fn set_place(&mut self, kind: &'static str, id: &str, channel: &str, now: Instant) {
@@ -41,6 +43,13 @@ impl Cache {
         }
         self.places.insert((kind, id.to_owned()), (now + LIFETIME, channel.to_owned()));
         self.visit(channel);
+    }
+
+    /// Notes where an object was seen. An id that was also seen on another channel is searched for again.
+    pub(super) fn note_place(&mut self, kind: &'static str, id: &str, channel: &str, now: Instant) {
+        let earlier = self.places.get(&(kind, id.to_owned())).filter(|(until, _)| now < *until);
+        let is_in_doubt = earlier.is_some_and(|(_, earlier)| earlier != channel);
+        self.set_place(kind, id, if is_in_doubt { IN_DOUBT } else { channel }, now);
     }
 
     pub(super) fn visit(&mut self, channel: &str) {

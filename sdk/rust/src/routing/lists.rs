@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use super::lookup::evaluate;
 use super::partial::incomplete;
+use super::settled::settled;
 use super::{MissingHome, Partial, Router};
 use crate::health::{json, parse};
 use crate::{Contract, Error, ProposalBuilder};
@@ -39,14 +40,20 @@ impl Router {
     }
 
     /// Asks the channels of a list at once, or all channels. A failure of the first channel fails the call.
+    ///
+    /// A patient who moves between two of the requests would be in both answers or in neither. If any move ended meanwhile,
+    /// the channels are asked again until each gives as many entries as before.
     pub(crate) async fn gather<T, F: Future<Output = Result<Vec<T>, Error>>>(
         self: &Arc<Self>,
         list: Option<&List>,
         ask: impl Fn(Contract) -> F,
     ) -> Result<Partial<T>, Error> {
         let parts = Box::pin(self.parts(list)).await?;
-        let calls = Vec::from_iter(parts.iter().map(|home| ask(self.pin(home.as_ref()))));
-        let answers = join_all(calls).await;
+        let pass = || join_all(Vec::from_iter(parts.iter().map(|it| ask(self.pin(it.as_ref())))));
+        let answers = match parts.len() {
+            1 => pass().await,
+            _ => Box::pin(settled(|| self.last_move(), pass)).await?,
+        };
         let (mut items, mut missing) = (Vec::new(), Vec::new());
         for (home, answer) in parts.iter().zip(answers) {
             match (answer, home) {
@@ -57,6 +64,10 @@ impl Router {
             }
         }
         Ok(Partial { items, missing })
+    }
+
+    async fn last_move(&self) -> Result<String, Error> {
+        evaluate(&self.main, "moves:LastEnded", Vec::new()).await
     }
 
     /// The next page that has entries. `at` is the position of the bookmark.

@@ -7,15 +7,13 @@ use carecord_health::NAME;
 use carecord_health::homes::{Home, Probe, Target};
 use carecord_health::ids::{Id, MspId};
 use carecord_health::page::Page;
-use futures::StreamExt;
 use futures::future::BoxFuture;
-use futures::stream::FuturesUnordered;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
+use super::Router;
 use super::cache::Cache;
-use super::partial::incomplete;
-use super::{MissingHome, Router};
+use super::search::Search;
 use crate::health::parse;
 use crate::{Contract, Error, Network};
 
@@ -41,7 +39,7 @@ impl Router {
     }
 
     pub(crate) fn remember(&self, kind: &'static str, id: &str, channel: &str) {
-        self.cache().set_place(kind, id, channel, Instant::now());
+        self.cache().note_place(kind, id, channel, Instant::now());
     }
 
     /// Remembers the channel of the objects in an answer.
@@ -123,7 +121,7 @@ impl Router {
     pub(crate) async fn current_channel_of(&self, patient: &Id) -> Result<String, Error> {
         let channel: String =
             evaluate(&self.main, "homes:ChannelOf", vec![patient.to_string()]).await?;
-        self.remember(PATIENT, patient.as_str(), &channel);
+        self.cache().set_place(PATIENT, patient.as_str(), &channel, Instant::now());
         Ok(channel)
     }
 
@@ -137,47 +135,8 @@ impl Router {
         if known.is_some() && known.as_deref() != except {
             return Ok(known);
         }
-        // A patient's own channel comes first, so that an object with the same id elsewhere cannot hide theirs.
-        let (homes, own) = (self.homes().await?, self.own_channel().await?);
-        let at_home = homes.iter().find(|it| it.channel == own).map(|it| self.network_of(it));
-        for network in at_home.iter().chain([&self.main]) {
-            if except != Some(network.name()) && has(network, None, kind, id).await? {
-                self.remember(kind, id, network.name());
-                return Ok(Some(network.name().to_owned()));
-            }
-        }
-        let found = self.home_with(kind, id, except).await?;
-        Ok(found.inspect(|channel| self.remember(kind, id, channel)))
-    }
-
-    /// Asks the home channels of the caller's hospital and earlier calls, and only then the others.
-    async fn home_with(
-        &self,
-        kind: &str,
-        id: &str,
-        except: Option<&str>,
-    ) -> Result<Option<String>, Error> {
-        let (homes, visited) = (self.current_homes().await?, self.visited());
-        let own = self.main.gateway.signer().msp_id();
-        let candidates = homes.iter().filter(|it| Some(it.channel.as_str()) != except);
-        let (likely, others): (Vec<_>, Vec<_>) =
-            candidates.partition(|it| it.hospital.as_str() == own || visited.contains(&it.channel));
-        let mut missing = Vec::new();
-        for round in [likely, others] {
-            let mut answers = FuturesUnordered::new();
-            for home in round {
-                answers
-                    .push(async move { (home, has(&self.network_of(home), None, kind, id).await) });
-            }
-            while let Some((home, answer)) = answers.next().await {
-                match answer {
-                    Ok(true) => return Ok(Some(home.channel.clone())),
-                    Ok(false) => {}
-                    Err(error) => missing.push(MissingHome::new(home, error)),
-                }
-            }
-        }
-        if missing.is_empty() { Ok(None) } else { Err(incomplete(&missing)) }
+        let found = Box::pin(Search { router: self, kind, id, except }.channel()).await?;
+        Ok(found.inspect(|channel| self.cache().set_place(kind, id, channel, Instant::now())))
     }
 }
 

@@ -3,9 +3,11 @@
 //! | module | job |
 //! |---|---|
 //! | `lookup` | finds home channels, patients and objects |
+//! | `search` | asks the channels for an object |
 //! | `cache` | remembers what was found |
 //! | `frozen` | interrupts a move that is in the way |
 //! | `lists` | joins lists across channels |
+//! | `settled` | repeats a list that a move has changed |
 //! | `partial` | reports the home channels that did not answer |
 
 mod cache;
@@ -13,6 +15,8 @@ pub(crate) mod frozen;
 mod lists;
 mod lookup;
 mod partial;
+mod search;
+mod settled;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

@@ -6,7 +6,7 @@ use super::model::Guardian;
 use crate::{
     audit::{self, Act, Entry},
     consent::{grant::Grant, inherited, keys, lookup, passed, scan},
-    homes::placement,
+    homes::channel::is_at_home,
     ids::Id,
     page, person,
     vocabulary::Effect,
@@ -17,8 +17,7 @@ pub(super) fn end_all(context: &mut Context<'_>, guardian: &Guardian) -> Result<
     let Some(ward) = person::find(context, &guardian.patient)? else { return Ok(()) };
     let actor = person::actor(context)?;
     // The read set names every grantee. At home, a guardian who may not list the grants must not learn them from it.
-    let is_skipped =
-        placement::is_at_home(context) && !guardian.powers.contains(&super::Power::Consent);
+    let is_skipped = is_at_home(context) && !guardian.powers.contains(&super::Power::Consent);
     let grants = if is_skipped { Vec::new() } else { scan::all_grants(context, &ward.id)? };
     for grant in grants {
         if grant.effect == Effect::Permit

@@ -7,6 +7,7 @@ use carecord_chaincode::{Context, ContractError};
 use super::{absent, claimed, conclude, ready};
 use crate::{
     error,
+    homes::channel::is_at_home,
     homes::{attested::Fact, confirmed, model::Home, placement},
     identity::keys,
     ids::{Id, KeyHash},
@@ -44,7 +45,7 @@ pub(in crate::identity) fn confirm(
     id: Id,
 ) -> Result<bool, ContractError> {
     let (wanted, key) = (Replacement::by_caller(context, &id)?, keys::recovered(&id));
-    if placement::is_at_home(context) {
+    if is_at_home(context) {
         placement::check_patient(context, &id)?;
         if context.get::<Replacement>(&key)?.as_ref() != Some(&wanted) {
             conclude(context, &id)?;

@@ -8,7 +8,8 @@ use carecord_health::vocabulary::Purpose;
 use carecord_sdk::health::{Batch, Person};
 use futures::{StreamExt, stream};
 
-use crate::error::Outcome;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
 use crate::session::{from_sdk, retry};
 
 /// Batches whose contents are in memory at the same time.
@@ -29,7 +30,10 @@ pub(super) async fn each<'a, T>(
         let results = results.map_err(|error| from_sdk(&error))?;
         for (&record, result) in batch.records().iter().zip(results) {
             let result = result.map(|it| read(&it.opened.content));
-            all.insert(&record.id, result.map_err(|error| from_sdk(&error)));
+            if all.insert(&record.id, result.map_err(|error| from_sdk(&error))).is_some() {
+                let cause = "two channels have a record with this id";
+                all.insert(&record.id, Err(Failure::new(Code::Vault, cause)));
+            }
         }
     }
     Ok(all)

@@ -9,8 +9,9 @@ use carecord_sdk::Error;
 use carecord_sdk::health::Person;
 use tokio::sync::OnceCell;
 
+use crate::codes::Code;
 use crate::commands::target::Caller;
-use crate::error::Outcome;
+use crate::error::{Failure, Outcome};
 use crate::homes::across;
 use crate::output::Output;
 use crate::session::{Session, from_sdk};
@@ -56,22 +57,48 @@ impl Places {
     ) -> Outcome<(Vec<(&Person, Vec<Record>)>, Outcome<()>)> {
         let (mut all, mut complete) = (Vec::new(), Ok(()));
         for person in &self.persons {
-            let mut records = Vec::new();
-            if self.role == Some(Role::Patient) {
-                records.extend(person.my_records().await.map_err(|error| from_sdk(&error))?);
-            }
-            let (shared, answered) =
-                across(person, async |it| it.records_for_me(purpose).await).await?;
-            records.extend(shared);
+            let (records, answered) = self.openable_by(person, purpose).await?;
             complete = complete.and(answered);
             all.push((person, records));
         }
         Ok((all, complete))
     }
 
+    async fn openable_by(
+        &self,
+        person: &Person,
+        purpose: Purpose,
+    ) -> Outcome<(Vec<Record>, Outcome<()>)> {
+        let mut records = Vec::new();
+        if self.role == Some(Role::Patient) {
+            records.extend(person.my_records().await.map_err(|error| from_sdk(&error))?);
+        }
+        let (shared, answered) =
+            across(person, async |it| it.records_for_me(purpose).await).await?;
+        records.extend(shared);
+        Ok((records, answered))
+    }
+
     /// They in the circle that has a record; else on the channel.
     pub(super) async fn keeping(&self, record: &Id) -> Outcome<&Person> {
         Ok(&self.persons[self.place_of(record).await?])
+    }
+
+    /// The caller on a patient's channel. Fails if the record that they could open there is another patient's.
+    pub(super) async fn keeping_for(
+        &self,
+        patient: &Id,
+        record: &Id,
+        purpose: Purpose,
+    ) -> Outcome<Person> {
+        let there = self.keeping(record).await?.for_patient(patient).await;
+        let there = there.map_err(|error| from_sdk(&error))?;
+        let (openable, _) = self.openable_by(&there, purpose).await?;
+        if openable.iter().any(|it| it.id == *record && it.owner != *patient) {
+            return Err(Failure::new(Code::Argument, "this record belongs to another patient")
+                .hint("`carecord record list` shows each record's patient"));
+        }
+        Ok(there)
     }
 
     /// `records` in their order, those together that follow each other in one place.

@@ -52,6 +52,13 @@ pub fn get(patient_id: &model::ids::Id) -> Call<Option<model::moves::PatientMove
     Call::evaluate("moves:Get", vec![encode(patient_id)])
 }
 
+/// Returns a token that changes whenever a move ends, so that a client can check a list over all channels.
+///
+/// The call evaluates `moves:LastEnded`.
+pub fn last_ended() -> Call<String> {
+    Call::evaluate("moves:LastEnded", vec![])
+}
+
 /// Lists a hospital's patients who are not on the home channel of `to`.
 ///
 /// Roles: `hospital-admin`.

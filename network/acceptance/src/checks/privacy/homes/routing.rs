@@ -1,6 +1,7 @@
 //! Long-running SDK clients, made before the first home channel opens, that never name a channel.
 
 use std::collections::BTreeSet;
+use std::io::Cursor;
 
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
@@ -9,7 +10,7 @@ use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose::Treatment;
 use carecord_sdk::Error;
-use carecord_sdk::health::{Batch, Person, calls, random_id};
+use carecord_sdk::health::{Batch, Person, Upload, calls, random_id};
 
 use super::scenario::Scenario;
 use crate::checks::privacy::town::{Town, topology};
@@ -37,18 +38,18 @@ pub(in crate::checks::privacy) async fn routing(context: &Context) -> Outcome<Fi
     expect("single pages give the same list", ask(|| page_by_page(&lister)).await? == records)?;
     read_all(&reader, &records).await?;
     copied_record(&mut scenario, &id).await?;
+    ambiguous_id(&mut scenario, &id).await?;
     scenario.town.trial.kill(&["a", "b", "c"]).await?;
     without_home_a(&lister, &records[0]).await?;
     Ok(Finding::new(
-        "6 records on 3 channels listed, paged and opened; a silent home is named".to_owned(),
+        "6 records on 3 channels listed, paged and opened; a duplicate id is refused; a silent home is named".to_owned(),
         true,
     ))
 }
 
 /// A client that has seen a network without home channels.
 async fn doctor(scenario: &Scenario) -> Outcome<Person> {
-    let session = scenario.town.trial.session();
-    let doctor = session.person(session.file().user("doctor-D")?, CHANNEL)?;
+    let doctor = person(scenario, "doctor-D")?;
     expect("there is no home yet", ask(|| doctor.homes()).await?.is_empty()).map(|()| doctor)
 }
 
@@ -109,11 +110,37 @@ async fn copied_record(scenario: &mut Scenario, id: &Id) -> Outcome<()> {
         consent grant --to doctor-B --as bob
         record add note.txt --patient bob --as doctor-B => OWN=/record/id
         key rewrap --as doctor-B => +$OWN
-        record add note.txt --id {id} --patient bob --as doctor-B
-        key rewrap --as doctor-B => {}",
-        Code::Vault.text()
+        record add note.txt --id {id} --patient bob --as doctor-B => {}",
+        Code::Argument.text()
+    );
+    scenario.play(&lines).await?;
+    let (author, bob) = (person(scenario, "doctor-B")?, person(scenario, "bob")?);
+    let upload = Upload::with_id(id.clone()).map_err(|error| from_sdk(&error))?;
+    ask(|| author.store_record(&upload, bob.id(), Cursor::new("duplicate"), &[], None)).await?;
+    scenario.play(&format!("key rewrap --as doctor-B => {}", Code::Vault.text())).await
+}
+
+/// Ann and Bob have a record with the same id. Nobody gets the one in place of the other.
+async fn ambiguous_id(scenario: &mut Scenario, id: &Id) -> Outcome<()> {
+    let doctor = person(scenario, "doctor-D")?;
+    let records = ask(|| doctor.records_for_me(Treatment)).await?;
+    let opened = Box::pin(doctor.open_record(id, Treatment)).await;
+    expect("the id alone is refused", opened.is_err_and(|it| it.is_ambiguous_id()))?;
+    let cards = ask(|| doctor.cards(&records, Treatment)).await?;
+    expect("the id has no title", !cards.contains_key(id))?;
+    let lines = format!(
+        "record open {id} --as doctor-D => {}
+        record open {id} --patient ann --as doctor-D => +penicillin
+        record open {id} --patient bob --as doctor-D => +duplicate
+        record open {id} --as ann => +penicillin",
+        Code::Argument.text()
     );
     scenario.play(&lines).await
+}
+
+fn person(scenario: &Scenario, name: &str) -> Outcome<Person> {
+    let session = scenario.town.trial.session();
+    session.person(session.file().user(name)?, CHANNEL)
 }
 
 async fn without_home_a(doctor: &Person, on_main: &Record) -> Outcome<()> {

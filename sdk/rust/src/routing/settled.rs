@@ -1,0 +1,62 @@
+//! Repeats a list over several channels while moves of patients change it.
+
+use crate::Error;
+
+/// How often a list is read at most.
+const PASSES_MAX: usize = 5;
+
+/// Each channel's part of a list.
+type Answers<T> = Vec<Result<Vec<T>, Error>>;
+
+/// The first pass during which no move ended, or whose parts are as long as those of the pass before.
+pub(super) async fn settled<T, M, P>(
+    last_move: impl Fn() -> M,
+    pass: impl Fn() -> P,
+) -> Result<Answers<T>, Error>
+where
+    M: Future<Output = Result<String, Error>>,
+    P: Future<Output = Answers<T>>,
+{
+    let (mut before, mut earlier) = (last_move().await?, Vec::new());
+    for _ in 0..PASSES_MAX {
+        let answers = pass().await;
+        let lengths = Vec::from_iter(answers.iter().map(|it| it.as_ref().ok().map(Vec::len)));
+        let after = last_move().await?;
+        if after == before || lengths == earlier {
+            return Ok(answers);
+        }
+        (before, earlier) = (after, lengths);
+    }
+    let status = tonic::Status::unavailable("patients of this list are being moved");
+    Err(Error::gateway("evaluate", status))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::RefCell;
+    use std::future::ready;
+
+    use super::*;
+
+    /// The lengths of the accepted pass, given a token for each question and two lengths for each pass.
+    async fn accepted(tokens: &str, passes: &[[usize; 2]]) -> Option<Vec<usize>> {
+        let (tokens, passes) = (RefCell::new(tokens.chars()), RefCell::new(passes.iter()));
+        let last_move = || ready(Ok(tokens.borrow_mut().next().unwrap().to_string()));
+        let pass = || ready(passes.borrow_mut().next().unwrap().map(|it| Ok(vec![(); it])).into());
+        let answers = settled(last_move, pass).await.ok()?;
+        Some(answers.into_iter().map(|it| it.unwrap().len()).collect())
+    }
+
+    #[tokio::test]
+    async fn a_patient_who_moves_between_two_requests_is_listed_once() {
+        assert_eq!(accepted("aa", &[[1, 0]]).await, Some(vec![1, 0]));
+        assert_eq!(accepted("abb", &[[0, 0], [0, 1]]).await, Some(vec![0, 1]));
+        assert_eq!(accepted("abb", &[[1, 1], [0, 1]]).await, Some(vec![0, 1]));
+    }
+
+    #[tokio::test]
+    async fn only_moves_that_keep_changing_the_list_fail_it() {
+        assert_eq!(accepted("abc", &[[1, 0], [1, 0]]).await, Some(vec![1, 0]));
+        assert_eq!(accepted("abcdef", &[[4, 0], [3, 1], [2, 2], [1, 3], [0, 4]]).await, None);
+    }
+}
