@@ -1,5 +1,6 @@
 //! `carecord ledger`.
 
+mod archive;
 mod offline;
 
 use std::path::{Path, PathBuf};
@@ -11,6 +12,7 @@ use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
+use archive::Logs;
 use offline::Stopped;
 
 #[derive(Debug, Subcommand)]
@@ -47,6 +49,19 @@ pub(super) enum Ledger {
         #[command(flatten)]
         stopped: Stopped,
     },
+    /// Move the closed segments of a node's block logs to another directory or to S3. The node still serves them.
+    Archive {
+        #[command(flatten)]
+        logs: Logs,
+        /// An existing directory, or `s3://BUCKET/PREFIX`.
+        #[arg(long, value_name = "ARCHIVE")]
+        to: String,
+        /// Number of the newest closed segments that stay on the node's disk, for each channel.
+        #[arg(long, default_value_t = 1, value_name = "N")]
+        keep: usize,
+    },
+    /// Copy a node's archived segments back to its disk.
+    Unarchive(Logs),
 }
 
 // === impl Ledger ===
@@ -58,6 +73,8 @@ impl Ledger {
             Self::Verify { stopped, signatures } => stopped.verify(signatures, output),
             Self::Rollback { stopped, to } => stopped.rollback(to, output),
             Self::Rebuild { stopped } => stopped.rebuild(output),
+            Self::Archive { logs, to, keep } => logs.archive(&to, keep, output),
+            Self::Unarchive(logs) => logs.unarchive(output),
         }
     }
 }

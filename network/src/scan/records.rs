@@ -8,10 +8,9 @@ use std::sync::Arc;
 
 use carecord_blocks::RecordLog;
 use carecord_blocks::record_log::Options;
-use carecord_blocks::storage::{Storage, StoredFile};
+use carecord_blocks::storage::{Storage, StoredFile, open_read_only};
 use parking_lot::Mutex;
 
-use super::source::Source;
 use crate::error::Outcome;
 
 /// A segment file begins with these bytes, a version of four bytes, and the log's label.
@@ -52,7 +51,7 @@ struct ReadOnly {
 /// A file as it is on disk, with what was written since kept in memory.
 #[derive(Debug)]
 struct Untouched {
-    file: Option<File>,
+    file: Option<Arc<dyn StoredFile>>,
     change: Mutex<Change>,
 }
 
@@ -76,8 +75,8 @@ impl Storage for ReadOnly {
     }
 
     fn open(&self, name: &str) -> io::Result<Arc<dyn StoredFile>> {
-        let file = File::open(self.folder.join(name))?;
-        let length = file.metadata()?.len();
+        let file = open_read_only(&self.folder.join(name))?;
+        let length = file.size()?;
         Ok(Arc::new(Untouched::new(Some(file), length)))
     }
 
@@ -98,7 +97,7 @@ impl Storage for ReadOnly {
 // === impl Untouched ===
 
 impl Untouched {
-    fn new(file: Option<File>, length: u64) -> Self {
+    fn new(file: Option<Arc<dyn StoredFile>>, length: u64) -> Self {
         Self { file, change: Mutex::new(Change { kept: length, length, written: BTreeMap::new() }) }
     }
 }
@@ -117,9 +116,7 @@ impl StoredFile for Untouched {
         buf.fill(0);
         if let Some(file) = self.file.as_ref().filter(|_| offset < change.kept) {
             let wanted = buf.len().min((change.kept - offset) as usize);
-            if Source::read_at(file, &mut buf[..wanted], offset)? < wanted {
-                return Err(io::ErrorKind::UnexpectedEof.into());
-            }
+            file.read_at(&mut buf[..wanted], offset)?;
         }
         for (at, bytes) in &change.written {
             let (from, until) = (offset.max(*at), end.min(at + bytes.len() as u64));

@@ -109,6 +109,11 @@ impl BlockLog {
         Ok(())
     }
 
+    /// Fails if [`Self::cut`] would refuse, because those blocks are archived.
+    pub fn check_cut(&self, number: u64) -> Result<(), Error> {
+        self.reader().position(number)?.map_or(Ok(()), |position| self.log.check_cut(position))
+    }
+
     /// The number that the next block must have.
     pub fn height(&self) -> u64 {
         self.next.unwrap_or(0)

@@ -10,22 +10,29 @@
 //!
 //! No byte is ever overwritten by another one. Readers on other threads ([`RecordReader`]) see what is synced, and nothing else.
 
+mod archive;
+mod compression;
 mod copy;
 mod format;
+mod inspect;
 mod open;
 mod read;
 mod settle;
 
+use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
 
 use crate::Error;
 use crate::storage::{Storage, StoredFile};
+use compression::Compressor;
 use format::{HEAD, MARK_SLOT, RecordHead};
 use read::{Segment, Shared};
 
+pub use archive::{Moved, archive, unarchive};
 pub use copy::{Copied, copy, is_log};
+pub use inspect::{read_expanded, scan_segment};
 pub use read::{Head, RecordReader, Scan};
 
 /// The largest body of a record: above any block that fits a message, with room for its metadata.
@@ -89,6 +96,8 @@ pub struct RecordLog {
     mark_turn: u64,
     /// A record on its way to the file; kept, since fresh memory for each large record is dear.
     buffer: Vec<u8>,
+    /// `None` while the last segment is of version 1.
+    compressor: Option<Compressor>,
     cut_bytes: u64,
     stopped: Option<String>,
 }
@@ -108,12 +117,19 @@ impl RecordLog {
             return Err(Error::TooLarge { len: body.len(), limit: MAX_RECORD_BYTES });
         }
         let mut segment = self.shared.last();
-        if self.end() - segment.base >= self.options.segment_bytes.max(HEAD as u64 + 1) {
+        // A segment of version 1 is closed at once.
+        let limit = if self.compressor.is_some() { self.options.segment_bytes } else { 0 };
+        if self.end() - segment.base >= limit.max(HEAD as u64 + 1) {
             segment = self.begin_segment()?;
         }
         let position = self.end();
+        let compressed =
+            self.compressor.as_mut().and_then(|it| it.compress(position - segment.base, body));
+        let plain_len = if compressed.is_some() { body.len() as u32 } else { 0 };
+        let body = compressed.as_deref().unwrap_or(body);
+        let head = RecordHead { plain_len, ..RecordHead::new(kind, index, term, body) };
         self.buffer.clear();
-        self.buffer.extend_from_slice(&RecordHead::new(kind, index, term, body).encode());
+        self.buffer.extend_from_slice(&head.encode());
         self.buffer.extend_from_slice(body);
         let len = self.buffer.len() as u64;
         let written = segment.file.write_at(&self.buffer, position - segment.base);
@@ -148,6 +164,7 @@ impl RecordLog {
         if position != self.end() && self.shared.head(position, self.end())?.is_none() {
             return Err(Error::NoRecord(position));
         }
+        self.check_cut(position)?;
         self.sync()?;
         self.mark_until(position)?;
         let marked = self.mark.sync();
@@ -162,7 +179,14 @@ impl RecordLog {
         self.stop_on_error(&segment.name, cut)?;
         self.shared.set_end(position);
         self.shared.set_synced(position);
-        Ok(())
+        self.restart_compression().inspect_err(|error| self.stopped = Some(error.to_string()))
+    }
+
+    /// Refuses a cut at `position` that would change an archived segment.
+    pub(crate) fn check_cut(&self, position: u64) -> Result<(), Error> {
+        let Some(segment) = self.shared.archived_from(position) else { return Ok(()) };
+        let source = io::Error::new(io::ErrorKind::ReadOnlyFilesystem, "the segment is archived");
+        Err(Error::Io { file: segment.described.clone(), source })
     }
 
     /// Reads a record of one's own, synced or not.
@@ -198,7 +222,17 @@ impl RecordLog {
         let segment = segment.inspect_err(|error| self.stopped = Some(error.to_string()))?;
         self.shared.push(Arc::new(segment));
         self.shared.set_end(base + HEAD as u64);
+        self.compressor = Some(Compressor::default());
         Ok(self.shared.last())
+    }
+
+    /// Forgets all dictionaries, because their records may be gone.
+    fn restart_compression(&mut self) -> Result<(), Error> {
+        let mut head = [0; HEAD];
+        self.shared.last().read(&mut head, 0)?;
+        self.compressor = format::is_current(&head).then(Compressor::default);
+        self.shared.forget_dictionaries();
+        Ok(())
     }
 
     fn write_mark(&mut self) -> Result<(), Error> {

@@ -2,16 +2,24 @@
 //!
 //! [`Disk`] is a directory. [`Simulated`] is memory that forgets, tears and rots what was not synced, so that crash
 //! tests run without a disk and repeat from a seed.
+//!
+//! On a disk, a small stub can stand for a closed segment that is in an archive. It reads like the segment.
 
 mod disk;
+mod location;
+#[cfg(feature = "s3")]
+mod s3;
 mod simulated;
+mod stub;
 
 use std::fmt::Debug;
 use std::io;
 use std::sync::Arc;
 
-pub use disk::{Disk, create_folder};
+pub use disk::{Disk, create_folder, open_read_only};
+pub(crate) use location::{Location, each_part, replace_file};
 pub use simulated::{Simulated, Unwritten};
+pub(crate) use stub::Stub;
 
 /// A directory of one log.
 pub trait Storage: Debug + Send + Sync {
@@ -39,4 +47,8 @@ pub trait StoredFile: Debug + Send + Sync {
     fn truncate(&self, len: u64) -> io::Result<()>;
     /// Returns once everything written before is durable.
     fn sync(&self) -> io::Result<()>;
+    /// Where its bytes are, if it is archived. It can then only be read.
+    fn archived_at(&self) -> Option<String> {
+        None
+    }
 }

@@ -127,7 +127,7 @@ async fn a_block_damaged_on_the_disk_ends_the_seek_with_a_status() {
     assert_eq!(refusal(&cluster, behind).await.1, Status::Success);
 }
 
-/// Flips a bit of `mark` wherever it lies below a folder; how often that was.
+/// Flips a bit of the record that holds `mark` in each log below a folder; how often that was.
 fn damage(folder: &std::path::Path, mark: &[u8]) -> usize {
     use std::os::unix::fs::FileExt;
     let mut found = 0;
@@ -137,11 +137,12 @@ fn damage(folder: &std::path::Path, mark: &[u8]) -> usize {
             found += damage(&path, mark);
             continue;
         }
-        let bytes = std::fs::read(&path).unwrap();
-        let at = bytes.windows(mark.len()).position(|window| window == mark);
-        if let Some(at) = at {
-            let file = std::fs::OpenOptions::new().write(true).open(&path).unwrap();
-            file.write_all_at(&[mark[0] ^ 1], at as u64).unwrap();
+        let Ok(scan) = carecord_blocks::record_log::scan_segment(&path) else { continue };
+        let has_mark = |bytes: &[u8]| bytes.windows(mark.len()).any(|window| window == mark);
+        if let Some(record) = scan.records().flatten().find(|it| has_mark(&it.bytes)) {
+            let last = std::fs::read(&path).expect("a file")[record.next as usize - 1];
+            let file = std::fs::OpenOptions::new().write(true).open(&path).expect("a file");
+            file.write_all_at(&[last ^ 1], record.next - 1).expect("written");
             found += 1;
         }
     }

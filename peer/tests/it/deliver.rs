@@ -126,7 +126,7 @@ async fn a_block_damaged_on_the_disk_ends_the_request_with_a_status_and_the_caus
     assert_eq!(completed.with_label_values(&[CHANNEL, "false", "block", "false"]).get(), 1);
 }
 
-/// Flips a bit of `mark` in the block log below a folder; in how many files that was.
+/// Flips a bit of the record that holds `mark` in each log below a folder; how often that was.
 fn damage(folder: &std::path::Path, mark: &[u8]) -> usize {
     use std::os::unix::fs::FileExt;
     let mut found = 0;
@@ -140,10 +140,12 @@ fn damage(folder: &std::path::Path, mark: &[u8]) -> usize {
         if path.parent().is_none_or(|folder| !folder.ends_with("blocks")) {
             continue;
         }
-        let bytes = std::fs::read(&path).expect("a file");
-        if let Some(at) = bytes.windows(mark.len()).position(|window| window == mark) {
+        let Ok(scan) = carecord_blocks::record_log::scan_segment(&path) else { continue };
+        let has_mark = |bytes: &[u8]| bytes.windows(mark.len()).any(|window| window == mark);
+        if let Some(record) = scan.records().flatten().find(|it| has_mark(&it.bytes)) {
+            let last = std::fs::read(&path).expect("a file")[record.next as usize - 1];
             let file = std::fs::OpenOptions::new().write(true).open(&path).expect("a file");
-            file.write_all_at(&[mark[0] ^ 1], at as u64).expect("written");
+            file.write_all_at(&[last ^ 1], record.next - 1).expect("written");
             found += 1;
         }
     }

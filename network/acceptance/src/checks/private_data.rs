@@ -386,7 +386,7 @@ fn found(folder: &Path, marks: &[String]) -> Outcome<Vec<String>> {
             let path = entry.path();
             if path.is_dir() {
                 folders.push(path);
-            } else if let Ok(bytes) = std::fs::read(&path)
+            } else if let Ok(bytes) = carecord_blocks::record_log::read_expanded(&path)
                 && automaton.is_match(&bytes)
             {
                 files.push(path.display().to_string());

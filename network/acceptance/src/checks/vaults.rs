@@ -44,7 +44,13 @@ pub(super) const CHECKS: &[Check] = &[
         name: "vault-s3",
         group: "health",
         goal: "A vault stores its contents in S3, as served by the PyPI package moto",
-        work: |context| Box::pin(s3(context)),
+        work: |_| Box::pin(s3(["carecord-vault", "s3"], VAULT_IN_S3)),
+    },
+    Check {
+        name: "archive-s3",
+        group: "health",
+        goal: "A block log is read from an archive in S3, as served by the PyPI package moto",
+        work: |_| Box::pin(s3(["carecord-blocks", "it"], ARCHIVE_IN_S3)),
     },
 ];
 
@@ -88,16 +94,21 @@ async fn large(context: &Context) -> Outcome<Finding> {
     Ok(context.scale_remark(finding, &format!("{mib} MiB")))
 }
 
-async fn s3(_: &Context) -> Outcome<Finding> {
+const VAULT_IN_S3: &str =
+    "a content of 6 MiB stored, read in parts, proven, and read by another process";
+const ARCHIVE_IN_S3: &str = "segments archived, verified, read, backed up and brought back";
+
+/// Runs the S3 test of a package's test program.
+async fn s3([package, test]: [&str; 2], result: &str) -> Outcome<Finding> {
     let python = outside::python("moto", "moto[s3,server]==5.2.7").await?;
     let script = outside::folder().join("beside_s3.py");
-    let cargo = ["cargo", "test", "--locked", "--package", "carecord-vault", "--features", "s3"];
-    let test = ["--test", "s3", "--", "out_of_s3"];
+    let cargo = ["cargo", "test", "--locked", "--package", package, "--features", "s3"];
+    let test = ["--test", test, "--", "out_of_s3"];
     let program = Program::new(python).args([&script]).args(cargo).args(test);
     let said = program.within(&sources()).run(BUILD_PATIENCE).await?;
     let passed = said.ok && said.out.contains("1 passed");
     let finding = match passed {
-        true => "a content of 6 MiB stored, read in parts, proven, and read by another process",
+        true => result,
         false => "it did not work",
     };
     let finding = Finding::new(finding.to_owned(), passed).of_debug_build();

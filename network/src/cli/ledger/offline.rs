@@ -174,6 +174,14 @@ fn failed(files: &Files, error: &Error) -> Failure {
         Error::StateDiffers(_) => Failure::new(Code::StateDiffers, error)
             .at(place.display())
             .hint(format!("`carecord ledger rebuild --node {}` rebuilds the state", files.node)),
+        Error::Log(carecord_blocks::Error::Io { source, .. })
+            if source.kind() == std::io::ErrorKind::ReadOnlyFilesystem =>
+        {
+            Failure::new(Code::File, error).hint(format!(
+                "`carecord ledger unarchive --node {}` brings archived segments back",
+                files.node
+            ))
+        }
         error => stopped(&files.node, error),
     }
 }

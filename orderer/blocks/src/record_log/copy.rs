@@ -3,9 +3,11 @@
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::Path;
+use std::sync::Arc;
 
 use super::format::{self, BadHead, HEAD, MARK_LEN, MARK_NAME, MARK_SLOT, RecordHead};
 use crate::Error;
+use crate::storage::{StoredFile, open_read_only};
 
 /// What was copied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -109,24 +111,22 @@ fn segment(
 /// A segment file that may be growing.
 struct Segment<'a> {
     path: &'a Path,
-    file: File,
+    file: Arc<dyn StoredFile>,
     size: u64,
 }
 
 impl<'a> Segment<'a> {
     fn open(path: &'a Path) -> Result<Self, Error> {
-        let file = File::open(path).map_err(io(path))?;
-        let size = file.metadata().map_err(io(path))?.len();
+        let file = open_read_only(path).map_err(io(path))?;
+        let size = file.size().map_err(io(path))?;
         Ok(Self { path, file, size })
     }
 
     /// Up to `len` bytes; fewer at the end of the file.
     fn read(&self, offset: u64, len: usize) -> Result<Vec<u8>, Error> {
-        use std::os::unix::fs::FileExt;
-
         let left = usize::try_from(self.size.saturating_sub(offset)).unwrap_or(usize::MAX);
         let mut bytes = vec![0; len.min(left)];
-        self.file.read_exact_at(&mut bytes, offset).map_err(io(self.path))?;
+        self.file.read_at(&mut bytes, offset).map_err(io(self.path))?;
         Ok(bytes)
     }
 }

@@ -1,9 +1,13 @@
-//! The bytes of a log, version 1. All numbers are big-endian.
+//! The bytes of a log, version 2. All numbers are big-endian.
 //!
 //! ```text
 //! segment file NNNNNNNNNNNNNNNNNNNN.log (its name is its base: the position of its first byte)
 //!   head, 32 bytes: magic "CARELOG\0" · version u32 · label 4 bytes · base u64 · zero u32 · crc32 of the 28 before
-//!   records, each: length u32 · kind u8 · zero 3 · index u64 · term u64 · crc32 of the body · crc32 of the 28 before · body
+//!   records, each: length u32 · kind u8 · plain length u24 · index u64 · term u64 · crc32 of the body · crc32 of the 28 before · body
+//!   a body with a plain length above zero is compressed: mode u8 · number u64 · zstd frame
+//!     mode 0: the frame holds the record
+//!     mode 1: it holds a dictionary of `number` bytes, and then the record
+//!     mode 2: it holds the record, and needs the dictionary of the record at offset `number` of this segment
 //! file "synced", two slots at 0 and 512 written in turn:
 //!   position u64 · turn u64 · crc32 of the 16 before
 //! ```
@@ -11,6 +15,8 @@
 //! The head has its own checksum, so its length can be trusted without the body. A position counts bytes from the
 //! start of the first segment, heads included, so it never changes. "synced" is written after each sync and tells a
 //! torn tail, which is cut, from synced bytes that have changed, which are an error.
+//!
+//! Version 1 has no compressed bodies. A log may have segments of both versions.
 
 /// Bytes of a segment's head and of a record's head.
 pub(super) const HEAD: usize = 32;
@@ -18,9 +24,11 @@ pub(super) const HEAD: usize = 32;
 pub(super) const MARK_SLOT: u64 = 512;
 pub(super) const MARK_LEN: usize = 20;
 pub(super) const MARK_NAME: &str = "synced";
+/// The longest record that can be compressed.
+pub(super) const PLAIN_LEN_MAX: usize = (1 << 24) - 1;
 
 const MAGIC: [u8; 8] = *b"CARELOG\0";
-const VERSION: u32 = 1;
+const VERSION: u32 = 2;
 /// No log is synced so often; a mark that says so is damaged, and could not be counted on from.
 const MARK_TURN_MAX: u64 = u64::MAX / 2;
 
@@ -45,6 +53,11 @@ pub(super) fn segment_head(label: [u8; 4], base: u64) -> [u8; HEAD] {
     head
 }
 
+/// Whether a segment with this head may hold compressed records.
+pub(super) fn is_current(head: &[u8; HEAD]) -> bool {
+    be_u32(&head[8..12]) == VERSION
+}
+
 /// What a segment's head says is wrong with it.
 pub(super) enum BadHead {
     Broken(&'static str),
@@ -63,7 +76,7 @@ pub(super) fn check_segment_head(
         return Err(BadHead::Broken("checksum of the segment's head does not match"));
     }
     let version = be_u32(&head[8..12]);
-    if version != VERSION {
+    if !(1..=VERSION).contains(&version) {
         return Err(BadHead::Foreign(format!("format version {version}, not {VERSION}")));
     }
     if head[12..16] != label {
@@ -80,6 +93,8 @@ pub(super) fn check_segment_head(
 pub(super) struct RecordHead {
     pub(super) len: u32,
     pub(super) kind: u8,
+    /// The length after decompression, or zero if the body is not compressed.
+    pub(super) plain_len: u32,
     pub(super) index: u64,
     pub(super) term: u64,
     pub(super) body_crc: u32,
@@ -90,13 +105,14 @@ pub(super) struct RecordHead {
 impl RecordHead {
     pub(super) fn new(kind: u8, index: u64, term: u64, body: &[u8]) -> Self {
         let body_crc = crc32fast::hash(body);
-        Self { len: body.len() as u32, kind, index, term, body_crc }
+        Self { len: body.len() as u32, kind, plain_len: 0, index, term, body_crc }
     }
 
     pub(super) fn encode(&self) -> [u8; HEAD] {
         let mut head = [0; HEAD];
         head[..4].copy_from_slice(&self.len.to_be_bytes());
         head[4] = self.kind;
+        head[5..8].copy_from_slice(&self.plain_len.to_be_bytes()[1..]);
         head[8..16].copy_from_slice(&self.index.to_be_bytes());
         head[16..24].copy_from_slice(&self.term.to_be_bytes());
         head[24..28].copy_from_slice(&self.body_crc.to_be_bytes());
@@ -106,10 +122,10 @@ impl RecordHead {
 
     /// `None` if the head is not what was written.
     pub(super) fn decode(head: &[u8; HEAD]) -> Option<Self> {
-        let known = sealed(head) && head[5..8] == [0; 3];
-        known.then(|| Self {
+        sealed(head).then(|| Self {
             len: be_u32(&head[..4]),
             kind: head[4],
+            plain_len: u32::from_be_bytes([0, head[5], head[6], head[7]]),
             index: be_u64(&head[8..16]),
             term: be_u64(&head[16..24]),
             body_crc: be_u32(&head[24..28]),

@@ -38,8 +38,18 @@ pub(super) fn open(storage: Arc<dyn Storage>, options: Options) -> Result<Record
     let unproven = settle(&shared.last(), synced.unwrap_or(0), end)?;
     let stopped = None;
     let buffer = Vec::new();
-    let mut log =
-        RecordLog { storage, options, shared, mark, mark_turn, buffer, cut_bytes, stopped };
+    let mut log = RecordLog {
+        storage,
+        options,
+        shared,
+        mark,
+        mark_turn,
+        buffer,
+        compressor: None,
+        cut_bytes,
+        stopped,
+    };
+    log.restart_compression()?;
     if unproven > 0 {
         log.write_mark()?;
     }

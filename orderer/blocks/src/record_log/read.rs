@@ -1,15 +1,21 @@
 //! Reading a log: any number of threads, each through `pread`, beside the one that writes.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
 
 use super::Record;
+use super::compression::{Compressed, Mode};
 use super::format::{HEAD, RecordHead};
 use crate::Error;
 use crate::storage::StoredFile;
+
+/// Dictionaries that a log keeps in memory: for its newest records, and for one reader of older ones.
+const DICTIONARIES_MAX: usize = 2;
+const UNREADABLE: &str = "a compressed record cannot be decompressed";
 
 /// One open segment file.
 #[derive(Debug)]
@@ -27,6 +33,8 @@ pub(super) struct Shared {
     segments: RwLock<Vec<Arc<Segment>>>,
     end: AtomicU64,
     synced: AtomicU64,
+    /// The dictionaries that were last used, by the position of their record.
+    dictionaries: Mutex<VecDeque<(u64, Bytes)>>,
 }
 
 // === impl Shared ===
@@ -35,7 +43,7 @@ impl Shared {
     /// `segments` is not empty.
     pub(super) fn new(segments: Vec<Arc<Segment>>, end: u64) -> Self {
         let (end, synced) = (AtomicU64::new(end), AtomicU64::new(end));
-        Self { segments: RwLock::new(segments), end, synced }
+        Self { segments: RwLock::new(segments), end, synced, dictionaries: Mutex::default() }
     }
 
     pub(super) fn last(&self) -> Arc<Segment> {
@@ -109,13 +117,48 @@ impl Shared {
 
     fn body(&self, head: &Head) -> Result<Record, Error> {
         let (segment, offset) = self.locate(head.position).ok_or(Error::NoRecord(head.position))?;
-        let mut body = vec![0; head.head.len as usize];
-        segment.read(&mut body, offset + HEAD as u64)?;
-        if crc32fast::hash(&body) != head.head.body_crc {
-            return Err(segment.corrupt(offset, "checksum of a record's body does not match"));
+        let mut bytes = segment.stored_body(offset, &head.head)?;
+        if head.head.plain_len > 0 {
+            let unreadable = || segment.corrupt(offset, UNREADABLE);
+            let compressed =
+                Compressed::parse(&bytes, head.head.plain_len).ok_or_else(unreadable)?;
+            let dictionary = match compressed.mode {
+                Mode::Dependent(carrier) if carrier < offset => {
+                    self.dictionary(&segment, carrier)?
+                }
+                _ => Bytes::new(),
+            };
+            (_, bytes) = compressed.expand(&dictionary).ok_or_else(unreadable)?;
         }
         let Head { position, next, kind, index, term, .. } = *head;
-        Ok(Record { position, next, kind, index, term, bytes: Bytes::from(body) })
+        Ok(Record { position, next, kind, index, term, bytes })
+    }
+
+    /// The dictionary that the record at `offset` carries.
+    fn dictionary(&self, segment: &Segment, offset: u64) -> Result<Bytes, Error> {
+        let position = segment.base + offset;
+        if let Some((_, known)) = self.dictionaries.lock().iter().find(|it| it.0 == position) {
+            return Ok(known.clone());
+        }
+        let head = self.head(position, self.end())?.ok_or(Error::NoRecord(position))?.head;
+        let stored = segment.stored_body(offset, &head)?;
+        let expanded = Compressed::parse(&stored, head.plain_len).and_then(|it| it.expand(&[]));
+        let (dictionary, _) = expanded.ok_or_else(|| segment.corrupt(offset, UNREADABLE))?;
+        let mut known = self.dictionaries.lock();
+        known.push_front((position, dictionary.clone()));
+        known.truncate(DICTIONARIES_MAX);
+        Ok(dictionary)
+    }
+
+    pub(super) fn forget_dictionaries(&self) {
+        self.dictionaries.lock().clear();
+    }
+
+    /// An archived segment among those that a cut at `position` would remove or leave as the last one.
+    pub(super) fn archived_from(&self, position: u64) -> Option<Arc<Segment>> {
+        let segments = self.segments.read();
+        let first = segments.partition_point(|it| it.base < position).saturating_sub(1);
+        segments[first..].iter().find(|it| it.file.archived_at().is_some()).cloned()
     }
 }
 
@@ -127,8 +170,22 @@ impl Segment {
         read.map_err(|source| Error::Io { file: self.described.clone(), source })
     }
 
+    fn stored_body(&self, offset: u64, head: &RecordHead) -> Result<Bytes, Error> {
+        let mut body = vec![0; head.len as usize];
+        self.read(&mut body, offset + HEAD as u64)?;
+        match crc32fast::hash(&body) == head.body_crc {
+            true => Ok(body.into()),
+            false => Err(self.corrupt(offset, "checksum of a record's body does not match")),
+        }
+    }
+
     pub(super) fn corrupt(&self, offset: u64, reason: &'static str) -> Error {
-        Error::Corrupt { file: self.described.clone(), offset, reason }
+        let archive = self.file.archived_at().map(|it| format!(" (archived as {it})"));
+        Error::Corrupt {
+            file: self.described.clone() + &archive.unwrap_or_default(),
+            offset,
+            reason,
+        }
     }
 }
 
@@ -153,7 +210,7 @@ pub struct Head {
 impl Head {
     /// The length of the body.
     pub fn len(&self) -> u32 {
-        self.head.len
+        if self.head.plain_len > 0 { self.head.plain_len } else { self.head.len }
     }
 
     /// Whether there is no body.

@@ -6,7 +6,7 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::{Storage, StoredFile};
+use super::{Storage, StoredFile, Stub};
 
 const LOCK: &str = "LOCK";
 
@@ -49,7 +49,7 @@ impl Storage for Disk {
 
     fn open(&self, name: &str) -> io::Result<Arc<dyn StoredFile>> {
         let file = OpenOptions::new().read(true).write(true).open(self.path.join(name))?;
-        Ok(Arc::new(DiskFile(file)))
+        stored(file)
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
@@ -72,6 +72,18 @@ impl Storage for Disk {
     fn describe(&self, name: &str) -> String {
         self.path.join(name).display().to_string()
     }
+}
+
+/// Opens a file of a log that may be in use. An archived segment is read from its archive.
+pub fn open_read_only(path: &Path) -> io::Result<Arc<dyn StoredFile>> {
+    stored(File::open(path)?)
+}
+
+fn stored(file: File) -> io::Result<Arc<dyn StoredFile>> {
+    Ok(match Stub::read(&file)? {
+        Some(stub) => Arc::new(stub),
+        None => Arc::new(DiskFile(file)),
+    })
 }
 
 #[derive(Debug)]

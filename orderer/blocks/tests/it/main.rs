@@ -2,7 +2,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
 
+mod archive;
 mod block_log;
+mod compression;
 mod deliver;
 mod record_log;
 mod restarts;

@@ -36,6 +36,7 @@ pub fn rollback(dir: &Path, to: u64) -> Result<(), Error> {
     if to < first || to + 1 >= next {
         return Err(Error::NoSuchEnd { to, first, last: next.saturating_sub(1) });
     }
+    log.check_cut(to + 1)?;
     discard_state(dir)?;
     Ok(log.cut(to + 1)?)
 }

@@ -173,7 +173,7 @@ pub fn lies(folder: &Path, text: &str) -> bool {
         if path.is_dir() {
             return lies(&path, text);
         }
-        let bytes = std::fs::read(&path).unwrap_or_default();
+        let bytes = carecord_blocks::record_log::read_expanded(&path).unwrap_or_default();
         forms.iter().any(|form| bytes.windows(form.len()).any(|window| window == form))
     })
 }

@@ -82,8 +82,7 @@ async fn bookings(trial: &Trial) -> Outcome<()> {
 fn on_main(scenario: &Scenario, ids: &str) -> Outcome<usize> {
     let ledger = scenario.town.trial.session().file().node("i")?.data_dir.join("ledgers/care");
     let mut text = String::new();
-    for (path, _) in crate::disk::files(&ledger)? {
-        let bytes = std::fs::read(&path).map_err(|error| Failure::file(&path, &error))?;
+    for (_, bytes) in crate::disk::files(&ledger)? {
         text.push_str(&String::from_utf8_lossy(&bytes));
     }
     Ok(scenario.words(ids)?.iter().filter(|id| text.contains(id.as_str())).count())

@@ -1,0 +1,51 @@
+//! Peers and orderers serve and verify blocks whose segments are archived.
+
+use std::fs;
+use std::path::Path;
+
+use carecord_blocks::RecordLog;
+use carecord_blocks::record_log::Options;
+use carecord_blocks::storage::Disk;
+
+use crate::support::Running;
+
+/// Rewrites a stopped node's log with small segments, as if it had run for years.
+fn split(folder: &Path, label: [u8; 4]) {
+    let whole = RecordLog::open(Disk::open(folder).unwrap(), Options::new(label)).unwrap();
+    fs::remove_dir_all(folder).unwrap();
+    let options = Options { segment_bytes: 4_000, ..Options::new(label) };
+    let mut log = RecordLog::open(Disk::open(folder).unwrap(), options).unwrap();
+    for record in whole.scan(0).records().map(Result::unwrap) {
+        log.append(record.kind, record.index, record.term, &record.bytes).unwrap();
+    }
+    log.sync().unwrap();
+}
+
+#[test]
+fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
+    let (network, nodes) = (Running::up("bench.toml"), ["hospital-a", "orderer1"]);
+    let chain = |node| {
+        network.run(&format!("ledger export --node {node} --out chain --force"));
+        fs::read(network.path("chain")).unwrap()
+    };
+    let before = nodes.map(chain);
+    network.run("network down");
+    let dir = Path::new(network.dir());
+    split(&dir.join("nodes/hospital-a/data/ledgers/care/blocks"), *b"BLKS");
+    split(&dir.join("nodes/orderer1/data/care"), *b"ORDR");
+    network.attempt("ledger archive --node orderer1 --to cold").unwrap_err();
+    fs::create_dir(network.path("cold")).unwrap();
+    for node in nodes {
+        let moved = network.run(&format!("ledger archive --node {node} --to cold --keep 0"));
+        assert!(moved["channels"][0]["segments"].as_u64() > Some(0), "{moved}");
+        network.run(&format!("ledger verify --node {node}"));
+    }
+    network.run("network up --detach");
+    assert!(nodes.map(chain) == before);
+    network.run("network down");
+    network.attempt("ledger rollback --node hospital-a --to 0").unwrap_err();
+    network.run("ledger unarchive --node hospital-a");
+    fs::remove_dir_all(network.path("cold")).unwrap();
+    network.run("ledger rollback --node hospital-a --to 0");
+    network.attempt("ledger verify --node orderer1").unwrap_err();
+}

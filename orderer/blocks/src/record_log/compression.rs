@@ -1,0 +1,131 @@
+//! Compresses each record by itself with zstd, so that any record can be read without its neighbours (decision 76).
+//!
+//! Most of a small block repeats the blocks before it: certificates, key names and JSON fields. The most recent bytes of the
+//! segment therefore serve as a dictionary. One record carries that dictionary, and the next ones refer to that record.
+//! [`super::format`] specifies the bytes.
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use zstd_safe::{CCtx, DCtx};
+
+use super::format::PLAIN_LEN_MAX;
+
+const LEVEL: i32 = 1;
+/// Shorter records are stored as they are.
+const PLAIN_LEN_MIN: usize = 256;
+/// A record that is longer than a dictionary repeats itself enough, and uses none.
+const DICTIONARY_BYTES: usize = 32 << 10;
+/// Stored bytes after which the first dictionary of a segment is made. The distance then doubles, up to the second value.
+const DICTIONARY_DISTANCE: [usize; 2] = [16 << 10, 512 << 10];
+/// The mode and its number.
+const PREFIX: usize = 9;
+/// Idle compression contexts that all logs of a process share. Each takes up to 600 KiB.
+const IDLE_CONTEXTS_MAX: usize = 2;
+
+static COMPRESSORS: Mutex<Vec<CCtx<'static>>> = Mutex::new(Vec::new());
+
+/// How a record is compressed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    Alone,
+    /// The frame begins with a dictionary of this length.
+    Carrier(u64),
+    /// The frame needs the dictionary of the record at this offset of the same segment.
+    Dependent(u64),
+}
+
+/// The state of the segment that is being written.
+#[derive(Debug, Default)]
+pub(super) struct Compressor {
+    /// The end of the latest small records.
+    recent: Vec<u8>,
+    /// The current dictionary, with the offset of its carrier.
+    dictionary: Option<(u64, Vec<u8>)>,
+    /// Stored bytes of small records since the last dictionary, and between the last two.
+    since: usize,
+    distance: usize,
+}
+
+impl Compressor {
+    /// The stored form of the record at `offset`, unless that would be no shorter.
+    pub(super) fn compress(&mut self, offset: u64, body: &[u8]) -> Option<Vec<u8>> {
+        if !(PLAIN_LEN_MIN..=PLAIN_LEN_MAX).contains(&body.len()) {
+            return None;
+        }
+        let is_shorter = |stored: &Vec<u8>| stored.len() < body.len();
+        if body.len() > DICTIONARY_BYTES {
+            return encode(Mode::Alone, body, &[]).filter(is_shorter);
+        }
+        let [first, longest] = DICTIONARY_DISTANCE;
+        let stored = match &self.dictionary {
+            _ if self.since >= (2 * self.distance).clamp(first, longest) => {
+                self.carrier(offset, body)
+            }
+            Some((at, dictionary)) => {
+                encode(Mode::Dependent(*at), body, dictionary).filter(is_shorter)
+            }
+            None => encode(Mode::Alone, body, &[]).filter(is_shorter),
+        };
+        self.since += stored.as_ref().map_or(body.len(), Vec::len);
+        self.recent.drain(..(self.recent.len() + body.len()).saturating_sub(DICTIONARY_BYTES));
+        self.recent.extend_from_slice(body);
+        stored
+    }
+
+    fn carrier(&mut self, offset: u64, body: &[u8]) -> Option<Vec<u8>> {
+        // The zero keeps zstd from taking a record's bytes for the header of a trained dictionary.
+        let dictionary = [&[0], &self.recent[..]].concat();
+        let mode = Mode::Carrier(dictionary.len() as u64);
+        let stored = encode(mode, &[&dictionary, body].concat(), &[])?;
+        self.dictionary = Some((offset, dictionary));
+        self.distance = std::mem::take(&mut self.since);
+        Some(stored)
+    }
+}
+
+fn encode(mode: Mode, plain: &[u8], dictionary: &[u8]) -> Option<Vec<u8>> {
+    let idle = COMPRESSORS.lock().pop();
+    let mut context = idle.or_else(CCtx::try_create)?;
+    let mut frame = Vec::with_capacity(zstd_safe::compress_bound(plain.len()));
+    context.compress_using_dict(&mut frame, plain, dictionary, LEVEL).ok()?;
+    let mut idle = COMPRESSORS.lock();
+    if idle.len() < IDLE_CONTEXTS_MAX {
+        idle.push(context);
+    }
+    drop(idle);
+    let (tag, number) = match mode {
+        Mode::Alone => (0, 0),
+        Mode::Carrier(length) => (1, length),
+        Mode::Dependent(offset) => (2, offset),
+    };
+    Some([&[tag], &number.to_be_bytes()[..], &frame].concat())
+}
+
+/// A compressed record as it is stored.
+pub(super) struct Compressed<'a> {
+    pub(super) mode: Mode,
+    frame: &'a [u8],
+    plain_len: usize,
+}
+
+impl<'a> Compressed<'a> {
+    pub(super) fn parse(stored: &'a [u8], plain_len: u32) -> Option<Self> {
+        let ([tag, number @ ..], frame) = stored.split_first_chunk::<PREFIX>()?;
+        let mode = match (tag, u64::from_be_bytes(*number)) {
+            (0, 0) => Mode::Alone,
+            (1, length) if length <= DICTIONARY_BYTES as u64 + 1 => Mode::Carrier(length),
+            (2, offset) => Mode::Dependent(offset),
+            _ => return None,
+        };
+        Some(Self { mode, frame, plain_len: plain_len as usize })
+    }
+
+    /// The dictionary that the record carries, which is empty for most, and its body.
+    pub(super) fn expand(&self, dictionary: &[u8]) -> Option<(Bytes, Bytes)> {
+        let carried = if let Mode::Carrier(length) = self.mode { length as usize } else { 0 };
+        let mut plain = Vec::with_capacity(carried + self.plain_len);
+        DCtx::try_create()?.decompress_using_dict(&mut plain, self.frame, dictionary).ok()?;
+        let mut plain = (plain.len() == carried + self.plain_len).then(|| Bytes::from(plain))?;
+        Some((plain.split_to(carried), plain))
+    }
+}
