@@ -13,6 +13,7 @@ use serde::de::DeserializeOwned;
 
 use super::repeats::is_written;
 use super::{Person, approve_guardian, json, parse};
+use crate::effect::aside;
 use crate::{Error, operation};
 
 impl Person {
@@ -45,7 +46,7 @@ impl Person {
     ) -> Result<Acted, Error> {
         match (Box::pin(act()).await, circle::parent(self.channel_name())) {
             (Err(error), Some(main)) if error.is_refused(ABSENT.id) => {
-                Box::pin(self.prove_guardianship(main, ward)).await?.ok_or(error)?;
+                aside(self.prove_guardianship(main, ward)).await?.ok_or(error)?;
                 Box::pin(act()).await
             }
             (acted, _) => acted,

@@ -141,7 +141,7 @@ pub(super) async fn keep(me: &Acting, thing: Thing) -> Outcome<()> {
 
 impl Patient<'_> {
     async fn revoke_one(&self, given: Option<&str>) -> Outcome<()> {
-        let (found, now) = (self.grants().await?, now_unix_s());
+        let (found, now) = (self.grants_including(given).await?, now_unix_s());
         found.require_id(given)?;
         let Partial { items: grants, is_incomplete } = found;
         let is_unread = |id: &Id| is_incomplete && grants.iter().all(|(_, it)| it.id != *id);
@@ -344,13 +344,34 @@ impl Patient<'_> {
         }
     }
 
+    /// The same as [`Self::grants`], but a circle that is down does not stop the revocation of a grant elsewhere.
+    ///
+    /// A guardian of a home channel's patient can read a circle only after a transaction there, which needs the insurer.
+    async fn grants_including(&self, given: Option<&str>) -> Outcome<Partial<Placed>> {
+        let failure = match self.grants().await {
+            Err(failure) if self.ward.is_some() && !failure.is_refusal() => failure,
+            grants => return grants,
+        };
+        let items = self.grants_here().await?;
+        if items.iter().all(|(_, it)| Some(it.id.as_str()) != given) {
+            return Err(failure);
+        }
+        self.me
+            .output
+            .warning("a circle did not answer, so its grants to the same reader are not listed");
+        Ok(Partial { items, is_incomplete: true })
+    }
+
+    async fn grants_here(&self) -> Outcome<Vec<Placed>> {
+        let here = Arc::new(self.me.clone());
+        let grants = grants_on(self.me, self.ward).await?.into_iter();
+        Ok(grants.map(|it| (Arc::clone(&here), it)).collect())
+    }
+
     /// The patient's grants on the channel and in its circles.
     async fn grants(&self) -> Outcome<Partial<Placed>> {
         if self.is_home_down {
-            let here = Arc::new(self.me.clone());
-            let grants = grants_on(self.me, self.ward).await?.into_iter();
-            let items = grants.map(|it| (Arc::clone(&here), it)).collect();
-            return Ok(Partial { items, is_incomplete: false });
+            return Ok(Partial { items: self.grants_here().await?, is_incomplete: false });
         }
         let Some(ward) = self.ward else {
             return self.me.gather_readable(async |person| person.my_grants().await).await;
