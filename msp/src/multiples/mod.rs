@@ -38,14 +38,18 @@ const GENERATOR: [&[u8; 32]; 2] = [
 ];
 
 static WITH_MULTIPLES: Room = Room::new(USES_MIN, KEYS_MAX);
-/// A table costs as much as a hundred checks save by it; all of them take 17 MiB at most.
+/// A table costs as much as a hundred checks save by it; all of them take 52 MiB at most.
 static WITH_TABLE: Room = Room::new(100, 64);
+/// An application usually signs everything with one key, and so does an orderer.
+static BUSIEST: Room = Room::new(2_000, 4);
 
 /// A key and how often it was asked for.
 pub(crate) struct OftenUsed {
     key: Affine,
     multiples: Kept<Multiples>,
     table: Kept<Table>,
+    /// For signatures other than endorsements.
+    busy_table: Kept<Table>,
 }
 
 /// `digit * 2^(PART_BITS * part)` times a point, by part and odd digit.
@@ -67,18 +71,25 @@ impl OftenUsed {
     /// A key by its coordinates, which somebody has found to be a point of the curve.
     pub(crate) fn new(x: &[u8; 32], y: &[u8; 32]) -> Self {
         let (multiples, table) = (Kept::within(&WITH_MULTIPLES), Kept::within(&WITH_TABLE));
-        OftenUsed { key: affine([x, y]), multiples, table }
+        OftenUsed { key: affine([x, y]), multiples, table, busy_table: Kept::within(&BUSIEST) }
+    }
+
+    /// Counts a use; whether the signature `r`, `s` over a digest is known to hold. `false` says nothing.
+    pub(crate) fn holds(&self, numbers @ [digest, r, s]: &[[u8; 32]; 3]) -> bool {
+        match self.busy_table.get(|| Table::of(self.key)) {
+            Some(table) => together::hold(&[Signed::new(table, numbers)]) == [true],
+            None => self.multiples().is_some_and(|it| it.holds(digest, r, s)),
+        }
     }
 
     /// Counts a use; the key's multiples if it is used often.
-    pub(crate) fn multiples(&self) -> Option<&Multiples> {
+    fn multiples(&self) -> Option<&Multiples> {
         self.multiples.get(|| Multiples::of(self.key))
     }
 
     /// Counts an endorsement; it as one of several that are checked [`together`], if the key endorses often.
     pub(crate) fn signed(&self, numbers: &[[u8; 32]; 3]) -> Option<Signed<'_>> {
-        let [digest, r, s] = numbers.each_ref().map(words);
-        Some(Signed { table: self.table.get(|| Table::of(self.key))?, digest, r, s })
+        Some(Signed::new(self.table.get(|| Table::of(self.key))?, numbers))
     }
 }
 

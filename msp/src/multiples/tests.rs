@@ -117,3 +117,21 @@ fn a_key_has_its_multiples_after_some_uses_and_only_so_many_keys_have_them() {
     assert!(keys.iter().any(|(_, known)| *known == 0), "more keys than {KEYS_MAX}");
     assert!(keys.iter().any(|(_, known)| *known == 1));
 }
+
+#[test]
+fn a_busy_key_gets_a_table_that_accepts_no_changed_signature() {
+    let pair = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
+    let signed = pair.sign(&SystemRandom::new(), b"message").unwrap();
+    let ([r, s], []) = signed.as_ref().as_chunks() else { panic!("not two numbers") };
+    let ([x, y], []) = pair.public_key().as_ref()[1..].as_chunks() else { panic!("no point") };
+    let numbers = [*digest(&SHA256, b"message").as_ref().first_chunk().unwrap(), *r, *s];
+    let key = OftenUsed::new(x, y);
+    let unaided = (0..3_000).take_while(|_| key.busy_table.get(|| Table::of(key.key)).is_none());
+    assert_eq!(unaided.count(), 2_000);
+    assert!(key.holds(&numbers));
+    for bit in 0..3 * 256 {
+        let mut changed = numbers;
+        changed[bit / 256][bit % 256 / 8] ^= 1 << (bit % 8);
+        assert!(!key.holds(&changed), "bit {bit}");
+    }
+}

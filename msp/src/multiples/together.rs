@@ -6,7 +6,7 @@
 use std::sync::OnceLock;
 
 use super::point::{Affine, Jacobian};
-use super::residue::{Order, Residue, Words, is_proper};
+use super::residue::{Order, Residue, Words, is_proper, words};
 use super::{GENERATOR, affine};
 
 /// Bits of one digit of a number.
@@ -32,6 +32,13 @@ pub(crate) struct Signed<'a> {
     pub(super) digest: Words,
     pub(super) r: Words,
     pub(super) s: Words,
+}
+
+impl<'a> Signed<'a> {
+    pub(super) fn new(table: &'a Table, numbers: &[[u8; 32]; 3]) -> Self {
+        let [digest, r, s] = numbers.each_ref().map(words);
+        Self { table, digest, r, s }
+    }
 }
 
 /// ECDSA's check for each; `false` says nothing, as one rare case leaves all of them undecided.

@@ -123,9 +123,8 @@ impl EcdsaKey {
             EcdsaVerifier::AwsLc(key, often) => {
                 let (_, algorithm) = prehashed(self.curve);
                 let fitted = fit(digest, algorithm.output_len());
-                let multiples = often.as_ref().and_then(|often| often.multiples());
-                let known = multiples.and_then(|it| Some((it, numbers(&fitted, signature)?)));
-                if known.is_some_and(|(it, [digest, r, s])| it.holds(&digest, &r, &s)) {
+                let known = often.as_ref().and_then(|it| Some((it, numbers(&fitted, signature)?)));
+                if known.is_some_and(|(it, numbers)| it.holds(&numbers)) {
                     return true;
                 }
                 let Ok(digest) = Digest::import_less_safe(&fitted, algorithm) else { return false };
