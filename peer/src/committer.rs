@@ -17,13 +17,18 @@ use tokio::task::JoinHandle;
 
 use crate::{channel::Channel, peer::Peer, privdata, snapshot};
 
+/// Examining a block of up to this size takes less time than handing it to another thread and back.
+const SMALL_BLOCK_BYTES: usize = 16 << 10;
+
 /// A block on its way: its checks that need no state run meanwhile.
 pub(crate) struct Arriving {
     arrived: Instant,
     bytes: usize,
     block: Block,
     prefetcher: Prefetcher,
-    /// The shares of its envelopes, each on a thread of the runtime's pool.
+    /// The envelopes of a small block, examined at once.
+    at_once: Vec<Examined>,
+    /// The shares of any other block's envelopes, each on a thread of the runtime's pool.
     examined: Vec<JoinHandle<Vec<Examined>>>,
 }
 
@@ -51,13 +56,17 @@ impl Arriving {
             let prefetcher = prefetcher.clone();
             tokio::task::spawn_blocking(move || prefetcher.examine(&share))
         };
-        let examined = prefetcher.shares(&block).into_iter().map(examine).collect();
-        Self { arrived: Instant::now(), bytes: block.encoded_len(), block, prefetcher, examined }
+        let (arrived, bytes) = (Instant::now(), block.encoded_len());
+        let (at_once, examined) = match bytes <= SMALL_BLOCK_BYTES {
+            true => (prefetcher.examine(carecord_proto::block::envelopes(&block)), Vec::new()),
+            false => (Vec::new(), prefetcher.shares(&block).into_iter().map(examine).collect()),
+        };
+        Self { arrived, bytes, block, prefetcher, at_once, examined }
     }
 
     /// Waits for the checks to end.
     async fn prefetched(self) -> Result<(Block, Prefetched), Stop> {
-        let mut transactions = Vec::new();
+        let mut transactions = self.at_once;
         for share in self.examined {
             transactions.extend(share.await.map_err(|error| Stop::Halted(error.to_string()))?);
         }

@@ -4,6 +4,7 @@
 //! orderer, and the client learns what became of it. Codes, texts and details are Fabric's, because clients act on them.
 
 mod answer;
+mod await_commit;
 mod chaincode_events;
 mod commit_status;
 mod endorse;
@@ -12,11 +13,14 @@ mod evaluate;
 mod forward;
 mod layouts;
 mod plan;
+mod reserved;
 mod submit;
 
 use std::{future::Future, pin::Pin, sync::Arc, time::Instant};
 
-use carecord_comm::{deadline, gateway::gateway_server, with_details};
+use carecord_comm::{
+    AWAIT_COMMIT, VALID_IN_BLOCK, deadline, gateway::gateway_server, with_details,
+};
 use carecord_proto::gateway::{
     ChaincodeEventsResponse, CommitStatusResponse, EndorseRequest, EndorseResponse,
     EvaluateRequest, EvaluateResponse, SignedChaincodeEventsRequest, SignedCommitStatusRequest,
@@ -28,6 +32,7 @@ use tonic::{Code, Request, Response, Status};
 use crate::peer::Peer;
 
 pub(crate) use layouts::{no_metadata, ways};
+pub(crate) use reserved::reservations;
 
 /// The gRPC service.
 #[derive(Clone, Debug)]
@@ -76,9 +81,17 @@ impl gateway_server::Gateway for GatewayService {
             return answer;
         }
         let deadline = deadline(&request);
+        let is_awaited = request.metadata().contains_key(AWAIT_COMMIT);
+        let awaited = request.get_ref().prepared_transaction.clone().filter(|_| is_awaited);
         let submitting = submit::submit(&self.peer, request.into_inner(), deadline);
         let late = "submit timeout expired while broadcasting to ordering service";
-        Ok(in_time(deadline, late, submitting).await?.into())
+        let mut answer = Response::new(in_time(deadline, late, submitting).await?);
+        if let Some(ordered) = awaited
+            && let Some(block) = await_commit::valid_in(&self.peer, &ordered, deadline).await
+        {
+            answer.metadata_mut().insert(VALID_IN_BLOCK, block.into());
+        }
+        Ok(answer)
     }
 
     async fn commit_status(
@@ -109,14 +122,19 @@ fn no_config(channel_id: &str) -> String {
 }
 
 /// Runs `work` until the client's own deadline.
-async fn in_time<T>(
+///
+/// The work is boxed first. Otherwise each level of waiting would hold and move its own copy of a large future.
+fn in_time<T>(
     deadline: Option<Instant>,
     late: &str,
     work: impl Future<Output = Result<T, Status>>,
-) -> Result<T, Status> {
-    let Some(deadline) = deadline else { return work.await };
-    match tokio::time::timeout_at(deadline.into(), work).await {
-        Ok(done) => done,
-        Err(_) => Err(with_details(Code::DeadlineExceeded, late, Vec::new())),
+) -> impl Future<Output = Result<T, Status>> {
+    let work = Box::pin(work);
+    async move {
+        let Some(deadline) = deadline else { return work.await };
+        match tokio::time::timeout_at(deadline.into(), work).await {
+            Ok(done) => done,
+            Err(_) => Err(with_details(Code::DeadlineExceeded, late, Vec::new())),
+        }
     }
 }

@@ -187,7 +187,8 @@ impl Peer {
             limits: self.config.limits.clone(),
             metrics: Some(self.config.metrics.grpc.clone()),
         };
-        let server = server.serve(listener, routes)?;
+        let server =
+            server.serve_with_reservations(listener, routes, crate::gateway::reservations(self))?;
         tracing::info!(address = %server.address(), "peer serves");
         Ok(Handle { peer: Arc::clone(self), server })
     }

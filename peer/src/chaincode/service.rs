@@ -125,7 +125,7 @@ impl Service {
         let mut next = Some(requests::opening(stub, is_init));
         loop {
             if let Some(message) = next.take() {
-                self.runtime.block_on(call.say(message, deadline)).map_err(sending)?;
+                call.say(&self.runtime, message, deadline).map_err(sending)?;
             }
             let heard = call.hear(deadline).map_err(sending)?;
             next = match heard.r#type() {

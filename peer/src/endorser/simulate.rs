@@ -143,8 +143,11 @@ fn run(
         channel.ledger().simulator(opened.tx_id()).map_err(|error| error.to_string())?;
     let executed =
         chaincode::invoke(&call, channel, &mut simulator, name, opened.args(), opened.is_init())?;
+    if proposal.purpose == Purpose::Evaluate {
+        return Ok(Simulated::without_results(executed));
+    }
     let simulation = simulator.done();
-    let is_endorsed = proposal.purpose == Purpose::Endorse && executed.response.is_endorsable();
+    let is_endorsed = executed.response.is_endorsable();
     let outgoing = match simulation.private.as_ref().filter(|_| is_endorsed) {
         None => None,
         Some(set) => Some(Outgoing {
@@ -156,8 +159,7 @@ fn run(
     };
     let interest =
         Some(crate::homes::planned(channel, chaincode::interest(name, simulation.touched)));
-    let is_ok = executed.response.is_endorsable();
-    let results = crate::homes::disclosed(channel, name, is_ok, simulation.public);
+    let results = crate::homes::disclosed(channel, name, is_endorsed, simulation.public);
     Ok(Simulated { executed, results, interest, outgoing })
 }
 

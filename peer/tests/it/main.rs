@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should stop")]
 
 mod attestation;
+mod await_commit;
 mod builders;
 mod client;
 mod commit_status;

@@ -10,6 +10,7 @@ use std::{
 
 use bytes::Bytes;
 use carecord_monitoring::GrpcMetrics;
+use http_body_util::Full;
 use hyper::body::{Body as HttpBody, Frame, Incoming, SizeHint};
 use tonic::{Code, Status, body::Body, codegen::http, service::Routes};
 use tower::Service;
@@ -17,11 +18,13 @@ use tower::Service;
 use crate::{
     Limits,
     fairness::{ActiveCall, ConnectionShare},
-    inbound::{Inbound, Question, Terms, discard},
-    limits::{ENDING_CALLS, MAX_COUNTED_METHODS},
+    inbound::{Inbound, Question, Terms, drain},
+    limits::{ENDING_CALLS, HELD_REFUSALS, MAX_COUNTED_METHODS},
     messages::MessageCounter,
     places::{Places, Stage, Taken},
     presence::PROBE,
+    refusals::{Reservations, hold},
+    server::grpc_timeout,
     status::code_name,
 };
 
@@ -45,12 +48,16 @@ const REQUEST_STREAMS: [&str; 5] = [
 ];
 /// The vault's unary methods whose names begin like its streams.
 const UNARY: &str = "/carecord.vault.Vault/PutWraps";
+/// The flag and the length before a gRPC message.
+const MESSAGE_PREFIX: usize = 5;
 
 /// What all connections of a server share to answer calls.
 pub(crate) struct Calls {
     routes: Routes,
     limits: HashMap<&'static str, Arc<Places>>,
     ending: Arc<Places>,
+    held: Arc<Places>,
+    reservations: Reservations,
     request_timeout: Duration,
     inbound: Inbound,
     metrics: Option<GrpcMetrics>,
@@ -92,7 +99,12 @@ struct Place {
 // === impl Calls ===
 
 impl Calls {
-    pub(crate) fn new(routes: Routes, limits: &Limits, metrics: Option<GrpcMetrics>) -> Self {
+    pub(crate) fn new(
+        routes: Routes,
+        limits: &Limits,
+        metrics: Option<GrpcMetrics>,
+        reservations: Reservations,
+    ) -> Self {
         let request_timeout = limits.request_timeout;
         let limits = limits
             .calls_per_service
@@ -105,6 +117,8 @@ impl Calls {
             routes,
             limits,
             ending,
+            held: Places::new("", HELD_REFUSALS),
+            reservations,
             request_timeout,
             inbound,
             metrics,
@@ -137,15 +151,9 @@ impl Calls {
         }
         let place = match self.place(path, share) {
             Ok(place) => place,
-            Err(status) => {
-                self.count_refusal();
-                if !sends_stream(path) {
-                    discard(request.into_body()).await;
-                }
-                return status.into_http();
-            }
+            Err(full) => return Box::pin(self.over_limit(request, full, share)).await,
         };
-        let meter = self.metrics.as_ref().map(|metrics| Meter::begin(metrics, self.method(path)));
+        let meter = self.meter(path);
         let counted = meter
             .as_ref()
             .filter(|meter| meter.method.is_stream)
@@ -159,9 +167,49 @@ impl Calls {
         });
         let request =
             request.map(|body| Body::new(Question::new(body, terms, allowance, on_messages)));
+        self.pass_on(request, meter, place).await
+    }
+
+    /// Answers a call for which `full` has no slot.
+    async fn over_limit(
+        &self,
+        request: http::Request<Incoming>,
+        full: &Places,
+        share: &ConnectionShare,
+    ) -> http::Response<Body> {
+        let (head, body) = request.into_parts();
+        let path = head.uri.path();
+        if sends_stream(path) {
+            self.count_refusal();
+            return full.turn_away(Instant::now()).into_http();
+        }
+        if let Some(body) = drain(body).await.filter(|it| is_one_message(it))
+            && (self.reservations)(path, &body.slice(MESSAGE_PREFIX..))
+            && let Some(taken) = self.ending.take(Stage::Alone, Instant::now())
+        {
+            let place = Place { _taken: [Some(taken), None], _call: share.activity.begin() };
+            let (meter, body) = (self.meter(path), Body::new(Full::new(body)));
+            return Box::pin(self.pass_on(http::Request::from_parts(head, body), meter, place))
+                .await;
+        }
+        self.count_refusal();
+        let timeout =
+            head.headers.get("grpc-timeout").and_then(|it| grpc_timeout(it.to_str().ok()?));
+        hold(full.turn_away(Instant::now()), timeout, [&share.held, &self.held]).await.into_http()
+    }
+
+    fn meter(&self, path: &str) -> Option<Meter> {
+        self.metrics.as_ref().map(|metrics| Meter::begin(metrics, self.method(path)))
+    }
+
+    async fn pass_on(
+        &self,
+        request: http::Request<Body>,
+        mut meter: Option<Meter>,
+        place: Place,
+    ) -> http::Response<Body> {
         let Ok(response) = self.routes.clone().call(request).await;
         let (parts, body) = response.into_parts();
-        let mut meter = meter;
         if let (Some(meter), Some(code)) = (&mut meter, status_code(&parts.headers)) {
             meter.code = code;
         }
@@ -170,7 +218,8 @@ impl Calls {
         http::Response::from_parts(parts, body)
     }
 
-    fn place(&self, path: &str, share: &ConnectionShare) -> Result<Place, Status> {
+    /// A slot for the call, or the limit that it has reached.
+    fn place<'a>(&'a self, path: &str, share: &'a ConnectionShare) -> Result<Place, &'a Places> {
         let service = path.split('/').nth(1).unwrap_or_default();
         let place = |_taken| Ok(Place { _taken, _call: share.activity.begin() });
         let (Some(own), Some(all)) = (share.services.get(service), self.limits.get(service)) else {
@@ -183,7 +232,7 @@ impl Calls {
             None => own,
         };
         match (stage == Stage::Ending).then(|| self.ending.take(stage, now)).flatten() {
-            None => Err(full.turn_away(now)),
+            None => Err(full),
             further => place([further, None]),
         }
     }
@@ -299,6 +348,14 @@ impl HttpBody for Answer {
 /// Whether the client of a method sends a stream of requests.
 fn sends_stream(path: &str) -> bool {
     REQUEST_STREAMS.iter().any(|stream| path.starts_with(stream)) && !path.starts_with(UNARY)
+}
+
+/// Whether a body is exactly one gRPC message.
+fn is_one_message(body: &[u8]) -> bool {
+    let parts = body.split_first_chunk::<MESSAGE_PREFIX>();
+    parts.is_some_and(|([_, length @ ..], message)| {
+        u32::from_be_bytes(*length) as usize == message.len()
+    })
 }
 
 fn status_code(headers: &http::HeaderMap) -> Option<Code> {

@@ -29,6 +29,8 @@ pub(crate) struct AddressPlace {
 /// What one connection may still take of each limited service, and whether it is in use.
 pub(crate) struct ConnectionShare {
     pub(crate) services: HashMap<&'static str, Arc<Places>>,
+    /// Refusals that wait. They must leave streams for the calls that end transactions.
+    pub(crate) held: Arc<Places>,
     pub(crate) activity: Arc<Activity>,
     pub(crate) inbound: ConnectionInbound,
 }
@@ -102,7 +104,8 @@ impl ConnectionShare {
         };
         let services = limits.calls_per_service.iter().map(share).collect();
         let (activity, inbound) = (Arc::new(Activity::new()), ConnectionInbound::default());
-        Self { services, activity, inbound }
+        let held = Places::new("", limits.calls_per_connection as usize / CONNECTION_SHARE_DIVISOR);
+        Self { services, held, activity, inbound }
     }
 }
 

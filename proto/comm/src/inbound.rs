@@ -70,14 +70,19 @@ pub(crate) struct Question<F> {
 }
 
 /// Reads to its end a request that is turned away. HTTP/2 takes data for a call that has ended as an error, and ends a connection
-/// that has had many.
-pub(crate) async fn discard(mut body: Incoming) {
+/// that has had many. Returns the request if it is small and arrived whole.
+pub(crate) async fn drain(mut body: Incoming) -> Option<Bytes> {
     let reading = async {
-        while let Some(Ok(_)) = std::future::poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await
+        let mut kept = Some(Vec::new());
+        while let Some(frame) = std::future::poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await
         {
+            let data = frame.ok()?.into_data().unwrap_or_default();
+            kept.take_if(|it| it.len() + data.len() > UNCOUNTED_MESSAGE_BYTES);
+            kept.iter_mut().for_each(|it| it.extend_from_slice(&data));
         }
+        kept.map(Bytes::from)
     };
-    let _ = timeout(REFUSED_WAIT, reading).await;
+    timeout(REFUSED_WAIT, reading).await.ok()?
 }
 
 // === impl Inbound ===

@@ -18,6 +18,7 @@ pub mod limits;
 mod messages;
 mod places;
 mod presence;
+mod refusals;
 mod server;
 pub mod status;
 pub mod tls;
@@ -63,6 +64,7 @@ pub use introduction::Introduction;
 pub use limits::{Limits, MAX_MESSAGE_BYTES};
 pub use places::come_again;
 pub use presence::Presence;
+pub use refusals::Reservations;
 pub use server::{
     PeerCertificate, Server, ServerHandle, deadline, peer_address, peer_certificate,
     peer_connection,
@@ -109,3 +111,7 @@ pub const AT_MOST: &str = "carecord-at-most";
 /// What a gateway then says if they are too few.
 pub const TOO_FEW: &str =
     "the endorsement policy needs more organisations than those that may see this call";
+/// A header of ours on the gateway's `Submit`: the caller would like the answer only after the commit.
+pub const AWAIT_COMMIT: &str = "carecord-await-commit";
+/// A header of that answer: the number of the block in which the transaction is valid. Without it, ask `CommitStatus`.
+pub const VALID_IN_BLOCK: &str = "carecord-valid-in-block";

@@ -53,7 +53,13 @@ pub(crate) const CROWD_PATIENCE: Duration = Duration::from_secs(5);
 pub(crate) const RETURN_DISTANCE: Duration = Duration::from_millis(5);
 pub(crate) const RETURN_MIN: Duration = Duration::from_millis(250);
 pub(crate) const RETURN_MAX: Duration = Duration::from_secs(60);
-/// Further places of a server, for calls that end a transaction.
+/// The server itself waits for one part in this many of a retry delay beyond the first time, but for at most the second.
+pub(crate) const HOLD_DIVISOR: u32 = 2;
+pub(crate) const HOLD_FROM: Duration = Duration::from_secs(1);
+pub(crate) const HOLD_MAX: Duration = Duration::from_secs(2);
+/// Refusals that a server holds at once. Further ones are sent without waiting.
+pub(crate) const HELD_REFUSALS: usize = 4096;
+/// Further places of a server, for calls that end a transaction and for each organisation's reserved share.
 pub(crate) const ENDING_CALLS: usize = 16_384;
 /// How long the rest of a request that is turned away is waited for.
 pub(crate) const REFUSED_WAIT: Duration = Duration::from_secs(15);

@@ -11,7 +11,7 @@ use tonic::Status;
 use crate::limits::{CROWD_DIVISOR, CROWD_PATIENCE, RETURN_DISTANCE, RETURN_MAX, RETURN_MIN};
 
 /// gRPC's own word for when to come again.
-const PUSHBACK: &str = "grpc-retry-pushback-ms";
+pub(crate) const PUSHBACK: &str = "grpc-retry-pushback-ms";
 
 /// Where a call stands in a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

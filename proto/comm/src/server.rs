@@ -22,7 +22,7 @@ use tokio_rustls::TlsAcceptor;
 use tonic::{codegen::http, service::Routes};
 
 use crate::{
-    Error, Limits, ServerTls,
+    Error, Limits, Reservations, ServerTls,
     call::Calls,
     fairness::{Activity, Addresses, Connection, ConnectionShare},
     gathered::Gathered,
@@ -107,7 +107,7 @@ pub fn deadline<T>(request: &tonic::Request<T>) -> Option<Instant> {
     Instant::now().checked_add(grpc_timeout(text)?)
 }
 
-fn grpc_timeout(text: &str) -> Option<Duration> {
+pub(crate) fn grpc_timeout(text: &str) -> Option<Duration> {
     const MAX_DIGITS: usize = 8;
     let (digits, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
     if digits.is_empty() || digits.len() > MAX_DIGITS {
@@ -138,9 +138,19 @@ impl Server {
 
     /// Serves `routes` on a bound listener, on tasks of the current runtime.
     pub fn serve(self, listener: TcpListener, routes: Routes) -> Result<ServerHandle, Error> {
+        self.serve_with_reservations(listener, routes, Arc::new(|_, _| false))
+    }
+
+    /// The same, but `reservations` can admit a call that its service's limit would refuse.
+    pub fn serve_with_reservations(
+        self,
+        listener: TcpListener,
+        routes: Routes,
+        reservations: Reservations,
+    ) -> Result<ServerHandle, Error> {
         let address = listener.local_addr()?;
         let (stop, stopped) = watch::channel(false);
-        let calls = Calls::new(routes.prepare(), &self.limits, self.metrics);
+        let calls = Calls::new(routes.prepare(), &self.limits, self.metrics, reservations);
         let http = http_builder(&self.limits);
         let addresses = Addresses::new(self.limits.connections_per_address);
         let calls = Arc::new(calls);

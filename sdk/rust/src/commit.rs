@@ -22,6 +22,8 @@ pub struct Commit {
     network: Network,
     tx_id: String,
     told: Option<Told>,
+    /// Its block, if the answer to `Submit` already said that it is valid.
+    valid_in: Option<u64>,
     span: Span,
     /// Settled when the status is known.
     write: Option<Arc<Write>>,
@@ -43,7 +45,14 @@ pub struct Status {
 impl Commit {
     /// Awaits a transaction that somebody submitted, known by its id.
     pub fn new(network: Network, tx_id: &str) -> Self {
-        Self { network, tx_id: tx_id.to_owned(), told: None, span: Span::default(), write: None }
+        Self {
+            network,
+            tx_id: tx_id.to_owned(),
+            told: None,
+            valid_in: None,
+            span: Span::default(),
+            write: None,
+        }
     }
 
     /// Awaits a transaction that is about to be submitted.
@@ -55,6 +64,10 @@ impl Commit {
     ) -> Self {
         let told = network.followed.as_ref().and_then(|blocks| blocks.expect(tx_id));
         Self { told, span, write: write.map(Arc::new), ..Self::new(network, tx_id) }
+    }
+
+    pub(crate) fn valid_in(self, block: Option<u64>) -> Self {
+        Self { valid_in: block, ..self }
     }
 
     /// The transaction's id.
@@ -77,6 +90,9 @@ impl Commit {
     }
 
     async fn learn(&self) -> Result<Status, Error> {
+        if let Some(block) = self.valid_in {
+            return Ok(Status { code: TxValidationCode::Valid, block, cause: None });
+        }
         let Network { gateway, followed, .. } = &self.network;
         // The word of another peer is not enough: the next call has to see the transaction.
         if followed.as_ref().is_some_and(|stream| stream.line == gateway.lines.current())

@@ -69,7 +69,7 @@ impl Contract {
     pub(crate) async fn commit(&self, proposal: ProposalBuilder) -> Result<Bytes, Error> {
         let transaction = self.endorse(proposal).await?;
         let result = transaction.result().clone();
-        transaction.submit().await?.wait_valid().await?;
+        transaction.commit().await?;
         Ok(result)
     }
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use carecord_comm::{AWAIT_COMMIT, VALID_IN_BLOCK};
 use carecord_proto::common::Envelope;
 use carecord_proto::gateway::SubmitRequest;
 use tonic::{Code, Status};
@@ -63,6 +64,16 @@ impl Transaction {
 
     /// Signs the transaction and hands it to the ordering service.
     pub async fn submit(self) -> Result<Commit, Error> {
+        self.send(false).await
+    }
+
+    /// Submits the transaction and waits until it is valid. With a Carecord peer that usually takes one call instead of two.
+    pub async fn commit(self) -> Result<Commit, Error> {
+        let commit = self.send(true).await?;
+        commit.wait_valid().await.map(|_| commit)
+    }
+
+    async fn send(self, awaits_commit: bool) -> Result<Commit, Error> {
         let gateway = &self.network.gateway;
         let signature = gateway.sign(&self.envelope.payload)?;
         let message = SubmitRequest {
@@ -72,14 +83,21 @@ impl Transaction {
         };
         let write = self.is_change.then(Write::to_ledger);
         let commit = Commit::expected(self.network.clone(), &self.tx_id, self.span, write);
+        let awaits_commit = awaits_commit && self.network.followed.is_none();
         let mut tries = 1;
         loop {
             let sent =
-                gateway.call(&message, gateway.deadlines.submit, |mut peer, it| async move {
+                gateway.call(&message, gateway.deadlines.submit, |mut peer, mut it| async move {
+                    if awaits_commit {
+                        it.metadata_mut().insert(AWAIT_COMMIT, 1_u64.into());
+                    }
                     peer.submit(it).await
                 });
             match sent.await {
-                Ok(_) => return Ok(commit),
+                Ok(answer) => {
+                    let block = answer.metadata().get(VALID_IN_BLOCK);
+                    return Ok(commit.valid_in(block.and_then(|it| it.to_str().ok()?.parse().ok())));
+                }
                 Err(status) if is_unheard(&status) && tries < SUBMIT_TRIES => tries += 1,
                 Err(status) => return Err(Error::gateway("submit", status)),
             }

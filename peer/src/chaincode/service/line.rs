@@ -10,7 +10,7 @@ use carecord_comm::{Endpoint, MAX_MESSAGE_BYTES, dial, protos::chaincode_client:
 use carecord_proto::protos::{ChaincodeId, ChaincodeMessage, chaincode_message::Type};
 use parking_lot::Mutex;
 use prost::Message;
-use tokio::{sync::mpsc, time::timeout_at};
+use tokio::{runtime::Handle, sync::mpsc, time::timeout_at};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Streaming;
 
@@ -178,12 +178,16 @@ impl Drop for Ending {
 
 impl Call<'_> {
     /// Sends a message. A chaincode that takes none until the deadline is given up with all its calls.
-    pub(super) async fn say(
+    pub(super) fn say(
         &self,
+        runtime: &Handle,
         message: ChaincodeMessage,
         deadline: Instant,
     ) -> Result<(), &'static str> {
-        match timeout_at(deadline.into(), self.line.to_chaincode.send(message)).await {
+        // The queue is rarely full, and only then is a timer worth its cost.
+        let Err(unsent) = self.line.to_chaincode.try_send(message) else { return Ok(()) };
+        let sending = self.line.to_chaincode.send(unsent.into_inner());
+        match runtime.block_on(async { timeout_at(deadline.into(), sending).await }) {
             Ok(sent) => sent.map_err(|_| STREAM_TERMINATED),
             Err(_) => {
                 *self.line.calls.0.lock() = None;

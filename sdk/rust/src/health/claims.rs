@@ -263,7 +263,7 @@ impl Person {
             BTreeSet::from_iter(sides.into_iter().chain(&self.witnesses).map(MspId::as_str));
         let transaction = proposal.among(may_see).build()?.endorse().await?;
         let result = parse(transaction.result())?;
-        transaction.submit().await?.wait_valid().await?;
+        transaction.commit().await?;
         Ok(result)
     }
 }

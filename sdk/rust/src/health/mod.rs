@@ -300,8 +300,7 @@ impl Person {
         let proposal = self.contract.proposal(function).arguments(args);
         let transaction = self.contract.endorse(proposal).await?;
         let result = parse(transaction.result())?;
-        let commit = transaction.submit().await?;
-        commit.wait_valid().await?;
+        let commit = transaction.commit().await?;
         Ok((result, commit.tx_id().to_owned()))
     }
 

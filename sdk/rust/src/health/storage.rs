@@ -118,7 +118,7 @@ impl Person {
             .build()?;
         let transaction = proposal.endorse().await?;
         let result = transaction.result().clone();
-        transaction.submit().await?.wait_valid().await?;
+        transaction.commit().await?;
         parse(&result)
     }
 }

@@ -232,8 +232,7 @@ impl Person {
         let record: Record = parse(transaction.result())?;
         let card = card.map(|card| card.seal(key, binding(&record))).transpose()?.map(Bytes::from);
         let pending_at = self.store_pending((&record, key), &readers, card.clone()).await?;
-        let commit = transaction.submit().await?;
-        commit.wait_valid().await?;
+        let commit = transaction.commit().await?;
         self.remember(&record.id);
 
         let (version, tx_id) = ((&record, key), commit.tx_id());

@@ -28,5 +28,5 @@ async fn interrupt(home: &Network) -> Result<(), Error> {
     let main = home.gateway().network(home::parent(home.name()).unwrap_or_else(|| home.name()));
     let proposal =
         main.contract(NAME).proposal("moves:Interrupt").arguments([home.name().to_owned()]);
-    proposal.build()?.endorse_once().await?.submit().await?.wait_valid().await.map(drop)
+    proposal.build()?.endorse_once().await?.commit().await.map(drop)
 }
