@@ -21,6 +21,7 @@ carecord=$work/target/$host/dist/carecord
 "$carecord" network up --topology network/topologies/bench.toml --dir "$work/network" --detach
 "$carecord" bench health --dir "$work/network" --in-flight 128 --seconds 30
 "$carecord" bench submit --dir "$work/network" --in-flight 128 --seconds 10
+"$carecord" bench submit --dir "$work/network" --in-flight 1 --seconds 10
 "$carecord" bench evaluate --dir "$work/network" --in-flight 128 --seconds 5
 "$carecord" network down --dir "$work/network"
 "$merge" merge --sparse --output "$work/profile" "$work/counts"

@@ -10,9 +10,6 @@ ROCKSDB_LIB_DIR=$ROCKSDB_FOR_SERVERS
 host=$(rustc -vV | sed -n 's/^host: //p')
 record=network/profile/$host.gz
 if [ -f "$record" ]; then
-  record_is_for | cmp -s - "${record%.gz}.txt" ||
-    echo "warning: the recorded run is of another compiler or of other dependencies, and may be useless:" \
-      "scripts/profile.sh makes a new one" >&2
   # Named by its content: a new record must make the compiler work again.
   profile=$CARECORD_CACHE/profile-$(sha256sum "$record" | cut -c 1-16)
   [ -f "$profile" ] || { gzip -dc "$record" > "$profile.part" && mv "$profile.part" "$profile"; }
@@ -21,12 +18,4 @@ fi
 CARECORD_REVISION=$(revision) cargo build --profile dist --locked --target "$host" -p carecord
 mkdir -p "$CARECORD_CACHE/dist"
 ln -f "$CARGO_TARGET_DIR/$host/dist/carecord" "$CARECORD_CACHE/dist/carecord"
-
-# The compiler does not say whether the record knew the functions by their names; those that it inlined are in no program.
-[ -f "$record" ] || exit 0
-ours() { { grep -aoE '_ZN[0-9]+carecord[A-Za-z0-9_$.]+17h[0-9a-f]{16}E' || true; } | sort -u; }
-export LC_ALL=C
-recorded=$(ours < "$profile" | wc -l)
-found=$(comm -12 <(ours < "$profile") <(nm "$CARECORD_CACHE/dist/carecord" | ours) | wc -l)
-echo "the program has $found of the $recorded functions of ours that were recorded" >&2
-[ $((2 * found)) -gt "$recorded" ] || echo "warning: the record does not fit: scripts/profile.sh makes a new one" >&2
+scripts/profile-fits.sh "$CARECORD_CACHE/dist/carecord" >&2 || echo "warning: the program is slower than it could be" >&2

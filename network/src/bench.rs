@@ -10,11 +10,13 @@ mod limit;
 mod load;
 mod submit;
 
+pub use cost::stored_bytes;
 pub use evaluate::evaluate;
 pub use health::{HealthReport, health};
 pub(crate) use health::{HomesReport, health_run};
 pub use limit::verify_us;
 pub use submit::submit;
+pub(crate) use submit::{Writes, write};
 
 use std::collections::BTreeMap;
 

@@ -31,11 +31,6 @@ pub(super) async fn clone(context: &Context, commit: &str) -> Outcome<PathBuf> {
     Ok(folder)
 }
 
-/// The cache of the released commit. It outlives the run: that commit does not change.
-pub(super) fn released_cache() -> PathBuf {
-    cache_of(RELEASED)
-}
-
 /// The cache of any released commit.
 pub(super) fn cache_of(commit: &str) -> PathBuf {
     crate::run::cache().join(commit)

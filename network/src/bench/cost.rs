@@ -60,8 +60,7 @@ pub(super) fn snapshot(file: &NetworkFile) -> Snapshot {
             }
         }
     }
-    let peers =
-        Vec::from_iter(file.nodes_of("peer").map(|it| folder_bytes(&it.data_dir, Metadata::len)));
+    let peers = Vec::from_iter(file.nodes_of("peer").map(|it| stored_bytes(&it.data_dir)));
     snapshot.bytes_per_peer = peers.iter().sum::<u64>() / peers.len().max(1) as u64;
     snapshot
 }
@@ -124,7 +123,11 @@ fn values<'a>(metrics: &'a str, names: &'a [&str]) -> impl Iterator<Item = (Stri
     })
 }
 
-/// The total size of the files below `folder`.
+/// The total length of the files below `folder`.
+pub fn stored_bytes(folder: &Path) -> u64 {
+    folder_bytes(folder, Metadata::len)
+}
+
 fn folder_bytes(folder: &Path, size: fn(&Metadata) -> u64) -> u64 {
     let Ok(entries) = std::fs::read_dir(folder) else { return 0 };
     entries

@@ -32,6 +32,8 @@ pub(super) enum End {
     Refused,
     /// The same, by a transaction: the ledger tells of the attempt.
     Denied,
+    /// An overloaded gateway refused it, and its caller retries at once.
+    TurnedAway,
 }
 
 /// How the calls of a run ended.
@@ -43,7 +45,7 @@ pub(super) struct Tally {
     pub(super) refused: u64,
     /// Calls that were denied as they had to be, by a transaction.
     pub(super) denied: u64,
-    /// Calls that a crowded peer turned away; their callers came again when they were told to.
+    /// Calls that a crowded peer turned away.
     pub(super) turned_away: u64,
     /// Failures by kind.
     pub(super) errors: BTreeMap<String, u64>,
@@ -163,8 +165,7 @@ fn users<'a>(
 impl Tally {
     /// Answers how long the caller waits before the next call.
     fn note(&mut self, took: Duration, result: Result<End, Error>) -> Duration {
-        let unbegun = result.as_ref().err().filter(|error| !error.is_unsure());
-        if let Some(wait) = unbegun.and_then(Error::come_again) {
+        if let Some(wait) = result.as_ref().err().and_then(retry_delay) {
             self.turned_away += 1;
             return wait;
         }
@@ -172,12 +173,18 @@ impl Tally {
             Ok(End::Done) => {
                 self.latencies_us.push(u32::try_from(took.as_micros()).unwrap_or(u32::MAX));
             }
+            Ok(End::TurnedAway) => self.turned_away += 1,
             Ok(End::Refused) => self.refused += 1,
             Ok(End::Denied) => self.denied += 1,
             Err(error) => *self.errors.entry(kind(&error)).or_default() += 1,
         }
         Duration::ZERO
     }
+}
+
+/// The delay that an overloaded gateway asked for, if the call had no effect.
+pub(super) fn retry_delay(error: &Error) -> Option<Duration> {
+    error.come_again().filter(|_| !error.is_unsure())
 }
 
 /// Failures are counted by what they have in common, not by their transaction ids.

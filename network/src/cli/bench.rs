@@ -3,7 +3,7 @@
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
-use crate::bench::{self, HealthReport, HomesReport, Plan, Report};
+use crate::bench::{self, HealthReport, HomesReport, Plan, Report, Writes};
 use crate::cli::target::Chain;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -35,12 +35,21 @@ pub(super) enum Bench {
         load: Load,
         #[command(flatten)]
         clients: Clients,
-        /// Size of each value, in bytes.
+        /// Size of each random value, in bytes.
         #[arg(long, default_value_t = 100, value_name = "BYTES")]
         value_bytes: usize,
         /// Write the values to this private data collection instead of the public state.
         #[arg(long, value_name = "COLLECTION")]
         private: Option<String>,
+        /// Call this chaincode instead of the built-in one.
+        #[arg(long, value_name = "NAME", requires = "function", conflicts_with = "private")]
+        chaincode: Option<String>,
+        /// Its function. The arguments are a unique key and a random text.
+        #[arg(long, value_name = "NAME", requires = "chaincode")]
+        function: Option<String>,
+        /// Ignore the retry delay of an overloaded gateway, as callers of Fabric's SDKs do.
+        #[arg(long)]
+        retry_at_once: bool,
     },
     /// Measure queries per second, reading random keys with 100-byte values.
     Evaluate {
@@ -93,10 +102,21 @@ pub(super) struct Clients {
 impl Bench {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let report = match self {
-            Self::Submit { load, clients, value_bytes, private } => {
+            Self::Submit {
+                load,
+                clients,
+                value_bytes,
+                private,
+                chaincode,
+                function,
+                retry_at_once,
+            } => {
                 let session = load.chain.open()?;
                 let plan = Plan { mixed_keys: clients.mixed_keys, ..load.plan(&session)? };
-                bench::submit(&session, &plan, value_bytes, private.as_deref()).await?
+                let (collection, call) =
+                    (private.as_deref(), chaincode.as_deref().zip(function.as_deref()));
+                let writes = Writes { value_bytes, collection, call, retry_at_once };
+                bench::write(&session, &plan, &writes).await?
             }
             Self::Evaluate { load, clients, keys } => {
                 let session = load.chain.open()?;

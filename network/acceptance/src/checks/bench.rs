@@ -50,7 +50,7 @@ pub(super) struct Report {
     seconds: f64,
     committed: u64,
     pub(super) committed_per_second: f64,
-    p50_ms: f64,
+    pub(super) p50_ms: f64,
     p95_ms: f64,
     pub(super) p99_ms: f64,
     pub(super) cpu_ms_per_tx: f64,
@@ -144,7 +144,7 @@ pub(super) async fn run(
 }
 
 /// VALID transactions in the exported chain of a peer.
-async fn valid_in_chain(trial: &Trial, context: &Context) -> Outcome<u64> {
+pub(super) async fn valid_in_chain(trial: &Trial, context: &Context) -> Outcome<u64> {
     #[derive(Deserialize)]
     struct Export {
         valid: u64,

@@ -38,7 +38,7 @@ pub(super) const CHECKS: &[Check] = &[
         name: "first-run",
         group: "clone",
         goal: "`make demo` from an empty cache takes at most half the CPU time of 0.1.0",
-        work: |context| Box::pin(first_run(context)),
+        work: |context| Box::pin(first_run(context, RELEASED, FIRST_RUN_RATIO_MAX)),
     },
     Check {
         name: "package-git",
@@ -59,16 +59,20 @@ async fn command(context: &Context, target: &str) -> Outcome<Finding> {
     Ok(context.scale_remark(finding, "a cache that is warm"))
 }
 
-async fn first_run(context: &Context) -> Outcome<Finding> {
-    let (cache, released_cache) = (context.work.join("first-cache"), checkout::released_cache());
+pub(super) async fn first_run(
+    context: &Context,
+    baseline: &str,
+    ratio_max: f64,
+) -> Outcome<Finding> {
+    let (cache, released_cache) = (context.work.join("first-cache"), checkout::cache_of(baseline));
     // Side by side: a machine's neighbours change its speed from one half hour to the next.
     let (now, released) = tokio::try_join!(
         cold_minutes(context, HEAD, &cache),
-        cold_minutes(context, RELEASED, &released_cache)
+        cold_minutes(context, baseline, &released_cache)
     )?;
     let ratio = now / released;
-    let figure = format!("{ratio:.2}: {now:.1} CPU minutes, {RELEASED} takes {released:.1}");
-    Ok(Finding::new(figure, ratio <= FIRST_RUN_RATIO_MAX))
+    let figure = format!("{ratio:.2}: {now:.1} CPU minutes, {baseline} takes {released:.1}");
+    Ok(Finding::new(figure, ratio <= ratio_max))
 }
 
 /// Processor minutes of `make demo` at `commit`, after `cache` was emptied.

@@ -7,6 +7,7 @@ use carecord::error::{Failure, Outcome};
 use serde::Deserialize;
 
 use super::{Collection, deploy};
+use crate::checks::speed::median;
 use crate::trial::{BENCH, Trial};
 use crate::{Context, Finding};
 
@@ -56,9 +57,4 @@ async fn run(trial: &Trial, seconds: &str, more: &[&str]) -> Outcome<Report> {
     let said = trial.run(&[&args, &["-o", "json", "--quiet"][..], more].concat(), PATIENCE).await?;
     serde_json::from_str(&said.out)
         .map_err(|error| Failure::new(Code::Short, format!("report of bench: {error}")))
-}
-
-fn median(mut figures: Vec<f64>) -> f64 {
-    figures.sort_by(f64::total_cmp);
-    figures.get(figures.len() / 2).copied().unwrap_or_default()
 }
