@@ -44,6 +44,10 @@ fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
     assert!(nodes.map(chain) == before);
     network.run("network down");
     network.attempt("ledger rollback --node hospital-a --to 0").unwrap_err();
+    fs::rename(network.path("cold"), network.path("unmounted")).unwrap();
+    network.attempt("ledger rebuild --node hospital-a").unwrap_err();
+    fs::rename(network.path("unmounted"), network.path("cold")).unwrap();
+    assert!(network.run("ledger verify --node hospital-a")["state_height"].is_u64());
     network.run("ledger unarchive --node hospital-a");
     fs::remove_dir_all(network.path("cold")).unwrap();
     network.run("ledger rollback --node hospital-a --to 0");

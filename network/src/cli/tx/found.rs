@@ -63,7 +63,14 @@ impl Wanted {
         let asked = queries.evaluate("GetBlockByTxID", [channel.to_owned(), tx_id.clone()]);
         let bytes = asked.await.map_err(|error| {
             let failure = from_sdk(&error);
-            if failure.kind() == Exit::Failed { absent() } else { failure }
+            // Any other cause, such as an archive that is not mounted, does not show that the transaction is absent.
+            if failure.kind() == Exit::Failed
+                && failure.cause().contains("no such entry in the index")
+            {
+                absent()
+            } else {
+                failure
+            }
         })?;
         let block = Block::decode(bytes).map_err(|error| unreadable(&error, tx_id))?;
         let shown = chain::summary(&block);

@@ -44,8 +44,11 @@ pub fn rollback(dir: &Path, to: u64) -> Result<(), Error> {
 /// Replays state, history and indexes from the block log, each commit hash compared; gives the height.
 pub fn rebuild(dir: &Path, options: Options) -> Result<u64, Error> {
     let storage = lock(dir)?;
+    // The state is kept unless every block can be read, also those in an archive.
+    let log =
+        BlockLog::open(storage, LogOptions { check: Check::Everything, ..LogOptions::new(LABEL) })?;
     discard_state(dir)?;
-    drop(storage);
+    drop(log);
     let ledger = Ledger::open(dir, options)?;
     ledger.rest()?;
     Ok(ledger.height())

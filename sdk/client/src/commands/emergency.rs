@@ -74,6 +74,9 @@ pub(super) struct Declared {
 pub(super) struct Opened {
     #[command(flatten)]
     record: Thing,
+    /// Look for the record only on this patient's channel. Needed if two channels have a record with this id.
+    #[arg(long)]
+    patient: Option<String>,
     /// File to write the record to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -161,6 +164,10 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
 
 async fn open(me: &Acting, step: Opened) -> Outcome<()> {
     let purpose = Purpose::EmergencyTreatment;
+    let me = &match &step.patient {
+        Some(name) => me.for_patient(&me.id_of(name)?).await?,
+        None => me.clone(),
+    };
     // A full id goes straight to the ledger, which logs a refusal too.
     let given = step.record.id.as_deref();
     let record = match given.and_then(Id::new) {
@@ -171,6 +178,11 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
         }
     };
     let opened = me.change(async |person| person.open_in_emergency(&record).await).await?;
+    if let Some(name) = &step.patient
+        && opened.record.owner != me.id_of(name)?
+    {
+        return Err(Failure::new(Code::Argument, "this record belongs to another patient"));
+    }
     std::fs::write(&step.out, &opened.content).map_err(|error| Failure::file(&step.out, &error))?;
     me.show("access", &json!({"record": record, "txId": opened.tx_id, "out": step.out}));
     Ok(())

@@ -104,7 +104,7 @@ fn described(error: &Error) -> Failure {
             )
         }
         Error::Untrusted(reason) if error.is_ambiguous_id() => Failure::new(Code::Argument, reason)
-            .hint("name the patient: `carecord record open ID --patient PATIENT`"),
+            .hint("name the patient: `record open` and `emergency open` take --patient"),
         Error::Untrusted(reason) => Failure::new(Code::Vault, reason),
         Error::Sign(error) => Failure::new(Code::Certificate, error),
         other => Failure::new(Code::Endorse, other),

@@ -40,17 +40,17 @@ export async function storeSealedCard(me, record, sealed, committed) {
 /** The records, each with its card if it has one. @param {Caller} me @param {Record[]} records @param {Purpose} purpose @returns {Promise<Listed[]>} */
 export async function withCards(me, records, purpose) {
   const cards = new Map((await me.perChannel(records, ownerOf, (there, some) => cardsOf(there, some, purpose))).flat());
-  return records.map((record) => ({ ...record, ...cards.get(record.id) }));
+  return records.map((record) => ({ ...record, ...cards.get(record.owner + record.id) }));
 }
 
-/** @param {Caller} me @param {Record[]} records of one channel @param {Purpose} purpose */
+/** By patient and id, because two channels can have the same id. @param {Caller} me @param {Record[]} records of one channel @param {Purpose} purpose */
 async function cardsOf(me, records, purpose) {
   /** @type {Map<string, Pick<Listed, "card" | "retitled">>} */
   const cards = new Map();
   for (const [patient, chart] of grouped(await carded(me, records), ownerOf)) {
     const committed = await me.noted("records:Browse", patient, purpose);
     const groups = await Promise.all(byKeepers(chart).map((alike) => released(me, alike, committed)));
-    for (const [id, card] of groups.flat()) cards.set(id, card);
+    for (const [id, card] of groups.flat()) cards.set(patient + id, card);
   }
   return [...cards];
 }

@@ -1,7 +1,7 @@
 // A method for every function of the health contracts: `contracts.records.listMine(after, limit)`.
 
-import { settled } from "../routing/settled.js";
 import { textOf } from "../bytes.js";
+import { settled } from "../routing/settled.js";
 import { FUNCTIONS } from "./functions.js";
 
 /** @import { Bytes } from "../bytes.js" */

@@ -37,7 +37,9 @@ export async function spanning(query) {
   const own = list.isOwn ? await locator.ofOwnHospital(main, homes) : undefined;
   const starts = homes.filter((it) => !list.isOwn || it.channel === own?.channel).map((it) => [it.channel, after]);
   const bookmarks = { [main.transport.channel]: after, ...Object.fromEntries(starts) };
-  const { items, next } = await settled(async () => joined(query, homes, { ...bookmarks, [LAST_MOVE]: await lastMove(main) }));
+  const { items, next } = await settled(async () =>
+    joined(query, homes, { ...bookmarks, [LAST_MOVE]: await lastMove(main) }),
+  );
   return encoded(list.bookmark === undefined ? items : { items, next });
 }
 

@@ -78,10 +78,12 @@ export class Locator {
     if (found.includes(true)) throw untrusted("two channels have a record with this id");
   }
 
-  /** Forgets the channel of a patient whose records another channel lists. @param {string} channel @param {{ owner?: string }[]} items */
+  /** Forgets the channel of a patient or a record that another channel lists. @param {string} channel @param {{ id?: string, owner?: string }[]} items */
   noteListed(channel, items) {
     if (items.length) this.#visited.add(channel);
-    for (const { owner } of items) if (owner && this.#channels.last(owner) !== channel) this.#channels.forget(owner);
+    for (const { id, owner } of items)
+      for (const key of owner ? [owner, `record ${id}`] : [])
+        if (this.#channels.last(key) !== channel) this.#channels.forget(key);
   }
 
   /** The list says whose signatures count, so two organisations must confirm each change of it. @param {Gateway} main */

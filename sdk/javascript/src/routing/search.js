@@ -36,7 +36,8 @@ export async function channelWith(search) {
   if (atHome) return atHome;
   let found = await elsewhere(search);
   if (found.length > 1) found = await pause(MOVE_WAIT_MS).then(() => elsewhere(search));
-  if (found.length > 1) throw untrusted("two patients on different channels have a record with this id");
+  if (found.length > 1)
+    throw untrusted("two patients on different channels have a record with this id: use forPatient");
   return found[0];
 }
 

@@ -60,6 +60,11 @@ pub(super) struct Reading<'a> {
     missing_homes: RefCell<BTreeSet<MspId>>,
 }
 
+/// Patients on two channels can have a record with the same id.
+fn key(record: &Record) -> [&Id; 2] {
+    [&record.owner, &record.id]
+}
+
 impl Shelf {
     pub(super) fn new(me: Person, purpose: Purpose, is_patient: bool) -> Self {
         Self {
@@ -139,7 +144,7 @@ impl Reading<'_> {
         }
         let sheets = self.sheets(all()).await?;
         let chart = |(patient, records): (&Id, &Vec<Record>)| {
-            let own = Vec::from_iter(records.iter().filter_map(|it| sheets.get(&it.id).cloned()));
+            let own = Vec::from_iter(records.iter().filter_map(|it| sheets.get(&key(it)).cloned()));
             let mut chart = Chart::new(patient, &own);
             self.sheets.borrow_mut().insert(patient.clone(), own);
             if kinds.contains(&"Patient") && patient != self.shelf.me.id() {
@@ -253,26 +258,26 @@ impl Reading<'_> {
         Ok(())
     }
 
-    /// A sheet for each record, by its id. What is not in memory is opened, with one transaction for many records.
+    /// A sheet for each record, by its [`key`]. What is not in memory is opened, with one transaction for many records.
     async fn sheets<'r>(
         &self,
         records: impl Iterator<Item = &'r Record>,
-    ) -> Outcome<BTreeMap<&'r Id, Arc<Sheet>>> {
+    ) -> Outcome<BTreeMap<[&'r Id; 2], Arc<Sheet>>> {
         let (mut sheets, mut closed) = (BTreeMap::new(), Vec::new());
         for record in records {
             let too_large = || Arc::new(Sheet::unread(record, Unread::TooLarge));
             let too_large = || (record.size > RECORD_BYTES_MAX).then(too_large);
             match self.shelf.sheet(record).or_else(too_large) {
-                Some(sheet) => drop(sheets.insert(&record.id, sheet)),
+                Some(sheet) => drop(sheets.insert(key(record), sheet)),
                 None => closed.push(record),
             }
         }
         let (Shelf { me, purpose, .. }, batches) = (self.shelf, Batch::all(closed));
-        let open = async |batch: &Batch<'r>| -> Outcome<Vec<(&'r Id, Arc<Sheet>)>> {
+        let open = async |batch: &Batch<'r>| -> Outcome<Vec<([&'r Id; 2], Arc<Sheet>)>> {
             let (results, mut made) =
                 (ledger(|| me.open_batch(batch, *purpose)).await?, Vec::new());
             for (&record, result) in batch.records().iter().zip(results) {
-                made.push((&record.id, self.sheet_of(record, result).await?));
+                made.push((key(record), self.sheet_of(record, result).await?));
             }
             Ok(made)
         };

@@ -8,20 +8,19 @@ use carecord_health::vocabulary::Purpose;
 use carecord_sdk::health::{Batch, Person};
 use futures::{StreamExt, stream};
 
-use crate::codes::Code;
-use crate::error::{Failure, Outcome};
+use crate::error::Outcome;
 use crate::session::{from_sdk, retry};
 
 /// Batches whose contents are in memory at the same time.
 const BATCHES_AT_ONCE: usize = 16;
 
-/// For each record, what `read` makes of its content, or why it does not open. Fails if the ledger cannot be asked.
+/// For each patient and record, what `read` makes of its content, or why it does not open. Fails if the ledger cannot be asked.
 pub(super) async fn each<'a, T>(
     me: &Person,
     records: impl IntoIterator<Item = &'a Record>,
     purpose: Purpose,
     read: impl Fn(&[u8]) -> T,
-) -> Outcome<BTreeMap<&'a Id, Outcome<T>>> {
+) -> Outcome<BTreeMap<[&'a Id; 2], Outcome<T>>> {
     let (batches, mut all) = (Batch::all(records), BTreeMap::new());
     let open = |batch| retry(move || me.open_batch(batch, purpose));
     let mut opened =
@@ -30,10 +29,7 @@ pub(super) async fn each<'a, T>(
         let results = results.map_err(|error| from_sdk(&error))?;
         for (&record, result) in batch.records().iter().zip(results) {
             let result = result.map(|it| read(&it.opened.content));
-            if all.insert(&record.id, result.map_err(|error| from_sdk(&error))).is_some() {
-                let cause = "two channels have a record with this id";
-                all.insert(&record.id, Err(Failure::new(Code::Vault, cause)));
-            }
+            all.insert([&record.owner, &record.id], result.map_err(|error| from_sdk(&error)));
         }
     }
     Ok(all)

@@ -100,7 +100,7 @@ pub(super) async fn search(step: &Search, output: Output) -> Outcome<()> {
     let mut searched = opened::each(me, small, purpose, |content| words.search(content)).await?;
     let mut report = Report::default();
     for record in &records {
-        report.add(record, searched.remove(&record.id).unwrap_or(Ok(None)));
+        report.add(record, searched.remove(&[&record.owner, &record.id]).unwrap_or(Ok(None)));
     }
     report.finish();
     let names = session.names();

@@ -14,7 +14,9 @@ pub(super) struct Cache(BTreeMap<Id, Arc<Sheet>>);
 
 impl Cache {
     pub(super) fn get(&self, record: &Record) -> Option<Arc<Sheet>> {
-        self.0.get(&record.data_key).cloned()
+        // Clients choose these ids, so another record can have the same one.
+        let found = self.0.get(&record.data_key);
+        found.filter(|it| it.record.owner == record.owner && it.record.id == record.id).cloned()
     }
 
     pub(super) fn insert(&mut self, sheet: Arc<Sheet>) {

@@ -114,6 +114,7 @@ async fn copied_record(scenario: &mut Scenario, id: &Id) -> Outcome<()> {
         Code::Argument.text()
     );
     scenario.play(&lines).await?;
+    scenario.town.trial.reopen()?;
     let (author, bob) = (person(scenario, "doctor-B")?, person(scenario, "bob")?);
     let upload = Upload::with_id(id.clone()).map_err(|error| from_sdk(&error))?;
     ask(|| author.store_record(&upload, bob.id(), Cursor::new("duplicate"), &[], None)).await?;
@@ -132,6 +133,7 @@ async fn ambiguous_id(scenario: &mut Scenario, id: &Id) -> Outcome<()> {
         "record open {id} --as doctor-D => {}
         record open {id} --patient ann --as doctor-D => +penicillin
         record open {id} --patient bob --as doctor-D => +duplicate
+        record search duplicate --all-patients --as doctor-D => +{id}
         record open {id} --as ann => +penicillin",
         Code::Argument.text()
     );
