@@ -7,6 +7,7 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use carecord_proto::testdata;
+use rand::distr::{Alphanumeric, SampleString};
 use tempfile::TempDir;
 
 /// One orderer, one organisation with one peer, one chaincode.
@@ -439,7 +440,8 @@ fn a_folder_on_a_full_disk_is_taken_away_again() {
 fn full_disk(node: &str, place: &Place, disk: &Disk) {
     let said = place.up();
     assert_eq!(said.exit, 0, "{said:?}");
-    let value = "x".repeat(VALUE_BYTES);
+    // Random, because the block logs compress.
+    let value = Alphanumeric.sample_string(&mut rand::rng(), VALUE_BYTES);
     let mut acknowledged = Vec::new();
     let failed = loop {
         let key = format!("k{}", acknowledged.len());
