@@ -59,6 +59,9 @@ impl<'a> Actor<'a> {
         let (mut state, mut seen) = (prepare().await, BTreeSet::new());
         for number in 0.. {
             assert!(number < CALLS_MAX, "{}: the operation does not end", self.name);
+            // The list of home channels is cached. Fetching it first gives each call the same number in every attempt.
+            self.line.cut_at(CALLS_MAX);
+            self.cut.homes().await.unwrap();
             self.line.cut_at(number);
             if let Err(error) = run(&self.cut, &state).await {
                 let effect = error.effect();
