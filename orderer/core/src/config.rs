@@ -53,7 +53,7 @@ pub struct Config {
     pub acknowledge: Acknowledge,
     /// False for a node that lost its data and came back under its old id: it replicates but never votes or leads.
     pub votes: bool,
-    /// Least time between two blocks that are cut only because the pipeline is idle.
+    /// Least time from a block of several envelopes to one that is cut only because the pipeline is idle.
     pub idle_cut_interval: Duration,
     /// Envelopes that may wait, see [`limits::MAX_PENDING_ENVELOPES`].
     pub max_pending_envelopes: usize,

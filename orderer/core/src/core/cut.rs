@@ -67,7 +67,9 @@ impl Leadership {
     /// When an idle pipeline takes a batch that is not full. Under load it waits until as many envelopes are there as last
     /// time and no more come, but not long: a block costs every node a write to disk and a signature, however few it holds.
     fn idle_cut_at(&self, interval: Duration) -> Millis {
-        let idle = self.last_cut.map_or(Millis(0), |last| last.after(interval));
+        // After a block of one envelope, there is no sign of another sender to wait for.
+        let shared_cut = self.last_cut.filter(|_| self.last_count > 1);
+        let idle = shared_cut.map_or(Millis(0), |last| last.after(interval));
         let (Some(since), true) =
             (self.cutter.growing_since(), self.last_count > limits::FEW_ENVELOPES)
         else {

@@ -44,6 +44,17 @@ fn light_load_does_not_wait_for_the_batch_timeout() {
 }
 
 #[test]
+fn a_single_sender_never_waits_for_the_interval_between_blocks() {
+    let (mut world, leader) = elected(Setting { write_ms: 0, ..Setting::calm(1, 1) });
+    let begun = world.now;
+    for _ in 0..50 {
+        let name = world.submit(leader);
+        assert!(world.run_until(1_000, |w| w.answer(name).is_some()));
+    }
+    assert!(world.now - begun < 50 * 4, "{} simulated ms", world.now - begun);
+}
+
+#[test]
 fn what_was_passed_on_to_a_silent_leader_is_answered_as_soon_as_another_leads() {
     for seed in 0..20 {
         let (mut world, old) = elected(Setting::calm(3, seed));
