@@ -36,7 +36,7 @@ pub const QUIET: Duration = Duration::from_millis(2);
 pub const MAX_GATHERING: Duration = Duration::from_millis(30);
 
 /// Bytes of entries in one append message, save that one entry always goes.
-pub const MAX_APPEND_BYTES: u64 = 4 << 20;
+pub const MAX_APPEND_BYTES: u64 = 1 << 20;
 
 /// Append messages under way to one follower.
 pub const MAX_INFLIGHT_APPENDS: usize = 64;

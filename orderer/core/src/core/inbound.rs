@@ -29,7 +29,7 @@ impl ChannelCore {
                 self.has_met_leader |= raft::is_heartbeat(&message);
                 self.check_appended(&message)?;
                 self.node.follower_lost_data(&message)?;
-                Ok(self.node.step(message)?)
+                Ok(self.node.step(self.without_stale_log_term(message))?)
             }
             Err(reason) => {
                 *self.counts.dropped.entry(reason).or_default() += 1;
@@ -61,6 +61,16 @@ impl ChannelCore {
     fn would_elect_short_log(&self, message: &RaftMessage) -> bool {
         let is_short = raft::asks_for_vote(message) && message.index < self.newest().raft_index;
         is_short || raft::hands_over(message) && self.log_lacks_blocks()
+    }
+
+    /// An adopted chain has term 1, so Raft would prefer any shorter log of a later term. That log's node cannot lead. It may
+    /// safely vote for a candidate that has committed every index in it.
+    fn without_stale_log_term(&self, mut message: RaftMessage) -> RaftMessage {
+        let last = self.node.last_index();
+        if raft::asks_for_vote(&message) && message.commit >= last && self.log_lacks_blocks() {
+            message.log_term = message.log_term.max(self.node.entry_term(last).unwrap_or_default());
+        }
+        message
     }
 
     /// Whether the message brings a different block under the number of a fetched one. A leader that was replaced

@@ -10,6 +10,7 @@ mod progress;
 mod transfer;
 mod work;
 
+use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use bytes::Bytes;
@@ -53,6 +54,8 @@ pub(crate) struct Node {
     pace: Pace,
     /// Ticks since a snapshot went to this node without a sign of its arrival.
     snapshots: Vec<(NodeId, u32)>,
+    /// The followers that a heartbeat response has made this leader probe since the last tick.
+    probed: BTreeSet<NodeId>,
 }
 
 impl Node {
@@ -90,6 +93,7 @@ impl Node {
             snapshot_patience: limits::SNAPSHOT_ELECTIONS.saturating_mul(options.election_tick),
             pace: Pace::new(options.election_tick),
             snapshots: Vec::new(),
+            probed: BTreeSet::new(),
         };
         node.draw_timeout();
         Ok(node)
@@ -177,7 +181,14 @@ impl Node {
         let lone = self.members().voters.len() == 1;
         if self.is_leader() {
             self.retry_snapshots();
-        } else if !self.votes || !stands || self.installing.is_some() || lone && !settled {
+            self.probed.clear();
+        } else if !stands {
+            // The leader's lease must still expire, or this node would never vote again.
+            let raft = &mut self.raw.raft;
+            let elapsed = raft.election_elapsed + self.pace.ticks() as usize;
+            raft.election_elapsed = elapsed.min(raft.election_timeout());
+            return Ok(());
+        } else if !self.votes || self.installing.is_some() || lone && !settled {
             return Ok(());
         }
         let ticks = self.pace.ticks();
@@ -198,6 +209,9 @@ impl Node {
     pub(crate) fn step(&mut self, message: RaftMessage) -> Result<(), Fault> {
         let from = message.from;
         let Some(message) = convert::message_in(message) else { return Ok(()) };
+        if self.repeats_probe(&message) {
+            return Ok(());
+        }
         self.run(|raw| {
             // An error says that the message is of no use now, which does no harm.
             let _ = raw.step(message);

@@ -574,3 +574,23 @@ fn logs_in_which_an_earlier_version_forgot_fetched_blocks_open_as_they_did() {
     assert_eq!(replayed(other_first_block(&chain), corrected), (2, None));
     assert_eq!(replayed(other_first_block(&chain), vec![commit(2)]), (2, Some(1)));
 }
+
+#[test]
+fn a_burst_of_heartbeat_responses_makes_the_leader_send_its_entries_once_per_tick() {
+    let mut leader = Victim::leader(1);
+    let term = leader.core.term();
+    for _ in 0..2 {
+        leader.tell(Event::Tick, true);
+        leader.sent.clear();
+        for _ in 0..20 {
+            leader.hear(RaftMessage {
+                r#type: HEARTBEAT + 1,
+                from: 2,
+                to: 1,
+                term,
+                ..RaftMessage::default()
+            });
+        }
+        assert_eq!(leader.sent.iter().filter(|it| it.r#type == APPEND).count(), 1);
+    }
+}

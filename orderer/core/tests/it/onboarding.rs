@@ -122,6 +122,37 @@ fn no_block_is_replaced_when_a_whole_cluster_onboards_with_crashes() {
     println!("{} seeds, {blocks} blocks, {crashes} crashes: no block replaced", seeds());
 }
 
+fn imported_after_election(seed: u64, term: u64) -> World {
+    let mut world = World::new(Setting::calm(3, seed));
+    grow(&mut world);
+    world.replace_all(|world| Joining { block: 0, at: world.now });
+    world.import_after_election(term);
+    world
+}
+
+#[test]
+fn an_adopted_chain_wins_against_shorter_logs_of_a_later_term() {
+    for seed in 0..seeds() {
+        let mut world = imported_after_election(seed, 3);
+        settle(&mut world);
+        world.verify();
+        assert_eq!(world.violations, Vec::<String>::new(), "seed {seed}");
+    }
+}
+
+#[test]
+fn the_first_leader_of_an_adopted_chain_is_elected_again_after_a_crash() {
+    for seed in 0..seeds() {
+        let mut world = imported_after_election(seed, 1);
+        assert!(world.run_until(30_000, |world| world.leader().is_some()), "seed {seed}");
+        world.run(20);
+        let leader = world.leader().unwrap();
+        world.kill(leader);
+        world.start(leader);
+        assert!(world.run_until(8_000, |world| world.leader().is_some()), "seed {seed}");
+    }
+}
+
 #[test]
 fn a_cluster_that_ignores_its_fetched_blocks_is_noticed() {
     let forks = |seed: &u64| {

@@ -49,6 +49,17 @@ impl Node {
         })
     }
 
+    /// A returning follower answers all the heartbeats that were queued for it. For each answer, Raft would read the same
+    /// entries from the disk and send them again, which stalls the leader. One probe per tick is enough.
+    pub(super) fn repeats_probe(&mut self, message: &Message) -> bool {
+        let progress = self.raw.raft.prs().get(message.from);
+        message.get_msg_type() == MessageType::MsgHeartbeatResponse
+            && message.term == self.term()
+            && self.is_leader()
+            && progress.is_some_and(|it| it.state == ProgressState::Probe)
+            && !self.probed.insert(message.from)
+    }
+
     pub(crate) fn unreachable(&mut self, node: NodeId) -> Result<(), Fault> {
         self.run(|raw| {
             raw.report_unreachable(node);

@@ -3,7 +3,7 @@
 //! This is the shell's part: fetch in pieces, ask the other consenters, carry out what the core's `decide` says.
 
 use carecord_consensus::onboarding::{Answer, Decision, Progress, decide};
-use carecord_consensus::{NodeId, Record, Restored};
+use carecord_consensus::{EntryBody, HardState, LogEntry, NodeId, Record, Restored};
 use carecord_proto::block;
 use carecord_proto::common::Block;
 use prost::Message;
@@ -145,6 +145,20 @@ impl World {
     /// Some blocks, or none if the stream breaks at once.
     fn fetch_piece(&mut self, id: NodeId, start: u64, available: u64) {
         let end = available.min(start + self.rng.random_range(0..=PIECE));
+        self.fetch_range(id, start, end);
+    }
+
+    /// Each consenter has seen an election in `term`, and is then given the whole chain.
+    pub(crate) fn import_after_election(&mut self, term: u64) {
+        for id in self.consenters() {
+            let entry = LogEntry { index: 1, term, body: EntryBody::Empty };
+            let state = HardState { term, vote: 0, commit: 1 };
+            self.append(id, vec![Record::Entry(entry), Record::HardState(state)]);
+            self.fetch_range(id, 1, self.agreed.len() as u64);
+        }
+    }
+
+    fn fetch_range(&mut self, id: NodeId, start: u64, end: u64) {
         let fetched = |number: u64| {
             let index = block::consenter_metadata(&self.agreed_block(number)).unwrap().raft_index;
             Record::Fetched { index, block: self.agreed[number as usize].clone() }
