@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// The pause before all orderers are asked again, and the longest.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_millis(400));
+const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_millis(150));
 /// How long an orderer that is not known to lead may take before the next is asked too.
 const FOLLOWER_PATIENCE: Duration = Duration::from_millis(1_100);
 /// What an orderer answers about a channel that it is not on, with BAD_REQUEST.

@@ -88,8 +88,8 @@ pub const VERIFIED_FAULTS_PER_ANSWER: usize = 16;
 pub const REPLICA_KEYS_WAIT: std::time::Duration = std::time::Duration::from_secs(1);
 /// How long an upload waits for a responsive replica.
 pub const REPLICA_CONTENTS_WAIT: std::time::Duration = std::time::Duration::from_secs(10);
-/// How often an idle vault contacts its replicas.
-pub const REPLICA_HEARTBEAT: std::time::Duration = std::time::Duration::from_secs(2);
+/// How often an idle vault contacts its replicas. It notices an outage while clients are still failing over.
+pub const REPLICA_HEARTBEAT: std::time::Duration = std::time::Duration::from_secs(1);
 /// How often a vault offers all its rows to each replica, if neither has restarted.
 pub const REPLICA_RESCAN: std::time::Duration = std::time::Duration::from_secs(24 * 3600);
 /// Recent writes that a vault remembers for its replicas. A replica that misses more gets a full scan.

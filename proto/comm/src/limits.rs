@@ -53,9 +53,11 @@ pub(crate) const CROWD_PATIENCE: Duration = Duration::from_secs(5);
 pub(crate) const RETURN_DISTANCE: Duration = Duration::from_millis(5);
 pub(crate) const RETURN_MIN: Duration = Duration::from_millis(250);
 pub(crate) const RETURN_MAX: Duration = Duration::from_secs(60);
-/// The server itself waits for one part in this many of a retry delay beyond the first time, but for at most the second.
+/// The server holds a refusal for the part of its retry delay above [`HOLD_FROM`], divided by this.
 pub(crate) const HOLD_DIVISOR: u32 = 2;
+/// A refusal with a shorter retry delay is sent at once.
 pub(crate) const HOLD_FROM: Duration = Duration::from_secs(1);
+/// The longest time for which a refusal is held.
 pub(crate) const HOLD_MAX: Duration = Duration::from_secs(2);
 /// Refusals that a server holds at once. Further ones are sent without waiting.
 pub(crate) const HELD_REFUSALS: usize = 4096;
