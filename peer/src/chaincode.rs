@@ -10,13 +10,20 @@ mod indexes;
 mod interest;
 mod invoke;
 mod lifecycle;
+mod offload;
 mod packages;
 mod qscc;
 mod service;
 mod shim_metrics;
 mod stub;
 
-use std::{cell::Cell, sync::Arc, time::Instant};
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Instant,
+};
 
 use crate::{channel::Channel, peer::Peer, readers::Standing};
 use bytes::Bytes;
@@ -34,6 +41,7 @@ pub(crate) use definitions::{Definitions, follow_rebuilds};
 pub(crate) use indexes::maintain_indexes;
 pub(crate) use interest::interest;
 pub(crate) use invoke::{invoke, invoke_system};
+pub(crate) use offload::Offload;
 pub use packages::check_package;
 pub(crate) use packages::{Own, Packages};
 pub(crate) use service::Services;
@@ -64,10 +72,21 @@ pub(crate) struct Call<'a> {
     pub(crate) identity: &'a Arc<Identity>,
     /// When the call must be over.
     pub(crate) deadline: Instant,
-    /// Whether it may wait for a chaincode service. On the runtime's thread it may not: all else would wait with it.
-    pub(crate) may_wait: bool,
-    /// Whether it had to, and if it may not: the call is to be made again on another thread.
-    pub(crate) waits: &'a Cell<bool>,
+    /// Where it runs.
+    pub(crate) executor: Executor<'a>,
+    /// Whether it had to wait. An inline call is then made again in a thread.
+    pub(crate) waits: &'a AtomicBool,
+}
+
+/// Where a call runs.
+#[derive(Clone, Copy)]
+pub(crate) enum Executor<'a> {
+    /// In the runtime's thread, without waiting for anything.
+    Inline,
+    /// In a task that can await a chaincode service, and that moves to a thread before it blocks.
+    Task(&'a Offload),
+    /// In a thread that may block.
+    Thread,
 }
 
 /// What a call gave.
@@ -84,6 +103,19 @@ pub(crate) struct Executed {
 // === impl Call ===
 
 impl Call<'_> {
+    /// Notes that the call has to wait, and returns whether it may.
+    fn ask_to_wait(&self) -> bool {
+        self.waits.store(true, Ordering::Relaxed);
+        !matches!(self.executor, Executor::Inline)
+    }
+
+    /// Moves a task to a thread, because its next step may block.
+    async fn before_blocking(&self) {
+        if let Executor::Task(offload) = self.executor {
+            offload.leave_runtime().await;
+        }
+    }
+
     /// The creator's column in the table of readers, on whichever channel.
     fn standing(&self, channel: &Channel) -> Standing {
         Standing::of(self.peer, channel, &self.opened.signature_header.creator)

@@ -15,10 +15,16 @@ use carecord_proto::{
     proposal::Opened,
     protos::{ProposalResponse, Response, SignedProposal},
 };
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use futures::TryFutureExt;
+use tokio::sync::Semaphore;
 use tonic::{Request, Status};
 
-use crate::{config::SimulateOn, peer::Peer, privdata::distribute};
+use crate::{
+    chaincode::{Executor, Offload},
+    config::SimulateOn,
+    peer::Peer,
+    privdata::distribute,
+};
 
 pub(crate) use pace::Paces;
 
@@ -121,15 +127,7 @@ async fn simulated(peer: &Arc<Peer>, proposal: simulate::Proposal) -> simulate::
     {
         return done;
     }
-    let Some(turn) = turn(peer, &proposal).await else {
-        return (failure("error in simulation: the peer stops".to_owned()), None);
-    };
-    let peer = Arc::clone(peer);
-    let simulated = tokio::task::spawn_blocking(move || {
-        let _turn = turn;
-        simulate::simulate(&peer, &proposal)
-    });
-    let simulated = simulated.await;
+    let simulated = Box::pin(in_turn(Arc::clone(peer), proposal)).await;
     simulated.unwrap_or_else(|error| (failure(format!("error in simulation: {error}")), None))
 }
 
@@ -145,24 +143,35 @@ fn runs_here(peer: &Peer, opened: &Opened) -> bool {
     }
 }
 
-/// A place among the calls that have threads of their own. Those of services mostly wait, so there are more; no service
-/// gets all of them. None if the peer stops.
-async fn turn(
-    peer: &Arc<Peer>,
-    proposal: &simulate::Proposal,
-) -> Option<[Option<OwnedSemaphorePermit>; 2]> {
-    let one = async |turns: &Arc<Semaphore>| Arc::clone(turns).acquire_owned().await.ok();
+/// Simulates once there is room. Calls of services mostly wait, so there are more of them, but no service gets all places.
+///
+/// A call keeps its place until it ends, even if its client has gone.
+async fn in_turn(
+    peer: Arc<Peer>,
+    proposal: simulate::Proposal,
+) -> Result<simulate::Done, Box<dyn std::error::Error + Send + Sync>> {
+    let place =
+        |turns: &Arc<Semaphore>| Arc::clone(turns).acquire_owned().map_err(|_| "the peer stops");
     let deployed = proposal
         .channel
         .as_ref()
-        .and_then(|channel| channel.definitions().find(peer, channel, &proposal.opened.chaincode));
-    match deployed.as_ref().and_then(|deployed| deployed.service()) {
-        None => Some([Some(one(peer.simulations()).await?), None]),
-        Some(service) => {
-            let share = one(service.turns()).await?;
-            Some([Some(share), Some(one(peer.service_calls()).await?)])
-        }
-    }
+        .and_then(|channel| channel.definitions().find(&peer, channel, &proposal.opened.chaincode));
+    let Some(service) = deployed.as_ref().and_then(|deployed| deployed.service()) else {
+        let place = place(peer.simulations()).await?;
+        let thread = tokio::task::spawn_blocking(move || {
+            let _place = place;
+            pollster::block_on(simulate::simulate(&peer, &proposal, Executor::Thread))
+        });
+        return Ok(thread.await?);
+    };
+    let places = [place(service.turns()).await?, place(peer.service_calls()).await?];
+    let offload = Arc::new(Offload::default());
+    let inside = Arc::clone(&offload);
+    let simulation = Box::pin(async move {
+        let _places = places;
+        simulate::simulate(&peer, &proposal, Executor::Task(&inside)).await
+    });
+    Ok(tokio::spawn(async move { offload.drive(simulation).await }).await??)
 }
 
 /// A response that says what went wrong in the peer.

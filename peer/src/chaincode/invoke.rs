@@ -15,7 +15,6 @@ use super::{
     Call, Executed, SYSTEM_VERSION, System, cscc,
     definitions::{Deployed, Program},
     lifecycle, qscc,
-    service::Service,
     stub::TxStub,
 };
 use crate::{
@@ -40,7 +39,7 @@ pub(crate) fn invoke_system(call: &Call<'_>, system: System, args: &[Bytes]) -> 
 ///
 /// An error is the peer's: the chaincode is not deployed, ran out of time or panicked. What the chaincode itself refuses
 /// is a response.
-pub(crate) fn invoke(
+pub(crate) async fn invoke(
     call: &Call<'_>,
     channel: &Arc<Channel>,
     simulator: &mut Simulator<'_>,
@@ -66,6 +65,7 @@ pub(crate) fn invoke(
         )
     })?;
     run(call, channel, simulator, &deployed, name, args, is_init, 0)
+        .await
         .map_err(|reason| format!("error in simulation: {reason}"))
 }
 
@@ -88,8 +88,9 @@ pub(super) fn invoke_from_chaincode(
             channel.id()
         )
     })?;
-    let executed = run(call, channel, simulator, &deployed, name, args, false, depth)
-        .map_err(|reason| format!("execute failed: {reason}"))?;
+    let executed =
+        pollster::block_on(run(call, channel, simulator, &deployed, name, args, false, depth))
+            .map_err(|reason| format!("execute failed: {reason}"))?;
     Ok(executed.response)
 }
 
@@ -103,7 +104,7 @@ fn deployed(
 }
 
 #[expect(clippy::too_many_arguments, reason = "a call is all of these, and nobody else makes one")]
-fn run(
+async fn run(
     call: &Call<'_>,
     channel: &Arc<Channel>,
     simulator: &mut Simulator<'_>,
@@ -119,8 +120,14 @@ fn run(
 
     let mut stub = TxStub::new(call, channel, simulator, deployed, name, args, depth);
     let answered = match &deployed.program {
-        Program::BuiltIn(chaincode) => here(&**chaincode, &mut stub, name),
-        Program::Service(service) => elsewhere(call, service, &mut stub, is_init),
+        Program::BuiltIn(chaincode) => {
+            call.before_blocking().await;
+            here(&**chaincode, &mut stub, name)
+        }
+        Program::Service(service) if call.ask_to_wait() => {
+            Box::pin(service.call(call, &mut stub, is_init)).await
+        }
+        Program::Service(_) => Err("this thread cannot wait for a chaincode service".to_owned()),
     };
     let event = stub.take_event();
     let response = in_time(call, name, answered)
@@ -156,20 +163,6 @@ fn here(
         tracing::error!(chaincode = name, channel = stub.channel_id(), tx_id, "chaincode panicked");
         format!("chaincode {name} panicked")
     })
-}
-
-fn elsewhere(
-    call: &Call<'_>,
-    service: &Service,
-    stub: &mut TxStub<'_, '_>,
-    is_init: bool,
-) -> Result<Response, String> {
-    call.waits.set(true);
-    if call.may_wait {
-        service.call(stub, is_init)
-    } else {
-        Err("this thread cannot wait for a chaincode service".to_owned())
-    }
 }
 
 /// The rule "init exactly once per version" of definitions that ask for it.

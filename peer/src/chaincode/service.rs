@@ -22,9 +22,10 @@ use carecord_monitoring::ChaincodeMetrics;
 use carecord_proto::protos::{self, ChaincodeMessage, chaincode_message::Type};
 use parking_lot::Mutex;
 use prost::Message;
-use tokio::{runtime::Handle, sync::Semaphore, time::timeout_at};
+use tokio::{sync::Semaphore, time::timeout_at};
 
 use super::{
+    Call,
     builders::chaincode_log,
     packages::{Code, Installed},
     stub::TxStub,
@@ -46,7 +47,6 @@ pub(crate) struct Services {
 pub(crate) struct Service {
     package: String,
     origin: Origin,
-    runtime: Handle,
     metrics: ChaincodeMetrics,
     turns: Arc<Semaphore>,
     dialled: tokio::sync::Mutex<Option<Dialled>>,
@@ -81,7 +81,6 @@ impl Services {
                 Code::Service(endpoint) => Origin::External(endpoint.clone()),
                 _ => Origin::Launched(Launched::start(peer, package)),
             },
-            runtime: peer.runtime().clone(),
             metrics: peer.config().metrics.chaincode.clone(),
             turns: Arc::new(Semaphore::new(MAX_CALLS_PER_SERVICE)),
             dialled: tokio::sync::Mutex::default(),
@@ -111,23 +110,23 @@ impl Service {
         &self.turns
     }
 
-    /// Runs the call of `stub`, on a thread that may wait. An error is the peer's or the service's; what the chaincode
-    /// refuses is a response.
-    pub(super) fn call(
+    /// Runs the call of `stub`. An error is the peer's or the service's; what the chaincode refuses is a response.
+    pub(super) async fn call(
         &self,
+        proposal: &Call<'_>,
         stub: &mut TxStub<'_, '_>,
         is_init: bool,
     ) -> Result<Response, String> {
-        let deadline = stub.deadline();
-        let line = self.runtime.block_on(self.line(deadline))?;
-        let call = line.begin(stub.channel_id(), stub.tx_id())?;
+        let deadline = proposal.deadline;
+        let line = self.line(deadline).await?;
+        let mut call = line.begin(stub.channel_id(), stub.tx_id())?;
         let mut requests = Requests::default();
         let mut next = Some(requests::opening(stub, is_init));
         loop {
             if let Some(message) = next.take() {
-                call.say(&self.runtime, message, deadline).map_err(sending)?;
+                call.say(message, deadline).await.map_err(sending)?;
             }
-            let heard = call.hear(deadline).map_err(sending)?;
+            let heard = call.hear(deadline).await.map_err(sending)?;
             next = match heard.r#type() {
                 Type::Completed => return completed(stub, heard),
                 // The chaincode's own words, like those of every other refusal: they are the client's and for no log.
@@ -138,7 +137,12 @@ impl Service {
                     )));
                 }
                 Type::Keepalive => None,
-                _ => Some(requests.answer(stub, heard)),
+                _ => {
+                    if !requests::is_quick(&heard) {
+                        proposal.before_blocking().await;
+                    }
+                    Some(requests.answer(stub, heard))
+                }
             };
         }
     }
@@ -157,7 +161,7 @@ impl Service {
             {
                 return line.clone();
             }
-            let line = self.dial(&endpoint).await;
+            let line = Box::pin(self.dial(&endpoint)).await;
             *last = Some(Dialled { at: Instant::now(), line: line.clone() });
             line
         };

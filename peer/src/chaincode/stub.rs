@@ -71,11 +71,6 @@ impl<'a, 'l> TxStub<'a, 'l> {
         self.call.signed
     }
 
-    /// When the call must be over.
-    pub(super) fn deadline(&self) -> Instant {
-        self.call.deadline
-    }
-
     /// The chaincode's name on the channel, under which its keys lie.
     pub(super) fn namespace(&self) -> &str {
         self.namespace

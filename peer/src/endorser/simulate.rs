@@ -1,8 +1,7 @@
 //! Simulation of a checked proposal, and the endorsement of what came out.
 
 use std::{
-    cell::Cell,
-    sync::Arc,
+    sync::{Arc, atomic::AtomicBool},
     time::{Duration, Instant},
 };
 
@@ -15,10 +14,11 @@ use carecord_proto::{
     rwset::TxPvtRwSet,
     transaction,
 };
+use futures::FutureExt;
 
 use super::{Purpose, failure, pace::processor_time};
 use crate::{
-    chaincode::{self, Call, Executed, System},
+    chaincode::{self, Call, Executed, Executor, System},
     channel::Channel,
     peer::Peer,
     privdata::Outgoing,
@@ -54,21 +54,25 @@ impl Simulated {
 /// The answer, and what has to be with the members of collections before an endorsement leaves: the caller sees to that.
 pub(super) type Done = (ProposalResponse, Option<Outgoing>);
 
-/// Simulates, and endorses unless the proposal is only evaluated; on a thread that may wait.
-pub(super) fn simulate(peer: &Arc<Peer>, proposal: &Proposal) -> Done {
+/// Simulates, and endorses unless the proposal is only evaluated.
+pub(super) async fn simulate(
+    peer: &Arc<Peer>,
+    proposal: &Proposal,
+    executor: Executor<'_>,
+) -> Done {
     let started = (Instant::now(), processor_time());
-    let waits = Cell::new(false);
-    let simulated = run(peer, proposal, true, &waits);
-    done(peer, proposal, started, simulated, waits.get())
+    let waits = AtomicBool::new(false);
+    let simulated = run(peer, proposal, executor, &waits).await;
+    done(peer, proposal, started, simulated, waits.into_inner())
 }
 
 /// The same on the runtime's thread. None if the chaincode has to wait for another program: a simulation changes nothing,
 /// so it can begin anew elsewhere.
 pub(super) fn at_once(peer: &Arc<Peer>, proposal: &Proposal) -> Option<Done> {
     let started = (Instant::now(), processor_time());
-    let waits = Cell::new(false);
-    let simulated = run(peer, proposal, false, &waits);
-    if waits.get() {
+    let waits = AtomicBool::new(false);
+    let simulated = run(peer, proposal, Executor::Inline, &waits).now_or_never()?;
+    if waits.into_inner() {
         peer.paces().note(&proposal.opened.chaincode, function(proposal), Duration::MAX);
         return None;
     }
@@ -114,15 +118,15 @@ fn done(
     (response, outgoing)
 }
 
-fn run(
+async fn run(
     peer: &Arc<Peer>,
     proposal: &Proposal,
-    may_wait: bool,
-    waits: &Cell<bool>,
+    executor: Executor<'_>,
+    waits: &AtomicBool,
 ) -> Result<Simulated, String> {
     let Proposal { opened, signed, identity, .. } = proposal;
     let deadline = Instant::now() + peer.config().timeouts.execution;
-    let call = Call { peer, opened, signed, identity, deadline, may_wait, waits };
+    let call = Call { peer, opened, signed, identity, deadline, executor, waits };
     let name = opened.chaincode.as_str();
     let system = System::of(name);
     if let Some(system) = system.filter(|system| !system.simulates()) {
@@ -142,7 +146,8 @@ fn run(
     let mut simulator =
         channel.ledger().simulator(opened.tx_id()).map_err(|error| error.to_string())?;
     let executed =
-        chaincode::invoke(&call, channel, &mut simulator, name, opened.args(), opened.is_init())?;
+        chaincode::invoke(&call, channel, &mut simulator, name, opened.args(), opened.is_init())
+            .await?;
     if proposal.purpose == Purpose::Evaluate {
         return Ok(Simulated::without_results(executed));
     }

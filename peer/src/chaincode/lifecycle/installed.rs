@@ -32,8 +32,7 @@ pub(super) fn install(call: &Call<'_>, input: &Bytes) -> Result<Vec<u8>, Failure
 }
 
 fn build(call: &Call<'_>, package: &Arc<Installed>, bytes: &Bytes) -> Result<(), String> {
-    call.waits.set(true);
-    if !call.may_wait {
+    if !call.ask_to_wait() {
         return Err("this thread cannot wait for a build".to_owned());
     }
     let (runtime, builders) = (call.peer.runtime(), Arc::clone(call.peer.builders()));

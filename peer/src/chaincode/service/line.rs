@@ -1,16 +1,15 @@
 //! The stream between the peer and one chaincode service, which its calls share.
 
-use std::{
-    collections::HashMap,
-    sync::{Arc, mpsc as threads},
-    time::Instant,
-};
+use std::{collections::HashMap, sync::Arc, time::Instant};
 
 use carecord_comm::{Endpoint, MAX_MESSAGE_BYTES, dial, protos::chaincode_client::ChaincodeClient};
 use carecord_proto::protos::{ChaincodeId, ChaincodeMessage, chaincode_message::Type};
 use parking_lot::Mutex;
 use prost::Message;
-use tokio::{runtime::Handle, sync::mpsc, time::timeout_at};
+use tokio::{
+    sync::mpsc,
+    time::{timeout, timeout_at},
+};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Streaming;
 
@@ -31,7 +30,7 @@ pub(super) struct Line {
 type Name = (String, String);
 
 /// Who waits for messages of the chaincode; nobody any more when the stream has ended.
-struct Calls(Mutex<Option<HashMap<Name, threads::SyncSender<ChaincodeMessage>>>>);
+struct Calls(Mutex<Option<HashMap<Name, mpsc::Sender<ChaincodeMessage>>>>);
 
 /// Ends all calls when nobody listens any more.
 struct Ending(Arc<Calls>);
@@ -40,7 +39,7 @@ struct Ending(Arc<Calls>);
 pub(super) struct Call<'a> {
     line: &'a Line,
     name: Name,
-    heard: threads::Receiver<ChaincodeMessage>,
+    heard: mpsc::Receiver<ChaincodeMessage>,
 }
 
 // === impl Line ===
@@ -83,7 +82,7 @@ impl Line {
     pub(super) fn begin(&self, channel: &str, tx_id: &str) -> Result<Call<'_>, String> {
         let name = (channel.to_owned(), tx_id.to_owned());
         // A chaincode asks for one thing at a time, and may end without waiting for the answer.
-        let (sender, heard) = threads::sync_channel(2);
+        let (sender, heard) = mpsc::channel(2);
         let mut calls = self.calls.0.lock();
         let calls = calls.as_mut().ok_or(STREAM_TERMINATED)?;
         if calls.contains_key(&name) {
@@ -178,16 +177,12 @@ impl Drop for Ending {
 
 impl Call<'_> {
     /// Sends a message. A chaincode that takes none until the deadline is given up with all its calls.
-    pub(super) fn say(
+    pub(super) async fn say(
         &self,
-        runtime: &Handle,
         message: ChaincodeMessage,
         deadline: Instant,
     ) -> Result<(), &'static str> {
-        // The queue is rarely full, and only then is a timer worth its cost.
-        let Err(unsent) = self.line.to_chaincode.try_send(message) else { return Ok(()) };
-        let sending = self.line.to_chaincode.send(unsent.into_inner());
-        match runtime.block_on(async { timeout_at(deadline.into(), sending).await }) {
+        match timeout_at(deadline.into(), self.line.to_chaincode.send(message)).await {
             Ok(sent) => sent.map_err(|_| STREAM_TERMINATED),
             Err(_) => {
                 *self.line.calls.0.lock() = None;
@@ -197,12 +192,12 @@ impl Call<'_> {
     }
 
     /// The next message of the chaincode about this call.
-    pub(super) fn hear(&self, deadline: Instant) -> Result<ChaincodeMessage, &'static str> {
+    pub(super) async fn hear(
+        &mut self,
+        deadline: Instant,
+    ) -> Result<ChaincodeMessage, &'static str> {
         let left = deadline.checked_duration_since(Instant::now()).ok_or(TIMED_OUT)?;
-        self.heard.recv_timeout(left).map_err(|error| match error {
-            threads::RecvTimeoutError::Timeout => TIMED_OUT,
-            threads::RecvTimeoutError::Disconnected => STREAM_TERMINATED,
-        })
+        timeout(left, self.heard.recv()).await.map_err(|_| TIMED_OUT)?.ok_or(STREAM_TERMINATED)
     }
 }
 

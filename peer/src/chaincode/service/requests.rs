@@ -29,6 +29,9 @@ type Served = Result<Bytes, Failure>;
 /// The most reads or writes that a shim is asked to put into one message; Fabric's default.
 const KEYS_PER_MESSAGE: u32 = 1_000;
 
+/// A larger request is not served in the runtime's thread.
+const QUICK_BYTES: usize = 16 << 10;
+
 /// What one call has asked for so far.
 #[derive(Default)]
 pub(super) struct Requests {
@@ -45,6 +48,13 @@ pub(super) fn ready_parameters() -> Bytes {
         max_size_get_multiple_keys: KEYS_PER_MESSAGE,
     };
     parameters.encode_to_vec().into()
+}
+
+/// Whether serving a request takes less time than a change of threads.
+pub(super) fn is_quick(asked: &ChaincodeMessage) -> bool {
+    use Type::{DelState, GetState, PutState, WriteBatchState};
+    matches!(asked.r#type(), GetState | PutState | DelState | WriteBatchState)
+        && asked.payload.len() <= QUICK_BYTES
 }
 
 /// The first message of a call. The shim finds creator, transient data and time in the client's own bytes.

@@ -20,7 +20,7 @@ pub(in crate::chaincode) enum Row {
 }
 
 /// The position of an open query.
-pub(in crate::chaincode) trait Cursor {
+pub(in crate::chaincode) trait Cursor: Send {
     /// The next result. This call is what the read set records.
     fn next(&mut self, simulator: &mut Simulator<'_>) -> Result<Option<Row>, Failure>;
 

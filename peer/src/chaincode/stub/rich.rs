@@ -23,8 +23,7 @@ impl TxStub<'_, '_> {
         bookmark: &str,
     ) -> Result<Results, Failure> {
         // A query may read much of the state, so the call is repeated on a thread that may block.
-        self.call.waits.set(true);
-        if !self.call.may_wait {
+        if !self.call.ask_to_wait() {
             return Err("this thread cannot wait for a rich query".into());
         }
         if !collection.is_empty() {
