@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use serde::{Serialize, de::DeserializeOwned};
-use serde_json::{Value, json};
+use serde_json::{Value, de::SliceRead, json};
 
 use crate::error::{ContractError, codes};
 
@@ -40,12 +40,24 @@ pub struct Raw(pub Bytes);
 pub fn parse_json<T: DeserializeOwned>(raw: &[u8], name: &str) -> Result<T, ContractError> {
     bounded(raw, name)?;
     let mut json = serde_json::Deserializer::from_slice(raw);
-    let parsed = serde_path_to_error::deserialize(&mut json).map_err(|e| {
-        let reason = e.inner().to_string();
-        codes::TYPE.because(reason).at(pointer(name, e.path()))
-    })?;
-    json.end().map_err(|e| codes::TYPE.because(e.to_string()).at(format!("/{name}")))?;
-    Ok(parsed)
+    let parsed = serde_path_to_error::deserialize(&mut json).map_err(|e| mistyped(e, name))?;
+    check_end(json, name).map(|()| parsed)
+}
+
+fn mistyped(error: serde_path_to_error::Error<serde_json::Error>, name: &str) -> ContractError {
+    codes::TYPE.because(error.inner().to_string()).at(pointer(name, error.path()))
+}
+
+fn check_end(
+    mut json: serde_json::Deserializer<SliceRead<'_>>,
+    name: &str,
+) -> Result<(), ContractError> {
+    json.end().map_err(|e| codes::TYPE.because(e.to_string()).at(format!("/{name}")))
+}
+
+/// It is not generic, so that all serialised types share its code.
+pub(crate) fn not_serialised(error: serde_json::Error) -> ContractError {
+    codes::FAILED.because(error.to_string())
 }
 
 fn pointer(name: &str, path: &serde_path_to_error::Path) -> String {
@@ -117,8 +129,12 @@ whole_number!(u32, u64, i64);
 
 impl<T: Schema> Schema for Vec<T> {
     fn schema() -> Value {
-        json!({"type": "array", "items": T::schema()})
+        array_of(T::schema())
     }
+}
+
+fn array_of(items: Value) -> Value {
+    json!({"type": "array", "items": items})
 }
 
 impl<T: Schema> Schema for Option<T> {
@@ -174,7 +190,7 @@ impl Reply for () {
 
 impl<T: Serialize + Schema> Reply for T {
     fn payload(self) -> Result<Bytes, ContractError> {
-        let json = serde_json::to_vec(&self).map_err(|e| codes::FAILED.because(e.to_string()))?;
+        let json = serde_json::to_vec(&self).map_err(not_serialised)?;
         Ok(json.into())
     }
     fn schema() -> Value {
@@ -210,6 +226,8 @@ macro_rules! json_object {
         }
 
         impl $crate::Argument for $name {
+            // Most objects are never arguments. An inline function is compiled only where it is used.
+            #[inline]
             fn parse(raw: &[u8], name: &str) -> Result<Self, $crate::ContractError> {
                 $crate::parse_json(raw, name)
             }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde::{Serialize, de::DeserializeOwned};
 
+use crate::argument::not_serialised;
 use crate::{Caller, ContractError, Contracts, KeyValue, Stub, codes, key};
 
 /// Somebody who acts in another's name; the contract that lets them has made sure that they may.
@@ -155,7 +156,7 @@ impl<'a> Context<'a> {
 
     /// Writes an object as JSON.
     pub fn put<T: Serialize>(&mut self, key: &str, value: &T) -> Result<(), ContractError> {
-        let json = serde_json::to_vec(value).map_err(|e| codes::FAILED.because(e.to_string()))?;
+        let json = serde_json::to_vec(value).map_err(not_serialised)?;
         self.put_bytes(key, json)
     }
 
@@ -209,7 +210,7 @@ impl<'a> Context<'a> {
 
     /// Sets the transaction's event, its payload as JSON.
     pub fn event<T: Serialize>(&mut self, name: &str, payload: &T) -> Result<(), ContractError> {
-        let json = serde_json::to_vec(payload).map_err(|e| codes::FAILED.because(e.to_string()))?;
+        let json = serde_json::to_vec(payload).map_err(not_serialised)?;
         if self.trial {
             return Ok(());
         }

@@ -28,14 +28,22 @@ pub struct RustTypes {
 
 type Call = dyn Fn(&mut Context<'_>, &[Bytes]) -> Result<Bytes, ContractError> + Send + Sync;
 
+/// A function's types. The schemas are large and rarely needed, so they are built on demand.
+pub(crate) struct Signature {
+    pub(crate) arguments: fn() -> Vec<Value>,
+    pub(crate) result: fn() -> Value,
+    pub(crate) rust_types: fn() -> Option<RustTypes>,
+}
+
 /// One function of a contract, as clients see it.
 pub struct Function {
     pub(crate) name: &'static str,
     pub(crate) purpose: &'static str,
     pub(crate) mode: Mode,
-    pub(crate) arguments: Vec<(&'static str, Value)>,
-    pub(crate) result: Value,
-    pub(crate) rust_types: fn() -> Option<RustTypes>,
+    pub(crate) arguments: &'static [&'static str],
+    /// How many arguments a call must give. The others take `null`.
+    required: usize,
+    pub(crate) signature: Signature,
     pub(crate) roles: &'static [&'static str],
     pub(crate) errors: &'static [&'static ErrorCode],
     pub(crate) events: &'static [&'static str],
@@ -71,20 +79,34 @@ impl Function {
         names: &'static [&'static str],
         handler: H,
     ) -> Self {
-        let schemas = H::arguments();
+        let signature =
+            Signature { arguments: H::arguments, result: H::result, rust_types: H::rust_types };
+        let call: Box<Call> = Box::new(move |context, args| handler.call(context, args, names));
+        Self::boxed(mode, name, purpose, names, signature, call)
+    }
+
+    fn boxed(
+        mode: Mode,
+        name: &'static str,
+        purpose: &'static str,
+        names: &'static [&'static str],
+        signature: Signature,
+        call: Box<Call>,
+    ) -> Self {
+        let schemas = (signature.arguments)();
         assert_eq!(schemas.len(), names.len(), "{name} names each of its arguments");
         Self {
             name,
             purpose,
             mode,
-            arguments: names.iter().copied().zip(schemas).collect(),
-            result: H::result(),
-            rust_types: H::rust_types,
+            arguments: names,
+            required: schemas.iter().rposition(|it| !is_of_type(it, "null")).map_or(0, |at| at + 1),
+            signature,
             roles: &[],
             errors: &[],
             events: &[],
             transient: Some(&[]),
-            call: Box::new(move |context, args| handler.call(context, args, names)),
+            call,
         }
     }
 
@@ -126,9 +148,8 @@ impl Function {
     ) -> Result<Bytes, ContractError> {
         self.check_role(context)?;
         self.check_transient(context)?;
-        let left_out = self.arguments.get(args.len()..);
-        if left_out.is_none_or(|rest| rest.iter().any(|(_, schema)| !is_of_type(schema, "null"))) {
-            let names: Vec<_> = self.arguments.iter().map(|(name, _)| *name).collect();
+        let names = self.arguments;
+        if !(self.required..=names.len()).contains(&args.len()) {
             let reason = format!(
                 "{} takes {} arguments ({}), {} were given",
                 self.name,

@@ -104,7 +104,7 @@ impl Contracts {
 
     /// The Rust types of `contract:Function`. They are not part of the published metadata.
     pub fn rust_types(&self, function: &str) -> Option<RustTypes> {
-        (self.find(function).ok()?.rust_types)()
+        (self.find(function).ok()?.signature.rust_types)()
     }
 
     pub(crate) fn find(&self, named: &str) -> Result<&Function, ContractError> {

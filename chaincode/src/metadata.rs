@@ -82,7 +82,7 @@ fn contract(contract: &Contract, version: &str, default: bool, glossary: &Glossa
 }
 
 fn function(contract: &str, function: &Function, glossary: &Glossary) -> Value {
-    let parameter = |(name, schema): &(&str, Value)| json!({"name": name, "schema": schema, "required": !is_of_type(schema, "null")});
+    let parameter = |(name, schema): (&&str, &Value)| json!({"name": name, "schema": schema, "required": !is_of_type(schema, "null")});
     let tag = match function.mode {
         Mode::Submit => "submit",
         Mode::Evaluate => "evaluate",
@@ -91,8 +91,8 @@ fn function(contract: &str, function: &Function, glossary: &Glossary) -> Value {
         "name": function.name,
         "description": function.purpose,
         "tag": [tag],
-        "parameters": Vec::from_iter(function.arguments.iter().map(parameter)),
-        "returns": function.result,
+        "parameters": Vec::from_iter(function.arguments.iter().zip(&(function.signature.arguments)()).map(parameter)),
+        "returns": (function.signature.result)(),
         "x-roles": function.roles,
         "x-errors": errors(function),
         "x-events": function.events,

@@ -26,11 +26,15 @@ pub struct Page<T> {
 
 impl<T: Schema> Schema for Page<T> {
     fn schema() -> Value {
-        json!({"type": "object", "required": ["items", "next"], "properties": {
-            "items": {"type": "array", "items": T::schema()},
-            "next": {"type": "string"},
-        }})
+        page_of(T::schema())
     }
+}
+
+fn page_of(item: Value) -> Value {
+    json!({"type": "object", "required": ["items", "next"], "properties": {
+        "items": {"type": "array", "items": item},
+        "next": {"type": "string"},
+    }})
 }
 
 /// Checks a page's size.

@@ -119,7 +119,11 @@ impl Guard<'_> {
         let written = std::mem::take(&mut self.written);
         let mut changed = BTreeMap::<Id, Vec<&str>>::new();
         for (key, value) in &written {
-            let stored = self.stub.peek_state(key)?.unwrap_or_default();
+            // Without moves, only a deletion needs the stored row.
+            let stored = match self.has_marks || value.is_empty() {
+                true => self.stub.peek_state(key)?.unwrap_or_default(),
+                false => Bytes::new(),
+            };
             let row = if value.is_empty() { &stored } else { value };
             let patient = owner(self.stub, key, row, &written)?;
             let replaces_hidden = !tables::is_reusable(key) && self.is_hidden(key, &stored)?;
