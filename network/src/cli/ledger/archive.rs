@@ -7,6 +7,7 @@ use carecord_blocks::record_log::{self, Moved};
 use clap::Args;
 use serde_json::json;
 
+use super::offline::channels_dir;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
@@ -67,9 +68,8 @@ impl Logs {
 
     /// The selected channels, each with the directory of its log.
     fn of(&self, node: &NodeEntry) -> Outcome<Vec<(String, PathBuf)>> {
-        let data = NodeConfig::load(&node.config_file)?.data_dir;
-        let (parent, log) =
-            if node.role == "peer" { (data.join("ledgers"), "blocks") } else { (data, "") };
+        let parent = channels_dir(node, NodeConfig::load(&node.config_file)?.data_dir);
+        let log = if node.role == "peer" { "blocks" } else { "" };
         let (unreadable, mut logs) = (|error| Failure::file(&parent, &error), Vec::new());
         for entry in std::fs::read_dir(&parent).map_err(unreadable)? {
             let entry = entry.map_err(unreadable)?;

@@ -17,7 +17,10 @@ use crate::process::Process;
 use crate::session::Session;
 use crate::state::NodeEntry;
 
-const LEDGERS: &str = "ledgers";
+/// The directory that has a subdirectory for each of a node's channels.
+pub(super) fn channels_dir(node: &NodeEntry, data: PathBuf) -> PathBuf {
+    if node.role == "peer" { data.join("ledgers") } else { data }
+}
 
 /// Which stopped node, and which of its chains.
 #[derive(Debug, Args)]
@@ -52,10 +55,7 @@ impl Stopped {
         }
         let channel = session.file().channel(self.channel.as_deref())?.name.clone();
         let config = NodeConfig::load(&node.config_file)?;
-        let path = match node.role.as_str() {
-            "peer" => config.data_dir.join(LEDGERS).join(&channel),
-            _ => config.data_dir.join(&channel),
-        };
+        let path = channels_dir(node, config.data_dir).join(&channel);
         if !path.exists() {
             let cause = format!("the node has no data for channel {channel}");
             return Err(Failure::missing(Missing::LedgerData, cause).at(path.display()));

@@ -3,12 +3,13 @@
 //! A segment is checked, copied and read back. Only then does one rename replace it with a [stub](crate::storage), so an
 //! interruption loses nothing.
 
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use sha2::{Digest, Sha256};
 
+use super::copy::segment_bases;
 use super::format::{self, HEAD, MARK_NAME};
 use super::scan_segment;
 use crate::Error;
@@ -26,7 +27,7 @@ pub struct Moved {
 
 /// Moves the closed segments of the log in `folder`, except the newest `keep`, to a directory or to `s3://bucket/prefix`.
 ///
-/// Segments that are in another archive are copied to this one.
+/// Segments that are in another archive are copied to this one, whatever `keep` is.
 pub fn archive(folder: &Path, to: &str, keep: usize) -> Result<Moved, Error> {
     let to = Location::parse(to).map_err(failed(Path::new(to)))?;
     each_closed(folder, keep, |path, current| {
@@ -41,11 +42,9 @@ pub fn archive(folder: &Path, to: &str, keep: usize) -> Result<Moved, Error> {
 /// Brings all archived segments of the log in `folder` back. The archive keeps its copies.
 pub fn unarchive(folder: &Path) -> Result<Moved, Error> {
     each_closed(folder, 0, |path, current| {
-        if current.is_none() {
-            return Ok(None);
-        }
+        let Some(copy) = current else { return Ok(None) };
         checked_heads(path)?;
-        fetch(path).map(Some).map_err(failed(path))
+        fetch(path, copy).map(Some).map_err(failed(path))
     })
 }
 
@@ -58,27 +57,18 @@ fn each_closed(
     let lock = File::open(folder.join(MARK_NAME)).map_err(failed(folder))?;
     let busy = |_| io::Error::other("another process is moving the segments of this log");
     lock.try_lock().map_err(busy).map_err(failed(folder))?;
-    let (mut paths, mut moved) = (segments(folder).map_err(failed(folder))?, Moved::default());
-    paths.truncate(paths.len().saturating_sub(keep.saturating_add(1)));
-    for path in paths {
+    let (mut closed, mut moved) =
+        (segment_bases(folder).map_err(failed(folder))?, Moved::default());
+    closed.pop();
+    for (at, base) in closed.iter().enumerate() {
+        let path = folder.join(format::segment_name(*base));
         let stub = File::open(&path).and_then(|file| Stub::read(&file)).map_err(failed(&path))?;
-        if let Some(bytes) = step(&path, stub.as_ref().map(Stub::location))? {
+        let is_kept = stub.is_none() && closed.len() - at <= keep;
+        if !is_kept && let Some(bytes) = step(&path, stub.as_ref().map(Stub::location))? {
             moved = Moved { segments: moved.segments + 1, bytes: moved.bytes + bytes };
         }
     }
     Ok(moved)
-}
-
-fn segments(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut paths = Vec::new();
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        paths.extend(
-            entry.file_name().to_str().and_then(format::segment_base).map(|_| entry.path()),
-        );
-    }
-    paths.sort();
-    Ok(paths)
 }
 
 /// Reads every record, and returns the offsets of the segment's head and of the records' heads.
@@ -100,15 +90,28 @@ fn send(path: &Path, heads: &[u64], to: &Location) -> io::Result<u64> {
     let copy = to.join(&format!("{}-{hash}.log", path.file_stem().unwrap_or_default().display()));
     copy.write(&*segment)?;
     if sha256(size, |part, at| copy.read_at(part, at))? != hash {
-        return Err(io::Error::other(format!("the copy at {copy} differs from the segment")));
+        return Err(differs(&copy));
     }
     replace_file(path, |out| Stub::write(out, &*segment, heads, &copy)).map(|()| size)
 }
 
-fn fetch(path: &Path) -> io::Result<u64> {
+/// The copy's name has the hash of the original, against which the written bytes are checked.
+fn fetch(path: &Path, copy: &Location) -> io::Result<u64> {
     let segment: &dyn StoredFile = &*open_read_only(path)?;
     let (size, read) = (segment.size()?, |part: &mut [u8], at| segment.read_at(part, at));
-    replace_file(path, |out| each_part(size, read, |part| out.write_all(part))).map(|()| size)
+    replace_file(path, |out| {
+        let mut hash = Sha256::new();
+        each_part(size, read, |part| hash.write_all(part).and_then(|()| out.write_all(part)))?;
+        match copy.to_string().contains(&hex::encode(hash.finalize())) {
+            true => Ok(()),
+            false => Err(differs(copy)),
+        }
+    })?;
+    Ok(size)
+}
+
+fn differs(copy: &Location) -> io::Error {
+    io::Error::other(format!("the copy at {copy} differs from the segment"))
 }
 
 fn sha256(size: u64, read: impl Fn(&mut [u8], u64) -> io::Result<()>) -> io::Result<String> {

@@ -31,11 +31,7 @@ pub fn is_log(folder: &Path) -> bool {
 pub fn copy(from: &Path, to: &Path, label: Option<[u8; 4]>) -> Result<Copied, Error> {
     fs::create_dir_all(to).map_err(io(to))?;
     let end = synced(from)?.unwrap_or(0);
-    let mut bases: Vec<u64> = fs::read_dir(from)
-        .map_err(io(from))?
-        .filter_map(|entry| format::segment_base(entry.ok()?.file_name().to_str()?))
-        .collect();
-    bases.sort_unstable();
+    let bases = segment_bases(from).map_err(io(from))?;
     let mut copied = Copied::default();
     for base in bases.into_iter().filter(|base| *base == 0 || *base < end) {
         segment(from, to, base, end, label, &mut copied)?;
@@ -50,6 +46,16 @@ pub fn copy(from: &Path, to: &Path, label: Option<[u8; 4]>) -> Result<Copied, Er
     write(&path, &mark)?;
     File::open(to).and_then(|folder| folder.sync_all()).map_err(io(to))?;
     Ok(copied)
+}
+
+/// The positions at which the segments in a folder begin, in order.
+pub(super) fn segment_bases(folder: &Path) -> std::io::Result<Vec<u64>> {
+    let mut bases = Vec::new();
+    for entry in fs::read_dir(folder)? {
+        bases.extend(entry?.file_name().to_str().and_then(format::segment_base));
+    }
+    bases.sort_unstable();
+    Ok(bases)
 }
 
 /// How far the log is durable, as its mark says.

@@ -101,7 +101,7 @@ fn a_failed_move_and_a_refused_cut_change_nothing() {
     fs::write(site.path("a file"), "").unwrap();
     site.archive("a file", 0).unwrap_err();
     assert_eq!(site.first(), original);
-    assert_eq!(site.archive("cold", 0).unwrap(), site.archive("colder", 0).unwrap());
+    assert_eq!(site.archive("cold", 0).unwrap(), site.archive("colder", 2).unwrap());
     fs::remove_dir_all(site.path("cold")).unwrap();
     let mut log = site.open("log", Check::Heads).unwrap();
     assert!(log.cut(0).unwrap_err().to_string().contains("archived"));
