@@ -12,6 +12,7 @@ import { agreed, crossChecked, evaluated } from "./agreed.js";
 import { grouped } from "./chart.js";
 import { call, contracts, parsed } from "./contracts.js";
 import { actFor } from "./guardians.js";
+import { unlessWrongChannel } from "./refusals.js";
 import { verified } from "./registration.js";
 import { withPlan } from "./unfinished.js";
 
@@ -78,8 +79,15 @@ export class Caller {
     for (const id of new Set(items.map(patientOf)))
       channels.set(id, (await router?.locator.locate(this.gateway.on(), { by: "patient", id }))?.channel ?? "");
     const results = [];
-    for (const some of grouped(items, (it) => channels.get(patientOf(it)) ?? "").values())
-      results.push(await this.#pinned({ by: "patient", id: patientOf(some[0]) }, (me) => work(me, some), false));
+    for (const some of grouped(items, (it) => channels.get(patientOf(it)) ?? "").values()) {
+      try {
+        results.push(await this.#pinned({ by: "patient", id: patientOf(some[0]) }, (me) => work(me, some), false));
+      } catch (error) {
+        await unlessWrongChannel(error);
+        // One of them has moved, and the refusal does not say who.
+        for (const [id, own] of grouped(some, patientOf)) results.push(await this.forPatient(id, (me) => work(me, own)));
+      }
+    }
     return results;
   }
 

@@ -48,7 +48,15 @@ impl Person {
     ) -> Result<BTreeMap<Id, Card>, Error> {
         let mut cards = BTreeMap::new();
         for (me, records) in self.by_channel(records).await? {
-            cards.extend(me.cards_here(&records, purpose).await?);
+            match me.cards_here(&records, purpose).await {
+                // One of these patients has just moved.
+                Err(error) if error.is_wrong_channel() => {
+                    for (me, records) in self.by_channel(&records).await? {
+                        cards.extend(me.cards_here(&records, purpose).await?);
+                    }
+                }
+                found => cards.extend(found?),
+            }
         }
         // An id that two patients have gets no card, because it could be shown for the wrong one.
         let mut owners = BTreeMap::new();
