@@ -30,6 +30,8 @@ export async function family({ stage, alice, registrar, second }) {
   const [child, name] = [await stage.visitor(), stage.secret("Trial Child Zk4")];
   await child.click("Sign up");
   await signUp(child, "+447700900103", { name });
+  // A page delivers missing keys 3 s after sign-in. The guardian must come later, to need "Repair access".
+  await child.page.waitForTimeout(6_000);
   const pair = { patient: await numberOf(child), guardian: await numberOf(alice) };
   const evidence = { name: "birth.txt", mimeType: "text/plain", buffer: Buffer.from("birth certificate") };
   const until = new Date(Date.now() + 3000 * 86_400_000).toISOString().slice(0, 10);
