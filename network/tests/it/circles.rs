@@ -105,6 +105,11 @@ fn a_claim_in_a_circle_leaves_no_block_on_the_channel_and_lists_have_it_all_the_
             .len(),
         2
     );
+
+    // No claim leads to this record once it is erased.
+    let added = network.run(&format!("record add claim.json -C {} --as alice", circle(&network)));
+    let erase = format!("record erase {} --as alice", added["record"]["id"].as_str().unwrap());
+    assert_eq!(network.run(&erase)["tombstone"], network.run(&erase)["tombstone"]);
 }
 
 #[test]

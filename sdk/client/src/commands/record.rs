@@ -196,8 +196,8 @@ async fn erase(caller: &Caller, records: &[String], output: Output) -> Outcome<(
             Failure::new(Code::Argument, cause).hint("run `carecord record withdraw ID --erase`")
         );
     }
-    let places = Places::of(caller, &session).await?;
     let ids = records.iter().map(|id| parse_id(id)).collect::<Outcome<Vec<_>>>()?;
+    let places = Places::for_erasing(caller, &session, &ids).await?;
     if let [only] = ids.as_slice() {
         let person = places.keeping(only).await?;
         let (value, text) = told(&person.erase(only).await.map_err(|error| from_sdk(&error))?);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use carecord_health::error::ABSENT;
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Purpose, Role};
@@ -42,6 +43,18 @@ impl Places {
         output: Output,
     ) -> Outcome<Self> {
         Self::new(caller, session, Some(output)).await
+    }
+
+    /// Like [`Places::of`], and it also finds those of `records` that a circle has erased already. An erasure can then be repeated.
+    pub(super) async fn for_erasing(
+        caller: &Caller,
+        session: &Session,
+        records: &[Id],
+    ) -> Outcome<Self> {
+        let places = Self::of(caller, session).await?;
+        let found =
+            Box::pin(places.claimed_or_erased(records)).await.map_err(|error| from_sdk(&error))?;
+        Ok(Self { in_circles: found.into(), ..places })
     }
 
     /// The records that they may open: a patient's own, and those of others.
@@ -118,6 +131,24 @@ impl Places {
         Ok(found.map_err(|error| from_sdk(&error))?.get(record).copied().unwrap_or_default())
     }
 
+    async fn claimed_or_erased(&self, records: &[Id]) -> Result<BTreeMap<Id, usize>, Error> {
+        let mut found = self.claimed().await?;
+        if self.persons.len() == 1 || self.role != Some(Role::Patient) {
+            return Ok(found);
+        }
+        for record in self.persons[0].my_records().await? {
+            found.entry(record.id).or_insert(0);
+        }
+        for (place, circle) in self.persons.iter().enumerate().skip(1) {
+            for record in records {
+                if !found.contains_key(record) && has_erased(circle, record).await? {
+                    found.insert(record.clone(), place);
+                }
+            }
+        }
+        Ok(found)
+    }
+
     /// A claim names its record also when that is erased, or closed to the caller.
     async fn claimed(&self) -> Result<BTreeMap<Id, usize>, Error> {
         let mut found = BTreeMap::new();
@@ -130,5 +161,20 @@ impl Places {
             }
         }
         Ok(found)
+    }
+}
+
+/// Asks only the caller's own organisation, because the insurer must not learn the ids of other records.
+async fn has_erased(circle: &Person, record: &Id) -> Result<bool, Error> {
+    let contract = circle.contract();
+    let proposal = contract.proposal("records:Tombstone").arguments([record.to_string()]);
+    match proposal
+        .organisations([contract.network().gateway().signer().msp_id()])
+        .build()?
+        .evaluate()
+        .await
+    {
+        Err(error) if error.is_refused(ABSENT.id) => Ok(false),
+        answer => answer.map(|_| true),
     }
 }
