@@ -75,8 +75,8 @@ pub(super) struct Model {
     pub(super) removed: Option<Org>,
     /// The last step that was taken towards a guardianship.
     pub(super) guardianship: Option<Guardianship>,
-    /// The last step that was taken of a key recovery, and whether its 72 hours have passed.
-    pub(super) recovery: Option<(Recovery, bool)>,
+    /// The last step that was taken of a key recovery, and its age in hours.
+    pub(super) recovery: Option<(Recovery, u32)>,
     /// How many key recoveries have been finished.
     pub(super) recoveries: usize,
     /// The value of `recoveries` when an organisation was removed, if the patient was active then.
@@ -149,7 +149,7 @@ impl Model {
                 Who::PRACTITIONERS.contains(&author) && by.is_none_or(|by| by == author)
             }
             Operation::Recovery(Recovery::Finish) => {
-                self.recovery == Some((Recovery::Approve, true))
+                matches!(self.recovery, Some((Recovery::Approve, 72..)))
             }
             _ => true,
         };

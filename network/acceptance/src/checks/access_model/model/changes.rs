@@ -25,10 +25,11 @@ impl Model {
         next.tidied()
     }
 
-    /// The state after more than 72 hours.
+    /// The state after 73 hours. An unfinished key recovery expires after 30 days.
     pub(in super::super) fn later(&self) -> Self {
         let mut next = self.clone();
-        next.recovery = next.recovery.map(|(step, _)| (step, true));
+        let older = next.recovery.map(|(step, hours)| (step, hours + 73));
+        next.recovery = older.filter(|(_, hours)| *hours < 30 * 24);
         next.end_grants(|_, grant| grant.terms.short);
         next.tidied()
     }
@@ -105,7 +106,7 @@ impl Model {
                 self.keys.retain(|(_, who)| *who != Who::Patient);
             }
             Operation::Recovery(step) => {
-                self.recovery = Some((step, self.recovery.is_some_and(|(_, waited)| waited)));
+                self.recovery = Some((step, self.recovery.map_or(0, |(_, hours)| hours)));
             }
             Operation::VetoRecovery => self.recovery = None,
             Operation::DeliverKeys(_) => {}

@@ -57,6 +57,8 @@ fn a_key_recovery_waits_and_then_shuts_out_the_lost_key() {
     let approved = played(&[ADD, Operation::Recovery(Recovery::Approve)]);
     assert!(!approved.allows(finish));
     assert!(approved.later().allows(finish));
+    let after = |jumps| (0..jumps).fold(approved.clone(), |model, _| model.later());
+    assert!(after(9).allows(finish) && !after(10).allows(finish));
     let recovered = approved.later().after(finish);
     assert_eq!(recovered.read((0, Who::LostKey)), Expected::Refusal);
     assert_eq!(recovered.read((0, Who::Patient)), Expected::Permit);
