@@ -7,12 +7,16 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 ## demo: bring up a network of seven processes and run the main job on it
-demo: setup
+demo:
+	echo "[1/3] system packages and RocksDB (the first time: about 5 minutes on two cores)" >&2
+	scripts/setup.sh
+	scripts/rocksdb.sh
 	. scripts/env.sh
-	echo "building carecord (minutes the first time, seconds after) ..." >&2
+	echo "[2/3] building carecord (the first time: about 10 minutes on two cores)" >&2
 	CARECORD_REVISION=$$(revision) cargo build --profile demo --locked -p carecord
 	mkdir -p "$$CARECORD_CACHE/bin"
 	ln -f "$$CARGO_TARGET_DIR/demo/carecord" "$$CARECORD_CACHE/bin/carecord"
+	echo "[3/3] running the demo (under a minute)" >&2
 	"$$CARECORD_CACHE/bin/carecord" demo $(ARGS)
 
 ## release: the program for servers, optimised for speed (half an hour the first time)
