@@ -1,0 +1,78 @@
+// Records stay with their patients when two channels share a record id, and when a patient moves.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, before, describe, test } from "node:test";
+import { randomId, utf8 } from "../src/index.js";
+import { fromFolder } from "../src/node/index.js";
+import { HOMES } from "./homes.js";
+import { network } from "./network.js";
+
+describe("patients on two channels", { skip: HOMES && "creates its own home channel" }, () => {
+  const [sharedId, twins, records] = [randomId(), ["mum", "ann"], {}];
+  let net;
+
+  /** Registers a patient with one record. Its title and its allergy are the patient's name. */
+  async function admit(name, id) {
+    await net.run("identity", "register", name, "--organisation", "HospitalA", "--role", "patient");
+    await net.run("consent", "grant", "--to", "doctor-b", "--as", name);
+    const me = await fromFolder(net.dir, name);
+    const patient = { reference: `Patient/${me.id}` };
+    const allergy = { resourceType: "AllergyIntolerance", id: "a", patient, code: { text: name } };
+    records[name] = await me.records.add(utf8(JSON.stringify(allergy)), { id, card: { title: name } });
+  }
+
+  async function assertTitles(doctor, names) {
+    const listed = names.map((name) => records[name]);
+    const titles = (await doctor.records.withCards(listed, "TREAT")).map((it) => it.card?.title);
+    assert.deepEqual(titles, names);
+  }
+
+  before(async () => {
+    net = await network("doctor-a", "doctor-b");
+    for (const name of ["first", "middle", "last"]) await admit(name);
+    await admit("mum", sharedId);
+    await net.run("home", "create", "HospitalA", "--witness", "Insurer,Research");
+    await admit("ann", sharedId);
+  });
+  after(() => net?.down());
+
+  test("records with the same id keep their own titles, also when read again", async () => {
+    const doctor = await fromFolder(net.dir, "doctor-b");
+    for (const names of [["ann"], ["mum"], twins, twins.toReversed()]) await assertTitles(doctor, names);
+  });
+
+  test("the FHIR API serves each patient's own record, also from its cache", async (t) => {
+    const server = net.start("fhir", "serve", "--port", "0", "--as", "doctor-b");
+    t.after(server.kill);
+    const { url, token } = await server.next();
+    const headers = { authorization: `Bearer ${token}` };
+    for (const name of [...twins, ...twins]) {
+      const answer = await fetch(`${url}/AllergyIntolerance?patient=${records[name].owner}`, { headers });
+      const allergies = (await answer.json()).entry.map((it) => it.resource.code?.text);
+      assert.deepEqual(allergies, [name]);
+    }
+  });
+
+  test("an emergency opens the record of the named patient", async () => {
+    await net.run("emergency", "name", "doctor-a", "--as", "registrar-a");
+    await net.run("emergency", "name", "doctor-a", "--as", "registrar-b");
+    for (const name of twins) {
+      await net.run("emergency", "declare", "unconscious", "--of", name, "--as", "doctor-a");
+      await net.run("emergency", "open", sharedId, "--patient", name, "--out", name, "--as", "doctor-a");
+      assert.equal(JSON.parse(readFileSync(`${net.root}/${name}`, "utf8")).code.text, name);
+    }
+  });
+
+  for (const [moved, names] of [
+    ["first", ["first", "middle", "last"]],
+    ["last", ["middle", "last"]],
+  ]) {
+    test(`all titles are read just after the ${moved} patient of a channel has moved`, async () => {
+      const doctor = await fromFolder(net.dir, "doctor-b");
+      await assertTitles(doctor, names); // Caches the old channel.
+      await net.run("home", "move", moved, "--to", "HospitalA");
+      await assertTitles(doctor, names);
+    });
+  }
+});
