@@ -54,6 +54,14 @@ describe("patients on two channels", { skip: HOMES && "creates its own home chan
     }
   });
 
+  test("a search of all patients finds both records", async () => {
+    for (const name of twins) {
+      const found = await net.run("record", "search", `${name} allergy`, "--all-patients", "--as", "doctor-b");
+      assert.deepEqual(found.notSearched, []);
+      assert.ok(JSON.stringify(found).includes(records[name].owner), name);
+    }
+  });
+
   test("an emergency opens the record of the named patient", async () => {
     await net.run("emergency", "name", "doctor-a", "--as", "registrar-a");
     await net.run("emergency", "name", "doctor-a", "--as", "registrar-b");
@@ -62,6 +70,9 @@ describe("patients on two channels", { skip: HOMES && "creates its own home chan
       await net.run("emergency", "open", sharedId, "--patient", name, "--out", name, "--as", "doctor-a");
       assert.equal(JSON.parse(readFileSync(`${net.root}/${name}`, "utf8")).code.text, name);
     }
+    await net.run("emergency", "declare", "unconscious", "--of", "middle", "--as", "doctor-a");
+    const { access } = await net.run("emergency", "open", "--patient", "mum", "--out", "only", "--as", "doctor-a");
+    assert.equal(access.record, sharedId);
   });
 
   for (const [moved, names] of [

@@ -164,8 +164,10 @@ async fn declare(me: &Acting, step: Declared) -> Outcome<()> {
 
 async fn open(me: &Acting, step: Opened) -> Outcome<()> {
     let purpose = Purpose::EmergencyTreatment;
-    let me = &match &step.patient {
-        Some(name) => me.for_patient(&me.id_of(name)?).await?,
+    let patient = step.patient.as_ref().map(|name| me.id_of(name)).transpose()?;
+    let is_meant = |owner: &Id| patient.as_ref().is_none_or(|it| it == owner);
+    let me = &match &patient {
+        Some(patient) => me.for_patient(patient).await?,
         None => me.clone(),
     };
     // A full id goes straight to the ledger, which logs a refusal too.
@@ -174,13 +176,14 @@ async fn open(me: &Acting, step: Opened) -> Outcome<()> {
         Some(id) => id,
         None => {
             let records = async |person: &Person| person.records_for_me(purpose).await;
-            me.select(("record", given), records, |it| Some(it.id.clone())).await?.1.id
+            me.select(("record", given), records, |it| is_meant(&it.owner).then(|| it.id.clone()))
+                .await?
+                .1
+                .id
         }
     };
     let opened = me.change(async |person| person.open_in_emergency(&record).await).await?;
-    if let Some(name) = &step.patient
-        && opened.record.owner != me.id_of(name)?
-    {
+    if !is_meant(&opened.record.owner) {
         return Err(Failure::new(Code::Argument, "this record belongs to another patient"));
     }
     std::fs::write(&step.out, &opened.content).map_err(|error| Failure::file(&step.out, &error))?;

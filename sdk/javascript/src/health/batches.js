@@ -35,7 +35,7 @@ const TOO_LARGE = "exceeds maximum allowed";
 
 /** @param {Caller} me @param {Record[]} records @param {Purpose} purpose @param {OpenOne} openOne @returns {AsyncGenerator<Result>} */
 export async function* openMany(me, records, purpose, openOne) {
-  const distinct = [...new Map(records.map((it) => [it.id, it])).values()];
+  const distinct = [...new Map(records.map((it) => [`${it.owner} ${it.id}`, it])).values()];
   const charts = [...grouped(distinct, (it) => it.owner).values()];
   /** @type {Promise<Result[]>[]} */
   const running = [];

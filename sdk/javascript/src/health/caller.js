@@ -74,19 +74,23 @@ export class Caller {
    */
   async perChannel(items, patientOf, work) {
     const { router } = this.gateway;
+    if (items.length) await router?.locator.noteMoves(this.gateway.on());
     /** @type {Map<string, string>} */
     const channels = new Map();
     for (const id of new Set(items.map(patientOf)))
       channels.set(id, (await router?.locator.locate(this.gateway.on(), { by: "patient", id }))?.channel ?? "");
     const results = [];
-    for (const some of grouped(items, (it) => channels.get(patientOf(it)) ?? "").values()) {
-      try {
-        results.push(await this.#pinned({ by: "patient", id: patientOf(some[0]) }, (me) => work(me, some), false));
-      } catch (error) {
-        await unlessWrongChannel(error);
-        // One of them has moved, and the refusal does not say who.
-        for (const [id, own] of grouped(some, patientOf)) results.push(await this.forPatient(id, (me) => work(me, own)));
-      }
+    for (const [channel, some] of grouped(items, (it) => channels.get(patientOf(it)) ?? "")) {
+      const together = async (/** @type {this} */ me) =>
+        (me.gateway.home?.channel ?? "") === channel && [await work(me, some)];
+      const found = await this.#pinned({ by: "patient", id: patientOf(some[0]) }, together, false).catch(
+        unlessWrongChannel,
+      );
+      if (found) results.push(...found);
+      // One of them has just moved, and the refusal does not say who.
+      else
+        for (const [id, own] of grouped(some, patientOf))
+          results.push(await this.forPatient(id, (me) => work(me, own)));
     }
     return results;
   }

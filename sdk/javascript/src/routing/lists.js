@@ -2,10 +2,10 @@
 
 import { utf8 } from "../bytes.js";
 import { jsonIn, object, text } from "../formats/json.js";
-import { call as callOf, parsed } from "../health/contracts.js";
+import { parsed } from "../health/contracts.js";
 import { unlessWrongChannel } from "../health/refusals.js";
 import { incomplete, unlessMissing } from "./missing.js";
-import { settled } from "./settled.js";
+import { lastMove, settled } from "./settled.js";
 import { mainOnly, textsOf } from "./target.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -45,9 +45,6 @@ export async function spanning(query) {
 
 /** @param {unknown} value */
 const encoded = (value) => utf8(JSON.stringify(value));
-
-/** @param {Gateway} main @returns {Promise<string>} */
-const lastMove = (main) => main.evaluate(callOf("moves:LastEnded", [])).then(parsed);
 
 /** @param {Query} query @param {Home[]} homes @param {ReturnType<typeof object>} bookmarks of the channels to ask */
 async function joined(query, homes, bookmarks) {

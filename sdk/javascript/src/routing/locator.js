@@ -7,6 +7,7 @@ import { unlessOlderPeer } from "../health/refusals.js";
 import { Cache } from "./cache.js";
 import { homeName } from "./names.js";
 import { channelWith, has } from "./search.js";
+import { lastMove } from "./settled.js";
 
 /** @import { Gateway } from "../gateway.js" */
 /** @import { Home } from "../health/model.js" */
@@ -24,6 +25,8 @@ export class Locator {
   #channels = new Cache();
   /** The home channels on which the caller has found something. Objects are looked for there first. @type {Set<string>} */
   #visited = new Set();
+  /** @type {string | undefined} */
+  #lastMove;
 
   /** @param {string} caller the caller's id */
   constructor(caller) {
@@ -55,6 +58,14 @@ export class Locator {
     if (!home) throw unreachable(`the main channel does not list the home channel ${channel}`);
     this.#visited.add(channel);
     return home;
+  }
+
+  /** Forgets where everything is, if any patient has moved since the last call. @param {Gateway} main */
+  async noteMoves(main) {
+    if (!(await this.homes(main)).length) return;
+    const last = await lastMove(main);
+    if (last !== this.#lastMove) this.#channels = new Cache();
+    this.#lastMove = last;
   }
 
   /** The caller's own home channel. @param {Gateway} main */

@@ -1,9 +1,15 @@
 // Repeats a list over several channels while moves of patients change it.
 
 import { unreachable } from "../error.js";
+import { call, parsed } from "../health/contracts.js";
+
+/** @import { Gateway } from "../gateway.js" */
 
 /** How often a list is read at most. */
 const PASSES_MAX = 5;
+
+/** A token that changes whenever a move ends. @param {Gateway} main @returns {Promise<string>} */
+export const lastMove = (main) => main.evaluate(call("moves:LastEnded", [])).then(parsed);
 
 /**
  * A patient who moves between two requests would be in both answers or in neither.

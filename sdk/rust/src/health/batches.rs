@@ -47,7 +47,7 @@ impl<'a> Batch<'a> {
     /// Groups records by patient, into batches of at most 500 records and 16 MiB. A record that is listed twice counts once.
     pub fn all(records: impl IntoIterator<Item = &'a Record>) -> Vec<Self> {
         let (mut charts, mut seen) = (BTreeMap::<&Id, Vec<&Record>>::new(), BTreeSet::new());
-        for record in records.into_iter().filter(|it| seen.insert(&it.id)) {
+        for record in records.into_iter().filter(|it| seen.insert((&it.owner, &it.id))) {
             charts.entry(&record.owner).or_default().push(record);
         }
         let batches = |chart| in_parts(chart, OPEN_MANY_MAX, BATCH_BYTES_MAX);
