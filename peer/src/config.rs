@@ -102,6 +102,8 @@ pub enum SimulateOn {
     Runtime,
 }
 
+/// How long a chaincode call may run, and a gateway waits for it. Both are Fabric's defaults.
+const EXECUTION_TIMEOUT: Duration = Duration::from_secs(30);
 /// How many transactions may be waited for at once.
 pub(crate) const MAX_STATUS_WAITERS: usize = 100_000;
 /// How many simulations may have a thread of their own at once; further ones wait their turn. Chaincode in this
@@ -209,11 +211,11 @@ impl std::fmt::Debug for PeerConfig {
 impl Default for Timeouts {
     fn default() -> Self {
         Self {
-            endorsement: Duration::from_secs(10),
+            endorsement: EXECUTION_TIMEOUT,
             broadcast: Duration::from_secs(10),
             // Shorter than the 5 s after which the official SDKs give up, so that they get the reason.
             submit: Duration::from_secs(4),
-            execution: Duration::from_secs(30),
+            execution: EXECUTION_TIMEOUT,
             time_window: Duration::from_secs(15 * 60),
             retry_after: Duration::from_secs(3),
         }

@@ -45,7 +45,8 @@ fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
     network.run("network down");
     network.attempt("ledger rollback --node hospital-a --to 0").unwrap_err();
     fs::rename(network.path("cold"), network.path("unmounted")).unwrap();
-    network.attempt("ledger rebuild --node hospital-a").unwrap_err();
+    let said = network.attempt("ledger rebuild --node hospital-a").unwrap_err();
+    assert!(said.contains("archive is mounted"), "{said}");
     fs::rename(network.path("unmounted"), network.path("cold")).unwrap();
     assert!(network.run("ledger verify --node hospital-a")["state_height"].is_u64());
     network.run("ledger unarchive --node hospital-a");

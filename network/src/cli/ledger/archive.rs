@@ -60,7 +60,9 @@ impl Logs {
             all.push((step(&channel, &log).map_err(|error| failed(node, &error))?, channel));
         }
         report(node, &all, output);
-        if all.iter().any(|it| it.0.segments > 0) && Process::of_file(&node.pid_file).is_some() {
+        if all.iter().all(|it| it.0.segments == 0) {
+            output.note("nothing to move. The open segment is never archived, and `ledger archive --keep` sets how many closed ones stay");
+        } else if Process::of_file(&node.pid_file).is_some() {
             output.note(&format!("restart {} {why_restart}", node.name));
         }
         Ok(())

@@ -182,6 +182,12 @@ fn failed(files: &Files, error: &Error) -> Failure {
                 files.node
             ))
         }
+        Error::Log(carecord_blocks::Error::Io { source, .. })
+            if source.kind() == std::io::ErrorKind::NotFound =>
+        {
+            Failure::new(Code::File, error)
+                .hint("if the file is in an archive, check that the archive is mounted")
+        }
         error => stopped(&files.node, error),
     }
 }
