@@ -183,7 +183,7 @@ fn failed(files: &Files, error: &Error) -> Failure {
             ))
         }
         Error::Log(carecord_blocks::Error::Io { source, .. })
-            if source.kind() == std::io::ErrorKind::NotFound =>
+            if source.kind() == std::io::ErrorKind::Other =>
         {
             Failure::new(Code::File, error)
                 .hint("if the file is in an archive, check that the archive is mounted")
