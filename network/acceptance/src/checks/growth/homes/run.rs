@@ -43,6 +43,7 @@ struct Report {
     cpu_seconds: BTreeMap<String, f64>,
     error_kinds: BTreeMap<String, u64>,
     told: u64,
+    first_reads: u64,
     audit_entries: u64,
     homes: Homes,
 }
@@ -104,13 +105,15 @@ impl Run {
 
     /// Why the run does not count.
     pub(super) fn fault(&self) -> Option<String> {
-        let Report { error_kinds, told, audit_entries, homes, .. } = &self.report;
+        let Report { error_kinds, told, first_reads, audit_entries, homes, .. } = &self.report;
+        // A first read opens the record while it grants. If that grant conflicts, its repetition logs another access.
+        let expected = *told..=told + first_reads;
         let found = homes.workload.homes.transactions;
         let fault = if !error_kinds.is_empty() {
             format!("calls failed: {error_kinds:?}")
         } else if homes.channels != self.size.hospitals || homes.workload.main.transactions > 0 {
             "not all care was on home channels".to_owned()
-        } else if (found, *audit_entries) != (*told, *told) {
+        } else if found != *audit_entries || !expected.contains(&found) {
             format!(
                 "{told} transactions reported, {found} in blocks, {audit_entries} audit entries"
             )
