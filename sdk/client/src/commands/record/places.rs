@@ -7,7 +7,7 @@ use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::vocabulary::{Purpose, Role};
 use carecord_sdk::Error;
-use carecord_sdk::health::Person;
+use carecord_sdk::health::{Person, calls};
 use tokio::sync::OnceCell;
 
 use crate::codes::Code;
@@ -136,7 +136,7 @@ impl Places {
         if self.persons.len() == 1 || self.role != Some(Role::Patient) {
             return Ok(found);
         }
-        for record in self.persons[0].my_records().await? {
+        for record in self.persons[0].all_pages(calls::records::list_mine).await? {
             found.entry(record.id).or_insert(0);
         }
         for (place, circle) in self.persons.iter().enumerate().skip(1) {
