@@ -74,7 +74,7 @@ pub(super) struct Declared {
 pub(super) struct Opened {
     #[command(flatten)]
     record: Thing,
-    /// Look for the record only on this patient's channel. Needed if two channels have a record with this id.
+    /// Open only a record of this patient. Needed if two channels have a record with this id.
     #[arg(long)]
     patient: Option<String>,
     /// File to write the record to.
