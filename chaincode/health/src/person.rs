@@ -76,6 +76,8 @@ fn admitted(context: &mut Context<'_>, subject: Option<Subject>) -> Result<Subje
         return refuse("role or organisation of the certificate differ from the registration");
     }
     if !subject.active {
+        // Each read of the main channel sees its latest state, so the organisation may have been removed during this call.
+        check_parent(context)?;
         return refuse("the person is suspended");
     }
     Ok(subject)
