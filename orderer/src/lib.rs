@@ -14,6 +14,7 @@ mod broadcast;
 mod channel;
 mod cluster;
 mod config;
+mod congestion;
 mod credentials;
 mod deliver;
 mod error;

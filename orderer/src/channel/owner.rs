@@ -23,7 +23,7 @@ use carecord_proto::carecord::orderer::{StepRequest, SubmitRequest, step_request
 use carecord_proto::common::{Envelope, Status};
 use prost::Message;
 use tokio::sync::mpsc;
-use tokio::time::{MissedTickBehavior, sleep_until};
+use tokio::time::sleep_until;
 
 use super::life::End;
 use super::peers::Peers;
@@ -31,6 +31,7 @@ use super::replies::Replies;
 use super::transfer::Transfers;
 use super::{Input, Shared, admission, onboarding};
 use crate::Error;
+use crate::congestion::BlockPacer;
 use crate::host::Host;
 use crate::writer::Writer;
 
@@ -66,6 +67,7 @@ pub(crate) struct Owner<'a> {
     timer: Option<Millis>,
     /// When the first envelope came that is in no block yet.
     filling: Option<Instant>,
+    pacer: BlockPacer,
     /// What asks for another role.
     doubts: Doubts,
 }
@@ -98,6 +100,7 @@ impl<'a> Owner<'a> {
             begun: Instant::now(),
             timer: None,
             filling: None,
+            pacer: BlockPacer::default(),
             doubts: Doubts::default(),
         };
         owner.connect()?;
@@ -146,9 +149,7 @@ impl<'a> Owner<'a> {
     }
 
     fn ticker(&self) -> tokio::time::Interval {
-        let mut tick = tokio::time::interval(self.start.params.raft.tick_interval);
-        tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        tick
+        self.start.host.ticker(self.start.params.raft.tick_interval)
     }
 
     /// Takes one input; true when it is time to end.
@@ -219,6 +220,7 @@ impl<'a> Owner<'a> {
             }
             Effect::Sign { token, metadata_value, header } => {
                 self.count_fill();
+                self.pacer.on_cut(Instant::now());
                 self.sign_or_keep(signing::Unsigned { token, metadata_value, header });
             }
             Effect::Commit { block, is_config, .. } => self.committed(&block, is_config),
@@ -235,6 +237,7 @@ impl<'a> Owner<'a> {
             Effect::Fetch { from, start, end } => self.fetch(from, start, end),
             Effect::SetTimer { at } => self.timer = Some(at),
             Effect::LeaderChanged { leader, term, is_self } => {
+                self.pacer.on_leader_change();
                 self.leader_changed(leader, term, is_self);
             }
             Effect::TransferEnded { token, outcome } => self.transfers.answer(token, outcome),

@@ -32,6 +32,8 @@ pub(super) struct Leadership {
     last_cut: Option<Millis>,
     /// How many envelopes the last block got.
     last_count: usize,
+    /// See [`ChannelCore::set_cut_pause`].
+    pause: Duration,
 }
 
 /// A block between its cutting and its commit.
@@ -69,7 +71,7 @@ impl Leadership {
     fn idle_cut_at(&self, interval: Duration) -> Millis {
         // After a block of one envelope, there is no sign of another sender to wait for.
         let shared_cut = self.last_cut.filter(|_| self.last_count > 1);
-        let idle = shared_cut.map_or(Millis(0), |last| last.after(interval));
+        let idle = shared_cut.map_or(Millis(0), |last| last.after(interval.max(self.pause)));
         let (Some(since), true) =
             (self.cutter.growing_since(), self.last_count > limits::FEW_ENVELOPES)
         else {
@@ -98,6 +100,15 @@ impl UnderWay {
 }
 
 impl ChannelCore {
+    /// Lengthens the time from a block of several envelopes to the next one that is not full, while this node leads.
+    ///
+    /// The channel's batch timeout still applies.
+    pub fn set_cut_pause(&mut self, pause: Duration) {
+        if let Some(leadership) = &mut self.leadership {
+            leadership.pause = pause;
+        }
+    }
+
     /// Begins or ends leadership as Raft says, and tells the shell who leads.
     pub(super) fn watch_leadership(&mut self) {
         let term = self.node.term();
@@ -113,6 +124,7 @@ impl ChannelCore {
                 under_way: VecDeque::new(),
                 last_cut: None,
                 last_count: 0,
+                pause: Duration::ZERO,
             });
         }
         let leader = (self.node.leader(), term, leads);

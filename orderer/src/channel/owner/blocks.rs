@@ -37,6 +37,8 @@ impl Owner<'_> {
             tracing::warn!(channel = self.start.shared.name, %error, "the mark of new data stays");
         }
         self.publish(number);
+        let pause = self.pacer.on_commit(&self.start.host.busy, Instant::now());
+        self.start.core.set_cut_pause(pause);
         if stages::are_followed() {
             let opened = |raw| Opened::open(&open_envelope(raw).ok()?).ok();
             for opened in envelopes(block).iter().filter_map(opened) {
