@@ -7,7 +7,8 @@ use std::{future::Future, sync::Arc, time::Instant};
 use carecord_chaincode::Caller;
 use carecord_channel::{SignedData, acl::PEER_PROPOSE};
 use carecord_comm::{
-    AT_MOST, InTurn, MAX_MESSAGE_BYTES, deadline, gateway::gateway_client::GatewayClient,
+    AT_MOST, AWAIT_COMMIT, InTurn, MAX_MESSAGE_BYTES, deadline,
+    gateway::gateway_client::GatewayClient,
 };
 use carecord_health::{home, homes::Home};
 use carecord_proto::{
@@ -139,11 +140,13 @@ fn is_unavailable(status: &Status) -> bool {
     status.code() == Code::Unavailable || std::error::Error::source(status).is_some()
 }
 
-/// The same call, with the caller's timeout and limit on endorsers.
+/// The same call, with the caller's timeout, limit on endorsers and request to await the commit.
 fn copy<T: Clone>(request: &Request<T>) -> Request<T> {
     let mut copy = Request::new(request.get_ref().clone());
-    if let Some(limit) = request.metadata().get(AT_MOST) {
-        copy.metadata_mut().insert(AT_MOST, limit.clone());
+    for header in [AT_MOST, AWAIT_COMMIT] {
+        if let Some(value) = request.metadata().get(header) {
+            copy.metadata_mut().insert(header, value.clone());
+        }
     }
     if let Some(deadline) = deadline(request) {
         copy.set_timeout(deadline.saturating_duration_since(Instant::now()));
