@@ -21,6 +21,8 @@ pub const OBJECT_TRIES: u32 = 3;
 pub const OBJECT_BUFFERS_KIB: u32 = 128 << 10;
 /// Pieces that may wait between the wire and the disk.
 pub const CHUNKS_WAITING: usize = 2;
+/// Threads that write contents at once, and threads that write key shares. More would only wait for the disk, and cost memory.
+pub(crate) const WRITE_THREADS: usize = 32;
 /// Uploads and downloads at a time.
 pub const TRANSFERS_MAX: usize = 512;
 /// Uploads and downloads of one person at a time.

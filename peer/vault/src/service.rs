@@ -13,11 +13,13 @@ use carecord_proto::carecord::vault::{
 };
 use carecord_sealing::EncryptionKey;
 use parking_lot::Mutex;
-use tokio::sync::{Notify, mpsc};
+use tokio::sync::{Notify, Semaphore, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Response, Status, Streaming};
 
-use crate::limits::{CHUNKS_WAITING, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX};
+use crate::limits::{
+    CHUNKS_WAITING, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX, WRITE_THREADS,
+};
 use crate::outgoing::Outgoing;
 use crate::repair::Suspects;
 use crate::replicate::Fresh;
@@ -54,6 +56,9 @@ pub(crate) struct Inner {
     pub(crate) metrics: VaultMetrics,
     /// Told when there is something to sweep before its time.
     due: Notify,
+    /// Separate, so that a stalled content store does not delay a revocation.
+    content_writers: Semaphore,
+    key_writers: Semaphore,
 }
 
 // === impl VaultService ===
@@ -89,6 +94,8 @@ impl VaultService {
             suspects: Suspects::default(),
             metrics,
             due,
+            content_writers: Semaphore::new(WRITE_THREADS),
+            key_writers: Semaphore::new(WRITE_THREADS),
         }))
     }
 
@@ -136,6 +143,15 @@ impl VaultService {
         Ok(done.map_err(|_| Status::internal("vault request ended early"))??)
     }
 
+    /// Like [`Self::blocking`], once fewer than [`WRITE_THREADS`] steps of uploads are running.
+    async fn upload_step<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Inner) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Status> {
+        let _turn = self.0.content_writers.acquire().await;
+        self.blocking(work).await
+    }
+
     /// Serves a request of one answer, and counts it.
     async fn serve<T: Send + 'static>(
         &self,
@@ -153,7 +169,9 @@ impl VaultService {
         op: &str,
         work: impl FnOnce(&Inner) -> Result<T, Error> + Send + 'static,
     ) -> Result<Response<T>, Status> {
+        let turn = self.0.key_writers.acquire().await;
         let answer = self.serve(op, work).await?;
+        drop(turn);
         self.wait_for_replicas(Lane::Keys).await;
         Ok(answer)
     }
@@ -173,7 +191,7 @@ impl VaultService {
         let Some(put_request::Part::Header(signed)) = first else {
             return Err(Error::Malformed("the first part is not a header").into());
         };
-        let begun = self.blocking(move |inner| inner.begin_put(&signed)).await?;
+        let begun = self.upload_step(move |inner| inner.begin_put(&signed)).await?;
         let (mut incoming, upload) = begun;
         while let Some(part) = part(&mut parts).await? {
             let put_request::Part::Chunk(chunk) = part else {
@@ -181,13 +199,13 @@ impl VaultService {
             };
             // A thread for the time of the write only: a client that stalls holds a place, not a thread.
             incoming = self
-                .blocking(move |_| {
+                .upload_step(move |_| {
                     incoming.write(&chunk)?;
                     Ok(incoming)
                 })
                 .await?;
         }
-        let stored = self.blocking(move |inner| inner.finish_put(incoming, &upload)).await?;
+        let stored = self.upload_step(move |inner| inner.finish_put(incoming, &upload)).await?;
         self.wait_for_replicas(Lane::Contents).await;
         Ok(stored)
     }

@@ -62,7 +62,7 @@ impl RocksOptions {
 impl Default for RocksOptions {
     fn default() -> Self {
         RocksOptions {
-            memtable_bytes: 16 << 20,
+            memtable_bytes: 12 << 20,
             cache_bytes: 16 << 20,
             open_files: 64,
             durable: false,
