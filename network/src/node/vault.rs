@@ -206,11 +206,15 @@ impl Ledger for OwnLedger {
     }
 
     fn valid_transaction(&self, channel: &str, tx_id: &str) -> Option<Committed> {
-        let transaction = self.0.channel(channel)?.ledger().transaction(tx_id).ok()??;
-        if transaction.validation_code != TxValidationCode::Valid as i32 {
+        let channel = self.0.channel(channel)?;
+        let status = channel.ledger().tx_status(tx_id).ok()??;
+        if status.code != TxValidationCode::Valid {
             return None;
         }
-        let payload = transaction.transaction_envelope?.payload;
+        // The block is usually recent and still in memory. The ledger would read and decompress it.
+        let committed = channel.block(status.block).ok()??;
+        let raw = block::envelopes(&committed).get(usize::try_from(status.tx).ok()?)?;
+        let payload = open_envelope(raw).ok()?.payload;
         let opened = transaction::Opened::open_payload(&payload).ok()?;
         let event = opened.event().ok()?;
         Some(Committed { creator: opened.envelope.signature_header.creator, event })
