@@ -98,13 +98,14 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
             Err(_) if status.problem.as_deref().and_then(health::degraded).is_some() => {}
             Err(failure) => status.problem = Some(failure.cause().to_owned()),
         }
-        if file.is_host() && has_lost_its_vote(session, node, &channel.name) {
+        if has_lost_its_vote(session, node, &channel.name) {
             without_vote.push(channel.name.as_str());
         }
     }
     if !without_vote.is_empty() {
+        let out = if file.is_host() { " --out FILE" } else { "" };
         status.problem = Some(format!(
-            "follows channel {} without a vote. If this persists, its data is not the data that it voted with: run `carecord orderer remove {name} --out FILE`, then `orderer add {name} --out FILE`. For a circle, see \"Return the orderer to each circle\" in the recovery guide",
+            "follows channel {} without a vote. If this persists, its data is not the data that it voted with: run `carecord orderer remove {name}{out}`, then `orderer add {name}{out}`. For a circle, see \"Return the orderer to each circle\" in the recovery guide",
             without_vote.join(" and "),
             name = node.name
         ));

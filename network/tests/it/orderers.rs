@@ -106,6 +106,8 @@ fn who_was_replaced_is_gone_and_who_came_instead_may_lose_its_data() {
     std::fs::remove_dir_all(new["data_dir"].as_str().unwrap()).unwrap();
     json(&["network", "up", "--dir", dir, "--detach"]);
     becomes(dir, "orderer4", ("follower", "active"));
+    let (_, said) = failure(&["network", "status", "--dir", dir]);
+    assert!(said.contains("follows channel care without a vote"), "{said}");
     for step in ["remove", "add"] {
         json(&["orderer", step, "--dir", dir, "orderer4"]);
     }

@@ -39,18 +39,23 @@ impl Logs {
                 .hint("mount or create it first"));
         }
         let (to, node) = (to.trim_end_matches('/'), &self.node);
-        self.each(output, "to free the space", |channel, log| {
+        let why_none =
+            "The open segment is never archived, and --keep sets how many closed ones stay";
+        self.each(output, why_none, "to free the space", |channel, log| {
             record_log::archive(log, &format!("{to}/{node}/{channel}"), keep)
         })
     }
 
     pub(super) fn unarchive(&self, output: Output) -> Outcome<()> {
-        self.each(output, "before you delete the archive", |_, log| record_log::unarchive(log))
+        self.each(output, "No segment is archived", "before you delete the archive", |_, log| {
+            record_log::unarchive(log)
+        })
     }
 
     fn each(
         &self,
         output: Output,
+        why_none: &str,
         why_restart: &str,
         step: impl Fn(&str, &Path) -> Result<Moved, Error>,
     ) -> Outcome<()> {
@@ -61,7 +66,7 @@ impl Logs {
         }
         report(node, &all, output);
         if all.iter().all(|it| it.0.segments == 0) {
-            output.note("nothing to move. The open segment is never archived, and `ledger archive --keep` sets how many closed ones stay");
+            output.note(&format!("nothing to move. {why_none}"));
         } else if Process::of_file(&node.pid_file).is_some() {
             output.note(&format!("restart {} {why_restart}", node.name));
         }
