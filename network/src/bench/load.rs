@@ -49,7 +49,7 @@ pub(super) struct Tally {
     pub(super) turned_away: u64,
     /// Failures by kind.
     pub(super) errors: BTreeMap<String, u64>,
-    /// From the first call to the last answer.
+    /// From the first call to the last answer. Rejections that a gateway delays beyond the end of the run do not lengthen it.
     pub(super) elapsed: Duration,
 }
 
@@ -82,7 +82,8 @@ pub(super) async fn run<F: Future<Output = Result<End, Error>>>(
 ) -> Tally {
     let begun = Instant::now();
     let end = begun + Duration::from_secs(seconds);
-    run_while(in_flight, begun, |_| Instant::now() < end, call).await
+    let tally = run_while(in_flight, begun, |_| Instant::now() < end, call).await;
+    Tally { elapsed: tally.elapsed.max(Instant::now().min(end) - begun), ..tally }
 }
 
 /// Makes `count` calls with `in_flight` under way.
@@ -135,9 +136,12 @@ async fn run_while<F: Future<Output = Result<End, Error>>>(
         if result.is_ok() {
             answered = Instant::now();
         }
+        let turned_away = tally.turned_away;
         waiting.push(Reverse(Instant::now() + tally.note(took, result)));
+        if tally.turned_away == turned_away {
+            tally.elapsed = begun.elapsed();
+        }
     }
-    tally.elapsed = begun.elapsed();
     tally
 }
 
@@ -235,8 +239,17 @@ mod tests {
             tokio::time::sleep(Duration::from_millis(1)).await;
             Err(Error::NoRandomness)
         };
-        let tally = run_while(2, Instant::now(), |_| true, call).await;
-        assert!(tally.elapsed >= PATIENCE, "{tally:?}");
+        let tally = run(2, 3_600, call).await;
+        assert!((PATIENCE..Duration::from_secs(3_600)).contains(&tally.elapsed), "{tally:?}");
+    }
+
+    #[tokio::test]
+    async fn rejections_neither_lengthen_nor_shorten_a_run() {
+        let call = |_| async {
+            tokio::time::sleep(Duration::from_millis(1_100)).await;
+            Ok(End::TurnedAway)
+        };
+        assert_eq!(run(1, 1, call).await.elapsed, Duration::from_secs(1));
     }
 
     #[tokio::test]
