@@ -75,8 +75,8 @@ lint: setup
 	scripts/setup.sh lint
 	. scripts/env.sh
 	cargo fmt --all -- --check
-	cargo fmt --manifest-path network/compat/fuzz/Cargo.toml -- --check
-	shellcheck --external-sources --shell=bash scripts/{acceptance,couchdb,deb,image,insurers,javascript,kubernetes,profile-fits,python,released,semver,test-data}.sh network/pack/debian/DEBIAN/p* network/acceptance/checks/deployment/*.sh
+	cargo fmt --manifest-path tests/compat/fuzz/Cargo.toml -- --check
+	shellcheck --external-sources --shell=bash scripts/{acceptance,couchdb,deb,image,insurers,javascript,kubernetes,profile-fits,python,released,semver,test-data}.sh network/pack/debian/DEBIAN/p* tests/acceptance/checks/deployment/*.sh
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings

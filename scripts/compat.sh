@@ -21,12 +21,12 @@ down() {
   [ "$code" -eq 0 ] || echo "the network's folder with its logs stays: $CARECORD_NETWORK" >&2
 }
 trap down EXIT
-"$CARECORD_BIN" --quiet network up --ca --topology network/compat/topology.toml --dir "$CARECORD_NETWORK" --detach >/dev/null
+"$CARECORD_BIN" --quiet network up --ca --topology tests/compat/topology.toml --dir "$CARECORD_NETWORK" --detach >/dev/null
 
 with_node
 if [ "$(node_major)" -ge 20 ] && command -v npm >/dev/null; then
   (
-    cd network/compat/node
+    cd tests/compat/node
     npm ci --silent --prefer-offline --no-audit --no-fund
     npm test --silent
   ) || status=1
@@ -36,7 +36,7 @@ fi
 
 if command -v protoc >/dev/null && ls /usr/include/google/protobuf/empty.proto >/dev/null 2>&1; then
   (
-    cd network/compat/rust
+    cd tests/compat/rust
     CARGO_TARGET_DIR=$CARECORD_CACHE/compat-target cargo test --locked --quiet
   ) || status=1
 else

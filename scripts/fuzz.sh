@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Fuzzes the named targets, or all, for MINUTES each (docs/internals/fuzzing.md). Every run adds a line to network/fuzz/runs.tsv,
+# Fuzzes the named targets, or all, for MINUTES each (docs/internals/fuzzing.md). Every run adds a line to tests/fuzz/runs.tsv,
 # and one without a finding renews its target's corpus.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
 export LC_ALL=C PATH=$CARECORD_CACHE/tools/bin:$PATH
 work=$CARECORD_CACHE/fuzz
-fuzzers=network/compat/fuzz
+fuzzers=tests/compat/fuzz
 programs=$work/target/$(rustc --print host-tuple)/debug
 limits=(-max_len=16384 -timeout=20 -rss_limit_mb=2048 -malloc_limit_mb=256)
 
@@ -36,7 +36,7 @@ record() {
     $3 == "cov:" { edges = $4 }
     $1 == "stat::number_of_executed_units:" { executions = $2 }
     END { print target, day, wall, processor, executions + 0, edges + 0, findings }
-  ' "$scratch/time" "$log" | tee -a network/fuzz/runs.tsv
+  ' "$scratch/time" "$log" | tee -a tests/fuzz/runs.tsv
 }
 
 # The seeds, and few inputs that reach every edge that was reached; by size, so that like ones are compressed together.
@@ -51,7 +51,7 @@ keep() {
 
 status=0
 for target in ${*:-$(basename -s .rs "$fuzzers"/src/bin/*.rs)}; do
-  inputs=$work/inputs/$target log=$work/$target.log corpus=network/fuzz/corpus/$target.tar.gz
+  inputs=$work/inputs/$target log=$work/$target.log corpus=tests/fuzz/corpus/$target.tar.gz
   build
   mkdir -p "$inputs" "$work/findings"
   [ ! -f "$corpus" ] || tar -xmf "$corpus" -C "$inputs"

@@ -22,7 +22,7 @@ scripts/compat.sh || status=$?
 scripts/javascript.sh test || status=$?
 scripts/python.sh test || status=$?
 # The consent decision against a judge that others wrote; a workspace of its own, for the judge's sake.
-cargo test --locked --quiet --manifest-path network/compat/faults/Cargo.toml --test cedar || status=$?
+cargo test --locked --quiet --manifest-path tests/compat/faults/Cargo.toml --test cedar || status=$?
 echo "checks left out: $(sort -u "$CARECORD_LEFT_OUT" | wc -l)"
 sort -u "$CARECORD_LEFT_OUT"
 [ ! -s "$CARECORD_LEFT_OUT" ] || echo "docs/internals/test-data.md says how to get the missing test data"

@@ -4,7 +4,7 @@
 //! topology.toml ─▶ topology ─▶ bringup ─▶ DIR/{network.json, organizations, channels, nodes, logs}
 //!                                 └─▶ one process per node: `carecord node run` ─▶ node
 //! on several hosts: card ─▶ founding ─▶ the same DIR, with one organisation; members: how the others fare
-//! DIR ─▶ session (sdk/client) ─▶ cli/*, demo, bench; `acceptance/` beside it
+//! DIR ─▶ session (sdk/client) ─▶ cli/*, demo, bench
 //! ```
 //!
 //! Place in the flow: the last room; it imports from all others and nobody imports from it.

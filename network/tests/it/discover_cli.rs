@@ -136,7 +136,7 @@ fn call(name: &str, collections: &[&str], no_private_reads: bool) -> ChaincodeCa
 
 #[tokio::test]
 async fn discover_peers_config_and_endorsers() {
-    let network = Running::of_text(include_str!("../../compat/topology.toml"));
+    let network = Running::of_text(include_str!("../../../tests/compat/topology.toml"));
     let session = Session::open(Path::new(network.dir())).unwrap();
     let file = session.file();
     let (a, b) = (file.node("hospital-a").unwrap(), file.node("hospital-b").unwrap());

@@ -30,7 +30,7 @@ const OUTSIDE_PEER: &str =
     "[[nodes]]\nname = \"outside\"\norganisation = \"Outside\"\n\n[[channels]]";
 
 fn running() -> Running {
-    let topology = include_str!("../../compat/topology.toml");
+    let topology = include_str!("../../../tests/compat/topology.toml");
     Running::of_text(&topology.replacen("[[channels]]", OUTSIDE_PEER, 1))
 }
 

@@ -6,7 +6,7 @@ use std::net::TcpListener;
 use crate::place::{Place, refused};
 use crate::table::Table;
 
-const TOPOLOGY: &str = include_str!("../../compat/topology.toml");
+const TOPOLOGY: &str = include_str!("../../../tests/compat/topology.toml");
 
 pub(crate) fn mistakes(table: &mut Table) {
     topologies(table);

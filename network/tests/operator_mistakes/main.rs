@@ -30,7 +30,7 @@ const UNNAMED_MAX: usize = 2;
 fn the_message_that_the_caller_sees_names_the_cause() {
     let mut table = Table::default();
     before::mistakes(&mut table);
-    let place = Place::up(include_str!("../../compat/topology.toml"));
+    let place = Place::up(include_str!("../../../tests/compat/topology.toml"));
     names::mistakes(&place, &mut table);
     credentials::mistakes(&place, &mut table);
     wire::mistakes(&place, &mut table);

@@ -1,6 +1,6 @@
 // The JavaScript client of the acceptance check `access-model`: node access-model.js NETWORK-DIRECTORY [PLANTED-FAULT]
 // Each line of its input is [number, request, interruption], and each line of its output [number, answer].
-// The forms are those of network/acceptance/src/checks/access_model/clients.rs.
+// The forms are those of tests/acceptance/src/checks/access_model/clients.rs.
 
 import { createInterface } from "node:readline";
 import { unreachable } from "../src/error.js";

@@ -1,0 +1,108 @@
+//! Group `health`: the rules of consent and money, by judges that others wrote and by bugs that are planted.
+
+use std::time::Duration;
+
+use carecord::error::Outcome;
+
+use super::outside;
+use crate::program::Program;
+use crate::suite::{self, Suite};
+use crate::{Check, Context, Finding};
+
+/// Requests that Cedar decides, too.
+const REQUESTS: usize = 100_000;
+/// Random runs after each of whose steps the indexes are compared.
+const RUNS: usize = 100;
+const PATIENCE: Duration = Duration::from_secs(600);
+/// Fields without which no Consent is one.
+const REQUIRED: u64 = 3;
+/// The health contracts with faults that can be switched on: a workspace of its own.
+const FAULTS: &str = "tests/compat/faults";
+
+pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: "consent-cedar",
+        group: "health",
+        goal: "100,000 requests, at least a fifth permitted and a fifth denied, are decided as the crate cedar-policy decides \
+               them. Removing any clause is detected",
+        work: |context| Box::pin(cedar(context)),
+    },
+    Check {
+        name: "planted-bugs",
+        group: "health",
+        goal: "Each of 19 bugs planted in the health contracts is caught by its tests",
+        work: |context| Box::pin(suite::run(context, PLANTED, &[])),
+    },
+    Check {
+        name: "consent-mirror",
+        group: "health",
+        goal: "The indexes of grants by patient and by grantee stay consistent in 100 random runs",
+        work: |context| Box::pin(mirror(context)),
+    },
+    Check {
+        name: "hl7-consents",
+        group: "health",
+        goal: "HL7's 12 Consent examples are decided as the specification says. Exported resources can be imported again, and the \
+               PyPI package fhir.resources accepts them",
+        work: |context| Box::pin(consents(context)),
+    },
+    Check {
+        name: "matching-rules",
+        group: "health",
+        goal: "Appointment matching equals brute force on 10,000 instances up to 7 x 7. It is feasible, independent of input \
+               order, monotonic in urgency and free of starvation",
+        work: |context| Box::pin(suite::run(context, MATCHING, &[])),
+    },
+];
+
+const CEDAR: &[Suite<'static>] =
+    &[Suite { package: FAULTS, target: "cedar", names: &["cedar_decides"], tests_min: 1 }];
+
+const PLANTED: &[Suite<'static>] =
+    &[Suite { package: FAULTS, target: "planted", names: &["each_planted_bug"], tests_min: 1 }];
+
+const MIRROR: &[Suite<'static>] = &[Suite {
+    package: "carecord-health",
+    target: "it",
+    names: &["mirror::the_indexes"],
+    tests_min: 1,
+}];
+
+const CONSENTS: &[Suite<'static>] =
+    &[Suite { package: "carecord-sdk", target: "consents", names: &[], tests_min: 5 }];
+
+const MATCHING: &[Suite<'static>] = &[Suite {
+    package: "carecord-health",
+    target: "it",
+    names: &["matching::", "visits::p7_"],
+    tests_min: 15,
+}];
+
+async fn cedar(context: &Context) -> Outcome<Finding> {
+    let requests = context.scaled(REQUESTS, 1_000);
+    let finding =
+        suite::run(context, CEDAR, &[("CARECORD_REQUESTS", requests.to_string())]).await?;
+    Ok(context.scale_remark(finding, &format!("{requests} requests")))
+}
+
+async fn mirror(context: &Context) -> Outcome<Finding> {
+    let runs = context.scaled(RUNS, 1);
+    let finding = suite::run(context, MIRROR, &[("CARECORD_RUNS", runs.to_string())]).await?;
+    Ok(context.scale_remark(finding, &format!("{runs} runs")))
+}
+
+async fn consents(context: &Context) -> Outcome<Finding> {
+    let file = context.work.join("consents.ndjson");
+    let _ = std::fs::remove_file(&file);
+    let variable = ("CARECORD_CONSENTS", file.display().to_string());
+    let finding = suite::run(context, CONSENTS, &[variable]).await?;
+    let python = outside::python("fhir.resources", outside::FHIR_RESOURCES).await?;
+    let script = outside::folder().join("read_consents.py");
+    let said = Program::new(python).args([&script, &file]).succeed(PATIENCE).await?;
+    let answer = outside::answer(&said.out)?;
+    let count = |name: &str| answer[name].as_u64().unwrap_or_default();
+    let (taken, refused, written) = (count("taken"), count("refused"), count("consents"));
+    let ok = finding.ok && written > 0 && taken == written && refused == REQUIRED * written;
+    let figure = format!("{}; fhir.resources takes {taken} of {written} written", finding.figure);
+    Ok(Finding { figure, ok, ..finding })
+}
