@@ -3,6 +3,7 @@
 //! Place in the flow: bring-up writes the configuration and spawns the process; this module reads it, starts the
 //! orderer or peer, and ends it gracefully on SIGTERM or Ctrl-C.
 
+pub(crate) mod application;
 pub mod ca;
 pub mod config;
 mod expiry;

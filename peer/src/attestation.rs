@@ -12,7 +12,6 @@ use carecord_channel::{
     readers::{ReadPath, Reader},
 };
 use carecord_comm::attestation::attestation_server;
-use carecord_health::home;
 use carecord_proto::{
     block,
     carecord::{
@@ -27,7 +26,7 @@ use tonic::{Request, Response, Status};
 use crate::{
     acl,
     channel::Channel,
-    clock,
+    clock, homes,
     peer::Peer,
     privdata::{Asked, hear},
     readers,
@@ -84,7 +83,7 @@ impl attestation_server::Attestation for AttestationService {
     ) -> Result<Response<SignedStatement>, Status> {
         let (asked, caller): (TransactionRequest, _) = hear(&self.peer, request.get_ref(), None)?;
         // A person who visits a home channel reads no blocks, but can prove an audit entry that they already have.
-        let may_visit = home::parent(caller.channel.id()).is_some()
+        let may_visit = homes::parent(&self.peer, caller.channel.id()).is_some()
             && Reader::of(&caller.identity).is_person()
             && !asked.entry.is_empty();
         let resource = if may_visit { PEER_PROPOSE } else { EVENT_BLOCK };

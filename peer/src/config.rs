@@ -8,6 +8,8 @@ use carecord_ledger::Options;
 use carecord_monitoring::{PeerMetrics, Registry};
 use carecord_msp::{Msp, Signer};
 
+use crate::Application;
+
 /// Everything that makes one peer different from another.
 #[derive(Clone)]
 pub struct PeerConfig {
@@ -21,6 +23,8 @@ pub struct PeerConfig {
     pub signer: Arc<dyn Signer>,
     /// The peer's own organisation, for what belongs to no channel.
     pub local_msp: Arc<Msp>,
+    /// Answers the peer's access-control questions.
+    pub application: Arc<dyn Application>,
     /// TLS; without it everything is plain text.
     pub tls: Option<PeerTls>,
     /// Peers beside this one, of any organisation; anchor peers of a channel's configuration are known without this.
@@ -161,12 +165,13 @@ impl PeerConfig {
         options
     }
 
-    /// A peer with defaults for all but its names and its place.
+    /// A peer with defaults for all but its names, its directory and its application.
     pub fn new(
         address: impl Into<String>,
         data_dir: impl Into<PathBuf>,
         signer: Arc<dyn Signer>,
         local_msp: Arc<Msp>,
+        application: Arc<dyn Application>,
     ) -> Self {
         let address = address.into();
         Self {
@@ -175,6 +180,7 @@ impl PeerConfig {
             data_dir: data_dir.into(),
             signer,
             local_msp,
+            application,
             tls: None,
             peers: Vec::new(),
             orderers: Vec::new(),

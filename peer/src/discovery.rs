@@ -129,7 +129,7 @@ fn check_writer(
         .evaluate(WRITERS, std::slice::from_ref(caller))
         .map_err(|error| Refused::denied(channel_id, &error.to_string()))?;
     readers::check(peer, &channel, &caller.identity, ReadPath::Discovery)
-        .and_then(|_| crate::homes::check_holder(&channel, caller))
+        .and_then(|_| crate::homes::check_holder(peer, &channel, caller))
         .map_err(|reason| Refused::denied(channel_id, &reason))?;
     Ok(channel)
 }

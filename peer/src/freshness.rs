@@ -5,7 +5,6 @@
 
 use std::{sync::Arc, time::Duration};
 
-use carecord_health::home;
 use carecord_proto::orderer::{
     SeekInfo, SeekNewest, SeekPosition,
     deliver_response::Type,
@@ -48,7 +47,7 @@ fn is_recent(confirmed: &Option<Instant>) -> bool {
 
 /// Gives a peer that has just started or reconnected a moment to confirm the main channel of `channel`, if it has one.
 pub(crate) async fn wait_for_parent(peer: &Peer, channel: &str) {
-    let parent = home::or_circle_parent(channel).and_then(|parent| peer.channel(parent));
+    let parent = peer.application().kind(channel).parent().and_then(|parent| peer.channel(parent));
     let own_home = homes::read_by_circle(peer, channel).and_then(|name| peer.channel(&name));
     for parent in [parent, own_home] {
         let Some(parent) = parent.filter(|parent| !parent.serves_circles()) else { continue };
@@ -59,7 +58,7 @@ pub(crate) async fn wait_for_parent(peer: &Peer, channel: &str) {
 
 /// Keeps confirming the main channel of `channel`, if it has one, until the task is dropped. A circle also needs the own home channel.
 pub(crate) async fn confirm_parent(peer: Arc<Peer>, channel: String) {
-    let Some(parent) = home::or_circle_parent(&channel) else { return };
+    let Some(parent) = peer.application().kind(&channel).parent() else { return };
     let own_home = async {
         if let Some(name) = homes::read_by_circle(&peer, &channel) {
             keep_confirming(Arc::clone(&peer), &name).await;

@@ -19,6 +19,7 @@
 //! chaincode) runs on threads for blocking work.
 
 mod acl;
+mod application;
 mod attestation;
 mod causes;
 mod chaincode;
@@ -47,6 +48,7 @@ mod readiness;
 mod remote;
 mod snapshot;
 
+pub use application::{Application, ChannelKind, Holders, IsParty, Registration};
 pub use chaincode::{Builder, BuilderSource, ChaincodeStatus, chaincode_log, check_package};
 pub use channel::Channel;
 pub use config::{PeerConfig, PeerTls, RemoteNode, SimulateOn, Timeouts};

@@ -28,7 +28,7 @@ use tonic::{
 };
 
 use crate::{
-    Error, PeerConfig,
+    Application, Error, PeerConfig,
     attestation::AttestationService,
     chaincode::{Builders, Own, Packages, Services, follow_rebuilds},
     channel::Channel,
@@ -228,6 +228,10 @@ impl Peer {
     /// What the peer was told at its start.
     pub fn config(&self) -> &PeerConfig {
         &self.config
+    }
+
+    pub(crate) fn application(&self) -> &dyn Application {
+        &*self.config.application
     }
 
     /// Reasons why a channel goes no further; for `/healthz`.

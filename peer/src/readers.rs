@@ -3,34 +3,23 @@
 //! Place in the flow: every service that reads the ledger asks here once the channel's policy has admitted the caller and
 //! their signature is checked. Streams ask again before each block.
 
-use std::{cell::RefCell, sync::Arc};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use carecord_chaincode::Caller;
 use carecord_channel::readers::{Access, Denied, ReadPath, Reader};
-use carecord_health::{
-    NAME as HEALTH,
-    audience::{self, Holder},
-    home,
-    ids::KeyHash,
-    model::Subject,
-};
-use carecord_proto::{block, envelope, rwset::TxRwSet, transaction, wellformed::open_envelope};
+use carecord_proto::{block, envelope, transaction, wellformed::open_envelope};
 use tonic::Status;
 
-use crate::{channel::Channel, peer::Peer};
-
-/// Stands for a transaction id in simulations that only read a status.
-const STATUS_READ: &str = "reader-status";
+use crate::{IsParty, Registration, channel::Channel, peer::Peer};
 
 /// A caller as the ledger knows them at one moment.
-#[derive(Debug)]
 pub(crate) struct Standing {
     reader: Reader,
     /// The hash of a person's public key.
     key: Option<String>,
-    /// A registered person's entry on the main channel.
-    person: Option<Box<Subject>>,
+    /// Set for a registered person.
+    is_party: Option<IsParty>,
 }
 
 /// What `creator` may have of `path` on `channel` now; the error is a text for the caller.
@@ -46,7 +35,7 @@ pub(crate) fn check(
 /// Whether `channel` is a bilateral or home channel whose main channel this peer has no current copy of. A person who is refused
 /// meanwhile should try again, or ask another peer.
 pub(crate) fn is_status_stale(peer: &Peer, channel: &Channel) -> bool {
-    let main = home::or_circle_parent(channel.id()).and_then(|name| peer.channel(name));
+    let main = peer.application().kind(channel.id()).parent().and_then(|name| peer.channel(name));
     main.is_some_and(|main| !main.serves_circles())
 }
 
@@ -74,24 +63,23 @@ impl Standing {
     }
 
     fn without_person(reader: Reader) -> Self {
-        Self { reader, key: None, person: None }
+        Self { reader, key: None, is_party: None }
     }
 
     fn of_person(peer: &Peer, channel: &Channel, creator: &Bytes, reader: Reader) -> Option<Self> {
         let caller = Caller::from_creator(creator).ok()?;
-        let holder = match (holder(channel, &caller)?, home::or_circle_parent(channel.id())) {
-            (here, None) => here,
-            (here, Some(parent)) => {
-                in_circle(&here, holder(&*main_channel(peer, parent, creator)?, &caller)?)
-            }
+        // Without a current copy of the main channel, a suspension could go unnoticed.
+        let main = match peer.application().kind(channel.id()).parent() {
+            Some(parent) => Some(main_channel(peer, parent, creator)?),
+            None => None,
         };
-        let (reader, person) = match holder {
-            Holder::Unregistered => (reader, None),
-            Holder::Person(person) if person.active => (reader, Some(person)),
-            Holder::Person(person) => (Reader::Suspended, Some(person)),
-            Holder::Outdated => (Reader::Unverified, None),
+        let registration = peer.application().registration(&caller, channel, main.as_deref())?;
+        let (reader, is_party) = match registration {
+            Registration::Unregistered => (reader, None),
+            Registration::Active(is_party) => (reader, Some(is_party)),
+            Registration::Suspended(is_party) => (Reader::Suspended, Some(is_party)),
         };
-        Some(Self { reader, key: Some(caller.key_hash), person })
+        Some(Self { reader, key: Some(caller.key_hash), is_party })
     }
 
     /// The column in the table.
@@ -120,17 +108,9 @@ impl Standing {
         Err(Denied { reader: self.reader, path }.to_string())
     }
 
-    /// Whether the caller signed a health transaction, or is party to it in another way.
+    /// Whether the caller signed a transaction, or is party to it in another way.
     pub(crate) fn is_party(&self, opened: &transaction::Opened, event: &str) -> bool {
-        let is_named = |person: &Subject| {
-            let Ok(set) = TxRwSet::from_bytes(&opened.action.results) else { return false };
-            let health = set.namespaces.iter().filter(|it| it.namespace == HEALTH);
-            let writes = health.flat_map(|namespace| &namespace.kv.writes);
-            let written: Vec<&[u8]> =
-                writes.flat_map(|write| [write.key.as_bytes(), &write.value[..]]).collect();
-            audience::is_party(person, &opened.envelope.channel_header.channel_id, event, &written)
-        };
-        self.person.as_deref().is_some_and(is_named)
+        self.is_party.as_ref().is_some_and(|is_party| is_party(opened, event))
             || self.is(&opened.envelope.signature_header.creator)
     }
 
@@ -147,26 +127,6 @@ fn main_channel(peer: &Peer, name: &str, creator: &Bytes) -> Option<Arc<Channel>
     let is_accepted = identity.validate().is_ok()
         && channel.has_member(identity.msp_id(), peer.signer().msp_id());
     (is_accepted && channel.serves_circles()).then_some(channel)
-}
-
-/// The main channel decides, but a suspension that an older version made inside a bilateral channel still holds there.
-fn in_circle(here: &Holder, mut main: Holder) -> Holder {
-    if let (Holder::Person(here), Holder::Person(main)) = (here, &mut main) {
-        main.active &= here.active;
-    }
-    main
-}
-
-/// `None` if the state cannot be read.
-fn holder(channel: &Channel, caller: &Caller) -> Option<Holder> {
-    let key = KeyHash::new(caller.key_hash.clone())?;
-    let simulator = RefCell::new(channel.ledger().simulator(STATUS_READ).ok()?);
-    // A value that cannot be read must not look like one that is absent: an empty one matches no person.
-    let state = |key: &str| match simulator.borrow_mut().get(HEALTH, key) {
-        Ok(value) => value.map(|value| value.to_vec()),
-        Err(_) => Some(Vec::new()),
-    };
-    Some(audience::holder(&state, &key, caller.role()?, &caller.msp_id))
 }
 
 /// Who signed a committed transaction.

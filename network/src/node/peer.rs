@@ -12,6 +12,7 @@ use carecord_peer::{BuilderSource, Peer, PeerConfig, PeerTls};
 use carecord_proto::block;
 use futures::FutureExt;
 
+use super::application::Health;
 use super::config::NodeConfig;
 use super::hsm_probe::Gate;
 use super::operations::Observed;
@@ -95,8 +96,8 @@ fn peer_config(
         true => ClientAuth::Require,
         false => ClientAuth::Any,
     };
-    let mut peer =
-        PeerConfig::new(&config.address, &config.data_dir, Arc::new(signer), Arc::new(msp));
+    let (signer, msp, health) = (Arc::new(signer), Arc::new(msp), Arc::new(Health));
+    let mut peer = PeerConfig::new(&config.address, &config.data_dir, signer, msp, health);
     config.client_listen().clone_into(&mut peer.listen);
     if let Some(connections) = config.connections_per_address {
         peer.limits.connections_per_address = connections;

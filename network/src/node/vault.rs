@@ -31,6 +31,7 @@ use carecord_vault::{
 use tonic::service::Routes;
 use tonic::service::interceptor::InterceptedService;
 
+use super::application::{READER, stored};
 use super::config::{NodeConfig, VaultConfig};
 use super::hsm_probe::Gate;
 use crate::catch_up::CatchUp;
@@ -41,8 +42,6 @@ use crate::error::{Failure, Outcome};
 const CONTENTS: &str = "contents";
 const WRAPS: &str = "wraps";
 const CUSTODIAN: &str = "custodian.key";
-/// The vault only reads; its simulations never become transactions.
-const READER: &str = "vault";
 
 /// How soon after its block an erasure is seen.
 const ERASURE_PAUSE: Duration = Duration::from_secs(1);
@@ -171,12 +170,6 @@ fn limits(settings: &VaultConfig) -> Limits {
             .map_or(unnamed_seconds, |hours| 3600 * i64::from(hours)),
         free_bytes: mib(settings.free_mib, free_bytes),
     }
-}
-
-/// The committed value of a key of the health chaincode.
-pub(super) fn stored(channel: &Channel, key: &str) -> Option<Vec<u8>> {
-    let mut state = channel.ledger().simulator(READER).ok()?;
-    Some(state.get(carecord_health::NAME, key).ok()??.to_vec())
 }
 
 // === impl OwnLedger ===

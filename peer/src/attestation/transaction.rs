@@ -2,11 +2,9 @@
 
 use bytes::Bytes;
 use carecord_channel::readers::ReadPath;
-use carecord_health::{audience, audit::Entry};
 use carecord_proto::{
     block,
     carecord::attestation::{SignedStatement, TransactionRequest, TransactionStatement},
-    rwset::TxRwSet,
     transaction::Opened,
     wellformed::open_envelope,
 };
@@ -41,7 +39,8 @@ pub(super) fn attest(
     let committed = channel.block(place.block).map_err(failed)?.ok_or_else(absent)?;
     let position = usize::try_from(place.tx).map_err(failed)?;
     let raw = block::envelopes(&committed).get(position).ok_or_else(absent)?;
-    let entry = if entry.is_empty() { entry } else { written(raw, &entry).ok_or_else(absent)? };
+    let entry =
+        if entry.is_empty() { entry } else { written(peer, raw, &entry).ok_or_else(absent)? };
     let statement = TransactionStatement {
         version: VERSION,
         channel_id: channel.id().to_owned(),
@@ -60,13 +59,7 @@ pub(super) fn attest(
 }
 
 /// The entry that a caller presents, if the transaction in `raw` wrote it.
-fn written(raw: &Bytes, shown: &[u8]) -> Option<Bytes> {
-    let shown: Entry = serde_json::from_slice(shown).ok()?;
+fn written(peer: &Peer, raw: &Bytes, shown: &[u8]) -> Option<Bytes> {
     let opened = Opened::open_payload(&open_envelope(raw).ok()?.payload).ok()?;
-    // The key is made of the entry's transaction id, which must be a real one first.
-    let key = (shown.tx == opened.envelope.channel_header.tx_id).then(|| shown.key())?;
-    let set = TxRwSet::from_bytes(&opened.action.results).ok()?;
-    let health = set.namespaces.into_iter().filter(|it| it.namespace == carecord_health::NAME);
-    let write = health.flat_map(|namespace| namespace.kv.writes).find(|write| write.key == key)?;
-    audience::attestable(&shown, &write.value).map(Bytes::from)
+    peer.application().attestable(&opened, shown).map(Bytes::from)
 }

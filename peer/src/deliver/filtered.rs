@@ -1,7 +1,6 @@
 //! A block without its contents: which transactions it holds, what became of them, which events they set.
 
 use bytes::Bytes;
-use carecord_channel::readers::Access;
 use carecord_proto::{
     block,
     common::{Block, HeaderType},
@@ -14,13 +13,16 @@ use carecord_proto::{
     wellformed::open_envelope,
 };
 
-/// The filtered form of a committed block; events lose their payload. With limited access, health events are left out.
-pub(super) fn filtered(channel_id: &str, committed: &Block, access: Access) -> FilteredBlock {
+/// Whether the reader may see the events of a chaincode.
+type Shows<'a> = &'a dyn Fn(&str) -> bool;
+
+/// The filtered form of a committed block; events lose their payload.
+pub(super) fn filtered(channel_id: &str, committed: &Block, shows: Shows<'_>) -> FilteredBlock {
     let flags = block::flags(committed);
     let filtered_transactions = block::envelopes(committed)
         .iter()
         .enumerate()
-        .filter_map(|(index, raw)| transaction(raw, flags.get(index).copied(), access))
+        .filter_map(|(index, raw)| transaction(raw, flags.get(index).copied(), shows))
         .collect();
     FilteredBlock {
         channel_id: channel_id.to_owned(),
@@ -30,12 +32,12 @@ pub(super) fn filtered(channel_id: &str, committed: &Block, access: Access) -> F
 }
 
 /// An envelope that cannot be read has no id to tell and is left out.
-fn transaction(raw: &Bytes, flag: Option<u8>, access: Access) -> Option<FilteredTransaction> {
+fn transaction(raw: &Bytes, flag: Option<u8>, shows: Shows<'_>) -> Option<FilteredTransaction> {
     let envelope = open_envelope(raw).ok()?;
     let opened = envelope::Opened::open(&envelope).ok()?;
     let code = flag.map_or(TxValidationCode::NotValidated as i32, i32::from);
     let is_endorsed = opened.kind() == Some(HeaderType::EndorserTransaction);
-    let data = is_endorsed.then(|| Data::TransactionActions(actions(&opened, access)));
+    let data = is_endorsed.then(|| Data::TransactionActions(actions(&opened, shows)));
     Some(FilteredTransaction {
         txid: opened.channel_header.tx_id,
         r#type: opened.channel_header.r#type,
@@ -44,11 +46,11 @@ fn transaction(raw: &Bytes, flag: Option<u8>, access: Access) -> Option<Filtered
     })
 }
 
-fn actions(opened: &envelope::Opened, access: Access) -> FilteredTransactionActions {
+fn actions(opened: &envelope::Opened, shows: Shows<'_>) -> FilteredTransactionActions {
     let event = transaction::Endorsed::open_judged(&opened.payload.data)
         .ok()
         .and_then(|endorsed| transaction::event(&endorsed.action().ok()?).ok()?)
-        .filter(|event| access == Access::Full || event.chaincode_id != carecord_health::NAME)
+        .filter(|event| shows(&event.chaincode_id))
         .map(|event| ChaincodeEvent { payload: Bytes::new(), ..event });
     let actions = event.map(|event| FilteredChaincodeAction { chaincode_event: Some(event) });
     FilteredTransactionActions { chaincode_actions: actions.into_iter().collect() }

@@ -181,7 +181,10 @@ impl Reader {
         Ok(match self.content {
             Content::Blocks => (Type::Block(whole(&block)), bytes),
             Content::Filtered => {
-                let filtered = filtered(channel.id(), &block, access);
+                // Even the names of the application's events are confidential.
+                let application = self.peer.application();
+                let shows = |it: &str| access == Access::Full || !application.owns_chaincode(it);
+                let filtered = filtered(channel.id(), &block, &shows);
                 let bytes = filtered.encoded_len();
                 (Type::FilteredBlock(filtered), bytes)
             }

@@ -163,8 +163,8 @@ async fn run(
         }),
     };
     let interest =
-        Some(crate::homes::planned(channel, chaincode::interest(name, simulation.touched)));
-    let results = crate::homes::disclosed(channel, name, is_endorsed, simulation.public);
+        Some(crate::homes::planned(peer, channel, chaincode::interest(name, simulation.touched)));
+    let results = crate::homes::disclosed(peer, channel, name, is_endorsed, simulation.public);
     Ok(Simulated { executed, results, interest, outgoing })
 }
 

@@ -95,7 +95,8 @@ impl Follower {
     ) -> Result<Self, Status> {
         let (peer, creator) = (Arc::clone(peer), request.identity);
         let standing = Standing::of(&peer, &channel, &creator);
-        standing.check(path(&request.chaincode_id)).map_err(|why| refusal(&peer, &channel, why))?;
+        let path = path(&peer, &request.chaincode_id);
+        standing.check(path).map_err(|why| refusal(&peer, &channel, why))?;
         let after = Some(request.after_transaction_id).filter(|after| !after.is_empty());
         let known = match &after {
             Some(after) => channel.status(after).map_err(aborted)?,
@@ -149,7 +150,7 @@ impl Follower {
         }
         let standing = Standing::of(&self.peer, &self.channel, &self.creator);
         let access = standing
-            .check(path(&self.chaincode))
+            .check(path(&self.peer, &self.chaincode))
             .map_err(|why| refusal(&self.peer, &self.channel, why))?;
         if access == Access::Full {
             return Ok(events);
@@ -182,8 +183,9 @@ impl Follower {
     }
 }
 
-fn path(chaincode: &str) -> ReadPath {
-    if chaincode == carecord_health::NAME { ReadPath::HealthEvents } else { ReadPath::OtherEvents }
+fn path(peer: &Peer, chaincode: &str) -> ReadPath {
+    let is_own = peer.application().owns_chaincode(chaincode);
+    if is_own { ReadPath::HealthEvents } else { ReadPath::OtherEvents }
 }
 
 /// The ids of a block's valid transactions that set an event and that the reader is party to.

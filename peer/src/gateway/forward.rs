@@ -10,7 +10,6 @@ use carecord_comm::{
     AT_MOST, AWAIT_COMMIT, InTurn, MAX_MESSAGE_BYTES, deadline,
     gateway::gateway_client::GatewayClient,
 };
-use carecord_health::{home, homes::Home};
 use carecord_proto::{
     envelope,
     gateway::{
@@ -31,8 +30,6 @@ use crate::{acl, channel::Channel, freshness, homes, peer::Peer, remote::RemoteP
 type Client = GatewayClient<Connection>;
 type Answer<T> = Result<Response<<T as Call>::Reply>, Status>;
 
-/// Stands for a transaction id in the simulation that reads a home channel's holders.
-const LOOKUP: &str = "home-holders";
 const NOT_SERVED: &str =
     "this peer does not hold the home channel, or is behind on the main channel";
 
@@ -42,7 +39,7 @@ pub(super) trait Call: Clone + Send + Sync + 'static {
     /// Whether the call runs the chaincode, and so needs a current copy of the main channel.
     const SIMULATES: bool;
     /// The channel and the caller's signature, if this is a well-formed call on a home channel.
-    fn at_home(&self) -> Option<(String, SignedData)>;
+    fn at_home(&self, peer: &Peer) -> Option<(String, SignedData)>;
     /// Whether the caller wants this organisation's own answer.
     fn targets(&self, _msp_id: &str) -> bool {
         false
@@ -52,7 +49,7 @@ pub(super) trait Call: Clone + Send + Sync + 'static {
 
 /// A holder's answer, or `None` if this peer handles the call itself.
 pub(super) async fn to_holder<T: Call>(peer: &Peer, request: &Request<T>) -> Option<Answer<T>> {
-    let (channel, signed) = request.get_ref().at_home()?;
+    let (channel, signed) = request.get_ref().at_home(peer)?;
     let is_held = peer.channel(&channel).is_some_and(|it| !it.is_shut_out())
         && is_seated::<T>(peer, &channel);
     let own = peer.config().signer.msp_id();
@@ -66,9 +63,10 @@ pub(super) async fn to_holder<T: Call>(peer: &Peer, request: &Request<T>) -> Opt
         return None;
     }
     // A client takes this peer's answer for its organisation's. Two witnesses must never pass for the hospital and a witness.
-    let main = home::parent(&channel)?;
-    let may_forward =
-        is_own_user() && home::name(main, own) != channel && !request.get_ref().targets(own);
+    let main = homes::parent(peer, &channel)?;
+    let may_forward = is_own_user()
+        && peer.application().home_name(main, own) != channel
+        && !request.get_ref().targets(own);
     let Some(main) = peer.channel(main).filter(|_| may_forward) else {
         return Some(Err(Status::unavailable(NOT_SERVED)));
     };
@@ -90,29 +88,24 @@ fn holders(
 ) -> Result<Vec<Arc<RemotePeer>>, Status> {
     let (bundle, own) = (main.bundle(), peer.config().signer.msp_id());
     acl::check_signed(&bundle, PEER_PROPOSE, signed).map_err(Status::permission_denied)?;
-    let home = entry(main, channel)
+    let home = peer
+        .application()
+        .holders(main, channel)
         .ok_or_else(|| Status::unavailable("this peer knows no such home channel"))?;
     let mut peers = peer.remote_peers().of_channel(&bundle).to_vec();
-    peers.retain(|it| {
-        it.node.msp_id != own && home.holders().any(|msp| msp.as_str() == it.node.msp_id)
-    });
-    peers.sort_by_cached_key(|it| (!it.answers(), it.node.msp_id != home.hospital.as_str()));
+    peers.retain(|it| it.node.msp_id != own && home.contains(&it.node.msp_id));
+    peers.sort_by_cached_key(|it| (!it.answers(), it.node.msp_id != home.owner));
     Ok(peers)
 }
 
 /// A former witness still has the old ledger. A new one runs no chaincode for clients until it has caught up.
 fn is_seated<T: Call>(peer: &Peer, channel: &str) -> bool {
-    let (main, own) = (home::parent(channel), peer.config().signer.msp_id());
-    main.and_then(|main| entry(&*peer.channel(main)?, channel)).is_none_or(|home| {
-        let is_joining = home.joining.as_ref().is_some_and(|it| it.as_str() == own);
-        home.is_held_by(own) && !(T::SIMULATES && is_joining)
+    let (main, own) = (homes::parent(peer, channel), peer.config().signer.msp_id());
+    let home = main.and_then(|main| peer.application().holders(&*peer.channel(main)?, channel));
+    home.is_none_or(|home| {
+        let is_joining = home.joining.as_deref() == Some(own);
+        home.contains(own) && !(T::SIMULATES && is_joining)
     })
-}
-
-fn entry(main: &Channel, channel: &str) -> Option<Home> {
-    let mut state = main.ledger().simulator(LOOKUP).ok()?;
-    let value = state.get(carecord_health::NAME, &Home::key(channel)).ok()??;
-    carecord_chaincode::serde_json::from_slice(&value).ok()
 }
 
 /// Asks one holder after the other. A transaction that two of them submit is committed once.
@@ -154,10 +147,14 @@ fn copy<T: Clone>(request: &Request<T>) -> Request<T> {
     copy
 }
 
-fn of_proposal(channel: &str, signed: &SignedProposal) -> Option<(String, SignedData)> {
-    check_name(channel)?;
+fn of_proposal(
+    peer: &Peer,
+    channel: &str,
+    signed: &SignedProposal,
+) -> Option<(String, SignedData)> {
+    check_name(peer, channel)?;
     let opened = proposal::Opened::open(signed).ok()?;
-    if opened.channel_id() != channel || opened.chaincode != carecord_health::NAME {
+    if opened.channel_id() != channel || !peer.application().owns_chaincode(&opened.chaincode) {
         return None;
     }
     let (data, signature) = (signed.proposal_bytes.clone(), signed.signature.clone());
@@ -167,8 +164,8 @@ fn of_proposal(channel: &str, signed: &SignedProposal) -> Option<(String, Signed
     ))
 }
 
-fn check_name(channel: &str) -> Option<()> {
-    home::parent(channel)?;
+fn check_name(peer: &Peer, channel: &str) -> Option<()> {
+    homes::parent(peer, channel)?;
     carecord_channel::config::names::check_channel_id(channel).ok()
 }
 
@@ -176,8 +173,8 @@ impl Call for EvaluateRequest {
     type Reply = EvaluateResponse;
     const SIMULATES: bool = true;
 
-    fn at_home(&self) -> Option<(String, SignedData)> {
-        of_proposal(&self.channel_id, self.proposed_transaction.as_ref()?)
+    fn at_home(&self, peer: &Peer) -> Option<(String, SignedData)> {
+        of_proposal(peer, &self.channel_id, self.proposed_transaction.as_ref()?)
     }
 
     fn targets(&self, msp_id: &str) -> bool {
@@ -193,8 +190,8 @@ impl Call for EndorseRequest {
     type Reply = EndorseResponse;
     const SIMULATES: bool = true;
 
-    fn at_home(&self) -> Option<(String, SignedData)> {
-        of_proposal(&self.channel_id, self.proposed_transaction.as_ref()?)
+    fn at_home(&self, peer: &Peer) -> Option<(String, SignedData)> {
+        of_proposal(peer, &self.channel_id, self.proposed_transaction.as_ref()?)
     }
 
     async fn send(mut to: Client, request: Request<Self>) -> Answer<Self> {
@@ -206,8 +203,8 @@ impl Call for SubmitRequest {
     type Reply = SubmitResponse;
     const SIMULATES: bool = false;
 
-    fn at_home(&self) -> Option<(String, SignedData)> {
-        check_name(&self.channel_id)?;
+    fn at_home(&self, peer: &Peer) -> Option<(String, SignedData)> {
+        check_name(peer, &self.channel_id)?;
         let prepared = self.prepared_transaction.as_ref()?;
         let identity = envelope::Opened::open(prepared).ok()?.signature_header.creator;
         let (data, signature) = (prepared.payload.clone(), prepared.signature.clone());
@@ -223,10 +220,10 @@ impl Call for SignedCommitStatusRequest {
     type Reply = CommitStatusResponse;
     const SIMULATES: bool = false;
 
-    fn at_home(&self) -> Option<(String, SignedData)> {
+    fn at_home(&self, peer: &Peer) -> Option<(String, SignedData)> {
         let CommitStatusRequest { channel_id, identity, .. } =
             CommitStatusRequest::decode(self.request.clone()).ok()?;
-        check_name(&channel_id)?;
+        check_name(peer, &channel_id)?;
         let (data, signature) = (self.request.clone(), self.signature.clone());
         Some((channel_id, SignedData { identity, data, signature }))
     }

@@ -6,14 +6,13 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use carecord_comm::Reservations;
-use carecord_health::home;
 use carecord_proto::gateway::{EndorseRequest, EvaluateRequest};
 use carecord_proto::proposal::Opened;
 use carecord_proto::protos::SignedProposal;
 use parking_lot::Mutex;
 use prost::Message;
 
-use crate::peer::Peer;
+use crate::{homes, peer::Peer};
 
 /// An organisation may start one call a second for so many of the gateway's slots.
 const SLOTS_PER_RESERVED_CALL: usize = 40;
@@ -49,7 +48,7 @@ fn proposal(path: &str, message: &Bytes) -> Option<SignedProposal> {
 fn admit(peer: &Peer, shares: &Mutex<Shares>, signed: &SignedProposal) -> Option<()> {
     let opened = Opened::open(signed).ok()?;
     let (name, creator) = (opened.channel_id(), &opened.signature_header.creator);
-    let channel = peer.channel(home::parent(name).unwrap_or(name))?;
+    let channel = peer.channel(homes::parent(peer, name).unwrap_or(name))?;
     let identity = channel.bundle().msps().identity(creator).ok()?;
     shares.lock().left(identity.msp_id(), Instant::now())?;
     identity.validate().ok()?;

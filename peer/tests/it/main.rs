@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should stop")]
 
+mod application;
 mod attestation;
 mod await_commit;
 mod builders;

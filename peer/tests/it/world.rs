@@ -25,6 +25,7 @@ use carecord_proto::protos::{ApplicationPolicy, TxValidationCode, application_po
 use prost::Message;
 use tempfile::TempDir;
 
+use crate::application::Plain;
 use crate::client::Client;
 use crate::mischief::Mischief;
 use crate::solo::Solo;
@@ -180,7 +181,8 @@ impl World {
     pub(crate) fn peer_config(&self, org: usize) -> PeerConfig {
         let org = &self.orgs[org];
         let msp = Arc::new(Msp::new(&org.msp(), MspVersion::V1_4_3).expect("an MSP"));
-        let mut config = PeerConfig::new(free_address(), folder(), org.node(NodeRole::Peer), msp);
+        let signer = org.node(NodeRole::Peer);
+        let mut config = PeerConfig::new(free_address(), folder(), signer, msp, Arc::new(Plain));
         config.chaincodes = vec![Arc::new(Mischief("mischief")), Arc::new(Mischief("other"))];
         config.peers = self.peers.iter().map(Node::remote).collect();
         config.timeouts.execution = Duration::from_secs(1);

@@ -5,9 +5,7 @@ use carecord_health::{NAME, home};
 use carecord_peer::{Channel, Peer};
 
 use crate::homes::config::Wanted;
-
-/// Stands for a transaction id. These simulations only read.
-const READER: &str = "homes";
+use crate::node::application::{READER, stored};
 
 /// A home channel that the organisation holds or held, with everything whose change can make a step due.
 #[derive(Clone, PartialEq)]
@@ -73,9 +71,4 @@ fn homes(main: &Channel) -> Option<Vec<Home>> {
         homes.extend(serde_json::from_slice::<Home>(&value).ok());
     }
     Some(homes)
-}
-
-fn stored(main: &Channel, key: &str) -> Option<Vec<u8>> {
-    let mut state = main.ledger().simulator(READER).ok()?;
-    Some(state.get(NAME, key).ok()??.to_vec())
 }

@@ -31,18 +31,10 @@ impl TxStub<'_, '_> {
 
     /// Whether this call has every holder read its own copy of the home channel `channel`, however old that is.
     pub(super) fn is_checked_by_holders(&self, channel: &str) -> bool {
-        // The first three look for a fact that no later block undoes. The last only guards against a mistake.
-        const FUNCTIONS: [&str; 4] = [
-            "moves:Finish",
-            "identity:ConfirmRecovery",
-            "identity:ApplyReview",
-            "telemetry:AcceptLink",
-        ];
-        let is_called =
-            |name: &&str| self.args().first().is_some_and(|it| it.ends_with(name.as_bytes()));
-        carecord_health::home::parent(channel) == Some(self.channel.id())
-            && self.call.peer.channel(channel).is_some()
-            && FUNCTIONS.iter().any(is_called)
+        let peer = self.call.peer;
+        crate::homes::parent(peer, channel) == Some(self.channel.id())
+            && peer.channel(channel).is_some()
+            && self.args().first().is_some_and(|it| peer.application().is_checked_by_holders(it))
     }
 
     /// Whether this stub's channel would take a proposal of the creator. The endorser has verified the signature already.
