@@ -6,9 +6,13 @@ use std::sync::{
 };
 
 use carecord_channel::Bundle;
-use carecord_ledger::{Ledger, state::Version};
+use carecord_ledger::{Error as LedgerError, Ledger};
 use carecord_proto::{
-    block::envelopes, common::Block, envelope, protos::ChaincodeEvent, transaction, wellformed,
+    block::envelopes,
+    common::{Block, Envelope},
+    envelope,
+    protos::ChaincodeEvent,
+    transaction,
     wellformed::open_envelope,
 };
 use parking_lot::Mutex;
@@ -128,7 +132,7 @@ impl Channel {
     }
 
     /// A committed block and its valid events; `None` above the height.
-    pub fn committed(&self, number: u64) -> Result<Option<CommittedBlock>, carecord_ledger::Error> {
+    pub fn committed(&self, number: u64) -> Result<Option<CommittedBlock>, LedgerError> {
         if let Some(recent) = self.events.recent(number) {
             return Ok(Some(recent));
         }
@@ -136,7 +140,7 @@ impl Channel {
     }
 
     /// A committed block alone; `None` above the height.
-    pub fn block(&self, number: u64) -> Result<Option<Arc<Block>>, carecord_ledger::Error> {
+    pub fn block(&self, number: u64) -> Result<Option<Arc<Block>>, LedgerError> {
         if let Some(recent) = self.events.recent(number) {
             return Ok(Some(recent.block));
         }
@@ -144,7 +148,7 @@ impl Channel {
     }
 
     /// What became of a transaction, if it is committed; of two with this id the first counts.
-    pub fn status(&self, tx_id: &str) -> Result<Option<TxStatus>, carecord_ledger::Error> {
+    pub fn status(&self, tx_id: &str) -> Result<Option<TxStatus>, LedgerError> {
         let status = self.ledger.tx_status(tx_id)?;
         Ok(status.map(|status| TxStatus { code: status.code, block: status.block }))
     }
@@ -153,20 +157,23 @@ impl Channel {
     /// member who asks and into no log.
     pub(crate) fn cause(&self, tx_id: &str, status: TxStatus) -> Option<String> {
         let cause = self.events.cause(tx_id, status.block)?;
-        let writer = cause.writer().and_then(|at| self.tx_id_at(at));
+        let writer = cause.writer().and_then(|at| self.tx_id_at(at.block, at.tx).ok()?);
         Some(cause.told(writer.as_deref()))
     }
 
+    /// The envelope at a position in a committed block, if there is a well-formed one. Recent blocks are read from memory.
+    pub fn envelope_at(&self, block: u64, tx: u64) -> Result<Option<Envelope>, LedgerError> {
+        Ok(self.block(block)?.and_then(|block| envelope_in(&block, tx)))
+    }
+
     /// The id of a committed transaction, by its place.
-    fn tx_id_at(&self, at: Version) -> Option<String> {
-        let block = self.block(at.block).ok().flatten()?;
-        let raw = envelopes(&block).get(usize::try_from(at.tx).ok()?)?;
-        let opened = envelope::Opened::open(&wellformed::open_envelope(raw).ok()?).ok()?;
-        Some(opened.channel_header.tx_id).filter(|tx_id| !tx_id.is_empty())
+    pub(crate) fn tx_id_at(&self, block: u64, tx: u64) -> Result<Option<String>, LedgerError> {
+        let opened = self.envelope_at(block, tx)?.and_then(|it| envelope::Opened::open(&it).ok());
+        Ok(opened.map(|it| it.channel_header.tx_id).filter(|tx_id| !tx_id.is_empty()))
     }
 
     /// Whether a transaction's id is spent, be it in a block that is here or before the channel's snapshot.
-    pub fn is_spent(&self, tx_id: &str) -> Result<bool, carecord_ledger::Error> {
+    pub fn is_spent(&self, tx_id: &str) -> Result<bool, LedgerError> {
         self.ledger.is_spent(tx_id)
     }
 
@@ -224,7 +231,7 @@ pub(crate) enum StatusError {
     #[error(transparent)]
     Crowded(#[from] Crowded),
     #[error(transparent)]
-    Ledger(#[from] carecord_ledger::Error),
+    Ledger(#[from] LedgerError),
 }
 
 // === impl CommittedBlock ===
@@ -241,6 +248,11 @@ impl CommittedBlock {
             .collect();
         Self::with_events(block, events)
     }
+}
+
+/// The envelope at a position in a block, if there is a well-formed one.
+pub(crate) fn envelope_in(block: &Block, tx: u64) -> Option<Envelope> {
+    open_envelope(envelopes(block).get(usize::try_from(tx).ok()?)?).ok()
 }
 
 /// The chaincode event of a transaction, if it has one.

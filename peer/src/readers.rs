@@ -8,7 +8,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use carecord_chaincode::Caller;
 use carecord_channel::readers::{Access, Denied, ReadPath, Reader};
-use carecord_proto::{block, envelope, transaction, wellformed::open_envelope};
+use carecord_proto::{envelope, transaction};
 use tonic::Status;
 
 use crate::{IsParty, Registration, channel::Channel, peer::Peer};
@@ -132,7 +132,6 @@ fn main_channel(peer: &Peer, name: &str, creator: &Bytes) -> Option<Arc<Channel>
 /// Who signed a committed transaction.
 fn creator_of(channel: &Channel, tx_id: &str) -> Option<Bytes> {
     let place = channel.ledger().tx_status(tx_id).ok()??;
-    let found = channel.block(place.block).ok()??;
-    let raw = block::envelopes(&found).get(usize::try_from(place.tx).ok()?)?;
-    Some(envelope::Opened::open(&open_envelope(raw).ok()?).ok()?.signature_header.creator)
+    let found = channel.envelope_at(place.block, place.tx).ok()??;
+    Some(envelope::Opened::open(&found).ok()?.signature_header.creator)
 }

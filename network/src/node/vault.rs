@@ -204,10 +204,7 @@ impl Ledger for OwnLedger {
         if status.code != TxValidationCode::Valid {
             return None;
         }
-        // The block is usually recent and still in memory. The ledger would read and decompress it.
-        let committed = channel.block(status.block).ok()??;
-        let raw = block::envelopes(&committed).get(usize::try_from(status.tx).ok()?)?;
-        let payload = open_envelope(raw).ok()?.payload;
+        let payload = channel.envelope_at(status.block, status.tx).ok()??.payload;
         let opened = transaction::Opened::open_payload(&payload).ok()?;
         let event = opened.event().ok()?;
         Some(Committed { creator: opened.envelope.signature_header.creator, event })

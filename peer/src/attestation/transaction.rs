@@ -1,18 +1,17 @@
 //! This peer's signed statement about one transaction, and about one audit entry that it wrote (decision 0043).
 
-use bytes::Bytes;
 use carecord_channel::readers::ReadPath;
 use carecord_proto::{
     block,
     carecord::attestation::{SignedStatement, TransactionRequest, TransactionStatement},
     transaction::Opened,
-    wellformed::open_envelope,
 };
 use prost::Message;
 use tonic::Status;
 
 use super::{failed, sign};
 use crate::{
+    channel::envelope_in,
     clock,
     peer::Peer,
     privdata::Caller,
@@ -37,10 +36,11 @@ pub(super) fn attest(
     let absent = || Status::not_found("this peer has no such transaction or audit entry to attest");
     let place = channel.ledger().tx_status(&transaction_id).map_err(failed)?.ok_or_else(absent)?;
     let committed = channel.block(place.block).map_err(failed)?.ok_or_else(absent)?;
-    let position = usize::try_from(place.tx).map_err(failed)?;
-    let raw = block::envelopes(&committed).get(position).ok_or_else(absent)?;
-    let entry =
-        if entry.is_empty() { entry } else { written(peer, raw, &entry).ok_or_else(absent)? };
+    let written = || {
+        let opened = Opened::open_payload(&envelope_in(&committed, place.tx)?.payload).ok()?;
+        peer.application().attestable(&opened, &entry)
+    };
+    let entry = if entry.is_empty() { entry } else { written().ok_or_else(absent)?.into() };
     let statement = TransactionStatement {
         version: VERSION,
         channel_id: channel.id().to_owned(),
@@ -56,10 +56,4 @@ pub(super) fn attest(
         entry,
     };
     sign(peer, statement.encode_to_vec())
-}
-
-/// The entry that a caller presents, if the transaction in `raw` wrote it.
-fn written(peer: &Peer, raw: &Bytes, shown: &[u8]) -> Option<Bytes> {
-    let opened = Opened::open_payload(&open_envelope(raw).ok()?.payload).ok()?;
-    peer.application().attestable(&opened, shown).map(Bytes::from)
 }

@@ -7,7 +7,6 @@ use carecord_proto::{
     block,
     carecord::privdata::{Purge, Receipt, RemovalRequest, SignedReceipt},
     hash::sha256,
-    wellformed::open_envelope,
 };
 use prost::Message;
 
@@ -64,13 +63,7 @@ pub(super) fn receipt(
 }
 
 fn of_block(channel: &Channel, at: Marker) -> Result<Purge, String> {
-    let committed = channel.block(at.block).map_err(|error| error.to_string())?;
-    let tx_id = usize::try_from(at.tx).ok().zip(committed.as_ref()).and_then(|(tx, committed)| {
-        let raw = block::envelopes(committed).get(tx)?;
-        let envelope = open_envelope(raw).ok()?;
-        let opened = carecord_proto::envelope::Opened::open(&envelope).ok()?;
-        Some(opened.channel_header.tx_id)
-    });
+    let tx_id = channel.tx_id_at(at.block, at.tx).map_err(|error| error.to_string())?;
     let header_hash = header_hash(channel, at.block)?.into();
     Ok(Purge { block: at.block, tx: at.tx, header_hash, tx_id: tx_id.unwrap_or_default() })
 }
