@@ -91,12 +91,24 @@ pub struct NamedBy<'a> {
     pub version: u64,
 }
 
-/// What is fresh in every request.
-struct Fresh {
-    timestamp: i64,
-    nanos: u32,
-    nonce: Bytes,
+/// Completes a request's header. Every header names its channel, vault and call, and has a new time and nonce, so that a signed
+/// request cannot be replayed. The generated header types share these fields but no trait.
+macro_rules! header {
+    ($vault:expr, $call:literal, $header:ident { $($fields:tt)* }) => {{
+        let now = $crate::proposal::now();
+        $header {
+            channel_id: $vault.channel_id.clone(),
+            identity: $vault.signer.serialized(),
+            vault: $vault.name.clone(),
+            call: $call.to_owned(),
+            timestamp: now.seconds,
+            nanos: u32::try_from(now.nanos).unwrap_or_default(),
+            nonce: $crate::vault::nonce()?,
+            $($fields)*
+        }
+    }};
 }
+use header;
 
 // === impl Vault ===
 
@@ -133,20 +145,16 @@ impl Vault {
         size: u64,
         named_by: NamedBy<'_>,
     ) -> Result<put_request::Part, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = PutHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            cid: cid.to_owned(),
-            size,
-            record_id: named_by.record_id.to_owned(),
-            version: named_by.version,
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "Put".to_owned(),
-        };
+        let header = header!(
+            self,
+            "Put",
+            PutHeader {
+                cid: cid.to_owned(),
+                size,
+                record_id: named_by.record_id.to_owned(),
+                version: named_by.version
+            }
+        );
         Ok(put_request::Part::Header(self.sign(&header)?))
     }
 
@@ -171,19 +179,7 @@ impl Vault {
         length: u64,
     ) -> Result<tonic::Streaming<GetResponse>, Error> {
         let get = || async {
-            let Fresh { timestamp, nanos, nonce } = fresh()?;
-            let header = GetHeader {
-                channel_id: self.channel_id.clone(),
-                identity: self.signer.serialized(),
-                cid: cid.to_owned(),
-                offset,
-                length,
-                timestamp,
-                nanos,
-                nonce,
-                vault: self.name.clone(),
-                call: "Get".to_owned(),
-            };
+            let header = header!(self, "Get", GetHeader { cid: cid.to_owned(), offset, length });
             Ok(self.ask(self.sign(&header)?, |mut at, it| async move { at.get(it).await }).await)
         };
         Ok(patiently(get).await?.into_inner())
@@ -212,19 +208,15 @@ impl Vault {
         wraps: Vec<Wrap>,
         referral: &str,
     ) -> Result<(), Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = PutWrapsHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            record_id: record_id.to_owned(),
-            wraps,
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "PutWraps".to_owned(),
-            referral_id: referral.to_owned(),
-        };
+        let header = header!(
+            self,
+            "PutWraps",
+            PutWrapsHeader {
+                record_id: record_id.to_owned(),
+                wraps,
+                referral_id: referral.to_owned()
+            }
+        );
         let signed = self.sign(&header)?;
         let sent = self.ask(signed, |mut at, it| async move { at.put_wraps(it).await });
         written(async { sent.await.map_err(failed) }).await?;
@@ -238,19 +230,15 @@ impl Vault {
         recipient_kid: &str,
         tx_id: &str,
     ) -> Result<Wrap, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = ReleaseWrapHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            record_id: record_id.to_owned(),
-            recipient_kid: recipient_kid.to_owned(),
-            transaction_id: tx_id.to_owned(),
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "ReleaseWrap".to_owned(),
-        };
+        let header = header!(
+            self,
+            "ReleaseWrap",
+            ReleaseWrapHeader {
+                record_id: record_id.to_owned(),
+                recipient_kid: recipient_kid.to_owned(),
+                transaction_id: tx_id.to_owned()
+            }
+        );
         let signed = self.sign(&header)?;
         let sent = self.ask(signed, |mut at, it| async move { at.release_wrap(it).await });
         let answer = sent.await.map_err(failed)?;
@@ -290,19 +278,15 @@ impl Vault {
         recipient_kid: Option<&str>,
         data_key_id: Option<&str>,
     ) -> Result<DeleteWrapsResponse, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = DeleteWrapsHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            record_id: record_id.to_owned(),
-            recipient_kid: recipient_kid.unwrap_or_default().to_owned(),
-            data_key_id: data_key_id.unwrap_or_default().to_owned(),
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "DeleteWraps".to_owned(),
-        };
+        let header = header!(
+            self,
+            "DeleteWraps",
+            DeleteWrapsHeader {
+                record_id: record_id.to_owned(),
+                recipient_kid: recipient_kid.unwrap_or_default().to_owned(),
+                data_key_id: data_key_id.unwrap_or_default().to_owned()
+            }
+        );
         let signed = self.sign(&header)?;
         let sent = self.ask(signed, |mut at, it| async move { at.delete_wraps(it).await });
         let delete = async { sent.await.map_err(failed) };
@@ -352,10 +336,8 @@ fn failed(status: tonic::Status) -> Error {
     Error::gateway("vault", status)
 }
 
-fn fresh() -> Result<Fresh, Error> {
+fn nonce() -> Result<Bytes, Error> {
     let mut nonce = vec![0; NONCE_BYTES];
     getrandom::fill(&mut nonce).map_err(|_| Error::NoRandomness)?;
-    let now = crate::proposal::now();
-    let nanos = u32::try_from(now.nanos).unwrap_or_default();
-    Ok(Fresh { timestamp: now.seconds, nanos, nonce: nonce.into() })
+    Ok(nonce.into())
 }

@@ -4,7 +4,7 @@ use carecord_proto::carecord::vault::{
     CardsAsked, CardsHeader, CardsResponse, RecordIds, SealedCard, cards_header::Step,
 };
 
-use super::{Fresh, RECORDS_PER_REQUEST, Vault, WRAPS_PER_REQUEST, failed, fresh, written};
+use super::{RECORDS_PER_REQUEST, Vault, WRAPS_PER_REQUEST, failed, header, written};
 use crate::Error;
 
 impl Vault {
@@ -38,18 +38,8 @@ impl Vault {
     }
 
     async fn cards(&self, kid: &str, step: Step) -> Result<CardsResponse, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = CardsHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            recipient_kid: kid.to_owned(),
-            step: Some(step),
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "Cards".to_owned(),
-        };
+        let header =
+            header!(self, "Cards", CardsHeader { recipient_kid: kid.to_owned(), step: Some(step) });
         let answer = self.ask(self.sign(&header)?, |mut at, it| async move { at.cards(it).await });
         Ok(answer.await.map_err(failed)?.into_inner())
     }

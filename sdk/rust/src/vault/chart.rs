@@ -7,7 +7,7 @@ use carecord_proto::carecord::vault::{
 };
 use carecord_proto::content;
 
-use super::{Fresh, Vault, failed, fresh, written};
+use super::{Vault, failed, header, written};
 use crate::{Error, operation};
 
 /// Records whose wraps a vault finds or deletes in one request.
@@ -70,18 +70,8 @@ impl Vault {
     }
 
     pub(super) async fn chart(&self, kid: &str, step: Step) -> Result<ChartResponse, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = ChartHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            recipient_kid: kid.to_owned(),
-            step: Some(step),
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "Chart".to_owned(),
-        };
+        let header =
+            header!(self, "Chart", ChartHeader { recipient_kid: kid.to_owned(), step: Some(step) });
         let answer = self.ask(self.sign(&header)?, |mut at, it| async move { at.chart(it).await });
         Ok(answer.await.map_err(failed)?.into_inner())
     }

@@ -4,7 +4,7 @@ use carecord_proto::carecord::vault::{
     CustodianHeader, Refusal, RefusalsHeader, ReleaseShareHeader, Wrap,
 };
 
-use super::{Fresh, Vault, failed, fresh};
+use super::{Vault, failed, header};
 use crate::Error;
 
 // === impl Vault ===
@@ -12,16 +12,7 @@ use crate::Error;
 impl Vault {
     /// The public key of the vault's organisation as custodian, for its administrator to register.
     pub async fn custodian_key(&self) -> Result<Vec<u8>, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = CustodianHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "Custodian".to_owned(),
-        };
+        let header = header!(self, "Custodian", CustodianHeader {});
         let signed = self.sign(&header)?;
         let sent = self.ask(signed, |mut at, it| async move { at.custodian(it).await });
         let answer = sent.await.map_err(failed)?;
@@ -35,19 +26,15 @@ impl Vault {
         recipient_kid: &str,
         tx_id: &str,
     ) -> Result<Wrap, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = ReleaseShareHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            record_id: record_id.to_owned(),
-            recipient_kid: recipient_kid.to_owned(),
-            transaction_id: tx_id.to_owned(),
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "ReleaseShare".to_owned(),
-        };
+        let header = header!(
+            self,
+            "ReleaseShare",
+            ReleaseShareHeader {
+                record_id: record_id.to_owned(),
+                recipient_kid: recipient_kid.to_owned(),
+                transaction_id: tx_id.to_owned()
+            }
+        );
         let signed = self.sign(&header)?;
         let sent = self.ask(signed, |mut at, it| async move { at.release_share(it).await });
         let answer = sent.await.map_err(failed)?;
@@ -69,17 +56,7 @@ impl Vault {
         let mut all = Vec::new();
         let mut after = String::new();
         loop {
-            let Fresh { timestamp, nanos, nonce } = fresh()?;
-            let header = RefusalsHeader {
-                channel_id: self.channel_id.clone(),
-                identity: self.signer.serialized(),
-                after,
-                timestamp,
-                nanos,
-                nonce,
-                vault: self.name.clone(),
-                call: "Refusals".to_owned(),
-            };
+            let header = header!(self, "Refusals", RefusalsHeader { after });
             let signed = self.sign(&header)?;
             let sent = self.ask(signed, |mut at, it| async move { at.refusals(it).await });
             let answer = sent.await.map_err(failed)?.into_inner();

@@ -9,7 +9,7 @@ use carecord_proto::carecord::vault::{GetResponse, ReplicasHeader};
 use tonic::transport::Channel;
 use tonic::{Status, Streaming};
 
-use super::{Fresh, Vault, failed, fresh};
+use super::{Vault, failed, header};
 use crate::Error;
 use crate::lines::{Lines, is_out_of_service};
 
@@ -30,16 +30,7 @@ pub(super) struct Download<'a> {
 impl Vault {
     /// The addresses of the replicas that have all of this vault's data. Only operators of its organisation may ask.
     pub async fn replicas_in_sync(&self) -> Result<Vec<String>, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let signed = self.sign(&ReplicasHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "Replicas".to_owned(),
-        })?;
+        let signed = self.sign(&header!(self, "Replicas", ReplicasHeader {}))?;
         let mut client = ReplicationClient::new(self.connection(self.lines.current()));
         Ok(client.replicas(signed).await.map_err(failed)?.into_inner().in_sync)
     }

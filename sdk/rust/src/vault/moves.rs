@@ -5,7 +5,7 @@ use carecord_health::moves::PatientMove;
 use carecord_proto::carecord::vault::ReceiveHeader;
 use tonic::Status;
 
-use super::{Fresh, Vault, failed, fresh};
+use super::{Vault, failed, header};
 use crate::Error;
 use crate::lines::is_out_of_service;
 
@@ -17,20 +17,16 @@ impl Vault {
         round: u64,
         finished: bool,
     ) -> Result<(), Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let signed = self.sign(&ReceiveHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            patient_id: moving.patient.to_string(),
-            destination: moving.destination.clone(),
-            round,
-            finished,
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "Receive".to_owned(),
-        })?;
+        let signed = self.sign(&header!(
+            self,
+            "Receive",
+            ReceiveHeader {
+                patient_id: moving.patient.to_string(),
+                destination: moving.destination.clone(),
+                round,
+                finished
+            }
+        ))?;
         let mut failure = Status::unavailable("no answer");
         for (connection, presence) in self.lines.all() {
             match presence

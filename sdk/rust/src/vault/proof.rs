@@ -5,7 +5,7 @@ use carecord_health::merkle::{self, Bytes32, HASH_BYTES};
 use carecord_health::storage::BLOCK_BYTES;
 use carecord_proto::carecord::vault::{ErasuresHeader, ProveHeader, ProveResponse, SignedReceipt};
 
-use super::{Fresh, Vault, failed, fresh};
+use super::{Vault, failed, header};
 use crate::Error;
 
 /// A block of a ciphertext, which the vault has shown to lie under the root.
@@ -26,18 +26,7 @@ pub struct Shown {
 impl Vault {
     /// Has the vault show a block of a ciphertext. Whether the root is the right one the ledger knows.
     pub async fn prove(&self, cid: &str, block: u64) -> Result<Shown, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = ProveHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            cid: cid.to_owned(),
-            timestamp,
-            block,
-            vault: self.name.clone(),
-            nonce,
-            nanos,
-            call: "Prove".to_owned(),
-        };
+        let header = header!(self, "Prove", ProveHeader { cid: cid.to_owned(), block });
         let sent = self.ask(self.sign(&header)?, |mut at, it| async move { at.prove(it).await });
         let answer = sent.await.map_err(failed)?;
         let unproven = Error::Untrusted("the vault's proof does not hold");
@@ -51,18 +40,11 @@ impl Vault {
         record_id: &str,
         after_version: u64,
     ) -> Result<Vec<SignedReceipt>, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let header = ErasuresHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            record_id: record_id.to_owned(),
-            timestamp,
-            after_version,
-            vault: self.name.clone(),
-            nonce,
-            nanos,
-            call: "Erasures".to_owned(),
-        };
+        let header = header!(
+            self,
+            "Erasures",
+            ErasuresHeader { record_id: record_id.to_owned(), after_version }
+        );
         let sent = self.ask(self.sign(&header)?, |mut at, it| async move { at.erasures(it).await });
         let answer = sent.await.map_err(failed)?;
         Ok(answer.into_inner().receipts)

@@ -3,7 +3,7 @@
 use carecord_comm::vault::recovery_client::RecoveryClient;
 use carecord_proto::carecord::vault::{RecoverHeader, RecoverResponse};
 
-use super::{Fresh, Vault, failed, fresh};
+use super::{Vault, failed, header};
 use crate::Error;
 
 impl Vault {
@@ -11,17 +11,8 @@ impl Vault {
     ///
     /// Start with an empty `cursor`, and repeat with each response's cursor until that is empty.
     pub async fn recover_page(&self, cursor: &str) -> Result<RecoverResponse, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let signed = self.sign(&RecoverHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            cursor: cursor.to_owned(),
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "Recover".to_owned(),
-        })?;
+        let signed =
+            self.sign(&header!(self, "Recover", RecoverHeader { cursor: cursor.to_owned() }))?;
         let mut client = RecoveryClient::new(self.connection(self.lines.current()));
         let answer = self.lines.unless_silent(client.recover(signed)).await;
         let answer = answer.unwrap_or_else(|| Err(tonic::Status::unavailable("no answer")));

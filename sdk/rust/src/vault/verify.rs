@@ -3,7 +3,7 @@
 use carecord_comm::vault::maintenance_client::MaintenanceClient;
 use carecord_proto::carecord::vault::{VerifyHeader, VerifyResponse};
 
-use super::{Fresh, Vault, failed, fresh};
+use super::{Vault, failed, header};
 use crate::Error;
 
 impl Vault {
@@ -11,18 +11,11 @@ impl Vault {
     ///
     /// Start with an empty `cursor`, and repeat with each response's cursor until that is empty.
     pub async fn verify_page(&self, cursor: &str, repair: bool) -> Result<VerifyResponse, Error> {
-        let Fresh { timestamp, nanos, nonce } = fresh()?;
-        let signed = self.sign(&VerifyHeader {
-            channel_id: self.channel_id.clone(),
-            identity: self.signer.serialized(),
-            cursor: cursor.to_owned(),
-            repair,
-            timestamp,
-            nanos,
-            nonce,
-            vault: self.name.clone(),
-            call: "Verify".to_owned(),
-        })?;
+        let signed = self.sign(&header!(
+            self,
+            "Verify",
+            VerifyHeader { cursor: cursor.to_owned(), repair }
+        ))?;
         let mut client = MaintenanceClient::new(self.connection(self.lines.current()));
         let answer = self.lines.unless_silent(client.verify(signed)).await;
         let answer = answer.unwrap_or_else(|| Err(tonic::Status::unavailable("no answer")));
