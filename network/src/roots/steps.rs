@@ -20,7 +20,7 @@ use crate::error::{Failure, Outcome};
 use crate::founding::Card;
 use crate::membership::ca_of;
 use crate::session::Session;
-use crate::state::{OrganisationEntry, alone, read_credential, read_text};
+use crate::state::{OrganisationEntry, alone, read_credential, read_text, remove_if_present};
 use crate::{pairs, renewal};
 
 /// Seconds that other machines get, at least, to learn the new roots before they are activated.
@@ -141,11 +141,11 @@ impl<'a> Rotation<'a> {
         self.enter(&mut record, Phase::Retiring)?;
         publish(self.session, &mut channels, &record).await?;
         let _lock = renewal::lock(self.session.dir())?;
-        self.folder.root_keys().iter().try_for_each(|keys| trust::remove(&keys.previous))?;
+        self.folder.root_keys().iter().try_for_each(|keys| remove_if_present(&keys.previous))?;
         self.install(&record)?;
         self.restart_ca().await?;
         self.reissue_descriptor()?;
-        trust::remove(&self.record_file).map(|()| Retirement::Done)
+        remove_if_present(&self.record_file).map(|()| Retirement::Done)
     }
 
     fn create(&self, channels: &[Channel<'_>], days: u32) -> Outcome<()> {
@@ -200,7 +200,7 @@ impl<'a> Rotation<'a> {
     async fn restart_ca(&self) -> Outcome<()> {
         let Ok(ca) = ca_of(self.session.file(), &self.own.name) else { return Ok(()) };
         bringup::restart(self.session, ca.here()?, false, CA_RESTART_TIMEOUT).await?;
-        trust::remove(&ca_registrar::msp(ca).join("signcerts/cert.pem"))
+        remove_if_present(&ca_registrar::msp(ca).join("signcerts/cert.pem"))
     }
 
     /// Channels that the host joins later take its roots from its descriptor.

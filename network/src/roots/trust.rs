@@ -13,7 +13,9 @@ use crate::configuring::msps;
 use crate::error::{Failure, Outcome};
 use crate::membership::ca_of;
 use crate::pairs;
-use crate::state::{NetworkFile, OrganisationEntry, alone, host, read_text, replace_file};
+use crate::state::{
+    NetworkFile, OrganisationEntry, alone, host, read_text, remove_if_present, replace_file,
+};
 
 /// Begins the file name of a root that was added beside the original one.
 const ADDED: &str = "root-";
@@ -62,16 +64,6 @@ pub(crate) fn write_changed(path: &Path, text: &str) -> Outcome<()> {
     replace_file(path, text.as_bytes())
 }
 
-/// Removes a file if it exists.
-pub(super) fn remove(path: &Path) -> Outcome<()> {
-    match std::fs::remove_file(path) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
-            Err(Failure::file(path, &error))
-        }
-        _ => Ok(()),
-    }
-}
-
 /// A NodeOU can be tied to only one CA certificate. Without that line, it accepts every root of the MSP.
 pub(crate) fn unpin_roles(config: &Path) -> Outcome<()> {
     if !config.exists() {
@@ -109,6 +101,6 @@ fn set_directory(directory: &Path, roots: &[String]) -> Outcome<()> {
     }
     retired.iter().try_for_each(|path| match added.pop() {
         Some(successor) => pairs::rename(&successor, path),
-        None => remove(path),
+        None => remove_if_present(path),
     })
 }

@@ -1,12 +1,11 @@
 //! Small values that expire: one file for each, and a copy in memory.
 
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use std::path::PathBuf;
 
 use carecord_client::clock::now_unix_s;
-use carecord_client::error::{Failure, Outcome};
-use carecord_client::state::{read_text, replace_secret};
+use carecord_client::error::Outcome;
+use carecord_client::state::{read_text, remove_if_present, replace_secret};
 use carecord_health::ids::Id;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -78,11 +77,7 @@ impl<T: Serialize + DeserializeOwned> Pending<T> {
         let over = self.entries.values().filter(|it| is_over(it));
         for id in Vec::from_iter(over.map(|it| it.id.clone())) {
             let path = self.path(&id);
-            if let Err(error) = std::fs::remove_file(&path)
-                && error.kind() != ErrorKind::NotFound
-            {
-                return Err(Failure::file(&path, &error));
-            }
+            remove_if_present(&path)?;
             self.entries.remove(&id);
         }
         Ok(())

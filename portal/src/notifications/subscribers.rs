@@ -1,11 +1,10 @@
 //! The patients who want text messages: one file each in `notifications/`, and a copy in memory.
 
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use std::path::PathBuf;
 
-use carecord_client::error::{Failure, Outcome};
-use carecord_client::state::{read_text, replace_secret};
+use carecord_client::error::Outcome;
+use carecord_client::state::{read_text, remove_if_present, replace_secret};
 use carecord_health::ids::{Id, KeyHash};
 use serde::{Deserialize, Serialize};
 
@@ -72,11 +71,7 @@ impl Subscribers {
 
     pub(super) fn remove(&mut self, id: &Id) -> Outcome<()> {
         let path = self.path(id);
-        if let Err(error) = std::fs::remove_file(&path)
-            && error.kind() != ErrorKind::NotFound
-        {
-            return Err(Failure::file(&path, &error));
-        }
+        remove_if_present(&path)?;
         self.by_id.remove(id);
         Ok(())
     }

@@ -15,7 +15,9 @@ use serde::{Deserialize, Serialize};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
-pub use files::{alone, read_credential, read_text, replace_file, replace_secret};
+pub use files::{
+    alone, read_credential, read_text, remove_if_present, replace_file, replace_secret,
+};
 
 /// The form of a folder that holds a whole network.
 pub const SCHEMA: &str = "carecord.network/v1";

@@ -30,6 +30,7 @@ use carecord_client::commands::target::Caller;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::restored::Marker;
 use carecord_client::session::Session;
+use carecord_client::state::remove_if_present;
 use carecord_sdk::fhir::charts::Charted;
 use clap::{Args, ValueEnum};
 use serde::{Deserialize, Serialize};
@@ -184,7 +185,7 @@ impl Source {
         job_file: Option<&Path>,
     ) -> Outcome<Option<Files>> {
         // An export that is resumed after another way of reading would bring older data back.
-        job_file.filter(|_| !matches!(self, Self::Export(..))).map_or(Ok(()), bulk::forget)?;
+        job_file.filter(|_| !matches!(self, Self::Export(..))).map_or(Ok(()), remove_if_present)?;
         match self {
             Self::Patients(_) => Ok(None),
             Self::Export(server, group) => {

@@ -46,6 +46,14 @@ fn replace(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
     File::open(folder_of(path)).and_then(|folder| folder.sync_all()).map_err(failed)
 }
 
+/// Removes a file. It is not an error if there is none.
+pub fn remove_if_present(path: &Path) -> Outcome<()> {
+    match std::fs::remove_file(path) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
+        removed => removed.map_err(|error| Failure::file(path, &error)),
+    }
+}
+
 /// Keeps other commands that change files beside `path` waiting until the answer is dropped.
 pub fn alone(path: &Path) -> Outcome<File> {
     let folder = folder_of(path);

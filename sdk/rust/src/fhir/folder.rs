@@ -67,8 +67,8 @@ impl fmt::Display for LeftOut {
     }
 }
 
-/// In the order of their names, without what systems hide.
-fn listed(path: &Path) -> io::Result<Vec<PathBuf>> {
+/// A directory's entries in the order of their names, without hidden files. A single file is its own only entry.
+pub fn listed(path: &Path) -> io::Result<Vec<PathBuf>> {
     if path.is_file() {
         return Ok(vec![path.to_owned()]);
     }
@@ -79,7 +79,7 @@ fn listed(path: &Path) -> io::Result<Vec<PathBuf>> {
             paths.push(entry.path());
         }
         if paths.len() > FILES_MAX {
-            let reason = format!("the folder has more than {FILES_MAX} files");
+            let reason = format!("the directory has more than {FILES_MAX} files");
             return Err(io::Error::new(io::ErrorKind::FileTooLarge, reason));
         }
     }

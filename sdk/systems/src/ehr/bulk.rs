@@ -19,7 +19,6 @@ use super::{Cause, Extent, Files, Gap, unusable, who};
 use crate::resource::structure::is_kind;
 use crate::resource::{items, name, target, word};
 use job::Job;
-pub(super) use job::forget;
 
 /// An export is held in memory.
 const EXPORT_BYTES_MAX: usize = 1 << 30;

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::restored::Marker;
-use carecord_client::state::replace_secret;
+use carecord_client::state::{remove_if_present, replace_secret};
 use carecord_health::ids::Id;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -135,7 +135,7 @@ impl Journal {
         self.pages.values_mut().for_each(|page| (page.read, page.is_unverified) = (None, true));
         self.pages.iter().try_for_each(|(patient, page)| self.keep(patient, page))?;
         // An export that was running at the time of the backup would bring older data back.
-        remove(&self.export_file())
+        remove_if_present(&self.export_file())
     }
 
     pub(super) fn since(&self) -> Option<i64> {
@@ -170,7 +170,7 @@ impl Journal {
     }
 
     pub(super) fn remove_copy(&self, patient: &Id) -> Outcome<()> {
-        remove(&self.copy_file(patient))
+        remove_if_present(&self.copy_file(patient))
     }
 
     /// Where a running bulk export is saved.
@@ -194,15 +194,6 @@ fn read<T: DeserializeOwned>(file: &Path) -> Outcome<Option<T>> {
         bytes => serde_json::from_slice(&bytes.map_err(|error| Failure::file(file, &error))?)
             .map(Some)
             .map_err(damaged),
-    }
-}
-
-fn remove(file: &Path) -> Outcome<()> {
-    match std::fs::remove_file(file) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
-            Err(Failure::file(file, &error))
-        }
-        _ => Ok(()),
     }
 }
 

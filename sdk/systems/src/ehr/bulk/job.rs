@@ -9,7 +9,7 @@ use bytes::Bytes;
 use carecord_client::clock::now_unix_s;
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
-use carecord_client::state::replace_secret;
+use carecord_client::state::{remove_if_present, replace_secret};
 use hyper::{Request, Response, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -83,7 +83,7 @@ impl Job {
 
     /// Tells the server that it can remove the export. A server that is not told does so when the files expire.
     pub(super) async fn end(&self, http: &Http, file: Option<&Path>) -> Outcome<()> {
-        file.map_or(Ok(()), forget)?;
+        file.map_or(Ok(()), remove_if_present)?;
         let _ = http.status(Request::delete("/"), &self.status).await;
         Ok(())
     }
@@ -151,16 +151,6 @@ impl Job {
         }
         let cause = format!("the export is not complete after {EXPORT_DAYS_MAX} days");
         Err(Stop::Failed(Failure::new(Code::EhrUnreachable, cause)))
-    }
-}
-
-/// Removes a saved job.
-pub(in crate::ehr) fn forget(file: &Path) -> Outcome<()> {
-    match std::fs::remove_file(file) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
-            Err(Failure::file(file, &error))
-        }
-        _ => Ok(()),
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
-use carecord_sdk::fhir::folder::FILES_MAX;
+use carecord_sdk::fhir::folder::listed;
 
 use crate::ehr::contents::Format;
 use crate::ehr::searches::KINDS;
@@ -93,10 +93,6 @@ impl Entry {
 
 /// In the order of their names, without hidden files. A single file is its own only entry.
 pub(super) fn entries(path: &Path) -> io::Result<Vec<Entry>> {
-    if path.is_file() {
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        return Ok(vec![Entry { path: path.to_owned(), name }]);
-    }
     let mut entries = Vec::new();
     for entry in children(path, "")? {
         if READ_DIRECTORIES.contains(&entry.name.as_str()) && entry.path.is_dir() {
@@ -135,17 +131,9 @@ pub(in crate::ehr) async fn at_rest(path: &Path) -> Outcome<()> {
 }
 
 fn children(directory: &Path, prefix: &str) -> io::Result<Vec<Entry>> {
-    let mut entries = Vec::new();
-    for entry in std::fs::read_dir(directory)? {
-        let entry = entry?;
-        if !entry.file_name().as_encoded_bytes().starts_with(b".") {
-            let name = format!("{prefix}{}", entry.file_name().display());
-            entries.push(Entry { path: entry.path(), name });
-        }
-        if entries.len() > FILES_MAX {
-            return Err(io::Error::other(format!("the directory has more than {FILES_MAX} files")));
-        }
-    }
-    entries.sort_by(|one, other| one.path.cmp(&other.path));
-    Ok(entries)
+    let entry = |path: PathBuf| {
+        let name = format!("{prefix}{}", path.file_name().unwrap_or_default().display());
+        Entry { path, name }
+    };
+    Ok(listed(directory)?.into_iter().map(entry).collect())
 }
