@@ -16,9 +16,11 @@ use crate::protos::{
 };
 use crate::{Malformed, decode};
 
-/// Marks the cause of a policy failure that is really a conflict: an earlier transaction of the block set the key's policy.
+/// Begins the cause of a policy failure that is really a conflict: an earlier transaction of the block set the key's policy.
 ///
-/// Fabric has no validation code for this. Released peers send these words and clients retry on them, so they are part of the protocol.
+/// Fabric has no validation code for this.
+pub const POLICY_CONFLICT_CODE: &str = "CR-GW-005";
+/// Peers and clients up to 0.3.0 know that cause only by these words. So peers still send them, and clients still accept them.
 pub const POLICY_CONFLICT: &str = "changed in this block";
 
 /// Why endorsements cannot be joined to a transaction.

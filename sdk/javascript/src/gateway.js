@@ -25,8 +25,8 @@ const PATIENCE_MS = 10_000;
 const VALID = 0;
 /** MVCC_READ_CONFLICT and PHANTOM_READ_CONFLICT. */
 const CONFLICTS = [11, 12];
-/** A conflict with a transaction that set the key's endorsement policy is reported as a policy failure with this cause. See `proto/src/transaction.rs`. */
-const POLICY_CONFLICT = /changed in this block/;
+/** A conflict with a transaction that set the key's endorsement policy is reported as a policy failure with this code. Peers up to 0.3.0 send only the words. See `proto/src/transaction.rs`. */
+const POLICY_CONFLICT = /^CR-GW-005|changed in this block/;
 /** Transactions that only add an entry to the audit log. */
 const ACCESSES = ["records:Open", "records:OpenAndGet", "records:OpenMine", "records:OpenMany", "records:Browse"];
 

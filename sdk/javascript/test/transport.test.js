@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { invalid, unreachable } from "../src/error.js";
 import { inTurn } from "../src/node/failover.js";
 import { direct } from "../src/node/grpc.js";
+import { checked } from "../src/wire/grpc.js";
 
 test("a call to an organisation that has no peer on the channel fails with a code and without effect", async () => {
   const transport = direct("care", {});
@@ -22,6 +23,7 @@ test("a call moves on from a peer that is down or unresponsive, but not from one
   const peers = {
     up: async () => "answer",
     down: () => Promise.reject(unreachable("down")),
+    restored: async () => checked({ headers: { "grpc-status": "14", "grpc-message": "CR-GW-001 catching up" } }),
     silent: () => new Promise(() => {}),
     refusing: () => Promise.reject(invalid("refused")),
   };
@@ -30,5 +32,6 @@ test("a call moves on from a peer that is down or unresponsive, but not from one
   assert.equal(await ask("down", "silent", "up"), "answer");
   await assert.rejects(ask("refusing", "up"), { message: "refused" });
   assert.deepEqual(passed, ["down", "silent"]);
+  assert.equal(await ask("restored", "up"), "answer");
   await assert.rejects(ask("down", "down"), { code: "CR-GW-001" });
 });

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use carecord_proto::gateway::ErrorDetail;
 use carecord_proto::protos::TxValidationCode;
+use carecord_proto::transaction::{POLICY_CONFLICT, POLICY_CONFLICT_CODE};
 use tonic::metadata::MetadataValue;
 
 use crate::{Effect, Refused};
@@ -237,9 +238,8 @@ impl Error {
 pub fn is_conflict(code: TxValidationCode, cause: Option<&str>) -> bool {
     match code {
         TxValidationCode::MvccReadConflict | TxValidationCode::PhantomReadConflict => true,
-        TxValidationCode::EndorsementPolicyFailure => {
-            cause.is_some_and(|it| it.contains(carecord_proto::transaction::POLICY_CONFLICT))
-        }
+        TxValidationCode::EndorsementPolicyFailure => cause
+            .is_some_and(|it| it.starts_with(POLICY_CONFLICT_CODE) || it.contains(POLICY_CONFLICT)),
         _ => false,
     }
 }
@@ -295,6 +295,8 @@ mod tests {
         let code = TxValidationCode::EndorsementPolicyFailure;
         assert!(is_conflict(code, Some("the policy of key k, changed in this block, is not met")));
         assert!(!is_conflict(code, Some("the policy of key k is not met")));
+        assert!(is_conflict(code, Some("CR-GW-005 in any words")));
+        assert!(!is_conflict(code, Some("the policy of key CR-GW-005 is not met")));
         assert!(!is_conflict(code, None));
     }
 }

@@ -18,7 +18,7 @@ use carecord_msp::Identity;
 use carecord_proto::common::SignaturePolicyEnvelope;
 use carecord_proto::protos::{ApplicationPolicy, application_policy::Type};
 use carecord_proto::rwset::NsRwSet;
-use carecord_proto::transaction::POLICY_CONFLICT;
+use carecord_proto::transaction::{POLICY_CONFLICT, POLICY_CONFLICT_CODE};
 use prost::Message;
 
 use super::policies::{Demand, Policies};
@@ -95,7 +95,8 @@ impl NamespaceCheck<'_, '_> {
 
     fn lack_for(&mut self, place: Place<'_>) -> Result<Option<Lack>, EngineError> {
         if self.changed.contains(place) {
-            let changed = format!("the policy of {}, {POLICY_CONFLICT},", of_place(place));
+            let key = of_place(place);
+            let changed = format!("{POLICY_CONFLICT_CODE} the policy of {key}, {POLICY_CONFLICT},");
             return Ok(Some(Lack::new(changed, self.endorsers, None)));
         }
         let stored = place.read(self.state)?;
