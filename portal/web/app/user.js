@@ -1,7 +1,6 @@
 // The person who is signed in: their keys at work, and the names that they know.
 
 import { keep } from "./device.js";
-import { spkiOf } from "./sdk.js";
 import { apart, t } from "./texts.js";
 
 /** @import { Kept } from "./device.js" */
@@ -54,8 +53,7 @@ export class Session {
 
   /** A signed question to the portal. @param {string} name @param {object} [question] */
   ask(name, question = {}) {
-    const { certificate, key } = this.person.gateway.identity;
-    return this.portal.ask(name, question, { spki: spkiOf(certificate), key });
+    return this.portal.ask(name, question, this.person.gateway.identity);
   }
 
   async learnNames() {

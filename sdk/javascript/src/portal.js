@@ -12,6 +12,7 @@ import { fetched, relayed } from "./wire/web.js";
 /** @import { PinStore } from "./endorsement/roots.js" */
 /** @import { Transport } from "./wire/grpc.js" */
 /** @import { Secrets } from "./words.js" */
+/** @typedef {{ spki: Bytes, key: SigningKey } | { certificate: string, key: SigningKey }} Asker a key pair, or an identity */
 /**
  * @typedef {object} Network
  * @property {string} channel
@@ -109,17 +110,17 @@ export class Portal {
   /** What a new device needs beside the twelve words. @param {Secrets} secrets @returns {Promise<Member>} */
   member = async (secrets) => this.ask("me", {}, await askerOf(secrets));
 
-  /** @param {string} name @param {object} question @param {{ spki: Bytes, key: SigningKey }} [asker] who signs it */
+  /** @param {string} name @param {object} question @param {Asker} [asker] who signs it */
   ask = async (name, question, asker) => JSON.parse(textOf(await this.bytes(name, question, asker)));
 
-  /** The same, of an answer that is no JSON. @param {string} name @param {object} question @param {{ spki: Bytes, key: SigningKey }} [asker] */
+  /** The same, of an answer that is no JSON. @param {string} name @param {object} question @param {Asker} [asker] */
   bytes(name, question, asker) {
     const [path, body] = [`/api/${name}`, JSON.stringify(question)];
     return patiently(this.#patienceMs, async () => {
       const time = `${Math.floor(this.transport.now() / 1000)}`;
       const signed = utf8(["carecord-portal-v1", this.network.organisation, path, time, body].join("\n"));
       const headers = asker && {
-        "carecord-key": base64(asker.spki),
+        "carecord-key": base64("spki" in asker ? asker.spki : spkiOf(asker.certificate)),
         "carecord-time": time,
         "carecord-signature": base64(await asker.key.sign(signed)),
       };

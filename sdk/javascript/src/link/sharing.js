@@ -5,7 +5,6 @@ import { hmac, sha256 } from "../crypto/hash.js";
 import { hasCode, invalid } from "../error.js";
 import { jsonIn, object } from "../formats/json.js";
 import { STATE, unlessAbsent } from "../health/refusals.js";
-import { spkiOf } from "../portal.js";
 import { attempt } from "../wire/patience.js";
 import { passcodeOf, sealFile, writeLink } from "./link.js";
 
@@ -48,11 +47,10 @@ async function share(me, portal, records, terms) {
   await me.contracts.links.share({ id, portal: organisation, records: records.map((it) => it.id), until, openings });
   try {
     const files = await Promise.all(records.map((record) => sealed(me, record, key, alias)));
-    const asker = { spki: spkiOf(me.gateway.identity.certificate), key: me.gateway.identity.key };
     await portal.ask(
       "link",
       { id, lookup, files, passcode: passcode ? hex(await hmac(utf8(secret), [passcode])) : null },
-      asker,
+      me.gateway.identity,
     );
   } catch (error) {
     await attempt(() => me.contracts.links.revoke(id));

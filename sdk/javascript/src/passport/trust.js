@@ -54,7 +54,7 @@ export class Trust {
   /** Of an EU certificate, which names its signer's certificate, or here its key, by a short hash. @param {Bytes} kid @returns {Promise<Signer>} */
   async byHash(kid) {
     const listed = [];
-    for (const it of this.#listed) if (same(kid, await shortId(spkiOf(it.jwk)))) listed.push(it);
+    for (const it of this.#listed) if (same(kid, await shortId(jwkSpki(it.jwk)))) listed.push(it);
     if (listed.length) return signerOf(listed);
     for (const der of this.#certificates) if (same(kid, await shortId(der))) return { ...certificate(der), check() {} };
     throw unknownIssuer("no trust list has its key", "key");
@@ -87,7 +87,7 @@ function keysOf({ issuer, keys, crls }) {
 }
 
 /** @param {Json} jwk */
-function spkiOf({ x, y }) {
+function jwkSpki({ x, y }) {
   const point = [x, y].map(text).filter((it) => /^[\w-]{43}$/.test(it));
   return joined([P256, ...point.map(unbase64)]);
 }
@@ -102,7 +102,7 @@ async function signerOf(listed) {
     if (rids.some(([id, before]) => id === rid && !(issued >= Number(before))))
       throw revoked("its issuer has revoked it", "revocation");
   };
-  return { name: listed[0].name, spki: spkiOf(listed[0].jwk), usages: [], check };
+  return { name: listed[0].name, spki: jwkSpki(listed[0].jwk), usages: [], check };
 }
 
 /** @param {Listed} listed */
@@ -111,8 +111,8 @@ async function checkKey({ iss, jwk }) {
   if (!ISS.test(iss)) throw badTrust("the issuer's address does not begin with https, or ends with a slash");
   if (`${[kty, crv, use, alg]}` !== "EC,P-256,sig,ES256") throw badTrust("the key is not for signing with ES256");
   if (d !== undefined) throw badTrust("the list has the private key");
-  if (kid !== (await thumbprint(spkiOf(jwk)))) throw badTrust("the key's id is not its thumbprint");
-  if (x5c !== undefined && !(await attempt(() => certifies(texts(x5c).map(unbase64), iss, spkiOf(jwk)))))
+  if (kid !== (await thumbprint(jwkSpki(jwk)))) throw badTrust("the key's id is not its thumbprint");
+  if (x5c !== undefined && !(await attempt(() => certifies(texts(x5c).map(unbase64), iss, jwkSpki(jwk)))))
     throw badTrust("the key's certificates are not of this key and issuer, or are no chain");
 }
 
