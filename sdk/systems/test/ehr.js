@@ -22,6 +22,24 @@ export const about = (resourceType, id, whom, more) => ({
 export const result = (id, whom, more) =>
   about("Observation", id, whom, { status: "final", code: concept("glucose"), ...more });
 
+export const condition = (id, more) => about("Condition", id, "1", { code: concept(id), ...more });
+
+export const drug = (id) => ({ resourceType: "Medication", id, code: { text: id } });
+
+export const order = (id, medication, more) =>
+  about("MedicationRequest", id, "1", {
+    status: "active",
+    intent: "order",
+    medicationReference: { reference: `Medication/${medication}` },
+    ...more,
+  });
+
+export const letter = (id, url, more) =>
+  about("DocumentReference", id, "1", {
+    status: "current",
+    content: [{ attachment: { contentType: "text/plain", url, ...more } }],
+  });
+
 export const bundle = (resources, next) => ({
   resourceType: "Bundle",
   type: "searchset",

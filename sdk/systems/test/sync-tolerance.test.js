@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { network } from "../../javascript/test/network.js";
 import { api } from "./api.js";
-import { about, bundle, concept, ehr, outcome, patient, result } from "./ehr.js";
+import { about, bundle, concept, condition, drug, ehr, letter, order, outcome, patient, result } from "./ehr.js";
 import { ALL, fails, sceneOn, VISIT } from "./scene.js";
 
 const AT_VISIT = { encounter: { reference: "Encounter/e" } };
@@ -18,20 +18,6 @@ after(() => net.down());
 
 const scene = (t) => sceneOn(net, t);
 const flawsOf = (resource) => (resource.meta?.tag ?? []).map((it) => it.code).sort();
-const condition = (id, more) => about("Condition", id, "1", { code: concept(id), ...more });
-const drug = (id) => ({ resourceType: "Medication", id, code: { text: id } });
-const order = (id, medication, more) =>
-  about("MedicationRequest", id, "1", {
-    status: "active",
-    intent: "order",
-    medicationReference: { reference: `Medication/${medication}` },
-    ...more,
-  });
-const letter = (id, url, more) =>
-  about("DocumentReference", id, "1", {
-    status: "current",
-    content: [{ attachment: { contentType: "text/plain", url, ...more } }],
-  });
 
 /** Makes a journal what release 0.2.0 wrote, which had no layout and no copy. */
 function asReleased({ name, person }) {
