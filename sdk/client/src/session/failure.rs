@@ -1,5 +1,6 @@
 //! What the SDK reports, as the user sees it.
 
+use carecord_health::error::{ORG, PERSON};
 use carecord_proto::protos::TxValidationCode;
 use carecord_sdk::{Error, Refused};
 use tonic::Code as Grpc;
@@ -14,7 +15,7 @@ const VAULT_CODE: &str = "CR-VLT-";
 /// How the cause begins if a vault failed.
 const VAULT_STEP: &str = "vault: ";
 /// Codes of callers whose organisation or who themselves are not registered.
-const NOT_REGISTERED: [&str; 2] = ["CR-CC-021", "CR-CC-022"];
+const NOT_REGISTERED: [&str; 2] = [ORG.id, PERSON.id];
 const REGISTER: &str = "`carecord identity register NAME` registers a person and the organisation";
 
 /// Causes of those codes that registering does not cure, and what does.
