@@ -25,8 +25,8 @@ mod stale;
 use crate::{
     access::facts::subject,
     committed::read,
+    common_events::RecordAccess,
     consent,
-    events::RecordAccess,
     identity::{self, Guardian},
     ids::{ContentId, Id, KeyHash, Kid, MspId},
     model::{DataKey, Record, RecordStatus, Subject, Tombstone, Version},

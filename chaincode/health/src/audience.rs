@@ -75,7 +75,7 @@ fn has_word(bytes: &[u8], word: &[u8]) -> bool {
 mod tests {
     use super::*;
     use crate::claims::events::CLAIM_CHANGED;
-    use crate::events::RECORD_ACCESS;
+    use crate::common_events::RECORD_ACCESS;
     use crate::ids::MspId;
 
     fn clerk() -> Subject {

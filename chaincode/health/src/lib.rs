@@ -19,6 +19,7 @@ pub mod channels;
 pub mod circle;
 pub mod claims;
 mod committed;
+mod common_events;
 pub mod consent;
 pub mod error;
 pub mod events;

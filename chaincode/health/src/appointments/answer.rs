@@ -5,13 +5,13 @@ use carecord_chaincode::{Context, ContractError};
 use crate::{
     appointments::{
         conduct,
+        events::{MATCH_CHANGED, MatchChange},
         model::Match,
         outcome::{self, Fault, Party},
         store,
         words::MatchStatus,
     },
     error,
-    events::{MATCH_CHANGED, MatchChange},
     ids::Id,
 };
 

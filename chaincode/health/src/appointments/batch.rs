@@ -6,6 +6,7 @@ use carecord_chaincode::{ARGUMENT_BYTES_MAX, Context, ContractError, codes, json
 
 use crate::{
     appointments::{
+        events::{BATCH_RUN, BatchChange},
         facts, freeze,
         matching::{
             Batch, Demand, Fairness, SIDE_MAX, SOLVE_MAX, Solution, Supply, Weights, assign,
@@ -19,7 +20,6 @@ use crate::{
         words::{RequestStatus, SlotStatus},
     },
     error,
-    events::{BATCH_RUN, BatchChange},
     ids::Id,
     person,
 };

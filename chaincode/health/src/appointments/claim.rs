@@ -5,6 +5,7 @@ use carecord_chaincode::{Context, ContractError};
 use crate::{
     appointments::{
         conduct,
+        events::{MATCH_CHANGED, MatchChange},
         facts::{self, Practice},
         matching::{
             Demand, SIDE_MAX, Score, Supply,
@@ -19,7 +20,6 @@ use crate::{
         words::{PickReason, RequestStatus, SlotStatus, Specialty},
     },
     error,
-    events::{MATCH_CHANGED, MatchChange},
     ids::Id,
     person,
 };

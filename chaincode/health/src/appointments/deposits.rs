@@ -8,8 +8,8 @@ use carecord_chaincode::{Context, Contract, ContractError, Function, codes};
 use crate::{
     appointments::{confirm, model::Deposit, store},
     channels::{self, Channel, ChannelId, NewChannel, Status},
+    common_events::CHANNEL_CHANGED,
     error::{ABSENT, FUNDS, NOT_TRANSFERABLE, PERSON, STATE},
-    events::CHANNEL_CHANGED,
     homes::channel::{is_at_home, on_main},
     ids::Id,
     person, policy,

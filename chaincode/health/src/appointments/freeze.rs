@@ -4,6 +4,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     appointments::{
+        events::{BATCH_FROZEN, BatchChange},
         facts::{self, Known},
         matching::{Batch, Demand, SIDE_MAX, Supply},
         model::{BatchHead, Pool},
@@ -11,7 +12,6 @@ use crate::{
         words::{RequestStatus, SlotStatus, Specialty},
     },
     error,
-    events::{BATCH_FROZEN, BatchChange},
     ids::Id,
     person,
 };

@@ -42,7 +42,7 @@ pub mod words;
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use crate::{error::*, events::*, ids::Id};
+use crate::{appointments::events::*, error::*, ids::Id};
 
 pub use answer::ANSWER_SECONDS;
 pub use batch::{BatchPart, Proven, handed};

@@ -4,13 +4,13 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     appointments::{
+        events::{APPOINTMENT_REQUESTED, REQUEST_CLOSED, RequestChange},
         matching::{Pay, score::DISTANCE},
         model::{NewRequest, Request, Terms},
         outcome, own_pool, profile, store,
         words::{MatchStatus, RequestStatus},
     },
     error,
-    events::{APPOINTMENT_REQUESTED, REQUEST_CLOSED, RequestChange},
     ids::Id,
     model::Subject,
     person, policy,

@@ -4,12 +4,12 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     appointments::{
+        events::{SLOT_WITHDRAWN, SLOTS_PUBLISHED, SlotChange},
         model::{NewSlot, Slot},
         own_pool, profile, reservations, store,
         words::{SlotStatus, Specialty},
     },
     error,
-    events::{SLOT_WITHDRAWN, SLOTS_PUBLISHED, SlotChange},
     homes::channel::is_at_home,
     ids::Id,
     model::Subject,

@@ -5,13 +5,13 @@ use carecord_chaincode::{Context, ContractError};
 use crate::{
     appointments::{
         answer, conduct,
+        events::{MATCH_CHANGED, MatchChange},
         model::Match,
         outcome::{self, Fault, Party},
         request, store,
         words::{MatchStatus, RequestStatus},
     },
     channels, error,
-    events::{MATCH_CHANGED, MatchChange},
     homes::channel::on_main,
     ids::Id,
 };

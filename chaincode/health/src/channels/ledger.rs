@@ -5,8 +5,8 @@ use carecord_chaincode::{Context, ContractError};
 use super::{Channel, ChannelId, Side, keys, machine::Payout};
 use crate::{
     channels::events::ChannelChange,
+    common_events::CHANNEL_CHANGED,
     error,
-    events::CHANNEL_CHANGED,
     ids::Id,
     person,
     token::{

@@ -16,7 +16,7 @@ pub mod state;
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use crate::{error::*, events::CHANNEL_CHANGED};
+use crate::{common_events::CHANNEL_CHANGED, error::*};
 
 pub use close::Close;
 pub(crate) use ledger::{find, refund};

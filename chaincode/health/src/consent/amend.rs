@@ -4,13 +4,13 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     audit::{self, Act},
+    common_events::{CONSENT_AMENDED, ConsentChange},
     consent::{
         grant::{Grant, NewGrant, NewScope, Scope},
         lookup, passed, resuming,
         within::is_within,
     },
     error,
-    events::{CONSENT_AMENDED, ConsentChange},
     identity::guardian::limits,
     ids::Id,
     person,

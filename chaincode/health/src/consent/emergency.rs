@@ -15,13 +15,13 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     audit::{self, Act},
+    common_events::{ConsentChange, EMERGENCY_ACCESS, EMERGENCY_REVIEWED},
     consent::{
         functions::write,
         grant::{Grant, Grantee, LIST_MAX, Scope},
         keys, lookup, running_emergencies,
     },
     error,
-    events::{ConsentChange, EMERGENCY_ACCESS, EMERGENCY_REVIEWED},
     homes::channel::is_at_home,
     identity,
     ids::{Commitment, Id, MspId},

@@ -6,6 +6,7 @@ use carecord_proto::hash::sha256;
 use crate::{
     audit::{self, Act},
     circle,
+    common_events::{CONSENT_AMENDED, CONSENT_REVOKED, ConsentChange},
     consent::{
         functions::write,
         grant::{self, FOREVER, Grant, Grantee, Scope},
@@ -14,7 +15,6 @@ use crate::{
         keys, lookup, passed, resuming,
     },
     error::{ABSENT, GUARDIAN, LIMIT, ORG, PERSON, STATE, TAKEN},
-    events::{CONSENT_AMENDED, CONSENT_REVOKED, ConsentChange},
     identity::guardian::limits,
     ids::Id,
     model::Subject,

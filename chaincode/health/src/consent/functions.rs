@@ -4,6 +4,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     audit::{self, Act},
+    common_events::{CONSENT_GRANTED, CONSENT_REVOKED, ConsentChange},
     consent::{
         decision::{Facts, Reason},
         ended,
@@ -11,7 +12,6 @@ use crate::{
         keys, lookup, passed, resuming, writing,
     },
     error,
-    events::{CONSENT_GRANTED, CONSENT_REVOKED, ConsentChange},
     homes::placement,
     identity::guardian::limits,
     ids::Id,

@@ -7,6 +7,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     audit::{self, Act},
+    common_events::{CONSENT_LINKED, CONSENT_UNLINKED, ConsentChange},
     consent::{
         grant::Grantee,
         keys,
@@ -15,7 +16,6 @@ use crate::{
         referral::Referral,
     },
     error,
-    events::{CONSENT_LINKED, CONSENT_UNLINKED, ConsentChange},
     ids::Id,
     model::Subject,
     page::{self, Page},

@@ -28,7 +28,7 @@ pub(crate) mod writing;
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use crate::{error::*, events::*};
+use crate::{common_events::*, error::*};
 
 pub use amend::Amendment;
 pub use emergency::{

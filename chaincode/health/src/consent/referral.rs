@@ -7,6 +7,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     audit::{self, Act},
+    common_events::{CONSENT_GRANTED, ConsentChange, REFERRAL_CHANGED},
     consent::{
         decision::is_grantee,
         functions::{reserve, write},
@@ -15,7 +16,6 @@ use crate::{
         within::is_within,
     },
     error,
-    events::{CONSENT_GRANTED, ConsentChange, REFERRAL_CHANGED},
     ids::Id,
     model::Subject,
     page::{self, Page},

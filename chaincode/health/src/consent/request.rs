@@ -4,13 +4,13 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     audit::{self, Act},
+    common_events::{CONSENT_GRANTED, CONSENT_REJECTED, CONSENT_REQUESTED, ConsentChange},
     consent::{
         functions::{reserve, write},
         grant::{Grant, Grantee, NewGrant, NewScope},
         keys, lookup, resuming,
     },
     error,
-    events::{CONSENT_GRANTED, CONSENT_REJECTED, CONSENT_REQUESTED, ConsentChange},
     ids::Id,
     model::Subject,
     page::{self, Page},

@@ -8,9 +8,9 @@ use carecord_chaincode::{Context, Contract, ContractError, Function};
 use crate::{
     audit::{self, Act},
     circle,
+    common_events::{CONSENT_REVOKED, ConsentChange},
     consent::{grant::Grant, keys, lookup, passed},
     error::{ABSENT, LIMIT, PERSON, STATE},
-    events::{CONSENT_REVOKED, ConsentChange},
     identity::guardian::limits,
     ids::Id,
     model::Subject,

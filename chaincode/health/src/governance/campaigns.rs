@@ -12,9 +12,9 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
+    common_events::{CAMPAIGN_CHANGED, CampaignChange},
     consent::{decision::Facts, writing::may_write},
     error,
-    events::{CAMPAIGN_CHANGED, CampaignChange},
     governance::keys,
     homes::placement,
     ids::{Commitment, Id, MspId},

@@ -8,7 +8,7 @@ mod words;
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use crate::{error::*, events::*};
+use crate::{common_events::*, error::*};
 
 pub use campaigns::{
     ATTESTERS_MAX, Attestation, CAMPAIGN_SECONDS_MAX, Campaign, NewAttestation, NewCampaign,

@@ -4,8 +4,8 @@ use carecord_chaincode::{Context, ContractError, codes, json_object, serde_json}
 
 use crate::{
     calendar::{DAY_SECONDS, day, years_later},
+    common_events::{GOVERNANCE_CHANGED, GovernanceChange},
     error,
-    events::{GOVERNANCE_CHANGED, GovernanceChange},
     governance::keys,
     identity,
     ids::{Id, MspId},

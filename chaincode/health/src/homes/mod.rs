@@ -34,8 +34,8 @@ mod witnesses;
 use carecord_chaincode::{Contract, Function, codes};
 
 use crate::{
+    common_events::SUBJECT_REGISTERED,
     error::{ABSENT, ORG, STATE, TAKEN},
-    events::SUBJECT_REGISTERED,
 };
 
 pub use model::{FormerWitness, Home, WITNESSES, WitnessReplacement};

@@ -10,8 +10,8 @@ use sha2::{Digest, Sha256};
 
 use super::guardian::{Guardian, Power};
 use crate::{
+    common_events::{GUARDIAN_AGREED, GuardianAgreement},
     error,
-    events::{GUARDIAN_AGREED, GuardianAgreement},
     identity::{guardian::copies, keys},
     ids::{Commitment, Id},
     person, policy,

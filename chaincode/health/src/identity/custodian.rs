@@ -3,8 +3,8 @@
 use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
+    common_events::{CUSTODIAN_REGISTERED, KeyChange},
     error,
-    events::{CUSTODIAN_REGISTERED, KeyChange},
     identity::{key, keys},
     ids::MspId,
     keys::{EncryptionKey, KeyRegistration, custodian_id},

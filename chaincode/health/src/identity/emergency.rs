@@ -3,8 +3,8 @@
 use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
+    common_events::{EMERGENCY_ROLE_CHANGED, SubjectChange},
     error,
-    events::{EMERGENCY_ROLE_CHANGED, SubjectChange},
     homes::{attested::Fact, placement},
     identity::keys,
     ids::{Id, MspId},

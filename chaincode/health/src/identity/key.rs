@@ -3,9 +3,8 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    error,
-    events::{KEY_REGISTERED, KEY_REVOKED, KeyChange, REWRAP_NEEDED},
-    identity,
+    common_events::{KEY_REGISTERED, KEY_REVOKED, KeyChange, REWRAP_NEEDED},
+    error, identity,
     ids::{Id, KeyHash, Kid},
     keys::{self, EncryptionKey, KeyRegistration},
     model::Subject,

@@ -22,7 +22,7 @@ mod sign_outs;
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use crate::{error::*, events::*};
+use crate::{common_events::*, error::*};
 
 pub use acting::{AGREE_SECONDS, Acted, Agreement, WardCall};
 pub use confirmation::PatientConfirmation;

@@ -3,8 +3,8 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
+    common_events::{ORG_REGISTERED, OrgChange},
     error,
-    events::{ORG_REGISTERED, OrgChange},
     identity::keys,
     model::{Org, Orgs},
     person,

@@ -3,8 +3,8 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
+    common_events::{SUBJECT_CHANGED, SUBJECT_REGISTERED, SubjectChange},
     consent, error,
-    events::{SUBJECT_CHANGED, SUBJECT_REGISTERED, SubjectChange},
     homes::placement,
     identity::{keys, recovery},
     ids::{Commitment, Id, KeyHash, MspId},

@@ -19,10 +19,9 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use super::key;
 use crate::{
     audit::{self, Act},
+    common_events::RECOVERY_CHANGED,
     error,
-    events::RECOVERY_CHANGED,
-    homes::channel::is_at_home,
-    homes::placement,
+    homes::{channel::is_at_home, placement},
     identity::{events::RecoveryChange, guardian::limits::all, keys},
     ids::{Id, KeyHash, MspId},
     keys::KeyRegistration,

@@ -3,7 +3,11 @@
 use carecord_chaincode::{Contract, Function, codes};
 
 use super::{ADMIN, ANYONE, acting, confirmation, directory, guardian, locate, recovery};
-use crate::{error::*, events::*};
+use crate::{
+    appointments::events::{APPOINTMENT_REQUESTED, MATCH_CHANGED, REQUEST_CLOSED},
+    common_events::*,
+    error::*,
+};
 
 const PATIENT: &[&str] = &["patient"];
 const PATIENT_OR_ADMIN: &[&str] = &["patient", "hospital-admin"];

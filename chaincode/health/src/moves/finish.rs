@@ -12,8 +12,8 @@ use super::{
     source::Source,
 };
 use crate::{
+    common_events::{PATIENT_MOVED, SubjectChange},
     error,
-    events::{PATIENT_MOVED, SubjectChange},
     homes::model::home_of_key,
     identity::keys,
     ids::{Commitment, Id, MspId},

@@ -23,8 +23,8 @@ mod walk;
 use carecord_chaincode::{Contract, Function, codes};
 
 use crate::{
+    common_events::PATIENT_MOVED,
     error::{ABSENT, FOREIGN, LIMIT, ORG, STATE, TAKEN},
-    events::PATIENT_MOVED,
 };
 
 pub use model::{MOVE_SECONDS, MoveStatus, PatientMove, PatientState, StateRow};

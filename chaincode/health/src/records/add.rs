@@ -4,13 +4,13 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     audit::{self, Act},
+    common_events::{RECORD_ADDED, RECORD_VERSION_ADDED, RecordChange},
     consent::{
         decision::Facts,
         lookup,
         writing::{may_write, writable_patient},
     },
     error,
-    events::{RECORD_ADDED, RECORD_VERSION_ADDED, RecordChange},
     ids::{Commitment, ContentId, Id},
     model::{DataKey, Record, RecordStatus, Subject, Version},
     person, policy,

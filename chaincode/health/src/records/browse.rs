@@ -5,8 +5,8 @@ use carecord_chaincode::{Context, ContractError, json_object};
 use crate::{
     audit::{self, Act, Entry},
     claims::{Claimed, record_tag},
+    common_events::LIST_ACCESS,
     consent::{Grant, decision::purposes_of, from_home, lookup},
-    events::LIST_ACCESS,
     ids::{Id, KeyHash},
     model::Subject,
     person,

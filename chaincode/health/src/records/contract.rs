@@ -5,7 +5,7 @@ use carecord_chaincode::{Contract, Function, codes};
 use super::{
     add, browse, custody, erase, holds, list, open, retention, status, transfer, withdraw, write,
 };
-use crate::{error::*, events::*};
+use crate::{common_events::*, error::*};
 
 const PATIENT: &[&str] = &["patient"];
 const READERS: &[&str] = &["patient", "practitioner", "insurer", "researcher"];

@@ -9,9 +9,9 @@ use carecord_chaincode::{Context, ContractError};
 use super::{add::change, derived, retention, withdraw};
 use crate::{
     audit::{self, Act},
+    common_events::RECORD_ERASED,
     consent::lookup,
     error,
-    events::RECORD_ERASED,
     ids::Id,
     model::{Record, RecordStatus, Subject, Tombstone},
     person, policy,

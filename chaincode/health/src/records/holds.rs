@@ -12,8 +12,8 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object, serde_json};
 
 use crate::{
+    common_events::{RECORD_KEPT, RECORD_RELEASED},
     error,
-    events::{RECORD_KEPT, RECORD_RELEASED},
     ids::{Commitment, Id, MspId},
     model::Record,
     person, policy,

@@ -6,12 +6,12 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     audit::{self, Act, Entry},
+    common_events::{ACCESS_SECONDS_MAX, CHART_ACCESS, EVIDENCE_FORM, RECORD_ACCESS, RecordAccess},
     consent::{
         decision::{Facts, Verdict},
         lookup::{self, Consents},
     },
     error,
-    events::{ACCESS_SECONDS_MAX, CHART_ACCESS, EVIDENCE_FORM, RECORD_ACCESS, RecordAccess},
     ids::{Id, Kid},
     model::{Record, Subject, Version},
     person,

@@ -9,8 +9,8 @@ use carecord_chaincode::{Context, ContractError, codes, json_object, serde_json}
 
 use super::holds::{self, LegalHold};
 use crate::{
+    common_events::RECORD_KEPT,
     error,
-    events::RECORD_KEPT,
     governance::{self, RecordKind, RetentionPolicy},
     ids::Id,
     model::{Record, Version},

@@ -4,9 +4,9 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     audit::{self, Act},
+    common_events::{RECORD_HIDDEN, RECORD_RETRACTED, RECORD_UNHIDDEN},
     consent::{decision::Facts, lookup, writing::may_write},
     error,
-    events::{RECORD_HIDDEN, RECORD_RETRACTED, RECORD_UNHIDDEN},
     ids::Id,
     model::{Record, RecordStatus},
     person,

@@ -14,9 +14,9 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     audit::{self, Act},
+    common_events::{PATIENT_MOVED, SubjectChange},
     consent::{self, lookup},
     error,
-    events::{PATIENT_MOVED, SubjectChange},
     homes::placement,
     identity,
     ids::{Id, MspId},

@@ -9,9 +9,9 @@ use super::{add::change, derived, retention};
 use crate::{
     audit,
     claims::header::queue_misfiled,
+    common_events::RECORD_RETRACTED,
     consent::lookup,
     error,
-    events::RECORD_RETRACTED,
     ids::Id,
     model::{Record, RecordStatus, Subject},
     person, policy,

@@ -15,12 +15,12 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     error,
-    events::{CHALLENGE_CHANGED, ChallengeChange},
     ids::Id,
     merkle::{self, Hash, PATH_MAX},
     model::Subject,
     page, person,
     storage::{
+        events::{CHALLENGE_CHANGED, ChallengeChange},
         model::{Challenge, NewChallenge, Object, Proven},
         objects, providers, score, seed, store,
         words::{ChallengeStatus, ReplicaStatus},

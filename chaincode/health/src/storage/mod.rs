@@ -21,7 +21,7 @@ pub mod words;
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use crate::{error::*, events::*};
+use crate::{error::*, storage::events::*};
 
 pub use challenge::{BLOCK, BLOCK_BYTES, BlockProof, STEP_SECONDS};
 pub use keepers::keepers;

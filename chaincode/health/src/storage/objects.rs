@@ -6,11 +6,11 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     error,
-    events::{OBJECT_CHANGED, ObjectChange},
     homes::placement,
     ids::Id,
     person, policy,
     storage::{
+        events::{OBJECT_CHANGED, ObjectChange},
         model::{NewObject, Object, Provider, Quota, Replica},
         providers, quota,
         score::{self, Candidate, Wanted},

@@ -4,11 +4,11 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     error,
-    events::{PROVIDER_CHANGED, ProviderChange},
     ids::Id,
     page::{self, Page},
     person,
     storage::{
+        events::{PROVIDER_CHANGED, ProviderChange},
         model::{NewProvider, Provider},
         score::{self, Candidate},
         store,

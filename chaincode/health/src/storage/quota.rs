@@ -4,10 +4,10 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     error,
-    events::{QUOTA_CHANGED, QuotaChange},
     ids::Id,
     person, policy,
     storage::{
+        events::{QUOTA_CHANGED, QuotaChange},
         model::{NewQuota, Quota},
         store,
     },

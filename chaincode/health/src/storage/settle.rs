@@ -4,10 +4,10 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     error,
-    events::{QUOTA_CHANGED, QuotaChange},
     ids::Id,
     person,
     storage::{
+        events::{QUOTA_CHANGED, QuotaChange},
         model::{Proven, Quota},
         quota::{self, GRACE_EPOCHS},
         store,

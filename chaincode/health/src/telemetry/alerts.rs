@@ -4,11 +4,11 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     error,
-    events::{ALERT_CHANGED, AlertChange},
     ids::Id,
     person,
     store::MARK,
     telemetry::{
+        events::{ALERT_CHANGED, AlertChange},
         links,
         model::{Alert, NewAlert},
         prove, rules, store,

@@ -4,10 +4,9 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     audit::{self, Act, Entry},
-    error,
-    events::{BATCH_ANCHORED, BatchAnchored},
-    keys, person,
+    error, keys, person,
     telemetry::{
+        events::{BATCH_ANCHORED, BatchAnchored},
         links,
         model::{Batch, Link, NewBatch, Tip},
         statement, store,

@@ -4,9 +4,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     consent::{decision::Facts, lookup},
-    error,
-    events::{DEVICE_LINKED, LinkChange},
-    home,
+    error, home,
     homes::{attested::read_if_held, placement},
     ids::Id,
     model::Subject,
@@ -14,6 +12,7 @@ use crate::{
     person, policy,
     store::MARK,
     telemetry::{
+        events::{DEVICE_LINKED, LinkChange},
         model::{Link, NewLink, Tip},
         statement, store,
         words::LinkStatus,

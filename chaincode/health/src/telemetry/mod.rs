@@ -19,7 +19,7 @@ pub mod words;
 
 use carecord_chaincode::{Contract, Function, codes};
 
-use crate::{error::*, events::*};
+use crate::{error::*, telemetry::events::*};
 
 pub use alerts::LEVEL_MAX;
 pub use anchor::{AHEAD_MS_MAX, BATCH_MS_MAX, LATE_MS, SAMPLES_MAX, SEAM_MS};

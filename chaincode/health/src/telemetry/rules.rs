@@ -4,10 +4,10 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     error,
-    events::{RULE_CHANGED, RuleChange},
     ids::Id,
     person,
     telemetry::{
+        events::{RULE_CHANGED, RuleChange},
         links,
         model::{NewRule, Rule},
         store,

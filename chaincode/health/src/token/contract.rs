@@ -3,7 +3,7 @@
 use carecord_chaincode::{Contract, Function, codes};
 
 use super::{functions, hold, motion, note, receipt, statement};
-use crate::{error::*, events::TOKEN_CHANGED};
+use crate::{common_events::TOKEN_CHANGED, error::*};
 
 const ADMIN: &[&str] = &["hospital-admin"];
 const HOLDERS: &[&str] = &["patient", "practitioner", "insurer", "researcher", "storage-provider"];

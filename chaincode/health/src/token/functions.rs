@@ -9,8 +9,8 @@ use super::{
     keys,
 };
 use crate::{
+    common_events::{TOKEN_CHANGED, TokenChange},
     error,
-    events::{TOKEN_CHANGED, TokenChange},
     ids::Id,
     model::Subject,
     person, policy,

@@ -10,8 +10,8 @@ use super::{
     keys,
 };
 use crate::{
+    common_events::{TOKEN_CHANGED, TokenChange},
     error,
-    events::{TOKEN_CHANGED, TokenChange},
     ids::{Commitment, Id},
     keys::{decode, verify_signature},
     model::Subject,

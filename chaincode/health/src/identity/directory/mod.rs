@@ -12,8 +12,8 @@ use std::collections::BTreeMap;
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
+    common_events::ATTESTATION_CHANGED,
     error,
-    events::ATTESTATION_CHANGED,
     identity::{events::AttestationChange, keys},
     ids::{Commitment, Id, MspId},
     page::{self, Page},

@@ -6,8 +6,8 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use super::{Attestation, attestations, practitioner};
 use crate::{
+    common_events::{VERIFICATION_CHANGED, VerificationChange},
     error,
-    events::{VERIFICATION_CHANGED, VerificationChange},
     identity::{directory::fact::Fact, keys},
     ids::{Commitment, Id},
     person, policy,

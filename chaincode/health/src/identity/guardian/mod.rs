@@ -20,9 +20,9 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
     audit::{self, Act},
+    common_events::{GUARDIAN_CHANGED, GuardianChange},
     consent::{functions, passed, resuming},
     error,
-    events::{GUARDIAN_CHANGED, GuardianChange},
     homes::placement,
     identity::{
         guardian::limits::{absent, active, all},
