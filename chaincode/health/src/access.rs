@@ -27,16 +27,16 @@ use crate::{
     committed::read,
     common_events::RecordAccess,
     consent,
-    identity::{self, Guardian},
+    identity::Guardian,
     ids::{ContentId, Id, KeyHash, Kid, MspId},
     model::{DataKey, Record, RecordStatus, Subject, Tombstone, Version},
     moves::vaults::is_away,
-    records,
+    state_keys,
     vocabulary::{Decision, Role},
 };
 
 pub use crate::events::{ACCESS_SECONDS_MAX, EVIDENCE_FORM};
-pub use circle::{MainChannel, key_at_home, value_in_circle};
+pub use circle::{key_at_home, value_in_circle};
 pub use custody::{emergency_granted, forbids_emergencies, is_custodian};
 pub use held::held_keys;
 pub use list::Browsing;
@@ -133,7 +133,7 @@ fn still_granted_to(
     reader: &Subject,
     evidence: &RecordAccess,
 ) -> Result<(), NotGranted> {
-    let record: Record = read(state, &records::keys::record(&evidence.record))?;
+    let record: Record = read(state, &state_keys::records::record(&evidence.record))?;
     let unchanged = evidence.data_key.as_ref() == Some(&record.data_key)
         && epoch(state, &record.owner, reader.role)? == evidence.epoch
         && !circle::is_ended_at_home(state, &record.owner, &reader.id, evidence.at);
@@ -165,8 +165,8 @@ pub fn may_put_wraps_at(
 ) -> bool {
     let (Ok(subject), Ok(owner), Ok(key)) = (
         subject(state, by),
-        read::<Record>(state, &records::keys::record(record)).map(|r| r.owner),
-        read::<DataKey>(state, &records::keys::data_key(data_key)),
+        read::<Record>(state, &state_keys::records::record(record)).map(|r| r.owner),
+        read::<DataKey>(state, &state_keys::records::data_key(data_key)),
     ) else {
         return false;
     };
@@ -178,17 +178,17 @@ pub fn may_put_wraps_at(
 }
 
 fn is_guardian(state: &dyn Committed, patient: &Id, guardian: &Id, now: i64) -> bool {
-    read::<Guardian>(state, &identity::keys::guardian(patient, guardian))
+    read::<Guardian>(state, &state_keys::identity::guardian(patient, guardian))
         .is_ok_and(|found| found.holds(now))
 }
 
 /// Whether this identity may delete wraps of this record: its owner, after erasing it too, for the receipts.
 pub fn may_delete_wraps(state: &dyn Committed, record: &Id, by: &KeyHash) -> bool {
-    let owner = match read::<Record>(state, &records::keys::record(record)) {
+    let owner = match read::<Record>(state, &state_keys::records::record(record)) {
         Ok(record) => Some(record.owner),
-        Err(_) => {
-            read::<Tombstone>(state, &records::keys::erased(record)).ok().map(|left| left.owner)
-        }
+        Err(_) => read::<Tombstone>(state, &state_keys::records::erased(record))
+            .ok()
+            .map(|left| left.owner),
     };
     subject(state, by).is_ok_and(|subject| subject.active && Some(subject.id) == owner)
 }
@@ -208,7 +208,7 @@ pub fn is_auditor(state: &dyn Committed, by: &KeyHash) -> bool {
 /// Revoked ones and those of suspended people too: no wrap to them is released, and one reader's change of key must not
 /// make the wraps of all others fail.
 pub fn is_registered_key(state: &dyn Committed, subject: &Id, kid: &Kid) -> bool {
-    let subject = read::<Subject>(state, &identity::keys::subject(subject));
+    let subject = read::<Subject>(state, &state_keys::identity::subject(subject));
     let Some(key) = subject.ok().and_then(|subject| subject.encryption_key) else { return false };
     let registration = key.registration;
     registration.kid == *kid || registration.previous.as_ref() == Some(kid)
@@ -221,38 +221,39 @@ pub fn former_key(state: &dyn Committed, by: &KeyHash) -> Option<Kid> {
 
 /// Whether this version of a record is committed with this content.
 pub fn names_content(state: &dyn Committed, record: &Id, version: u64, cid: &ContentId) -> bool {
-    read::<Version>(state, &records::keys::version(record, version)).is_ok_and(|v| v.cid == *cid)
+    read::<Version>(state, &state_keys::records::version(record, version))
+        .is_ok_and(|v| v.cid == *cid)
 }
 
 /// The content of a record's current version.
 pub fn current_content(state: &dyn Committed, record: &Id) -> Option<ContentId> {
-    read::<Record>(state, &records::keys::record(record)).ok().map(|record| record.cid)
+    read::<Record>(state, &state_keys::records::record(record)).ok().map(|record| record.cid)
 }
 
 /// The data key of a record's current version.
 pub fn current_data_key(state: &dyn Committed, record: &Id) -> Option<Id> {
-    read::<Record>(state, &records::keys::record(record)).ok().map(|record| record.data_key)
+    read::<Record>(state, &state_keys::records::record(record)).ok().map(|record| record.data_key)
 }
 
 /// Whose record it is.
 pub fn owner(state: &dyn Committed, record: &Id) -> Option<Id> {
-    read::<Record>(state, &records::keys::record(record)).ok().map(|record| record.owner)
+    read::<Record>(state, &state_keys::records::record(record)).ok().map(|record| record.owner)
 }
 
 /// The organisation whose people made a record: its content's home.
 pub fn home(state: &dyn Committed, record: &Id) -> Option<MspId> {
-    read::<Record>(state, &records::keys::record(record)).ok().map(|record| record.org)
+    read::<Record>(state, &state_keys::records::record(record)).ok().map(|record| record.org)
 }
 
 /// Which share of each wrap of a record's data keys this organisation's vault keeps, from 1; 0 if it is the only keeper and has
 /// the whole; `None` if it keeps none.
 pub fn share_kept(state: &dyn Committed, record: &Id, org: &MspId) -> Option<u32> {
-    let keepers = read::<Record>(state, &records::keys::record(record)).ok()?.keepers;
+    let keepers = read::<Record>(state, &state_keys::records::record(record)).ok()?.keepers;
     let place = keepers.iter().position(|keeper| keeper == org)?;
     if keepers.len() == 1 { Some(0) } else { u32::try_from(place + 1).ok() }
 }
 
-pub use crate::committed::{Committed, NotGranted, Ranged};
+pub use crate::committed::{Committed, MainChannel, NotGranted, Ranged};
 /// The organisations whose vaults keep the copies of a version's content, if contract `storage` placed it.
 pub use crate::storage::keepers;
 pub use facts::is_erased;

@@ -7,9 +7,9 @@ use crate::{
     audit::Entry,
     circle,
     committed::Committed,
-    identity::keys,
     ids::{Id, KeyHash},
     model::Subject,
+    state_keys::identity as keys,
     vocabulary::Role,
 };
 

@@ -48,3 +48,11 @@ pub trait Ranged: Committed {
     /// Keys and values with `start <= key < end`; `None` if there are too many to tell.
     fn range(&self, start: &str, end: &str) -> Option<Vec<(String, Vec<u8>)>>;
 }
+
+/// The vault's own peer's copy of a circle's main channel.
+pub struct MainChannel<'a> {
+    /// The committed state of chaincode `health` there.
+    pub state: &'a dyn Committed,
+    /// Whether an organisation, given by its MSP id, is a member there.
+    pub is_member: &'a dyn Fn(&str) -> bool,
+}

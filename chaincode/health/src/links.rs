@@ -13,10 +13,9 @@ use carecord_chaincode::{Context, Contract, ContractError, Function, codes, json
 use crate::{
     audit::{self, Act, Entry},
     error::{ABSENT, LIMIT, ORG, PERSON, STATE, TAKEN},
-    identity,
     ids::{Id, MspId},
     model::{Org, Record, RecordStatus},
-    page, person, policy, records,
+    page, person, policy, state_keys,
     store::{MARK, build},
     vocabulary::{Decision, Purpose, Role, vocabulary},
 };
@@ -134,7 +133,7 @@ fn share(context: &mut Context<'_>, new: NewLink) -> Result<Link, ContractError>
     let patient = person::caller(context)?;
     check(&new, context.now())?;
     let NewLink { id, portal, records, until, openings } = new;
-    let known: Option<Org> = context.get(&identity::keys::org(&portal))?;
+    let known: Option<Org> = context.get(&state_keys::identity::org(&portal))?;
     known.ok_or_else(|| ABSENT.because("no such organisation").at("/link/portal"))?;
     let versions = records.iter().map(|record| version(context, record, &patient.id));
     let versions = versions.collect::<Result<_, _>>()?;
@@ -256,7 +255,7 @@ fn check(new: &NewLink, now: i64) -> Result<(), ContractError> {
 /// Of a record that this patient can share.
 fn version(context: &mut Context<'_>, id: &Id, patient: &Id) -> Result<u64, ContractError> {
     let record =
-        context.get::<Record>(&records::keys::record(id))?.filter(|it| it.owner == *patient);
+        context.get::<Record>(&state_keys::records::record(id))?.filter(|it| it.owner == *patient);
     let record =
         record.ok_or_else(|| ABSENT.because("no such record of the caller").at("/link/records"))?;
     if record.hidden || record.status != RecordStatus::Active {
@@ -283,7 +282,7 @@ fn as_it_stands(context: &mut Context<'_>, link: Link) -> Result<Link, ContractE
         || link.openings.min(link.tries) == 0;
     let mut is_paused = person::patient(context, &link.patient)?.is_none();
     for (id, version) in link.records.iter().zip(&link.versions) {
-        let record = context.get::<Record>(&records::keys::record(id))?;
+        let record = context.get::<Record>(&state_keys::records::record(id))?;
         is_paused |= record.as_ref().is_some_and(|it| it.hidden);
         is_ended |=
             record.is_none_or(|it| it.version != *version || it.status != RecordStatus::Active);

@@ -7,9 +7,9 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    error, governance,
+    error,
     ids::{Commitment, Id, MspId},
-    person, policy,
+    person, policy, store,
 };
 
 /// How long a motion waits for its second organisation: 7 days.
@@ -54,7 +54,7 @@ pub(crate) fn agree<T: serde::Serialize>(
 ) -> Result<Motion, ContractError> {
     let org = person::admin_org(context)?.msp;
     let content = digest(content)?;
-    let key = governance::keys::motion(id);
+    let key = store::build("motion", &[id.as_str()]);
     let mut motion = match context.get::<Motion>(&key)? {
         Some(motion) => motion,
         None => Motion {

@@ -3,11 +3,12 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    error, identity,
+    error,
+    home::on_main,
     ids::{Id, KeyHash, MspId},
     keys::custodian_id,
     model::{Org, Subject},
-    status,
+    state_keys, status,
     vocabulary::{OrgKind, Role},
 };
 
@@ -59,7 +60,7 @@ pub(crate) fn visitor(context: &mut Context<'_>) -> Result<Subject, ContractErro
 
 /// Whose key signed. In a circle the main channel decides, which also knows the key after a recovery.
 fn signer_id(context: &mut Context<'_>) -> Result<Option<Id>, ContractError> {
-    let key = identity::keys::key_ref(&key_hash(context)?);
+    let key = state_keys::identity::key_ref(&key_hash(context)?);
     let here = context.get(&key)?;
     Ok(status::parent_value(context, &key)?.or(here))
 }
@@ -71,7 +72,7 @@ fn admitted(context: &mut Context<'_>, subject: Option<Subject>) -> Result<Subje
         return refuse("the certificate's key was replaced by another");
     }
     let is_own_org = subject.msp.as_str() == context.caller()?.msp_id
-        || crate::moves::model::is_known_to_caller(context, &subject.id)?;
+        || is_known_to_caller(context, &subject.id)?;
     if !is_own_org || context.caller()?.role() != Some(subject.role.as_str()) {
         return refuse("role or organisation of the certificate differ from the registration");
     }
@@ -81,6 +82,19 @@ fn admitted(context: &mut Context<'_>, subject: Option<Subject>) -> Result<Subje
         return refuse("the person is suspended");
     }
     Ok(subject)
+}
+
+/// Whether the caller's organisation is or was the hospital of a patient who has moved.
+fn is_known_to_caller(context: &mut Context<'_>, patient: &Id) -> Result<bool, ContractError> {
+    /// The part of a stored [`crate::moves::PatientMove`] that decides whose certificates are valid.
+    #[derive(serde::Deserialize)]
+    struct Hospitals {
+        former: Vec<MspId>,
+        to: MspId,
+    }
+    let moved = on_main(context, |main| main.peek::<Hospitals>(&state_keys::moved_key(patient)))?;
+    let org = &context.caller()?.msp_id;
+    Ok(moved.is_some_and(|it| it.former.iter().chain([&it.to]).any(|it| it.as_str() == org)))
 }
 
 /// Refuses a caller in a circle whom the main channel refuses.
@@ -114,7 +128,7 @@ pub(crate) fn find(context: &mut Context<'_>, id: &Id) -> Result<Option<Subject>
 
 /// A person as this channel alone has them.
 pub(crate) fn stored(context: &mut Context<'_>, id: &Id) -> Result<Option<Subject>, ContractError> {
-    context.get(&identity::keys::subject(id))
+    context.get(&state_keys::identity::subject(id))
 }
 
 /// A patient by id, if active.
@@ -131,7 +145,7 @@ pub(crate) fn admin_org(context: &mut Context<'_>) -> Result<Org, ContractError>
         return Err(error::ORG.because(REFUSED_BY_PARENT));
     }
     let msp = msp(context)?;
-    let org: Option<Org> = context.get(&identity::keys::org(&msp))?;
+    let org: Option<Org> = context.get(&state_keys::identity::org(&msp))?;
     org.ok_or_else(|| error::ORG.because("the caller's organisation is not registered"))
 }
 

@@ -14,7 +14,7 @@ use carecord_proto::common::{
 };
 use prost::Message;
 
-use crate::{homes::channel::is_at_home, identity, ids::MspId, model::Orgs};
+use crate::{home::is_at_home, ids::MspId, model::Orgs, state_keys};
 
 /// Puts the keys of a patient of `home` under that organisation and one other of the channel.
 pub(crate) fn protect(
@@ -25,7 +25,7 @@ pub(crate) fn protect(
     if is_at_home(context) {
         return protect_at_home(context, keys);
     }
-    let orgs: Option<Orgs> = context.get(&identity::keys::orgs())?;
+    let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
     let Some(policy) = home_and_one_other(home, &orgs.map_or_else(Vec::new, |o| o.msps)) else {
         return Ok(());
     };
@@ -65,7 +65,7 @@ pub(crate) fn protect_jointly(
     if is_at_home(context) {
         return Ok(());
     }
-    let orgs: Option<Orgs> = context.get(&identity::keys::orgs())?;
+    let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
     let Some(policy) = majority(&orgs.map_or_else(Vec::new, |o| o.msps)) else { return Ok(()) };
     for key in keys {
         context.protect(key, policy.clone())?;
@@ -81,7 +81,7 @@ pub(crate) fn protect_movable(
     keys: &[String],
 ) -> Result<(), ContractError> {
     let mut others =
-        context.get(&identity::keys::orgs())?.map_or_else(Vec::new, |it: Orgs| it.msps);
+        context.get(&state_keys::identity::orgs())?.map_or_else(Vec::new, |it: Orgs| it.msps);
     others.retain(|it| it != hospital && context.stub().is_member(it.as_str()));
     let members = others.len() + 1;
     let majority = i32::try_from(members / 2 + 1).expect("a channel has few organisations");
@@ -97,7 +97,7 @@ pub(crate) fn protect_movable(
 
 /// A home channel lists its hospital first among its organisations.
 fn protect_at_home(context: &mut Context<'_>, keys: &[String]) -> Result<(), ContractError> {
-    let holders: Option<Orgs> = context.get(&identity::keys::orgs())?;
+    let holders: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
     let policy = holders.and_then(|it| it.msps.first().map(only));
     let policy =
         policy.ok_or_else(|| crate::error::STATE.because("the channel has no hospital"))?;

@@ -3,7 +3,7 @@
 use carecord_chaincode::key::split;
 
 use crate::{
-    committed::{Committed, read},
+    committed::{Committed, MainChannel, read},
     consent::{inherited::AccessEnd, keys},
     ids::Id,
     model::Subject,
@@ -12,14 +12,6 @@ use crate::{
 
 const MAIN_EPOCH: &str = "mainepoch";
 const HOME_END: &str = "homeend";
-
-/// The vault's own peer's copy of a circle's main channel.
-pub struct MainChannel<'a> {
-    /// The committed state of chaincode `health` there.
-    pub state: &'a dyn Committed,
-    /// Whether an organisation, given by its MSP id, is a member there.
-    pub is_member: &'a dyn Fn(&str) -> bool,
-}
 
 /// The value under a key of a circle. Without a current copy of the main channel nobody is known, so every request is denied.
 pub fn value_in_circle(

@@ -10,11 +10,11 @@ use crate::{
     committed::{Committed, NotGranted, read},
     common_events::RecordAccess,
     consent::{self, Emergency, EmergencyMode, EmergencyPreset, Outcome, SECONDS},
-    identity::{self, EmergencyRole},
+    identity::EmergencyRole,
     ids::{Id, Kid, MspId},
     keys::{self, EncryptionKey, custodian_id},
     model::Record,
-    records,
+    state_keys,
     vocabulary::{Decision, Purpose},
 };
 
@@ -26,9 +26,9 @@ pub fn is_custodian(
     org: &MspId,
     (owner, kid): (&Id, &Kid),
 ) -> bool {
-    let key = read::<EncryptionKey>(state, &identity::keys::custodian(org));
-    let several =
-        read::<Record>(state, &records::keys::record(record)).is_ok_and(|r| r.keepers.len() > 1);
+    let key = read::<EncryptionKey>(state, &state_keys::identity::custodian(org));
+    let several = read::<Record>(state, &state_keys::records::record(record))
+        .is_ok_and(|r| r.keepers.len() > 1);
     *owner == custodian_id(org)
         && key.is_ok_and(|key| key.registration.kid == *kid)
         && several
@@ -37,7 +37,9 @@ pub fn is_custodian(
 
 /// Whether a record's patient lets no emergency open anything.
 pub fn forbids_emergencies(state: &dyn Committed, record: &Id) -> bool {
-    let Ok(record) = read::<Record>(state, &records::keys::record(record)) else { return true };
+    let Ok(record) = read::<Record>(state, &state_keys::records::record(record)) else {
+        return true;
+    };
     let preset = read::<EmergencyPreset>(state, &consent::keys::emergency_preset(&record.owner));
     preset.is_ok_and(|preset| preset.mode == EmergencyMode::Forbid)
 }
@@ -50,9 +52,9 @@ pub fn emergency_granted(
     now: i64,
 ) -> Result<Vec<u8>, NotGranted> {
     let entry: Entry = read(state, &audit::keys::audit(tx_id, &evidence.record))?;
-    let record: Record = read(state, &records::keys::record(&evidence.record))?;
+    let record: Record = read(state, &state_keys::records::record(&evidence.record))?;
     let reader = subject(state, &evidence.reader)?;
-    let role = read::<EmergencyRole>(state, &identity::keys::emergency_role(&reader.id));
+    let role = read::<EmergencyRole>(state, &state_keys::identity::emergency_role(&reader.id));
     let counts = |id: &Id| {
         read::<Emergency>(state, &consent::keys::emergency(id)).is_ok_and(|emergency| {
             emergency.by == reader.id

@@ -3,10 +3,9 @@
 use crate::{
     committed::{Committed, NotGranted, read},
     consent::{self, Grant, grant::GrantRef},
-    identity,
     ids::{Id, KeyHash},
     model::Subject,
-    records,
+    state_keys,
 };
 
 /// Whether the ledger knows this record as erased: vaults then delete its contents, wraps and shares for good.
@@ -14,13 +13,13 @@ use crate::{
 /// The tombstone alone does not count. The record has to be gone as well, and no organisation alone can remove that: its key
 /// has the policy of [`crate::policy`]. All functions that let in or hand out deny what is erased, since they find no record.
 pub fn is_erased(state: &dyn Committed, record: &Id) -> bool {
-    state.value(&records::keys::record(record)).is_none()
-        && state.value(&records::keys::erased(record)).is_some()
+    state.value(&state_keys::records::record(record)).is_none()
+        && state.value(&state_keys::records::erased(record)).is_some()
 }
 
 pub(super) fn subject(state: &dyn Committed, key: &KeyHash) -> Result<Subject, NotGranted> {
-    let id: Id = read(state, &identity::keys::key_ref(key))?;
-    let subject: Subject = read(state, &identity::keys::subject(&id))?;
+    let id: Id = read(state, &state_keys::identity::key_ref(key))?;
+    let subject: Subject = read(state, &state_keys::identity::subject(&id))?;
     // After a recovery the old key still leads to the person, and speaks for them no more.
     if subject.key_hash == *key { Ok(subject) } else { Err(NotGranted::Withdrawn) }
 }

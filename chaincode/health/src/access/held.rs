@@ -5,28 +5,28 @@ use carecord_chaincode::key::composite_bounds;
 use super::Ranged;
 use crate::{
     committed::read,
-    identity,
     ids::{Id, Kid},
     keys::EncryptionKey,
     model::{Record, Subject},
-    records::{self, holds::LegalHold},
+    records::holds::LegalHold,
+    state_keys,
 };
 
 /// The keys of a record's owner if a legal hold keeps the wraps to them: the present one, then the one before, and so on. Other
 /// readers lose theirs whenever their right ends.
 pub fn held_keys(state: &dyn Ranged, record: &Id, now: i64) -> Vec<Kid> {
-    match read::<Record>(state, &records::keys::record(record)) {
+    match read::<Record>(state, &state_keys::records::record(record)) {
         Ok(found) if holds(state, record, now) => keys_of(state, &found.owner),
         _ => Vec::new(),
     }
 }
 
 fn keys_of(state: &dyn Ranged, person: &Id) -> Vec<Kid> {
-    let present = read::<Subject>(state, &identity::keys::subject(person)).ok();
+    let present = read::<Subject>(state, &state_keys::identity::subject(person)).ok();
     let Some(present) = present.and_then(|subject| subject.encryption_key) else { return vec![] };
     let earlier = (1..present.registration.seq).rev();
     let earlier = earlier.filter_map(|seq| {
-        read::<EncryptionKey>(state, &identity::keys::encryption_key(person, seq)).ok()
+        read::<EncryptionKey>(state, &state_keys::identity::encryption_key(person, seq)).ok()
     });
     std::iter::once(present).chain(earlier).map(|key| key.registration.kid).collect()
 }

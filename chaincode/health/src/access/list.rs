@@ -7,7 +7,8 @@ use crate::{
     consent::decision::{Facts, Question, Reader, decide},
     ids::{Id, KeyHash, Kid},
     model::Record,
-    records::{self, ListAccess},
+    records::ListAccess,
+    state_keys,
     vocabulary::{Decision, Verb},
 };
 
@@ -58,13 +59,13 @@ impl Browsing {
     pub fn data_key(&self, state: &dyn Committed, id: &Id) -> Option<Id> {
         let Self { evidence: ListAccess { patient, purpose, grants, claimed, .. }, reader, now } =
             self;
-        let found: Record = read(state, &records::keys::record(id)).ok()?;
+        let found: Record = read(state, &state_keys::records::record(id)).ok()?;
         let mut record = Facts::from(&found);
         record.tags.extend(claimed.binary_search(id).is_ok().then(|| record_tag(&reader.msp)));
         let (verb, purpose, now) = (Verb::Read, *purpose, *now);
         let question = Question { reader, owner: patient, record: &record, verb, purpose, now };
         let is_shown = found.owner == *patient
-            && state.value(&records::keys::withdrawn(id)).is_none()
+            && state.value(&state_keys::records::withdrawn(id)).is_none()
             && decide(&question, grants).decision == Decision::Permit;
         is_shown.then_some(found.data_key)
     }

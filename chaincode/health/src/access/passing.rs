@@ -9,7 +9,7 @@ use crate::{
     },
     ids::{Id, KeyHash},
     model::Record,
-    records,
+    state_keys,
     vocabulary::Verb,
 };
 
@@ -37,7 +37,7 @@ pub fn may_pass_on(state: &dyn Committed, passing: &Passing<'_>, by: &KeyHash) -
     let (Ok(sender), Ok(referral), Ok(record)) = (
         subject(state, by),
         read::<Referral>(state, &consent::keys::referral(referral)),
-        read::<Record>(state, &records::keys::record(record)),
+        read::<Record>(state, &state_keys::records::record(record)),
     ) else {
         return false;
     };

@@ -5,12 +5,13 @@ use crate::{
     committed::{Committed, read},
     ids::{Id, KeyHash},
     model::DataKey,
-    records,
+    state_keys,
 };
 
 /// Whether a committed version of this record has this data key.
 pub fn is_committed_key(state: &dyn Committed, record: &Id, data_key: &Id) -> bool {
-    read::<DataKey>(state, &records::keys::data_key(data_key)).is_ok_and(|it| it.record == *record)
+    read::<DataKey>(state, &state_keys::records::data_key(data_key))
+        .is_ok_and(|it| it.record == *record)
 }
 
 /// The registered person for whom this identity speaks.

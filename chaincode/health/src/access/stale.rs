@@ -14,11 +14,10 @@ use crate::{
         decision::{Facts, Reader, in_scope},
         lookup::grantees_of,
     },
-    identity,
     ids::{Id, Kid, MspId},
     keys::custodian_id,
     model::{Record, Subject},
-    records,
+    state_keys,
     vocabulary::Effect,
 };
 
@@ -30,13 +29,15 @@ pub fn is_stale(
     own: &MspId,
     now: i64,
 ) -> bool {
-    let Ok(found) = read::<Record>(state, &records::keys::record(record)) else {
+    let Ok(found) = read::<Record>(state, &state_keys::records::record(record)) else {
         return is_erased(state, record);
     };
     if *to == custodian_id(own) {
         return forbids_emergencies(state, record);
     }
-    let Ok(reader) = read::<Subject>(state, &identity::keys::subject(to)) else { return false };
+    let Ok(reader) = read::<Subject>(state, &state_keys::identity::subject(to)) else {
+        return false;
+    };
     if reader.id == found.owner {
         return was_replaced(state, &reader, kid) && held_keys(state, record, now).is_empty();
     }
@@ -48,7 +49,7 @@ fn was_replaced(state: &dyn Ranged, reader: &Subject, kid: &Kid) -> bool {
     let Some(current) = &reader.encryption_key else { return false };
     let older = 1..current.registration.seq.saturating_sub(1);
     older.rev().any(|seq| {
-        let key = identity::keys::encryption_key(&reader.id, seq);
+        let key = state_keys::identity::encryption_key(&reader.id, seq);
         read::<crate::keys::EncryptionKey>(state, &key).is_ok_and(|k| k.registration.kid == *kid)
     })
 }

@@ -13,7 +13,7 @@ use crate::{
         words::{MatchStatus, RequestStatus, SlotStatus},
     },
     channels, error,
-    homes::channel::{is_at_home, on_main},
+    home::{is_at_home, on_main},
     ids::Id,
     policy,
     token::Amount,

@@ -15,7 +15,7 @@ use crate::{
     },
     channels::{self, NewChannel},
     error,
-    homes::channel::is_at_home,
+    home::is_at_home,
     ids::Id,
     person,
     token::{Amount, book::Book, words::Currency},

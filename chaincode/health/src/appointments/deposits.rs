@@ -10,7 +10,7 @@ use crate::{
     channels::{self, Channel, ChannelId, NewChannel, Status},
     common_events::CHANNEL_CHANGED,
     error::{ABSENT, FUNDS, NOT_TRANSFERABLE, PERSON, STATE},
-    homes::channel::{is_at_home, on_main},
+    home::{is_at_home, on_main},
     ids::Id,
     person, policy,
     token::Amount,

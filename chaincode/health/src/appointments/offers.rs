@@ -11,7 +11,7 @@ use crate::{
         words::{Mode, SlotStatus, Specialty},
     },
     channels::{self, LIFE_SECONDS_MAX},
-    homes::channel::{is_at_home, on_main},
+    home::{is_at_home, on_main},
     ids::{Id, MspId},
     page::{self, Page},
     person,

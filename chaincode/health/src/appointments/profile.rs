@@ -9,11 +9,10 @@ use crate::{
         words::Specialty,
     },
     error,
-    homes::channel::on_main,
-    identity,
+    home::on_main,
     ids::{Id, MspId},
     model::Orgs,
-    person,
+    person, state_keys,
     vocabulary::Role,
 };
 
@@ -78,7 +77,7 @@ pub(super) fn check_orgs<'a>(
     named: impl Iterator<Item = &'a MspId>,
     at: &str,
 ) -> Result<(), ContractError> {
-    let known: Option<Orgs> = on_main(context, |main| main.get(&identity::keys::orgs()))?;
+    let known: Option<Orgs> = on_main(context, |main| main.get(&state_keys::identity::orgs()))?;
     let known = known.map_or_else(Vec::new, |orgs| orgs.msps);
     for org in named {
         if !known.contains(org) {

@@ -6,7 +6,7 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     appointments::{model::Slot, outcome, store},
-    homes::channel::{is_at_home, on_main},
+    home::{is_at_home, on_main},
     ids::Id,
 };
 

@@ -10,7 +10,7 @@ use crate::{
         words::{SlotStatus, Specialty},
     },
     error,
-    homes::channel::is_at_home,
+    home::is_at_home,
     ids::Id,
     model::Subject,
     person,

@@ -12,7 +12,7 @@ use crate::{
         words::{MatchStatus, RequestStatus},
     },
     channels, error,
-    homes::channel::on_main,
+    home::on_main,
     ids::Id,
 };
 

@@ -12,11 +12,11 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use super::{Act, Entry};
 use crate::{
     audit::keys,
-    consent, error, identity,
+    consent, error,
     ids::{Id, MspId},
     model::{Org, Subject},
     page::{self, Page},
-    person, policy, status, store,
+    person, policy, state_keys, status, store,
     vocabulary::{Decision, Purpose, Role},
 };
 
@@ -92,7 +92,7 @@ pub(super) fn give(context: &mut Context<'_>, new: NewMandate) -> Result<Mandate
         return Err(codes::VALUE.because(reason).at("/mandate/org"));
     }
     if let Some(org) = &org {
-        let known: Option<Org> = context.get(&identity::keys::org(org))?;
+        let known: Option<Org> = context.get(&state_keys::identity::org(org))?;
         known.ok_or_else(|| error::ABSENT.because("no such organisation"))?;
     }
     let known = person::find(context, &auditor)?.filter(|s| s.role == Role::Auditor && s.active);

@@ -12,7 +12,7 @@ use crate::{
     error,
     ids::Id,
     model::{Record, Subject},
-    policy, records, store,
+    policy, state_keys, store,
     vocabulary::{ClaimStatus, Flag},
 };
 
@@ -139,8 +139,8 @@ impl Header {
         }
         let record = &self.claim.record;
         let is_new = !self.is_decided() && self.tracking.decided_version != self.tracking.version;
-        Ok(context.bytes(&records::keys::withdrawn(record))?.is_some()
-            || (is_new && context.bytes(&records::keys::erased(record))?.is_some()))
+        Ok(context.bytes(&state_keys::records::withdrawn(record))?.is_some()
+            || (is_new && context.bytes(&state_keys::records::erased(record))?.is_some()))
     }
 
     /// Whether it is paid or can still be paid.

@@ -2,17 +2,20 @@
 
 use carecord_chaincode::{Context, ContractError};
 
-use crate::consent::{
-    decision::{Facts, Question, Reader, decide},
-    from_home, lookup as grants,
-};
 use crate::{
     claims::{index, model::Plan, record},
     error,
     ids::Id,
     model::{Record, Subject},
-    person, records,
+    person,
     vocabulary::{Decision, Purpose, Role, Verb},
+};
+use crate::{
+    consent::{
+        decision::{Facts, Question, Reader, decide},
+        from_home, lookup as grants,
+    },
+    state_keys,
 };
 
 /// Refuses a record that is not the provider's for this patient, or that nobody at the insurer may read for payment.
@@ -27,7 +30,7 @@ pub(super) fn check(
     is_draft: bool,
 ) -> Result<(), ContractError> {
     let absent = || error::ABSENT.because("no such enrolment or record, or no consent to claim");
-    let stored: Option<Record> = context.get(&records::keys::record(id))?;
+    let stored: Option<Record> = context.get(&state_keys::records::record(id))?;
     if stored.as_ref().is_some_and(|it| it.owner != *patient || it.org != practitioner.msp) {
         return Err(absent());
     }

@@ -13,10 +13,10 @@ use crate::{
         lookup::untaken,
         terms::Terms,
     },
-    error, identity,
+    error,
     ids::{Commitment, Id, MspId},
     model::Org,
-    person, policy, store,
+    person, policy, state_keys, store,
     vocabulary::{OrgKind, Role},
 };
 
@@ -94,7 +94,7 @@ pub(super) fn register(
         return Err(codes::VALUE.because(reason).at("/plan/network"));
     }
     for msp in &new.network {
-        let org: Option<Org> = context.get(&identity::keys::org(msp))?;
+        let org: Option<Org> = context.get(&state_keys::identity::org(msp))?;
         if org.is_none_or(|org| org.kind != OrgKind::Hospital) {
             let reason = "an organisation of the network is no registered hospital";
             return Err(error::ABSENT.because(reason).at("/plan/network"));

@@ -13,11 +13,10 @@ use crate::{
         names::{NameKind, Named, Names},
         opening, text,
     },
-    identity,
     ids::{Id, MspId},
     model::Orgs,
     page::Page,
-    person,
+    person, state_keys,
     vocabulary::Role,
 };
 
@@ -59,7 +58,8 @@ pub(super) fn find(context: &mut Context<'_>) -> Result<Vec<ClaimEntry>, Contrac
     let caller = person::caller(context)?;
     let number: String = opening::plain(context, "number")?;
     text::check_name(&number, "/number")?;
-    let orgs = context.get::<Orgs>(&identity::keys::orgs())?.map(|it| it.msps).unwrap_or_default();
+    let orgs =
+        context.get::<Orgs>(&state_keys::identity::orgs())?.map(|it| it.msps).unwrap_or_default();
     let mut found = BTreeMap::new();
     for member in account::given_keys(context)? {
         for insurer in &orgs {

@@ -14,7 +14,7 @@ use crate::{
     error,
     ids::{Commitment, Id},
     model::Subject,
-    person, policy, records,
+    person, policy, state_keys,
     token::{
         Account, Amount,
         book::{Book, Money},
@@ -121,7 +121,7 @@ fn payable(
         if claim.remitted == claim.outcome {
             return refuse("a claim is paid already");
         }
-        if context.bytes(&records::keys::withdrawn(&claim.record))?.is_some() {
+        if context.bytes(&state_keys::records::withdrawn(&claim.record))?.is_some() {
             // Clients leave out the claim that the pointer names, and pay the others.
             let reason = "the claim's record was withdrawn as misfiled";
             return Err(error::STATE.because(reason).at(format!("/remittance/claims/{index}")));

@@ -22,7 +22,7 @@ use crate::{
         keys, lookup, running_emergencies,
     },
     error,
-    homes::channel::is_at_home,
+    home::is_at_home,
     identity,
     ids::{Commitment, Id, MspId},
     model::Subject,

@@ -15,7 +15,7 @@ use crate::{
     error::ABSENT,
     homes::{model::Home, placement},
     ids::{Id, MspId},
-    records, status,
+    state_keys, status,
     vocabulary::{Decision, Effect, Purpose, Verb},
 };
 
@@ -132,7 +132,8 @@ pub(crate) fn check_browse(
     for denial in counted.iter().filter(applies).filter(|it| !grants.contains(it)) {
         is_restricted |= denial.scope.records.is_empty();
         for record in &denial.scope.records {
-            is_restricted |= context.stub().peek_state(&records::keys::record(record))?.is_some();
+            is_restricted |=
+                context.stub().peek_state(&state_keys::records::record(record))?.is_some();
         }
     }
     if is_restricted { Err(refusal()) } else { Ok(()) }

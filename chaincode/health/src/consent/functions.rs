@@ -16,7 +16,7 @@ use crate::{
     identity::guardian::limits,
     ids::Id,
     model::{Record, Subject},
-    person, policy, records, store,
+    person, policy, state_keys, store,
     vocabulary::{Decision, Effect, Purpose, Verb},
 };
 
@@ -137,7 +137,7 @@ pub(super) fn check(
     purpose: Purpose,
 ) -> Result<Answer, ContractError> {
     let reader = person::caller(context)?;
-    let record: Option<Record> = context.get(&records::keys::record(&id))?;
+    let record: Option<Record> = context.get(&state_keys::records::record(&id))?;
     let Some(record) = record else { return Ok(Answer { decision: Decision::Deny }) };
     let facts = Facts::from(&record);
     let (verdict, _) = lookup::ask(context, &reader, &record.owner, &facts, Verb::Read, purpose)?;
@@ -161,7 +161,7 @@ pub(super) fn explain(
 ) -> Result<Explanation, ContractError> {
     let patient = person::caller(context)?;
     let absent = || error::ABSENT.because("no such record of the caller, or no such person");
-    let record: Record = context.get(&records::keys::record(&id))?.ok_or_else(absent)?;
+    let record: Record = context.get(&state_keys::records::record(&id))?.ok_or_else(absent)?;
     if record.owner != patient.id {
         return Err(absent());
     }

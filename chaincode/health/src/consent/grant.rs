@@ -5,10 +5,10 @@ use carecord_chaincode::{Context, ContractError, Schema, codes, json_object};
 use serde_json::{Value, json};
 
 use crate::{
-    error, identity,
+    error,
     ids::{Id, MspId},
     model::Org,
-    person,
+    person, state_keys,
     vocabulary::{Effect, OrgKind, Purpose, Role, Verb},
 };
 
@@ -303,10 +303,10 @@ pub(crate) fn check_grantee(
             person::find(context, subject)?.map(drop).ok_or_else(absent)
         }
         Grantee::Org { org } => {
-            context.bytes(&identity::keys::org(org))?.map(drop).ok_or_else(absent)
+            context.bytes(&state_keys::identity::org(org))?.map(drop).ok_or_else(absent)
         }
         Grantee::Role { role, org } => {
-            let org: Org = context.get(&identity::keys::org(org))?.ok_or_else(absent)?;
+            let org: Org = context.get(&state_keys::identity::org(org))?.ok_or_else(absent)?;
             let fits = match role {
                 Role::Practitioner => org.kind == OrgKind::Hospital,
                 Role::Insurer => org.kind == OrgKind::Insurer,

@@ -14,10 +14,9 @@ use crate::{
         grant::{Grant, GrantRef, Grantee},
         keys,
     },
-    identity,
     ids::Id,
     model::Subject,
-    policy, status,
+    policy, state_keys, status,
     vocabulary::Effect,
 };
 
@@ -141,7 +140,7 @@ fn guardianship_ended(
         id: Id,
         ended: Option<i64>,
     }
-    let key = identity::keys::guardian(&grant.patient, guardian);
+    let key = state_keys::identity::guardian(&grant.patient, guardian);
     let ended = status::parent_value::<Guardianship>(context, &key)?.and_then(|it| it.ended);
     let is_its_grant =
         ended.is_some() && context.get::<Guardianship>(&key)?.is_some_and(|it| it.id == grant.id);

@@ -20,7 +20,8 @@ use crate::{
     model::{DataKey, Orgs, Record, Subject},
     page::{self, Page},
     person,
-    records::{self, limits::TAGS_MAX},
+    record_limits::TAGS_MAX,
+    state_keys,
     vocabulary::{Decision, Effect, Purpose, Role, Verb},
 };
 
@@ -53,7 +54,7 @@ pub(super) fn recipients(
     let owner = writable_patient(context, &author, &patient, &draft)?;
     let mut billed = draft.clone();
     if draft.tags.is_empty() && author.role == Role::Practitioner {
-        let orgs: Option<Orgs> = context.get(&identity::keys::orgs())?;
+        let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
         billed.tags.extend(orgs.iter().flat_map(|orgs| &orgs.msps).map(record_tag));
     }
     readers(context, owner, &draft, &billed)
@@ -92,8 +93,8 @@ pub(crate) fn authored(context: &mut Context<'_>, id: Id) -> Result<Record, Cont
 fn of_caller(context: &mut Context<'_>, id: &Id) -> Result<(Record, Subject), ContractError> {
     let caller = person::caller(context)?;
     let absent = || error::ABSENT.because("no such record, or none of the caller's");
-    let record: Record = context.get(&records::keys::record(id))?.ok_or_else(absent)?;
-    let key: Option<DataKey> = context.get(&records::keys::data_key(&record.data_key))?;
+    let record: Record = context.get(&state_keys::records::record(id))?.ok_or_else(absent)?;
+    let key: Option<DataKey> = context.get(&state_keys::records::data_key(&record.data_key))?;
     let wrote = key.is_some_and(|key| key.author == caller.id) || record.author == caller.id;
     let owner = person::patient(context, &record.owner)?.ok_or_else(absent)?;
     let draft = Facts { withdrawn: false, ..Facts::from(&record) };

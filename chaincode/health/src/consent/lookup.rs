@@ -18,7 +18,7 @@ use crate::{
     homes::placement,
     ids::Id,
     model::{Record, RecordStatus, Subject},
-    page, records, status,
+    page, state_keys, status,
     vocabulary::{Decision, Effect, Purpose, Role, Verb},
 };
 
@@ -248,7 +248,7 @@ impl Consents {
 
 /// Whether its hospital withdrew a record. Only a retracted one can be.
 fn is_withdrawn(context: &mut Context<'_>, id: &Id) -> Result<bool, ContractError> {
-    let record: Option<Record> = context.get(&records::keys::record(id))?;
+    let record: Option<Record> = context.get(&state_keys::records::record(id))?;
     let is_retracted = record.is_some_and(|it| it.status == RecordStatus::Retracted);
-    Ok(is_retracted && context.bytes(&records::keys::withdrawn(id))?.is_some())
+    Ok(is_retracted && context.bytes(&state_keys::records::withdrawn(id))?.is_some())
 }

@@ -7,7 +7,6 @@
 //! | `campaign` id | [`crate::governance::Campaign`] |
 //! | `goal` campaign, patient | [`crate::governance::Attestation`] |
 //! | `reward` campaign, number | who has it |
-//! | `motion` id | [`crate::motion::Motion`] |
 
 use crate::{
     governance::words::{Jurisdiction, RecordKind},
@@ -37,8 +36,4 @@ pub(crate) fn goal(campaign: &Id, patient: &Id) -> String {
 
 pub(crate) fn reward(campaign: &Id, number: u32) -> String {
     build("reward", &[campaign.as_str(), &format!("{number:06}")])
-}
-
-pub(crate) fn motion(id: &Id) -> String {
-    build("motion", &[id.as_str()])
 }

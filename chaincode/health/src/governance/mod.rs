@@ -1,7 +1,7 @@
 //! Contract `governance`: rules for all that two organisations set, and what a patient has given out.
 
 mod campaigns;
-pub(crate) mod keys;
+mod keys;
 mod permissions;
 mod policies;
 mod words;

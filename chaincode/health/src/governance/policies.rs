@@ -7,11 +7,10 @@ use crate::{
     common_events::{GOVERNANCE_CHANGED, GovernanceChange},
     error,
     governance::keys,
-    identity,
     ids::{Id, MspId},
     motion::{self, Motion},
     page::{self, Page},
-    store,
+    state_keys, store,
 };
 
 pub use crate::governance::words::{Jurisdiction, RecordKind};
@@ -118,7 +117,7 @@ pub(super) fn set(
 
 /// `SetSeat(seat)`.
 pub(super) fn seat(context: &mut Context<'_>, seat: Seat) -> Result<Motion, ContractError> {
-    if context.bytes(&identity::keys::org(&seat.org))?.is_none() {
+    if context.bytes(&state_keys::identity::org(&seat.org))?.is_none() {
         return Err(error::ABSENT.because("no such organisation").at("/seat/org"));
     }
     let motion = motion::agree(context, &seat.id, &seat)?;

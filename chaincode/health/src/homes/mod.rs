@@ -5,7 +5,6 @@
 //! | `registry` | which hospitals have a home channel, and registering their patients |
 //! | `witnesses` | replacing a witness |
 //! | `notices` | what the holders' hosts tell each other |
-//! | `channel` | tells a home channel from the main channel, and reads the latter |
 //! | `placement` | refuses calls about a person on the wrong channel |
 //! | `routing` | runs before every function, and refuses calls on the wrong channel |
 //! | `routes`, `route` | the table of how each function's channel is found, and its meaning |
@@ -16,7 +15,6 @@
 //! | `attested` | brings a fact of a home channel to the main channel |
 
 pub(crate) mod attested;
-pub(crate) mod channel;
 pub(crate) mod confirmed;
 pub(crate) mod model;
 mod notices;

@@ -7,11 +7,9 @@ use carecord_chaincode::{Context, ContractError, codes::CHANNEL};
 
 use super::model::{Home, home_of_key};
 use crate::{
-    home,
-    homes::channel::is_at_home,
-    identity,
+    home::{self, is_at_home},
     ids::{Id, MspId},
-    person,
+    person, state_keys,
     vocabulary::Role,
 };
 
@@ -45,7 +43,7 @@ pub(super) fn check_caller(context: &mut Context<'_>) -> Result<(), ContractErro
     if context.caller()?.role() != Some(Role::Patient.as_str()) {
         return Ok(());
     }
-    let key = identity::keys::key_ref(&person::key_hash(context)?);
+    let key = state_keys::identity::key_ref(&person::key_hash(context)?);
     context.peek::<Id>(&key)?.map_or(Ok(()), |caller| check_patient(context, &caller))
 }
 

@@ -7,7 +7,7 @@ use super::notices;
 use crate::{
     circle, consent, error, home, identity,
     ids::{Id, KeyHash, MspId},
-    page, person, policy,
+    page, person, policy, state_keys,
     vocabulary::{OrgKind, Role},
 };
 
@@ -56,7 +56,7 @@ fn check_proposal(context: &mut Context<'_>, witnesses: &[MspId]) -> Result<(), 
 }
 
 pub(super) fn check_member(context: &mut Context<'_>, org: &MspId) -> Result<(), ContractError> {
-    let is_registered = context.bytes(&identity::keys::org(org))?.is_some();
+    let is_registered = context.bytes(&state_keys::identity::org(org))?.is_some();
     if !is_registered || !context.stub().is_member(org.as_str()) {
         return Err(error::ABSENT.because(format!("{org} is not a registered member")));
     }
@@ -89,7 +89,11 @@ pub(super) fn register_patient(
     }
     identity::person::register(context, id.clone(), key_hash, Role::Patient, hospital.clone())?;
     context.put(&home_of_key(&id), &channel)?;
-    policy::protect_movable(context, &hospital, &[home_of_key(&id), identity::keys::subject(&id)])
+    policy::protect_movable(
+        context,
+        &hospital,
+        &[home_of_key(&id), state_keys::identity::subject(&id)],
+    )
 }
 
 /// Creates the patient's keys that cannot change without the hospital. Whatever they held before the registration is discarded.

@@ -1,7 +1,11 @@
 //! The state that a home channel takes from the main channel. Endorsers and vaults both follow these rules.
 
 use super::model::table;
-use crate::{access::MainChannel, committed::Committed, identity::EmergencyRole, model::Subject};
+use crate::{
+    committed::{Committed, MainChannel},
+    identity::EmergencyRole,
+    model::Subject,
+};
 
 /// Where a home channel reads a table.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -6,7 +6,8 @@ use carecord_chaincode::{KeyValue, Stub, StubError};
 use super::confirmed::{Confirmations, Hashes, hash, needs_hash, parse, peek};
 use crate::{
     consent::{self, EmergencyMode, EmergencyPreset, Grant, Grantee},
-    identity::{self, EmergencyRole},
+    identity::EmergencyRole,
+    state_keys,
     vocabulary::{Effect, Purpose, Verb},
 };
 
@@ -26,7 +27,7 @@ pub(super) fn as_break_glass(
     }
     let preset: Option<EmergencyPreset> =
         peek(view, &consent::keys::emergency_preset(&grant.patient))?;
-    let role: Option<EmergencyRole> = peek(view, &identity::keys::emergency_role(subject))?;
+    let role: Option<EmergencyRole> = peek(view, &state_keys::identity::emergency_role(subject))?;
     let holds = preset.is_none_or(|it| it.mode != EmergencyMode::Forbid)
         && role.as_ref().is_some_and(|it| it.holds() && it.named <= grant.created);
     if !holds && view.timestamp().seconds < grant.until {

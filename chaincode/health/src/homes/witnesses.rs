@@ -8,11 +8,11 @@ use super::{
 };
 use crate::{
     committed::{Committed, read},
-    error, identity,
+    error,
     ids::{Id, MspId},
     keys::{self, EncryptionKey},
     model::{Record, Version},
-    person, records,
+    person, state_keys,
 };
 
 /// `ReplaceWitness(hospital, old, new)`: idempotent. The hospital withdraws a proposal by naming the same organisation twice.
@@ -133,12 +133,14 @@ pub fn current_keepers(main: &dyn Committed, channel: &str, key: &str, value: Ve
 
 /// The committed versions of a record, oldest first.
 pub fn versions(state: &dyn Committed, record: &Id) -> Vec<Version> {
-    (1..u64::MAX).map_while(|it| read(state, &records::keys::version(record, it)).ok()).collect()
+    (1..u64::MAX)
+        .map_while(|it| read(state, &state_keys::records::version(record, it)).ok())
+        .collect()
 }
 
 /// The registered public key of an organisation's vault.
 pub fn vault_key(state: &dyn Committed, org: &MspId) -> Option<Vec<u8>> {
-    let key: EncryptionKey = read(state, &identity::keys::custodian(org)).ok()?;
+    let key: EncryptionKey = read(state, &state_keys::identity::custodian(org)).ok()?;
     keys::decode(&key.registration.key)
 }
 

@@ -12,9 +12,10 @@ use super::guardian::{Guardian, Power};
 use crate::{
     common_events::{GUARDIAN_AGREED, GuardianAgreement},
     error,
-    identity::{guardian::copies, keys},
+    identity::guardian::copies,
     ids::{Commitment, Id},
     person, policy,
+    state_keys::identity as keys,
     token::signed::framed,
     vocabulary::Role,
 };

@@ -11,10 +11,10 @@ use crate::{
     },
     error,
     homes::placement,
-    identity::keys,
     ids::{Commitment, Id, MspId},
     model::Subject,
     page, person, policy,
+    state_keys::identity as keys,
     vocabulary::{Effect, OrgKind, Purpose, Role, Verb},
 };
 

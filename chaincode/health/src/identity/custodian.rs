@@ -5,11 +5,12 @@ use carecord_chaincode::{Context, ContractError, json_object};
 use crate::{
     common_events::{CUSTODIAN_REGISTERED, KeyChange},
     error,
-    identity::{key, keys},
+    identity::key,
     ids::MspId,
     keys::{EncryptionKey, KeyRegistration, custodian_id},
     model::Record,
     person, policy,
+    state_keys::identity as keys,
 };
 
 json_object! {

@@ -6,9 +6,9 @@ use crate::{
     common_events::{EMERGENCY_ROLE_CHANGED, SubjectChange},
     error,
     homes::{attested::Fact, placement},
-    identity::keys,
     ids::{Id, MspId},
     person, policy,
+    state_keys::identity as keys,
     vocabulary::Role,
 };
 

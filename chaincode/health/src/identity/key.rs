@@ -4,11 +4,11 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     common_events::{KEY_REGISTERED, KEY_REVOKED, KeyChange, REWRAP_NEEDED},
-    error, identity,
+    error,
     ids::{Id, KeyHash, Kid},
     keys::{self, EncryptionKey, KeyRegistration},
     model::Subject,
-    page, person,
+    page, person, state_keys,
 };
 
 /// `RegisterKey(registration)`.
@@ -44,7 +44,10 @@ pub(super) fn recover(
 ) -> Result<(), ContractError> {
     if let Some(mut lost) = subject.encryption_key.clone() {
         lost.revoked.get_or_insert_with(|| context.now());
-        context.put(&identity::keys::encryption_key(&subject.id, lost.registration.seq), &lost)?;
+        context.put(
+            &state_keys::identity::encryption_key(&subject.id, lost.registration.seq),
+            &lost,
+        )?;
     }
     install(context, subject, registration, Some(replaced), REWRAP_NEEDED)
 }
@@ -61,9 +64,9 @@ fn install(
     key.recovered_from = recovered_from;
     let KeyRegistration { kid, previous, seq, .. } = key.registration.clone();
     let change = KeyChange { subject: subject.id.clone(), kid, previous, seq };
-    context.put(&identity::keys::encryption_key(&subject.id, seq), &key)?;
+    context.put(&state_keys::identity::encryption_key(&subject.id, seq), &key)?;
     subject.encryption_key = Some(key);
-    context.put(&identity::keys::subject(&subject.id), &subject)?;
+    context.put(&state_keys::identity::subject(&subject.id), &subject)?;
     context.event(event, &change)
 }
 
@@ -110,8 +113,8 @@ pub(super) fn revoke(context: &mut Context<'_>, kid: Kid) -> Result<(), Contract
     current.revoked = Some(now);
     let key = current.clone();
     let seq = key.registration.seq;
-    context.put(&identity::keys::encryption_key(&subject.id, seq), &key)?;
-    context.put(&identity::keys::subject(&subject.id), &subject)?;
+    context.put(&state_keys::identity::encryption_key(&subject.id, seq), &key)?;
+    context.put(&state_keys::identity::subject(&subject.id), &subject)?;
     let previous = key.registration.previous;
     context.event(KEY_REVOKED, &KeyChange { subject: subject.id, kid, previous, seq })
 }
@@ -124,7 +127,7 @@ pub(super) fn chain(
     let listed = page::whole(context, "enckey", &[id.as_str()])?;
     let mut keys = Vec::with_capacity(listed.len());
     for seq in 1..=listed.len() as u64 {
-        keys.extend(context.get::<EncryptionKey>(&identity::keys::encryption_key(&id, seq))?);
+        keys.extend(context.get::<EncryptionKey>(&state_keys::identity::encryption_key(&id, seq))?);
     }
     Ok(keys)
 }

@@ -9,9 +9,9 @@ use sha2::{Digest, Sha256};
 
 use crate::{
     error,
-    identity::keys,
     ids::{Commitment, Id, MspId},
     page, person, policy,
+    state_keys::identity as keys,
     vocabulary::OrgKind,
 };
 

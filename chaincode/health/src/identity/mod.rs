@@ -12,7 +12,6 @@ mod emergency;
 pub(crate) mod events;
 pub(crate) mod guardian;
 mod key;
-pub(crate) mod keys;
 mod locate;
 mod org;
 pub(crate) mod person;

@@ -5,9 +5,9 @@ use carecord_chaincode::{Context, ContractError};
 use crate::{
     common_events::{ORG_REGISTERED, OrgChange},
     error,
-    identity::keys,
     model::{Org, Orgs},
     person,
+    state_keys::identity as keys,
     vocabulary::OrgKind,
 };
 

@@ -6,11 +6,12 @@ use crate::{
     common_events::{SUBJECT_CHANGED, SUBJECT_REGISTERED, SubjectChange},
     consent, error,
     homes::placement,
-    identity::{keys, recovery},
+    identity::recovery,
     ids::{Commitment, Id, KeyHash, MspId},
     keys::EncryptionKey,
     model::Subject,
     person, policy,
+    state_keys::identity as keys,
     vocabulary::{OrgKind, Role},
 };
 

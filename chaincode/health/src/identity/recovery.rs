@@ -21,12 +21,14 @@ use crate::{
     audit::{self, Act},
     common_events::RECOVERY_CHANGED,
     error,
-    homes::{channel::is_at_home, placement},
-    identity::{events::RecoveryChange, guardian::limits::all, keys},
+    home::is_at_home,
+    homes::placement,
+    identity::{events::RecoveryChange, guardian::limits::all},
     ids::{Id, KeyHash, MspId},
     keys::KeyRegistration,
     model::Subject,
     person, policy,
+    state_keys::identity as keys,
     vocabulary::Role,
 };
 

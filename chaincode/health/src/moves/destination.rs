@@ -13,7 +13,7 @@ use super::{
 use crate::{
     audit::{self, Act, Entry},
     error,
-    homes::channel::on_main,
+    home::on_main,
     homes::{model::hashes_key, unconfirmed},
     ids::{Commitment, Id},
     keys::custodian_id,

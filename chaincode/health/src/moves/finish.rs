@@ -7,7 +7,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 
 use super::{
     destination,
-    model::{MoveStatus, PatientMove, moved_key},
+    model::{MoveStatus, PatientMove},
     registry,
     source::Source,
 };
@@ -15,10 +15,10 @@ use crate::{
     common_events::{PATIENT_MOVED, SubjectChange},
     error,
     homes::model::home_of_key,
-    identity::keys,
     ids::{Commitment, Id, MspId},
     model::Subject,
     policy,
+    state_keys::{identity as keys, moved_key},
     vocabulary::Role,
 };
 

@@ -15,8 +15,8 @@ use super::{
     registry, tables,
 };
 use crate::{
-    error, home,
-    homes::channel::on_main,
+    error,
+    home::{self, on_main},
     homes::model::home_of_key,
     ids::Id,
     store::{MARK, build},

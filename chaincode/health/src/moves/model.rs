@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     home,
-    homes::channel::on_main,
     ids::{Commitment, Id, MspId},
     store::{MARK, build, padded},
     vocabulary::vocabulary,
@@ -201,24 +200,10 @@ pub(super) fn move_key(patient: &Id) -> String {
     build("move", &[patient.as_str()])
 }
 
-pub(super) fn moved_key(patient: &Id) -> String {
-    build("moved", &[patient.as_str()])
-}
-
 pub(super) fn any_mark_key() -> String {
     build("movemarks", &[])
 }
 
 pub(super) fn imported_key(patient: &Id, key: &str) -> String {
     build("imported", &[patient.as_str()]) + key
-}
-
-/// Whether the caller's organisation is or was the hospital of a patient who has moved.
-pub(crate) fn is_known_to_caller(
-    context: &mut Context<'_>,
-    patient: &Id,
-) -> Result<bool, ContractError> {
-    let moved = on_main(context, |main| main.peek::<PatientMove>(&moved_key(patient)))?;
-    let org = &context.caller()?.msp_id;
-    Ok(moved.is_some_and(|it| it.former.iter().chain([&it.to]).any(|it| it.as_str() == org)))
 }

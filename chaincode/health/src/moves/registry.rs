@@ -3,16 +3,16 @@
 use carecord_chaincode::{Context, ContractError, codes};
 use sha2::{Digest, Sha256};
 
-use super::model::{MOVE_SECONDS, MoveStatus, PatientMove, changes_key, move_key, moved_key};
+use super::model::{MOVE_SECONDS, MoveStatus, PatientMove, changes_key, move_key};
 use crate::{
-    error, home,
-    homes::channel::on_main,
+    error,
+    home::{self, on_main},
     homes::model::{Home, home_of_key},
-    identity,
     ids::{Id, MspId},
     model::Subject,
     page::{self, Page},
     person, policy,
+    state_keys::{self, moved_key},
     store::{MARK, build},
     vocabulary::Role,
 };
@@ -172,14 +172,14 @@ pub(super) fn patients(
     to: MspId,
     after: String,
 ) -> Result<Page<Id>, ContractError> {
-    if context.bytes(&identity::keys::org(&hospital))?.is_none() {
+    if context.bytes(&state_keys::identity::org(&hospital))?.is_none() {
         return Err(error::ABSENT.because("no such organisation").at("/hospital"));
     }
     let there = Some(home::name(context.channel_id(), to.as_str()));
     let users = page::index(context, "member", &[hospital.as_str()], &after, USERS_PER_PAGE)?;
     let mut items = Vec::new();
     for id in users.items.into_iter().flatten().filter_map(Id::new) {
-        let role: Option<Role> = context.get(&identity::keys::member(&hospital, &id))?;
+        let role: Option<Role> = context.get(&state_keys::identity::member(&hospital, &id))?;
         if role == Some(Role::Patient) && context.get::<String>(&home_of_key(&id))? != there {
             items.push(id);
         }

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     appointments, claims, error,
-    homes::channel::on_main,
+    home::on_main,
     homes::{model::Home, unconfirmed},
     ids::{Id, MspId},
     model::Version,

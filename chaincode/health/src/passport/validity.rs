@@ -6,7 +6,7 @@ use crate::{
     ids::Id,
     model::{Record, RecordStatus},
     person,
-    records::keys,
+    state_keys::records as keys,
 };
 
 /// Most entries of one call of `passport:Lapsed` or `passport:Suspended`.

@@ -6,12 +6,12 @@ use super::model::{BUDGET_MAX, HOSPITALS_MAX, NewPool, Pool, PoolHospital};
 use crate::{
     audit::{self, Act},
     error::{ABSENT, STATE, TAKEN},
-    identity,
     ids::{Id, MspId},
     model::Org,
     page::{self, Page},
     person, policy,
     research::SMALLEST_MIN,
+    state_keys,
     store::{MARK, build},
     vocabulary::{OrgKind, Role},
 };
@@ -21,7 +21,7 @@ pub(super) fn open(context: &mut Context<'_>, new: NewPool) -> Result<Pool, Cont
     let org = person::caller(context)?.msp;
     check(&new, &org)?;
     for msp in &new.hospitals {
-        let known: Option<Org> = context.get(&identity::keys::org(msp))?;
+        let known: Option<Org> = context.get(&state_keys::identity::org(msp))?;
         if known.is_none_or(|it| it.kind != OrgKind::Hospital) {
             return Err(ABSENT
                 .because("an organisation is no registered hospital")

@@ -14,11 +14,9 @@ use crate::{
     ids::{Commitment, ContentId, Id},
     model::{DataKey, Record, RecordStatus, Subject, Version},
     person, policy,
-    records::{
-        keepers, keys,
-        limits::{TAGS_MAX, VERSIONS_MAX},
-        retention,
-    },
+    record_limits::{TAGS_MAX, VERSIONS_MAX},
+    records::{keepers, retention},
+    state_keys::records as keys,
     store,
     vocabulary::{Effect, Verb},
 };

@@ -7,7 +7,7 @@ use crate::{
     ids::{ContentId, Id, MspId},
     model::Version,
     person,
-    records::keys,
+    state_keys::records as keys,
     vocabulary::Purpose,
 };
 

@@ -11,7 +11,8 @@ use crate::{
     ids::Id,
     model::{Record, RecordStatus, Subject},
     person, policy,
-    records::{keys, limits::TAGS_MAX},
+    record_limits::TAGS_MAX,
+    state_keys::records as keys,
 };
 
 /// Most records that are derived from one record.

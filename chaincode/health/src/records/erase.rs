@@ -15,7 +15,7 @@ use crate::{
     ids::Id,
     model::{Record, RecordStatus, Subject, Tombstone},
     person, policy,
-    records::keys,
+    state_keys::records as keys,
 };
 
 /// `Erase(recordId)`: by the patient. A retracted or withdrawn record also by an administrator of the hospital that filed it.

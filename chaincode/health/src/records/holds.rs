@@ -17,7 +17,8 @@ use crate::{
     ids::{Commitment, Id, MspId},
     model::Record,
     person, policy,
-    records::{add::change, keys},
+    records::add::change,
+    state_keys::records as keys,
     vocabulary::Role,
 };
 

@@ -7,9 +7,10 @@ use carecord_chaincode::{Context, ContractError};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    home, identity,
+    home,
     ids::{Id, MspId},
     model::{Orgs, Record},
+    state_keys,
 };
 
 /// How many organisations keep a record's wraps, if there are as many.
@@ -23,7 +24,7 @@ pub(super) fn complete(
     if record.keepers.len() >= KEEPERS {
         return Ok(());
     }
-    let orgs: Option<Orgs> = context.get(&identity::keys::orgs())?;
+    let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
     let mut others = orgs.map_or_else(Vec::new, |orgs| orgs.msps);
     if record.keepers.is_empty() {
         // The author's organisation need not hold a home channel.

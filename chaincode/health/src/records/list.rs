@@ -14,7 +14,7 @@ use crate::{
     model::{Record, Subject},
     page::{self, PAGE_MAX, Page},
     person,
-    records::keys,
+    state_keys::records as keys,
     vocabulary::{Decision, Purpose, Verb},
 };
 

@@ -15,10 +15,8 @@ use crate::{
     ids::{Id, Kid},
     model::{Record, Subject, Version},
     person,
-    records::{
-        keys,
-        limits::{OPEN_MANY_MAX, OPENED_MAX},
-    },
+    record_limits::{OPEN_MANY_MAX, OPENED_MAX},
+    state_keys::records as keys,
     vocabulary::{Decision, Purpose, Verb},
 };
 

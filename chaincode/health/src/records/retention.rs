@@ -15,7 +15,9 @@ use crate::{
     ids::Id,
     model::{Record, Version},
     person, policy,
-    records::{add::change, keys, limits::VERSIONS_MAX},
+    record_limits::VERSIONS_MAX,
+    records::add::change,
+    state_keys::records as keys,
 };
 
 json_object! {

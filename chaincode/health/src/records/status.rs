@@ -10,7 +10,8 @@ use crate::{
     ids::Id,
     model::{Record, RecordStatus},
     person,
-    records::{add::change, derived, keys},
+    records::{add::change, derived},
+    state_keys::records as keys,
 };
 
 /// `Hide(recordId)`.

@@ -18,11 +18,10 @@ use crate::{
     consent::{self, lookup},
     error,
     homes::placement,
-    identity,
     ids::{Id, MspId},
     model::{Org, Record, Subject},
     page, person, policy,
-    records::keys,
+    state_keys::{self, records as keys},
     store,
     vocabulary::{OrgKind, Role},
 };
@@ -74,7 +73,7 @@ pub(super) fn wish(context: &mut Context<'_>, to: MspId) -> Result<(), ContractE
             None => Err(error::STATE.because("the patient is at home there")),
         };
     }
-    let org: Option<Org> = context.get(&identity::keys::org(&to))?;
+    let org: Option<Org> = context.get(&state_keys::identity::org(&to))?;
     if org.is_none_or(|org| org.kind != OrgKind::Hospital) {
         return Err(error::ABSENT.because("no such hospital").at("/org"));
     }
@@ -93,15 +92,15 @@ pub(super) fn accept(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
         return Err(error::ABSENT.because("no such patient, or none who wants to come"));
     };
     refuse_home_patient(context, &id)?;
-    context.delete(&identity::keys::member(&patient.msp, &id))?;
-    context.put(&identity::keys::member(&org, &id), &Role::Patient)?;
+    context.delete(&state_keys::identity::member(&patient.msp, &id))?;
+    context.put(&state_keys::identity::member(&org, &id), &Role::Patient)?;
     patient.msp = org.clone();
     way.accepted = Some(context.now());
-    context.put(&identity::keys::subject(&id), &patient)?;
+    context.put(&state_keys::identity::subject(&id), &patient)?;
     context.put(&key, &way)?;
     // Counts as a withdrawal: whom the old home's people could write for, they cannot any more.
     lookup::bump_epoch(context, &id)?;
-    let mut keys = vec![key, identity::keys::subject(&id), consent::keys::epoch(&id)];
+    let mut keys = vec![key, state_keys::identity::subject(&id), consent::keys::epoch(&id)];
     let preset = consent::keys::emergency_preset(&id);
     if context.bytes(&preset)?.is_some() {
         keys.push(preset);

@@ -15,7 +15,7 @@ use crate::{
     ids::Id,
     model::{Record, RecordStatus, Subject},
     person, policy,
-    records::keys,
+    state_keys::records as keys,
     store,
     vocabulary::Role,
 };

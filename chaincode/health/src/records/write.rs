@@ -19,10 +19,8 @@ use crate::{
     model::{Record, Version},
     page::{self, PAGE_MAX, Page},
     person,
-    records::{
-        keys,
-        list::{LAST_ID, SCAN_MAX},
-    },
+    records::list::{LAST_ID, SCAN_MAX},
+    state_keys::records as keys,
     vocabulary::{Effect, Purpose, Role, Verb},
 };
 

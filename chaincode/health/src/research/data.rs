@@ -12,7 +12,7 @@ use crate::{
     ids::{Commitment, Id},
     model::{Record, RecordStatus},
     page::{self, Page},
-    person, records,
+    person, state_keys,
 };
 
 /// Most searches for a study: each tells something.
@@ -39,7 +39,7 @@ pub(super) fn contribute(
     let author = person::caller(context)?;
     let study = studies::running(context, &study)?;
     let absent = || error::ABSENT.because("no such record of the caller's for this study");
-    let record: Record = context.get(&records::keys::record(&record))?.ok_or_else(absent)?;
+    let record: Record = context.get(&state_keys::records::record(&record))?.ok_or_else(absent)?;
     let own = record.author == author.id && record.tags.contains(&tag(&study.id));
     let party: Option<Party> = context.get(&keys::party(&study.id, &record.owner))?;
     if !own || party.is_none_or(|party| party.status != PartyStatus::Accepted) {
@@ -89,7 +89,7 @@ fn collectable(
 ) -> Result<bool, ContractError> {
     let party: Option<Party> =
         context.get(&keys::party(&contribution.study, &contribution.patient))?;
-    let record: Option<Record> = context.get(&records::keys::record(&contribution.record))?;
+    let record: Option<Record> = context.get(&state_keys::records::record(&contribution.record))?;
     let takes_part = party.is_some_and(|party| party.status == PartyStatus::Accepted);
     Ok(takes_part && record.is_some_and(|r| !r.hidden && r.status == RecordStatus::Active))
 }

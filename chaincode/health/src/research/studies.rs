@@ -9,11 +9,11 @@ use super::{
     keys,
 };
 use crate::{
-    error, identity,
+    error,
     ids::{Commitment, Id, MspId},
     model::Org,
     page::{self, Page},
-    person, policy,
+    person, policy, state_keys,
     token::{
         Account, Amount, Purpose,
         book::{Book, Money},
@@ -58,7 +58,7 @@ pub(super) fn publish(context: &mut Context<'_>, new: NewStudy) -> Result<Study,
     let researcher = person::caller(context)?;
     check(context.now(), &new)?;
     let absent = || error::ABSENT.because("no such organisation").at("/study/ethics");
-    let ethics: Org = context.get(&identity::keys::org(&new.ethics))?.ok_or_else(absent)?;
+    let ethics: Org = context.get(&state_keys::identity::org(&new.ethics))?.ok_or_else(absent)?;
     if ethics.msp == researcher.msp {
         let reason = "the ethics board is another organisation's";
         return Err(codes::VALUE.because(reason).at("/study/ethics"));

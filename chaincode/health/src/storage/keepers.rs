@@ -4,7 +4,7 @@ use crate::{
     committed::{Committed, read},
     ids::{Id, MspId},
     model::{Record, Version},
-    records,
+    state_keys,
     storage::{
         model::{Object, Provider},
         store,
@@ -16,8 +16,8 @@ use crate::{
 /// Only the record's owner and who made the version place it: nobody else can draw a content to providers of their choice. The
 /// owner's placement comes first.
 pub fn keepers(state: &dyn Committed, record: &Id, version: u64) -> Option<Vec<MspId>> {
-    let owner = read::<Record>(state, &records::keys::record(record)).ok()?.owner;
-    let version: Version = read(state, &records::keys::version(record, version)).ok()?;
+    let owner = read::<Record>(state, &state_keys::records::record(record)).ok()?.owner;
+    let version: Version = read(state, &state_keys::records::version(record, version)).ok()?;
     let placed_by = |by: &Id| {
         let object: Id = read(state, &store::content(by, &version.cid)).ok()?;
         let object: Object = read(state, &store::object(&object)).ok()?;

@@ -14,10 +14,12 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 use crate::{
     common_events::ATTESTATION_CHANGED,
     error,
-    identity::{events::AttestationChange, keys},
+    identity::events::AttestationChange,
     ids::{Commitment, Id, MspId},
     page::{self, Page},
-    person, policy, store, token,
+    person, policy,
+    state_keys::identity as keys,
+    store, token,
     vocabulary::Role,
 };
 

@@ -8,9 +8,10 @@ use super::{Attestation, attestations, practitioner};
 use crate::{
     common_events::{VERIFICATION_CHANGED, VerificationChange},
     error,
-    identity::{directory::fact::Fact, keys},
+    identity::directory::fact::Fact,
     ids::{Commitment, Id},
     person, policy,
+    state_keys::identity as keys,
     token::{
         account::{Account, Purpose},
         amount::Amount,

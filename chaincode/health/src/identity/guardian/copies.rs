@@ -12,9 +12,9 @@ use super::{
 use crate::{
     consent::from_home,
     homes::{confirmed, model::Home, placement},
-    identity::keys,
     ids::Id,
     person,
+    state_keys::identity as keys,
 };
 
 /// How long a copy admits its guardian. It bounds how long the insurer's peer answers a former guardian's queries.

@@ -6,7 +6,7 @@ use super::model::Guardian;
 use crate::{
     audit::{self, Act, Entry},
     consent::{grant::Grant, inherited, keys, lookup, passed, scan},
-    homes::channel::is_at_home,
+    home::is_at_home,
     ids::Id,
     page, person,
     vocabulary::Effect,

@@ -13,10 +13,12 @@ use crate::{
         within::is_scope_within,
     },
     error,
-    identity::{guardian::model::Guardian, keys},
+    identity::guardian::model::Guardian,
     ids::Id,
     model::Subject,
-    page, person, policy, status,
+    page, person, policy,
+    state_keys::identity as keys,
+    status,
     vocabulary::{Effect, Purpose},
 };
 

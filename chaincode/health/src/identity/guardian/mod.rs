@@ -26,10 +26,12 @@ use crate::{
     homes::placement,
     identity::{
         guardian::limits::{absent, active, all},
-        keys, recovery,
+        recovery,
     },
     ids::Id,
-    page, person, policy, store,
+    page, person, policy,
+    state_keys::identity as keys,
+    store,
     vocabulary::Role,
 };
 

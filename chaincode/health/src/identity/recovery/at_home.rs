@@ -7,12 +7,12 @@ use carecord_chaincode::{Context, ContractError};
 use super::{absent, claimed, conclude, ready};
 use crate::{
     error,
-    homes::channel::is_at_home,
+    home::is_at_home,
     homes::{attested::Fact, confirmed, model::Home, placement},
-    identity::keys,
     ids::{Id, KeyHash},
     model::Subject,
     person, policy,
+    state_keys::identity as keys,
 };
 
 /// A recovery that has concluded at home. It counts until the patient's key or status changes.
