@@ -43,6 +43,7 @@ pub mod questions;
 mod record_limits;
 pub mod records;
 pub mod research;
+mod routing;
 mod state_keys;
 mod status;
 pub mod storage;
@@ -79,5 +80,5 @@ pub fn chaincode() -> Contracts {
     Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts)
         .glossary(glossary::glossary)
         .annotate(homes::route::annotate)
-        .intercept(homes::routing::route)
+        .intercept(routing::route)
 }

@@ -6,7 +6,6 @@
 //! | `witnesses` | replacing a witness |
 //! | `notices` | what the holders' hosts tell each other |
 //! | `placement` | refuses calls about a person on the wrong channel |
-//! | `routing` | runs before every function, and refuses calls on the wrong channel |
 //! | `routes`, `route` | the table of how each function's channel is found, and its meaning |
 //! | `objects` | finds the channel that has an object |
 //! | `view` | the state as contracts see it on a home channel |
@@ -18,15 +17,14 @@ pub(crate) mod attested;
 pub(crate) mod confirmed;
 pub(crate) mod model;
 mod notices;
-mod objects;
+pub(crate) mod objects;
 pub(crate) mod placement;
 mod registry;
 pub(crate) mod route;
 mod routes;
-pub(crate) mod routing;
 mod shared;
 pub(crate) mod unconfirmed;
-mod view;
+pub(crate) mod view;
 mod witnesses;
 
 use carecord_chaincode::{Contract, Function, codes};

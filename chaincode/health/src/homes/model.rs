@@ -97,7 +97,7 @@ impl Home {
     }
 }
 
-pub(super) fn any_open_key() -> String {
+pub(crate) fn any_open_key() -> String {
     build("homes", &[])
 }
 

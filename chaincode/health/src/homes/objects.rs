@@ -74,7 +74,7 @@ fn ids_with_prefix(
 }
 
 /// Whether this channel has an object. If the id is its whole key, finding it adds nothing to the read set.
-pub(super) fn is_here(
+pub(crate) fn is_here(
     context: &mut Context<'_>,
     kind: &str,
     id: &str,

@@ -39,7 +39,7 @@ pub(crate) fn open_home(
 }
 
 /// Refuses a calling patient whose own care is on another channel.
-pub(super) fn check_caller(context: &mut Context<'_>) -> Result<(), ContractError> {
+pub(crate) fn check_caller(context: &mut Context<'_>) -> Result<(), ContractError> {
     if context.caller()?.role() != Some(Role::Patient.as_str()) {
         return Ok(());
     }

@@ -17,7 +17,7 @@ use super::{
 use crate::model::Orgs;
 
 /// A home channel's stub, with people and organisations from the main channel, and without unconfirmed consent.
-pub(super) struct HomeView<'a> {
+pub(crate) struct HomeView<'a> {
     stub: &'a mut dyn Stub,
     main: String,
     home: Home,
@@ -27,12 +27,12 @@ pub(super) struct HomeView<'a> {
 }
 
 impl<'a> HomeView<'a> {
-    pub(super) fn new(stub: &'a mut dyn Stub, main: String, home: Home) -> Self {
+    pub(crate) fn new(stub: &'a mut dyn Stub, main: String, home: Home) -> Self {
         Self { stub, main, home, confirmations: Confirmations::default(), is_misplaced: false }
     }
 
     /// Completes the call of `function` that gave `answer`.
-    pub(super) fn finish(
+    pub(crate) fn finish(
         self,
         function: &str,
         answer: Result<Bytes, ContractError>,

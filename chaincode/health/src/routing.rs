@@ -3,14 +3,14 @@
 use bytes::Bytes;
 use carecord_chaincode::{Context, ContractError, Dispatch, codes::CHANNEL};
 
-use super::{
-    model::{Home, any_open_key},
-    objects, placement,
-    route::{List, MAIN_ONLY, Target},
-    view::HomeView,
-};
 use crate::{
     error, home,
+    homes::{
+        model::{Home, any_open_key},
+        objects, placement,
+        route::{List, MAIN_ONLY, Target},
+        view::HomeView,
+    },
     moves::guard,
     person::{self, REFUSED_BY_PARENT},
     vocabulary::Role,
