@@ -23,6 +23,7 @@ mod common_events;
 pub mod consent;
 pub mod error;
 pub mod events;
+mod filtered;
 mod glossary;
 pub mod governance;
 pub mod home;

@@ -14,7 +14,7 @@ use super::{
     shared::{Source, merge, source},
     unconfirmed::as_break_glass,
 };
-use crate::model::Orgs;
+use crate::{filtered::Filtered, model::Orgs};
 
 /// A home channel's stub, with people and organisations from the main channel, and without unconfirmed consent.
 pub(crate) struct HomeView<'a> {
@@ -60,7 +60,7 @@ impl<'a> HomeView<'a> {
             }
             Source::Home => {
                 let value = stored(self.stub)?;
-                return value.map_or(Ok(None), |value| self.confirmed(key, value));
+                return value.map_or(Ok(None), |value| self.filter(key, value));
             }
             Source::Both => stored(self.stub)?.map(Vec::from),
             Source::Main => None,
@@ -69,14 +69,6 @@ impl<'a> HomeView<'a> {
             let on_main = main.peek_state(key)?.map(Vec::from);
             Ok(merge(key, on_main, at_home.clone(), &|msp| main.is_member(msp)).map(Bytes::from))
         })
-    }
-
-    fn confirmed(&mut self, key: &str, value: Bytes) -> Result<Option<Bytes>, StubError> {
-        let value = self.home.with_current_keepers(key, value);
-        match self.confirmations.covers(self.stub, key, &value)? {
-            true => Ok(Some(value)),
-            false => as_break_glass(self, key, &value),
-        }
     }
 
     fn on_main<T>(
@@ -91,6 +83,20 @@ impl<'a> HomeView<'a> {
     fn note_write(&mut self, key: &str, value: &Bytes) {
         self.is_misplaced |= source(key) == Source::Main;
         self.confirmations.note_write(key, value);
+    }
+}
+
+impl Filtered for HomeView<'_> {
+    fn unfiltered(&mut self) -> &mut dyn Stub {
+        self.stub
+    }
+
+    fn filter(&mut self, key: &str, value: Bytes) -> Result<Option<Bytes>, StubError> {
+        let value = self.home.with_current_keepers(key, value);
+        match self.confirmations.covers(self.stub, key, &value)? {
+            true => Ok(Some(value)),
+            false => as_break_glass(self, key, &value),
+        }
     }
 }
 
@@ -117,19 +123,7 @@ impl Stub for HomeView<'_> {
         if source(start) == Source::Main {
             return self.on_main(|main| main.range(start, end, limit));
         }
-        // Callers take a short answer for the end of the range, so each ignored entry is replaced by a later one.
-        let (mut entries, mut start) = (Vec::new(), start.to_owned());
-        while entries.len() < limit {
-            let wanted = limit - entries.len();
-            let stored = self.stub.range(&start, end, wanted)?;
-            let next = stored.get(wanted - 1).map(|last| format!("{}\0", last.key));
-            for KeyValue { key, value } in stored {
-                entries.extend(self.confirmed(&key, value)?.map(|value| KeyValue { key, value }));
-            }
-            let Some(next) = next else { break };
-            start = next;
-        }
-        Ok(entries)
+        self.filtered_range(start, end, limit)
     }
 
     fn history(&mut self, _: &str, _: usize) -> Result<Vec<KeyModification>, StubError> {

@@ -16,6 +16,7 @@ use super::{
 };
 use crate::{
     error,
+    filtered::Filtered,
     home::{self, on_main},
     homes::model::home_of_key,
     ids::Id,
@@ -90,11 +91,6 @@ impl Guard<'_> {
         Ok(self.is_away(&patient)? && self.stub.peek_state(&after_move_key(key))?.is_none())
     }
 
-    fn shown(&mut self, key: &str, value: Option<Bytes>) -> Result<Option<Bytes>, StubError> {
-        let Some(value) = value else { return Ok(None) };
-        Ok((!self.is_hidden(key, &value)?).then_some(value))
-    }
-
     /// The old channel may hide a patient already while this one still does. A list would then silently lack them.
     fn check_none_arriving(&mut self) -> Result<(), ContractError> {
         let context = &mut Context::new(self.stub);
@@ -161,13 +157,23 @@ fn after_move_key(key: &str) -> String {
     build("aftermove", &[]) + key
 }
 
+impl Filtered for Guard<'_> {
+    fn unfiltered(&mut self) -> &mut dyn Stub {
+        self.stub
+    }
+
+    fn filter(&mut self, key: &str, value: Bytes) -> Result<Option<Bytes>, StubError> {
+        Ok((!self.is_hidden(key, &value)?).then_some(value))
+    }
+}
+
 impl Stub for Guard<'_> {
     fn get_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
-        self.stub.get_state(key).and_then(|value| self.shown(key, value))
+        self.stub.get_state(key)?.map_or(Ok(None), |value| self.filter(key, value))
     }
 
     fn peek_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
-        self.stub.peek_state(key).and_then(|value| self.shown(key, value))
+        self.stub.peek_state(key)?.map_or(Ok(None), |value| self.filter(key, value))
     }
 
     fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError> {
@@ -181,17 +187,7 @@ impl Stub for Guard<'_> {
     }
 
     fn range(&mut self, start: &str, end: &str, limit: usize) -> Result<Vec<KeyValue>, StubError> {
-        // Callers take a short answer for the end of the range, so each hidden row is replaced by a later one.
-        let (mut rows, mut start) = (Vec::new(), Some(start.to_owned()));
-        while let Some(from) = start.filter(|_| rows.len() < limit) {
-            let wanted = limit - rows.len();
-            let stored = self.stub.range(&from, end, wanted)?;
-            start = stored.get(wanted - 1).map(|last| format!("{}\0", last.key));
-            for row in stored {
-                rows.extend((!self.is_hidden(&row.key, &row.value)?).then_some(row));
-            }
-        }
-        Ok(rows)
+        self.filtered_range(start, end, limit)
     }
 
     fn history(&mut self, key: &str, limit: usize) -> Result<Vec<KeyModification>, StubError> {
