@@ -16,10 +16,20 @@ pub(super) const PARTIES: &[&str] = &["patient", "practitioner", "insurer"];
 pub(super) const SIDES: &[&str] = &["practitioner", "insurer"];
 
 pub(super) fn declare(contract: Contract) -> Contract {
-    [coverage(), accounts(), authorising(), processing(), queries(), payments()]
-        .into_iter()
-        .flatten()
-        .fold(contract, Contract::function)
+    [
+        coverage(),
+        cover_reviews(),
+        accounts(),
+        authorising(),
+        processing(),
+        state_changes(),
+        queries(),
+        payments(),
+        after_payment(),
+    ]
+    .into_iter()
+    .flatten()
+    .fold(contract, Contract::function)
 }
 
 fn coverage() -> Vec<Function> {
@@ -75,6 +85,11 @@ fn coverage() -> Vec<Function> {
         .roles(PARTIES)
         .transient(&["keys"])
         .errors(&[PERSON, LIMIT, codes::VALUE]),
+    ]
+}
+
+fn cover_reviews() -> Vec<Function> {
+    vec![
         Function::evaluate(
             "Reviews",
             "lists the members whose past cover has changed",
@@ -244,6 +259,11 @@ fn processing() -> Vec<Function> {
         .transient(&["keys", "elsewhere", "services"])
         .errors(&[PERSON, ABSENT, LIMIT, OPENING, codes::VALUE, STATE])
         .events(&[CLAIM_CHANGED]),
+    ]
+}
+
+fn state_changes() -> Vec<Function> {
+    vec![
         Function::submit("Deny", "denies a claim with a reason", &["claimId"], lifecycle::deny)
             .roles(INSURER)
             .transient(&["keys", "reason"])
@@ -363,6 +383,11 @@ fn payments() -> Vec<Function> {
             NOT_TRANSFERABLE,
         ])
         .events(&[CLAIM_PAYMENT]),
+    ]
+}
+
+fn after_payment() -> Vec<Function> {
+    vec![
         Function::evaluate(
             "RemittanceAdvice",
             "returns a remittance with its claim numbers and amounts",
