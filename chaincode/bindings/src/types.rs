@@ -20,6 +20,7 @@ pub(crate) fn public(sources: &Path, type_name: &str) -> Result<String> {
 fn public_path(sources: &Path, path: &str) -> Result<String> {
     let segments = Vec::from_iter(path.split("::"));
     let (modules, name) = match segments.as_slice() {
+        ["carecord_health", "common_events", name] => return Ok(format!("model::events::{name}")),
         ["carecord_health", modules @ .., name] => (modules, name),
         [name] | [.., name @ ("String" | "Vec" | "Option")] => return Ok((*name).to_owned()),
         _ => return Err(format!("{path} has no binding; use a type of carecord_health").into()),
