@@ -80,11 +80,21 @@ const PURE_CRATES: [&str; 5] =
 
 /// Most files of the health contracts that may import each other in a circle.
 const CIRCLE_MAX: usize = 5;
+/// Most top-level modules of the health contracts in one import cycle.
+const MODULE_CYCLE_MAX: usize = 5;
+
+const HEALTH_SOURCES: &str = "chaincode/health/src/";
+
+/// The directories of the ledger, which knows nothing of the health application.
+const LEDGER: [&str; 6] = ["monitoring", "proto", "msp", "chaincode", "orderer", "peer"];
+/// The crates in those directories that belong to the health application.
+const HEALTH: [&str; 4] =
+    ["chaincode/health", "chaincode/cases", "chaincode/bindings", "peer/vault"];
 
 #[test]
 fn a_folder_imports_only_from_folders_to_its_left() {
     let mut wrong = Vec::new();
-    for (package, folder, dependencies) in packages() {
+    for (package, folder, dependencies) in packages(|it| it["kind"].is_null()) {
         for dependency in dependencies {
             if let Some(reason) = forbidden(&folder, &dependency) {
                 wrong.push(format!("{package} ({folder}) imports {dependency}: {reason}"));
@@ -117,14 +127,27 @@ fn the_rule_refuses_what_it_should() {
 
 #[test]
 fn the_health_contracts_have_no_circle_of_more_than_five_files() {
-    const FOLDER: &str = "chaincode/health/src/";
-    let sources = sources(&[FOLDER]);
-    let files = sources.iter().map(|(path, text)| {
-        (&path[FOLDER.len()..], code(text).flat_map(|(_, line)| [line, "\n"]).collect())
-    });
-    let largest = circles::largest(&files.collect::<Vec<_>>());
+    let largest = circles::largest(&health_code(&sources(&[HEALTH_SOURCES])));
     println!("the largest circle has {} files: {}", largest.len(), largest.join(", "));
     assert!(largest.len() <= CIRCLE_MAX);
+}
+
+#[test]
+fn the_health_contracts_have_no_cycle_of_more_than_five_modules() {
+    let largest = circles::largest_of_modules(&health_code(&sources(&[HEALTH_SOURCES])));
+    assert!(largest.len() <= MODULE_CYCLE_MAX, "these import each other: {}", largest.join(", "));
+}
+
+#[test]
+fn ledger_crates_and_their_tests_do_not_depend_on_the_health_application() {
+    let is_ledger =
+        |folder: &str| LEDGER.contains(&ROOMS[room(folder)]) && !HEALTH.contains(&folder);
+    let mut wrong = BTreeSet::new();
+    for (package, folder, dependencies) in packages(|_| true) {
+        let outside = dependencies.iter().filter(|it| is_ledger(&folder) && !is_ledger(it));
+        wrong.extend(outside.map(|it| format!("{package} depends on {it}")));
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 #[test]
@@ -197,8 +220,8 @@ fn room(folder: &str) -> usize {
     ROOMS.iter().position(|room| *room == top).expect("every crate lies in a room")
 }
 
-/// Name, folder and the folders of our own crates that it imports outside tests.
-fn packages() -> Vec<(String, String, Vec<String>)> {
+/// Name, folder and the folders of our own crates that it depends on, where the dependency `counts`.
+fn packages(counts: fn(&Value) -> bool) -> Vec<(String, String, Vec<String>)> {
     let metadata = metadata();
     let packages = metadata["packages"].as_array().expect("packages");
     let folder_of: BTreeMap<&str, String> = packages
@@ -206,9 +229,8 @@ fn packages() -> Vec<(String, String, Vec<String>)> {
         .map(|package| (package["name"].as_str().expect("name"), folder(package)))
         .collect();
     let ours = |dependency: &Value| {
-        let normal = dependency["kind"].is_null();
         let name = dependency["name"].as_str().expect("name");
-        folder_of.get(name).filter(|_| normal).cloned()
+        folder_of.get(name).filter(|_| counts(dependency)).cloned()
     };
     packages
         .iter()
@@ -257,6 +279,12 @@ fn sources(places: &[&str]) -> Vec<(String, String)> {
     }
     found.sort();
     found
+}
+
+/// The code of each file, by its name below [`HEALTH_SOURCES`].
+fn health_code(sources: &[(String, String)]) -> Vec<(&str, String)> {
+    let joined = |text| code(text).flat_map(|(_, line)| [line, "\n"]).collect();
+    sources.iter().map(|(path, text)| (&path[HEALTH_SOURCES.len()..], joined(text))).collect()
 }
 
 /// The files that the module above declares as tests.

@@ -20,12 +20,23 @@ struct File<'a> {
 
 /// The modules of the largest circle; `files` are names below `src/` with their code.
 pub(crate) fn largest(files: &[(&str, String)]) -> Vec<String> {
+    largest_at_depth(files, usize::MAX)
+}
+
+/// The largest cycle among top-level modules. Each has the imports of all its files.
+pub(crate) fn largest_of_modules(files: &[(&str, String)]) -> Vec<String> {
+    largest_at_depth(files, 1)
+}
+
+/// Files whose module paths share their first `depth` names count as one.
+fn largest_at_depth(files: &[(&str, String)], depth: usize) -> Vec<String> {
     let all = Crate(files.iter().map(|(name, code)| (module(name), File::read(code))).collect());
-    let imports: BTreeMap<&Path<'_>, BTreeSet<Path<'_>>> = (all.0.iter())
-        .map(|(own, file)| {
-            (own, file.paths.iter().filter_map(|it| all.find(own, own, it)).collect())
-        })
-        .collect();
+    let group = |path| Vec::into_iter(path).take(depth).collect();
+    let mut imports = BTreeMap::<Path<'_>, BTreeSet<Path<'_>>>::new();
+    for (own, file) in &all.0 {
+        let imported = file.paths.iter().filter_map(|it| all.find(own, own, it));
+        imports.entry(group(own.clone())).or_default().extend(imported.map(group));
+    }
     let reach = |from| {
         let (mut seen, mut open) = (BTreeSet::from([from]), vec![from]);
         while let Some(next) = open.pop() {
@@ -33,7 +44,7 @@ pub(crate) fn largest(files: &[(&str, String)]) -> Vec<String> {
         }
         (from, seen)
     };
-    let reached: BTreeMap<_, _> = all.0.keys().map(reach).collect();
+    let reached: BTreeMap<_, _> = imports.keys().map(reach).collect();
     let circles = reached.iter().map(|(own, others)| {
         others.iter().filter(|it| reached[*it].contains(own)).map(|it| it.join("::")).collect()
     });
@@ -121,4 +132,19 @@ fn a_circle_is_found_through_groups_other_names_and_what_a_folder_hands_on() {
     };
     assert_eq!(files("fn h() { crate::a::f() }"), ["a", "b", "b::c", "b::d"]);
     assert_eq!(files("use std::a::f;").len(), 1);
+}
+
+#[test]
+fn modules_can_form_a_cycle_although_their_files_do_not() {
+    let files = [
+        ("lib.rs", ""),
+        ("a/mod.rs", "use crate::b::keys::f;"),
+        ("a/keys.rs", ""),
+        ("b/mod.rs", "fn h() { super::a::keys::g() }"),
+        ("b/keys.rs", ""),
+        ("c.rs", "use crate::a::A;"),
+    ];
+    let files = files.map(|(name, code)| (name, code.to_owned()));
+    assert_eq!(largest(&files).len(), 1);
+    assert_eq!(largest_of_modules(&files), ["a", "b"]);
 }
