@@ -107,13 +107,15 @@ fn spread(items: &mut [Item<'_>], codes: &[String], tariff: &Tariff) {
     }
 }
 
-/// Bills the prescribed medication on the item that dispenses it. An unknown medication is refused where it matters.
+/// Bills the prescribed medication on the item that dispenses it. An unknown medication or item is refused where it matters.
 fn prescribe(claim: &Element<'_>, items: &mut [Item<'_>], tariff: &Tariff) -> Result<(), Refusal> {
     let Some(medication) = prescription::medication(claim)? else { return Ok(()) };
     let refuse = |why| Err(claim.refuse_field("prescription", why));
     let has_coded_drug = items.iter().flat_map(|it| &it.codes).any(|it| is_medication(it));
     if medication.is_empty() {
-        if has_coded_drug && tariff.schedule.services.is_empty() {
+        // A complete copy of the claim must share a code with this one, or both would be paid.
+        let keeps_code = has_coded_drug || items.len() > 1 || prescription::is_complete(claim)?;
+        if keeps_code && tariff.schedule.services.is_empty() {
             return Ok(());
         }
         return refuse(
@@ -122,16 +124,29 @@ fn prescribe(claim: &Element<'_>, items: &mut [Item<'_>], tariff: &Tariff) -> Re
     }
     let coded = Vec::from_iter(items.iter().map(|it| it.codes.as_slice()));
     let dispensing = prescription::dispensing(&coded, &medication);
+    let ruled = codes::ruled(&medication, tariff);
     if dispensing.is_empty() {
-        return refuse(
-            "could be for any of several items. Put the prescribed medication's code on the item that dispenses it",
-        );
+        // A detail with the medication's code has its rule already.
+        let placed = Vec::from_iter(items.iter().flat_map(Item::all_ruled));
+        if !ruled.is_empty() && ruled.iter().all(|it| placed.contains(it)) {
+            return Ok(());
+        }
+        if let Some(at) = prescription::unnamed_drug(&coded) {
+            // The general code stays, because stored claims have only that one.
+            items[at].codes.extend(medication);
+            items[at].ruled.extend(ruled);
+        } else if !ruled.is_empty() {
+            return refuse(
+                "could be for any of several items, and the plan has a rule for its medication. Put the medication's code on the item that dispenses it",
+            );
+        }
+        return Ok(());
     }
     for (_, item) in items.iter_mut().enumerate().filter(|(at, _)| dispensing.contains(at)) {
         // Its own medication codes stay, so that it matches a claim without the prescription.
         let own = item.codes.iter().filter(|it| is_medication(it));
         item.codes = codes::distinct(medication.iter().chain(own).cloned());
-        item.ruled.extend(codes::ruled(&medication, tariff));
+        item.ruled.extend_from_slice(&ruled);
     }
     Ok(())
 }

@@ -1,5 +1,6 @@
 mod corrections;
 mod payers;
+mod prescriptions;
 mod services;
 
 use carecord_health::claims::terms::{Schedule, Service as Rule, tag};
@@ -208,7 +209,7 @@ fn a_prescription_hides_no_item_and_its_total_is_asked_once() {
     assert_eq!(of(json!([item("visit", json!({}))])), "pill 1000 x1");
     assert_eq!(of(json!([priced("surgery", 10)])), "pill+surgery 1000 x1");
     assert_eq!(of(json!([item("pill", json!({})), item("b", json!({}))])), "pill 1000 x1, b 0 x1");
-    assert!(of(json!([priced("a", 9), priced("b", 1)])).contains("any of several items"));
+    assert_eq!(of(json!([item("a", json!({})), item("b", json!({}))])), "a 1000 x1, b 0 x1");
 }
 
 #[test]
@@ -218,9 +219,9 @@ fn a_rule_for_the_prescribed_medication_applies_only_to_its_item() {
         "item": [priced("visit", 150), with(priced("", 10), drug)], "prescription": {"reference": "#r"},
         "contained": [{"resourceType": "MedicationRequest", "id": "r", "medicationCodeableConcept": concept("pill")}],
     }));
-    assert!(told(&file).contains("any of several items"));
-    let file = with(file, json!({"item": [priced("visit", 150), priced("pill", 10)]}));
     let pill = format!("{SNOMED}|pill");
+    assert!(read(&file, &tariff(&[&pill])).unwrap_err().contains("any of several items"));
+    let file = with(file, json!({"item": [priced("visit", 150), priced("pill", 10)]}));
     let services = read(&file, &tariff(&[&pill])).unwrap().services;
     assert_eq!(Vec::from_iter(services.iter().map(|it| it.codes.contains(&pill))), [false, true]);
 }
