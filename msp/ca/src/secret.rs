@@ -1,7 +1,7 @@
 //! Enrolment secrets: made at random, kept as Argon2id hashes.
 
-use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
-use argon2::{Algorithm, Argon2, Params, Version};
+use argon2::password_hash::{Output, PasswordHash, PasswordHasher, Salt, SaltString};
+use argon2::{Algorithm, Argon2, Block, Params, Version};
 use serde::{Deserialize, Serialize};
 
 use crate::Error;
@@ -10,6 +10,8 @@ use crate::pseudonym::random;
 /// Random bytes of a secret that the service makes.
 const SECRET_BYTES: usize = 15;
 const SALT_BYTES: usize = 16;
+/// 33 MiB, which is above the largest allocation that glibc serves from its heap.
+const MAPPED_BLOCKS: usize = 33 * 1024;
 
 /// What hashing a secret costs; OWASP's smallest recommendation for Argon2id if nothing else is set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,8 +63,26 @@ impl Secrets {
     pub fn verify(&self, secret: &str, kept: Option<&str>) -> bool {
         let kept_is_ours = kept.is_some();
         let Ok(hash) = PasswordHash::new(kept.unwrap_or(&self.nobody)) else { return false };
-        self.argon.verify_password(secret.as_bytes(), &hash).is_ok() && kept_is_ours
+        // `Output` compares in constant time.
+        recomputed(secret, &hash).is_some_and(|it| Some(it) == hash.hash) && kept_is_ours
     }
+}
+
+/// The hash of `secret` with the salt and the cost of `kept`.
+///
+/// Its duration must not show whether a name exists. Heap memory would: whether its pages are still mapped depends on what the
+/// lookup has allocated, and mapping them takes milliseconds. So it reserves enough address space to get new pages every time.
+fn recomputed(secret: &str, kept: &PasswordHash<'_>) -> Option<Output> {
+    let params = Params::try_from(kept).ok()?;
+    let mut memory = Vec::with_capacity(params.block_count().max(MAPPED_BLOCKS));
+    memory.resize(params.block_count(), Block::new());
+    let mut salt = [0; Salt::MAX_LENGTH];
+    let salt = kept.salt?.decode_b64(&mut salt).ok()?;
+    let argon = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
+    let fill = |out: &mut [u8]| {
+        Ok(argon.hash_password_into_with_memory(secret.as_bytes(), salt, out, memory)?)
+    };
+    Output::init_with(kept.hash?.len(), fill).ok()
 }
 
 impl std::fmt::Debug for Secrets {
@@ -98,6 +118,8 @@ mod tests {
         assert!(secrets.verify("tulip", Some(&kept)));
         assert!(!secrets.verify("Tulip", Some(&kept)));
         assert!(!secrets.verify("tulip", None));
+        let costlier = Secrets::new(Cost { memory_kib: 128, passes: 2 }).unwrap();
+        assert!(costlier.verify("tulip", Some(&kept)));
         assert_ne!(make().unwrap(), make().unwrap());
     }
 }
