@@ -1,7 +1,7 @@
 //! An auditor's review of break-glass access, on whichever channel it took place.
 
 use carecord_health::consent::{Emergency, Outcome};
-use carecord_health::error::STATE;
+use carecord_health::error::{ABSENT, STATE};
 use carecord_health::ids::Id;
 
 use super::{Person, calls};
@@ -29,8 +29,12 @@ impl Person {
             if role.ended.is_some() || verdict.is_none_or(|it| it.at < role.named) {
                 return reviewed;
             }
-            main.submit_until_done("identity:ApplyReview", &emergency.by).await?;
-            Ok(emergency)
+            // Times are whole seconds. On a tie, only the contract knows that a repeated verdict is older than the designation.
+            let may_be_older = reviewed.is_err() && verdict.is_some_and(|it| it.at == role.named);
+            match main.submit_until_done("identity:ApplyReview", &emergency.by).await {
+                Err(error) if may_be_older && error.is_refused(ABSENT.id) => reviewed,
+                applied => applied.map(|()| emergency),
+            }
         })
         .await
     }
