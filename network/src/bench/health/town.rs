@@ -104,17 +104,7 @@ impl Town {
     ) -> Outcome<Self> {
         let step = output.step("town");
         step.progress(&format!("making {count} patients: a minute for each thousand or two"));
-        let file = session.file();
-        let members = &file.channel(Some(&plan.channel))?.organisations;
-        let hospitals = members.iter().filter(|name| !has_other_trade(session, name));
-        let mut homes = Vec::new();
-        for name in hospitals {
-            homes.push(Home::open(session, plan, name).await?);
-        }
-        if homes.is_empty() {
-            let cause = format!("channel {} has no hospital", plan.channel);
-            return Err(Failure::new(Code::Benchmark, cause));
-        }
+        let homes = Self::hospitals(session, plan).await?;
         let enrol = |role: Role, count: usize| -> Outcome<Vec<Newcomer>> {
             (0..count).map(|n| homes[n % homes.len()].enrol(n % homes.len(), role)).collect()
         };
@@ -141,7 +131,7 @@ impl Town {
         let [doctors, visitors] =
             [doctors, visitors].map(|group| group.into_iter().map(|new| new.person).collect());
         let outsiders = homes.iter().map(|it| it.outsiders(session, plan, &homes)).collect();
-        let has_homes = file.homes(&plan.channel).next().is_some();
+        let has_homes = session.file().homes(&plan.channel).next().is_some();
         let town = Self {
             patients: Vec::new(),
             doctors,
@@ -151,26 +141,53 @@ impl Town {
             registration,
             outsiders,
         };
+        step.progress("consents and devices");
+        let patients = town.admit(session, plan, patients, devices).await?;
+        step.done(&format!("{count} patients of {} hospitals", homes.len()));
+        Ok(Self { patients, ..town })
+    }
+
+    async fn hospitals(session: &Session, plan: &Plan) -> Outcome<Vec<Home>> {
+        let members = &session.file().channel(Some(&plan.channel))?.organisations;
+        let hospitals = members.iter().filter(|name| !has_other_trade(session, name));
+        let mut homes = Vec::new();
+        for name in hospitals {
+            homes.push(Home::open(session, plan, name).await?);
+        }
+        if homes.is_empty() {
+            let cause = format!("channel {} has no hospital", plan.channel);
+            return Err(Failure::new(Code::Benchmark, cause));
+        }
+        Ok(homes)
+    }
+
+    /// Gives each patient her consents, her device and her chart.
+    async fn admit(
+        &self,
+        session: &Session,
+        plan: &Plan,
+        patients: Vec<Newcomer>,
+        devices: Vec<Newcomer>,
+    ) -> Outcome<Vec<Patient>> {
+        let settle = || trail::settle(session, plan);
         let drafts: Vec<_> = patients.into_iter().zip(devices).enumerate().collect();
-        let in_flight = if has_homes { IN_FLIGHT_AT_HOMES } else { IN_FLIGHT };
+        let in_flight = if self.has_homes { IN_FLIGHT_AT_HOMES } else { IN_FLIGHT };
         let links = each(&drafts, in_flight, |(number, (patient, device))| {
-            town.begin(*number, &patient.person, device.person.id())
+            self.begin(*number, &patient.person, device.person.id())
         })
         .await?;
         settle().await?;
-        step.progress("consents and devices");
         let drafts: Vec<_> = drafts.into_iter().zip(links).collect();
         // By itself: what is repeated because something after it failed would be refused.
         each(&drafts, in_flight, |((_, (_, device)), link)| device.person.accept_link(link))
             .await?;
         settle().await?;
         let patients = each(&drafts, in_flight, |((number, (patient, device)), link)| {
-            town.chart(*number, &patient.person, &device.person, link)
+            self.chart(*number, &patient.person, &device.person, link)
         })
         .await?;
         settle().await?;
-        step.done(&format!("{count} patients of {} hospitals", homes.len()));
-        Ok(Self { patients, ..town })
+        Ok(patients)
     }
 
     /// The hospital of a patient's doctors, if it does not hold the patient's home channel.
