@@ -1,8 +1,10 @@
 //! Addresses of nodes: those the topology fixes, and free ones for the rest.
 
 use std::collections::BTreeSet;
-use std::io::ErrorKind;
+use std::fs::File;
+use std::io::{ErrorKind, Seek, Write};
 use std::net::{TcpListener, ToSocketAddrs};
+use std::path::Path;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -13,6 +15,8 @@ use crate::topology::{Node, OrganisationRole, Topology};
 /// that a node finds its port free again after a restart.
 const FIRST_PORT: u16 = 17_000;
 const LAST_PORT: u16 = 31_999;
+/// Names a file through which the networks of one machine take ports in turn.
+const COUNTER_VARIABLE: &str = "CARECORD_PORT_COUNTER";
 
 /// Where a node listens.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -148,7 +152,7 @@ impl Chooser {
 
     pub(super) fn free_on(&mut self, host: &str, name: &str) -> Outcome<u16> {
         for _ in FIRST_PORT..=LAST_PORT {
-            let port = self.next;
+            let port = shared_turn().unwrap_or(self.next);
             self.next = if port == LAST_PORT { FIRST_PORT } else { port + 1 };
             if self.fixed.contains(&port) {
                 continue;
@@ -172,6 +176,20 @@ fn first_try() -> u16 {
     FIRST_PORT + rand::random_range(0..=(LAST_PORT - FIRST_PORT))
 }
 
+/// The next port of the shared counter, if there is one. A port looks free while its node is stopped or has not started yet.
+/// Only a common counter keeps another network from taking it then.
+fn shared_turn() -> Option<u16> {
+    next_in(std::env::var_os(COUNTER_VARIABLE)?.as_ref())
+}
+
+/// The counter is the file's length. An append is atomic, so each caller gets a different offset without a lock.
+fn next_in(counter: &Path) -> Option<u16> {
+    let mut file = File::options().append(true).create(true).open(counter).ok()?;
+    file.write_all(b".").ok()?;
+    let turn = file.stream_position().ok()? % u64::from(LAST_PORT - FIRST_PORT + 1);
+    Some(FIRST_PORT + u16::try_from(turn).ok()?)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -184,6 +202,16 @@ mod tests {
         let different: BTreeSet<_> = all.iter().collect();
         assert_eq!(all.len(), 7 * 2 + 3 * 2);
         assert_eq!(different.len(), all.len());
+    }
+
+    #[test]
+    fn concurrent_users_of_a_counter_get_different_ports() {
+        let counter = tempfile::NamedTempFile::new().unwrap();
+        let take = || Vec::from_iter((0..500).map(|_| next_in(counter.path()).unwrap()));
+        let taken = std::thread::scope(|scope| {
+            [scope.spawn(take), scope.spawn(take)].map(|thread| thread.join().unwrap())
+        });
+        assert_eq!(BTreeSet::from_iter(taken.concat()).len(), 1_000);
     }
 
     #[test]

@@ -62,6 +62,7 @@ const OTHER_VARIABLES: &str = "These variables have no option:
 | `CARECORD_CA_PASSPHRASE` | Passphrase of a CA's encrypted keys, if its configuration names no `passphrase_file`. |
 | `CARECORD_CACHE` | Directory for builds, and for the temporary network of `carecord demo`. Default: `~/.cache/carecord`. |
 | `CARECORD_BIN` | Path of the `carecord` program, for SDK functions that start a sample network. |
+| `CARECORD_PORT_COUNTER` | A file through which networks take free ports in turn. Give parallel CI jobs on one machine the same path, so that none takes a port of another's stopped node. |
 | `AWS_*` | Credentials and settings of a vault's S3 object store. See [the vault](../operate/vault.md). |
 ";
 
