@@ -20,7 +20,7 @@ function* memoryOf(pid) {
 await check(async (stage) => {
   const { dir, run, file } = stage.net;
   const { signing, encryption } = await secretsOf((await firstDay(stage)).words.split(" "));
-  await days(stage);
+  await days(stage, 0);
   const keys = [signing.slice(36, 68), await encryption(0)];
   const canaries = [...stage.secrets, ...keys.flatMap((key) => [hex(key), base64(key)])];
   const found = new Set();

@@ -1,9 +1,10 @@
 // portal-emergency
 
+import { scaled } from "../../sdk/javascript/test/tier.js";
 import { check } from "./stage.js";
 import { emergency } from "./stories/emergency.js";
 
-const RESULTS = 320;
+const RESULTS = scaled(320, 40);
 
 await check(async (stage) => {
   const { steps, seconds } = await emergency(stage, RESULTS);

@@ -88,7 +88,7 @@ await check(async (stage) => {
   wrong.push(...policyFindings((await fetch(net.url)).headers.get("content-security-policy")));
   await firstDay(stage);
   await mishaps(stage);
-  await days(stage);
+  await days(stage, 1);
   const vnu = spawnSync("java", ["-jar", require.resolve("vnu-jar/build/dist/vnu.jar"), "--errors-only", ...files], {
     cwd: net.root,
     encoding: "utf8",

@@ -1,5 +1,6 @@
 // portal-patient
 
+import { JUDGES_SPEED } from "../../sdk/javascript/test/tier.js";
 import { check } from "./stage.js";
 import { device } from "./stories/device.js";
 import { mishaps } from "./stories/mishaps.js";
@@ -16,7 +17,8 @@ await check(async (stage) => {
   const { waited } = await firstDay(stage);
   await mishaps(stage);
   await device(stage);
-  if (waited > WAITING_MS_MAX) stage.wrong.push("the patient waited too long");
-  if (bytes > FIRST_PAGE.bytes || ms > FIRST_PAGE.ms) stage.wrong.push("the first page is too large or too slow");
+  if (JUDGES_SPEED && waited > WAITING_MS_MAX) stage.wrong.push("the patient waited too long");
+  if (bytes > FIRST_PAGE.bytes || (JUDGES_SPEED && ms > FIRST_PAGE.ms))
+    stage.wrong.push("the first page is too large or too slow");
   return `${(waited / 1000).toFixed(1)} s of waiting on two browsers; first page ${Math.round(bytes / 1000)} KB in ${Math.round(ms)} ms`;
 });

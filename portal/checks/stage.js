@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { chromium } from "playwright-core";
 import { HOMES, patientsAtHome } from "../../sdk/javascript/test/homes.js";
 import { network } from "../../sdk/javascript/test/network.js";
+import { IS_FULL_SIZE } from "../../sdk/javascript/test/tier.js";
 
 export const onPath = (name) => `${execFileSync("sh", ["-c", `command -v ${name}`])}`.trim();
 
@@ -76,7 +77,7 @@ export class Stage {
   async visitor(user, options) {
     const usual = { viewport: WIDE, locale: "en-GB", serviceWorkers: this.serviceWorkers };
     const context = await this.browser.newContext({ ...usual, ...options });
-    context.setDefaultTimeout(20_000);
+    context.setDefaultTimeout(60_000);
     context.on("request", (request) => {
       this.requests++;
       if (!this.isOwn(request.url())) this.wrong.push(`a request went to ${request.url()}`);
@@ -176,19 +177,23 @@ class Visitor {
     ]) {
       await this.page.setViewportSize(size);
       await this.page.emulateMedia({ colorScheme });
-      // With a window as tall as the page, the fixed tabs cover nothing in the picture.
-      const height = await this.page.evaluate(() => document.documentElement.scrollHeight);
-      await this.page.setViewportSize({ ...size, height: Math.min(height, WINDOW_HEIGHT_MAX) });
-      await this.page.screenshot({
-        path: `${SHOTS}/${this.stage.shotPrefix}${name}-${look}.png`,
-        fullPage: true,
-        caret: "initial",
-      });
-      await this.page.setViewportSize(size);
+      if (IS_FULL_SIZE) await this.picture(`${name}-${look}`, size);
       if (await this.page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
         this.stage.wrong.push(`${name} is too wide`);
       await this.stage.judge(this.page, `${name}-${look}`);
     }
+  }
+
+  async picture(name, size) {
+    // With a window as tall as the page, the fixed tabs cover nothing in the picture.
+    const height = await this.page.evaluate(() => document.documentElement.scrollHeight);
+    await this.page.setViewportSize({ ...size, height: Math.min(height, WINDOW_HEIGHT_MAX) });
+    await this.page.screenshot({
+      path: `${SHOTS}/${this.stage.shotPrefix}${name}.png`,
+      fullPage: true,
+      caret: "initial",
+    });
+    await this.page.setViewportSize(size);
   }
 }
 

@@ -1,5 +1,6 @@
 // Every role's tasks from the guides in docs/guides, done in the browser.
 
+import { IS_FULL_SIZE } from "../../../sdk/javascript/test/tier.js";
 import { family, money } from "./agreements.js";
 import { claims } from "./claims.js";
 import { clinician } from "./clinician.js";
@@ -36,10 +37,15 @@ const STANDALONE = [
   confirmation,
 ];
 
-/** Returns the number of stories. */
-export async function days(stage) {
-  for (const story of [withCast, ...STANDALONE]) await closingBrowsers(stage, () => story(stage));
-  return WITH_CAST.length + STANDALONE.length;
+const PARTS = 4;
+
+/** Returns the number of stories. Five checks play them, so in a shortened run each of four plays only its own `part`. */
+export async function days(stage, part) {
+  const stories = [withCast, ...STANDALONE].filter(
+    (_, at) => IS_FULL_SIZE || part === undefined || at % PARTS === part,
+  );
+  for (const story of stories) await closingBrowsers(stage, () => story(stage));
+  return stories.flatMap((it) => (it === withCast ? WITH_CAST : [it])).length;
 }
 
 /** After a failure they stay open, for the screenshot. */

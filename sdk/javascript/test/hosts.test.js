@@ -11,7 +11,7 @@ import { commands } from "./network.js";
 
 test("a host's user keeps a record's key at the other member's peer too", async (t) => {
   // Below the ports that the kernel hands out, and those of other networks.
-  const [root, port] = [mkdtempSync(`${tmpdir()}/carecord-js-`), randomInt(12_000, 19_000)];
+  const [root, port] = [mkdtempSync(`${tmpdir()}/carecord-js-`), randomInt(12_000, 16_900)];
   const hosts = ["A", "B"].map((it) => ({ name: it, ...commands(`${root}/${it}`, root) }));
   t.after(() =>
     Promise.allSettled(hosts.map((it) => it.run("network", "down"))).then(() => rmSync(root, { recursive: true })),
