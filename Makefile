@@ -7,17 +7,27 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 ## demo: bring up a network of seven processes and run the main job on it
-demo:
-	echo "[1/3] system packages and RocksDB (the first time: about 5 minutes on two cores)" >&2
+demo: program
+	. scripts/env.sh
+	echo "[3/3] running the demo (under a minute)" >&2
+	"$$CARECORD_CACHE/bin/carecord" demo $(ARGS)
+
+## portal: start the web portal on three synthetic patients, and print a sign-in link for each role
+portal: program
+	. scripts/env.sh
+	echo "[3/3] starting the portal" >&2
+	"$$CARECORD_CACHE/bin/carecord" portal demo $(ARGS)
+	command -v carecord >/dev/null || echo "To use the carecord command, first run: export PATH=\"$$CARECORD_CACHE/bin:\$$PATH\"" >&2
+
+program:
+	echo "[1/3] system packages and RocksDB" >&2
 	scripts/setup.sh
 	scripts/rocksdb.sh
 	. scripts/env.sh
-	echo "[2/3] building carecord (the first time: about 10 minutes on two cores)" >&2
-	CARECORD_REVISION=$$(revision) cargo build --profile demo --locked -p carecord
+	echo "[2/3] building carecord (the first time: about 7 minutes on two cores)" >&2
+	build --bin carecord
 	mkdir -p "$$CARECORD_CACHE/bin"
-	ln -f "$$CARGO_TARGET_DIR/demo/carecord" "$$CARECORD_CACHE/bin/carecord"
-	echo "[3/3] running the demo (under a minute)" >&2
-	"$$CARECORD_CACHE/bin/carecord" demo $(ARGS)
+	ln -f "$$CARGO_TARGET_DIR/debug/carecord" "$$CARECORD_CACHE/bin/carecord"
 
 ## release: the program for servers, optimised for speed (half an hour the first time)
 release:
@@ -29,8 +39,8 @@ release:
 ## deb: that program as a Debian package, with systemd's units, manual pages and completions
 deb: release setup
 	. scripts/env.sh
-	cargo build --profile demo --locked -p carecord-pack
-	ln -f "$$CARGO_TARGET_DIR/demo/carecord-pack" "$$CARECORD_CACHE/dist"
+	build --bin carecord-pack
+	ln -f "$$CARGO_TARGET_DIR/debug/carecord-pack" "$$CARECORD_CACHE/dist"
 	scripts/deb.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/carecord.deb"
 
 ## image: that program as an OCI image; needs no container engine
@@ -39,15 +49,12 @@ image: release
 	. scripts/env.sh
 	scripts/image.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/carecord.oci.tar"
 
-## test: all tests; fetches the outside test data that package registries have, and lists the tests that lack other data
-test: setup
-	scripts/setup.sh test
-	. scripts/env.sh
-	scripts/test.sh
+## test: the quick tier, for every commit; ONLY=text runs the tests whose names contain that text
+test:
+	TIER=quick CARECORD_STATUS= scripts/acceptance.sh
 
-## acceptance: every claim as a named check: GROUP=network or ONLY=name, SCALE=0.1 for shorter runs, BUILD=debug, demo or release
-acceptance: setup
-	scripts/setup.sh acceptance
+## acceptance: the full tier; GROUP=network or ONLY=name runs a part, and TIER=measure measures speed and full sizes
+acceptance:
 	scripts/acceptance.sh
 
 ## compat: compare the public interfaces with each release: ONLY=rust, javascript or python; PLANTED=1 shows that it can fail
@@ -59,11 +66,10 @@ compat:
 reference: setup
 	. scripts/env.sh
 	with_node
-	# Naming the generator's test builds it without the SDK, and with the features that `make test` uses.
-	cargo build --workspace --locked --test bindings
+	build --bin carecord-bindings
 	"$$CARGO_TARGET_DIR/debug/carecord-bindings" write sdk/rust/src/health
 	"$$CARGO_TARGET_DIR/debug/carecord-bindings" metadata | node sdk/javascript/scripts/generate.js
-	build_debug_programs
+	build --bin carecord-manual
 	"$$CARGO_TARGET_DIR/debug/carecord-manual" write
 
 ## fuzz: every parser under libFuzzer, 10 minutes each: ONLY=name, MINUTES=1 for shorter runs
@@ -76,7 +82,7 @@ lint: setup
 	. scripts/env.sh
 	cargo fmt --all -- --check
 	cargo fmt --manifest-path tests/compat/fuzz/Cargo.toml -- --check
-	shellcheck --external-sources --shell=bash scripts/{acceptance,couchdb,deb,image,insurers,javascript,kubernetes,profile-fits,python,released,semver,test-data}.sh network/pack/debian/DEBIAN/p* tests/acceptance/checks/deployment/*.sh
+	shellcheck --external-sources --shell=bash scripts/{acceptance,couchdb,deb,image,insurers,javascript,kubernetes,profile-fits,python,released,rocksdb,semver,test-data}.sh .ci/run network/pack/debian/DEBIAN/p* tests/acceptance/checks/deployment/*.sh
 	scripts/javascript.sh lint
 	scripts/python.sh lint
 	cargo clippy --workspace --all-targets --locked -- -D warnings
@@ -89,4 +95,4 @@ setup:
 help:
 	@sed -n 's/^## //p' Makefile
 
-.PHONY: demo release deb image test acceptance compat reference fuzz lint setup help
+.PHONY: demo portal program release deb image test acceptance compat reference fuzz lint setup help

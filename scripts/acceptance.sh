@@ -1,45 +1,49 @@
 #!/usr/bin/env bash
-# Builds the program and runs the acceptance checks that GROUP and ONLY select.
-# BUILD=release tests the optimised program, which every speed figure needs. BUILD=debug tests the program of `make test`.
-# BUILD=demo tests the program of `make demo`, which is fast enough for the time limits of the group `portal`.
+# Prepares and runs a tier of tests. docs/internals/testing.md describes TIER, ONLY, GROUP and the other variables.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-. scripts/env.sh
-with_node
+phase() { printf '[%s/4, after %d min %02d s] %s\n' "$1" $((SECONDS / 60)) $((SECONDS % 60)) "$2" >&2; }
+refuse() { echo "carecord: $1" >&2 && exit 2; }
+[[ ${TIER:-full} =~ ^(quick|full|measure)$ ]] || refuse "TIER is '$TIER'; it must be quick, full or measure"
+# `demo` is another name for `debug`.
+[[ ${BUILD:-debug} =~ ^(debug|demo|release)$ ]] || refuse "BUILD is '$BUILD'; it must be debug or release"
 
-case ${GROUP:-} in
-  access | claims | manual) default_build=debug ;; # These groups measure no absolute speed.
-  chart) [[ ,${ONLY:-chart-growth}, = *,chart-growth,* ]] && default_build=release || default_build=debug ;; # Only this check does.
-  *) default_build=release ;;
-esac
-case ${BUILD:-$default_build} in
-  debug)
-    echo "building carecord as for 'make test' ..." >&2
-    build_debug_programs
-    # Python's native library and the Rust example, for the checks of the insurer SDK.
-    cargo build --workspace --locked --lib --example day
-    programs=$CARGO_TARGET_DIR/debug
-    export CARECORD_DEBUG_BUILD=$programs
-    ;;
-  demo)
-    echo "building carecord as for 'make demo' ..." >&2
-    build_debug_programs
-    cargo build --profile demo --locked -p carecord
-    programs=$CARGO_TARGET_DIR/demo
-    ln -f "$CARGO_TARGET_DIR"/debug/carecord-acceptance "$programs/carecord-checks"
-    ln -f "$CARGO_TARGET_DIR"/debug/carecord-chaincode-template "$programs"
-    runner=carecord-checks
-    ;;
-  release)
-    echo "building the optimised carecord (half an hour the first time; BUILD=debug is enough for checks that measure no speed) ..." >&2
-    scripts/release.sh
-    cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack -p carecord-chaincode-template
-    programs=$CARECORD_CACHE/dist
-    ln -f "$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack,chaincode-template} "$programs"
-    ;;
-  *)
-    echo "carecord: BUILD is '$BUILD'; it must be debug, demo or release" >&2
-    exit 2
-    ;;
-esac
-CARECORD_STATUS=${CARECORD_STATUS-docs/status.md} exec "$programs/${runner:-carecord-acceptance}"
+phase 1 "installing system packages and RocksDB"
+if [ "${TIER:-}" = quick ]; then scripts/setup.sh test; else scripts/setup.sh acceptance; fi
+scripts/rocksdb.sh
+. scripts/env.sh
+
+# Tests run side by side, so everything that several of them need is installed first.
+phase 2 "fetching JavaScript and Python packages, and test data"
+with_node
+python_with python sdk/python/requirements.txt >/dev/null
+scripts/javascript.sh install
+[ "${TIER:-}" = quick ] || scripts/javascript.sh install portal sdk/systems tests/compat/node
+data=${CARECORD_TESTDATA:-../shared/data}
+if [ ! -d "$data" ]; then
+  [ -z "${CARECORD_TESTDATA:-}" ] || echo "carecord: $data does not exist; using the test data that can be fetched" >&2
+  data=$CARECORD_CACHE/test-data
+  # The tests of a set that cannot be fetched are counted as left out.
+  scripts/test-data.sh "$data" || true
+fi
+CARECORD_TESTDATA=$(realpath "$data")
+
+phase 3 "compiling the program and the tests"
+programs=$CARGO_TARGET_DIR/debug
+messages=$(build --lib --bins --examples --tests --message-format json-render-diagnostics)
+cmp -s "$programs/tests.json" - <<<"$messages" || echo "$messages" >"$programs/tests.json"
+TIER=$("$programs/carecord-acceptance" tier)
+[ "$TIER" != measure ] || BUILD=${BUILD:-release}
+if [ "${BUILD:-}" = release ]; then
+  echo "building the optimised program (half an hour the first time) ..." >&2
+  scripts/release.sh
+  cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack -p carecord-chaincode-template
+  programs=$CARECORD_CACHE/dist
+  ln -f "$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack,chaincode-template} "$programs"
+else
+  export CARECORD_DEBUG_BUILD=$programs
+fi
+
+phase 4 "running the $TIER tier"
+export TIER CARECORD_TESTDATA CARECORD_STATUS=${CARECORD_STATUS-docs/status.md}
+exec "$programs/carecord-acceptance"

@@ -4,21 +4,41 @@ export CARECORD_CACHE=${CARECORD_CACHE:-$HOME/.cache/carecord}
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$CARECORD_CACHE/target}
 export ROCKSDB_LIB_DIR=$CARECORD_CACHE/rocksdb-0.19.0+11.8.1
 ROCKSDB_FOR_SERVERS=$ROCKSDB_LIB_DIR/servers
-export ROCKSDB_STATIC=1
+if [ -f "$ROCKSDB_LIB_DIR/librocksdb.so" ]; then unset ROCKSDB_STATIC; else export ROCKSDB_STATIC=1; fi
+# AWS-LC then seeds its generator from the kernel instead of CPU jitter, which saves each process of a test 35 ms. Shipped builds unset this.
+export AWS_LC_SYS_NO_JITTER_ENTROPY=1
 export PATH=$PATH:$CARECORD_CACHE/prometheus/usr/bin
 # For the builds outside the workspace, which network/bindgen does not reach.
 BINDGEN_EXTRA_CLANG_ARGS=-I$(gcc -print-file-name=include)
 export BINDGEN_EXTRA_CLANG_ARGS
 
+# The settings of server builds, in place of those for the demo and the tests.
+for_servers() {
+  export ROCKSDB_LIB_DIR=$ROCKSDB_FOR_SERVERS ROCKSDB_STATIC=1
+  unset AWS_LC_SYS_NO_JITTER_ENTROPY
+}
+
 # What a recorded run is good for (decision 22), asked in the project's root: this compiler and these dependencies.
-record_is_for() { rustc -V && cargo tree --locked -p carecord --edges normal --prefix none | cut -d ' ' -f 1,2 | LC_ALL=C sort -u | sha256sum; }
+record_is_for() { rustc -V && cargo tree --locked -p carecord --features jemalloc --edges normal --prefix none | cut -d ' ' -f 1,2 | LC_ALL=C sort -u | sha256sum; }
 
 # The commit that `carecord --version` tells; nothing outside a checkout.
 revision() { git describe --always --dirty --exclude '*' 2>/dev/null || true; }
 
-# Builds the workspace's programs into $CARGO_TARGET_DIR/debug. Naming one test gives the dependencies the features that they
-# have under `make test`, so nothing is compiled twice.
-build_debug_programs() { cargo build --workspace --locked --bins --test codes; }
+# `build OPTION...` builds the targets that cargo's options select, into $CARGO_TARGET_DIR/debug. Naming the whole workspace and one
+# small test gives every dependency the same features in each such build, so nothing is compiled twice.
+build() { CARECORD_REVISION=$(revision) cargo build --workspace --locked --test codes "$@"; }
+
+# `conda_install PREFIX PACKAGE...` installs from conda-forge. It fails if there is no conda client.
+conda_install() {
+  local client
+  for client in micromamba mamba conda; do
+    command -v "$client" >/dev/null || continue
+    "$client" create --yes --quiet --prefix "$1" --override-channels --channel conda-forge "${@:2}" >&2
+    return
+  done
+  echo "carecord: micromamba, mamba or conda is needed to install ${*:2} into $1" >&2
+  return 1
+}
 
 # Puts Node 20 on the path: Debian's own is older, and the npm registry has the one that fits.
 node_major() { node -p 'process.versions.node.split(".")[0]' 2>/dev/null || echo 0; }
@@ -33,11 +53,12 @@ with_node() {
 }
 
 # `python_with NAME REQUIREMENTS` answers the folder of programs of an environment in the cache that has them.
-python_with() {
+python_with() (
   local place=$CARECORD_CACHE/venv-$1
+  mkdir -p "$CARECORD_CACHE" && exec 9>"$place.lock" && flock 9
   if ! cmp -s "$2" "$place/requirements.txt"; then
     python3 -m venv "$place" && "$place/bin/pip" install --quiet --disable-pip-version-check --requirement "$2" >&2 || return
     cp "$2" "$place/requirements.txt"
   fi
   echo "$place/bin"
-}
+)

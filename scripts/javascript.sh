@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The JavaScript of sdk and portal: `lint` (format, linter, types), `test` (needs CARECORD_BIN), `check ROOM NAME` (and Chromium), `pack FOLDER`,
+# The JavaScript of sdk and portal: `lint` (format, linter, types), `install DIRECTORY...`, `check ROOM NAME` (needs CARECORD_BIN and Chromium), `pack FOLDER`,
 # `compat RELEASED_PACKAGE`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -15,7 +15,7 @@ case $1 in
     $tools/tsc --project sdk/javascript
     $tools/tsc --project portal
     ;;
-  test) node --test --test-concurrency=1 --test-timeout=600000 --test-reporter=spec sdk/{javascript,systems}/test/*.test.js portal/test/*.test.js ;;
+  install) for directory in "${@:2}"; do install "$directory"; done ;;
   check)
     install portal
     [ ! -f "$2/package.json" ] || install "$2"

@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
 scripts/rocksdb.sh servers
-ROCKSDB_LIB_DIR=$ROCKSDB_FOR_SERVERS
+for_servers
 host=$(rustc -vV | sed -n 's/^host: //p')
 merge=$(rustc --print sysroot)/lib/rustlib/$host/bin/llvm-profdata
 [ -x "$merge" ] || rustup component add llvm-tools
@@ -13,7 +13,7 @@ work=$CARECORD_CACHE/profiling
 rm -rf "$work/counts" "$work/network"
 CARGO_TARGET_DIR=$work/target \
   RUSTFLAGS="-Cprofile-generate=$work/counts -Cllvm-args=-no-pgo-warn-mismatch" \
-  cargo build --profile dist --locked --target "$host" -p carecord
+  cargo build --profile dist --locked --target "$host" -p carecord --features jemalloc
 carecord=$work/target/$host/dist/carecord
 
 # What networks do all day. The counts of a process are written when it ends.

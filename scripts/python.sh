@@ -1,20 +1,17 @@
 #!/usr/bin/env bash
-# The Python of sdk/python: `lint` (format, linter, types), `test` (needs CARECORD_BIN), `run SCRIPT ARGUMENT...`, `wheel FOLDER`.
+# The Python of sdk/python: `lint` (format, linter, types), `test FILE` (needs CARECORD_BIN), `run SCRIPT ARGUMENT...`, `wheel FOLDER`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
 tools=$(python_with python sdk/python/requirements.txt)
-export PYTHONDONTWRITEBYTECODE=1
+export PYTHONPYCACHEPREFIX=$CARECORD_CACHE/pycache
 
-# With the features that the tests were built with, so that nothing is compiled again.
-build_native() { cargo build --quiet --workspace --locked --lib --tests; }
-
-# Runs Python with the package of this checkout. CARECORD_DEBUG_BUILD names a directory that has its native library already.
+# Runs Python with the package of this checkout. `make test` builds its native library.
 with_package() {
   package=$(mktemp -d)
   trap 'rm -r "$package"' EXIT
   cp -r sdk/python/carecord "$package"
-  ln -s "${CARECORD_DEBUG_BUILD:-$CARGO_TARGET_DIR/debug}/libcarecord_native.so" "$package/carecord/_native.abi3.so"
+  ln -s "$CARGO_TARGET_DIR/debug/libcarecord_native.so" "$package/carecord/_native.abi3.so"
   PYTHONPATH=$package "$tools/python" "$@"
 }
 
@@ -24,13 +21,7 @@ case $1 in
     "$tools/ruff" check --no-cache sdk
     "$tools/mypy" --strict --cache-dir "$CARECORD_CACHE/mypy" sdk/python/carecord sdk/python/examples sdk/python/scripts
     ;;
-  test)
-    build_native
-    with_package -m unittest discover --start-directory sdk/python/tests
-    ;;
-  run)
-    [ -n "${CARECORD_DEBUG_BUILD:-}" ] || build_native
-    with_package "${@:2}"
-    ;;
-  wheel) "$tools/maturin" build --profile demo --auditwheel skip --manifest-path sdk/python/Cargo.toml --out "$2" ;;
+  test) with_package -m unittest discover --start-directory sdk/python/tests --pattern "${2##*/}" ;;
+  run) with_package "${@:2}" ;;
+  wheel) env -u AWS_LC_SYS_NO_JITTER_ENTROPY "$tools/maturin" build --profile demo --auditwheel skip --manifest-path sdk/python/Cargo.toml --out "$2" ;;
 esac

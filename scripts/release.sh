@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/env.sh
 scripts/rocksdb.sh servers
-ROCKSDB_LIB_DIR=$ROCKSDB_FOR_SERVERS
+for_servers
 host=$(rustc -vV | sed -n 's/^host: //p')
 record=network/profile/$host.gz
 if [ -f "$record" ]; then
@@ -15,7 +15,7 @@ if [ -f "$record" ]; then
   [ -f "$profile" ] || { gzip -dc "$record" > "$profile.part" && mv "$profile.part" "$profile"; }
   export RUSTFLAGS="${RUSTFLAGS:-} -Cprofile-use=$profile -Cllvm-args=-no-pgo-warn-mismatch"
 fi
-CARECORD_REVISION=$(revision) cargo build --profile dist --locked --target "$host" -p carecord
+CARECORD_REVISION=$(revision) cargo build --profile dist --locked --target "$host" -p carecord --features jemalloc
 mkdir -p "$CARECORD_CACHE/dist"
 ln -f "$CARGO_TARGET_DIR/$host/dist/carecord" "$CARECORD_CACHE/dist/carecord"
 scripts/profile-fits.sh "$CARECORD_CACHE/dist/carecord" >&2 || echo "warning: the program is slower than it could be" >&2

@@ -6,6 +6,8 @@ cd "$(dirname "$0")/.."
 . scripts/env.sh
 program=$CARECORD_CACHE/$1/dist/carecord
 [ -x "$program" ] || program=$CARECORD_CACHE/$1/debug/carecord
+# Checks run side by side, and all releases build into one directory.
+[ -x "$program" ] || { exec 9>"$CARECORD_CACHE/released.lock" && flock 9; }
 if [ ! -x "$program" ]; then
   echo "building carecord $1 (minutes, once) ..." >&2
   sources=$(mktemp -d)
@@ -14,7 +16,7 @@ if [ ! -x "$program" ]; then
   git archive "$1" | tar --extract --touch --directory "$sources"
   target=$CARECORD_CACHE/released-target
   (cd "$sources" && scripts/setup.sh >&2 && CARGO_INCREMENTAL=0 cargo build --quiet --locked -p carecord --bin carecord --target-dir "$target" \
-    --config 'profile.dev.debug=false' --config 'profile.dev.package."*".opt-level=0')
+    --config 'profile.dev.debug=false' --config 'profile.dev.package."*".opt-level=0' --config 'profile.dev.package."*".debug-assertions=false')
   install -D "$target/debug/carecord" "$program"
 fi
 echo "$program"

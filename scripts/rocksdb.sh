@@ -1,17 +1,39 @@
 #!/usr/bin/env bash
-# Builds RocksDB once, as a static library in the cache, so that no profile and no clone compiles it again (decision 4).
-# Without this script cargo still works, only slower. `rocksdb.sh servers` builds a second one, which takes longer and runs faster.
+# Puts RocksDB into the cache once, so that no profile and no clone compiles it again (decision 4). It takes conda-forge's build
+# of the same version if a conda client is installed, and compiles it otherwise. CARECORD_ROCKSDB=source always compiles it.
+# `rocksdb.sh servers` compiles a second, static library, which takes longer to build and runs faster.
 set -euo pipefail
 . "$(dirname "$0")/env.sh"
 lib=$ROCKSDB_LIB_DIR level=1
 version=${lib##*/rocksdb-} # of librocksdb-sys; must equal Cargo.lock
 [ "${1:-}" != servers ] || lib=$ROCKSDB_FOR_SERVERS level=3
-[ -f "$lib/librocksdb.a" ] && exit 0
+if [ -f "$lib/librocksdb.a" ] || [ -f "$lib/librocksdb.so" ]; then exit 0; fi
+
+# The library's soname becomes its full path. Programs then find it without linker flags or LD_LIBRARY_PATH.
+# It is put in place only after a test program has linked and run with it.
+from_conda() {
+  local prefix=$lib/conda shared=$lib/conda/lib/librocksdb-carecord.so
+  rm -rf "$prefix" &&
+    conda_install "$prefix" "rocksdb=${version#*+}=*_default" patchelf &&
+    "$prefix/bin/patchelf" --set-soname "$shared" --output "$shared" "$prefix/lib/librocksdb.so" &&
+    cc -o "$prefix/probe" -x c - -x none "$shared" <<<'void *rocksdb_options_create(void); int main(void) { return !rocksdb_options_create(); }' &&
+    "$prefix/probe" &&
+    ln -sf "$shared" "$lib/librocksdb.so"
+}
+mkdir -p "$lib"
+if [ "${1:-}" != servers ] && [ "${CARECORD_ROCKSDB:-}" != source ]; then
+  if from_conda &>"$lib/conda.log"; then
+    echo "using RocksDB ${version#*+} from conda-forge" >&2
+    exit 0
+  fi
+  rm -rf "$lib/conda"
+fi
+
 # Most of a file's time goes into headers that its neighbours have too; more files at once take more memory.
 files_at_once=24
 
 work=$CARECORD_CACHE/rocksdb-build
-mkdir -p "$work/src" "$lib"
+mkdir -p "$work/src"
 cd "$work"
 echo > src/lib.rs
 cat > Cargo.toml <<TOML

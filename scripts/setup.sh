@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what the build needs and a bare Debian machine lacks; says in one line what it cannot install.
-# `setup.sh test` adds what the foreign clients of scripts/compat.sh and the scripts among the test data need, `setup.sh lint` the linters,
+# `setup.sh test` adds Node, Python and jq, `setup.sh lint` the linters,
 # `setup.sh acceptance` what drops packets, slows a disk, measures memory and makes clean roots, and a browser and its judges' Java. Both fetch Prometheus and promtool.
 set -euo pipefail
 
@@ -31,7 +31,7 @@ case ${1:-} in
   lint) tools=(shellcheck) ;;
   compat) tools=(jq) ;;
   image) tools=(umoci ca-certificates) ;;
-  acceptance) tools=(nftables iproute2 ethtool time strace debootstrap umoci ca-certificates lintian openssl softhsm2 opensc curl unzip chromium firefox-esr default-jre-headless) ;;
+  acceptance) tools=(protobuf-compiler libprotobuf-dev nftables iproute2 ethtool time strace debootstrap umoci ca-certificates lintian openssl softhsm2 opensc curl unzip chromium firefox-esr default-jre-headless) ;;
   *) tools=() ;;
 esac
 for package in "${tools[@]}"; do
@@ -43,8 +43,6 @@ if [ "${1:-}" = test ] || [ "${1:-}" = acceptance ]; then
   . "$(dirname "$0")/env.sh"
   { command -v prometheus && command -v promtool; } >/dev/null || fetch_prometheus=true
   [ "$1" = test ] || PATH=$PATH:/usr/sbin:$CARECORD_CACHE/nginx/usr/sbin command -v nginx >/dev/null || fetch_nginx=true
-  command -v protoc >/dev/null || missing+=(protobuf-compiler)
-  dpkg -s libprotobuf-dev >/dev/null 2>&1 || missing+=(libprotobuf-dev)
   command -v jq >/dev/null || missing+=(jq)
 fi
 case ${1:-} in lint | test | acceptance | compat)

@@ -1,6 +1,6 @@
 //! What Fabric's `peer` tool asks of a network: the same requests, one after the other, against ours.
 
-mod tool;
+pub(crate) mod tool;
 
 use std::path::Path;
 

@@ -9,8 +9,8 @@ use carecord_proto::testdata;
 
 use crate::support::{Running, carecord};
 
-/// The released commits: 0.1.0 and 0.2.0.
-const RELEASES: [&str; 2] = ["543fc2c", "145e6ad"];
+/// The released commits: 0.1.0, 0.2.0 and 0.3.0.
+const RELEASES: [&str; 3] = ["543fc2c", "145e6ad", "6a5fa75"];
 
 fn data(name: &str) -> Option<PathBuf> {
     let path = testdata::path(name);
@@ -32,7 +32,7 @@ fn every_released_command_option_and_argument_is_there() {
         let help = helps.entry(command.trim().to_owned()).or_insert_with(|| {
             let words: Vec<&str> = command.split_whitespace().chain(["--help"]).collect();
             let help = String::from_utf8(carecord(&words).stdout).unwrap();
-            help.replace('[', "<").replace(']', ">").replace("...", "")
+            help.replace("[=", " ").replace('[', "<").replace(']', ">").replace("...", "")
         });
         help.lines()
             .any(|it| rest.is_empty() || it.split_whitespace().take(2).any(|word| word == rest))

@@ -67,7 +67,7 @@ async function smoke({ url, token }) {
 
 await check(async () => {
   const [people, charts] = [
-    await patients(1, 31),
+    await patients(1, Number(process.env.SYNTHEA_PATIENTS)),
     synthea().charts.map((it) => JSON.parse(it).entry.map(({ resource }) => resource)),
   ];
   const facade = await served(people, charts, ...(await app()));

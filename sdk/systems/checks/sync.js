@@ -3,11 +3,14 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { textOf } from "../../javascript/src/index.js";
+import { JUDGES_SPEED, scaled } from "../../javascript/test/tier.js";
 import { about, patient, result } from "../test/ehr.js";
 import { sekmet } from "./sekmet.js";
 import { allow, atTheEnd, check, each, expect, net, patients, synthea } from "./stage.js";
 
-const KILLS = 20;
+const KILLS = scaled(20, 2);
+const [SYNTHEA, MANY] = [process.env.SYNTHEA_PATIENTS, process.env.MANY_PATIENTS].map(Number);
+const FEW = Math.floor(MANY / 10);
 const CHANGE_S_MAX = 10;
 /** Of the time for a tenth of them. */
 const GROWTH_MAX = 15;
@@ -124,7 +127,7 @@ async function many(ehr, line, groups) {
   for (const person of groups.flat())
     await ehr.load(JSON.stringify({ resourceType: "Bundle", type: "transaction", entry: chart(person).map(entry) }));
   // The loading is behind it, so that neither time has it.
-  await setTimeout(31_000);
+  if (JUDGES_SPEED) await setTimeout(31_000);
   await net.run(...line, "--once");
   const times = [];
   for (const people of groups) {
@@ -143,14 +146,14 @@ async function many(ehr, line, groups) {
 }
 
 await check(async () => {
-  const [ehr, people] = [await sekmet(), await patients(1, 31)];
+  const [ehr, people] = [await sekmet(), await patients(1, SYNTHEA)];
   const line = ["sync", ehr.url, "--as", "doctor-a"];
   const loaded = await throughKills(ehr, line, people);
   let equal = 0;
   for (const [at, person] of people.entries()) equal += await compared(ehr, person, loaded[at]);
   const change = await followed(ehr, line, people[0], loaded[0]);
-  const [few, all] = await many(ehr, line, [await patients(32, 100), await patients(132, 1000)]);
-  expect(change <= CHANGE_S_MAX, "a change takes too long");
-  expect(all <= GROWTH_MAX * few, "the time grows faster than the number of patients");
-  return `${equal} of ${loaded.flat().length} resources once and byte for byte after ${KILLS} kills; a change in ${change.toFixed(1)} s; 100 patients in ${few.toFixed(1)} s, 1,000 in ${all.toFixed(1)} s`;
+  const [few, all] = await many(ehr, line, [await patients(SYNTHEA + 1, FEW), await patients(SYNTHEA + FEW + 1, MANY)]);
+  expect(!JUDGES_SPEED || change <= CHANGE_S_MAX, "a change takes too long");
+  expect(!JUDGES_SPEED || all <= GROWTH_MAX * few, "the time grows faster than the number of patients");
+  return `${equal} of ${loaded.flat().length} resources once and byte for byte after ${KILLS} kills; a change in ${change.toFixed(1)} s; ${FEW} patients in ${few.toFixed(1)} s, ${MANY} in ${all.toFixed(1)} s`;
 });

@@ -1,4 +1,4 @@
-//! All checks, in the order in which they run.
+//! The checks that are functions. Those that consist of tests are in `tests/suites.toml`.
 
 use std::path::Path;
 use std::time::Duration;
@@ -8,7 +8,6 @@ use carecord::error::Outcome;
 use super::program::Program;
 use super::{Check, Context};
 
-mod access_cases;
 mod access_model;
 mod add_organisation;
 mod audit;
@@ -22,15 +21,13 @@ mod chart;
 mod chart_growth;
 mod claims;
 mod clean_clone;
-mod configuration;
 mod discovery;
 mod emergency;
 mod erasure;
 mod expiry;
 mod fabric;
 mod fabric_ca_client;
-mod fabric_ca_go;
-mod fabric_snapshot;
+mod fault_cases;
 mod flips;
 mod fuzz;
 mod gateway_sdk;
@@ -45,17 +42,13 @@ mod kills;
 mod leaks;
 mod ledger_tools;
 mod lifecycle;
-mod log_after_restart;
 mod main_job;
 mod manual;
-mod onboarding;
 mod operations;
-mod operator_mistakes;
 mod orderer_faults;
 mod osnadmin;
 mod osnadmin_cryptogen;
 mod outside;
-mod outside_cases;
 mod portal;
 mod privacy;
 mod private_data;
@@ -68,10 +61,9 @@ mod rules;
 mod sixteen;
 mod speed;
 mod stories;
-mod suites;
 mod syncs;
 mod systems;
-mod threats;
+pub(super) mod threats;
 mod under_load;
 mod vaults;
 mod verifier;
@@ -83,10 +75,9 @@ pub(super) use claims::clerk_if_asked;
 pub(super) use operations::patient_if_asked;
 
 const GROUPS: &[&[Check]] = &[
+    fault_cases::CHECKS,
     golden::CHECKS,
     flips::CHECKS,
-    suites::CHECKS,
-    threats::CHECKS,
     bringup::CHECKS,
     main_job::CHECKS,
     leaks::CHECKS,
@@ -96,7 +87,6 @@ const GROUPS: &[&[Check]] = &[
     kills::CHECKS,
     catch_up::CHECKS,
     add_organisation::CHECKS,
-    configuration::CHECKS,
     fabric_ca_client::CHECKS,
     certificates::CHECKS,
     renewal_at_ca::CHECKS,
@@ -104,11 +94,9 @@ const GROUPS: &[&[Check]] = &[
     lifecycle::CHECKS,
     osnadmin::CHECKS,
     wiped_orderer::CHECKS,
-    onboarding::CHECKS,
     under_load::CHECKS,
     orderer_faults::CHECKS,
     expiry::CHECKS,
-    operator_mistakes::CHECKS,
     private_data::CHECKS,
     insurers_day::CHECKS,
     vaults::CHECKS,
@@ -127,11 +115,7 @@ const GROUPS: &[&[Check]] = &[
     manual::CHECKS,
     journeys::CHECKS,
     stories::CHECKS,
-    fabric_snapshot::CHECKS,
-    log_after_restart::CHECKS,
-    outside_cases::CHECKS,
     discovery::CHECKS,
-    fabric_ca_go::CHECKS,
     osnadmin_cryptogen::CHECKS,
     books_lost::CHECKS,
     fuzz::CHECKS,
@@ -143,7 +127,6 @@ const GROUPS: &[&[Check]] = &[
     privacy::variants::CHECKS,
     portal::CHECKS,
     systems::CHECKS,
-    access_cases::CHECKS,
     access_model::CHECKS,
     chart::CHECKS,
     chart_growth::CHECKS,

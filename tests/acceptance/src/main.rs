@@ -1,15 +1,13 @@
-//! Claims as named checks that anyone can run again: name, figure, goal, and `ok` or `short`.
+//! The runner of all three test tiers, and the acceptance checks (`docs/internals/testing.md`).
 //!
-//! Place in the flow: `carecord-acceptance` (`make acceptance`) runs the checks of [`checks::all`]. A check is a
-//! function that measures or proves one thing and says what came out; it never decides what the goal is. A program of its
-//! own: who only tries carecord out does not wait for its compiler.
+//! [`run`] selects tests and checks, and runs each in a process of its own. A check in [`checks`] is a function that measures or
+//! proves one thing and reports the result.
 
 mod chains;
 mod checkout;
 mod checks;
 mod disk;
 mod document;
-mod fault_cases;
 mod homes;
 mod lab;
 mod ledgers;
@@ -30,7 +28,7 @@ use std::path::PathBuf;
 use std::pin::Pin;
 use std::process::ExitCode;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use carecord::error::Outcome;
 use carecord::output::Output;
@@ -46,6 +44,8 @@ fn main() -> ExitCode {
 /// What a check is given.
 #[derive(Debug, Clone)]
 pub struct Context {
+    /// The tier of the run.
+    pub tier: run::Tier,
     /// Part of the full length that long checks run at, 0 to 1.
     pub scale: f64,
     /// Folder for the networks and files of this run.
@@ -61,7 +61,7 @@ pub struct Context {
 }
 
 /// What a check found.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Finding {
     /// The figure, with its unit.
     pub figure: String,
@@ -73,8 +73,6 @@ pub struct Finding {
     pub remark: Option<String>,
     /// What the run was shortened to, if it was.
     pub shortened_to: Option<String>,
-    /// Whether the check ran a debug build of its own, whichever build the run was given.
-    pub is_of_debug_build: bool,
     /// Figures in full, for programs; the JSON report has them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub details: Option<serde_json::Value>,
@@ -107,15 +105,8 @@ impl Finding {
             left_out: false,
             remark: None,
             shortened_to: None,
-            is_of_debug_build: false,
             details: None,
         }
-    }
-
-    /// Marks the result of tests that cargo has built without optimisation.
-    #[must_use]
-    pub fn of_debug_build(self) -> Self {
-        Self { is_of_debug_build: true, ..self }
     }
 
     /// Of a check for which this machine refuses `what`.
@@ -162,6 +153,21 @@ impl Finding {
 // === impl Context ===
 
 impl Context {
+    /// Only the measure tier gives a check the whole machine, so only there does a duration say something about the program.
+    pub fn judges_speed(&self) -> bool {
+        self.tier == run::Tier::Measure
+    }
+
+    /// Whether a duration is within its limit, in a run that judges speed.
+    pub fn in_time<T: PartialOrd>(&self, took: T, limit: T) -> bool {
+        !self.judges_speed() || took <= limit
+    }
+
+    /// This program.
+    pub fn runner(&self) -> PathBuf {
+        self.binary.with_file_name("carecord-acceptance")
+    }
+
     /// `full` times the scale, at least `least`.
     pub fn scaled(&self, full: usize, least: usize) -> usize {
         ((full as f64 * self.scale).round() as usize).clamp(least.min(full), full)

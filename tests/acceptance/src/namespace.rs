@@ -2,12 +2,10 @@
 
 use std::time::Duration;
 
-use carecord::codes::Code;
-use carecord::error::{Failure, Outcome};
-use carecord::state::read_text;
-use serde_json::Value;
+use carecord::error::Outcome;
 
 use crate::program::Program;
+use crate::run::child;
 use crate::{Context, Finding};
 
 /// Set for the run in the namespaces.
@@ -28,23 +26,8 @@ pub(super) async fn apart(
     if let Some(left_out) = refused("namespaces", "true").await {
         return Ok(left_out);
     }
-    let report = context.reports.join(format!("{name}.json"));
-    let _ = std::fs::remove_file(&report);
-    let again = Program::new("unshare")
-        .args(OWN)
-        .args([context.binary.with_file_name("carecord-acceptance")])
-        .env(INSIDE, "1")
-        .env("ONLY", name)
-        .env("CARECORD_REPORT", &report)
-        .without(&["CARECORD_STATUS"]);
-    let said = again.run(PATIENCE).await?;
-    let report = read_text(&report).map_err(|_| Failure::new(Code::Short, said.last_words()))?;
-    let report: Value = serde_json::from_str(&report).unwrap_or_default();
-    let told = |field: &str| report["checks"][0][field].as_str().map(str::to_owned);
-    Ok(Finding {
-        remark: told("remark"),
-        ..Finding::new(told("figure").unwrap_or_default(), said.ok)
-    })
+    let again = Program::new("unshare").args(OWN).args([context.runner()]).env(INSIDE, "1");
+    child::run(again, context, name, PATIENCE).await
 }
 
 /// The finding of a check that is left out, if `script` fails in such namespaces for want of `what`.

@@ -15,13 +15,13 @@ const WRITTEN_BY_RUNS: [&str; 2] = [":!docs/status.md", ":!docs/status.json"];
 #[serde(rename_all = "lowercase")]
 pub(super) enum Build {
     Debug,
-    /// The program of `make demo`, which is optimised for size.
+    /// Optimised for size. Only recorded results have it.
     Demo,
     Release,
 }
 
 /// What a run measures.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Provenance {
     /// The short hash, followed by `-dirty` if there are uncommitted changes; `unknown` outside a git checkout.
     pub(super) commit: String,
@@ -44,7 +44,6 @@ impl Provenance {
 fn build_in(directory: Option<&Path>) -> Build {
     match directory.and_then(Path::file_name).and_then(|it| it.to_str()) {
         Some("dist" | "release") => Build::Release,
-        Some("demo") => Build::Demo,
         _ => Build::Debug,
     }
 }

@@ -8,8 +8,3 @@ mod openssl;
 mod rotation;
 mod service;
 mod support;
-
-/// The service's own allocator, for the test of equal times: under another one it can depend on what else lies on the
-/// heap whether the memory of a hash goes back to the system after each try, and that is some milliseconds.
-#[global_allocator]
-static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;

@@ -9,8 +9,8 @@ use carecord_proto::testdata;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use super::data;
-use crate::support::{Running, carecord, json, text};
+use super::{RELEASES, data};
+use crate::support::{Running, text};
 
 /// What stands for the network directory in the stored text files.
 const PLACEHOLDER: &str = "@DIR@";
@@ -20,8 +20,7 @@ const HOSTS: [&str; 3] = ["HospitalA", "HospitalB", "Insurer"];
 #[test]
 fn the_network_of_543fc2c_starts_and_each_patient_opens_every_record() {
     let Some(archive) = data("stores/543fc2c.tar.gz") else { return };
-    let network = Running::unmade();
-    unpack(&archive, network.dir());
+    let network = unpack(&archive);
     network.run("network up --detach --move-ports");
     for (patient, stored) in [("alice", 4), ("child", 1), ("parent", 0)] {
         let ids = record_ids(&network.run(&format!("record list --as {patient}")));
@@ -38,9 +37,8 @@ fn the_network_of_145e6ad_keeps_records_claims_money_proofs_and_its_portal() {
     let Some(archive) = data("stores/145e6ad.tar.gz") else { return };
     let Some(expected_file) = data("stores/145e6ad.json") else { return };
     let expected: Value = serde_json::from_slice(&std::fs::read(&expected_file).unwrap()).unwrap();
-    let network = Running::unmade();
-    unpack(&archive, network.dir());
-    let portal = move_portal(&network, expected["portal"]["address"].as_str().unwrap());
+    let network = unpack(&archive);
+    let portal = move_portal(&network, expected["portal"]["address"].as_str());
     network.run("network up --detach --move-ports");
 
     let files = format!("{}/files", network.dir());
@@ -50,13 +48,34 @@ fn the_network_of_145e6ad_keeps_records_claims_money_proofs_and_its_portal() {
     let synced = &network.run(&sync)["round"];
     assert!(synced["read"] == 2 && synced["records"] == 0 && synced["emptied"] == 0, "{synced}");
 
-    assert_records(&network, &expected["records"]);
-    assert_eq!(claim_count(&network), expected["claims"]);
+    assert_stored(&network, &expected);
+    assert_portal(&network, &portal, &expected_file);
+}
+
+#[test]
+fn the_network_of_6a5fa75_keeps_its_home_channel_records_claims_money_and_demo() {
+    let Some(archive) = data("stores/6a5fa75.tar.gz") else { return };
+    let Some(expected) = data("stores/6a5fa75.json") else { return };
+    let expected: Value = serde_json::from_slice(&std::fs::read(expected).unwrap()).unwrap();
+    let network = unpack(&archive);
+    move_portal(&network, None);
+    network.run("network up --detach --move-ports");
+    assert_stored(&network, &expected);
+
+    // Dora began on the home channel, and a doctor of the other hospital has her consent.
+    let (id, digest) = expected["records"]["dora"].as_object().unwrap().iter().next().unwrap();
+    std::fs::remove_file(network.path(id)).unwrap();
+    assert_eq!(*digest, hex::encode(Sha256::digest(open(&network, id, "doctor-b"))));
+    assert!(!network.run("portal demo")["links"].as_array().unwrap().is_empty());
+}
+
+fn assert_stored(network: &Running, expected: &Value) {
+    assert_records(network, &expected["records"]);
+    assert_eq!(claim_count(network), expected["claims"]);
     for (person, amount) in expected["balances"].as_object().unwrap() {
         let answer = network.run(&format!("money balance --as {person}"));
         assert_eq!(&answer["balance"]["amount"], amount, "{person}");
     }
-    assert_portal(&network, &portal, &expected_file);
 }
 
 /// A proof of the first form no longer verifies once a byte of its block or of a peer's signature is changed.
@@ -74,56 +93,54 @@ fn assert_forgeries_fail(network: &Running, proof: &str) {
 #[test]
 fn the_hosts_of_145e6ad_start_and_the_patient_opens_her_record() {
     let Some(archive) = data("stores/145e6ad-hosts.tar.gz") else { return };
-    let hosts = StoredHosts(tempfile::tempdir().unwrap());
-    unpack(&archive, text(hosts.0.path()));
+    let hosts = StoredHosts(unpack(&archive));
+    let at = |host, line: &str| hosts.0.run(&format!("{line} --dir {}/{host}", hosts.0.dir()));
     for host in HOSTS {
-        json(&["network", "up", "--detach", "--dir", &hosts.dir(host)]);
+        at(host, "network up --detach");
     }
-    let as_alice = ["--as", "alice", "--dir", &hosts.dir("HospitalA")];
-    let ids = record_ids(&json(&[&["record", "list"], &as_alice[..]].concat()));
+    let ids = record_ids(&at("HospitalA", "record list --as alice"));
     assert_eq!(ids.len(), 1);
-    let out = hosts.0.path().join("record");
-    json(&[&["record", "open", &ids[0], "--out", text(&out)], &as_alice[..]].concat());
-    assert!(!std::fs::read(out).unwrap().is_empty());
+    at("HospitalA", &format!("record open {} --out record --as alice", ids[0]));
+    assert!(!std::fs::read(hosts.0.path("record")).unwrap().is_empty());
 }
 
 /// The directories of several hosts; their nodes are stopped when it is dropped.
-struct StoredHosts(tempfile::TempDir);
-
-impl StoredHosts {
-    fn dir(&self, host: &str) -> String {
-        text(&self.0.path().join(host)).to_owned()
-    }
-}
+struct StoredHosts(Running);
 
 impl Drop for StoredHosts {
     fn drop(&mut self) {
         for host in HOSTS {
-            carecord(&["network", "down", "--quiet", "--dir", &self.dir(host)]);
+            let _ = self.0.attempt(&format!("network down --dir {}/{host}", self.0.dir()));
         }
     }
 }
 
-fn unpack(archive: &Path, dir: &str) {
+/// The network's clock starts an hour after the archive was written, so its certificates, grants and links never expire.
+fn unpack(archive: &Path) -> Running {
+    let mut network = Running::unmade();
+    let (dir, mut written) = (network.dir(), 0);
     let open =
         || tar::Archive::new(flate2::read::GzDecoder::new(std::fs::File::open(archive).unwrap()));
     open().unpack(dir).unwrap();
     for mut entry in open().entries().unwrap().map(Result::unwrap) {
+        written = written.max(entry.header().mtime().unwrap());
         let mut text = String::new();
         if entry.read_to_string(&mut text).is_ok() && text.contains(PLACEHOLDER) {
             let path = Path::new(dir).join(entry.path().unwrap());
             std::fs::write(path, text.replace(PLACEHOLDER, dir)).unwrap();
         }
     }
+    network.set_clock(written + 3_600);
+    network
 }
 
 /// Gives the portal a free port and returns its URL. It keeps the public address that its credentials and links name.
-fn move_portal(network: &Running, public_address: &str) -> String {
+fn move_portal(network: &Running, public_address: Option<&str>) -> String {
     let path = format!("{}/portals/HospitalA/portal.toml", network.dir());
     let mut config: toml::Table = std::fs::read_to_string(&path).unwrap().parse().unwrap();
     let listen = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
     config.insert("listen".to_owned(), listen.as_str().into());
-    config.insert("address".to_owned(), public_address.into());
+    config.extend(public_address.map(|it| ("address".to_owned(), it.into())));
     std::fs::write(path, config.to_string()).unwrap();
     format!("http://{listen}")
 }
@@ -154,14 +171,15 @@ fn assert_records(network: &Running, expected: &Value) {
     }
 }
 
-/// The portal's account, credential and link work with the current JavaScript SDK, and with the released one.
+/// The portal's account, credential and link work with the current JavaScript SDK, and with the released ones.
 fn assert_portal(network: &Running, portal: &str, expected_file: &Path) {
     if Command::new("node").arg("--version").output().is_err() {
         return testdata::skipped("the stored portal of 145e6ad (needs Node)");
     }
-    let released = released_javascript(network);
-    for checkout in [Some(CHECKOUT), released.as_deref()].into_iter().flatten() {
-        let ran = Command::new("node")
+    let released = RELEASES[1..].iter().filter_map(|it| released_javascript(network, it));
+    for checkout in released.chain([CHECKOUT.to_owned()]) {
+        let ran = network
+            .program("node")
             .arg(format!("{CHECKOUT}/portal/test/stored.js"))
             .args([&format!("{checkout}/sdk/javascript"), portal, text(expected_file)])
             .output()
@@ -171,14 +189,16 @@ fn assert_portal(network: &Running, portal: &str, expected_file: &Path) {
 }
 
 /// A directory with `sdk/javascript` as it was released, if this clone has that commit.
-fn released_javascript(network: &Running) -> Option<String> {
+fn released_javascript(network: &Running, commit: &str) -> Option<String> {
     let mut git = Command::new("git");
-    let archived = git.args(["-C", CHECKOUT, "archive", "145e6ad", "sdk/javascript"]).output();
+    let archived = git.args(["-C", CHECKOUT, "archive", commit, "sdk/javascript"]).output();
     let Some(archived) = archived.ok().filter(|it| it.status.success()) else {
-        testdata::skipped("the JavaScript SDK of 145e6ad (needs that commit in this clone)");
+        testdata::skipped(&format!(
+            "the JavaScript SDK of {commit} (needs that commit in this clone)"
+        ));
         return None;
     };
-    let checkout = network.path("145e6ad");
+    let checkout = network.path(commit);
     tar::Archive::new(&archived.stdout[..]).unpack(&checkout).unwrap();
     Some(text(&checkout).to_owned())
 }

@@ -6,7 +6,8 @@ use rand::Rng;
 
 use crate::world::{Lie, Setting, Stats, World};
 
-const SEEDS: u64 = 200;
+/// The check `power-loss` runs more.
+const SEEDS: u64 = 20;
 const SIMULATED_MS: u64 = 60_000;
 
 fn setting(seed: u64) -> Setting {

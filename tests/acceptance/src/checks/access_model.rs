@@ -70,10 +70,10 @@ async fn compare(context: &Context) -> Outcome<Finding> {
         "{}; {} differences; {caught_count} of {} planted faults caught",
         tally.figure(),
         differences.len(),
-        faults::ALL.len()
+        faults::count(context)
     );
     let missing = if steps == STEPS { tally.missing() } else { Vec::new() };
-    let ok = differences.is_empty() && missing.is_empty() && caught_count == faults::ALL.len();
+    let ok = differences.is_empty() && missing.is_empty() && caught_count == faults::count(context);
     let missed = caught.iter().filter(|it| it.difference.is_none());
     let remarks = (differences.iter().map(ToString::to_string))
         .chain(missing.iter().map(|what| format!("the run had no \"{what}\"")))

@@ -27,8 +27,10 @@ async fn bring_up(context: &Context) -> Outcome<Finding> {
     let seconds = begun.elapsed().as_secs_f64();
     let agree = run(context, &["network", "status", "--dir", &dir]);
     run(context, &["network", "down", "--dir", &dir])?;
-    let finding =
-        Finding::new(format!("{seconds:.1} s"), seconds < UP_SECONDS_MAX && agree.is_ok());
+    let finding = Finding::new(
+        format!("{seconds:.1} s"),
+        context.in_time(seconds, UP_SECONDS_MAX) && agree.is_ok(),
+    );
     Ok(match agree {
         Ok(()) => finding,
         Err(failure) => finding.remark(failure.to_string()),

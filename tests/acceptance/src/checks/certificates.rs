@@ -98,10 +98,13 @@ pub(super) fn in_force(trial: &Trial) -> Outcome<BTreeMap<PathBuf, String>> {
 /// Whether somebody is served, by where.
 pub(super) type Served = Vec<(String, bool)>;
 
+/// Without a role its clients may read blocks, so that a revocation has something to end there.
+pub(super) fn bench_without_roles() -> String {
+    BENCH.replace("role = \"practitioner\"\n", "")
+}
+
 async fn revoked(context: &Context) -> Outcome<Finding> {
-    // Without a role the client may read blocks, so that the revocation has something to end there.
-    let topology = BENCH.replace("role = \"practitioner\"\n", "");
-    let trial = Trial::up(context, "revoked-everywhere", &topology).await?;
+    let trial = Trial::up(context, "revoked-everywhere", &bench_without_roles()).await?;
     let file = trial.session().file();
     let user = file.user(REVOKED)?.clone();
     let before = everywhere(&trial, &user, transaction(&trial, &user).await?).await?;

@@ -3,7 +3,7 @@
 use carecord::error::Outcome;
 
 use super::systems::with_sizes;
-use crate::{Check, Context, Finding, fault_cases};
+use crate::{Check, Context, Finding};
 
 const PAIRS: usize = 1_000;
 /// Enough for one pair of each field.
@@ -15,12 +15,6 @@ const OTHER_PATIENTS: usize = 40;
 const VENDOR_PATIENTS: usize = 12;
 
 pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "faults-chart",
-        group: "chart",
-        goal: "41 of 41 cases are right. One launches an app without PKCE, so an equivalent test with PKCE runs in its place",
-        work: |context| Box::pin(fault_cases::run(context, "chart", 41)),
-    },
     Check {
         name: "chart-conservation",
         group: "chart",

@@ -15,7 +15,7 @@ use carecord::error::{Failure, Outcome};
 use super::outside::{self, FHIR_RESOURCES};
 use crate::program::Program;
 use crate::suite::sources;
-use crate::{Check, Context, Finding, fault_cases, script};
+use crate::{Check, Context, Finding, script};
 
 pub(crate) use rust_clerk::clerk_if_asked;
 
@@ -24,12 +24,6 @@ const SCRIPTS: &str = "tests/acceptance";
 const BUILD_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
 
 pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "faults-claims",
-        group: "claims",
-        goal: "28 of 28 cases are right",
-        work: |context| Box::pin(fault_cases::run(context, "claims", 28)),
-    },
     Check {
         name: "benefit-year",
         group: "claims",

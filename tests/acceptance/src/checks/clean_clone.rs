@@ -1,6 +1,6 @@
 //! Group `clone`: the README's commands on a clean clone, what the first of them costs, and installing without a checkout.
 //!
-//! At full scale everything is compiled again. Below it, only `first-run` begins with empty caches; the others use what
+//! At full scale everything is compiled again. Below it, only `speed-first-build` begins with empty caches; the others use what
 //! this machine has built, and show that a clone is complete.
 
 use std::path::Path;
@@ -9,7 +9,7 @@ use std::time::Duration;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 
-use crate::checkout::{self, HEAD, RELEASED, cached_in};
+use crate::checkout::{self, HEAD, cached_in};
 use crate::program::{Program, Said};
 use crate::suite::cargo;
 use crate::{Check, Context, Finding};
@@ -17,7 +17,6 @@ use crate::{Check, Context, Finding};
 const COLD_MAX: Duration = Duration::from_secs(3_600);
 /// For builds whose time by the clock is no goal.
 const PATIENCE: Duration = Duration::from_secs(4 * 3_600);
-const FIRST_RUN_RATIO_MAX: f64 = 0.5;
 /// Prints the seconds that all its processes spent, in user and in system mode, as its last line.
 const TIMED_DEMO: &str = "TIMEFORMAT='%0U %0S'; time make demo";
 
@@ -33,12 +32,6 @@ pub(super) const CHECKS: &[Check] = &[
         group: "clone",
         goal: "`make test` on a clean clone exits 0 within 60 minutes",
         work: |context| Box::pin(command(context, "test")),
-    },
-    Check {
-        name: "first-run",
-        group: "clone",
-        goal: "`make demo` from an empty cache takes at most half the CPU time of 0.1.0",
-        work: |context| Box::pin(first_run(context, RELEASED, FIRST_RUN_RATIO_MAX)),
     },
     Check {
         name: "package-git",
@@ -94,11 +87,11 @@ async fn package(context: &Context) -> Outcome<Finding> {
     let url = format!("file://{}", checkout::clone(context, HEAD).await?.display());
     let root = context.work.join("installed");
     let mut install = Program::new(cargo())
-        .args(["install", "--locked", "--git", &url, "carecord", "--root"])
+        .args(["install", "--locked", "--git", &url, "carecord", "--features=jemalloc", "--root"])
         .args([&root])
         .within(&context.work)
         // Never a shared folder of builds: cargo would take another commit's crates there for these.
-        .without(&["BINDGEN_EXTRA_CLANG_ARGS", "CARGO_TARGET_DIR"]);
+        .without(&["AWS_LC_SYS_NO_JITTER_ENTROPY", "BINDGEN_EXTRA_CLANG_ARGS", "CARGO_TARGET_DIR"]);
     if context.scale >= 1.0 {
         install = install.without(&["ROCKSDB_LIB_DIR", "ROCKSDB_STATIC"]);
     }

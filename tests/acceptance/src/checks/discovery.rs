@@ -3,32 +3,18 @@
 use carecord::error::Outcome;
 
 use super::gateway_sdk::node_file;
-use crate::suite::{self, Suite};
 use crate::{Check, Context, Finding};
 
 /// Fewer means that tests were lost.
 const TESTS_MIN: u64 = 4;
 const TEST: &str = "test/discovery.test.js";
 
-pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "discovery",
-        group: "outside",
-        goal: "The unmodified npm package fabric-network discovers peers and orderers, plans its endorsements and submits",
-        work: |context| Box::pin(sdk(context)),
-    },
-    Check {
-        name: "discovery-tool",
-        group: "outside",
-        goal: "The requests of Fabric's `discover` tool return peers, configuration and endorsers",
-        work: |context| Box::pin(suite::run(context, TOOL, &[])),
-    },
-];
-
-const TOOL: &[Suite<'static>] = &[
-    Suite { package: "carecord", target: "it", names: &["discover_cli::"], tests_min: 1 },
-    Suite { package: "carecord-peer", target: "it", names: &["discovery::"], tests_min: 6 },
-];
+pub(super) const CHECKS: &[Check] = &[Check {
+    name: "discovery",
+    group: "outside",
+    goal: "The unmodified npm package fabric-network discovers peers and orderers, plans its endorsements and submits",
+    work: |context| Box::pin(sdk(context)),
+}];
 
 async fn sdk(context: &Context) -> Outcome<Finding> {
     node_file(context, "discovery", TEST, TESTS_MIN).await

@@ -4,7 +4,6 @@ mod glass;
 mod lost;
 
 use crate::Check;
-use crate::suite::{self, Suite};
 
 pub(super) const CHECKS: &[Check] = &[
     Check {
@@ -15,13 +14,6 @@ pub(super) const CHECKS: &[Check] = &[
         work: |context| Box::pin(glass::broken(context)),
     },
     Check {
-        name: "custodians",
-        group: "health",
-        goal: "Custodians release nothing after four hours, to another identity, for another share, or for a patient who forbids \
-               it",
-        work: |context| Box::pin(suite::run(context, CUSTODIANS, &[])),
-    },
-    Check {
         name: "lost-vault",
         group: "health",
         goal: "After a vault is wiped every record still opens, the owner's client restores the vault's part, and a second vault \
@@ -29,10 +21,3 @@ pub(super) const CHECKS: &[Check] = &[
         work: |context| Box::pin(lost::survived(context)),
     },
 ];
-
-const CUSTODIANS: &[Suite<'static>] = &[Suite {
-    package: "carecord-vault",
-    target: "it",
-    names: &["emergency::", "shares::"],
-    tests_min: 9,
-}];

@@ -1,19 +1,11 @@
 //! Group `fabric`: projects and networks that were built for Hyperledger Fabric.
 
-mod import;
 mod rich_queries;
 mod source_chaincode;
-mod test_network;
 
-use crate::{Check, fault_cases};
+use crate::Check;
 
 pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "faults-fabric",
-        group: "fabric",
-        goal: "4 of 4 cases are right",
-        work: |context| Box::pin(fault_cases::run(context, "fabric", 4)),
-    },
     Check {
         name: "rich-queries",
         group: "fabric",
@@ -30,18 +22,12 @@ pub(super) const CHECKS: &[Check] = &[
         name: "test-network",
         group: "fabric",
         goal: "Applications on fabric-gateway and fabric-network find the names, ports and files of Fabric's test network, also after a root rotation",
-        work: |context| Box::pin(test_network::run(context)),
+        work: |context| Box::pin(super::operations::deployment::with_node(context, "test-network")),
     },
     Check {
         name: "source-chaincode",
         group: "fabric",
         goal: "Node source packages on fabric-shim 2.5 and 1.4, and a Rust service, survive a kill of the process and of the peer",
         work: |context| Box::pin(source_chaincode::run(context)),
-    },
-    Check {
-        name: "fabric-import",
-        group: "fabric",
-        goal: "Two real Fabric ledgers are imported with equal commit hashes and an unchanged source, after a kill at each step. Damaged and unsupported sources are refused",
-        work: |context| Box::pin(crate::suite::run(context, import::SUITES, &[])),
     },
 ];

@@ -19,9 +19,6 @@ pub(super) const CHECKS: &[Check] = &[Check {
     work: |context| Box::pin(fuzz(context)),
 }];
 
-const REPLAY: &[Suite<'static>] =
-    &[Suite { package: "carecord-fuzz", target: "corpora", names: &[], tests_min: 4 }];
-
 /// A line of `runs.tsv`.
 #[derive(Debug, Serialize)]
 struct Run<'a> {
@@ -34,13 +31,13 @@ struct Run<'a> {
 }
 
 async fn fuzz(context: &Context) -> Outcome<Finding> {
-    let network = suite::sources().join("network");
-    let targets = names(&network.join("compat/fuzz/src/bin"))?;
-    let mended = names(&network.join("fuzz/findings"))?.len();
-    let file = network.join("fuzz/runs.tsv");
+    let tests = suite::sources().join("tests");
+    let targets = names(&tests.join("compat/fuzz/src/bin"))?;
+    let mended = names(&tests.join("fuzz/findings"))?.len();
+    let file = tests.join("fuzz/runs.tsv");
     let record = std::fs::read_to_string(&file).map_err(|why| unreadable(&file, why))?;
     let runs = runs(&record).ok_or_else(|| unreadable(&file, "a line is no run"))?;
-    let replay = suite::run(context, REPLAY, &[]).await?;
+    let replay = suite::run(context, &Suite::all_of("carecord-fuzz/corpora", 4), &[]).await?;
 
     let short = targets.iter().filter(|target| clean_seconds(&runs, target) < SECONDS_MIN);
     let mut remarks: Vec<_> =
@@ -48,7 +45,7 @@ async fn fuzz(context: &Context) -> Outcome<Finding> {
     let ok = replay.ok && remarks.is_empty() && targets.len() >= TARGETS_MIN;
     remarks.extend(replay.remark.into_iter().chain([replay.figure]));
     let figure = format!("{} targets, {}, {mended} findings kept", targets.len(), effort(&runs));
-    Ok(Finding::new(figure, ok).of_debug_build().remark(remarks.join("; ")).details(&runs))
+    Ok(Finding::new(figure, ok).remark(remarks.join("; ")).details(&runs))
 }
 
 fn runs(record: &str) -> Option<Vec<Run<'_>>> {

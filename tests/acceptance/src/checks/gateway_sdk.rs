@@ -32,10 +32,9 @@ pub(super) const CHECKS: &[Check] = &[
 ];
 
 async fn node(context: &Context) -> Outcome<Finding> {
-    let trial = Trial::up(context, "gateway-sdk-node", TOPOLOGY).await?;
+    let trial = Trial::up(context, "gateway-sdk-node", &format!("ca = true\n{TOPOLOGY}")).await?;
     let folder = sources().join("tests/compat/node");
     let npm = |args: &[&str]| Program::new("npm").args(args).within(&folder);
-    npm(&["ci", "--silent", "--no-audit", "--no-fund"]).succeed(PATIENCE).await?;
     let said = npm(&["test", "--silent"])
         .env("CARECORD_NETWORK", trial.dir())
         .env("CARECORD_BIN", &context.binary)
@@ -57,8 +56,6 @@ pub(super) async fn node_file(
 ) -> Outcome<Finding> {
     let trial = Trial::up(context, name, &format!("ca = true\n{TOPOLOGY}")).await?;
     let folder = sources().join("tests/compat/node");
-    let npm = Program::new("npm").args(["ci", "--silent", "--no-audit", "--no-fund"]);
-    npm.within(&folder).succeed(PATIENCE).await?;
     let said = Program::new("node")
         .args(["--test", "--test-timeout=120000", "--test-reporter=spec", test])
         .within(&folder)

@@ -1,4 +1,4 @@
-//! Group `health`: acting for others on a running network, and the rules of relations between people.
+//! Group `health`: acting for others on a running network.
 
 use carecord::chain;
 use carecord::clock::now_unix_s;
@@ -13,31 +13,15 @@ use carecord_sdk::Error;
 use carecord_sdk::health::{Person, approve_guardian, end_guardian, propose_guardian, random_id};
 
 use crate::registered::registered;
-use crate::suite::{self, Suite};
 use crate::trial::{CHANNEL, DEMO, Trial};
 use crate::{Check, Context, Finding};
 
-pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "people-rules",
-        group: "health",
-        goal: "Each rule for guardians, key recovery and the directory holds, and each attempt to bypass it is refused",
-        work: |context| Box::pin(suite::run(context, RULES, &[])),
-    },
-    Check {
-        name: "guardians",
-        group: "health",
-        goal: "A parent opens a child's record and grants access to a doctor, who refers the child on. After the guardianship \
+pub(super) const CHECKS: &[Check] = &[Check {
+    name: "guardians",
+    group: "health",
+    goal: "A parent opens a child's record and grants access to a doctor, who refers the child on. After the guardianship \
                ends, the parent can no longer open it",
-        work: |context| Box::pin(family(context)),
-    },
-];
-
-const RULES: &[Suite<'static>] = &[Suite {
-    package: "carecord-health",
-    target: "it",
-    names: &["guardians::", "recovery::", "directory::", "identity::"],
-    tests_min: 25,
+    work: |context| Box::pin(family(context)),
 }];
 
 /// The parent, who is at home in another hospital than the child.

@@ -1,4 +1,4 @@
-//! Group `health`: the insurer's day on a running network, and claims and studies in numbers.
+//! Group `health`: the insurer's day on a running network.
 
 mod authorised;
 pub(super) mod day;
@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use carecord::error::Outcome;
 
-use crate::suite::{self, Suite};
 use crate::trial::{DEMO, Trial};
 use crate::{Check, Context, Finding};
 
@@ -20,42 +19,13 @@ const CLAIMS: usize = 436;
 const ITEMS: usize = 404;
 const PATIENCE: Duration = Duration::from_secs(120);
 
-pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "insurers-day",
-        group: "health",
-        goal: "436 Synthea claims are submitted and adjudicated in a bilateral channel, and 404 of 404 items equal their \
+pub(super) const CHECKS: &[Check] = &[Check {
+    name: "insurers-day",
+    group: "health",
+    goal: "436 Synthea claims are submitted and adjudicated in a bilateral channel, and 404 of 404 items equal their \
                explanations of benefit. No billing code is on any disk",
-        work: |context| Box::pin(insurers_day(context)),
-    },
-    Check {
-        name: "claims-rules",
-        group: "health",
-        goal: "10,000 random plans give the same results as a second implementation. The rules for duplicates, appeals, flags, \
-               payments and instalments hold",
-        work: |context| Box::pin(suite::run(context, CLAIM_RULES, &[])),
-    },
-    Check {
-        name: "research-rules",
-        group: "health",
-        goal: "Data-use terms are enforced, rewards are paid once under 100 concurrent acceptances, and a withdrawal takes effect \
-               within a block",
-        work: |context| Box::pin(suite::run(context, RESEARCH_RULES, &[])),
-    },
-];
-
-const CLAIM_RULES: &[Suite<'static>] = &[
-    Suite {
-        package: "carecord-health",
-        target: "it",
-        names: &["adjudication::", "claims::", "payments::"],
-        tests_min: 34,
-    },
-    Suite { package: "carecord-sdk", target: suite::LIB, names: &["fhir::"], tests_min: 3 },
-];
-
-const RESEARCH_RULES: &[Suite<'static>] =
-    &[Suite { package: "carecord-health", target: "it", names: &["research::"], tests_min: 14 }];
+    work: |context| Box::pin(insurers_day(context)),
+}];
 
 async fn insurers_day(context: &Context) -> Outcome<Finding> {
     let patients = context.scaled(PATIENTS, 2);

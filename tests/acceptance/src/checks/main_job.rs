@@ -81,9 +81,7 @@ async fn synthea(context: &Context) -> Outcome<Finding> {
 }
 
 async fn memory(context: &Context) -> Outcome<Finding> {
-    let mut trial = loaded_network(context).await?;
-    // The search for leaks goes on with it.
-    trial.leave();
+    let trial = loaded_network(context).await?;
     let loaded = trial.pss_bytes()?;
     let idle = context.scaled(IDLE_SECONDS, 5);
     tokio::time::sleep(Duration::from_secs(idle as u64)).await;
@@ -100,15 +98,9 @@ async fn memory(context: &Context) -> Outcome<Finding> {
     Ok(context.scale_remark(finding, &format!("{idle} idle seconds")))
 }
 
-/// The demonstration network with the foreign patients loaded; the one that `main-job-synthea` left, if it runs.
+/// The demonstration network with the foreign patients loaded.
 pub(super) async fn loaded_network(context: &Context) -> Outcome<Trial> {
     let dir = loaded(context);
-    if let Ok(mut trial) = Trial::adopt(context, &dir) {
-        if trial.pss_bytes().is_ok() {
-            return Ok(trial);
-        }
-        trial.leave();
-    }
     let (said, _) = load_patients(context).await?;
     if !said.ok {
         return Err(Failure::new(Code::Short, said.last_words()));

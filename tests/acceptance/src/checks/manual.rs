@@ -29,6 +29,12 @@ pub(super) const CHECKS: &[Check] = &[
         goal: "every shell recipe runs as written, unless its page names another check that runs it or says why it cannot be run",
         work: |context| Box::pin(recipes::run(context)),
     },
+    Check {
+        name: "released-recipes",
+        group: "promises",
+        goal: "The shell recipes in the manual of 0.3.0 (6a5fa75) run as written with this program",
+        work: |context| Box::pin(recipes::run_released(context, "6a5fa75")),
+    },
 ];
 
 fn check_links() -> Outcome<Finding> {

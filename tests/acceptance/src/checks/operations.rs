@@ -4,16 +4,10 @@ pub(super) mod deployment;
 mod peer_failover;
 mod restore_drill;
 
-use crate::{Check, fault_cases};
+use crate::Check;
 pub(crate) use peer_failover::patient_if_asked;
 
 pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "faults-operations",
-        group: "operations",
-        goal: "9 of 9 cases are right",
-        work: |context| Box::pin(fault_cases::run(context, "operations", 9)),
-    },
     Check {
         name: "restore-drill",
         group: "operations",

@@ -86,7 +86,7 @@ fn one_wrap(version: u64) -> Outcome<Value> {
 }
 
 async fn content_ids(context: &Context) -> Outcome<Finding> {
-    let place = cache()?.join("outside");
+    let place = crate::run::cache().join("outside");
     std::fs::create_dir_all(&place).map_err(|error| Failure::new(Code::Short, error))?;
     for name in ["package.json", "package-lock.json", "content-ids.mjs"] {
         let copied = std::fs::copy(folder().join(name), place.join(name));
@@ -119,8 +119,12 @@ fn one_id(size: usize) -> Value {
 
 /// Python with one package of PyPI, as `module`, in an environment of the cache folder.
 pub(super) async fn python(module: &str, package: &str) -> Outcome<PathBuf> {
-    let folder = cache()?.join(module);
+    let folder = crate::run::cache().join(module);
     let python = folder.join("bin/python");
+    // Checks run side by side, and only one may install the environment.
+    let lock = std::fs::File::create(folder.with_added_extension("lock"));
+    let _lock =
+        lock.and_then(|it| it.lock().map(|()| it)).map_err(|it| Failure::file(&folder, &it))?;
     let has = Program::new(&python).args(["-c", &format!("import {module}")]).run(PATIENCE).await;
     if !has.is_ok_and(|said| said.ok) {
         let made = Program::new("python3").args(["-m", "venv"]).args([&folder]);
@@ -136,14 +140,6 @@ pub(super) async fn python(module: &str, package: &str) -> Outcome<PathBuf> {
 /// Where the scripts lie that others' packages run.
 pub(super) fn folder() -> PathBuf {
     sources().join("tests/compat/outside")
-}
-
-/// Where what is fetched from registries lies, as `scripts/env.sh` says.
-fn cache() -> Outcome<PathBuf> {
-    let named = std::env::var_os("CARECORD_CACHE").map(PathBuf::from);
-    let home = || Some(PathBuf::from(std::env::var_os("HOME")?).join(".cache/carecord"));
-    let unknown = || Failure::new(Code::Short, "neither CARECORD_CACHE nor HOME is set");
-    named.or_else(home).ok_or_else(unknown)
 }
 
 pub(super) fn write(file: &Path, value: &Value) -> Outcome<()> {

@@ -1,28 +1,10 @@
 //! Group `portal`: a real Chromium against a real network. The scripts lie in `portal/checks`.
 
-use std::time::Duration;
-
 use carecord::error::Outcome;
 
-use crate::program::Program;
-use crate::suite::{self, Suite, sources};
-use crate::{Check, Context, Finding, fault_cases, script};
-
-const PATIENCE: Duration = Duration::from_secs(1_800);
-const VECTORS: &[Suite<'static>] = &[Suite {
-    package: "carecord-sdk",
-    target: "javascript",
-    names: &["javascript"],
-    tests_min: 1,
-}];
+use crate::{Check, Context, Finding, script};
 
 pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "faults-portal",
-        group: "portal",
-        goal: "8 of 8 cases are right",
-        work: |it| Box::pin(fault_cases::run(it, "portal", 8)),
-    },
     Check {
         name: "portal-questions",
         group: "portal",
@@ -88,13 +70,6 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(script(it, "blind")),
     },
     Check {
-        name: "js-vectors",
-        group: "portal",
-        goal: "1,000 random cases of keys, encrypted contents, wrapped keys, key shares and record metadata agree between Rust and \
-               JavaScript, in both directions. The published HPKE and BIP-39 vectors pass. Claim formats are not covered",
-        work: |it| Box::pin(vectors(it)),
-    },
-    Check {
         name: "portal-judges",
         group: "portal",
         goal: "On every page, axe and IBM's accessibility checker find no violation, html-validate and vnu find no error, the CSP \
@@ -148,13 +123,4 @@ async fn script(context: &Context, name: &str) -> Outcome<Finding> {
 
 async fn with_homes(context: &Context, name: &str, homes: &str) -> Outcome<Finding> {
     script::verdict(script::check(context, "portal", name).env("HOMES", homes)).await
-}
-
-async fn vectors(context: &Context) -> Outcome<Finding> {
-    let between = suite::run(context, VECTORS, &[]).await?;
-    let published = Program::new("node")
-        .args(["--test", "sdk/javascript/test/published.test.js"])
-        .within(&sources());
-    published.succeed(PATIENCE).await?;
-    Ok(Finding { figure: format!("{}; the published vectors hold", between.figure), ..between })
 }

@@ -10,7 +10,7 @@ use carecord::error::Outcome;
 use super::bench;
 use crate::checkout::{self, RELEASED};
 use crate::program::Program;
-use crate::suite::{self, Suite};
+use crate::suite;
 use crate::trial::{BENCH, Trial};
 use crate::{Check, Context, Finding};
 
@@ -23,36 +23,25 @@ const IN_FLIGHT: usize = 256;
 const COST_RATIO_MAX: f64 = 1.05;
 const BUILD_PATIENCE: Duration = Duration::from_secs(4 * 3_600);
 
-pub(super) const CHECKS: &[Check] = &[
-    Check {
-        name: "released",
-        group: "promises",
-        goal: "For 0.1.0 (543fc2c) and 0.2.0 (145e6ad), the stored networks open with all their data, every command and option \
-               exists, and the documented journeys run",
-        work: |context| Box::pin(suite::run(context, SUITES, &[])),
-    },
-    Check {
-        name: "bench-released",
-        group: "promises",
-        goal: "The load of `bench-submit` costs at most 1.05 times the CPU time of 0.1.0",
-        work: |context| Box::pin(speed(context, "submit", &[])),
-    },
-    Check {
-        name: "health-released",
-        group: "promises",
-        goal: "The load of `bench-health`, with 200 patients, costs at most 1.05 times the CPU time of 0.1.0",
-        work: |context| Box::pin(speed(context, "health", &["--patients", "200"])),
-    },
-];
+pub(super) const CHECKS: &[Check] = &[Check {
+    name: "compat",
+    group: "promises",
+    goal: "The public Rust, JavaScript and Python interfaces contain those of every release",
+    work: |_| Box::pin(compat()),
+}];
 
-const SUITES: &[Suite<'static>] =
-    &[Suite { package: "carecord", target: "it", names: &["released::"], tests_min: 6 }];
+async fn compat() -> Outcome<Finding> {
+    let said =
+        Program::new(suite::sources().join("scripts/semver.sh")).succeed(BUILD_PATIENCE).await?;
+    let compared = said.out.lines().filter(|line| line.starts_with("ok ")).count();
+    Ok(Finding::new(format!("{compared} comparisons found no break"), compared > 0))
+}
 
-pub(super) async fn speed(context: &Context, kind: &str, more: &[&str]) -> Outcome<Finding> {
+pub(super) async fn speed(context: &Context) -> Outcome<Finding> {
     let released = Context { binary: released_program(context).await?, ..context.clone() };
     let old = Trial::up(&released, "bench-released", BENCH).await?;
     let new = Trial::up(context, "bench-current", BENCH).await?;
-    let load = |trial| bench::run(trial, kind, IN_FLIGHT, SECONDS, more);
+    let load = |trial| bench::run(trial, "submit", IN_FLIGHT, SECONDS, &[]);
     let mut rounds = Vec::new();
     for _ in 0..ROUNDS {
         rounds.push(tokio::try_join!(load(&new), load(&old))?);

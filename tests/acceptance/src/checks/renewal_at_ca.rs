@@ -8,10 +8,10 @@ use carecord::membership::{ca_of, client, registrar, said};
 use carecord::node::config::NodeConfig;
 use carecord::state::{NodeEntry, UserEntry};
 
-use super::certificates::{everywhere, transaction};
+use super::certificates::{bench_without_roles, everywhere, transaction};
 use crate::chains::judge;
 use crate::load::Load;
-use crate::trial::{BENCH, Trial};
+use crate::trial::Trial;
 use crate::{Check, Context, Finding};
 
 const CLIENTS: usize = 4;
@@ -36,7 +36,9 @@ pub(super) const CHECKS: &[Check] = &[Check {
 }];
 
 async fn work(context: &Context) -> Outcome<Finding> {
-    let trial = Trial::up(context, "renewal-at-ca", &format!("ca = true\n{BENCH}")).await?;
+    let trial =
+        Trial::up(context, "renewal-at-ca", &format!("ca = true\n{}", bench_without_roles()))
+            .await?;
     let load = Load::start(&trial, CLIENTS, &[])?;
     load.wait_for(BETWEEN, PATIENCE).await?;
     for _ in 0..ROUNDS {

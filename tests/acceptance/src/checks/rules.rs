@@ -11,8 +11,6 @@ use crate::{Check, Context, Finding};
 
 /// Requests that Cedar decides, too.
 const REQUESTS: usize = 100_000;
-/// Random runs after each of whose steps the indexes are compared.
-const RUNS: usize = 100;
 const PATIENCE: Duration = Duration::from_secs(600);
 /// Fields without which no Consent is one.
 const REQUIRED: u64 = 3;
@@ -31,13 +29,7 @@ pub(super) const CHECKS: &[Check] = &[
         name: "planted-bugs",
         group: "health",
         goal: "Each of 19 bugs planted in the health contracts is caught by its tests",
-        work: |context| Box::pin(suite::run(context, PLANTED, &[])),
-    },
-    Check {
-        name: "consent-mirror",
-        group: "health",
-        goal: "The indexes of grants by patient and by grantee stay consistent in 100 random runs",
-        work: |context| Box::pin(mirror(context)),
+        work: |_| Box::pin(suite::finding_of(faults_test("planted"), 1)),
     },
     Check {
         name: "hl7-consents",
@@ -46,56 +38,27 @@ pub(super) const CHECKS: &[Check] = &[
                PyPI package fhir.resources accepts them",
         work: |context| Box::pin(consents(context)),
     },
-    Check {
-        name: "matching-rules",
-        group: "health",
-        goal: "Appointment matching equals brute force on 10,000 instances up to 7 x 7. It is feasible, independent of input \
-               order, monotonic in urgency and free of starvation",
-        work: |context| Box::pin(suite::run(context, MATCHING, &[])),
-    },
 ];
 
-const CEDAR: &[Suite<'static>] =
-    &[Suite { package: FAULTS, target: "cedar", names: &["cedar_decides"], tests_min: 1 }];
-
-const PLANTED: &[Suite<'static>] =
-    &[Suite { package: FAULTS, target: "planted", names: &["each_planted_bug"], tests_min: 1 }];
-
-const MIRROR: &[Suite<'static>] = &[Suite {
-    package: "carecord-health",
-    target: "it",
-    names: &["mirror::the_indexes"],
-    tests_min: 1,
-}];
-
-const CONSENTS: &[Suite<'static>] =
-    &[Suite { package: "carecord-sdk", target: "consents", names: &[], tests_min: 5 }];
-
-const MATCHING: &[Suite<'static>] = &[Suite {
-    package: "carecord-health",
-    target: "it",
-    names: &["matching::", "visits::p7_"],
-    tests_min: 15,
-}];
+fn faults_test(target: &str) -> Program {
+    Program::new(suite::cargo())
+        .args(["test", "--locked", "--test", target, "--", "--nocapture"])
+        .within(&suite::sources().join(FAULTS))
+}
 
 async fn cedar(context: &Context) -> Outcome<Finding> {
     let requests = context.scaled(REQUESTS, 1_000);
-    let finding =
-        suite::run(context, CEDAR, &[("CARECORD_REQUESTS", requests.to_string())]).await?;
+    let test = faults_test("cedar").env("CARECORD_REQUESTS", requests.to_string());
+    let finding = suite::finding_of(test, 1).await?;
     Ok(context.scale_remark(finding, &format!("{requests} requests")))
-}
-
-async fn mirror(context: &Context) -> Outcome<Finding> {
-    let runs = context.scaled(RUNS, 1);
-    let finding = suite::run(context, MIRROR, &[("CARECORD_RUNS", runs.to_string())]).await?;
-    Ok(context.scale_remark(finding, &format!("{runs} runs")))
 }
 
 async fn consents(context: &Context) -> Outcome<Finding> {
     let file = context.work.join("consents.ndjson");
     let _ = std::fs::remove_file(&file);
     let variable = ("CARECORD_CONSENTS", file.display().to_string());
-    let finding = suite::run(context, CONSENTS, &[variable]).await?;
+    let finding =
+        suite::run(context, &Suite::all_of("carecord-sdk/consents", 5), &[variable]).await?;
     let python = outside::python("fhir.resources", outside::FHIR_RESOURCES).await?;
     let script = outside::folder().join("read_consents.py");
     let said = Program::new(python).args([&script, &file]).succeed(PATIENCE).await?;

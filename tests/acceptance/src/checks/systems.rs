@@ -13,8 +13,8 @@ use crate::registered::{enrol, register};
 use crate::trial::{DEMO, Trial};
 use crate::{Check, Context, Finding, script};
 
-/// Synthea's, a tenth of the many, and the many.
-const SYNCED: usize = 31 + 100 + 1_000;
+const SYNTHEA_PATIENTS: usize = 31;
+const MANY_PATIENTS: usize = 1_000;
 
 pub(super) const CHECKS: &[Check] = &[
     Check {
@@ -29,14 +29,14 @@ pub(super) const CHECKS: &[Check] = &[
         group: "systems",
         goal: "31 Synthea patients are synchronised from the FHIR server sekmet through 20 kills, each of their own resources once and \
                byte for byte. A change arrives within 10 s. 1,000 patients take at most 15 times as long as 100",
-        work: |it| Box::pin(with_patients(it, "sync", SYNCED)),
+        work: |it| Box::pin(with_patients(it, "sync", it.scaled(MANY_PATIENTS, 10))),
     },
     Check {
         name: "fhir-clients",
         group: "systems",
         goal: "fhir-kit-client, @medplum/core, fhirpy and fhirclient (SMART, in Chromium) read, search and write. The \
                conformance_smoke test of sekmet passes, and 31 summaries pass fhir.resources",
-        work: |it| Box::pin(with_patients(it, "clients", 31)),
+        work: |it| Box::pin(with_patients(it, "clients", 0)),
     },
     Check {
         name: "questions",
@@ -63,12 +63,15 @@ async fn on_homes(context: &Context) -> Outcome<Finding> {
     script::verdict(check.env("CARECORD_DIR", trial.dir())).await
 }
 
-/// A script of `sdk/systems/checks`, on a network that has so many patients.
-async fn with_patients(context: &Context, name: &str, count: usize) -> Outcome<Finding> {
-    with_sizes(context, name, count, &[]).await
+/// A script that needs Synthea's patients, `many` others, and a tenth as many again.
+async fn with_patients(context: &Context, name: &str, many: usize) -> Outcome<Finding> {
+    let synthea = context.scaled(SYNTHEA_PATIENTS, 4);
+    let sizes = [("SYNTHEA_PATIENTS", synthea), ("MANY_PATIENTS", many)];
+    let finding = with_sizes(context, name, synthea + many / 10 + many, &sizes).await?;
+    Ok(context.scale_remark(finding, &format!("{synthea} Synthea patients")))
 }
 
-/// The same, for a script that reads the sizes of its run from environment variables.
+/// A script of `sdk/systems/checks`, on a network with `count` patients. It reads its sizes from environment variables.
 pub(super) async fn with_sizes(
     context: &Context,
     name: &str,

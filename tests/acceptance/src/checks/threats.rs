@@ -7,8 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 
-use crate::suite::{self, LIB, Suite, sources};
-use crate::{Check, Context, Finding};
+use crate::suite::{Row, Suite, sources};
 
 const TABLE: &str = "docs/internals/bad-input.md";
 const ROWS_MIN: usize = 50;
@@ -34,41 +33,33 @@ const PACKAGES: [(&str, &str); 18] = [
     ("msp/", "carecord-msp"),
 ];
 
-pub(super) const CHECKS: &[Check] = &[Check {
-    name: "bad-input",
-    group: "network",
-    goal: "Every row of the manual's table of bad inputs gets the documented response",
-    work: |context| Box::pin(bad_input(context)),
-}];
-
 /// Tests by crate and test program.
 type Tests = BTreeMap<(&'static str, String), BTreeSet<String>>;
 
-async fn bad_input(context: &Context) -> Outcome<Finding> {
+/// The check `bad-input`.
+pub(crate) fn row() -> Outcome<Row> {
     let path = sources().join(TABLE);
     let text = carecord::state::read_text(&path)?;
     let rows = text.lines().filter(|line| is_row(line)).count();
     let tests = tests(&text).map_err(|name| {
         Failure::new(Code::Short, format!("{name:?} is no test of ours")).at(path.display())
     })?;
-    let names: Vec<Vec<&str>> =
-        tests.values().map(|names| names.iter().map(String::as_str).collect()).collect();
-    let suites: Vec<Suite<'_>> = tests
-        .keys()
-        .zip(&names)
-        .map(|((package, target), names)| Suite {
-            package,
-            target,
-            names,
-            tests_min: names.len() as u64,
-        })
-        .collect();
-    let mut finding = suite::run(context, &suites, &[]).await?;
-    finding.figure = format!("{rows} rows, {}", finding.figure);
-    finding.ok &= rows >= ROWS_MIN;
-    // What these tests print is for those who work on them.
-    finding.remark = finding.remark.filter(|_| !finding.ok);
-    Ok(finding)
+    if rows < ROWS_MIN {
+        return Err(Failure::new(Code::Short, format!("the table has only {rows} rows")).at(TABLE));
+    }
+    let suites = tests.into_iter().map(|((package, target), names)| Suite {
+        program: format!("{package}/{target}"),
+        min: names.len(),
+        names: Vec::from_iter(names),
+    });
+    Ok(Row {
+        group: "network".to_owned(),
+        goal: format!(
+            "Each of the {rows} rows in the manual's table of bad inputs gets the documented response"
+        ),
+        tests: suites.collect(),
+        sizes: BTreeMap::new(),
+    })
 }
 
 /// A row begins with its name, a letter and a number.
@@ -93,7 +84,7 @@ fn parse(named: &str) -> Option<(&'static str, String, String)> {
     let (folder, package) = PACKAGES.iter().find(|(folder, _)| path.starts_with(folder))?;
     let rest = path.strip_prefix(folder)?;
     let target = match rest.strip_prefix("tests/") {
-        None => LIB.to_owned(),
+        None => "lib".to_owned(),
         Some(file) => file.split('/').next()?.to_owned(),
     };
     Some((package, target, test.to_owned()))
@@ -108,7 +99,7 @@ mod tests {
         let of = |named| parse(named).unwrap();
         let (package, target, test) = of("msp/tests/it/hostile.rs::m1_a");
         assert_eq!((package, target.as_str(), test.as_str()), ("carecord-msp", "it", "m1_a"));
-        assert_eq!(of("network/tests/mistakes.rs::a_full_disk").1, "mistakes");
+        assert_eq!(of("peer/vault/tests/large.rs::a_large_content").1, "large");
         assert_eq!(of("peer/ledger/src/a/b.rs::c"), ("carecord-ledger", "lib".into(), "c".into()));
         assert_eq!(parse("elsewhere/tests/it/a.rs::b"), None);
     }

@@ -76,7 +76,7 @@ async fn under_load(context: &Context) -> Outcome<Finding> {
     let errors = load.errors();
     let (log, resends) = load.stop_and_count()?;
     let verdict = judge_without_chain_of(&trial, &log, NEW).await?;
-    if rate < RATE as f64 * RATE_SHARE_MIN {
+    if context.judges_speed() && rate < RATE as f64 * RATE_SHARE_MIN {
         wrong.push(format!("{rate:.0} tx/s became VALID instead of {RATE}"));
     }
     wrong.extend(verdict.wrong());

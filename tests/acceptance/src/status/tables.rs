@@ -1,84 +1,83 @@
 //! The generated part of the status page, as Markdown.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use super::row::{Row, Rows};
-use crate::Check;
+use super::Run;
 use crate::provenance::Build;
+use crate::run::Tier;
+use crate::run::report::{Line, duration_text};
 
-/// Longer remarks are in the JSON file only.
-const REMARK_CHARS_MAX: usize = 320;
-
-const PASSED: &str = "passed";
-const SHORTENED: &str = "passed, shortened";
-const FAILED: &str = "**failed**";
-const NOT_RUN: &str = "not run";
-
-/// A summary, and a table for each group.
-pub(super) fn all(checks: &[Check], rows: &Rows) -> String {
-    let mut seen = BTreeSet::new();
-    let groups = checks.iter().map(|check| check.group).filter(|group| seen.insert(*group));
-    let tables: String = groups.map(|group| table(group, checks, rows)).collect();
-    format!("{}\n{tables}", summary(checks, rows))
-}
-
-fn summary(checks: &[Check], rows: &Rows) -> String {
-    let [passed, shortened, failed, not_run] = [PASSED, SHORTENED, FAILED, NOT_RUN]
-        .map(|it| checks.iter().filter(|check| result(rows.get(check.name)) == it).count());
-    let commits = BTreeSet::from_iter(rows.values().map(|row| &row.commit)).len();
-    let machines = BTreeSet::from_iter(rows.values().map(|row| row.machine.as_str()));
+/// The page describes the commit of the newest run. No result of another commit is shown as passed.
+pub(super) fn all(runs: &[Run]) -> String {
+    let commit = runs.last().map_or("", |run| &run.provenance.commit);
+    let of = |tier| runs.iter().filter(move |run| run.tier == tier);
+    let tiers = [Tier::Quick, Tier::Full].map(|tier| match of(tier).next() {
+        Some(run) => tier_row(run, commit),
+        None => format!("| {tier} | not run | | | |\n"),
+    });
+    let groups = String::from_iter(of(Tier::Full).map(group_rows));
+    let measured = of(Tier::Measure).flat_map(|run| run.checks.iter().map(move |it| (run, it)));
+    let measured =
+        BTreeMap::from_iter(measured.map(|(run, it)| (&it.name, measurement_row(run, it, commit))));
     format!(
-        "## Summary\n\n\
-         | Checks | Passed at full size | Passed in a shortened run | Failed | Not run |\n\
-         |---|---|---|---|---|\n\
-         | {} | {passed} | {shortened} | {failed} | {not_run} |\n\n\
-         Different commits measured: {commits}. Machines: {}.\n",
-        checks.len(),
-        Vec::from_iter(machines).join(" and "),
+        "## Commit `{commit}`\n\n\
+         | Tier | Result | Count | Time | Run |\n|---|---|---|---|---|\n{}\n\
+         ## Checks of the full tier\n\n\
+         | Group | Checks |\n|---|---|\n{groups}\n\
+         ## Measurements\n\n\
+         | Check | Goal | Last figure | Run |\n|---|---|---|---|\n{}",
+        tiers.concat(),
+        String::from_iter(measured.into_values()),
     )
 }
 
-fn table(group: &str, checks: &[Check], rows: &Rows) -> String {
-    let line = |Check { name, goal, .. }: &Check| {
-        let row = rows.get(*name);
-        let (measured, source) = row.map(|row| (measurement(row), source(row))).unwrap_or_default();
-        let (goal, result) = (cell(goal), result(row));
-        format!("| `{name}` | {goal} | {result} | {} | {source} |\n", cell(&measured))
+fn tier_row(run: &Run, commit: &str) -> String {
+    let Run { tier, total, day, machine, .. } = run;
+    let result = result(run, commit, if total.failed == 0 { Ok("passed") } else { Err("failed") });
+    format!(
+        "| {tier} | {result} | {total} | {} | {}, {day}, {machine} |\n",
+        duration_text(run.seconds),
+        source(run)
+    )
+}
+
+fn group_rows(run: &Run) -> String {
+    let mut groups: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for line in &run.checks {
+        let mark =
+            if line.verdict == "ok" { String::new() } else { format!(" (**{}**)", line.result()) };
+        groups.entry(&line.group).or_default().push(format!("`{}`{mark}", line.name));
+    }
+    groups.iter().map(|(group, names)| format!("| `{group}` | {} |\n", names.join(", "))).collect()
+}
+
+fn measurement_row(run: &Run, line: &Line, commit: &str) -> String {
+    let (verdict, addition) = match &line.shortened_to {
+        _ if line.verdict != "ok" => (Err("missed"), format!(". Goal: {}", line.goal)),
+        Some(size) => (Ok("shortened"), format!(" (shortened to {size})")),
+        None => (Ok("met"), String::new()),
     };
-    let lines: String = checks.iter().filter(|check| check.group == group).map(line).collect();
-    format!(
-        "## `GROUP={group}`\n\n\
-         | Check | Goal | Result | Measurement | Commit, build, date |\n\
-         |---|---|---|---|---|\n{lines}\n"
-    )
+    let figure = cell(&format!("{}{addition}", line.figure));
+    format!("| `{}` | {} | {figure} | {} |\n", line.name, result(run, commit, verdict), source(run))
 }
 
-fn result(row: Option<&Row>) -> &'static str {
-    match row {
-        None => NOT_RUN,
-        Some(Row { ok: false, .. }) => FAILED,
-        Some(Row { shortened_to: Some(_), .. }) => SHORTENED,
-        Some(_) => PASSED,
+/// A good result of another commit is only stale. A bad one stays visible.
+fn result(run: &Run, commit: &str, verdict: Result<&str, &str>) -> String {
+    match (verdict, run.provenance.commit == commit) {
+        (Ok(word), true) => word.to_owned(),
+        (Ok(_), false) => "stale".to_owned(),
+        (Err(word), true) => format!("**{word}**"),
+        (Err(word), false) => format!("**{word}**, stale"),
     }
 }
 
-fn measurement(row: &Row) -> String {
-    let remark = row.remark.as_ref().filter(|it| it.chars().count() <= REMARK_CHARS_MAX);
-    match (remark, &row.shortened_to) {
-        (Some(remark), _) => format!("{} ({remark})", row.figure),
-        (None, Some(size)) => format!("{} (shortened to {size})", row.figure),
-        (None, None) => row.figure.clone(),
-    }
-}
-
-fn source(row: &Row) -> String {
-    let bound = if row.commit_is_inferred { " or earlier" } else { "" };
-    let build = match row.build {
+fn source(run: &Run) -> String {
+    let build = match run.provenance.build {
         Build::Debug => "debug",
         Build::Demo => "demo",
         Build::Release => "release",
     };
-    format!("`{}`{bound}, {build}, {}", row.commit, row.day)
+    format!("`{}`, {build}", run.provenance.commit)
 }
 
 fn cell(text: &str) -> String {

@@ -76,6 +76,11 @@ impl Fault {
     }
 }
 
+/// How many of the faults a run plants.
+pub(super) fn count(context: &Context) -> usize {
+    context.scaled(ALL.len(), 1)
+}
+
 /// Runs new histories with each fault, on a network of their own, until a difference shows it.
 pub(super) async fn plant_each(
     context: &Context,
@@ -86,7 +91,7 @@ pub(super) async fn plant_each(
     replace_peers(context, &network).await?;
     let switch = network.dir().with_extension(SWITCH_EXTENSION);
     let mut planted = Vec::new();
-    for (number, fault) in ALL.into_iter().enumerate() {
+    for (number, fault) in ALL.into_iter().take(count(context)).enumerate() {
         carecord::state::replace_file(&switch, fault.name().as_bytes())?;
         let histories = number * HISTORIES..(number + 1) * HISTORIES;
         let plan =

@@ -85,8 +85,13 @@ async fn on_new_network(context: &Context, patients: [&str; 2]) -> Outcome<Findi
     trial.settle().await?;
     refusals.note("no access", "a colleague", ward.colleague.open_in_emergency(&record).await);
 
-    let (reads, last) = until_refused(doctor, &record).await;
-    refusals.note("CR-VLT-051", "more than a day's shares", last);
+    // The quota is a constant of the vault, so only a run at full size can exhaust it.
+    let mut reads = None;
+    if context.scale >= 1.0 {
+        let (count, last) = until_refused(doctor, &record).await;
+        refusals.note("CR-VLT-051", "more than a day's shares", last);
+        reads = Some(count);
+    }
 
     let review = [broken.grant.id.to_string(), "unjustified".to_owned()];
     let review = ward.auditor.contract().submit("consent:ReviewBreakGlass", review).await;
@@ -96,10 +101,16 @@ async fn on_new_network(context: &Context, patients: [&str; 2]) -> Outcome<Findi
     let counted = ward.counted(&record).await?;
 
     let Refusals { wanted, seen, first_missing } = refusals;
-    let ok = same && wanted == seen && (QUOTA..=READS_MAX).contains(&reads) && counted > 0;
+    let ok = same
+        && wanted == seen
+        && reads.is_none_or(|it| (QUOTA..=READS_MAX).contains(&it) && counted > 0);
+    let quota = reads.map_or_else(
+        || "the daily quota was not tried".to_owned(),
+        |it| format!("{it} reads on a day, then none"),
+    );
     let agreed = trial.agreed().await.is_ok();
     let figure = format!(
-        "opened in {} ms from the broken glass; {reads} reads on a day, then none; {seen} of {wanted} refused; \
+        "opened in {} ms from the broken glass; {quota}; {seen} of {wanted} refused; \
          {counted} refusals counted by custodians",
         took.as_millis()
     );

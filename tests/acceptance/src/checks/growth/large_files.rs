@@ -45,7 +45,10 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
         refusals.len(),
         slowest.as_millis()
     );
-    Ok(Finding::new(figure, is_flat(&commands) && is_flat(&nodes) && slowest < REFUSAL_MAX))
+    Ok(Finding::new(
+        figure,
+        is_flat(&commands) && is_flat(&nodes) && context.in_time(slowest, REFUSAL_MAX),
+    ))
 }
 
 /// Stores and opens so many bytes; answers the most MiB that one of the two commands took.

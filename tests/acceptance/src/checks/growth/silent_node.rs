@@ -48,7 +48,7 @@ async fn inside(context: &Context, silent: usize) -> Outcome<Finding> {
         pause(context.scaled(REST_SECONDS, 5)).await;
         chain::settle(trial.session(), CHANNEL).await?;
         let slowest = load.slowest();
-        in_time &= slowest <= if leads { ELECTION_MAX } else { CALL_MAX };
+        in_time &= context.in_time(slowest, if leads { ELECTION_MAX } else { CALL_MAX });
         let role = if leads { " (leader)" } else { "" };
         times.push(format!("{}{role} {:.1} s", node.name, slowest.as_secs_f64()));
     }

@@ -45,7 +45,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
 async fn inside(context: &Context, bad: Duration) -> Outcome<Finding> {
     let lab = founded(context).await?;
     let writers = Writers::start(&lab, &FOUNDERS).await?;
-    let spells = break_lines(&lab, bad).await?;
+    let spells = break_lines(&lab, bad, context.scaled(FOUNDERS.len() - 1, 0)).await?;
     let calls = writers.stop(&lab).await?;
     let verdict = lab.judge(&FOUNDERS, &calls.promises()).await?;
     let (mut longest, mut mended, mut failed) = (Vec::new(), Duration::ZERO, 0);
@@ -55,7 +55,7 @@ async fn inside(context: &Context, bad: Duration) -> Outcome<Finding> {
         let all = calls.during(&(time.end + MENDING..time.end + REST - CLEAR), "");
         let most = if *leads { ELECTION_MAX } else { CALL_MAX };
         for (when, fared, most) in [("during", &others, most), ("after", &all, CALL_MAX)] {
-            if fared.longest > most || !fared.failed.is_empty() {
+            if !context.in_time(fared.longest, most) || !fared.failed.is_empty() {
                 wrong.push(format!(
                     "{when} {fault} at {host}: {:.1?}, {:?}",
                     fared.longest,
@@ -69,10 +69,12 @@ async fn inside(context: &Context, bad: Duration) -> Outcome<Finding> {
     }
     let most = |fault, leads| {
         let of = longest.iter().filter(|it| (it.0, it.1) == (fault, leads));
-        of.map(|it| it.2.as_secs_f64()).fold(0.0, f64::max)
+        of.map(|it| it.2)
+            .max()
+            .map_or_else(|| "not tried".to_owned(), |it| format!("{:.1} s", it.as_secs_f64()))
     };
-    let told = FAULTS
-        .map(|(it, _)| format!("{it} {:.1} s (leader {:.1} s)", most(it, false), most(it, true)));
+    let told =
+        FAULTS.map(|(it, _)| format!("{it} {} (leader {})", most(it, false), most(it, true)));
     let figure = format!(
         "{failed} calls failed; the others' longest: {}; all as before {:.1} s after the line is back; {verdict}",
         told.join(", "),
@@ -82,12 +84,13 @@ async fn inside(context: &Context, bad: Duration) -> Outcome<Finding> {
     Ok(wrong.into_iter().fold(finding, Finding::remark))
 }
 
-async fn break_lines(lab: &Lab, bad: Duration) -> Outcome<Vec<Spell>> {
+async fn break_lines(lab: &Lab, bad: Duration, followers: usize) -> Outcome<Vec<Spell>> {
     let mut spells = Vec::new();
     for (fault, lines) in FAULTS {
         // Followers first: else each orderer might lead just when its turn comes. Then who leads gets each of the lines.
         let first = leader(lab).await?;
-        let followers = FOUNDERS.into_iter().filter(|host| *host != first).map(Some);
+        let followers =
+            FOUNDERS.into_iter().filter(|host| *host != first).take(followers).map(Some);
         let turns =
             followers.zip(lines.iter().cycle()).chain(lines.iter().map(|line| (None, line)));
         for (host, line) in turns {

@@ -1,12 +1,16 @@
 //! Runs the shell recipes of all pages, each page on a network of its own unless it continues another page.
 
+use std::path::Path;
+
 use carecord::error::Outcome;
 use carecord::state::replace_file;
+use carecord_manual::Repository;
 use carecord_manual::recipes::{self, Mode, Recipes, Start};
 
 use super::shell::Shell;
 use super::{repository, short};
-use crate::{Context, Finding};
+use crate::suite::sources;
+use crate::{Context, Finding, checkout};
 
 /// Parts of paths, separated by commas. Only the pages that match one are run.
 const PAGE: &str = "PAGE";
@@ -20,8 +24,7 @@ struct Tally {
 
 pub(super) async fn run(context: &Context) -> Outcome<Finding> {
     let repository = repository()?;
-    let all = repository.pages().iter().map(|page| Recipes::of(page).map_err(short));
-    let all = all.collect::<Outcome<Vec<_>>>()?;
+    let all = recipes_in(&repository)?;
     let mut tally = Tally { problems: recipes::check(&repository).problems, ..Tally::default() };
     tally.problems.extend(unknown_checks(&all));
     let chains = chains(&all);
@@ -33,7 +36,7 @@ pub(super) async fn run(context: &Context) -> Outcome<Finding> {
     let is_chosen =
         |it: &&Recipes| it.has_work() && only.split(',').any(|part| it.page.contains(part));
     for chain in chains.iter().filter(|chain| chain.iter().any(is_chosen)) {
-        run_chain(context, chain, &mut tally).await?;
+        run_chain(context, &sources(), chain, &mut tally).await?;
     }
 
     let modes = || all.iter().flat_map(|page| &page.steps).map(|step| &step.mode);
@@ -47,6 +50,42 @@ pub(super) async fn run(context: &Context) -> Outcome<Finding> {
     let mut finding = Finding::new(figure, problems.is_empty() && blocks > 0);
     finding.shortened_to = (!only.is_empty()).then(|| format!("{PAGE}={only}"));
     Ok(problems.into_iter().fold(finding, Finding::remark))
+}
+
+/// Runs the manual of a release. A shortened run skips the pages whose recipes `manual-recipes` runs in the same form.
+pub(super) async fn run_released(context: &Context, commit: &str) -> Outcome<Finding> {
+    let checkout = checkout::clone(context, commit).await?;
+    let released = recipes_in(&Repository::open(&checkout).map_err(short)?)?;
+    let current = recipes_in(&repository()?)?;
+    let current = Vec::from_iter(chains(&current).iter().map(|chain| commands(chain)));
+    let (mut tally, mut unchanged) = (Tally::default(), 0);
+    for chain in chains(&released) {
+        let pages = chain.iter().filter(|page| page.has_work()).count();
+        if context.scale < 1.0 && current.contains(&commands(&chain)) {
+            unchanged += pages;
+        } else if pages > 0 {
+            run_chain(context, &checkout, &chain, &mut tally).await?;
+        }
+    }
+    let Tally { pages, blocks, problems } = tally;
+    let figure = format!(
+        "{blocks} blocks on {pages} pages ran as written, {} problems. `manual-recipes` runs {unchanged} unchanged pages",
+        problems.len()
+    );
+    let finding = Finding::new(figure, problems.is_empty() && pages + unchanged > 0);
+    Ok(problems.into_iter().fold(finding, Finding::remark))
+}
+
+fn recipes_in(repository: &Repository) -> Outcome<Vec<Recipes>> {
+    repository.pages().iter().map(|page| Recipes::of(page).map_err(short)).collect()
+}
+
+/// Everything that decides what running a chain does.
+fn commands<'a>(chain: &[&'a Recipes]) -> Vec<(&'a Start, &'a Mode, &'a String)> {
+    chain
+        .iter()
+        .flat_map(|page| page.steps.iter().map(|it| (&page.start, &it.mode, &it.script)))
+        .collect()
 }
 
 /// Each page that starts afresh, followed by the pages that continue it.
@@ -76,11 +115,16 @@ fn unknown_checks(all: &[Recipes]) -> Vec<String> {
 }
 
 /// Runs pages in one shell. After a block has failed, the rest of the chain is skipped.
-async fn run_chain(context: &Context, chain: &[&Recipes], tally: &mut Tally) -> Outcome<()> {
+async fn run_chain(
+    context: &Context,
+    checkout: &Path,
+    chain: &[&Recipes],
+    tally: &mut Tally,
+) -> Outcome<()> {
     let Some(first) = chain.first() else { return Ok(()) };
     let name = first.page.trim_end_matches(".md").replace('/', "-");
     context.output.note(&format!("recipes of {}", first.page));
-    let mut shell = Shell::new(context, &name, first.start == Start::Demo)?;
+    let mut shell = Shell::new(context, checkout, &name, first.start == Start::Demo)?;
     let result = run_pages(&mut shell, chain, tally).await;
     tally.problems.extend(result.err().map(|failure| failure.placed_cause()));
     let transcript = shell.close().await?;

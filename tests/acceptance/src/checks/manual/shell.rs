@@ -1,6 +1,6 @@
 //! A reader's terminal: runs blocks one after another, and keeps variables, functions and the working directory.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use carecord::error::{Failure, Outcome};
@@ -8,7 +8,6 @@ use carecord::error::{Failure, Outcome};
 use super::short;
 use crate::Context;
 use crate::program::{Program, Said, Started};
-use crate::suite::sources;
 
 const TIMEOUT: Duration = Duration::from_secs(600);
 const POLL: Duration = Duration::from_millis(50);
@@ -48,6 +47,8 @@ find "$__home" -name network.json -printf '%h\n' | while read -r dir; do carecor
 pub(super) struct Shell {
     home: PathBuf,
     binary: PathBuf,
+    /// The sources whose files the recipes use.
+    checkout: PathBuf,
     has_demo: bool,
     servers: Vec<Started>,
     /// Every block with its output.
@@ -56,7 +57,12 @@ pub(super) struct Shell {
 
 impl Shell {
     /// A shell in a new empty directory.
-    pub(super) fn new(context: &Context, name: &str, has_demo: bool) -> Outcome<Self> {
+    pub(super) fn new(
+        context: &Context,
+        checkout: &Path,
+        name: &str,
+        has_demo: bool,
+    ) -> Outcome<Self> {
         let home = context.work.join("manual").join(name);
         let _ = std::fs::remove_dir_all(&home);
         for directory in [home.join("work"), context.reports.join("manual")] {
@@ -64,7 +70,14 @@ impl Shell {
                 .map_err(|error| Failure::file(&directory, &error))?;
         }
         let binary = context.binary.clone();
-        Ok(Self { home, binary, has_demo, servers: Vec::new(), transcript: String::new() })
+        Ok(Self {
+            home,
+            binary,
+            checkout: checkout.to_owned(),
+            has_demo,
+            servers: Vec::new(),
+            transcript: String::new(),
+        })
     }
 
     /// Starts the demo network, if the page expects one.
@@ -135,7 +148,7 @@ impl Shell {
             .args(["-euo", "pipefail", "-c", script])
             .without(&UNSET)
             .env("PATH", format!("{bin}:{}", std::env::var("PATH").unwrap_or_default()))
-            .env("CARECORD_SOURCE", sources())
+            .env("CARECORD_SOURCE", &self.checkout)
             .env("__home", &self.home)
             .within(&self.home.join("work"))
     }

@@ -52,7 +52,7 @@ async fn inside(context: &Context, length: Duration) -> Outcome<Finding> {
             erased.push(cid);
         }
     }
-    let (figure, mut wrong) = clients.stop(&lab).await?.judge(&outages);
+    let (figure, mut wrong) = clients.stop(&lab).await?.judge(context, &outages);
     lab.run(HOSPITAL[0], IN_SYNC).await?;
     let records = replicas::compare(&lab, &erased, &mut wrong).await?;
     lose_both(&lab).await?;

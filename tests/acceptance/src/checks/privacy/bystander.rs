@@ -20,6 +20,7 @@ const HOSPITALS: [&str; 2] = ["A", "B"];
 const INSURERS: [&str; 2] = ["I", "K"];
 const BYSTANDERS: [&str; 2] = ["c", "j"];
 const PATIENTS: usize = 24;
+const PATIENTS_MIN: usize = 8;
 const CLAIMS_MAX: usize = 4;
 const COMPARISONS: usize = 40;
 /// Guessing does better than these less than once in 200 times.
@@ -39,6 +40,7 @@ struct Patient {
 /// How often the judge was right, and of how many.
 #[derive(Debug)]
 struct Score {
+    patients: usize,
     insurers: usize,
     volumes: usize,
     amounts: (usize, usize),
@@ -48,10 +50,12 @@ struct Score {
 
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let (open, apart) = (score(context, false).await?, score(context, true).await?);
-    let right = [(open.insurers, PATIENTS), (open.volumes, COMPARISONS), open.amounts, open.claims];
+    let right =
+        [(open.insurers, open.patients), (open.volumes, COMPARISONS), open.amounts, open.claims];
     let sees = right.iter().all(|(right, all)| *all > 0 && right * 100 >= all * 95);
-    let blind = apart.insurers <= INSURERS_RIGHT_MAX
-        && apart.volumes <= VOLUMES_RIGHT_MAX
+    // With fewer patients, a lucky guess cannot be told from a leak. A shortened run judges only what must be zero.
+    let guesses = apart.insurers <= INSURERS_RIGHT_MAX && apart.volumes <= VOLUMES_RIGHT_MAX;
+    let blind = (guesses || apart.patients < PATIENTS)
         && (apart.amounts.0, apart.claims.0, apart.proposals) == (0, 0, 0);
     Ok(Finding::new(format!("without circles {open}; with circles {apart}"), sees && blind))
 }
@@ -61,7 +65,7 @@ async fn score(context: &Context, in_circles: bool) -> Outcome<Score> {
     let mut lot = StdRng::seed_from_u64(SEED);
     let (place, witnesses) =
         if in_circles { ("", "") } else { ("--no-circle", "--witness A,B,C,I,J,K") };
-    let patients = begin(&town, place, &mut lot).await?;
+    let patients = begin(&town, place, context.scaled(PATIENTS, PATIENTS_MIN), &mut lot).await?;
     let before = proposals(&town)?;
     let mut claims = Vec::new();
     for patient in &patients {
@@ -79,6 +83,7 @@ async fn score(context: &Context, in_circles: bool) -> Outcome<Score> {
         .filter(|it| seen.has_more(&it[0].id, &it[1].id) == (it[0].claims > it[1].claims))
         .count();
     Ok(Score {
+        patients: patients.len(),
         insurers,
         volumes,
         amounts: seen.finds(&amounts),
@@ -88,7 +93,7 @@ async fn score(context: &Context, in_circles: bool) -> Outcome<Score> {
 }
 
 /// People, plans, and money. In circles the insurers put the same sum into each.
-async fn begin(town: &Town, place: &str, lot: &mut StdRng) -> Outcome<Vec<Patient>> {
+async fn begin(town: &Town, place: &str, count: usize, lot: &mut StdRng) -> Outcome<Vec<Patient>> {
     let mut lines = ["doctor-A", "doctor-B", "clerk-I", "clerk-J", "clerk-K"]
         .map(|it| format!("identity register {it}"))
         .to_vec();
@@ -111,7 +116,7 @@ async fn begin(town: &Town, place: &str, lot: &mut StdRng) -> Outcome<Vec<Patien
         town.run(&line).await?;
     }
     let mut patients = Vec::new();
-    for number in 0..PATIENTS {
+    for number in 0..count {
         let (name, hospital) = (format!("patient-{number}"), HOSPITALS[number % 2]);
         town.run(&format!("identity register {name} --organisation {hospital} --role patient"))
             .await?;
@@ -190,11 +195,17 @@ fn texts(list: &Value, field: &str) -> Vec<String> {
 
 impl std::fmt::Display for Score {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { insurers, volumes, amounts: (amounts, paid), claims: (claims, all), proposals } =
-            self;
+        let Self {
+            patients,
+            insurers,
+            volumes,
+            amounts: (amounts, paid),
+            claims: (claims, all),
+            proposals,
+        } = self;
         write!(
             f,
-            "{insurers} of {PATIENTS} insurers, {volumes} of {COMPARISONS} volumes, {amounts} of {paid} amounts, {claims} of {all} claims, {proposals} proposals"
+            "{insurers} of {patients} insurers, {volumes} of {COMPARISONS} volumes, {amounts} of {paid} amounts, {claims} of {all} claims, {proposals} proposals"
         )
     }
 }

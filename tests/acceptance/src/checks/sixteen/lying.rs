@@ -122,7 +122,10 @@ pub(super) async fn added_reader(scene: &mut Scene) -> Outcome<String> {
     let thief = thief.map_err(|error| carecord::session::from_sdk(&error))?;
     let reader = serde_json::json!({"subject": thief.id, "key": thief.encryption_key});
     let lie: Lie = Arc::new(move |answer| {
-        if let Some(readers) = answer.as_array_mut() {
+        // Other lists, such as that of the home channels, must stay readable for the call to get this far.
+        if answer[0].get("subject").is_some()
+            && let Some(readers) = answer.as_array_mut()
+        {
             readers.push(reader.clone());
         }
     });

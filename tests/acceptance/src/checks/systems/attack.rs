@@ -15,12 +15,14 @@ use rand::{Rng, SeedableRng};
 
 use super::cohort::{Plain, Row, Test};
 use super::questions::{FIRST, query};
-use crate::Finding;
+use crate::{Context, Finding};
 
 /// What a pool has unless another is named, in thousandths.
 const BUDGET: u32 = 2_000;
 /// Into how many questions a budget is cut, and how many pools are asked so: 100,000 questions.
 const SETS: [(u32, usize); 4] = [(1, 4_000), (20, 800), (200, 200), (2_000, 20)];
+/// With fewer pools, the guesses could exceed the bound by chance.
+const POOLS_MIN: usize = 800;
 const EXACT: usize = 10_000;
 const SECRET: &str = "86406008";
 
@@ -30,7 +32,7 @@ struct Hospitals {
     asked: usize,
 }
 
-pub(super) fn attacked(rows: &[Row]) -> Outcome<Finding> {
+pub(super) fn attacked(context: &Context, rows: &[Row]) -> Outcome<Finding> {
     let mut hospitals = Hospitals {
         people: rows.iter().map(facts).collect::<Outcome<_>>()?,
         keys: [(); 3].map(|()| EncryptionKey::random()),
@@ -40,24 +42,29 @@ pub(super) fn attacked(rows: &[Row]) -> Outcome<Finding> {
     let mut guesses = |(pools, each): (usize, &[Option<u32>])| {
         (0..pools).filter(|_| hospitals.guesses(rows, each, chance)).count()
     };
-    let right = SETS.map(|(questions, pools)| {
+    // A shortened run leaves out the large sets.
+    let sets = &SETS[..context.scaled(SETS.len(), 1)];
+    let right = Vec::from_iter(sets.iter().map(|&(questions, pools)| {
+        let pools = context.scaled(pools, POOLS_MIN);
         (guesses((pools, &vec![Some(BUDGET / questions); questions as usize])), pools)
-    });
+    }));
+    let exact = context.scaled(EXACT, 500);
     // With next to no noise the same attack has to succeed.
     let control = guesses((200, &[Some(1_000_000)]));
-    let (noisy, (told, wrong)) = (hospitals.asked - 200, hospitals.exact(rows, chance));
+    let (noisy, (told, wrong)) = (hospitals.asked - 200, hospitals.exact(rows, exact, chance));
     let bound = 1.0 / (1.0 + (-f64::from(BUDGET) / 1000.0).exp());
     let ok = right.iter().all(|(right, pools)| *right as f64 <= bound * *pools as f64)
         && control == 200
         && wrong == 0
-        && told > EXACT / 2;
-    let shares = right.map(|(right, pools)| (100 * right / pools).to_string()).join(", ");
+        && told > exact / 2;
+    let shares = Vec::from_iter(right.iter().map(|(right, pools)| 100 * right / pools));
+    let sizes = Vec::from_iter(sets.iter().map(|(questions, _)| questions));
     let figure = format!(
-        "{noisy} questions in sets of 1, 20, 200, 2,000 guess a secret in {shares} % (a coin 50, the bound {:.0}, without noise {})",
+        "{noisy} questions in sets of {sizes:?} guess a secret in {shares:?} % (a coin 50, the bound {:.0}, without noise {})",
         100.0 * bound,
         control / 2
     );
-    Ok(Finding::new(figure, ok).remark(format!("{EXACT} more exact questions told {told} cells; {wrong} were wrong, too small or too near to everybody")))
+    Ok(Finding::new(figure, ok).remark(format!("{exact} more exact questions told {told} cells; {wrong} were wrong, too small or too near to everybody")))
 }
 
 fn facts(row: &Row) -> Outcome<Facts> {
@@ -90,10 +97,10 @@ impl Hospitals {
     }
 
     /// Narrow questions about single people, each as a pool's one exact question: the cells that are told, and those that must not be.
-    fn exact(&mut self, rows: &[Row], chance: &mut StdRng) -> (usize, usize) {
+    fn exact(&mut self, rows: &[Row], count: usize, chance: &mut StdRng) -> (usize, usize) {
         let (mut told, mut wrong, allowed) =
             (0, 0, i64::from(SMALLEST_MIN)..=rows.len() as i64 - i64::from(SMALLEST_MIN));
-        for _ in 0..EXACT {
+        for _ in 0..count {
             let row = rows.choose(chance).expect("the cohort has people");
             let all = (0..chance.random_range(0..4)).map(|_| Test::about(row, chance)).collect();
             let table = chance

@@ -47,7 +47,7 @@ pub(super) async fn asked(context: &Context) -> Outcome<Finding> {
         told.zip(exact.counts(&rows)).filter_map(|(told, plain)| Some(told? == plain)),
     );
     let (found, theory) = deviation(&asker, &paid, &noisy.counts(&rows)).await?;
-    let attacked = attack::attacked(&rows)?;
+    let attacked = attack::attacked(context, &rows)?;
     let (equal, is_noisy) =
         (told.iter().filter(|it| **it).count(), (found / theory - 1.0).abs() < 0.08);
     let ok = equal == told.len()

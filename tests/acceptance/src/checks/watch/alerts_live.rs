@@ -41,7 +41,9 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     mount(&["-t", "tmpfs", "-o", ROOMY, "disk"], &context.work).await?;
     let dir = context.work.join("alerts");
     let on_hosts = Box::pin(super::alerts_hosts::watch(context)).await;
-    let on_one_machine = Box::pin(watch(context, &dir)).await;
+    // This part times each alert under load, with all timeouts shortened. That needs the whole machine.
+    let on_one_machine =
+        if context.judges_speed() { Box::pin(watch(context, &dir)).await } else { Ok(Vec::new()) };
     end_all(&dir);
     Program::new("umount").args(["--lazy"]).args([&context.work]).succeed(PATIENCE).await?;
     let or_failure = |part: Outcome<Vec<(String, bool)>>| {

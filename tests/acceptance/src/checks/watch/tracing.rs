@@ -22,7 +22,10 @@ const PATIENCE: Duration = Duration::from_secs(120);
 
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let (followed, is_whole) = follow(context).await?;
-    let off = released::speed(context, "submit", &[]).await?;
+    if !context.judges_speed() {
+        return Ok(Finding::new(followed, is_whole));
+    }
+    let off = released::speed(context).await?;
     Ok(Finding::new(format!("{followed}; tracing off: {}", off.figure), is_whole && off.ok))
 }
 
@@ -58,7 +61,10 @@ async fn follow(context: &Context) -> Outcome<(String, bool)> {
         if are_joined(&spans) { "all under" } else { "NOT under" },
         took.as_millis()
     );
-    Ok((figure, are_joined(&spans) && [traced, logged] == [all; 2] && took < EXPLAIN_MAX))
+    Ok((
+        figure,
+        are_joined(&spans) && [traced, logged] == [all; 2] && context.in_time(took, EXPLAIN_MAX),
+    ))
 }
 
 /// Whether the client's span is the one root, and every stage begins after it as its child.

@@ -82,10 +82,10 @@ impl Clients {
 
 impl Steps {
     /// The figure, and what is wrong. Steps between the outages count too, because a host returns then.
-    pub(super) fn judge(&self, outages: &[Outage]) -> (String, Vec<String>) {
+    pub(super) fn judge(&self, context: &Context, outages: &[Outage]) -> (String, Vec<String>) {
         let (mut longest, mut wrong) = (Vec::new(), Vec::new());
         for (kind, steps) in KINDS.into_iter().zip(&self.0) {
-            let faults = steps.iter().filter_map(|step| step.fault(outages));
+            let faults = steps.iter().filter_map(|step| step.fault(context, outages));
             wrong.extend(faults.map(|fault| format!("{kind}: {fault}")));
             for Outage { name, time } in outages {
                 let ran = |step: &&str| {
@@ -112,8 +112,9 @@ impl Step {
         self.ended_ms.saturating_sub(self.begun_ms)
     }
 
-    fn fault(&self, outages: &[Outage]) -> Option<String> {
-        let slow = (self.took_ms() > STEP_MS_MAX).then(|| format!("took {} ms", self.took_ms()));
+    fn fault(&self, context: &Context, outages: &[Outage]) -> Option<String> {
+        let slow = (!context.in_time(self.took_ms(), STEP_MS_MAX))
+            .then(|| format!("took {} ms", self.took_ms()));
         let when = match outages.iter().rfind(|it| it.time.start <= self.ended_ms) {
             Some(last) if self.begun_ms < last.time.end => format!("with {}", last.name),
             Some(last) => format!("after {}", last.name),

@@ -1,9 +1,7 @@
 //! Mistakes that operators make, one after the other, against real processes: does what the caller sees name the cause?
 //!
-//! `texts.txt` beside this file holds every mistake with its text, names of places and numbers that differ from run to
+//! `operator_mistakes/texts.txt` holds every mistake with its text, names of places and numbers that differ from run to
 //! run replaced. `CARECORD_SNAPSHOT=write` writes it anew; look at the difference before you commit it.
-
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on should fail")]
 
 mod agreement;
 mod before;
@@ -14,10 +12,6 @@ mod place;
 mod table;
 mod weather;
 mod wire;
-
-#[allow(dead_code, reason = "the tests of peer_cli use the rest")]
-#[path = "../it/peer_cli/tool.rs"]
-mod tool;
 
 use place::Place;
 use table::Table;

@@ -1,7 +1,7 @@
 //! What several organisations must agree on: chaincode and configuration.
 
-use crate::place::Place;
-use crate::table::Table;
+use super::place::Place;
+use super::table::Table;
 
 pub(crate) fn mistakes(place: &Place, table: &mut Table) {
     chaincode(place, table);

@@ -5,9 +5,9 @@ use std::path::Path;
 use carecord::session::{Session, from_sdk};
 use carecord_sdk::{Commit, Contract};
 
-use crate::place::{Place, entry, refused};
-use crate::table::Table;
-use crate::tool::Tool;
+use super::place::{Place, entry, refused};
+use super::table::Table;
+use crate::peer_cli::tool::Tool;
 
 const CHANNEL: &str = "care";
 
@@ -73,7 +73,8 @@ fn folders(place: &Place, table: &mut Table) {
 /// The folder of an operator who kept the first block of a network that was made anew since.
 fn stale_genesis(place: &Place, table: &mut Table) {
     let old = Place::new();
-    let topology = old.file("topology.toml", include_str!("../../../tests/compat/topology.toml"));
+    let topology =
+        old.file("topology.toml", include_str!("../../../../tests/compat/topology.toml"));
     old.must(&["network", "init", "--topology", &topology]);
     let old = Session::open(Path::new(&old.dir())).unwrap();
     let stale = std::fs::read(&old.file().channels[0].genesis_file).unwrap();

@@ -9,8 +9,8 @@ use carecord_ca::layout::{OrganisationFolder, Tree};
 use carecord_ca::{KeyKind, Person, Validity};
 use serde_json::Value;
 
-use crate::place::{Place, entry, refused};
-use crate::table::Table;
+use super::place::{Place, entry, refused};
+use super::table::Table;
 
 const USER: &str = "client-p256";
 const DOMAIN: &str = "hospital-a.carecord.test";

@@ -1,7 +1,7 @@
 //! Names typed wrong.
 
-use crate::place::Place;
-use crate::table::Table;
+use super::place::Place;
+use super::table::Table;
 
 pub(crate) fn mistakes(place: &Place, table: &mut Table) {
     let cases: [(&'static str, &[&str], &[&str]); 6] = [

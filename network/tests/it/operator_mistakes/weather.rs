@@ -1,7 +1,7 @@
 //! Nodes that are stopped and people who are revoked: what is then said to whoever calls.
 
-use crate::place::Place;
-use crate::table::Table;
+use super::place::Place;
+use super::table::Table;
 
 pub(crate) fn mistakes(place: &Place, table: &mut Table) {
     let submit = |user| place.refused(&["tx", "submit", "--as", user, "bench", "put", "k", "v"]);

@@ -2,21 +2,14 @@
 
 use std::fs;
 use std::path::PathBuf;
-use std::process::Command;
 
 use serde_json::Value;
-use tempfile::TempDir;
+
+use crate::support::{self, Running};
 
 /// Runs `carecord`; what it printed, and whether it succeeded.
 pub(crate) fn run(arguments: &[&str]) -> (bool, String) {
-    let output = Command::new(env!("CARGO_BIN_EXE_carecord"))
-        .args(arguments)
-        .arg("--quiet")
-        .env_remove("CARECORD_DIR")
-        .env_remove("CARECORD_OUTPUT")
-        .env_remove("CARECORD_TOPOLOGY")
-        .output()
-        .unwrap();
+    let output = support::carecord(&[arguments, &["--quiet"]].concat());
     let said = [output.stdout, output.stderr].concat();
     (output.status.success(), String::from_utf8(said).unwrap())
 }
@@ -30,12 +23,12 @@ pub(crate) fn refused(arguments: &[&str]) -> String {
 
 /// A folder for a network; its processes end with it.
 pub(crate) struct Place {
-    root: TempDir,
+    root: Running,
 }
 
 impl Place {
     pub(crate) fn new() -> Self {
-        Self { root: tempfile::tempdir().unwrap() }
+        Self { root: Running::unmade() }
     }
 
     /// A running network of this topology, with CAs.
@@ -51,7 +44,7 @@ impl Place {
     }
 
     pub(crate) fn path(&self, name: &str) -> String {
-        self.root.path().join(name).display().to_string()
+        self.root.path(name).display().to_string()
     }
 
     pub(crate) fn file(&self, name: &str, content: &str) -> String {
@@ -80,14 +73,6 @@ impl Place {
         fs::create_dir(&dir).unwrap();
         fs::write(format!("{dir}/network.json"), file.to_string()).unwrap();
         dir
-    }
-}
-
-impl Drop for Place {
-    fn drop(&mut self) {
-        if fs::exists(format!("{}/network.json", self.dir())).unwrap_or_default() {
-            run(&["network", "down", "--dir", &self.dir()]);
-        }
     }
 }
 

@@ -10,7 +10,7 @@ use carecord::error::{Failure, Outcome};
 use crate::ledgers::data;
 use crate::program::Program;
 use crate::suite::sources;
-use crate::{Context, Finding};
+use crate::{Check, Context, Finding};
 
 const SCRIPT: &str = "run.sh";
 const TIMEOUT: Duration = Duration::from_secs(600);
@@ -23,9 +23,32 @@ const REPLACED: [(&str, &str, &str); 1] = [(
     "an app that may not read allergies still gets the warning against an order",
 )];
 
-/// Runs the cases in `faults/AREA` of the test data on one demo network. Fewer than `cases_min` mean that the data is incomplete.
-pub(super) async fn run(context: &Context, area: &str, cases_min: usize) -> Outcome<Finding> {
-    let directory = match data(&format!("faults/{area}")) {
+macro_rules! cases {
+    ($name:literal, $group:literal, $directory:literal, $count:literal) => {
+        Check {
+            name: $name,
+            group: $group,
+            goal: concat!($count, " of ", $count, " cases are right"),
+            work: |context| Box::pin(run(context, $directory, $count)),
+        }
+    };
+}
+
+pub(super) const CHECKS: &[Check] = &[
+    cases!("faults-access", "access", "faults/access", 19),
+    cases!("faults-chart", "chart", "faults/chart", 41),
+    cases!("faults-claims", "claims", "faults/claims", 28),
+    cases!("faults-fabric", "fabric", "faults/fabric", 4),
+    cases!("faults-manual", "manual", "faults/manual", 2),
+    cases!("faults-operations", "operations", "faults/operations", 9),
+    cases!("faults-portal", "portal", "faults/portal", 8),
+    cases!("faults-pharmacy", "claims", "faults/benefits/claim-pharmacy-two-items", 1),
+    cases!("cases", "outside", "cases", 21),
+];
+
+/// Runs the cases in a directory of the test data on one demo network. Fewer than `cases_min` mean that the data is incomplete.
+async fn run(context: &Context, directory: &str, cases_min: usize) -> Outcome<Finding> {
+    let directory = match data(directory) {
         Ok(directory) => directory,
         Err(missing) => {
             let finding = Finding::new("no test data", false).remark(missing.in_one_line());
@@ -33,7 +56,7 @@ pub(super) async fn run(context: &Context, area: &str, cases_min: usize) -> Outc
         }
     };
     let cases = cases_in(&directory).map_err(|error| Failure::file(&directory, &error))?;
-    let dir = context.work.join(format!("faults-{area}"));
+    let dir = context.work.join("network");
     let network = |args: &[&str]| {
         Program::new(&context.binary).args(["network"]).args(args).env("CARECORD_DIR", &dir)
     };
@@ -58,10 +81,12 @@ pub(super) async fn run(context: &Context, area: &str, cases_min: usize) -> Outc
     Ok(wrong.into_iter().chain(replaced).fold(finding, Finding::remark))
 }
 
+/// The directory may itself be one case.
 fn cases_in(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
     let entries = std::fs::read_dir(directory.canonicalize()?)?;
     let mut cases: Vec<PathBuf> =
         entries.map(|entry| entry.map(|it| it.path())).collect::<Result<_, _>>()?;
+    cases.push(directory.canonicalize()?);
     cases.retain(|case| case.join(SCRIPT).exists());
     cases.sort();
     Ok(cases)

@@ -46,7 +46,8 @@ impl Table {
 
     /// Compares every text with the file, or writes the file.
     pub(crate) fn compare(&self) {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/operator_mistakes/texts.txt");
+        let path =
+            Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/operator_mistakes/texts.txt");
         let texts = self.texts();
         if std::env::var_os(UPDATE).is_some() {
             std::fs::write(path, texts).unwrap();

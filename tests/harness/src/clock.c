@@ -3,6 +3,7 @@
  * there libfaketime waits for ever. */
 #define _GNU_SOURCE
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -45,4 +46,13 @@ time_t time(time_t *result) {
     clock_gettime(CLOCK_REALTIME, &now);
     if (result) *result = now.tv_sec;
     return now.tv_sec;
+}
+
+/* The kernel compares a deadline with the real time of day. With the clock set back, every deadline would have passed, and
+ * RocksDB's timer would spin. A deadline on the monotonic clock, which counts from boot, is far below TIME_OF_DAY_MIN. */
+#define TIME_OF_DAY_MIN 1000000000
+int pthread_cond_timedwait(pthread_cond_t *restrict condition, pthread_mutex_t *restrict mutex, const struct timespec *restrict deadline) {
+    if (deadline->tv_sec < TIME_OF_DAY_MIN) return pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, deadline);
+    struct timespec real = {deadline->tv_sec - ahead(), deadline->tv_nsec};
+    return pthread_cond_clockwait(condition, mutex, CLOCK_REALTIME, &real);
 }

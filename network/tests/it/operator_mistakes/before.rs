@@ -3,10 +3,10 @@
 use std::fs;
 use std::net::TcpListener;
 
-use crate::place::{Place, refused};
-use crate::table::Table;
+use super::place::{Place, refused};
+use super::table::Table;
 
-const TOPOLOGY: &str = include_str!("../../../tests/compat/topology.toml");
+const TOPOLOGY: &str = include_str!("../../../../tests/compat/topology.toml");
 
 pub(crate) fn mistakes(table: &mut Table) {
     topologies(table);

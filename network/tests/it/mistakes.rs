@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 
 use carecord_proto::testdata;
 use rand::distr::{Alphanumeric, SampleString};
-use tempfile::TempDir;
+
+use crate::support::{self, Running};
 
 /// One orderer, one organisation with one peer, one chaincode.
 const SMALL: &str = r#"name = "small"
@@ -61,14 +62,7 @@ struct Said {
 }
 
 fn carecord(arguments: &[&str]) -> Said {
-    let output = Command::new(env!("CARGO_BIN_EXE_carecord"))
-        .args(arguments)
-        .arg("--quiet")
-        .env_remove("CARECORD_DIR")
-        .env_remove("CARECORD_OUTPUT")
-        .env_remove("CARECORD_TOPOLOGY")
-        .output()
-        .expect("the binary runs");
+    let output = support::carecord(&[arguments, &["--quiet"]].concat());
     let text = |bytes| String::from_utf8(bytes).expect("text");
     let exit = output.status.code().expect("no signal");
     Said { exit, out: text(output.stdout), err: text(output.stderr) }
@@ -76,12 +70,12 @@ fn carecord(arguments: &[&str]) -> Said {
 
 /// A folder for a network; its processes end with it.
 struct Place {
-    root: TempDir,
+    root: Running,
 }
 
 impl Place {
     fn new() -> Self {
-        Self { root: tempfile::tempdir().expect("a folder") }
+        Self { root: Running::unmade() }
     }
 
     /// A network that was made and not started.
@@ -93,11 +87,11 @@ impl Place {
     }
 
     fn dir(&self) -> PathBuf {
-        self.root.path().join("net")
+        self.root.path("net")
     }
 
     fn topology(&self, text: &str) -> String {
-        let path = self.root.path().join("topology.toml");
+        let path = self.root.path("topology.toml");
         fs::write(&path, text).expect("written");
         path.display().to_string()
     }
@@ -156,20 +150,12 @@ impl Place {
 
     /// How many processes run for this place.
     fn processes(&self) -> usize {
-        let mark = self.root.path().display().to_string();
+        let mark = self.root.path("").display().to_string();
         let processes = fs::read_dir("/proc").expect("Linux").flatten();
         processes
             .filter_map(|process| fs::read(process.path().join("cmdline")).ok())
             .filter(|line| String::from_utf8_lossy(line).contains(&mark))
             .count()
-    }
-}
-
-impl Drop for Place {
-    fn drop(&mut self) {
-        if self.dir().join("network.json").exists() {
-            self.network("down", &[]);
-        }
     }
 }
 
@@ -269,7 +255,7 @@ fn a_wrong_topology_is_named_by_its_line_and_nothing_is_made() {
             assert!(!place.dir().exists(), "{name}: a folder was made");
         }
     }
-    let absent = place.root.path().join("absent.toml").display().to_string();
+    let absent = place.root.path("absent.toml").display().to_string();
     one_error(&place.network("up", &["--topology", &absent]), 2, "CR-NET-001", &absent, "no such");
     assert_eq!(place.processes(), 0);
 }
@@ -421,7 +407,7 @@ fn later_version(log: &[u8]) -> Vec<u8> {
 #[test]
 fn a_folder_on_a_full_disk_is_taken_away_again() {
     let place = Place::new();
-    let small = place.root.path().join("disk");
+    let small = place.root.path("disk");
     let Some(_disk) = Disk::mount(&small) else {
         return testdata::skipped("init on a full disk");
     };

@@ -6,9 +6,9 @@ use std::time::{Duration, SystemTime};
 use carecord::participation;
 use carecord::session::Session;
 
-use crate::place::Place;
-use crate::table::Table;
-use crate::tool::{Tool, at};
+use super::place::Place;
+use super::table::Table;
+use crate::peer_cli::tool::{Tool, at};
 
 const CHANNEL: &str = "care";
 const HOUR: Duration = Duration::from_secs(3600);

@@ -1,0 +1,138 @@
+//! Runs jobs side by side, and shows their progress.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use carecord::codes::Code;
+use carecord::error::{Failure, Outcome};
+use futures::stream::{FuturesUnordered, StreamExt};
+use tokio::signal::unix::{SignalKind, signal};
+
+use super::job::{Finished, Job};
+use super::report::duration_text;
+use super::settings::Settings;
+
+/// The longest time without a line of output.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(20);
+/// How much of a failed job's output is shown.
+const LOG_LINES_SHOWN: usize = 60;
+
+/// The results by the indexes of their jobs. A job that did not finish within the time budget has none.
+pub(super) type Results = BTreeMap<usize, Finished>;
+
+pub(super) async fn run(jobs: &[Job], settings: &Settings) -> Outcome<Results> {
+    let mut results = Results::new();
+    let mut terminate =
+        signal(SignalKind::terminate()).map_err(|it| Failure::new(Code::Short, it))?;
+    let interrupted = || Err(Failure::new(Code::Short, "the run was interrupted"));
+    // Whichever branch ends first, the running jobs are dropped, and that kills their processes.
+    let outcome = tokio::select! {
+        outcome = drain(jobs, settings, &mut results) => outcome,
+        () = tokio::time::sleep(settings.budget.unwrap_or(Duration::MAX)) => Ok(()),
+        _ = tokio::signal::ctrl_c() => interrupted(),
+        _ = terminate.recv() => interrupted(),
+    };
+    // The directory stays if it has the logs of a failed job.
+    let _ = std::fs::remove_dir(&settings.context.work);
+    outcome.map(|()| results)
+}
+
+async fn drain(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outcome<()> {
+    let (begun, context) = (Instant::now(), &settings.context);
+    let (mut queue, mut running) = (Queue::new(jobs, settings.width), FuturesUnordered::new());
+    let total = queue.waiting.len();
+    let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
+    loop {
+        while let Some(index) = queue.start_next() {
+            running.push(async move { (index, jobs[index].run(context, index).await) });
+        }
+        let text = tokio::select! {
+            _ = ticks.tick() => queue.running.first().map(|it| format!("running  {}", jobs[*it].id)),
+            next = running.next() => {
+                let Some((index, finished)) = next else { return Ok(()) };
+                queue.finish(index);
+                announcement(&jobs[index], results.entry(index).or_insert(finished?))
+            }
+        };
+        if let Some(text) = text {
+            let time = duration_text(begun.elapsed().as_secs_f64());
+            context.output.note(&format!("{time:>11} {:>5}/{total}  {text}", results.len()));
+            ticks.reset();
+        }
+    }
+}
+
+/// A test that passes prints nothing, because its output is full of errors that it provoked on purpose.
+fn announcement(job: &Job, finished: &Finished) -> Option<String> {
+    let figure = finished.finding.as_ref().map(|it| format!(": {}", it.figure)).unwrap_or_default();
+    let line = format!("{} ({}){figure}", job.id, duration_text(finished.took.as_secs_f64()));
+    let Some(log) = &finished.log else {
+        let verdict = if finished.finding.as_ref()?.ok { "passed  " } else { "left out" };
+        return Some(format!("{verdict} {line}"));
+    };
+    let text = std::fs::read_to_string(log).unwrap_or_default();
+    let last = text.lines().skip(text.lines().count().saturating_sub(LOG_LINES_SHOWN));
+    Some(format!("FAILED   {line}{}", String::from_iter(last.flat_map(|it| ["\n    ", it]))))
+}
+
+/// Decides which job may start next.
+struct Queue<'a> {
+    jobs: &'a [Job],
+    width: usize,
+    waiting: Vec<usize>,
+    running: Vec<usize>,
+}
+
+impl<'a> Queue<'a> {
+    fn new(jobs: &'a [Job], width: usize) -> Self {
+        let mut waiting = Vec::from_iter((0..jobs.len()).filter(|it| jobs[*it].rank.is_some()));
+        waiting.sort_by_key(|it| jobs[*it].rank);
+        Self { jobs, width, waiting, running: Vec::new() }
+    }
+
+    /// With nothing running, any job may start. So the queue always empties.
+    fn start_next(&mut self) -> Option<usize> {
+        if self.running.len() >= self.width {
+            return None;
+        }
+        let may_start = |job: &Job| !self.running.iter().any(|it| conflict(job, &self.jobs[*it]));
+        let position = self.waiting.iter().position(|it| may_start(&self.jobs[*it]))?;
+        self.running.push(self.waiting.remove(position));
+        self.running.last().copied()
+    }
+
+    fn finish(&mut self, index: usize) {
+        self.running.retain(|it| *it != index);
+    }
+}
+
+fn conflict(one: &Job, other: &Job) -> bool {
+    one.is_alone || other.is_alone || one.locks.iter().any(|it| other.locks.contains(it))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn jobs_start_by_rank_within_the_width_and_their_locks() {
+        let job = |rank| Job { rank: Some(rank), ..Job::default() };
+        let locked = |rank| Job { locks: vec!["ports".into()], ..job(rank) };
+        let jobs = [
+            job(5),
+            locked(1),
+            locked(2),
+            Job { is_alone: true, ..job(3) },
+            job(4),
+            job(6),
+            Job::default(),
+        ];
+        let mut queue = Queue::new(&jobs, 2);
+        let rounds = [(); 5].map(|()| {
+            let started = Vec::from_iter(std::iter::from_fn(|| queue.start_next()));
+            started.iter().for_each(|it| queue.finish(*it));
+            started
+        });
+        assert_eq!(rounds, [vec![1, 4], vec![2, 0], vec![3], vec![5], vec![]]);
+    }
+}
