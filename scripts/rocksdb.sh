@@ -3,6 +3,7 @@
 # of the same version if a conda client is installed, and compiles it otherwise. CARECORD_ROCKSDB=source always compiles it.
 # `rocksdb.sh servers` compiles a second, static library, which takes longer to build and runs faster.
 set -euo pipefail
+# shellcheck source=scripts/env.sh
 . "$(dirname "$0")/env.sh"
 lib=$ROCKSDB_LIB_DIR level=1
 version=${lib##*/rocksdb-} # of librocksdb-sys; must equal Cargo.lock

@@ -24,7 +24,7 @@ pub(crate) use self::settings::cache;
 pub(crate) use self::tiers::Tier;
 use self::tiers::Tiers;
 use crate::provenance::Provenance;
-use crate::status;
+use crate::{checks, status, suite};
 
 /// Exits with 1 if a test or check fails.
 pub(crate) fn main() -> ExitCode {
@@ -47,6 +47,7 @@ async fn dispatch() -> Outcome<ExitCode> {
         [] => return run(&settings, &tiers).await,
         // For scripts/acceptance.sh, which must know which program to build.
         ["tier"] => println!("{}", settings.context.tier),
+        ["list"] => list(&settings, &tiers)?,
         [child::VERB, name, file] => child::main(settings.context, name, Path::new(file)).await?,
         _ => {
             return Err(Failure::new(Code::Argument, "this program takes no arguments")
@@ -67,4 +68,19 @@ async fn run(settings: &Settings, tiers: &Tiers) -> Outcome<ExitCode> {
         status::record(page, &report)?;
     }
     Ok(if report.has_failed() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
+}
+
+/// Prints the selected checks of all tiers, with their goals.
+fn list(settings: &Settings, tiers: &Tiers) -> Outcome<()> {
+    let rows = suite::rows()?;
+    let mut all = Vec::from_iter(checks::all().iter().map(|it| [it.group, it.name, it.goal]));
+    all.extend(rows.iter().map(|(name, row)| [&row.group, name, &row.goal].map(String::as_str)));
+    all.retain(|[group, name, _]| settings.selection.includes(name, group));
+    all.sort_unstable();
+    let line = |[group, name, goal]: &[&str; 3]| {
+        let tier = if tiers.is_measurement(name) { Tier::Measure } else { Tier::Full };
+        format!("{group:10} {name:24} {:7} {goal}", tier.to_string())
+    };
+    settings.context.output.result(&all, || Vec::from_iter(all.iter().map(line)).join("\n"));
+    Ok(())
 }

@@ -104,7 +104,7 @@ impl Plan {
             (None, _) => return Ok(()),
         };
         Err(Failure::new(Code::Argument, cause)
-            .hint("docs/status.md lists the checks and their groups"))
+            .hint("`make acceptance LIST=1` lists the checks and their groups"))
     }
 
     fn add_row(&mut self, context: &Context, name: &str, row: &Row, tests: &[Test]) -> Outcome<()> {

@@ -15,15 +15,14 @@ pub(super) fn all(runs: &[Run]) -> String {
         Some(run) => tier_row(run, commit),
         None => format!("| {tier} | not run | | | |\n"),
     });
-    let groups = String::from_iter(of(Tier::Full).map(group_rows));
+    let groups = String::from_iter(of(Tier::Full).map(group_table));
     let measured = of(Tier::Measure).flat_map(|run| run.checks.iter().map(move |it| (run, it)));
     let measured =
         BTreeMap::from_iter(measured.map(|(run, it)| (&it.name, measurement_row(run, it, commit))));
     format!(
         "## Commit `{commit}`\n\n\
          | Tier | Result | Count | Time | Run |\n|---|---|---|---|---|\n{}\n\
-         ## Checks of the full tier\n\n\
-         | Group | Checks |\n|---|---|\n{groups}\n\
+         {groups}\
          ## Measurements\n\n\
          | Check | Goal | Last figure | Run |\n|---|---|---|---|\n{}",
         tiers.concat(),
@@ -41,14 +40,17 @@ fn tier_row(run: &Run, commit: &str) -> String {
     )
 }
 
-fn group_rows(run: &Run) -> String {
+fn group_table(run: &Run) -> String {
     let mut groups: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for line in &run.checks {
         let mark =
             if line.verdict == "ok" { String::new() } else { format!(" (**{}**)", line.result()) };
         groups.entry(&line.group).or_default().push(format!("`{}`{mark}", line.name));
     }
-    groups.iter().map(|(group, names)| format!("| `{group}` | {} |\n", names.join(", "))).collect()
+    let rows = String::from_iter(
+        groups.iter().map(|(group, names)| format!("| `{group}` | {} |\n", names.join(", "))),
+    );
+    format!("## Checks of the full tier\n\n| Group | Checks |\n|---|---|\n{rows}\n")
 }
 
 fn measurement_row(run: &Run, line: &Line, commit: &str) -> String {
