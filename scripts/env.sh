@@ -5,7 +5,7 @@ export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$CARECORD_CACHE/target}
 export ROCKSDB_LIB_DIR=$CARECORD_CACHE/rocksdb-0.19.0+11.8.1
 ROCKSDB_FOR_SERVERS=$ROCKSDB_LIB_DIR/servers
 if [ -f "$ROCKSDB_LIB_DIR/librocksdb.so" ]; then unset ROCKSDB_STATIC; else export ROCKSDB_STATIC=1; fi
-# AWS-LC then seeds its generator from the kernel instead of CPU jitter, which saves each process of a test 35 ms. Shipped builds unset this.
+# AWS-LC then seeds its generator from the kernel instead of CPU jitter, which shortens the start of every process. Shipped builds unset this.
 export AWS_LC_SYS_NO_JITTER_ENTROPY=1
 export PATH=$PATH:$CARECORD_CACHE/prometheus/usr/bin
 # For the builds outside the workspace, which network/bindgen does not reach.
