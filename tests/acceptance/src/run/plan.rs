@@ -13,8 +13,9 @@ use crate::{Context, checks, status};
 /// The group of the lines that stand for a tier's own tests.
 pub(super) const TESTS: &str = "tests";
 const SLOW_TESTS: &str = "slow-tests";
-/// Seconds assumed for a job whose duration is not recorded, unless it is a unit test.
-const USUAL_SECONDS: i64 = 30;
+/// The durations assumed for a slow or end-to-end test, and for a check that has none recorded.
+const SLOW_TEST_SECONDS: i64 = 20;
+const CHECK_SECONDS: i64 = 60;
 
 #[derive(Default)]
 pub(super) struct Plan {
@@ -150,9 +151,13 @@ impl Plan {
             let locks = tiers.locks.iter().filter(|(_, holders)| holders.contains(&job.id));
             job.locks = locks.map(|(name, _)| name.clone()).collect();
             job.is_alone = tiers.alone.contains(&job.id);
-            let is_short = job.test.as_ref().is_some_and(|it| !it.is_end_to_end())
-                && !tiers.slow_tests.contains(&job.id);
-            let guess = if is_short { 0 } else { USUAL_SECONDS };
+            let guess = match &job.test {
+                None => CHECK_SECONDS,
+                Some(test) if test.is_end_to_end() || tiers.slow_tests.contains(&job.id) => {
+                    SLOW_TEST_SECONDS
+                }
+                Some(_) => 0,
+            };
             let seconds = recorded.get(&job.id).map_or(guess, |it| *it as i64);
             job.rank = match has_budget {
                 true if tiers.long_builds.contains(&job.id) => None,
