@@ -31,7 +31,7 @@ CARECORD_TESTDATA=$(realpath "$data")
 phase 3 "compiling the program and the tests"
 programs=$CARGO_TARGET_DIR/debug
 messages=$(build --lib --bins --examples --tests --message-format json-render-diagnostics)
-cmp -s "$programs/tests.json" - <<<"$messages" || echo "$messages" >"$programs/tests.json"
+echo "$messages" >"$programs/tests.json"
 [ -z "${LIST:-}" ] || exec "$programs/carecord-acceptance" list
 TIER=$("$programs/carecord-acceptance" tier)
 [ "$TIER" != measure ] || BUILD=${BUILD:-release}

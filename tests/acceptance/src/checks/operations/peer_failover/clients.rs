@@ -56,7 +56,7 @@ impl Clients {
             };
             let shell = lab
                 .shell(CLIENT_HOST, &format!("cd; {client} > {kind}.log"))?
-                .env("CHECKS", context.binary.with_file_name("carecord-acceptance"))
+                .env("CHECKS", context.runner())
                 .env("NODE", node.trim())
                 .env("SCRIPT", sources().join("sdk/javascript/checks/failover-client.js"));
             started.push(shell.start()?);
