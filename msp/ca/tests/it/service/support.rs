@@ -132,9 +132,8 @@ impl Fixture {
 
 impl Drop for Fixture {
     fn drop(&mut self) {
-        if let Some(runtime) = self.runtime.take() {
-            runtime.shutdown_background();
-        }
+        // This waits for the server's tasks. RocksDB aborts if one of them closes the store while the process exits.
+        drop(self.runtime.take());
     }
 }
 
