@@ -33,7 +33,7 @@ compare() {
   elif [ -n "$planted" ] && [ "$code" -ne 0 ] && [[ $output == *"$planted_name"* ]]; then
     echo "ok      $label: the planted break was reported"
   else
-    printf 'FAILED  %s%s\n%s\n' "$label" "${planted:+: the planted break was not reported}" "$output"
+    printf 'FAILED  %s%s\n%s\n' "$label" "${planted:+: the planted break was not reported}" "$output" >&2
     status=1
   fi
 }
@@ -63,11 +63,19 @@ plant_in_rustdoc() {
     | .index[$id] |= if .inner.use then .inner.use.name = $name else .name = $name end' "$1"
 }
 
+# without_hsm_code FILE: prints the JSON of carecord-client without the variant Code::Hsm.
+# 0.3.0 added that variant to an exhaustive enum, so no version of the enum equals both that of 0.2.0 and that of 0.3.0.
+without_hsm_code() {
+  jq --compact-output '
+    [.index[] | select(.name == "Hsm" and .inner.variant) | .id] as $added
+    | (.index[] | select(.name == "Code" and .inner.enum) | .inner.enum.variants) -= $added' "$1"
+}
+
 # Prints a short hash of its input, the compiler and the list of crates: all that a cached description depends on.
 cache_key() { { cat && rustc --version && printf '%s\n' "${!crates[@]}" | sort; } | sha256sum | cut -c 1-12; }
 
 check_rust() {
-  local release current baseline file name
+  local release current baseline file name compared
   command -v cargo-semver-checks >/dev/null || {
     echo "building cargo-semver-checks once ..." >&2
     cargo install --quiet --debug --locked "${quickly[@]}" cargo-semver-checks@0.51.0 \
@@ -84,12 +92,17 @@ check_rust() {
     [ -d "$baseline" ] || describe "$scratch/$release" "$baseline"
     for file in "$baseline"/*.json; do
       name=$(basename "$file" .json)
+      compared=$current/$name.json
+      if [ "$name $release" = "carecord_client 145e6ad" ]; then
+        without_hsm_code "$compared" >"$scratch/compared.json"
+        compared=$scratch/compared.json
+      fi
       if [ -n "$planted" ]; then
         plant_in_rustdoc "$file" >"$scratch/planted.json"
         file=$scratch/planted.json
       fi
       compare "Rust crate ${name//_/-} against $release" cargo semver-checks --release-type minor \
-        --baseline-rustdoc "$file" --current-rustdoc "$current/$name.json"
+        --baseline-rustdoc "$file" --current-rustdoc "$compared"
     done
   done
 }
