@@ -1,6 +1,7 @@
 // portal-questions: what do I take, what am I allergic to, is it getting better, and what did the doctor write?
 
 import { utf8 } from "../../sdk/javascript/src/index.js";
+import { scaled } from "../../sdk/javascript/test/tier.js";
 import { newUser, store, userOf } from "./people.js";
 import { charts } from "./questions/charts.js";
 import { expected, fhirNames } from "./questions/expected.js";
@@ -95,7 +96,10 @@ async function rawTexts(patient, source, record) {
 await check(async (stage) => {
   const [all, doctor, right] = [charts(), await userOf(stage, "doctor-a"), {}];
   if (all.length !== CHARTS) throw new Error(`the test data has ${all.length} of ${CHARTS} charts`);
-  for (const [at, { name, text }] of all.entries()) {
+  // Even the smallest sample has a chart from each of the four sources.
+  const interval = Math.floor(CHARTS / scaled(CHARTS, 5));
+  const sample = all.filter((_, at) => (at + 1) % interval === 0);
+  for (const [at, { name, text }] of sample.entries()) {
     const record = await store(doctor, await newUser(stage, `patient-${at}`), utf8(text), { title: "Hospital chart" });
     const [patient, answers] = [await stage.visitor(`patient-${at}`, PHONE), expected(JSON.parse(text))];
     for (const [topic, ask] of Object.entries(QUESTIONS)) {
@@ -113,5 +117,5 @@ await check(async (stage) => {
   const counts = Object.entries(right)
     .sort()
     .map(([kind, count]) => `${count} ${kind}`);
-  return `${all.length} charts, ${stage.wrong.length} wrong. Right: ${counts.join(", ")}`;
+  return `${sample.length} charts, ${stage.wrong.length} wrong. Right: ${counts.join(", ")}`;
 });

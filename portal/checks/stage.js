@@ -10,7 +10,31 @@ import { IS_FULL_SIZE } from "../../sdk/javascript/test/tier.js";
 export const onPath = (name) => `${execFileSync("sh", ["-c", `command -v ${name}`])}`.trim();
 
 export const CHROMIUM = process.env.CHROME_PATH ?? onPath("chromium");
+/** This list replaces Playwright's own. */
+const FEATURES_OFF = [
+  // Chromium would render its own toolbar for each visitor. That competes with the page and doubles the CPU time.
+  "InitialWebUI",
+  "PreloadTopChromeWebUI",
+  "SpareRendererForSitePerProcess",
+  "WebUIOmniboxAimPopup",
+  "WebUIOmniboxFullPopup",
+  "WebUIOmniboxPopup",
+  // These contact other hosts.
+  "AimEnabled",
+  "MediaRouter",
+  "NetworkTimeServiceQuerying",
+  "OptimizationHints",
+  "PreconnectToSearch",
+  // These disturb automation.
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "HttpsUpgrades",
+  "PaintHolding",
+];
 export const QUIET = [
+  `--disable-features=${FEATURES_OFF}`,
+  "--disable-gpu",
+  "--disable-software-rasterizer",
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
