@@ -29,7 +29,7 @@ impl Play<'_> {
         named: &BTreeSet<String>,
     ) -> Result<(), String> {
         let declared = self.functions[&right.function].clone();
-        let mut attempts = self.strangers(right, rule, &declared);
+        let mut attempts = self.sample(self.strangers(right, rule, &declared));
         attempts.extend(self.spoofs(right, rule, named));
         let before = self.world.digest()?;
         let told = self.world.call(attempts.iter().map(|a| a.call.clone()).collect());
@@ -42,6 +42,12 @@ impl Play<'_> {
             self.report.breaches.push(breach);
         }
         Ok(())
+    }
+
+    /// The sample starts at another place for each function, so that every kind of call has its turn.
+    fn sample<T>(&self, calls: Vec<T>) -> Vec<T> {
+        let interval = self.world.sampling_interval();
+        calls.into_iter().skip(self.tried.len() % interval).step_by(interval).collect()
     }
 
     /// Everybody but the one whom a call is for.
@@ -143,7 +149,7 @@ impl Play<'_> {
 
     /// The right call in every wrong form is H1 and says where.
     fn malform(&mut self, right: &Call, declared: &Declared) {
-        let wrong = malformed::variants(&declared.parameters, right);
+        let wrong = self.sample(malformed::variants(&declared.parameters, right));
         let told = self.world.call(wrong.iter().map(|wrong| wrong.call.clone()).collect());
         for (wrong, told) in wrong.iter().zip(told) {
             self.report.malformed += 1;

@@ -69,6 +69,10 @@ pub trait World {
     fn pass(&mut self, seconds: i64) -> Result<(), String>;
     /// A digest over the state of every peer; an error if they do not agree.
     fn digest(&mut self) -> Result<String, String>;
+    /// One in this many of the strangers' calls and of the malformed calls is made. Spoofed ids are always tried.
+    fn sampling_interval(&self) -> usize {
+        1
+    }
     /// Opens a hospital's home channel, given the administrators of the hospital and of its two witnesses.
     fn open_home(&mut self, _holders: &[Actor; 3]) -> Result<(), String> {
         Err(NO_HOMES.to_owned())

@@ -25,7 +25,7 @@ pub(crate) struct Play<'w> {
     pub(crate) report: Report,
     /// Where the patients are; none if all are on the main channel.
     pub(crate) homes: Option<crate::Homes>,
-    tried: BTreeSet<String>,
+    pub(crate) tried: BTreeSet<String>,
 }
 
 /// The answers that both casts got.

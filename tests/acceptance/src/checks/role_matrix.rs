@@ -21,6 +21,8 @@ pub(super) use clock::{Clock, with_clock};
 const NAME: &str = "role-matrix";
 const PATIENCE: Duration = Duration::from_secs(3_600);
 const CELLS_MIN: usize = 1_000;
+/// A shortened run makes a sample of the calls. The quick tier makes all of them, on a ledger in memory.
+const SAMPLING_INTERVAL_MAX: usize = 7;
 /// Findings that a remark shows.
 const SHOWN: usize = 12;
 
@@ -37,6 +39,7 @@ pub(super) const CHECKS: &[Check] = &[Check {
 async fn matrix(context: &Context) -> Outcome<Finding> {
     let trial = Trial::without_homes(context, NAME, &topology()).await?;
     let mut running = world::Running::new(trial)?;
+    running.sampling_interval = SAMPLING_INTERVAL_MAX / context.scaled(SAMPLING_INTERVAL_MAX, 1);
     let homes = context.homes;
     let played = tokio::task::spawn_blocking(move || match homes {
         None => play(&mut running),
@@ -47,7 +50,7 @@ async fn matrix(context: &Context) -> Outcome<Finding> {
     let report = played
         .map_err(|error| Failure::new(Code::Short, error))?
         .map_err(|cause| Failure::new(Code::Short, cause))?;
-    Ok(finding(&report))
+    Ok(context.scale_remark(finding(&report), "a sample of the calls"))
 }
 
 fn finding(report: &Report) -> Finding {

@@ -28,6 +28,7 @@ pub(in crate::checks) struct Running {
     runtime: Handle,
     gateways: BTreeMap<Bytes, Gateway>,
     clock: Clock,
+    pub(super) sampling_interval: usize,
 }
 
 struct Member(Arc<dyn Signer>);
@@ -47,7 +48,7 @@ impl Signs for Member {
 impl Running {
     pub(in crate::checks) fn new(trial: Trial) -> Outcome<Self> {
         let (runtime, gateways) = (Handle::current(), BTreeMap::new());
-        Ok(Self { trial, runtime, gateways, clock: Clock::open()? })
+        Ok(Self { trial, runtime, gateways, clock: Clock::open()?, sampling_interval: 1 })
     }
 
     fn enrol(&mut self, wanted: &[Wanted]) -> Outcome<Vec<Hand>> {
@@ -135,6 +136,10 @@ impl World for Running {
 
     fn call_on(&mut self, channel: &str, calls: Vec<Call>) -> Vec<Told> {
         self.runtime.block_on(self.all(channel, calls))
+    }
+
+    fn sampling_interval(&self) -> usize {
+        self.sampling_interval
     }
 
     fn open_home(&mut self, holders: &[Actor; 3]) -> Result<(), String> {
