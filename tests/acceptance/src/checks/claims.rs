@@ -7,21 +7,16 @@ mod rust_clerk;
 mod scenario;
 mod year;
 
-use std::time::Duration;
-
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 
 use super::outside::{self, FHIR_RESOURCES};
-use crate::program::Program;
-use crate::suite::sources;
 use crate::{Check, Context, Finding, script};
 
 pub(crate) use rust_clerk::clerk_if_asked;
 
 /// Its directory `checks` has the checks that are written in JavaScript.
 const SCRIPTS: &str = "tests/acceptance";
-const BUILD_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
 
 pub(super) const CHECKS: &[Check] = &[
     Check {
@@ -72,9 +67,8 @@ async fn exports(context: &Context) -> Outcome<Finding> {
 async fn released(context: &Context) -> Outcome<Finding> {
     let mut check = script::check(context, SCRIPTS, "claims-released");
     for commit in ["543fc2c", "145e6ad"] {
-        let build = Program::new(sources().join("scripts/released.sh")).args([commit]);
-        let program = build.succeed(BUILD_TIMEOUT).await?.out;
-        check = check.env(&format!("CARECORD_BIN_{commit}"), program.trim());
+        let program = super::released::any_build_of(commit).await?;
+        check = check.env(&format!("CARECORD_BIN_{commit}"), program);
     }
     script::verdict(check).await
 }

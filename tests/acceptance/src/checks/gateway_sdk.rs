@@ -6,6 +6,7 @@ use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 
 use crate::program::{Program, Said};
+use crate::run::tally::Tally;
 use crate::suite::{cargo, sources};
 use crate::trial::Trial;
 use crate::{Check, Context, Finding};
@@ -32,21 +33,10 @@ pub(super) const CHECKS: &[Check] = &[
 ];
 
 async fn node(context: &Context) -> Outcome<Finding> {
-    let trial = Trial::up(context, "gateway-sdk-node", &format!("ca = true\n{TOPOLOGY}")).await?;
-    let folder = sources().join("tests/compat/node");
-    let npm = |args: &[&str]| Program::new("npm").args(args).within(&folder);
-    let said = npm(&["test", "--silent"])
-        .env("CARECORD_NETWORK", trial.dir())
-        .env("CARECORD_BIN", &context.binary)
-        .run(PATIENCE)
-        .await?;
-    let (passed, failed) = (summary(&said, "pass"), summary(&said, "fail"));
-    let ok = said.ok && failed == 0 && passed >= NODE_TESTS_MIN;
-    let finding = Finding::new(format!("{passed} tests passed, {failed} failed"), ok);
-    Ok(if ok { finding } else { finding.remark(failures(&said)) })
+    node_file(context, "gateway-sdk-node", "test/", NODE_TESTS_MIN).await
 }
 
-/// Runs one file of tests with npm packages on a network of its own, with CAs; fewer than `tests_min` means that tests were
+/// Runs a file or directory of tests with npm packages on a network of its own, with CAs; fewer than `tests_min` means that tests were
 /// lost.
 pub(super) async fn node_file(
     context: &Context,
@@ -57,14 +47,20 @@ pub(super) async fn node_file(
     let trial = Trial::up(context, name, &format!("ca = true\n{TOPOLOGY}")).await?;
     let folder = sources().join("tests/compat/node");
     let said = Program::new("node")
-        .args(["--test", "--test-timeout=120000", "--test-reporter=spec", test])
+        .args([
+            "--test",
+            "--test-concurrency=1",
+            "--test-timeout=120000",
+            "--test-reporter=spec",
+            test,
+        ])
         .within(&folder)
         .env("CARECORD_NETWORK", trial.dir())
         .env("CARECORD_BIN", &context.binary)
         .run(PATIENCE)
         .await?;
-    let [passed, failed, skipped] = ["pass", "fail", "skipped"].map(|word| summary(&said, word));
-    let ok = said.ok && failed == 0 && skipped == 0 && passed >= tests_min;
+    let Tally { passed, failed, left_out, .. } = Tally::of(&said);
+    let ok = failed == 0 && left_out == 0 && passed as u64 >= tests_min;
     let finding = Finding::new(format!("{passed} tests passed, {failed} failed"), ok);
     Ok(if ok { finding } else { finding.remark(failures(&said)) })
 }
@@ -109,15 +105,6 @@ pub(super) async fn fabric_sdk_on(
     let ok = said.ok && failed == 0 && passed >= tests_min;
     let finding = Finding::new(format!("{passed} tests passed, {failed} failed"), ok);
     Ok(if ok { finding } else { finding.remark(said.last_words()) })
-}
-
-/// A count of the test runner's summary, `# pass 12` or `ℹ pass 12`.
-pub(super) fn summary(said: &Said, word: &str) -> u64 {
-    let of_line = |line: &str| {
-        let rest = line.strip_prefix("# ").or_else(|| line.strip_prefix("ℹ "))?;
-        rest.strip_prefix(word)?.trim().parse().ok()
-    };
-    said.out.lines().find_map(of_line).unwrap_or_default()
 }
 
 /// Names of the tests that failed, or the runner's last words.
