@@ -5,8 +5,7 @@ cd "$(dirname "$0")/.."
 phase() { printf '[%s/4, after %d min %02d s] %s\n' "$1" $((SECONDS / 60)) $((SECONDS % 60)) "$2" >&2; }
 refuse() { echo "carecord: $1" >&2 && exit 2; }
 [[ ${TIER:-full} =~ ^(quick|full|measure)$ ]] || refuse "TIER is '$TIER'; it must be quick, full or measure"
-# `demo` is another name for `debug`.
-[[ ${BUILD:-debug} =~ ^(debug|demo|release)$ ]] || refuse "BUILD is '$BUILD'; it must be debug or release"
+[[ ${BUILD:-debug} =~ ^(debug|demo|release)$ ]] || refuse "BUILD is '$BUILD'; it must be debug, demo or release"
 
 phase 1 "installing system packages and RocksDB"
 if [ "${TIER:-}" = quick ]; then scripts/setup.sh test; else scripts/setup.sh acceptance; fi
@@ -35,15 +34,25 @@ echo "$messages" >"$programs/tests.json"
 [ -z "${LIST:-}" ] || exec "$programs/carecord-acceptance" list
 TIER=$("$programs/carecord-acceptance" tier)
 [ "$TIER" != measure ] || BUILD=${BUILD:-release}
-if [ "${BUILD:-}" = release ]; then
-  echo "building the optimised program (half an hour the first time) ..." >&2
-  scripts/release.sh
-  cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack -p carecord-chaincode-template
-  programs=$CARECORD_CACHE/dist
-  ln -f "$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack,chaincode-template} "$programs"
-else
-  export CARECORD_DEBUG_BUILD=$programs
-fi
+# In a whole run of the full tier, the faster program saves more time than its build takes.
+[ "$TIER" != full ] || [ -n "${ONLY:-}${GROUP:-}${MINUTES:-}" ] || BUILD=${BUILD:-demo}
+[ "${BUILD:-}" = release ] || export CARECORD_DEBUG_BUILD=$programs
+case ${BUILD:-} in
+  demo)
+    echo "building the lightly optimised program (a quarter of an hour the first time) ..." >&2
+    CARECORD_REVISION=$(revision) cargo build --profile demo --locked -p carecord --bin carecord
+    programs=$CARECORD_CACHE/demo
+    mkdir -p "$programs"
+    ln -f "$CARGO_TARGET_DIR"/{demo/carecord,debug/carecord-{acceptance,pack,chaincode-template}} "$programs"
+    ;;
+  release)
+    echo "building the optimised program (half an hour the first time) ..." >&2
+    scripts/release.sh
+    cargo build --profile demo --locked -p carecord-acceptance -p carecord-pack -p carecord-chaincode-template
+    programs=$CARECORD_CACHE/dist
+    ln -f "$CARGO_TARGET_DIR"/demo/carecord-{acceptance,pack,chaincode-template} "$programs"
+    ;;
+esac
 
 phase 4 "running the $TIER tier"
 export TIER CARECORD_TESTDATA CARECORD_STATUS=${CARECORD_STATUS-docs/status.md}

@@ -15,7 +15,7 @@ const ROUNDS: u64 = 6;
 const CLIENTS: usize = 3;
 
 fn carecord(args: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_carecord"));
+    let mut command = Command::new(carecord_harness::binary());
     command.args(args);
     command
 }

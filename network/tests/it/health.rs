@@ -107,7 +107,7 @@ fn assert_denied(dir: &str, record: &str, user: &str) {
 fn a_full_disk_is_a_failure_and_a_revocation_names_the_grant_that_is_left() {
     let network = Running::with_people(&["alice", "doctor-b"]);
     let command = |line: &str| {
-        let mut command = network.program(env!("CARGO_BIN_EXE_carecord"));
+        let mut command = network.program(carecord_harness::binary());
         command.args(line.split(' '));
         command
     };

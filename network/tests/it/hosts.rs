@@ -87,7 +87,7 @@ impl Hosts {
     }
 
     fn command(&self, host: &str, line: &str) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_carecord"));
+        let mut command = Command::new(carecord_harness::binary());
         command.args(line.split_whitespace()).current_dir(self.0.path());
         command.env("CARECORD_DIR", self.path(host)).env_remove("CARECORD_OUTPUT");
         command

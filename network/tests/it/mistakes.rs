@@ -281,7 +281,7 @@ fn a_port_that_was_taken_meanwhile_is_named_by_up_and_by_the_node_itself() {
     one_error(&place.up(), 1, "CR-NET-010", &address, "hospital-a");
     assert_eq!(place.processes(), 0, "the orderer was not started either");
     let config = place.node("hospital-a", "config_file");
-    let run = Command::new(env!("CARGO_BIN_EXE_carecord"))
+    let run = Command::new(carecord_harness::binary())
         .args(["node", "run", "peer", "--config", &config])
         .output()
         .expect("it runs");

@@ -11,9 +11,9 @@ use crate::support::Running;
 async fn each_kind_of_reader_gets_what_it_needs_and_no_more() {
     let network = Running::unmade();
     network.run("network up --demo --detach");
-    let binary = Path::new(env!("CARGO_BIN_EXE_carecord"));
+    let binary = carecord_harness::binary();
     let report =
-        Box::pin(read_matrix::run(binary, Path::new(network.dir()), &[], None)).await.unwrap();
+        Box::pin(read_matrix::run(&binary, Path::new(network.dir()), &[], None)).await.unwrap();
     assert!(report.breaches.is_empty() && report.faults.is_empty(), "{report:#?}");
     assert!(report.readers >= 12 && report.permitted > 250 && report.refused > 250, "{report:?}");
 

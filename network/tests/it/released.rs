@@ -3,7 +3,7 @@
 mod stores;
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use carecord_proto::testdata;
 
@@ -58,7 +58,8 @@ fn run_journeys(release: &str) {
     let blocks: Vec<&str> =
         document.split("```").filter_map(|it| it.strip_prefix("sh\n")).collect();
     assert!(!blocks.is_empty());
-    let bin = Path::new(env!("CARGO_BIN_EXE_carecord")).parent().unwrap().display();
+    let binary = carecord_harness::binary();
+    let bin = binary.parent().unwrap().display();
     let path = format!("{bin}:{}", std::env::var("PATH").unwrap());
     let network = Running::up("demo.toml");
     for block in blocks {

@@ -145,7 +145,7 @@ fn a_foreign_certificate_is_renewed_with_the_nodes_names_and_keeps_no_other_node
 #[test]
 fn an_alert_is_explained_by_its_section_of_the_runbook() {
     let explain =
-        Command::new(env!("CARGO_BIN_EXE_carecord")).args(["explain", "CarecordDiskLow"]).output();
+        Command::new(carecord_harness::binary()).args(["explain", "CarecordDiskLow"]).output();
     let page = String::from_utf8(explain.unwrap().stdout).unwrap();
     assert!(page.contains("Enlarge the disk") && !page.contains("##"), "{page}");
 }

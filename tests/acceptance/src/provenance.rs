@@ -15,7 +15,7 @@ const WRITTEN_BY_RUNS: [&str; 2] = [":!docs/status.md", ":!docs/status.json"];
 #[serde(rename_all = "lowercase")]
 pub(super) enum Build {
     Debug,
-    /// Optimised for size. Only recorded results have it.
+    /// Lightly optimised, with the cargo profile `demo`.
     Demo,
     Release,
 }
@@ -44,6 +44,7 @@ impl Provenance {
 fn build_in(directory: Option<&Path>) -> Build {
     match directory.and_then(Path::file_name).and_then(|it| it.to_str()) {
         Some("dist" | "release") => Build::Release,
+        Some("demo") => Build::Demo,
         _ => Build::Debug,
     }
 }

@@ -5,4 +5,4 @@
 pub mod clock;
 mod network;
 
-pub use network::{Running, carecord, failure, json, text};
+pub use network::{Running, binary, carecord, failure, json, text};

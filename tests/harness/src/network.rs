@@ -6,8 +6,12 @@ use std::time::UNIX_EPOCH;
 
 use crate::clock;
 
-/// Cargo puts test programs into `deps`, beside the programs.
-fn binary() -> PathBuf {
+/// The program under test: the one that `CARECORD_BIN` names, or else the one that cargo built with this test.
+pub fn binary() -> PathBuf {
+    if let Some(program) = std::env::var_os("CARECORD_BIN") {
+        return program.into();
+    }
+    // Cargo puts test programs into `deps`, beside the programs.
     let test = std::env::current_exe().expect("a test has a path");
     test.parent().expect("it is in a directory").with_file_name("carecord")
 }

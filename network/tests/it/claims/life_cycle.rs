@@ -137,7 +137,7 @@ fn explain_refused_and_ignored_claims(network: &Running) {
 
 /// The command succeeds, and prints `expected` as text or as a warning.
 fn assert_says(network: &Running, line: &str, expected: &str) {
-    let mut command = network.program(env!("CARGO_BIN_EXE_carecord"));
+    let mut command = network.program(carecord_harness::binary());
     let output = command.args(line.split_whitespace()).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert!(output.status.success() && text.contains(expected), "{line}: {text}");

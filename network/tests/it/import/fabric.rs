@@ -150,7 +150,7 @@ impl Fabric {
     }
 
     fn command(&self, options: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_carecord"));
+        let mut command = Command::new(carecord_harness::binary());
         command.args(["network", "import", "-o", "json"]).arg(self.path("plan.toml")).args(options);
         command.env_remove("CARECORD_QUIET");
         command
