@@ -5,6 +5,8 @@ use std::path::PathBuf;
 
 fn main() {
     println!("cargo::rustc-env=CARECORD_RUSTC={}", compiler());
+    let profile = std::env::var("PROFILE").expect("cargo sets PROFILE");
+    println!("cargo::rustc-env=CARECORD_PROFILE={profile}");
     describe_messages();
 }
 

@@ -7,6 +7,8 @@ ROCKSDB_FOR_SERVERS=$ROCKSDB_LIB_DIR/servers
 if [ -f "$ROCKSDB_LIB_DIR/librocksdb.so" ]; then unset ROCKSDB_STATIC; else export ROCKSDB_STATIC=1; fi
 # AWS-LC then seeds its generator from the kernel instead of CPU jitter, which shortens the start of every process. Shipped builds unset this.
 export AWS_LC_SYS_NO_JITTER_ENTROPY=1
+# Forced inlining is half of the compile time of these two C libraries. Shipped builds unset this too.
+export HOST_CFLAGS='-DZSTD_NO_INLINE -DLZ4_FORCE_INLINE=static'
 export PATH=$PATH:$CARECORD_CACHE/prometheus/usr/bin
 # For the builds outside the workspace, which network/bindgen does not reach.
 BINDGEN_EXTRA_CLANG_ARGS=-I$(gcc -print-file-name=include)
@@ -15,8 +17,11 @@ export BINDGEN_EXTRA_CLANG_ARGS
 # The settings of server builds, in place of those for the demo and the tests.
 for_servers() {
   export ROCKSDB_LIB_DIR=$ROCKSDB_FOR_SERVERS ROCKSDB_STATIC=1
-  unset AWS_LC_SYS_NO_JITTER_ENTROPY
+  unset AWS_LC_SYS_NO_JITTER_ENTROPY HOST_CFLAGS
 }
+
+# The compiler is about 5% faster with transparent huge pages.
+cargo() { MALLOC_CONF=thp:always,metadata_thp:always command cargo "$@"; }
 
 # What a recorded run is good for (decision 22), asked in the project's root: this compiler and these dependencies.
 record_is_for() { rustc -V && cargo tree --locked -p carecord --features jemalloc --edges normal --prefix none | cut -d ' ' -f 1,2 | LC_ALL=C sort -u | sha256sum; }

@@ -101,7 +101,7 @@ pub(super) struct Clients {
 
 impl Bench {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
-        if cfg!(debug_assertions) {
+        if env!("CARECORD_PROFILE") == "debug" {
             output.warning("warning: this is not an optimised build, and runs several times slower; measure with the program of `make release`");
         }
         let report = match self {

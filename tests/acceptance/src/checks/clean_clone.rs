@@ -91,7 +91,12 @@ async fn package(context: &Context) -> Outcome<Finding> {
         .args([&root])
         .within(&context.work)
         // Never a shared folder of builds: cargo would take another commit's crates there for these.
-        .without(&["AWS_LC_SYS_NO_JITTER_ENTROPY", "BINDGEN_EXTRA_CLANG_ARGS", "CARGO_TARGET_DIR"]);
+        .without(&[
+            "AWS_LC_SYS_NO_JITTER_ENTROPY",
+            "BINDGEN_EXTRA_CLANG_ARGS",
+            "CARGO_TARGET_DIR",
+            "HOST_CFLAGS",
+        ]);
     if context.scale >= 1.0 {
         install = install.without(&["ROCKSDB_LIB_DIR", "ROCKSDB_STATIC"]);
     }
