@@ -2,9 +2,13 @@
 
 use aho_corasick::AhoCorasick;
 
+use super::source::OVERLAP_BYTES;
 use super::terms::{Class, Terms};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+
+/// A longer term is found by its beginning. Even when encoded several times, it must fit into the overlap of two windows.
+const SPELLING_BYTES_MAX: usize = OVERLAP_BYTES / 16 - 1;
 
 /// Number of a term in a matcher.
 pub(super) type TermId = u32;
@@ -15,7 +19,6 @@ pub(super) struct Matcher {
     /// Which term a spelling belongs to.
     owners: Vec<TermId>,
     terms: Vec<(Class, String)>,
-    longest: usize,
     counts: Vec<(Class, usize)>,
     too_short: usize,
 }
@@ -33,7 +36,7 @@ impl Matcher {
             spellings.extend(term.spellings);
             known.push((term.class, shown.to_owned()));
         }
-        let longest = spellings.iter().map(Vec::len).max().unwrap_or(0);
+        spellings.iter_mut().for_each(|it| it.truncate(SPELLING_BYTES_MAX));
         let refused = |reason: String| Failure::new(Code::Argument, reason);
         if spellings.is_empty() {
             return Err(refused("no search terms are given".to_owned()));
@@ -44,7 +47,7 @@ impl Matcher {
             .map_err(|error| refused(format!("too many terms: {error}")))?;
         let counts = terms.counts().into_iter().collect();
         let too_short = terms.too_short();
-        Ok(Self { automaton, owners, terms: known, longest, counts, too_short })
+        Ok(Self { automaton, owners, terms: known, counts, too_short })
     }
 
     /// Every term in `bytes`, with the offset of where it begins.
@@ -64,11 +67,6 @@ impl Matcher {
     /// The term itself.
     pub(super) fn shown(&self, term: TermId) -> &str {
         &self.terms[term as usize].1
-    }
-
-    /// Bytes of the longest spelling.
-    pub(super) fn longest(&self) -> usize {
-        self.longest
     }
 
     /// Terms of each class.
@@ -103,6 +101,15 @@ mod tests {
         let found: Vec<_> = matcher.find(b"-ALPHA Bravo charlie-").collect();
         assert_eq!(found, [(0, 1), (1, 7)]);
         assert_eq!(matcher.redact("x/Alpha Bravo/y"), "x/***********/y");
+    }
+
+    #[test]
+    fn a_term_that_no_window_holds_whole_is_found_by_its_beginning() {
+        let text = format!("start{}", "x".repeat(OVERLAP_BYTES));
+        let mut terms = Terms::new();
+        terms.add_text(Class::Canary, &text);
+        let matcher = Matcher::new(&terms).unwrap();
+        assert_eq!(matcher.find(&text.as_bytes()[..SPELLING_BYTES_MAX]).next(), Some((0, 0)));
     }
 
     #[test]

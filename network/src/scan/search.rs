@@ -99,7 +99,6 @@ impl Trail {
 
 impl<'m> Search<'m> {
     pub(super) fn new(matcher: &'m Matcher) -> Self {
-        debug_assert!(matcher.longest() * 16 < OVERLAP_BYTES);
         Self {
             matcher,
             found: Findings::new(),
