@@ -117,6 +117,8 @@ pub(crate) const MAX_SIMULATION_THREADS: usize = 8;
 pub(crate) const MAX_SERVICE_CALLS: usize = 128;
 /// How many of them one service may have.
 pub(crate) const MAX_CALLS_PER_SERVICE: usize = MAX_SERVICE_CALLS / 2;
+/// How long the first call of a chaincode service waits for the service to listen.
+pub(crate) const SERVICE_START_WAIT: Duration = Duration::from_secs(5);
 /// How many bytes of keys and values one call of a chaincode service may write.
 pub(crate) const MAX_WRITTEN_BYTES: usize = 64 << 20;
 /// How many iterators one call of a chaincode service may have open.

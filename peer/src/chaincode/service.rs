@@ -12,8 +12,11 @@ mod requests;
 use std::{
     collections::BTreeMap,
     path::Path,
-    sync::{Arc, Weak},
-    time::Instant,
+    sync::{
+        Arc, Weak,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::{Duration, Instant},
 };
 
 use carecord_chaincode::{Response, Stub};
@@ -30,10 +33,15 @@ use super::{
     packages::{Code, Installed},
     stub::TxStub,
 };
-use crate::{config::MAX_CALLS_PER_SERVICE, peer::Peer};
+use crate::{
+    config::{MAX_CALLS_PER_SERVICE, SERVICE_START_WAIT},
+    peer::Peer,
+};
 use launch::{Launched, Route};
 use line::Line;
 use requests::Requests;
+
+const REDIAL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The chaincode services of one peer, by package. There are no more than packages.
 #[derive(Default)]
@@ -50,6 +58,7 @@ pub(crate) struct Service {
     metrics: ChaincodeMetrics,
     turns: Arc<Semaphore>,
     dialled: tokio::sync::Mutex<Option<Dialled>>,
+    is_first_dial: AtomicBool,
 }
 
 /// Who runs the chaincode.
@@ -84,6 +93,7 @@ impl Services {
             metrics: peer.config().metrics.chaincode.clone(),
             turns: Arc::new(Semaphore::new(MAX_CALLS_PER_SERVICE)),
             dialled: tokio::sync::Mutex::default(),
+            is_first_dial: AtomicBool::new(true),
         });
         known.insert(package.id.clone(), Arc::downgrade(&service));
         service
@@ -161,7 +171,7 @@ impl Service {
             {
                 return line.clone();
             }
-            let line = Box::pin(self.dial(&endpoint)).await;
+            let line = Box::pin(self.dial(&endpoint, deadline)).await;
             *last = Some(Dialled { at: Instant::now(), line: line.clone() });
             line
         };
@@ -190,10 +200,26 @@ impl Service {
         format!("{text}. See {} in the peer's data directory", log.display())
     }
 
-    async fn dial(&self, endpoint: &Endpoint) -> Result<Arc<Line>, String> {
+    /// Only the first dial waits for a service that does not listen yet. Later ones fail at once, so that a gateway can ask another
+    /// peer. The wait leaves the call half of its time for the same reason.
+    async fn open(&self, endpoint: &Endpoint, deadline: Instant) -> Result<Line, String> {
+        let is_first = self.is_first_dial.swap(false, Ordering::Relaxed);
+        let started = Instant::now();
+        let wait = SERVICE_START_WAIT.min(deadline.saturating_duration_since(started) / 2);
+        loop {
+            let line = Line::open(endpoint, &self.package).await;
+            let is_refused = line.as_ref().is_err_and(|it| it.contains("Connection refused"));
+            if !(is_first && is_refused && started.elapsed() < wait) {
+                return line;
+            }
+            tokio::time::sleep(REDIAL_INTERVAL).await;
+        }
+    }
+
+    async fn dial(&self, endpoint: &Endpoint, deadline: Instant) -> Result<Arc<Line>, String> {
         let (package, address) = (&self.package, &endpoint.address);
         let started = Instant::now();
-        let line = Line::open(endpoint, package).await;
+        let line = self.open(endpoint, deadline).await;
         count_launch(&self.metrics, package, started, line.is_ok());
         match line {
             Ok(line) => {

@@ -274,6 +274,27 @@ async fn s1_s5_a_service_that_is_away_or_breaks_fails_its_calls_and_no_others() 
 }
 
 #[tokio::test]
+async fn the_first_call_waits_for_a_service_that_is_starting() {
+    let mut stage = Stage::set().await;
+    stage.stop_puppet().await;
+    let start_late = async {
+        tokio::time::sleep(std::time::Duration::from_millis(200)).await;
+        stage.puppet.serve(&stage.address, None).await
+    };
+    let requests = [get("k")];
+    let (answer, _served) = tokio::join!(stage.ask(&requests), start_late);
+    assert_eq!(answer, Ok(Bytes::new()));
+}
+
+#[tokio::test]
+async fn the_first_call_names_the_cause_if_the_service_never_starts() {
+    let mut stage = Stage::set().await;
+    stage.stop_puppet().await;
+    let text = stage.ask(&[get("k")]).await.unwrap_err();
+    assert!(text.contains("Connection refused"), "{text}");
+}
+
+#[tokio::test]
 async fn s6_a_service_under_tls_is_known_by_the_roots_of_its_package() {
     let tls = |world: &World| {
         let roots = [world.orgs[0].tls_root()];
