@@ -18,13 +18,13 @@ pub(super) const CHECKS: &[Check] = &[
         name: "vault-s3",
         group: "health",
         goal: "A vault stores its contents in S3, as served by the PyPI package moto",
-        work: |_| Box::pin(s3(["carecord-vault", "s3"], VAULT_IN_S3)),
+        work: |_| Box::pin(s3("s3", VAULT_IN_S3)),
     },
     Check {
         name: "archive-s3",
         group: "health",
         goal: "A block log is read from an archive in S3, as served by the PyPI package moto",
-        work: |_| Box::pin(s3(["carecord-blocks", "it"], ARCHIVE_IN_S3)),
+        work: |_| Box::pin(s3("it", ARCHIVE_IN_S3)),
     },
 ];
 
@@ -32,11 +32,12 @@ const VAULT_IN_S3: &str =
     "a content of 6 MiB stored, read in parts, proven, and read by another process";
 const ARCHIVE_IN_S3: &str = "segments archived, verified, read, backed up and brought back";
 
-/// Runs the S3 test of a package's test program.
-async fn s3([package, test]: [&str; 2], result: &str) -> Outcome<Finding> {
+/// Runs the S3 test of a test program. Both checks name both packages, so that they share one build of the dependencies.
+async fn s3(test: &str, result: &str) -> Outcome<Finding> {
     let python = outside::python("moto", "moto[s3,server]==5.2.7").await?;
     let script = outside::folder().join("beside_s3.py");
-    let cargo = ["cargo", "test", "--locked", "--package", package, "--features", "s3"];
+    let cargo =
+        ["cargo", "test", "--locked", "--features=s3", "-pcarecord-vault", "-pcarecord-blocks"];
     let test = ["--test", test, "--", "out_of_s3"];
     let program = Program::new(python).args([&script]).args(cargo).args(test);
     let said = program.within(&sources()).run(BUILD_PATIENCE).await?;
