@@ -164,6 +164,8 @@ impl Plan {
                 _ if job.is_alone => Some(i64::MAX),
                 _ if tiers.first.contains(&job.id) => Some(i64::MIN),
                 true => Some(seconds),
+                // The holders of a lock run one after another, so together they are one long job.
+                false if !job.locks.is_empty() => Some(i64::MIN),
                 false => Some(-seconds),
             };
         }
