@@ -14,6 +14,8 @@ await check(async (stage) => {
   const first = await stage.visitor();
   const sizes = await first.page.evaluate(() => performance.getEntries().map((it) => it.transferSize ?? 0));
   const [bytes, ms] = [sizes.reduce((sum, it) => sum + it), await first.waited()];
+  // Its service worker would go on downloading, on the cores that the patient is waiting for.
+  await first.page.context().close();
   const { waited } = await firstDay(stage);
   await mishaps(stage);
   await device(stage);

@@ -69,7 +69,7 @@ export async function firstDay(stage) {
   await patient.sees("doctor-b has access until");
   await patient.shot("sharing");
 
-  const doctor = await stage.visitor("doctor-b");
+  const doctor = await stage.visitor("doctor-b", { serviceWorkers: "block" });
   await doctor.shot("patients");
   await doctor.click(name);
   await doctor.sees("11.2 g/dL");
