@@ -3,8 +3,10 @@
 //! Every block costs each of its nodes a signature check and an fsync, however few transactions it has.
 //! The signal of congestion is the queueing delay: how much longer than usual a block takes from its cut to its commit.
 
+use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use parking_lot::Mutex;
 
 /// A queueing delay above this lengthens the pause between blocks, and one below it shortens the pause.
@@ -48,31 +50,44 @@ impl BusyChannels {
 #[derive(Default)]
 pub(crate) struct BlockPacer {
     counted: Option<Instant>,
-    /// When this orderer cut the block that is being timed.
-    cut_at: Option<Instant>,
+    /// The header of each block in flight that this orderer cut, and when it did, oldest first.
+    /// The channel's `max_inflight_blocks` limits their number.
+    cuts: VecDeque<(Bytes, Instant)>,
     usual_commit_time: Option<Duration>,
     pause: Duration,
 }
 
 impl BlockPacer {
-    pub(crate) fn on_cut(&mut self, now: Instant) {
-        self.cut_at.get_or_insert(now);
+    pub(crate) fn on_cut(&mut self, header: Bytes, now: Instant) {
+        self.cuts.push_back((header, now));
     }
 
     /// An election's duration is no sign of congestion.
     pub(crate) fn on_leader_change(&mut self) {
-        (self.cut_at, self.pause) = (None, Duration::ZERO);
+        self.cuts.clear();
+        self.pause = Duration::ZERO;
     }
 
     /// Returns the new pause.
-    pub(crate) fn on_commit(&mut self, busy: &BusyChannels, now: Instant) -> Duration {
-        if let Some(cut_at) = self.cut_at.take() {
+    pub(crate) fn on_commit(
+        &mut self,
+        header: &[u8],
+        busy: &BusyChannels,
+        now: Instant,
+    ) -> Duration {
+        if let Some(cut_at) = self.take_cut(header) {
             let delay = self.queueing_delay(now.duration_since(cut_at));
             self.pause = (self.pause + delay).saturating_sub(DELAY_TARGET);
         }
         let share = PAUSE_PER_CHANNEL.saturating_mul(busy.others(&mut self.counted, now));
         self.pause = self.pause.min(share).min(PAUSE_MAX);
         self.pause
+    }
+
+    /// Blocks commit in the order of their cuts, so the leader has abandoned any that are before this one.
+    fn take_cut(&mut self, header: &[u8]) -> Option<Instant> {
+        let position = self.cuts.iter().position(|(it, _)| it == header)?;
+        self.cuts.drain(..=position).next_back().map(|(_, cut_at)| cut_at)
     }
 
     fn queueing_delay(&mut self, commit_time: Duration) -> Duration {
@@ -104,10 +119,10 @@ mod tests {
         fn pause_ms_after(&mut self, blocks: usize, commit_ms: u64) -> u128 {
             let mut pause = Duration::ZERO;
             for _ in 0..blocks {
-                self.channels.iter_mut().for_each(|it| it.on_cut(self.now));
+                self.channels.iter_mut().for_each(|it| it.on_cut(Bytes::new(), self.now));
                 self.now += Duration::from_millis(commit_ms);
                 for channel in &mut self.channels {
-                    pause = channel.on_commit(&self.busy, self.now);
+                    pause = channel.on_commit(&[], &self.busy, self.now);
                 }
             }
             pause.as_millis()
@@ -134,6 +149,25 @@ mod tests {
         assert_eq!(orderer.pause_ms_after(20, 300), 400);
         orderer.channels.truncate(1);
         assert_eq!(orderer.pause_ms_after(9, 300), 0);
+    }
+
+    #[test]
+    fn overlapping_and_abandoned_blocks_are_no_congestion() {
+        let mut orderer = Orderer::new(24);
+        let Orderer { busy, channels, now } = &mut orderer;
+        channels[0].on_cut(Bytes::from("abandoned"), *now);
+        // A block is cut every 10 ms, and each takes the usual 80 ms.
+        for step in 0..40_u8 {
+            *now += Duration::from_millis(10);
+            if step >= 8 {
+                assert_eq!(channels[0].on_commit(&[step - 8], busy, *now), Duration::ZERO);
+            }
+            if step < 32 {
+                channels[0].on_cut(Bytes::from(vec![step]), *now);
+            }
+        }
+        assert!(channels[0].cuts.is_empty());
+        assert_eq!(orderer.pause_ms_after(5, 80), 0);
     }
 
     #[test]

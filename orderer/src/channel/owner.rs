@@ -220,7 +220,7 @@ impl<'a> Owner<'a> {
             }
             Effect::Sign { token, metadata_value, header } => {
                 self.count_fill();
-                self.pacer.on_cut(Instant::now());
+                self.pacer.on_cut(header.clone(), Instant::now());
                 self.sign_or_keep(signing::Unsigned { token, metadata_value, header });
             }
             Effect::Commit { block, is_config, .. } => self.committed(&block, is_config),

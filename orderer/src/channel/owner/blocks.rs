@@ -7,8 +7,9 @@ use bytes::Bytes;
 use carecord_channel::Bundle;
 use carecord_consensus::{Event, NodeId};
 use carecord_monitoring::stages::{self, Stage};
+use carecord_proto::block::{envelopes, header_bytes};
 use carecord_proto::common::{Block, MetadataSignature};
-use carecord_proto::{block::envelopes, envelope::Opened, wellformed::open_envelope};
+use carecord_proto::{envelope::Opened, wellformed::open_envelope};
 
 use super::Owner;
 use crate::Error;
@@ -37,7 +38,8 @@ impl Owner<'_> {
             tracing::warn!(channel = self.start.shared.name, %error, "the mark of new data stays");
         }
         self.publish(number);
-        let pause = self.pacer.on_commit(&self.start.host.busy, Instant::now());
+        let header = block.header.as_ref().map(header_bytes).unwrap_or_default();
+        let pause = self.pacer.on_commit(&header, &self.start.host.busy, Instant::now());
         self.start.core.set_cut_pause(pause);
         if stages::are_followed() {
             let opened = |raw| Opened::open(&open_envelope(raw).ok()?).ok();
