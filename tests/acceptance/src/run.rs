@@ -2,6 +2,7 @@
 
 pub(crate) mod catalog;
 pub(crate) mod child;
+pub(crate) mod cores;
 mod job;
 mod plan;
 pub(crate) mod report;
@@ -61,9 +62,12 @@ async fn run(settings: &Settings, tiers: &Tiers) -> Outcome<ExitCode> {
     let (begun, provenance) = (Instant::now(), Provenance::of_this_run());
     let tests = catalog::all().await?;
     let plan = Plan::new(settings, tiers, &tests)?;
-    let results = schedule::run(&plan.jobs, settings).await?;
+    let mut results = schedule::Results::new();
+    let outcome = schedule::run(&plan.jobs, settings, &mut results).await;
     let report = Report::new(settings, &plan, &results, provenance, begun.elapsed());
+    // An interrupted run reports what it has found so far, but it fails and is not recorded.
     report.publish(settings)?;
+    outcome?;
     if let Some(page) = settings.status_page() {
         status::record(page, &report)?;
     }

@@ -12,9 +12,9 @@ use carecord::state::{read_text, replace_file};
 use serde::{Deserialize, Serialize};
 
 use crate::provenance::Provenance;
-use crate::run::Tier;
 use crate::run::report::{Line, Report};
 use crate::run::tally::Tally;
+use crate::run::{Tier, cores};
 use crate::suite::sources;
 
 const BEGIN: &str = "<!-- `make acceptance` writes from here -->\n";
@@ -95,10 +95,9 @@ fn filled(page: &str, runs: &[Run]) -> Option<String> {
 }
 
 fn machine() -> String {
-    let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let processors = std::fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
     let model = processors.lines().find_map(|line| line.strip_prefix("model name\t: "));
-    format!("{cores} cores ({})", model.unwrap_or(std::env::consts::ARCH))
+    format!("{} cores ({})", cores::count(), model.unwrap_or(std::env::consts::ARCH))
 }
 
 #[cfg(test)]

@@ -46,6 +46,8 @@ pub(crate) struct Report {
     pub(crate) total: Tally,
     short: usize,
     left_out: usize,
+    /// The jobs that a time budget or an interruption has cut off.
+    unfinished: usize,
     pub(crate) checks: Vec<Line>,
     /// The duration of every test and check.
     job_seconds: BTreeMap<String, f64>,
@@ -67,15 +69,15 @@ impl Report {
             .map(|it| checks.iter().filter(|line| line.verdict == it).count());
         let mut total = Tally::default();
         results.values().for_each(|it| total.add(&it.tally));
-        total.left_out += plan.jobs.len() - results.len();
+        let unfinished = plan.jobs.len() - results.len();
+        total.left_out += unfinished;
         if context.tier != Tier::Quick {
             [total.passed, total.failed, total.left_out] = counts;
         }
-        if results.len() < plan.jobs.len() {
-            total.missing.insert(format!(
-                "{} jobs did not fit into MINUTES",
-                plan.jobs.len() - results.len()
-            ));
+        if unfinished > 0 {
+            total
+                .missing
+                .insert(format!("{unfinished} jobs that had not finished when the run ended"));
         }
         let finished = || results.iter().map(|(index, it)| (plan.jobs[*index].id.clone(), it));
         Self {
@@ -87,6 +89,7 @@ impl Report {
             total,
             short: counts[1],
             left_out: counts[2],
+            unfinished,
             checks,
             job_seconds: finished().map(|(id, it)| (id, rounded(it.took))).collect(),
             logs: finished()
@@ -116,7 +119,7 @@ impl Report {
         lines.extend(of_tests.map(|it| format!("{:8} {}: {}", it.result(), it.name, it.figure)));
         lines.extend(self.total.missing.iter().map(|it| format!("left out {it}")));
         lines.extend(self.logs.iter().map(|(id, log)| format!("FAILED   {id}: see {log}")));
-        if !self.total.missing.is_empty() && settings.budget.is_none() {
+        if !self.total.missing.is_empty() && self.unfinished == 0 {
             lines.push("docs/internals/test-data.md says how to get missing test data.".to_owned());
         }
         lines.push(format!("Every duration and figure: {}", settings.report_file.display()));

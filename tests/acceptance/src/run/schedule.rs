@@ -8,45 +8,56 @@ use carecord::error::{Failure, Outcome};
 use futures::stream::{FuturesUnordered, StreamExt};
 use tokio::signal::unix::{SignalKind, signal};
 
+use super::cores::Usage;
 use super::job::{Finished, Job};
 use super::report::duration_text;
 use super::settings::Settings;
 
 /// The longest time without a line of output.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(20);
+/// How often one more job may start on cores that are partly idle.
+const LOAD_INTERVAL: Duration = Duration::from_secs(3);
 /// How much of a failed job's output is shown.
 const LOG_LINES_SHOWN: usize = 60;
 
-/// The results by the indexes of their jobs. A job that did not finish within the time budget has none.
+/// The results by the indexes of their jobs. A job that had not finished when the run ended has none.
 pub(super) type Results = BTreeMap<usize, Finished>;
 
-pub(super) async fn run(jobs: &[Job], settings: &Settings) -> Outcome<Results> {
-    let mut results = Results::new();
+pub(super) async fn run(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outcome<()> {
     let mut terminate =
         signal(SignalKind::terminate()).map_err(|it| Failure::new(Code::Short, it))?;
     let interrupted = || Err(Failure::new(Code::Short, "the run was interrupted"));
     // Whichever branch ends first, the running jobs are dropped, and that kills their processes.
     let outcome = tokio::select! {
-        outcome = drain(jobs, settings, &mut results) => outcome,
-        () = tokio::time::sleep(settings.budget.unwrap_or(Duration::MAX)) => Ok(()),
+        // Ctrl-C also reaches the jobs, which must not be reported as failed for that.
+        biased;
         _ = tokio::signal::ctrl_c() => interrupted(),
         _ = terminate.recv() => interrupted(),
+        () = tokio::time::sleep(settings.budget.unwrap_or(Duration::MAX)) => Ok(()),
+        outcome = drain(jobs, settings, results) => outcome,
     };
     // The directory stays if it has the logs of a failed job.
     let _ = std::fs::remove_dir(&settings.context.work);
-    outcome.map(|()| results)
+    outcome
 }
 
 async fn drain(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outcome<()> {
     let (begun, context) = (Instant::now(), &settings.context);
-    let (mut queue, mut running) = (Queue::new(jobs, settings.width), FuturesUnordered::new());
+    let (mut queue, mut running) = (Queue::new(jobs), FuturesUnordered::new());
     let total = queue.waiting.len();
     let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
+    let (mut usage, mut load_ticks) = (Usage::now(), tokio::time::interval(LOAD_INTERVAL));
+    load_ticks.reset();
+    let start = async |index: usize| (index, jobs[index].run(context, index).await);
     loop {
-        while let Some(index) = queue.start_next() {
-            running.push(async move { (index, jobs[index].run(context, index).await) });
-        }
+        running.extend(std::iter::from_fn(|| queue.start_next(settings.width)).map(start));
         let text = tokio::select! {
+            _ = load_ticks.tick() => {
+                if usage.had_spare_capacity() {
+                    running.extend(queue.start_next(settings.width_max).map(start));
+                }
+                None
+            }
             _ = ticks.tick() => queue.running.first().map(|it| format!("running  {}", jobs[*it].id)),
             next = running.next() => {
                 let Some((index, finished)) = next else { return Ok(()) };
@@ -78,21 +89,20 @@ fn announcement(job: &Job, finished: &Finished) -> Option<String> {
 /// Decides which job may start next.
 struct Queue<'a> {
     jobs: &'a [Job],
-    width: usize,
     waiting: Vec<usize>,
     running: Vec<usize>,
 }
 
 impl<'a> Queue<'a> {
-    fn new(jobs: &'a [Job], width: usize) -> Self {
+    fn new(jobs: &'a [Job]) -> Self {
         let mut waiting = Vec::from_iter((0..jobs.len()).filter(|it| jobs[*it].rank.is_some()));
         waiting.sort_by_key(|it| jobs[*it].rank);
-        Self { jobs, width, waiting, running: Vec::new() }
+        Self { jobs, waiting, running: Vec::new() }
     }
 
     /// With nothing running, any job may start. So the queue always empties.
-    fn start_next(&mut self) -> Option<usize> {
-        if self.running.len() >= self.width {
+    fn start_next(&mut self, width: usize) -> Option<usize> {
+        if self.running.len() >= width {
             return None;
         }
         let may_start = |job: &Job| !self.running.iter().any(|it| conflict(job, &self.jobs[*it]));
@@ -127,9 +137,9 @@ mod tests {
             job(6),
             Job::default(),
         ];
-        let mut queue = Queue::new(&jobs, 2);
+        let mut queue = Queue::new(&jobs);
         let rounds = [(); 5].map(|()| {
-            let started = Vec::from_iter(std::iter::from_fn(|| queue.start_next()));
+            let started = Vec::from_iter(std::iter::from_fn(|| queue.start_next(2)));
             started.iter().for_each(|it| queue.finish(*it));
             started
         });

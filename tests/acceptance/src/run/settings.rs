@@ -9,6 +9,7 @@ use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use carecord::output::{Format, Output};
 
+use super::cores;
 use super::tiers::{Tier, Tiers};
 use crate::homes::{self, Homes};
 use crate::{Context, checks};
@@ -27,6 +28,8 @@ pub(super) const NOT_INHERITED: [&str; 9] = [
 ];
 /// Most jobs spend about half of their time waiting for elections, timers and disks.
 const JOBS_PER_CORE: usize = 2;
+/// Jobs that were all waiting can all become busy at once, and must then still meet their timeouts.
+const JOBS_PER_CORE_MAX: usize = 3;
 /// Checks that `GROUP` also selects under a second name: check, group.
 const SECOND_GROUPS: [(&str, &str); 7] = [
     ("alerts-live", "operations"),
@@ -43,6 +46,8 @@ pub(super) struct Settings {
     pub(super) selection: Selection,
     /// How many jobs run at once.
     pub(super) width: usize,
+    /// How many may run at once while the cores are partly idle.
+    pub(super) width_max: usize,
     /// After this time the run ends, and reports the rest as left out.
     pub(super) budget: Option<Duration>,
     pub(super) report_file: PathBuf,
@@ -73,13 +78,16 @@ impl Settings {
             output: output(),
             homes: variable(homes::VARIABLE).as_deref().map(Homes::parse).transpose()?,
         };
-        let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        let width = if context.judges_speed() { 1 } else { JOBS_PER_CORE * cores };
+        let jobs = parsed("JOBS", "a whole number above 0")?.map(NonZeroUsize::get);
+        let jobs = jobs.or_else(|| context.judges_speed().then_some(1));
+        let [width, width_max] = [JOBS_PER_CORE, JOBS_PER_CORE_MAX]
+            .map(|it| jobs.unwrap_or_else(|| it * cores::count()));
         let minutes: Option<u32> = parsed("MINUTES", "a whole number")?;
         Ok(Self {
             context,
             selection,
-            width: parsed("JOBS", "a whole number above 0")?.map_or(width, NonZeroUsize::get),
+            width,
+            width_max,
             budget: minutes.map(|it| Duration::from_secs(60) * it),
             report_file,
             status_page: variable("CARECORD_STATUS").map(PathBuf::from),

@@ -49,7 +49,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
 /// Spreads the seeds over the cores.
 fn in_memory(first: Settings, seeds: usize) -> Outcome<Tally> {
     let ledgers = Ledgers::new(first.members)?;
-    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let cores = crate::run::cores::count();
     let play = |later: usize| {
         let year = generate(Settings { seed: first.seed + later as u64, ..first });
         let observed = memory::play(ledgers.clone(), &year.scenario, None);
