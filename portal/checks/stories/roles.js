@@ -39,11 +39,9 @@ const STANDALONE = [
 
 const PARTS = 4;
 
-/** Returns the number of stories. Five checks play them, so in a shortened run each of four plays only its own `part`. */
-export async function days(stage, part) {
-  const stories = [withCast, ...STANDALONE].filter(
-    (_, at) => IS_FULL_SIZE || part === undefined || at % PARTS === part,
-  );
+/** Returns the number of stories. Five checks play them, so in a shortened run each plays only some `parts`. */
+export async function days(stage, ...parts) {
+  const stories = [withCast, ...STANDALONE].filter((_, at) => IS_FULL_SIZE || parts.includes(at % PARTS));
   for (const story of stories) await closingBrowsers(stage, () => story(stage));
   return stories.flatMap((it) => (it === withCast ? WITH_CAST : [it])).length;
 }
