@@ -19,6 +19,7 @@ mod help;
 mod home;
 mod host;
 mod identity;
+mod interrupt;
 mod ledger;
 mod network;
 mod node;

@@ -6,6 +6,7 @@ use std::time::Duration;
 use carecord_sdk::fhir::folder::LeftOut;
 use clap::Args;
 
+use super::interrupt::wait_for_interrupt;
 use crate::codes::Code;
 use crate::demo::{self, Patient, Report};
 use crate::error::{Failure, Outcome};
@@ -55,7 +56,7 @@ impl Demo {
         let root = self.dir.clone().unwrap_or_else(temporary);
         let dir = NetworkDir::new(&root)?;
         let ours = !is_running(&dir);
-        let result = async {
+        let work = async {
             if ours {
                 bring_up(&dir, self.topology.as_deref(), Duration::from_secs(self.timeout), output)
                     .await?;
@@ -63,14 +64,23 @@ impl Demo {
             let session = Session::open(dir.root())?;
             let channel = session.file().channel(None)?.name.clone();
             demo::run(session, &channel, patients, output).await
-        }
-        .await;
+        };
+        let result = tokio::select! {
+            // The nodes are detached, so the signals must be caught before the first of them starts.
+            biased;
+            interrupt = wait_for_interrupt() => interrupt.map(|()| None),
+            report = work => report.map(Some),
+        };
         if ours && !self.keep && dir.has_network() {
             bringup::stop(&dir.read()?)?;
         }
-        let report = Report { left_out, ..result? };
+        let Some(report) = result? else {
+            self.tell_where(&dir, ours, false, output)?;
+            return Err(Failure::new(Code::Demonstration, "the demo was interrupted"));
+        };
+        let report = Report { left_out, ..report };
         output.result(&report, || report.people());
-        self.tell_where(&dir, ours, &report, output)?;
+        self.tell_where(&dir, ours, !report.ok, output)?;
         verdict(&report).inspect(|()| self.suggest_portal(&dir, output))
     }
 
@@ -103,11 +113,11 @@ impl Demo {
         &self,
         dir: &NetworkDir,
         ours: bool,
-        report: &Report,
+        has_failed: bool,
         output: Output,
     ) -> Outcome<()> {
         let root = dir.root();
-        if self.dir.is_none() && report.ok && !self.keep {
+        if self.dir.is_none() && !has_failed && !self.keep {
             std::fs::remove_dir_all(root).map_err(|error| Failure::file(root, &error))?;
             output.note(&format!(
                 "the network lay in {} and is stopped and removed; --keep leaves it running",

@@ -1,8 +1,13 @@
 //! The main job by hand, as the people would do it, and by `carecord demo`.
 
+use std::io::{BufRead, BufReader};
 use std::path::Path;
+use std::process::{Command, Stdio};
 
-use crate::support::{Running, carecord, failure, json, text};
+use carecord::process::Process;
+use rustix::process::{Pid, Signal, kill_process};
+
+use crate::support::{Running, binary, carecord, failure, json, text};
 
 const CONTENT: &str = r#"{"resourceType":"Observation","valueQuantity":{"value":1.10}}"#;
 
@@ -89,6 +94,29 @@ fn the_demonstration_ends_with_equal_chains() {
     assert!(peers.iter().all(|peer| *peer == peers[0]), "{peers:?}");
     let status = carecord(&["network", "status", "--dir", text(&dir)]);
     assert_eq!(status.status.code(), Some(1), "without --keep the network is stopped");
+}
+
+#[test]
+fn an_interrupted_demonstration_leaves_no_node_and_no_directory() {
+    let cache = tempfile::tempdir().unwrap();
+    let mut demo = Command::new(binary())
+        .args(["demo", "--patients", "20"])
+        .env("CARECORD_CACHE", cache.path())
+        .env_remove("CARECORD_DIR")
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut lines = BufReader::new(demo.stderr.take().unwrap()).lines().map(Result::unwrap);
+    assert!(lines.any(|line| line.contains("ok chaincodes")));
+    let dir = cache.path().join(format!("demo-{}", demo.id()));
+    let file = carecord::state::NetworkDir::new(&dir).unwrap().read().unwrap();
+    let nodes = Vec::from_iter(file.nodes.iter().filter_map(|it| Process::of_file(&it.pid_file)));
+    assert_eq!(nodes.len(), 7);
+
+    kill_process(Pid::from_child(&demo), Signal::INT).unwrap();
+    let said = Vec::from_iter(lines).join("\n");
+    assert!(!demo.wait().unwrap().success() && said.contains("the demo was interrupted"), "{said}");
+    assert!(!nodes.iter().any(|it| it.is_alive()) && !dir.exists());
 }
 
 /// The attempt is refused with the exit code for that, and named by its transaction.

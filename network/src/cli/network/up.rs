@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::bringup::{self, moves};
 use crate::cli::host;
+use crate::cli::interrupt::wait_for_interrupt;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::configuring;
@@ -346,15 +347,5 @@ fn next_steps(dir: &NetworkDir, file: &NetworkFile) -> [String; 2] {
             format!("carecord network status --dir {root}"),
             format!("carecord block list --dir {root}"),
         ],
-    }
-}
-
-async fn wait_for_interrupt() -> Outcome<()> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let failed = |error| Failure::new(Code::File, format!("cannot wait for signals: {error}"));
-    let mut terminate = signal(SignalKind::terminate()).map_err(failed)?;
-    tokio::select! {
-        result = tokio::signal::ctrl_c() => result.map_err(failed),
-        _ = terminate.recv() => Ok(()),
     }
 }
