@@ -9,6 +9,8 @@ if [ -f "$ROCKSDB_LIB_DIR/librocksdb.so" ]; then unset ROCKSDB_STATIC; else expo
 export AWS_LC_SYS_NO_JITTER_ENTROPY=1
 # Forced inlining is half of the compile time of these two C libraries. Shipped builds unset this too.
 export HOST_CFLAGS='-DZSTD_NO_INLINE -DLZ4_FORCE_INLINE=static'
+# The Python library uses the stable ABI. Looking for an interpreter would compile it again after every change of PATH.
+export PYO3_NO_PYTHON=1
 export PATH=$PATH:$CARECORD_CACHE/prometheus/usr/bin
 # For the builds outside the workspace, which network/bindgen does not reach.
 BINDGEN_EXTRA_CLANG_ARGS=-I$(gcc -print-file-name=include)
@@ -20,8 +22,18 @@ for_servers() {
   unset AWS_LC_SYS_NO_JITTER_ENTROPY HOST_CFLAGS
 }
 
+# Cargo compares only file times, so it would take another checkout's crates for this one's if the files here are older.
+CARECORD_CHECKOUT=$(realpath "$(dirname "${BASH_SOURCE[0]:-$0}")/..")
+forget_other_checkouts() {
+  local last=$CARGO_TARGET_DIR/checkout
+  [ "$(cat "$last" 2>/dev/null)" != "$CARECORD_CHECKOUT" ] || return 0
+  mkdir -p "$CARGO_TARGET_DIR"
+  find "$CARGO_TARGET_DIR" -maxdepth 4 -path '*/.fingerprint/carecord-*' -prune -exec rm -r {} +
+  echo "$CARECORD_CHECKOUT" >"$last"
+}
+
 # The compiler is about 5% faster with transparent huge pages.
-cargo() { MALLOC_CONF=thp:always,metadata_thp:always command cargo "$@"; }
+cargo() { forget_other_checkouts && MALLOC_CONF=thp:always,metadata_thp:always command cargo "$@"; }
 
 # What a recorded run is good for (decision 22), asked in the project's root: this compiler and these dependencies.
 record_is_for() { rustc -V && cargo tree --locked -p carecord --features jemalloc --edges normal --prefix none | cut -d ' ' -f 1,2 | LC_ALL=C sort -u | sha256sum; }

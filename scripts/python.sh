@@ -23,5 +23,5 @@ case $1 in
     ;;
   test) with_package -m unittest discover --start-directory sdk/python/tests --pattern "${2##*/}" ;;
   run) with_package "${@:2}" ;;
-  wheel) env -u AWS_LC_SYS_NO_JITTER_ENTROPY -u HOST_CFLAGS "$tools/maturin" build --profile demo --auditwheel skip --manifest-path sdk/python/Cargo.toml --out "$2" ;;
+  wheel) env -u AWS_LC_SYS_NO_JITTER_ENTROPY -u HOST_CFLAGS -u PYO3_NO_PYTHON "$tools/maturin" build --profile demo --auditwheel skip --manifest-path sdk/python/Cargo.toml --out "$2" ;;
 esac

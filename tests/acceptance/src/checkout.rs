@@ -40,3 +40,32 @@ pub(super) fn cache_of(commit: &str) -> PathBuf {
 pub(super) fn cached_in(program: Program, cache: &Path) -> Program {
     program.env("CARECORD_CACHE", cache).env("CARGO_TARGET_DIR", cache.join("target"))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn checkouts_that_share_a_cache_each_run_their_own_code() {
+        let root = tempfile::tempdir().unwrap();
+        let script = std::fs::read_to_string(sources().join("scripts/env.sh")).unwrap();
+        for name in ["one", "other"] {
+            let manifest = "package = { name = 'carecord-toy', edition = '2024' }\n[workspace]";
+            let main = format!("fn main() {{ print!({name:?}) }}");
+            for (path, text) in
+                [("Cargo.toml", manifest), ("src/main.rs", &main), ("scripts/env.sh", &script)]
+            {
+                let file = root.path().join(name).join(path);
+                std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+                std::fs::write(file, text).unwrap();
+            }
+        }
+        for name in ["one", "other", "one"] {
+            let run = Program::new("bash")
+                .args(["-c", ". scripts/env.sh && cargo run"])
+                .env("CARGO_TARGET_DIR", root.path().join("target"))
+                .within(&root.path().join(name));
+            assert_eq!(run.succeed(Duration::from_secs(300)).await.unwrap().out, name);
+        }
+    }
+}
