@@ -6,7 +6,7 @@ SHELL := /bin/bash
 .SILENT:
 .DEFAULT_GOAL := help
 
-## demo: bring up a network of seven processes and run the main job on it
+## demo: bring up a network of seven processes and run the main job on it; ARGS="--fhir DIR" uses your own FHIR files
 demo: program
 	. scripts/env.sh
 	echo "[3/3] running the demo (under a minute)" >&2
@@ -49,11 +49,11 @@ image: release
 	. scripts/env.sh
 	scripts/image.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/carecord.oci.tar"
 
-## test: the quick tier, for every commit; ONLY=text runs the tests whose names contain that text
+## test: the quick tier, for every commit; ONLY=text runs the tests whose names contain that text, and LIST=1 lists them
 test:
 	TIER=quick CARECORD_STATUS= scripts/acceptance.sh
 
-## acceptance: the full tier; GROUP=network or ONLY=name runs a part, and TIER=measure measures speed and full sizes
+## acceptance: the full tier; GROUP=network or ONLY=name runs a part, LIST=1 lists the checks, and TIER=measure measures speed and full sizes
 acceptance:
 	scripts/acceptance.sh
 

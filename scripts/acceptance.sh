@@ -5,6 +5,8 @@ cd "$(dirname "$0")/.."
 phase() { printf '[%s/4, after %d min %02d s] %s\n' "$1" $((SECONDS / 60)) $((SECONDS % 60)) "$2" >&2; }
 refuse() { echo "carecord: $1" >&2 && exit 2; }
 [[ ${TIER:-full} =~ ^(quick|full|measure)$ ]] || refuse "TIER is '$TIER'; it must be quick, full or measure"
+# conda's compilers set BUILD to a target triple.
+[[ ${BUILD:-} != *-*-* ]] || unset BUILD
 [[ ${BUILD:-debug} =~ ^(debug|demo|release)$ ]] || refuse "BUILD is '$BUILD'; it must be debug, demo or release"
 
 phase 1 "installing system packages and RocksDB"

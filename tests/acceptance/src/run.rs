@@ -48,6 +48,7 @@ async fn dispatch() -> Outcome<ExitCode> {
         [] => return run(&settings, &tiers).await,
         // For scripts/acceptance.sh, which must know which program to build.
         ["tier"] => println!("{}", settings.context.tier),
+        ["list"] if settings.context.tier == Tier::Quick => list_tests(&settings, &tiers).await?,
         ["list"] => list(&settings, &tiers)?,
         [child::VERB, name, file] => child::main(settings.context, name, Path::new(file)).await?,
         _ => {
@@ -72,6 +73,13 @@ async fn run(settings: &Settings, tiers: &Tiers) -> Outcome<ExitCode> {
         status::record(page, &report)?;
     }
     Ok(if report.has_failed() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
+}
+
+async fn list_tests(settings: &Settings, tiers: &Tiers) -> Outcome<()> {
+    let plan = Plan::new(settings, tiers, &catalog::all().await?)?;
+    let ids = Vec::from_iter(plan.jobs.iter().map(|it| it.id.as_str()));
+    settings.context.output.result(&ids, || ids.join("\n"));
+    Ok(())
 }
 
 /// Prints the selected checks of all tiers, with their goals.

@@ -58,7 +58,8 @@ impl Plan {
         }
         if let Some(part) = only.iter().find(|part| !tests.iter().any(|it| it.id().contains(*part)))
         {
-            return Err(Failure::new(Code::Argument, format!("no test has {part:?} in its name")));
+            return Err(Failure::new(Code::Argument, format!("no test has {part:?} in its name"))
+                .hint("`make test LIST=1` lists the tests"));
         }
         let is_chosen = |id: &str| match only.is_empty() {
             true => !tiers.slow_tests.contains(id),

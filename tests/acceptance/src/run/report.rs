@@ -123,8 +123,9 @@ impl Report {
             lines.push("docs/internals/test-data.md says how to get missing test data.".to_owned());
         }
         lines.push(format!("Every duration and figure: {}", settings.report_file.display()));
+        let part = if settings.selection.is_everything() { "" } else { "part of the " };
         lines.push(format!(
-            "{} tier: {}, in {}",
+            "{part}{} tier: {}, in {}",
             self.tier,
             self.total,
             duration_text(self.seconds)

@@ -104,10 +104,9 @@ impl Settings {
 
 impl Selection {
     pub(super) fn new(only: Option<&str>, group: Option<String>) -> Self {
-        Self {
-            only: only.into_iter().flat_map(|it| it.split(',')).map(str::to_owned).collect(),
-            group,
-        }
+        // An empty text would select every test.
+        let only = only.into_iter().flat_map(|it| it.split(',')).filter(|it| !it.is_empty());
+        Self { only: only.map(str::to_owned).collect(), group }
     }
 
     pub(super) fn is_everything(&self) -> bool {
@@ -182,6 +181,11 @@ mod tests {
         assert_eq!(names(None, Some("network")), "ab");
         assert_eq!(names(Some("c"), None), "c");
         assert_eq!(names(Some("c,a"), None), "ac");
+    }
+
+    #[test]
+    fn a_stray_comma_selects_nothing_more() {
+        assert_eq!(selection(Some(",a,,b,"), None).only, ["a", "b"]);
     }
 
     #[test]
