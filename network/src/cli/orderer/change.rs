@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use carecord_health::home;
+use carecord_orderer::ConsenterView;
 use clap::Args;
 use prost::Message;
 use serde_json::json;
@@ -19,7 +20,7 @@ use crate::output::Output;
 use crate::participation;
 use crate::process::Process;
 use crate::session::Session;
-use crate::state::{NetworkDir, NetworkFile, NodeEntry, UserEntry};
+use crate::state::{ChannelEntry, NetworkDir, NetworkFile, NodeEntry, UserEntry};
 use crate::topology::{Node, Organisation, OrganisationRole, Topology};
 
 const POLL: Duration = Duration::from_millis(50);
@@ -313,7 +314,35 @@ impl Target {
             participation::join(&session, node, &current.block.encode_to_vec())?;
             self.caught_up(&session, node, &channel.name, &channel.orderers).await?;
         }
+        self.voting(&session, node, &channel).await?;
         Ok(done)
+    }
+
+    /// Until the leader counts the new consenter's vote, it is not safe to stop or remove another orderer.
+    async fn voting(
+        &self,
+        session: &Session,
+        node: &NodeEntry,
+        channel: &ChannelEntry,
+    ) -> Outcome<()> {
+        let is_counted = |it: &ConsenterView| {
+            // Only the leader reports how far a consenter's log matches.
+            let votes = it.role == "voter" && it.alive && it.matched.is_some();
+            votes && format!("{}:{}", it.host, it.port) == node.consenter_address()
+        };
+        let others = channel.orderers.iter().filter_map(|name| session.file().node(name).ok());
+        let orderers = Vec::from_iter(others.chain([node]));
+        let deadline = Instant::now() + self.patience();
+        while Instant::now() < deadline {
+            let view = |it: &&NodeEntry| participation::consenters(session, it, &channel.name).ok();
+            if orderers.iter().filter_map(view).any(|it| it.consenters.iter().any(is_counted)) {
+                return Ok(());
+            }
+            tokio::time::sleep(POLL).await;
+        }
+        Err(Failure::new(Code::ConfigSlow, "the orderer is a consenter, but does not vote yet")
+            .at(&node.name)
+            .hint("keep the other orderers running until `carecord orderer status` shows it as a voter"))
     }
 
     /// Keys, configuration and folder of the new node, unless they were made by a try that did not get to its end.
