@@ -204,15 +204,18 @@ impl Acting {
         self.redeem().await?;
         let (lacking, outside) =
             (due.saturating_sub(balance(self).await?), balance(&self.on(self.parent())?).await?);
-        if lacking == 0 || outside < lacking {
+        if lacking == 0 {
             return Ok(());
         }
-        let lot = (outside / LOT_SHARE).max((lacking + 1).next_power_of_two()).min(outside);
-        match self.bring_in(Amount(lot)).await {
-            // Another worker has taken it; the payment will tell whether to this circle.
-            Err(failure) if failure.is(FUNDS) => Ok(()),
-            brought => brought,
+        if outside >= lacking {
+            let lot = (outside / LOT_SHARE).max((lacking + 1).next_power_of_two()).min(outside);
+            match self.bring_in(Amount(lot)).await {
+                Err(failure) if failure.is(FUNDS) => {}
+                brought => return brought,
+            }
         }
+        // Another worker may just have taken the money out. Until its note is redeemed, neither balance shows it.
+        self.redeem().await.map(drop)
     }
 
     pub(crate) fn is_in_circle(&self) -> bool {

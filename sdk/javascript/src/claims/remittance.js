@@ -1,6 +1,6 @@
 // Sends one remittance, and moves the CARE that it needs into the circle.
 
-import { unlessAbsent } from "../health/refusals.js";
+import { unlessAbsent, unlessShortOfFunds } from "../health/refusals.js";
 import { privately } from "./keys.js";
 import { atPlan } from "./plan.js";
 
@@ -57,9 +57,10 @@ async function fundCircle(home, there, due) {
   const redeem = () => inside.redeemNote().catch(unlessAbsent);
   if ((await balance(inside)) < due) await redeem();
   const [lacking, spare] = [due - (await balance(inside)), await balance(outside)];
-  if (lacking <= 0n || spare < lacking) return;
+  if (lacking <= 0n) return;
   const [share, round] = [spare / LOT_SHARE, 1n << BigInt(lacking.toString(2).length)];
   const lot = share > round ? share : round < spare ? round : spare;
-  await outside.writeNote(await inside.nextNote(), `${lot}`);
+  if (spare >= lacking) await outside.writeNote(await inside.nextNote(), `${lot}`).catch(unlessShortOfFunds);
+  // The note may be that of another worker, who has just taken the money out. Until it is redeemed, neither balance shows it.
   await redeem();
 }
