@@ -100,7 +100,9 @@ export class Stage {
   /** Somebody at a browser of their own; a user of the folder comes by their link. */
   async visitor(user, options) {
     const usual = { viewport: WIDE, locale: "en-GB", serviceWorkers: this.serviceWorkers };
-    const context = await this.browser.newContext({ ...usual, ...options });
+    // Without a GPU, animating the progress bar takes CPU time from the page that it waits for.
+    const reducedMotion = IS_FULL_SIZE ? "no-preference" : "reduce";
+    const context = await this.browser.newContext({ ...usual, reducedMotion, ...options });
     context.setDefaultTimeout(60_000);
     context.on("request", (request) => {
       this.requests++;
