@@ -24,7 +24,7 @@ program:
 	scripts/setup.sh
 	scripts/rocksdb.sh
 	. scripts/env.sh
-	echo "[2/3] building carecord (the first time: about 8 minutes on two cores)" >&2
+	echo "[2/3] building carecord (the first time: about 10 minutes on two cores)" >&2
 	build --bin carecord
 	mkdir -p "$$CARECORD_CACHE/bin"
 	ln -f "$$CARGO_TARGET_DIR/debug/carecord" "$$CARECORD_CACHE/bin/carecord"
