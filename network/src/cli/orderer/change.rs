@@ -342,7 +342,7 @@ impl Target {
         }
         Err(Failure::new(Code::ConfigSlow, "the orderer is a consenter, but does not vote yet")
             .at(&node.name)
-            .hint("keep the other orderers running until `carecord orderer status` shows it as a voter"))
+            .hint("keep the other orderers running until `carecord orderer status` shows that it has a leader"))
     }
 
     /// Keys, configuration and folder of the new node, unless they were made by a try that did not get to its end.
