@@ -45,9 +45,8 @@ describe() {
   for crate in "${!crates[@]}"; do
     [ ! -f "$1/${crates[$crate]}/Cargo.toml" ] || packages+=("--package=$crate")
   done
-  # Cargo would take one tree's crates for another's if their files are older.
-  rm -rf "$work"/target/debug/.fingerprint/carecord-*
-  RUSTC_BOOTSTRAP=1 CARGO_TARGET_DIR=$work/target \
+  # Each tree counts as a checkout of its own, so that cargo does not take one tree's crates for another's.
+  CARECORD_CHECKOUT=$(realpath "$1") RUSTC_BOOTSTRAP=1 CARGO_TARGET_DIR=$work/target \
     RUSTDOCFLAGS='-Zunstable-options --output-format=json --document-private-items --document-hidden-items --cap-lints=allow' \
     cargo doc --quiet --locked --no-deps --lib --all-features "${packages[@]}" --manifest-path "$1/Cargo.toml" "${quickly[@]}"
   rm -rf "$2"

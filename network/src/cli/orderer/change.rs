@@ -10,6 +10,7 @@ use prost::Message;
 use serde_json::json;
 
 use super::propose::Update;
+use super::status::address;
 use crate::bringup;
 use crate::cli::host;
 use crate::cli::target::Folder;
@@ -328,7 +329,7 @@ impl Target {
         let is_counted = |it: &ConsenterView| {
             // Only the leader reports how far a consenter's log matches.
             let votes = it.role == "voter" && it.alive && it.matched.is_some();
-            votes && format!("{}:{}", it.host, it.port) == node.consenter_address()
+            votes && address(it) == node.consenter_address()
         };
         let others = channel.orderers.iter().filter_map(|name| session.file().node(name).ok());
         let orderers = Vec::from_iter(others.chain([node]));

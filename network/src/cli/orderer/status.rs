@@ -156,6 +156,6 @@ fn leading(told: &Consenters) -> Option<&ConsenterView> {
     told.consenters.iter().find(|one| told.leader == Some(one.raft_id))
 }
 
-fn address(consenter: &ConsenterView) -> String {
+pub(super) fn address(consenter: &ConsenterView) -> String {
     format!("{}:{}", consenter.host, consenter.port)
 }

@@ -15,6 +15,8 @@ use super::tally::Tally;
 use crate::provenance::Provenance;
 use crate::{Context, Finding};
 
+const UNFINISHED: &str = "jobs that had not finished when the run ended";
+
 /// The result of one check.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Line {
@@ -46,8 +48,6 @@ pub(crate) struct Report {
     pub(crate) total: Tally,
     short: usize,
     left_out: usize,
-    /// The jobs that a time budget or an interruption has cut off.
-    unfinished: usize,
     pub(crate) checks: Vec<Line>,
     /// The duration of every test and check.
     job_seconds: BTreeMap<String, f64>,
@@ -75,9 +75,7 @@ impl Report {
             [total.passed, total.failed, total.left_out] = counts;
         }
         if unfinished > 0 {
-            total
-                .missing
-                .insert(format!("{unfinished} jobs that had not finished when the run ended"));
+            total.missing.insert(format!("{unfinished} {UNFINISHED}"));
         }
         let finished = || results.iter().map(|(index, it)| (plan.jobs[*index].id.clone(), it));
         Self {
@@ -89,7 +87,6 @@ impl Report {
             total,
             short: counts[1],
             left_out: counts[2],
-            unfinished,
             checks,
             job_seconds: finished().map(|(id, it)| (id, rounded(it.took))).collect(),
             logs: finished()
@@ -119,7 +116,7 @@ impl Report {
         lines.extend(of_tests.map(|it| format!("{:8} {}: {}", it.result(), it.name, it.figure)));
         lines.extend(self.total.missing.iter().map(|it| format!("left out {it}")));
         lines.extend(self.logs.iter().map(|(id, log)| format!("FAILED   {id}: see {log}")));
-        if !self.total.missing.is_empty() && self.unfinished == 0 {
+        if self.total.missing.iter().any(|it| !it.ends_with(UNFINISHED)) {
             lines.push("docs/internals/test-data.md says how to get missing test data.".to_owned());
         }
         lines.push(format!("Every duration and figure: {}", settings.report_file.display()));
