@@ -104,9 +104,11 @@ impl Settings {
 
 impl Selection {
     pub(super) fn new(only: Option<&str>, group: Option<String>) -> Self {
-        // An empty text would select every test.
-        let only = only.into_iter().flat_map(|it| it.split(',')).filter(|it| !it.is_empty());
-        Self { only: only.map(str::to_owned).collect(), group }
+        // An empty text would select every test. Commas alone count as one name, which is then refused as unknown.
+        let names = only.into_iter().flat_map(|it| it.split(',')).filter(|it| !it.is_empty());
+        let names = Vec::from_iter(names.map(str::to_owned));
+        let only = if names.is_empty() { Vec::from_iter(only.map(str::to_owned)) } else { names };
+        Self { only, group }
     }
 
     pub(super) fn is_everything(&self) -> bool {
@@ -186,6 +188,7 @@ mod tests {
     #[test]
     fn a_stray_comma_selects_nothing_more() {
         assert_eq!(selection(Some(",a,,b,"), None).only, ["a", "b"]);
+        assert!(!selection(Some(","), None).is_everything());
     }
 
     #[test]
