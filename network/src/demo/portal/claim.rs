@@ -24,7 +24,8 @@ const CREATE_PLAN: &str =
     "claim plan --hospital HospitalA --share 20 --currency USD --out @plan.json --as insurer-clerk";
 const ENROL: &str = "claim enroll alice --plan @plan.json --back 180 --as insurer-clerk";
 /// Each of these is idempotent.
-const CLAIM: [&str; 4] = [
+const CLAIM: [&str; 5] = [
+    "claim payee doctor-a --plan @plan.json --as registrar-a",
     "consent grant --to Insurer --purpose HPAYMT --days 365 --as alice",
     "claim submit @claim.json --patient alice --plan @plan.json --as doctor-a",
     "claim adjudicate --plan @plan.json --as insurer-clerk",
