@@ -19,7 +19,7 @@ mod help;
 mod home;
 mod host;
 mod identity;
-mod interrupt;
+pub mod interrupt;
 mod ledger;
 mod network;
 mod node;

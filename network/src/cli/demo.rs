@@ -6,7 +6,7 @@ use std::time::Duration;
 use carecord_sdk::fhir::folder::LeftOut;
 use clap::Args;
 
-use super::interrupt::wait_for_interrupt;
+use super::interrupt::wait_for_interrupt_or_hangup;
 use crate::codes::Code;
 use crate::demo::{self, Patient, Report};
 use crate::error::{Failure, Outcome};
@@ -68,7 +68,7 @@ impl Demo {
         let result = tokio::select! {
             // The nodes are detached, so the signals must be caught before the first of them starts.
             biased;
-            interrupt = wait_for_interrupt() => interrupt.map(|()| None),
+            interrupt = wait_for_interrupt_or_hangup() => interrupt.map(|()| None),
             report = work => report.map(Some),
         };
         if ours && !self.keep && dir.has_network() {
@@ -76,7 +76,7 @@ impl Demo {
         }
         let Some(report) = result? else {
             self.tell_where(&dir, ours, false, output)?;
-            return Err(Failure::new(Code::Demonstration, "the demo was interrupted"));
+            return Err(interrupted());
         };
         let report = Report { left_out, ..report };
         output.result(&report, || report.people());
@@ -120,7 +120,7 @@ impl Demo {
         if self.dir.is_none() && !has_failed && !self.keep {
             std::fs::remove_dir_all(root).map_err(|error| Failure::file(root, &error))?;
             output.note(&format!(
-                "the network lay in {} and is stopped and removed; --keep leaves it running",
+                "the network in {} is stopped and removed; --keep leaves it running",
                 root.display()
             ));
             return Ok(());
@@ -132,6 +132,10 @@ impl Demo {
         output.note(&format!("the network {state}; everything is in {}", root.display()));
         Ok(())
     }
+}
+
+pub(super) fn interrupted() -> Failure {
+    Failure::new(Code::Demonstration, "the demo was interrupted")
 }
 
 /// Creates the network if the directory has none, and starts the nodes that are not running.

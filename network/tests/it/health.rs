@@ -98,8 +98,16 @@ fn the_demonstration_ends_with_equal_chains() {
 
 #[test]
 fn an_interrupted_demonstration_leaves_no_node_and_no_directory() {
+    assert_clean_end_after(Signal::INT);
+    assert_clean_end_after(Signal::HUP);
+}
+
+fn assert_clean_end_after(signal: Signal) {
     let cache = tempfile::tempdir().unwrap();
-    let mut demo = Command::new(binary())
+    // The tests themselves may run under nohup.
+    let mut demo = Command::new("env")
+        .arg("--default-signal=HUP")
+        .arg(binary())
         .args(["demo", "--patients", "20"])
         .env("CARECORD_CACHE", cache.path())
         .env_remove("CARECORD_DIR")
@@ -113,7 +121,7 @@ fn an_interrupted_demonstration_leaves_no_node_and_no_directory() {
     let nodes = Vec::from_iter(file.nodes.iter().filter_map(|it| Process::of_file(&it.pid_file)));
     assert_eq!(nodes.len(), 7);
 
-    kill_process(Pid::from_child(&demo), Signal::INT).unwrap();
+    kill_process(Pid::from_child(&demo), signal).unwrap();
     let said = Vec::from_iter(lines).join("\n");
     assert!(!demo.wait().unwrap().success() && said.contains("the demo was interrupted"), "{said}");
     assert!(!nodes.iter().any(|it| it.is_alive()) && !dir.exists());

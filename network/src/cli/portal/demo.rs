@@ -8,7 +8,8 @@ use clap::Args;
 use serde_json::json;
 
 use crate::bringup::init_demo;
-use crate::cli::demo::{bring_up, is_demo_network, program, shell_word};
+use crate::cli::demo::{bring_up, interrupted, is_demo_network, program, shell_word};
+use crate::cli::interrupt::wait_for_interrupt;
 use crate::cli::run_silently;
 use crate::cli::target::Folder;
 use crate::codes::Code;
@@ -33,7 +34,13 @@ impl Demo {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let dir = NetworkDir::new(&self.folder.dir)?;
         refuse_other_network(&dir)?;
-        let home = Box::pin(self.start(&dir, output)).await.inspect_err(|_| {
+        let started = tokio::select! {
+            // The nodes are detached, so the signals must be caught before the first of them starts.
+            biased;
+            interrupt = wait_for_interrupt() => interrupt.and(Err(interrupted())),
+            home = Box::pin(self.start(&dir, output)) => home,
+        };
+        let home = started.inspect_err(|_| {
             if dir.has_network() {
                 let stop = command(&dir, "network down");
                 output.note(&format!(

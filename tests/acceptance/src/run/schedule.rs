@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use carecord::cli::interrupt::wait_for_interrupt_or_hangup;
 use carecord::codes::Code;
 use carecord::error::{Failure, Outcome};
 use futures::stream::{FuturesUnordered, StreamExt};
-use tokio::signal::unix::{SignalKind, signal};
 
 use super::cores::Usage;
 use super::job::{Finished, Job};
@@ -24,15 +24,13 @@ const LOG_LINES_SHOWN: usize = 60;
 pub(super) type Results = BTreeMap<usize, Finished>;
 
 pub(super) async fn run(jobs: &[Job], settings: &Settings, results: &mut Results) -> Outcome<()> {
-    let mut terminate =
-        signal(SignalKind::terminate()).map_err(|it| Failure::new(Code::Short, it))?;
-    let interrupted = || Err(Failure::new(Code::Short, "the run was interrupted"));
+    let interrupted = Failure::new(Code::Short, "the run was interrupted")
+        .hint("the summary covers what had finished");
     // Whichever branch ends first, the running jobs are dropped, and that kills their processes.
     let outcome = tokio::select! {
         // Ctrl-C also reaches the jobs, which must not be reported as failed for that.
         biased;
-        _ = tokio::signal::ctrl_c() => interrupted(),
-        _ = terminate.recv() => interrupted(),
+        interrupt = wait_for_interrupt_or_hangup() => interrupt.and(Err(interrupted)),
         () = tokio::time::sleep(settings.budget.unwrap_or(Duration::MAX)) => Ok(()),
         outcome = drain(jobs, settings, results) => outcome,
     };
