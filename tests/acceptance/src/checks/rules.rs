@@ -47,7 +47,8 @@ fn faults_test(target: &str) -> Program {
 }
 
 async fn cedar(context: &Context) -> Outcome<Finding> {
-    let requests = context.scaled(REQUESTS, 1_000);
+    // With fewer requests, none depends on the rarest clauses.
+    let requests = context.scaled(REQUESTS, 10_000);
     let test = faults_test("cedar").env("CARECORD_REQUESTS", requests.to_string());
     let finding = suite::finding_of(test, 1).await?;
     Ok(context.scale_remark(finding, &format!("{requests} requests")))
