@@ -12,7 +12,7 @@ demo: program
 	echo "[3/3] running the demo (under a minute)" >&2
 	"$$CARECORD_CACHE/bin/carecord" demo $(ARGS)
 
-## portal: start the web portal on three synthetic patients, and print a sign-in link for each role
+## portal: start the web portal on three synthetic patients, and print a sign-in link for each role; ARGS="--dir DIR" chooses its directory
 portal: program
 	. scripts/env.sh
 	echo "[3/3] starting the portal" >&2
@@ -49,7 +49,7 @@ image: release
 	. scripts/env.sh
 	scripts/image.sh "$$CARECORD_CACHE/dist/carecord" "$$CARECORD_CACHE/dist/carecord.oci.tar"
 
-## test: the quick tier, for every commit; ONLY=text runs the tests whose names contain that text, and LIST=1 lists them
+## test: the quick tier, for every commit; ONLY=a,b runs the tests whose names contain a or b, and LIST=1 lists them
 test:
 	TIER=quick CARECORD_STATUS= scripts/acceptance.sh
 

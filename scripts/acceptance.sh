@@ -33,7 +33,7 @@ phase 3 "compiling the program and the tests"
 programs=$CARGO_TARGET_DIR/debug
 messages=$(build --lib --bins --examples --tests --message-format json-render-diagnostics)
 echo "$messages" >"$programs/tests.json"
-[ -z "${LIST:-}" ] || exec "$programs/carecord-acceptance" list
+[ "${LIST:-0}" = 0 ] || exec "$programs/carecord-acceptance" list
 TIER=$("$programs/carecord-acceptance" tier)
 [ "$TIER" != measure ] || BUILD=${BUILD:-release}
 # In a whole run of the full tier, the faster program saves more time than its build takes.

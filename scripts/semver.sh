@@ -18,6 +18,7 @@ declare -A crates=(
 work=$CARECORD_CACHE/semver
 quickly=(--config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false --config profile.dev.incremental=false)
 planted=${PLANTED:-}
+[ "$planted" != 0 ] || planted=
 planted_name=plantedName
 status=0
 export PATH=$CARECORD_CACHE/tools/bin:$PATH

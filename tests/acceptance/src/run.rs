@@ -87,7 +87,10 @@ fn list(settings: &Settings, tiers: &Tiers) -> Outcome<()> {
     let rows = suite::rows()?;
     let mut all = Vec::from_iter(checks::all().iter().map(|it| [it.group, it.name, it.goal]));
     all.extend(rows.iter().map(|(name, row)| [&row.group, name, &row.goal].map(String::as_str)));
+    let [name, group, goal] = plan::SLOW_TESTS;
+    all.push([group, name, goal]);
     all.retain(|[group, name, _]| settings.selection.includes(name, group));
+    settings.selection.require(&Vec::from_iter(all.iter().map(|it| it[1])), "the project")?;
     all.sort_unstable();
     let line = |[group, name, goal]: &[&str; 3]| {
         let tier = if tiers.is_measurement(name) { Tier::Measure } else { Tier::Full };

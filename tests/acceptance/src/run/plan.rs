@@ -12,7 +12,9 @@ use crate::{Context, checks, status};
 
 /// The group of the lines that stand for a tier's own tests.
 pub(super) const TESTS: &str = "tests";
-const SLOW_TESTS: &str = "slow-tests";
+/// The name, group and goal of the line for the slow tests.
+pub(super) const SLOW_TESTS: [&str; 3] =
+    ["slow-tests", TESTS, "The tests that the quick tier omits pass"];
 /// The durations assumed for a slow or end-to-end test, and for a check that has none recorded.
 const SLOW_TEST_SECONDS: i64 = 20;
 const CHECK_SECONDS: i64 = 60;
@@ -83,30 +85,12 @@ impl Plan {
                 self.add_row(context, &name, &row, tests)?;
             }
         }
-        if selection.includes(SLOW_TESTS, TESTS) {
+        if selection.includes(SLOW_TESTS[0], TESTS) {
             let jobs =
                 self.test_jobs(tests.iter().filter(|it| tiers.slow_tests.contains(&it.id())), &[]);
-            self.add_entry([SLOW_TESTS, TESTS, "The tests that the quick tier omits pass"], jobs);
+            self.add_entry(SLOW_TESTS, jobs);
         }
-        self.covers(selection)
-    }
-
-    /// A name that selects nothing is a mistake, not an empty success.
-    fn covers(&self, selection: &Selection) -> Outcome<()> {
-        let unknown =
-            selection.only.iter().find(|name| self.entries.iter().all(|it| it.name != **name));
-        let cause = match (unknown, &selection.group) {
-            (Some(name), None) => format!("this tier has no check {name:?}"),
-            (Some(name), Some(group)) => {
-                format!("this tier has no check {name:?} in the group {group:?}")
-            }
-            (None, Some(group)) if self.entries.is_empty() => {
-                format!("this tier has no group {group:?}")
-            }
-            (None, _) => return Ok(()),
-        };
-        Err(Failure::new(Code::Argument, cause)
-            .hint("`make acceptance LIST=1` lists the checks and their groups"))
+        selection.require(&Vec::from_iter(self.entries.iter().map(|it| &*it.name)), "this tier")
     }
 
     fn add_row(&mut self, context: &Context, name: &str, row: &Row, tests: &[Test]) -> Outcome<()> {
@@ -175,23 +159,7 @@ impl Plan {
 
 #[cfg(test)]
 mod tests {
-    use carecord::error::Exit;
-
     use super::*;
-
-    #[test]
-    fn a_name_that_chooses_nothing_fails() {
-        let mut plan = Plan::default();
-        assert!(plan.covers(&Selection::new(None, Some("x".into()))).is_err());
-        plan.add_entry(["a", "network", "yes"], Vec::new());
-        assert!(plan.covers(&Selection::new(Some("a"), None)).is_ok());
-        for names in ["x", "a,x"] {
-            assert_eq!(
-                plan.covers(&Selection::new(Some(names), None)).unwrap_err().kind(),
-                Exit::Usage
-            );
-        }
-    }
 
     #[test]
     fn a_time_budget_puts_fault_cases_first_and_leaves_long_builds_out() {

@@ -121,6 +121,19 @@ impl Selection {
             && self.group.as_deref().is_none_or(is_in)
     }
 
+    /// A name that selects nothing is a mistake, not an empty success. `place` is where `selected` was looked for.
+    pub(super) fn require(&self, selected: &[&str], place: &str) -> Outcome<()> {
+        let unknown = self.only.iter().find(|name| !selected.contains(&name.as_str()));
+        let lacking = match (unknown, &self.group) {
+            (Some(name), None) => format!("check {name:?}"),
+            (Some(name), Some(group)) => format!("check {name:?} in the group {group:?}"),
+            (None, Some(group)) if selected.is_empty() => format!("group {group:?}"),
+            (None, _) => return Ok(()),
+        };
+        Err(Failure::new(Code::Argument, format!("{place} has no {lacking}"))
+            .hint("`make acceptance LIST=1` lists the checks and their groups"))
+    }
+
     /// The full tier, unless it lacks a named check or the whole group.
     fn tier(&self, tiers: &Tiers) -> Tier {
         let mut chosen = checks::all();
@@ -165,6 +178,8 @@ fn variable(name: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use carecord::error::Exit;
+
     use super::*;
 
     fn selection(only: Option<&str>, group: Option<&str>) -> Selection {
@@ -183,6 +198,16 @@ mod tests {
         assert_eq!(names(None, Some("network")), "ab");
         assert_eq!(names(Some("c"), None), "c");
         assert_eq!(names(Some("c,a"), None), "ac");
+    }
+
+    #[test]
+    fn a_name_that_chooses_nothing_fails() {
+        assert!(selection(None, Some("x")).require(&[], "it").is_err());
+        assert!(selection(Some("a"), None).require(&["a"], "it").is_ok());
+        for names in ["x", "a,x"] {
+            let refusal = selection(Some(names), None).require(&["a"], "it").unwrap_err();
+            assert_eq!(refusal.kind(), Exit::Usage);
+        }
     }
 
     #[test]
