@@ -37,7 +37,7 @@ impl Demo {
         let started = tokio::select! {
             // The nodes are detached, so the signals must be caught before the first of them starts.
             biased;
-            interrupt = wait_for_interrupt() => interrupt.and(Err(interrupted())),
+            interrupt = wait_for_interrupt() => interrupt.and_then(|()| Err(interrupted())),
             home = Box::pin(self.start(&dir, output)) => home,
         };
         let home = started.inspect_err(|_| {
