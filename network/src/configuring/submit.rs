@@ -17,6 +17,9 @@ use crate::state::{ChannelEntry, NodeEntry, UserEntry};
 const ANSWER: Duration = Duration::from_secs(15);
 /// How long all orderers are asked while none has a leader: two elections with Fabric's own tick and more.
 const LEADERLESS: Duration = Duration::from_secs(20);
+/// How long a refusal for loss of quorum is retried. The leader does not count an orderer that is reconnecting or was stalled.
+const RECONNECTING: Duration = Duration::from_secs(10);
+const QUORUM_LOSS: &str = "configuration will result in quorum loss";
 const PAUSE: Duration = Duration::from_millis(250);
 /// What an update says that was made from an older configuration.
 const STALE: [&str; 2] = ["but it is currently at version", "attempt to set key"];
@@ -43,12 +46,16 @@ pub async fn submit(
         return Err(missing(&current.bundle, envelope, &error));
     }
     let mut last: Option<Failure> = None;
-    let deadline = Instant::now() + LEADERLESS;
-    while Instant::now() < deadline {
+    let begun = Instant::now();
+    let may_pass = |failure: &Failure| {
+        is_passing(failure)
+            || (failure.cause().contains(QUORUM_LOSS) && begun.elapsed() < RECONNECTING)
+    };
+    while begun.elapsed() < LEADERLESS {
         for node in super::orderers_of(session, channel).await? {
             match broadcast(session, node, user, envelope).await {
                 Ok(()) => return Ok(()),
-                Err(failure) if is_passing(&failure) => last = Some(failure),
+                Err(failure) if may_pass(&failure) => last = Some(failure),
                 Err(failure) if is_conflict(&failure) => {
                     match now(session, channel, user, current, envelope).await {
                         Now::InForce => return Ok(()),

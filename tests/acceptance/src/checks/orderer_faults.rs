@@ -14,7 +14,7 @@ use carecord::state::NodeEntry;
 use carecord_ca::Validity;
 
 use super::certificates::transaction;
-use crate::trial::{BENCH, CHANNEL, Trial, leads};
+use crate::trial::{BENCH, CHANNEL, Trial, leads, process};
 use crate::{Check, Context, Finding};
 
 const EXCHANGES: usize = 20;
@@ -31,7 +31,8 @@ pub(super) const CHECKS: &[Check] = &[
     Check {
         name: "exchange-one-down",
         group: "membership",
-        goal: "With one of three orderers down, its TLS certificate can be replaced and no other orderer's can, 20 times",
+        goal: "With one of three orderers down, its TLS certificate can be replaced and no other orderer's can, 20 times. \
+               A stall of four seconds only delays a replacement",
         work: |context| Box::pin(exchange_one_down(context)),
     },
     Check {
@@ -62,6 +63,11 @@ async fn exchange_one_down(context: &Context) -> Outcome<Finding> {
         trial.restart().await?;
         trial.agreed().await?;
     }
+    if let [first, .., last] = &orderers[..]
+        && let Err(failure) = exchange_during_stall(&trial, first, last).await?
+    {
+        wrong.push(format!("{} while {} stalls: {failure}", first.name, last.name));
+    }
     let figure = format!(
         "{taken} of {rounds} exchanges of the dead one's taken, {refused} of others' refused"
     );
@@ -79,6 +85,22 @@ async fn exchange_once_unheard(
     trial.leader().await?;
     tokio::time::sleep(TWO_ELECTIONS).await;
     exchange(trial, of, down).await
+}
+
+/// The leader refuses the exchange at first, and accepts it when it hears from `stalled` again.
+async fn exchange_during_stall(
+    trial: &Trial,
+    of: &NodeEntry,
+    stalled: &NodeEntry,
+) -> Outcome<Result<(), Failure>> {
+    let frozen = process(stalled)?;
+    frozen.freeze();
+    tokio::time::sleep(TWO_ELECTIONS).await;
+    let thaw = async {
+        tokio::time::sleep(TWO_ELECTIONS).await;
+        frozen.thaw();
+    };
+    tokio::join!(Box::pin(exchange(trial, of, stalled)), thaw).0
 }
 
 /// Names a new TLS certificate for `of`; puts it into its files if the orderers take it.
