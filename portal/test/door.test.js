@@ -174,7 +174,8 @@ test("with a hook a code goes there and into no outbox, and accounts outlast a r
   assert.deepEqual(await (await fetch(`${url}/api/outbox`)).json(), []);
   assert.equal((await portal.verify(registration, sent.code)).known, true);
   assert.equal((await portal.member(joined.secrets)).id, joined.member.id);
-  assert.ok(!readFileSync(`${net.dir}/logs/portal-HospitalA.log`, "utf8").includes("7700"));
+  // Whole numbers are sought, because a few digits also occur in timestamps and ports.
+  assert.doesNotMatch(readFileSync(`${net.dir}/logs/portal-HospitalA.log`, "utf8"), /7700 ?900\d{3}/);
 });
 
 test("`network up` starts a portal that was killed, and `down` stops it", async () => {
