@@ -15,7 +15,7 @@ use futures::stream;
 use super::agreement::agree;
 use super::bundle::Patient;
 use super::cast::{Cast, Reader, enrol_patients};
-use super::report::{Report, StepResult};
+use super::report::{Report, StepResult, counted};
 use crate::chain;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
@@ -154,7 +154,8 @@ impl Job<'_> {
         }
         let expected = places.len();
         let ok = self.note("records stored encrypted", expected, begun, outcomes);
-        step.end(ok, &format!("{expected} records of {} patients", charts.len()));
+        let (records, patients) = (counted(expected, "record"), counted(charts.len(), "patient"));
+        step.end(ok, &format!("{records} of {patients}"));
     }
 
     async fn grant(&mut self, charts: &mut [Chart], doctor: &Reader) -> Outcome<()> {
@@ -180,7 +181,10 @@ impl Job<'_> {
             outcomes.push(grant.map(|grant| chart.grant = Some(grant)));
         }
         let ok = self.note("consents granted", charts.len(), begun, outcomes);
-        step.end(ok, &format!("{} patients let {} read", charts.len(), doctor.user.name));
+        step.end(
+            ok,
+            &format!("{} let {} read", counted(charts.len(), "patient"), doctor.user.name),
+        );
         Ok(())
     }
 
@@ -204,7 +208,7 @@ impl Job<'_> {
         let outcomes = for_each_record(charts, check).await;
         let expected = outcomes.len();
         let ok = self.note("opened byte for byte", expected, begun, outcomes);
-        step.end(ok, &format!("{} opened {expected} records", doctor.user.name));
+        step.end(ok, &format!("{} opened {}", doctor.user.name, counted(expected, "record")));
         Ok(())
     }
 
@@ -224,7 +228,7 @@ impl Job<'_> {
         let outcomes = for_each_record(charts, check).await;
         let expected = outcomes.len();
         let ok = self.note(name, expected, begun, outcomes);
-        step.end(ok, &format!("{} was refused {expected} records", reader.user.name));
+        step.end(ok, &format!("{} was refused {}", reader.user.name, counted(expected, "record")));
         Ok(())
     }
 

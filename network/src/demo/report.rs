@@ -88,11 +88,16 @@ impl Report {
             ]
         });
         format!(
-            "{} patients, {} records\n\n{}\n\n{}",
-            self.patients,
-            self.records,
+            "{}, {}\n\n{}\n\n{}",
+            counted(self.patients, "patient"),
+            counted(self.records, "record"),
             table(["STEP", "DONE", "TIME", "", ""], steps),
             table(["NODE", "HEIGHT", "HEADER HASH", "COMMIT HASH"], nodes)
         )
     }
+}
+
+/// A number with its noun, such as "1 record" or "2 records".
+pub(super) fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
