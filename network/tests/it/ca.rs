@@ -1,7 +1,6 @@
 //! A membership service as a process: made, served, killed.
 
 use std::fs;
-use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -22,8 +21,7 @@ fn carecord(args: &[&str]) -> Command {
 
 /// The folder of a new CA, its keys encrypted, and its address.
 fn init(root: &Path) -> String {
-    let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
-    let address = format!("127.0.0.1:{port}");
+    let address = carecord_harness::free_address().to_string();
     fs::write(root.join("passphrase"), "four small words\n").unwrap();
     let (home, passphrase) = (root.join("ca"), root.join("passphrase"));
     let status = carecord(&["ca", "init", "--name", "ca-clinic", "--domain", "clinic.test"])

@@ -182,7 +182,8 @@ impl World {
         let org = &self.orgs[org];
         let msp = Arc::new(Msp::new(&org.msp(), MspVersion::V1_4_3).expect("an MSP"));
         let signer = org.node(NodeRole::Peer);
-        let mut config = PeerConfig::new(free_address(), folder(), signer, msp, Arc::new(Plain));
+        let address = carecord_harness::free_address().to_string();
+        let mut config = PeerConfig::new(address, folder(), signer, msp, Arc::new(Plain));
         config.chaincodes = vec![Arc::new(Mischief("mischief")), Arc::new(Mischief("other"))];
         config.peers = self.peers.iter().map(Node::remote).collect();
         config.timeouts.execution = Duration::from_secs(1);
@@ -396,9 +397,4 @@ fn folder() -> PathBuf {
     let path = dir.path().to_owned();
     FOLDERS.with_borrow_mut(|folders| folders.push(dir));
     path
-}
-
-fn free_address() -> String {
-    let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
-    listener.local_addr().expect("bound").to_string()
 }

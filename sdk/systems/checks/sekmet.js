@@ -1,19 +1,15 @@
 // The foreign EHR.
 
 import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";
+import { freeAddress } from "../../javascript/test/ports.js";
 import { PYTHON } from "./python.js";
 import { atTheEnd, WORK } from "./stage.js";
 
 /** Writes its settings; answers its address, and how its program is run. */
 export async function configured(peers = {}) {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port } = probe.address();
-  await once(probe.close(), "close");
+  const { port } = await freeAddress();
   const url = `http://127.0.0.1:${port}/fhir`;
   const settings = {
     base_url: url,

@@ -2,22 +2,19 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
 use carecord_ca::{Issued, NodeRole, Validity};
 use carecord_comm::{ClientAuth, HandshakeClock, ServerTls, TlsIdentity};
 use carecord_consensus::Acknowledge;
+use carecord_harness::free_address;
 use carecord_orderer::{Config, Orderer, OwnCertificates};
 use carecord_proto::etcdraft::Consenter;
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 
 use super::{Org, validity};
-
-/// Below what Linux takes for outgoing connections.
-const PORTS: std::ops::Range<u16> = 12_000..32_000;
 
 /// One orderer: what it is started from, and the running one.
 pub(crate) struct Node {
@@ -53,9 +50,9 @@ impl Node {
         let tls = orderers.authority.tls("orderer", &hosts, tls).unwrap();
         let clock = HandshakeClock { shift };
         let signing = orderers.authority.node("orderer", NodeRole::Orderer, validity()).unwrap();
-        let (client_port, cluster_port) = (free_port(), free_port());
+        let (client_port, cluster_port) = (free_address().port(), free_address().port());
         let dir = tempfile::tempdir().unwrap();
-        let admin_port = free_port();
+        let admin_port = free_address().port();
         Self {
             tls,
             signing,
@@ -136,18 +133,4 @@ pub(super) fn consenter(node: &Node) -> Consenter {
 
 pub(super) fn identity(issued: &Issued) -> TlsIdentity {
     TlsIdentity::from_pem(issued.certificate_pem.as_bytes(), issued.key_pem.as_bytes()).unwrap()
-}
-
-/// A port that nobody has, and that the system gives to no outgoing connection while its node is stopped.
-fn free_port() -> u16 {
-    static GIVEN: AtomicU16 = AtomicU16::new(0);
-    let first = std::process::id() as u16;
-    for _ in PORTS {
-        let step = first.wrapping_mul(97).wrapping_add(GIVEN.fetch_add(1, Ordering::Relaxed));
-        let port = PORTS.start + step % (PORTS.end - PORTS.start);
-        if std::net::TcpListener::bind(("127.0.0.1", port)).is_ok() {
-            return port;
-        }
-    }
-    panic!("no port is free in {PORTS:?}");
 }

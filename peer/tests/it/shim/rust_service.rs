@@ -32,14 +32,12 @@ impl Chaincode for Probe {
 async fn start(world: &World) -> ServerHandle {
     let org = &world.orgs[0];
     // The package names the address, and the service needs the package's id.
-    let reserved = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-    let address = reserved.local_addr().unwrap().to_string();
+    let address = carecord_harness::free_address().to_string();
     let (client_cert, client_key) = org.tls_pair();
     let connection = json!({"address": address, "tls_required": true, "root_cert": org.tls_root(),
         "client_auth_required": true, "client_cert": client_cert, "client_key": client_key});
     let id = deploy(world, "probe", &connection).await;
     let tls = ServerTls::new(org.tls_identity(), ClientAuth::Require, &[org.tls_root()]).unwrap();
-    drop(reserved);
     serve(Arc::new(Probe), Settings::new(&address, &id, Some(tls))).await.unwrap()
 }
 

@@ -2,12 +2,13 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer, connect as reach } from "node:net";
+import { connect as reach } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { freeAddress } from "../../../../sdk/javascript/test/ports.js";
 import { gatewayOf } from "../lib/connect.js";
 import { failure, take, text, unique } from "../lib/expect.js";
 import { CHANNEL } from "../lib/network.js";
@@ -26,14 +27,6 @@ function carecord(...args) {
   const { status, stdout, stderr } = spawnSync(process.env.CARECORD_BIN, args, { encoding: "utf8" });
   assert.equal(status, 0, stderr);
   return stdout.trim();
-}
-
-async function freeAddress() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await new Promise((resolve) => server.once("listening", resolve));
-  const { port } = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return `127.0.0.1:${port}`;
 }
 
 async function start() {
@@ -61,7 +54,8 @@ async function stop() {
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), "carecord-notes-"));
   const file = join(folder, "notes.tar.gz");
-  address = await freeAddress();
+  const { host, port } = await freeAddress();
+  address = `${host}:${port}`;
   id = carecord("chaincode", "package", "--service", address, "--label", "notes_1", "--to", file);
   const deploy = () =>
     JSON.parse(carecord("chaincode", "deploy", NOTES, "--package", file, "--dir", process.env.CARECORD_NETWORK, "-o", "json"));

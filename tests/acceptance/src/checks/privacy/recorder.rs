@@ -1,7 +1,6 @@
 //! Records every request that a peer receives, as its own operator could: the peer's TLS ends at a proxy in front of it.
 
 use std::collections::BTreeMap;
-use std::net::Ipv4Addr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -54,8 +53,7 @@ impl Recorder {
     pub(super) async fn start(trial: &Trial, name: &str) -> Outcome<Self> {
         let peer = trial.session().file().node(name)?.clone();
         let mut config = NodeConfig::load(&peer.config_file)?;
-        let free = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0));
-        let target = free.and_then(|it| it.local_addr()).map_err(failed)?.to_string();
+        let target = carecord_harness::free_address().to_string();
         config.listen = Some(target.clone());
         trial.kill(&[name]).await?;
         replace_file(&peer.config_file, config.to_toml().as_bytes())?;

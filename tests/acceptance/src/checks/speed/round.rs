@@ -1,6 +1,5 @@
 //! One measurement, on a new network of three orderers and two endorsing peers.
 
-use std::net::TcpListener;
 use std::path::Path;
 use std::time::Duration;
 
@@ -87,8 +86,7 @@ impl Load {
 
 /// Deploys the chaincode template, whose `Create` reads one key and writes it.
 async fn start_service(context: &Context, nodes: &Trial) -> Outcome<Started> {
-    let address = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr());
-    let address = address.map_err(|error| Failure::new(Code::Short, error))?.to_string();
+    let address = carecord_harness::free_address().to_string();
     let package = nodes.dir().join("assets.tar.gz").display().to_string();
     let packing = ["chaincode", "package", "--label", "assets", "-o", "json"];
     let packed = nodes.program(&packing).args(["--service", &address, "--to", &package]);

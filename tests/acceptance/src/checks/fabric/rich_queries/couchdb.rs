@@ -1,6 +1,5 @@
 //! A real CouchDB on the loopback interface, used the way a Fabric peer uses it.
 
-use std::net::TcpListener;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -39,8 +38,7 @@ impl CouchDb {
         let (release, dir) = (installed.out.trim(), context.work.join(name));
         let _ = std::fs::remove_dir_all(&dir);
         std::fs::create_dir_all(&dir).map_err(short)?;
-        let port =
-            TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).map_err(short)?.port();
+        let port = carecord_harness::free_address().port();
         let (password, data) = (hex::encode(rand::random::<[u8; 16]>()), dir.display());
         // One shard is CouchDB's fastest layout for a page. Compaction is off, because it would disturb measurements.
         let settings = format!(
