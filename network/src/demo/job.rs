@@ -248,7 +248,7 @@ impl Job<'_> {
             .collect()
             .await;
         let ok = self.note("consents revoked", charts.len(), begun, outcomes);
-        step.end(ok, &format!("{} consents", charts.len()));
+        step.end(ok, &counted(charts.len(), "consent"));
         Ok(())
     }
 
