@@ -21,7 +21,7 @@ fn carecord(args: &[&str]) -> Command {
 
 /// The folder of a new CA, its keys encrypted, and its address.
 fn init(root: &Path) -> String {
-    let address = carecord_harness::free_address().to_string();
+    let address = carecord_ports::free_address().to_string();
     fs::write(root.join("passphrase"), "four small words\n").unwrap();
     let (home, passphrase) = (root.join("ca"), root.join("passphrase"));
     let status = carecord(&["ca", "init", "--name", "ca-clinic", "--domain", "clinic.test"])

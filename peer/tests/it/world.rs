@@ -182,7 +182,7 @@ impl World {
         let org = &self.orgs[org];
         let msp = Arc::new(Msp::new(&org.msp(), MspVersion::V1_4_3).expect("an MSP"));
         let signer = org.node(NodeRole::Peer);
-        let address = carecord_harness::free_address().to_string();
+        let address = carecord_ports::free_address().to_string();
         let mut config = PeerConfig::new(address, folder(), signer, msp, Arc::new(Plain));
         config.chaincodes = vec![Arc::new(Mischief("mischief")), Arc::new(Mischief("other"))];
         config.peers = self.peers.iter().map(Node::remote).collect();

@@ -1,4 +1,4 @@
-// Ports for a server that a test starts later. `tests/harness/src/ports.rs` reserves them in the same way, and explains why.
+// Ports for a server that a test starts later. `proto/ports` reserves them in the same way, and explains why.
 
 import { createSocket } from "node:dgram";
 import { once } from "node:events";

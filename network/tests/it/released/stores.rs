@@ -137,7 +137,7 @@ fn unpack(archive: &Path) -> Running {
 fn move_portal(network: &Running, public_address: Option<&str>) -> String {
     let path = format!("{}/portals/HospitalA/portal.toml", network.dir());
     let mut config: toml::Table = std::fs::read_to_string(&path).unwrap().parse().unwrap();
-    let listen = carecord_harness::free_address().to_string();
+    let listen = carecord_ports::free_address().to_string();
     config.insert("listen".to_owned(), listen.as_str().into());
     config.extend(public_address.map(|it| ("address".to_owned(), it.into())));
     std::fs::write(path, config.to_string()).unwrap();

@@ -32,7 +32,7 @@ impl Chaincode for Probe {
 async fn start(world: &World) -> ServerHandle {
     let org = &world.orgs[0];
     // The package names the address, and the service needs the package's id.
-    let address = carecord_harness::free_address().to_string();
+    let address = carecord_ports::free_address().to_string();
     let (client_cert, client_key) = org.tls_pair();
     let connection = json!({"address": address, "tls_required": true, "root_cert": org.tls_root(),
         "client_auth_required": true, "client_cert": client_cert, "client_key": client_key});

@@ -83,7 +83,7 @@ fn write_project(directory: &Path, shim: &str, version: &str) -> Outcome<()> {
 
 /// Returns the command that starts the service.
 async fn deploy_service(context: &Context, trial: &Trial) -> Outcome<impl Fn() -> Program + use<>> {
-    let address = carecord_harness::free_address().to_string();
+    let address = carecord_ports::free_address().to_string();
     let package = Package::new(RUST, &Content::Service { address: address.clone(), root: None })?;
     let file = context.work.join("rust.tar.gz");
     replace_file(&file, &package.bytes)?;

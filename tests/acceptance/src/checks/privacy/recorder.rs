@@ -53,7 +53,7 @@ impl Recorder {
     pub(super) async fn start(trial: &Trial, name: &str) -> Outcome<Self> {
         let peer = trial.session().file().node(name)?.clone();
         let mut config = NodeConfig::load(&peer.config_file)?;
-        let target = carecord_harness::free_address().to_string();
+        let target = carecord_ports::free_address().to_string();
         config.listen = Some(target.clone());
         trial.kill(&[name]).await?;
         replace_file(&peer.config_file, config.to_toml().as_bytes())?;

@@ -86,7 +86,7 @@ impl Load {
 
 /// Deploys the chaincode template, whose `Create` reads one key and writes it.
 async fn start_service(context: &Context, nodes: &Trial) -> Outcome<Started> {
-    let address = carecord_harness::free_address().to_string();
+    let address = carecord_ports::free_address().to_string();
     let package = nodes.dir().join("assets.tar.gz").display().to_string();
     let packing = ["chaincode", "package", "--label", "assets", "-o", "json"];
     let packed = nodes.program(&packing).args(["--service", &address, "--to", &package]);

@@ -38,7 +38,7 @@ impl CouchDb {
         let (release, dir) = (installed.out.trim(), context.work.join(name));
         let _ = std::fs::remove_dir_all(&dir);
         std::fs::create_dir_all(&dir).map_err(short)?;
-        let port = carecord_harness::free_address().port();
+        let port = carecord_ports::free_address().port();
         let (password, data) = (hex::encode(rand::random::<[u8; 16]>()), dir.display());
         // One shard is CouchDB's fastest layout for a page. Compaction is off, because it would disturb measurements.
         let settings = format!(
