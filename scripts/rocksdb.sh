@@ -5,7 +5,7 @@
 set -euo pipefail
 # shellcheck source=scripts/env.sh
 . "$(dirname "$0")/env.sh"
-lib=$ROCKSDB_LIB_DIR level=1
+lib=$ROCKSDB_LIB_DIR level=0
 version=${lib##*/rocksdb-} # of librocksdb-sys; must equal Cargo.lock
 [ "${1:-}" != servers ] || lib=$ROCKSDB_FOR_SERVERS level=3
 if [ -f "$lib/librocksdb.a" ] || [ -f "$lib/librocksdb.so" ]; then exit 0; fi
@@ -65,6 +65,14 @@ echo 'path = "crates/librocksdb-sys"' >> Cargo.toml
 
 echo "building RocksDB $version once (3 to 6 minutes on 2 cores) ..." >&2
 env -u ROCKSDB_LIB_DIR -u ROCKSDB_STATIC CARGO_TARGET_DIR="$work/target" CXXFLAGS="${CXXFLAGS:-} -w" cargo build --quiet --release
-find target/release/build -name librocksdb.a -exec cp {} "$lib/librocksdb.a.part" \;
-mv "$lib/librocksdb.a.part" "$lib/librocksdb.a"
+find target/release/build \( -name librocksdb.a -o -name liblz4.a \) -exec mv -t . {} +
+library=librocksdb.a
+if [ "${1:-}" != servers ]; then
+  # Unoptimised code is large, so the tests' programs share one copy that exports only the C interface.
+  library=librocksdb.so
+  echo '{ global: rocksdb_*; local: *; };' > exports
+  c++ -shared -s -o $library -Xlinker -soname="$lib/$library" -Wl,--version-script=exports,--gc-sections,--no-undefined \
+    -Wl,--whole-archive librocksdb.a -Wl,--no-whole-archive liblz4.a
+fi
+mv $library "$lib/$library"
 rm -rf "$work"
