@@ -11,6 +11,7 @@ mod records;
 
 use std::path::Path;
 
+use carecord_database::Access;
 use parking_lot::Mutex;
 use rocksdb::{DB, Direction, IteratorMode, Options, WriteBatch, WriteOptions};
 use serde::Serialize;
@@ -36,6 +37,9 @@ pub enum StoreError {
     /// The database's own reason.
     #[error("the CA's database failed: {0}")]
     Engine(#[from] rocksdb::Error),
+    /// The database does not open, for example because its log is damaged.
+    #[error("the CA's database cannot be opened: {0}")]
+    Open(#[from] carecord_database::Error),
     /// A row that does not read.
     #[error("the CA's database is damaged at {row}: {reason}")]
     Damaged {
@@ -64,7 +68,7 @@ pub struct Store {
 impl Store {
     /// Opens the database at `path`, made if it is missing.
     pub fn open(path: &Path) -> Result<Self, StoreError> {
-        let db = DB::open(&options(), path)?;
+        let db = carecord_database::open(path, options(), Vec::new(), Access::ReadWrite)?;
         match db.get(keys::FORMAT)? {
             Some(found) if found == FORMAT => {}
             Some(found) => {

@@ -11,6 +11,7 @@ use std::fs::File;
 use std::io::{BufReader, BufWriter, Read, Write};
 use std::path::Path;
 
+use carecord_database::{Access, with_default_options};
 use rocksdb::{DB, IteratorMode, Options, WriteBatch, WriteOptions};
 
 use crate::codes::Code;
@@ -48,13 +49,13 @@ pub(super) fn dump(from: &Path, scratch: &Path, to: &Path) -> Outcome<()> {
 }
 
 enum Dump {
-    Database(rocksdb::Error),
+    Database(carecord_database::Error),
     File(std::io::Error),
 }
 
 impl From<rocksdb::Error> for Dump {
     fn from(error: rocksdb::Error) -> Self {
-        Dump::Database(error)
+        Dump::Database(error.into())
     }
 }
 
@@ -69,7 +70,8 @@ fn open(from: &Path, scratch: &Path) -> Result<(DB, Vec<String>), Dump> {
     let mut options = Options::default();
     options.set_max_open_files(-1);
     let columns = DB::list_cf(&options, from)?;
-    let db = DB::open_cf_as_secondary(&options, from, scratch, &columns)?;
+    let (described, access) = (with_default_options(&columns), Access::Secondary(scratch));
+    let db = carecord_database::open(from, options, described, access).map_err(Dump::Database)?;
     db.try_catch_up_with_primary()?;
     Ok((db, columns))
 }
@@ -108,7 +110,9 @@ pub(super) fn load(from: &Path, to: &Path) -> Outcome<()> {
     let mut options = Options::default();
     options.create_if_missing(true);
     options.create_missing_column_families(true);
-    let db = DB::open_cf(&options, to, ["default"]).map_err(|error| failed(&error))?;
+    let columns = with_default_options(&["default".to_owned()]);
+    let db = carecord_database::open(to, options, columns, Access::ReadWrite)
+        .map_err(|error| failed(&error))?;
     rows.magic().map_err(|error| failed(&error))?;
     let mut pending = Pending::default();
     let mut column = "default".to_owned();

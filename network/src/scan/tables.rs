@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use carecord_database::{Access, with_default_options};
 use rocksdb::{DB, IteratorMode, Options, ReadOptions};
 
 use crate::error::Outcome;
@@ -58,7 +59,12 @@ fn try_dump(
     options.set_db_log_dir(&log_folder.0);
     options.set_max_open_files(OPEN_FILES);
     let families = DB::list_cf(&options, folder)?;
-    let db = DB::open_cf_for_read_only(&options, folder, &families, false)?;
+    let db = carecord_database::open(
+        folder,
+        options,
+        with_default_options(&families),
+        Access::ReadOnly,
+    )?;
     let mut dumped = Dumped::default();
     for family in families {
         let handle = db.cf_handle(&family).ok_or("a column family went away")?;

@@ -123,6 +123,9 @@ pub enum Error {
     /// The store of wraps failed; nothing was confirmed.
     #[error("CR-VLT-021 the vault's store of wraps failed: {0}")]
     Store(#[from] rocksdb::Error),
+    /// The store of wraps does not open, for example because its log is damaged.
+    #[error("CR-VLT-021 the vault's key store cannot be opened: {0}")]
+    Open(#[from] carecord_database::Error),
 }
 
 impl Error {
@@ -167,7 +170,7 @@ impl From<Error> for tonic::Status {
                 tracing::error!(%what, %source, "vault disk failed");
                 Self::unavailable("CR-VLT-020 the vault's disk failed; its operator sees where")
             }
-            Error::Address(_) => Self::internal(text),
+            Error::Address(_) | Error::Open(_) => Self::internal(text),
             Error::Objects { what, source } => {
                 tracing::error!(%what, %source, "vault object store failed");
                 Self::unavailable(

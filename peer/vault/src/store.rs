@@ -24,8 +24,9 @@
 use std::ops::ControlFlow;
 use std::path::Path;
 
+use carecord_database::Access;
 use parking_lot::{Mutex, MutexGuard};
-use rocksdb::{DB, DBRecoveryMode, Options, PrefixRange, ReadOptions, WriteBatch, WriteOptions};
+use rocksdb::{DB, Options, PrefixRange, ReadOptions, WriteBatch, WriteOptions};
 
 use crate::Error;
 use crate::claims::Usage;
@@ -56,16 +57,13 @@ impl Store {
     pub fn open(path: &Path, now: i64) -> Result<Self, Error> {
         let mut options = Options::default();
         options.create_if_missing(true);
-        // A record that a crash cut short at the end is dropped; damage before it is an error, not a shorter log.
-        options.set_wal_recovery_mode(DBRecoveryMode::TolerateCorruptedTailRecords);
-        options.set_paranoid_checks(true);
         options.set_write_buffer_size(MEMTABLE_BYTES);
         options.set_max_write_buffer_number(2);
         options.set_max_open_files(64);
         options.set_keep_log_file_num(2);
         options.set_max_background_jobs(1);
         let store = Self {
-            db: DB::open(&options, path)?,
+            db: carecord_database::open(path, options, Vec::new(), Access::ReadWrite)?,
             writes: Mutex::default(),
             usage: Mutex::default(),
             compactions: Mutex::default(),

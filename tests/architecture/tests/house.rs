@@ -203,6 +203,20 @@ fn no_library_unwraps_input_or_leaves_work_undone() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+#[test]
+fn only_one_crate_opens_rocksdb() {
+    let sources = sources(&ROOMS);
+    let test_modules = test_modules(&sources);
+    let opens = |text: &str| {
+        text.contains("rocksdb")
+            && code(text).any(|(_, line)| line.to_lowercase().contains("db::open"))
+    };
+    let openers = sources.iter().filter(|(path, text)| {
+        !path.starts_with("tests/") && !is_test(path, &test_modules) && opens(text)
+    });
+    assert_eq!(Vec::from_iter(openers.map(|(path, _)| path)), ["proto/database/src/lib.rs"]);
+}
+
 fn forbidden(from: &str, to: &str) -> Option<&'static str> {
     let (own, other) = (room(from), room(to));
     let closed = CLOSED.iter().find(|(a, b, _)| *a == ROOMS[own] && *b == ROOMS[other]);

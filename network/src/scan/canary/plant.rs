@@ -11,9 +11,12 @@ use carecord_blocks::RecordLog;
 use carecord_blocks::record_log::Options as LogOptions;
 use carecord_blocks::storage::{Disk, Storage};
 use carecord_ca::{Organisation, Person, Validity};
+use carecord_database::Access;
 use flate2::Compression;
 use flate2::write::{GzEncoder, ZlibEncoder};
-use rocksdb::{DB, DBCompressionType, FlushOptions, Options as TableOptions};
+use rocksdb::{
+    ColumnFamilyDescriptor, DB, DBCompressionType, FlushOptions, Options as TableOptions,
+};
 
 use super::super::report::Kind;
 use super::super::terms::{Class, Terms};
@@ -137,8 +140,11 @@ impl Planting {
         let mut options = TableOptions::default();
         options.set_compression_type(DBCompressionType::Lz4);
         let families = DB::list_cf(&options, folder).map_err(failed)?;
-        let with_options = families.iter().map(|name| (name.clone(), options.clone()));
-        let db = DB::open_cf_with_opts(&options, folder, with_options).map_err(failed)?;
+        let columns =
+            families.iter().map(|name| ColumnFamilyDescriptor::new(name, options.clone()));
+        let db =
+            carecord_database::open(folder, options.clone(), columns.collect(), Access::ReadWrite)
+                .map_err(|error| blind(folder, error))?;
         for family in &families {
             let handle = db.cf_handle(family).ok_or_else(|| blind(folder, family))?;
             for (number, dressed) in [plain()?, key()?, gzipped()?].into_iter().enumerate() {

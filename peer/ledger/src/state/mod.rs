@@ -32,6 +32,9 @@ pub enum EngineError {
     /// RocksDB reported an error.
     #[error("state database: {0}")]
     Rocks(#[from] rocksdb::Error),
+    /// The database does not open, for example because its log is damaged.
+    #[error("state database: {0}")]
+    Open(#[from] carecord_database::Error),
     /// A stored value cannot be decoded.
     #[error("state database holds a damaged value under {0}")]
     Damaged(String),
@@ -53,6 +56,7 @@ impl EngineError {
     pub fn is_damage(&self) -> bool {
         match self {
             EngineError::Rocks(error) => error.kind() == rocksdb::ErrorKind::Corruption,
+            EngineError::Open(error) => error.is_damage(),
             EngineError::Damaged(_) => true,
             _ => false,
         }

@@ -10,6 +10,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
+use carecord_database::Access;
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, BlockBasedTablePinningTier, BottommostLevelCompaction,
     Cache, ColumnFamilyDescriptor, CompactOptions, DBCompressionType, DBWithThreadMode,
@@ -83,7 +84,12 @@ impl RocksEngine {
         let columns = Column::ALL.map(|column| {
             ColumnFamilyDescriptor::new(column.name(), column_options(column, options, &cache))
         });
-        let db = Db::open_cf_descriptors(&database_options(options)?, path, columns)?;
+        let db = carecord_database::open(
+            path,
+            database_options(options)?,
+            columns.into(),
+            Access::ReadWrite,
+        )?;
         let engine = RocksEngine { db, durable: options.durable };
         engine.check_format()?;
         Ok(engine)
@@ -98,7 +104,7 @@ impl RocksEngine {
         let mut database = database_options(options)?;
         database.create_if_missing(false);
         database.create_missing_column_families(false);
-        let db = Db::open_cf_descriptors_read_only(&database, path, columns, false)?;
+        let db = carecord_database::open(path, database, columns.into(), Access::ReadOnly)?;
         Ok(RocksEngine { db, durable: options.durable })
     }
 
