@@ -6,6 +6,7 @@
 pub(crate) mod application;
 pub mod ca;
 pub mod config;
+pub(crate) mod data;
 mod expiry;
 pub(crate) mod failure;
 mod files;

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use super::{health, start, stop};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node::data;
 use crate::output::{Format, Output};
 use crate::process::Process;
 use crate::session::Session;
@@ -14,7 +15,7 @@ use crate::{configuring, members, supervisor};
 const POLL: Duration = Duration::from_millis(50);
 
 /// Starts `node` anew as this program, and waits until it has what the others have. An orderer hands leadership over as it ends, and
-/// does not end while another is missing, unless by `force`.
+/// does not end while another is missing. A node that could not start on its data is not ended either. `force` skips both checks.
 pub async fn restart(
     session: &Session,
     node: &NodeEntry,
@@ -22,6 +23,9 @@ pub async fn restart(
     patience: Duration,
 ) -> Outcome<()> {
     start::check(node)?;
+    if !force {
+        refuse_unless_startable(node)?;
+    }
     let serves = |channel: &&_| configuring::nodes_of(session, channel).contains(&node);
     let channels = Vec::from_iter(session.file().channels.iter().filter(serves));
     if node.role == "orderer" && Process::of_file(&node.pid_file).is_some() && !force {
@@ -30,7 +34,7 @@ pub async fn restart(
         }
     }
     let deadline = Instant::now() + patience;
-    renew_process(session.file(), node, patience).await?;
+    replace_process(session.file(), node, patience).await?;
     for channel in channels {
         let heights = members::heights(session, channel).await;
         if let Some(newest) = heights.iter().map(|(_, height)| height.saturating_sub(1)).max() {
@@ -57,6 +61,16 @@ pub async fn renew_process(
     node: &NodeEntry,
     patience: Duration,
 ) -> Outcome<()> {
+    refuse_unless_startable(node)?;
+    replace_process(file, node, patience).await
+}
+
+/// A running node can still serve from open files and memory, which a restart would take away.
+fn refuse_unless_startable(node: &NodeEntry) -> Outcome<()> {
+    Process::of_file(&node.pid_file).map_or(Ok(()), |_| data::check(node))
+}
+
+async fn replace_process(file: &NetworkFile, node: &NodeEntry, patience: Duration) -> Outcome<()> {
     let is_supervised = supervisor::manages(&node.pid_file);
     if let Some(process) = Process::of_file(&node.pid_file) {
         process.stop(&node.name, stop::PATIENCE)?;

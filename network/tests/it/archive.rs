@@ -41,7 +41,14 @@ fn archived_blocks_are_served_and_verified_and_block_a_rollback() {
         network.run(&format!("ledger verify --node {node}"));
     }
     network.run("network up --detach");
+    fs::rename(network.path("cold"), network.path("unmounted")).unwrap();
+    for node in nodes {
+        let said = network.attempt(&format!("node restart {node}")).unwrap_err();
+        assert!(said.contains("could not start again") && said.contains("archived"), "{said}");
+    }
+    fs::rename(network.path("unmounted"), network.path("cold")).unwrap();
     assert!(nodes.map(chain) == before);
+    network.run("node restart hospital-a");
     network.run("network down");
     network.attempt("ledger rollback --node hospital-a --to 0").unwrap_err();
     fs::rename(network.path("cold"), network.path("unmounted")).unwrap();

@@ -2,6 +2,7 @@
 
 mod backups;
 mod cards;
+mod damage;
 mod joining;
 mod members;
 mod people;

@@ -31,7 +31,7 @@ use format::{HEAD, MARK_SLOT, RecordHead};
 use read::{Segment, Shared};
 
 pub use archive::{Moved, archive, unarchive};
-pub use copy::{Copied, copy, is_log};
+pub use copy::{Copied, check, copy, is_log};
 pub use inspect::{read_expanded, scan_segment};
 pub use read::{Head, RecordReader, Scan};
 

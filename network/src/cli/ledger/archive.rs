@@ -7,11 +7,11 @@ use carecord_blocks::record_log::{self, Moved};
 use clap::Args;
 use serde_json::json;
 
-use super::offline::channels_dir;
 use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
 use crate::node::config::NodeConfig;
+use crate::node::data::{block_logs, channels_dir};
 use crate::node::failure::stopped;
 use crate::output::{Output, table};
 use crate::process::Process;
@@ -75,16 +75,9 @@ impl Logs {
 
     /// The selected channels, each with the directory of its log.
     fn of(&self, node: &NodeEntry) -> Outcome<Vec<(String, PathBuf)>> {
-        let parent = channels_dir(node, NodeConfig::load(&node.config_file)?.data_dir);
-        let log = if node.role == "peer" { "blocks" } else { "" };
-        let (unreadable, mut logs) = (|error| Failure::file(&parent, &error), Vec::new());
-        for entry in std::fs::read_dir(&parent).map_err(unreadable)? {
-            let entry = entry.map_err(unreadable)?;
-            logs.push((entry.file_name().to_string_lossy().into_owned(), entry.path().join(log)));
-        }
-        let is_selected = |name: &str| self.channel.as_ref().is_none_or(|it| it == name);
-        logs.retain(|(name, log)| is_selected(name) && record_log::is_log(log));
-        logs.sort();
+        let parent = channels_dir(node, &NodeConfig::load(&node.config_file)?.data_dir);
+        let mut logs = block_logs(node, &parent)?;
+        logs.retain(|(name, _)| self.channel.as_ref().is_none_or(|it| it == name));
         if logs.is_empty() {
             let cause = format!(
                 "the node has no data for {}",

@@ -11,16 +11,12 @@ use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::error::{Failure, Missing, Outcome};
 use crate::node::config::NodeConfig;
+use crate::node::data::channels_dir;
 use crate::node::failure::stopped;
 use crate::output::Output;
 use crate::process::Process;
 use crate::session::Session;
 use crate::state::NodeEntry;
-
-/// The directory that has a subdirectory for each of a node's channels.
-pub(super) fn channels_dir(node: &NodeEntry, data: PathBuf) -> PathBuf {
-    if node.role == "peer" { data.join("ledgers") } else { data }
-}
 
 /// Which stopped node, and which of its chains.
 #[derive(Debug, Args)]
@@ -55,7 +51,7 @@ impl Stopped {
         }
         let channel = session.file().channel(self.channel.as_deref())?.name.clone();
         let config = NodeConfig::load(&node.config_file)?;
-        let path = channels_dir(node, config.data_dir).join(&channel);
+        let path = channels_dir(node, &config.data_dir).join(&channel);
         if !path.exists() {
             let cause = format!("the node has no data for channel {channel}");
             return Err(Failure::missing(Missing::LedgerData, cause).at(path.display()));

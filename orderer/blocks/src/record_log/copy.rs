@@ -1,10 +1,11 @@
-//! A log copied while its node writes it: what was synced by then, every byte checked on the way.
+//! Copies or checks a log while its node writes it. Only the part that was synced by then is read.
 
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
 
+use super::Check;
 use super::format::{self, BadHead, HEAD, MARK_LEN, MARK_NAME, MARK_SLOT, RecordHead};
 use crate::Error;
 use crate::storage::{StoredFile, open_read_only};
@@ -30,22 +31,45 @@ pub fn is_log(folder: &Path) -> bool {
 /// Nothing of a log is ever overwritten, so its synced bytes are the same whenever they are read.
 pub fn copy(from: &Path, to: &Path, label: Option<[u8; 4]>) -> Result<Copied, Error> {
     fs::create_dir_all(to).map_err(io(to))?;
-    let end = synced(from)?.unwrap_or(0);
-    let bases = segment_bases(from).map_err(io(from))?;
-    let mut copied = Copied::default();
-    for base in bases.into_iter().filter(|base| *base == 0 || *base < end) {
-        segment(from, to, base, end, label, &mut copied)?;
-    }
-    if copied.bytes < end {
-        let (file, reason) = (from.display().to_string(), "log is shorter than what was synced");
-        return Err(Error::Corrupt { file, offset: copied.bytes, reason });
-    }
+    let (end, copied) = each_segment(from, |reading, copied| {
+        let target = to.join(format::segment_name(reading.base));
+        let mut out = File::create_new(&target).map_err(io(&target))?;
+        let mut write = |bytes: &[u8]| out.write_all(bytes).map_err(io(&target));
+        reading.records((label, Check::Everything), &mut write, copied)?;
+        out.sync_all().map_err(io(&target))
+    })?;
     let path = to.join(MARK_NAME);
     let mut mark = vec![0; MARK_SLOT as usize];
     mark.extend_from_slice(&format::mark(end, 1));
     write(&path, &mark)?;
     File::open(to).and_then(|folder| folder.sync_all()).map_err(io(to))?;
     Ok(copied)
+}
+
+/// Fails if the log in `folder` would not open with this `check`, or if an archived segment is out of reach.
+///
+/// No lock is taken and nothing is changed, so the log may be in use.
+pub fn check(folder: &Path, check: Check) -> Result<(), Error> {
+    each_segment(folder, |reading, read| reading.records((None, check), &mut |_| Ok(()), read))?;
+    Ok(())
+}
+
+/// Passes each synced segment to `read`, which adds its records to the totals. Returns the synced length and the totals.
+fn each_segment(
+    folder: &Path,
+    mut read: impl FnMut(&Segment<'_>, &mut Copied) -> Result<(), Error>,
+) -> Result<(u64, Copied), Error> {
+    let end = synced(folder)?.unwrap_or(0);
+    let bases = segment_bases(folder).map_err(io(folder))?;
+    let mut totals = Copied::default();
+    for base in bases.into_iter().filter(|base| *base == 0 || *base < end) {
+        read(&Segment::open(&folder.join(format::segment_name(base)), base, end)?, &mut totals)?;
+    }
+    if totals.bytes < end {
+        let (file, reason) = (folder.display().to_string(), "log is shorter than what was synced");
+        return Err(Error::Corrupt { file, offset: totals.bytes, reason });
+    }
+    Ok((end, totals))
 }
 
 /// The positions at which the segments in a folder begin, in order.
@@ -69,63 +93,82 @@ fn synced(folder: &Path) -> Result<Option<u64>, Error> {
     Ok(slot(0).max(slot(MARK_SLOT)).map(|(_, position)| position))
 }
 
-fn segment(
-    from: &Path,
-    to: &Path,
-    base: u64,
-    end: u64,
-    label: Option<[u8; 4]>,
-    copied: &mut Copied,
-) -> Result<(), Error> {
-    let name = format::segment_name(base);
-    let (source, target) = (from.join(&name), to.join(&name));
-    let file = source.display().to_string();
-    let corrupt = |offset: u64, reason| Error::Corrupt { file: file.clone(), offset, reason };
-    if base != copied.bytes {
-        return Err(corrupt(0, "the segment before it is missing or has another length"));
-    }
-    let bytes = Segment::open(&source)?;
-    let mut out = File::create_new(&target).map_err(io(&target))?;
-    let head = bytes.read(0, HEAD)?;
-    let head: [u8; HEAD] = head.try_into().map_err(|_| corrupt(0, "segment is too short"))?;
-    let own = label.unwrap_or_else(|| head[12..16].try_into().unwrap_or_default());
-    match format::check_segment_head(&head, own, base) {
-        Ok(()) => {}
-        Err(BadHead::Broken(reason)) => return Err(corrupt(0, reason)),
-        Err(BadHead::Foreign(reason)) => return Err(Error::Foreign { file, reason }),
-    }
-    out.write_all(&head).map_err(io(&target))?;
-    let mut offset = HEAD as u64;
-    while base + offset < end && offset < bytes.size {
-        let raw = bytes.read(offset, HEAD)?;
-        let raw: [u8; HEAD] = raw.try_into().map_err(|_| corrupt(offset, "record is cut off"))?;
-        let head = RecordHead::decode(&raw)
-            .ok_or_else(|| corrupt(offset, "checksum of a record's head does not match"))?;
-        let body = bytes.read(offset + HEAD as u64, head.len as usize)?;
-        if body.len() != head.len as usize || crc32fast::hash(&body) != head.body_crc {
-            return Err(corrupt(offset, "checksum of a record's body does not match"));
-        }
-        out.write_all(&raw).and_then(|()| out.write_all(&body)).map_err(io(&target))?;
-        offset += HEAD as u64 + u64::from(head.len);
-        copied.records += 1;
-        copied.last_index = Some(head.index);
-    }
-    copied.bytes = base + offset;
-    out.sync_all().map_err(io(&target))
-}
-
 /// A segment file that may be growing.
 struct Segment<'a> {
     path: &'a Path,
     file: Arc<dyn StoredFile>,
     size: u64,
+    /// Its position in the log.
+    base: u64,
+    /// How far the log is synced.
+    end: u64,
 }
 
 impl<'a> Segment<'a> {
-    fn open(path: &'a Path) -> Result<Self, Error> {
+    fn open(path: &'a Path, base: u64, end: u64) -> Result<Self, Error> {
         let file = open_read_only(path).map_err(io(path))?;
         let size = file.size().map_err(io(path))?;
-        Ok(Self { path, file, size })
+        Ok(Self { path, file, size, base, end })
+    }
+
+    /// Checks the synced records, and passes the bytes that it reads to `take`.
+    fn records(
+        &self,
+        (label, check): (Option<[u8; 4]>, Check),
+        take: &mut dyn FnMut(&[u8]) -> Result<(), Error>,
+        totals: &mut Copied,
+    ) -> Result<(), Error> {
+        if self.base != totals.bytes {
+            return Err(self.corrupt(0, "the segment before it is missing or has another length"));
+        }
+        take(&self.checked_head(label)?)?;
+        let reads_all = check == Check::Everything || self.base + self.size >= self.end;
+        let mut offset = HEAD as u64;
+        while self.base + offset < self.end && offset < self.size {
+            let raw = self.head_at(offset, "record is cut off")?;
+            let head = RecordHead::decode(&raw).ok_or_else(|| {
+                self.corrupt(offset, "checksum of a record's head does not match")
+            })?;
+            take(&raw)?;
+            // An archived segment's heads are in its stub. Only reading a body shows that the archive is there.
+            if reads_all || offset == HEAD as u64 {
+                take(&self.checked_body(offset, &head)?)?;
+            }
+            offset += HEAD as u64 + u64::from(head.len);
+            totals.records += 1;
+            totals.last_index = Some(head.index);
+        }
+        totals.bytes = self.base + offset.min(self.size);
+        Ok(())
+    }
+
+    /// The head of the segment. Without a `label`, any label is accepted.
+    fn checked_head(&self, label: Option<[u8; 4]>) -> Result<[u8; HEAD], Error> {
+        let head = self.head_at(0, "segment is too short")?;
+        let own = label.unwrap_or_else(|| head[12..16].try_into().unwrap_or_default());
+        match format::check_segment_head(&head, own, self.base) {
+            Ok(()) => Ok(head),
+            Err(BadHead::Broken(reason)) => Err(self.corrupt(0, reason)),
+            Err(BadHead::Foreign(reason)) => {
+                Err(Error::Foreign { file: self.path.display().to_string(), reason })
+            }
+        }
+    }
+
+    fn checked_body(&self, offset: u64, head: &RecordHead) -> Result<Vec<u8>, Error> {
+        let body = self.read(offset + HEAD as u64, head.len as usize)?;
+        if body.len() != head.len as usize || crc32fast::hash(&body) != head.body_crc {
+            return Err(self.corrupt(offset, "checksum of a record's body does not match"));
+        }
+        Ok(body)
+    }
+
+    fn head_at(&self, offset: u64, if_short: &'static str) -> Result<[u8; HEAD], Error> {
+        self.read(offset, HEAD)?.try_into().map_err(|_| self.corrupt(offset, if_short))
+    }
+
+    fn corrupt(&self, offset: u64, reason: &'static str) -> Error {
+        Error::Corrupt { file: self.path.display().to_string(), offset, reason }
     }
 
     /// Up to `len` bytes; fewer at the end of the file.

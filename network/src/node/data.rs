@@ -1,0 +1,51 @@
+//! Where a node stores its logs and databases, and whether it could start on them.
+
+use std::path::{Path, PathBuf};
+
+use carecord_blocks::record_log::{self, Check};
+
+use super::config::NodeConfig;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::snapshots::LEDGERS;
+use crate::state::NodeEntry;
+
+/// The directory that has one subdirectory for each of a peer's or an orderer's channels.
+pub(crate) fn channels_dir(node: &NodeEntry, data: &Path) -> PathBuf {
+    if node.role == "peer" { data.join(LEDGERS) } else { data.to_owned() }
+}
+
+/// The channels of which `parent` has a block log, each with that log's directory, sorted by name.
+pub(crate) fn block_logs(node: &NodeEntry, parent: &Path) -> Outcome<Vec<(String, PathBuf)>> {
+    let log = if node.role == "peer" { "blocks" } else { "" };
+    let (unreadable, mut logs) = (|error| Failure::file(parent, &error), Vec::new());
+    for entry in std::fs::read_dir(parent).map_err(unreadable)? {
+        let entry = entry.map_err(unreadable)?;
+        logs.push((entry.file_name().to_string_lossy().into_owned(), entry.path().join(log)));
+    }
+    logs.retain(|(_, log)| record_log::is_log(log));
+    logs.sort();
+    Ok(logs)
+}
+
+/// Reads the logs that the node reads at its start, and fails if one is damaged or out of reach. The node may be running.
+///
+/// A peer's state database is not checked, because the peer rebuilds it from the blocks.
+pub(crate) fn check(node: &NodeEntry) -> Outcome<()> {
+    let refuse = |error: &dyn std::fmt::Display| {
+        Failure::new(Code::Unhealthy, format!("the node could not start again: {error}"))
+            .at(&node.name)
+            .hint("it was not stopped. Mount the missing volume, or see docs/operate/recovery.md for damaged data. `carecord node restart --force` stops it anyway")
+    };
+    let config = NodeConfig::load(&node.config_file)?;
+    let mut databases = Vec::from_iter(config.cas.iter().map(|ca| ca.data_dir.clone()));
+    databases.push(config.data_dir.join("vault/wraps"));
+    let parent = channels_dir(node, &config.data_dir);
+    let logs = if parent.exists() { block_logs(node, &parent)? } else { Vec::new() };
+    let depth = if node.role == "peer" { Check::Heads } else { Check::Everything };
+    for (channel, log) in logs {
+        record_log::check(&log, depth).map_err(|error| refuse(&error))?;
+        databases.push(parent.join(channel).join("private"));
+    }
+    databases.iter().try_for_each(|it| carecord_database::check(it).map_err(|error| refuse(&error)))
+}
