@@ -17,6 +17,7 @@
 
 mod archive;
 mod collect;
+mod draft;
 mod host;
 mod manifest;
 mod pieces;
@@ -25,6 +26,8 @@ mod rows;
 mod sources;
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use serde::Serialize;
 
@@ -35,9 +38,11 @@ use crate::further_host::CUSTODIAN_KEY;
 use crate::node::config::NodeConfig;
 use crate::state::NodeEntry;
 use collect::Collector;
+use draft::Draft;
 use manifest::MANIFEST;
 
-pub(crate) use host::{ARCHIVE, PARTS};
+pub(crate) use draft::abandoned;
+pub(crate) use host::{ARCHIVE, PARTS, back_up_host};
 pub use host::{HOST, create_host};
 pub use manifest::{Chain, Manifest, Stored, verify};
 pub use restore::{Restored, restore, restore_host};
@@ -64,53 +69,61 @@ pub struct Listed {
 
 /// Copies `node` into a new folder below `parent`; with its private keys only if `with_keys`.
 pub fn create(node: &NodeEntry, parent: &Path, with_keys: bool) -> Outcome<Listed> {
-    let config = NodeConfig::load(&node.config_file)?;
-    sources::require_data(node, &config, true)?;
-    whole(&node.name, parent, |draft, now| write(node, &config, draft, with_keys, now))
+    Job::new(parent).node(node, with_keys)
 }
 
-/// A new folder below `parent` with what `write` makes at this moment, or none.
-fn whole(
-    name: &str,
-    parent: &Path,
-    write: impl FnOnce(&Path, i64) -> Outcome<Manifest>,
-) -> Outcome<Listed> {
-    let parent = std::path::absolute(parent).map_err(|error| Failure::file(parent, &error))?;
-    let now = now_unix_s();
-    let name = format!("{name}-{now}");
-    let (draft, folder) =
-        (parent.join(format!(".{name}.{}.partial", std::process::id())), parent.join(&name));
-    if folder.exists() {
-        return Err(
-            Failure::new(Code::BackupPlace, "this directory already exists").at(folder.display())
-        );
+/// One backup that is to be taken.
+pub(crate) struct Job {
+    parent: PathBuf,
+    /// How many encrypted records the vaults should have, but lack.
+    pub(crate) missing_records: u64,
+    /// Once this is set, the backup fails after the file that it is copying.
+    pub(crate) interrupted: Arc<AtomicBool>,
+}
+
+impl Job {
+    /// The backup will be a new directory in `parent`.
+    pub(crate) fn new(parent: &Path) -> Self {
+        Self { parent: parent.to_owned(), missing_records: 0, interrupted: Arc::default() }
     }
-    let made = write(&draft, now).and_then(|manifest| {
-        manifest.write(&draft)?;
-        std::fs::rename(&draft, &folder).map_err(|error| Failure::file(&folder, &error))?;
+
+    /// Backs up one node, with its private keys only if `with_keys`.
+    pub(crate) fn node(&self, node: &NodeEntry, with_keys: bool) -> Outcome<Listed> {
+        let config = NodeConfig::load(&node.config_file)?;
+        sources::require_data(node, &config, true)?;
+        self.whole(&node.name, |draft, now| {
+            let pin_files = crate::hsm::pin_files(&crate::hsm::uris_of(&config));
+            let mut collector = Collector::new(draft, pin_files, self.interrupted.clone())?;
+            collector.configuration(&node.config_file, &config, with_keys)?;
+            let keys: &[&str] = if with_keys { &[] } else { &[CUSTODIAN_KEY] };
+            collector.data(&config.data_dir, Path::new(DATA), keys)?;
+            collector.manifest(node, with_keys, now)
+        })
+    }
+
+    /// A new folder with what `write` makes at this moment, or none.
+    fn whole(
+        &self,
+        name: &str,
+        write: impl FnOnce(&Path, i64) -> Outcome<Manifest>,
+    ) -> Outcome<Listed> {
+        let parent = std::path::absolute(&self.parent)
+            .map_err(|error| Failure::file(&self.parent, &error))?;
+        let now = now_unix_s();
+        let name = format!("{name}-{now}");
+        let folder = parent.join(&name);
+        if folder.exists() {
+            return Err(Failure::new(Code::BackupPlace, "this directory already exists")
+                .at(folder.display()));
+        }
+        let draft = Draft::begin(&parent, &name)?;
+        let manifest =
+            Manifest { missing_records: self.missing_records, ..write(&draft.backup(), now)? };
+        manifest.write(&draft.backup())?;
+        std::fs::rename(draft.backup(), &folder).map_err(|error| Failure::file(&folder, &error))?;
         sync(&parent)?;
-        Ok(manifest)
-    });
-    if made.is_err() {
-        // What cannot be removed is named by its leading dot and is no backup to anybody.
-        let _ = std::fs::remove_dir_all(&draft);
+        Ok(Listed { folder, manifest })
     }
-    Ok(Listed { folder, manifest: made? })
-}
-
-fn write(
-    node: &NodeEntry,
-    config: &NodeConfig,
-    draft: &Path,
-    with_keys: bool,
-    now: i64,
-) -> Outcome<Manifest> {
-    let pin_files = crate::hsm::pin_files(&crate::hsm::uris_of(config));
-    let mut collector = Collector::new(draft, pin_files)?;
-    collector.configuration(&node.config_file, config, with_keys)?;
-    let keys: &[&str] = if with_keys { &[] } else { &[CUSTODIAN_KEY] };
-    collector.data(&config.data_dir, Path::new(DATA), keys)?;
-    collector.manifest(node, with_keys, now)
 }
 
 /// The backups below `parent`, oldest first; what is none is left out.

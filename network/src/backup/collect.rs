@@ -4,6 +4,8 @@ use std::fs::{self, OpenOptions};
 use std::io::ErrorKind;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use carecord_blocks::record_log;
 
@@ -43,22 +45,23 @@ pub(super) struct Collector {
     manifest: Manifest,
     /// Resolved paths of the PIN files of tokens, which are never copied.
     pin_files: Vec<PathBuf>,
+    interrupted: Arc<AtomicBool>,
 }
 
 // === impl Collector ===
 
 impl Collector {
     /// Begins in the new folder `root`, which only its owner may read.
-    pub(super) fn new(root: &Path, pin_files: Vec<PathBuf>) -> Outcome<Self> {
-        if root.exists() {
-            fs::remove_dir_all(root).map_err(|error| Failure::file(root, &error))?;
-        }
+    pub(super) fn new(
+        root: &Path,
+        pin_files: Vec<PathBuf>,
+        interrupted: Arc<AtomicBool>,
+    ) -> Outcome<Self> {
         fs::DirBuilder::new()
-            .recursive(true)
             .mode(0o700)
             .create(root)
             .map_err(|error| Failure::file(root, &error))?;
-        Ok(Self { root: root.to_owned(), manifest: Manifest::new(), pin_files })
+        Ok(Self { root: root.to_owned(), manifest: Manifest::new(), pin_files, interrupted })
     }
 
     /// The configuration file and what it names, private keys only if `with_keys`.
@@ -245,6 +248,10 @@ impl Collector {
     }
 
     fn note(&mut self, to: &Path, rows: bool) -> Outcome<()> {
+        if self.interrupted.load(Ordering::Relaxed) {
+            return Err(Failure::new(Code::BackupCopy, "the backup was interrupted")
+                .hint("no backup was made. Run the command again"));
+        }
         let path = self.root.join(to);
         let (bytes, sha256) = measure(&path).map_err(|error| Failure::file(&path, &error))?;
         let name = relative(Path::new(""), to);

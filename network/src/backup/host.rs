@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::archive::{Archive, NETWORK_FILE};
 use super::collect::Collector;
-use super::{CUSTODIAN_KEY, DATA, Listed, pieces, sources, whole};
+use super::{CUSTODIAN_KEY, DATA, Job, Listed, pieces, sources};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::hsm;
@@ -36,6 +36,10 @@ const PASSPHRASE_MIN: usize = 12;
 
 /// Copies the host in `dir`, running or stopped, into a new folder below `parent`.
 pub fn create_host(dir: &NetworkDir, parent: &Path, passphrase: &str) -> Outcome<Listed> {
+    back_up_host(&Job::new(parent), dir, passphrase)
+}
+
+pub(crate) fn back_up_host(job: &Job, dir: &NetworkDir, passphrase: &str) -> Outcome<Listed> {
     if passphrase.chars().count() < PASSPHRASE_MIN {
         let cause = format!("the passphrase has fewer than {PASSPHRASE_MIN} characters");
         return Err(Failure::new(Code::CaPassphrase, cause).hint(
@@ -55,11 +59,11 @@ pub fn create_host(dir: &NetworkDir, parent: &Path, passphrase: &str) -> Outcome
     if !file.nodes.is_empty() {
         sources::refuse_empty(&dir.organizations())?;
     }
-    whole(&file.name, parent, |draft, now| {
+    job.whole(&file.name, |draft, now| {
         let pin_files = hsm::pin_files(&hsm::uris_of_host(&file));
-        let mut collector = Collector::new(draft, pin_files.clone())?;
+        let mut collector = Collector::new(draft, pin_files.clone(), job.interrupted.clone())?;
         data.iter().try_for_each(|(from, to)| collector.data(from, to, &[CUSTODIAN_KEY]))?;
-        let copied = data.iter().map(|(from, _)| from.as_path()).chain([draft]);
+        let copied = data.iter().map(|(from, _)| from.as_path()).chain(draft.parent());
         let skipped = copied.chain(pin_files.iter().map(PathBuf::as_path));
         let mut archive = Archive::new(pieces::Writer::new(&mut collector, passphrase), skipped);
         archive.add_entries(dir.root(), Path::new(""))?;

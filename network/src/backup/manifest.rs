@@ -40,6 +40,9 @@ pub struct Manifest {
     pub chains: Vec<Chain>,
     /// Every file below the folder except this one.
     pub files: BTreeMap<String, Stored>,
+    /// How many encrypted records the running vault lacked.
+    #[serde(default)]
+    pub missing_records: u64,
 }
 
 /// A log in a backup.
@@ -80,6 +83,7 @@ impl Manifest {
             config: String::new(),
             chains: Vec::new(),
             files: BTreeMap::new(),
+            missing_records: 0,
         }
     }
 
@@ -127,6 +131,18 @@ impl Manifest {
         self.chains.iter().filter_map(height).collect()
     }
 
+    /// Fails if the backup in `folder` lacks records. It is kept, because it may be the only copy of everything else.
+    pub(crate) fn require_all_records(&self, folder: &Path) -> Outcome<()> {
+        if self.missing_records == 0 {
+            return Ok(());
+        }
+        let cause = format!(
+            "this backup is incomplete. Encrypted records that its vault lacked: {}",
+            self.missing_records
+        );
+        Err(damaged(folder, cause).hint("it can be restored, without those records. Run `carecord vault verify --repair`, and back up again"))
+    }
+
     /// Bytes of all its files.
     pub fn bytes(&self) -> u64 {
         self.files.values().map(|stored| stored.bytes).sum()
@@ -147,6 +163,7 @@ pub fn verify(folder: &Path) -> Outcome<Manifest> {
             ));
         }
     }
+    manifest.require_all_records(folder)?;
     Ok(manifest)
 }
 

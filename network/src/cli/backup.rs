@@ -1,18 +1,21 @@
 //! `carecord backup`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
 
 use clap::Subcommand;
 use serde_json::json;
 
-use crate::backup::{self, Listed, Manifest};
+use crate::backup::{self, Job, Listed, Manifest};
 use crate::catch_up;
 use crate::cli::ca::passphrase;
 use crate::cli::host;
+use crate::cli::interrupt::wait_for_interrupt_or_hangup;
 use crate::cli::target::Folder;
-use crate::cli::vault::warn_of_missing;
+use crate::cli::vault::count_missing;
 use crate::clock::moment;
-use crate::error::Outcome;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::portals::Home;
 use crate::session::Session;
@@ -76,20 +79,20 @@ impl Backup {
             Self::Create { folder, to, passphrase_file: Some(path), .. } => {
                 let session = Session::open(&folder.dir)?;
                 host::required(session.file(), "its nodes are copied one by one: --node NAME")?;
-                show(output, &backup::create_host(session.dir(), &to, &passphrase(&path)?)?);
-                warn_of_missing(&session, None, output).await;
+                let (dir, passphrase) = (session.dir().clone(), passphrase(&path)?);
+                let mut job = Job::new(&to);
+                job.missing_records = count_missing(&session, None, output).await;
+                create(job, move |job| backup::back_up_host(job, &dir, &passphrase), output)
+                    .await?;
             }
             Self::Create { folder, node, to, with_keys, .. } => {
                 let session = Session::open(&folder.dir)?;
-                let made = backup::create(
-                    session.file().own_node(node.as_deref().unwrap_or_default())?,
-                    &to,
-                    with_keys,
-                )?;
-                show(output, &made);
-                warn_of_missing(&session, node, output).await;
+                let entry = session.file().own_node(node.as_deref().unwrap_or_default())?.clone();
+                let mut job = Job::new(&to);
+                job.missing_records = count_missing(&session, node, output).await;
+                create(job, move |job| job.node(&entry, with_keys), output).await?;
             }
-            Self::List { parent } => list(output, &backup::list(&parent)?),
+            Self::List { parent } => list(output, &parent)?,
             Self::Verify { folder } => {
                 let manifest = backup::verify(&folder)?;
                 let has_nodes = manifest.files.keys().any(|name| name.starts_with("nodes/"));
@@ -126,6 +129,29 @@ impl Backup {
     }
 }
 
+/// After a signal it waits for `copy`, which then stops early and removes what it has written.
+async fn create(
+    job: Job,
+    copy: impl FnOnce(&Job) -> Outcome<Listed> + Send + 'static,
+    output: Output,
+) -> Outcome<()> {
+    let interrupted = job.interrupted.clone();
+    let copying = async move { tokio::task::spawn_blocking(move || copy(&job)).await };
+    tokio::pin!(copying);
+    let made = tokio::select! {
+        // The signals are caught before the copy begins.
+        biased;
+        Ok(()) = wait_for_interrupt_or_hangup() => {
+            interrupted.store(true, Ordering::Relaxed);
+            copying.await
+        }
+        made = &mut copying => made,
+    };
+    let made = made.map_err(|error| Failure::new(Code::BackupCopy, error))??;
+    show(output, &made);
+    made.manifest.require_all_records(&made.folder)
+}
+
 fn resume(output: Output, folder: &Folder) -> Outcome<()> {
     let file = NetworkDir::new(&folder.dir)?.read()?;
     let nodes = catch_up::resume(&file)?;
@@ -156,7 +182,8 @@ fn show(output: Output, listed: &Listed) {
     });
 }
 
-fn list(output: Output, found: &[Listed]) {
+fn list(output: Output, parent: &Path) -> Outcome<()> {
+    let found = backup::list(parent)?;
     let value = json!({ "schema": "carecord.backups/v1", "backups": found });
     output.result(&value, || {
         let rows = found.iter().map(|Listed { folder, manifest }| {
@@ -171,4 +198,14 @@ fn list(output: Output, found: &[Listed]) {
         });
         table(["NODE", "ROLE", "CREATED", "BYTES", "KEYS", "FOLDER"], rows)
     });
+    for it in found.iter().filter(|it| it.manifest.missing_records > 0) {
+        output.warning(&format!("{} is incomplete: it lacks records", it.folder.display()));
+    }
+    for draft in backup::abandoned(parent)? {
+        output.warning(&format!(
+            "{} is left from an interrupted backup. The next backup removes it",
+            draft.display()
+        ));
+    }
+    Ok(())
 }

@@ -67,19 +67,14 @@ impl Vault {
 }
 
 /// A backup copies the files that exist. Only a running vault can tell which ones are missing.
-pub(super) async fn warn_of_missing(session: &Session, node: Option<String>, output: Output) {
+pub(super) async fn count_missing(session: &Session, node: Option<String>, output: Output) -> u64 {
     let folder = Folder { dir: session.dir().root().to_owned() };
     let verify = Verify { folder, node, repair: false };
     let (reports, unanswered) = verify.reports(session).await.unwrap_or_default();
     if unanswered.is_some() {
-        output.warning("the vault did not answer, so this backup was not checked for missing records. Run `carecord vault verify` when the peer is up");
+        output.warning("the vault did not answer, so this backup is not checked for missing records. Run `carecord vault verify` when the peer is up");
     }
-    if let Err(failure) = verify.verdict(&reports) {
-        output.warning(&format!(
-            "this backup is incomplete; {}. Run `carecord vault verify --repair`, and back up again",
-            failure.cause()
-        ));
-    }
+    reports.iter().map(|it| it.faults.len() as u64).sum()
 }
 
 impl Verify {

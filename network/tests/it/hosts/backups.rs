@@ -4,6 +4,9 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
+use std::process::Stdio;
+
+use rustix::process::{Pid, Signal, kill_process};
 
 use super::Hosts;
 
@@ -123,6 +126,46 @@ fn missing_or_damaged_data_is_refused_and_a_node_backup_has_no_key_unasked() {
     hosts.write(&format!("{contents}/{record}"), "damaged");
     hosts.refuses("A", CREATE, &["CR-SNP-009", &record, "damaged"]);
     assert_eq!(files(&hosts.path("backups")), BTreeSet::new());
+}
+
+#[test]
+fn an_interrupted_backup_leaves_nothing_and_the_next_removes_a_killed_one() {
+    let hosts = Hosts::founded(&["A"]);
+    hosts.write("passphrase", "twelve or more characters");
+    // The file is sparse, and takes far longer to encrypt than a signal takes to arrive.
+    fs::File::create(hosts.path("A/large")).unwrap().set_len(64 << 30).unwrap();
+    let entries = || fs::read_dir(hosts.path("backups")).map_or(0, Iterator::count);
+    for (signal, left) in [(Signal::TERM, 0), (Signal::KILL, 1)] {
+        let mut backup = hosts.command("A", CREATE).stderr(Stdio::null()).spawn().unwrap();
+        hosts.until(|| entries() == 1);
+        kill_process(Pid::from_child(&backup), signal).unwrap();
+        assert!(!backup.wait().unwrap().success());
+        assert_eq!(entries(), left, "after {signal:?}");
+    }
+    assert!(hosts.says("", "backup list --in backups").contains("an interrupted backup"));
+
+    fs::remove_file(hosts.path("A/large")).unwrap();
+    let backup = hosts.run("A", CREATE);
+    assert!(entries() == 1 && Path::new(backup["folder"].as_str().unwrap()).is_dir());
+}
+
+#[test]
+fn a_backup_that_lacks_a_record_fails_and_can_still_be_restored() {
+    let hosts = Hosts::founded(&["A"]);
+    hosts.write("passphrase", "twelve or more characters");
+    hosts.run("A", "identity register nora --role patient");
+    hosts.write("note.txt", "a made-up finding");
+    let added = hosts.run("A", "record add note.txt --as nora");
+    let (contents, cid) = (hosts.path(VAULT).join("contents"), &added["record"]["cid"]);
+    let record = files(&contents).into_iter().find(|it| it.ends_with(cid.as_str().unwrap()));
+    fs::remove_file(contents.join(record.unwrap())).unwrap();
+
+    let incomplete = ["CR-SNP-007", "this backup is incomplete", "lacked: 1"];
+    hosts.refuses("A", CREATE, &incomplete);
+    let listed = hosts.run("", "backup list --in backups");
+    let folder = listed["backups"][0]["folder"].as_str().unwrap();
+    hosts.refuses("", &format!("backup verify {folder}"), &incomplete);
+    hosts.run("", &format!("backup restore --from {folder} --to new --passphrase-file passphrase"));
 }
 
 #[test]

@@ -21,7 +21,8 @@ back_up_incomplete_vault() {
   echo "a letter" > letter.txt
   cid=$(on Clinic record add letter.txt --as nora -o json | jq -r .record.cid)
   rm Clinic/$VAULT/contents/*/"$cid"
-  warns "this backup is incomplete" on Clinic backup create --to incomplete --passphrase-file passphrase
+  refused "this backup is incomplete" on Clinic backup create --to incomplete --passphrase-file passphrase
+  refused "this backup is incomplete" carecord backup verify incomplete/*
 }
 
 lose_second_vault() {
