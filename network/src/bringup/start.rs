@@ -12,9 +12,11 @@ use carecord_monitoring::otlp;
 use super::{health, lost_chain, moves};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::membership::ca_of;
 use crate::node::config::NodeConfig;
 use crate::output::Output;
 use crate::process::Process;
+use crate::renewal::automatic::directory_of;
 use crate::state::{NetworkFile, NodeEntry};
 use crate::supervisor;
 
@@ -98,6 +100,12 @@ pub(super) fn check(node: &NodeEntry) -> Outcome<()> {
     .hint("restore the node's own certificate and key"))
 }
 
+/// Only such a node gets the passphrase of the CA keys. Without a CA node, each node signs its own renewals with them.
+fn signs_with_ca_keys(node: &NodeEntry) -> bool {
+    let file = directory_of(&node.config_file).and_then(|dir| dir.read().ok());
+    node.role == super::cas::ROLE || file.is_some_and(|it| ca_of(&it, &node.organisation).is_err())
+}
+
 fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
     let failed = |path: &Path, error: &std::io::Error| Failure::file(path, error);
     let own = std::env::current_exe().map_err(|error| {
@@ -113,8 +121,7 @@ fn spawn(node: &NodeEntry, log_begin: u64) -> Outcome<Child> {
         .map_err(|error| failed(&node.log_file, &error))?;
     let errors = log.try_clone().map_err(|error| failed(&node.log_file, &error))?;
     let mut command = Command::new(&own);
-    if node.role != super::cas::ROLE {
-        // The passphrase of CAs' keys is nothing for anybody else.
+    if !signs_with_ca_keys(node) {
         command.env_remove(PASSPHRASE_VARIABLE);
     }
     let child = command

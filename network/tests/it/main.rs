@@ -30,6 +30,7 @@ mod ports;
 mod read_matrix;
 mod readers;
 mod released;
+mod renewal;
 mod running;
 mod test_network;
 mod topology;
