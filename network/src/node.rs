@@ -24,6 +24,7 @@ mod reload;
 mod run;
 mod started;
 mod vault;
+mod vault_blocks;
 mod watch;
 
 pub use run::{Kind, run, run_with};

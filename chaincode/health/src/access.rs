@@ -20,6 +20,7 @@ mod held;
 mod list;
 mod passing;
 mod pending;
+mod records;
 mod stale;
 
 use crate::{
@@ -42,6 +43,7 @@ pub use held::held_keys;
 pub use list::Browsing;
 pub use passing::{Passing, may_pass_on};
 pub use pending::{is_committed_key, person_of};
+pub use records::{record, record_id, record_keys};
 pub use stale::is_stale;
 
 /// How far the clock of who signed may run ahead of the vault's, in seconds.

@@ -19,6 +19,10 @@ pub struct VaultMetrics {
     pub copies: IntCounterVec,
     /// Contents with fewer copies than they should have, as the last round found.
     pub short: IntGauge,
+    /// Records of which a holder lacks a key share or a ciphertext, as far as this vault knows.
+    pub short_records: IntGauge,
+    /// Channels whose records this vault has yet to compare with the other holders.
+    pub unchecked_channels: IntGauge,
 }
 
 // === impl VaultMetrics ===
@@ -61,6 +65,14 @@ impl VaultMetrics {
             short: registry.int_gauge(
                 "carecord_vault_short_contents",
                 "Under-replicated objects.",
+            ),
+            short_records: registry.int_gauge(
+                "carecord_vault_short_records",
+                "Records that wait for a key share or a ciphertext to be recovered or delivered.",
+            ),
+            unchecked_channels: registry.int_gauge(
+                "carecord_vault_unchecked_channels",
+                "Channels whose records the vault has yet to compare with the other holders.",
             ),
         }
     }

@@ -1,16 +1,21 @@
 //! Recovers the third share of a 2-of-3 secret from the other two, so that nobody sees two shares (decision 74).
 //!
 //! Each helper multiplies its share by its Lagrange coefficient for the missing share, and adds a mask that only the two helpers
-//! know. The masks cancel out in the sum of the two parts.
+//! know. The masks cancel out in the sum of the two parts. A part that waits at another vault is sealed to its holder (decision 83).
 
+use hpke::aead::AesGcm256;
+use hpke::kdf::HkdfSha256;
+use hpke::{Deserializable, OpModeR, OpModeS, Serializable};
 use rand::RngCore;
 use zeroize::Zeroizing;
 
+use crate::key::Kem;
 use crate::seed::MASKING;
 use crate::shares::{Share, inverse, multiply};
-use crate::{EncryptionKey, Error, Seed};
+use crate::{EncryptionKey, Error, Sealed, Seed};
 
 const DOMAIN: &[u8] = b"carecord-share-recovery-v1";
+const SEALED_PART: &[u8] = b"carecord-sealed-part-v1";
 
 /// The secret from which two helpers derive their masks.
 pub struct Masks(Zeroizing<[u8; 32]>);
@@ -56,10 +61,67 @@ pub fn combine(number: u8, one: &[u8], other: &[u8]) -> Result<Share, Error> {
     if one.len() == other.len() { Ok(Share { number, bytes }) } else { Err(Error::Shares) }
 }
 
+/// Encrypts a part to its holder's public key. HPKE's authenticated mode keeps the vault that stores it from forging one.
+pub fn seal_part(
+    part: &[u8],
+    label: &[u8],
+    sender: &EncryptionKey,
+    holder: &[u8],
+) -> Result<Sealed, Error> {
+    let own = (sender.private().ok_or(Error::BadKey)?.clone(), public_key(sender.public())?);
+    let (enc, ciphertext) = hpke::single_shot_seal::<AesGcm256, HkdfSha256, Kem, _>(
+        &OpModeS::Auth(own),
+        &public_key(holder)?,
+        SEALED_PART,
+        part,
+        label,
+        &mut rand::rng(),
+    )
+    .map_err(|_| Error::BadKey)?;
+    Ok(Sealed { enc: enc.to_bytes().to_vec(), ciphertext })
+}
+
+/// Decrypts a part, if the owner of the public key `sender` has sealed it with this label.
+pub fn open_part(
+    sealed: &Sealed,
+    label: &[u8],
+    sender: &[u8],
+    holder: &EncryptionKey,
+) -> Result<Zeroizing<Vec<u8>>, Error> {
+    let enc = Deserializable::from_bytes(&sealed.enc).map_err(|_| Error::NotAuthentic)?;
+    hpke::single_shot_open::<AesGcm256, HkdfSha256, Kem>(
+        &OpModeR::Auth(public_key(sender)?),
+        holder.private().ok_or(Error::BadKey)?,
+        &enc,
+        SEALED_PART,
+        &sealed.ciphertext,
+        label,
+    )
+    .map(Zeroizing::new)
+    .map_err(|_| Error::NotAuthentic)
+}
+
+fn public_key(bytes: &[u8]) -> Result<<Kem as hpke::Kem>::PublicKey, Error> {
+    Deserializable::from_bytes(bytes).map_err(|_| Error::BadKey)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::shares::split;
+
+    #[test]
+    fn a_sealed_part_opens_only_for_its_holder_sender_and_label() {
+        let [sender, holder, other] = [(); 3].map(|()| EncryptionKey::random());
+        let sealed = seal_part(b"part", b"label", &sender, holder.public()).unwrap();
+        let open = |label, sender: &EncryptionKey, holder| {
+            open_part(&sealed, label, sender.public(), holder).map(|it| it.to_vec())
+        };
+        assert_eq!(open(b"label", &sender, &holder), Ok(b"part".to_vec()));
+        assert_eq!(open(b"other", &sender, &holder), Err(Error::NotAuthentic));
+        assert_eq!(open(b"label", &other, &holder), Err(Error::NotAuthentic));
+        assert_eq!(open(b"label", &sender, &other), Err(Error::NotAuthentic));
+    }
 
     #[test]
     fn two_masked_parts_give_the_third_share() {

@@ -117,7 +117,7 @@ pub struct VaultConfig {
     /// Hours after which an uncommitted upload is removed. With 0 it is never removed. Default: `24`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unnamed_hours: Option<u32>,
-    /// Seconds between two rounds that verify and repair the replicas at other organisations. Default: `600`.
+    /// Seconds between two checks of the next records against the disk and the other organisations. Default: `600`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repair_seconds: Option<u32>,
     /// Disk space, in MiB, that the vault leaves free so that the peer can keep committing blocks. Default: `1024`.

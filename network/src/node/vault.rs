@@ -1,6 +1,5 @@
 //! The vault in a peer's process: it believes this peer's ledger.
 
-use std::collections::HashMap;
 use std::ffi::OsString;
 use std::path::Path;
 use std::sync::Arc;
@@ -14,13 +13,12 @@ use carecord_comm::vault::recovery_server::RecoveryServer;
 use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_server::VaultServer;
 use carecord_health::access::{MainChannel, key_at_home, value_in_circle};
-use carecord_health::events::RECORD_ERASED;
 use carecord_health::home;
 use carecord_health::homes::{current_keepers, value_at_home};
 use carecord_msp::Signer;
 use carecord_peer::{Channel, Peer};
 use carecord_proto::envelope;
-use carecord_proto::protos::{ChaincodeEvent, TxValidationCode};
+use carecord_proto::protos::TxValidationCode;
 use carecord_proto::transaction;
 use carecord_proto::wellformed::open_envelope;
 use carecord_proto::{block, vault_name};
@@ -42,11 +40,6 @@ use crate::error::{Failure, Outcome};
 const CONTENTS: &str = "contents";
 const WRAPS: &str = "wraps";
 const CUSTODIAN: &str = "custodian.key";
-
-/// How soon after its block an erasure is seen.
-const ERASURE_PAUSE: Duration = Duration::from_secs(1);
-/// More new blocks than these are not looked through: the vault sweeps instead.
-const BLOCKS_LOOKED_AT: u64 = 100;
 
 /// What the vault asks of the peer.
 struct OwnLedger(Arc<Peer>);
@@ -75,10 +68,12 @@ pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcom
     tokio::spawn(async move { copying.keep_copies(pause).await });
     let repairing = service.clone();
     tokio::spawn(async move { repairing.keep_repairing().await });
-    tokio::spawn(follow_erasures(Arc::clone(peer), service.clone()));
+    tokio::spawn(super::vault_blocks::follow(Arc::clone(peer), service.clone()));
     tokio::spawn(super::moves::follow(Arc::clone(peer), service.clone()));
     let (replicating, joined) = (service.clone(), Arc::clone(peer));
     let channels = move || Vec::from_iter(joined.channels().iter().map(|it| it.id().to_owned()));
+    let (completing, held) = (service.clone(), channels.clone());
+    tokio::spawn(async move { completing.keep_complete(held, pause).await });
     tokio::spawn(async move { replicating.keep_replicas(channels).await });
     tokio::spawn(measure_replicas(Arc::clone(peer), service.clone()));
     Ok(service)
@@ -98,10 +93,11 @@ pub(super) fn add_to(routes: Routes, vault: &VaultService, gate: &Gate<CatchUp>)
     let clients = VaultServer::new(vault.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
     let replicas =
         ReplicationServer::new(vault.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
+    let recovery = RecoveryServer::new(vault.clone()).max_decoding_message_size(MAX_MESSAGE_BYTES);
     routes
         .add_service(InterceptedService::new(clients, gate.clone()))
         .add_service(InterceptedService::new(MaintenanceServer::new(vault.clone()), gate.clone()))
-        .add_service(InterceptedService::new(RecoveryServer::new(vault.clone()), gate.clone()))
+        .add_service(InterceptedService::new(recovery, gate.clone()))
         .add_service(InterceptedService::new(MovesServer::new(vault.clone()), gate.clone()))
         .add_service(InterceptedService::new(replicas, gate.clone()))
 }
@@ -112,29 +108,6 @@ fn store_options() -> impl Iterator<Item = (String, String)> {
         Some((name.into_string().ok()?, value.into_string().ok()?))
     };
     std::env::vars_os().filter_map(readable).filter(|(name, _)| name.starts_with("AWS_"))
-}
-
-/// Has the vault sweep as soon as a record is erased. Blocks that came while the peer was away are not looked at: the vault sweeps
-/// at its start, and every ten minutes.
-async fn follow_erasures(peer: Arc<Peer>, vault: VaultService) {
-    let mut seen = HashMap::new();
-    loop {
-        for channel in peer.channels() {
-            let height = *channel.height().borrow();
-            let from = seen.insert(channel.id().to_owned(), height).unwrap_or(height);
-            let is_erasure = |event: &ChaincodeEvent| {
-                event.chaincode_id == carecord_health::NAME && event.event_name == RECORD_ERASED
-            };
-            let erases = |number| {
-                let committed = channel.committed(number).ok().flatten();
-                committed.is_some_and(|block| block.events.iter().any(is_erasure))
-            };
-            if height - from > BLOCKS_LOOKED_AT || (from..height).any(erases) {
-                vault.sweep_soon();
-            }
-        }
-        tokio::time::sleep(ERASURE_PAUSE).await;
-    }
 }
 
 fn limits(settings: &VaultConfig) -> Limits {
@@ -173,6 +146,27 @@ fn limits(settings: &VaultConfig) -> Limits {
 }
 
 // === impl OwnLedger ===
+
+impl OwnLedger {
+    /// The first `limit` keys and values in a range of the health chaincode's state.
+    fn rows(
+        &self,
+        channel: &str,
+        (start, end): (&str, &str),
+        limit: usize,
+    ) -> Option<Vec<(String, Vec<u8>)>> {
+        let channel = self.0.channel(channel)?;
+        let mut state = channel.ledger().simulator(READER).ok()?;
+        let range = state.range(carecord_health::NAME, start, end).ok()?;
+        let mut rows = Vec::new();
+        while rows.len() < limit
+            && let Some((key, value)) = state.next(range).ok()?
+        {
+            rows.push((key, value.to_vec()));
+        }
+        Some(rows)
+    }
+}
 
 impl Ledger for OwnLedger {
     fn signer(&self) -> Arc<dyn Signer> {
@@ -236,17 +230,17 @@ impl Ledger for OwnLedger {
         start: &str,
         end: &str,
     ) -> Option<Vec<(String, Vec<u8>)>> {
-        let channel = self.0.channel(channel)?;
-        let mut state = channel.ledger().simulator(READER).ok()?;
-        let range = state.range(carecord_health::NAME, start, end).ok()?;
-        let mut rows = Vec::new();
-        while let Some((key, value)) = state.next(range).ok()? {
-            if rows.len() == RANGE_MAX {
-                return None;
-            }
-            rows.push((key, value.to_vec()));
-        }
-        Some(rows)
+        self.rows(channel, (start, end), RANGE_MAX + 1).filter(|rows| rows.len() <= RANGE_MAX)
+    }
+
+    fn health_keys(
+        &self,
+        channel: &str,
+        start: &str,
+        end: &str,
+        limit: usize,
+    ) -> Option<Vec<String>> {
+        Some(self.rows(channel, (start, end), limit)?.into_iter().map(|(key, _)| key).collect())
     }
 
     fn time(&self, channel: &str) -> Option<i64> {

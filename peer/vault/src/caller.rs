@@ -7,8 +7,8 @@ use carecord_channel::policy::dsl;
 use carecord_channel::readers::Reader;
 use carecord_health::ids::KeyHash;
 use carecord_proto::carecord::vault::{
-    CardsHeader, ChartHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader, GetHeader,
-    HandOverHeader, MergeHeader, PartsHeader, ProveHeader, PutHeader, PutWrapsHeader,
+    CardsHeader, ChartHeader, CompareHeader, CustodianHeader, DeleteWrapsHeader, ErasuresHeader,
+    GetHeader, HandOverHeader, MergeHeader, PartsHeader, ProveHeader, PutHeader, PutWrapsHeader,
     ReceiveHeader, RecoverHeader, RefusalsHeader, ReleaseShareHeader, ReleaseWrapHeader,
     ReplicasHeader, SignedRequest, VerifyHeader,
 };
@@ -162,6 +162,7 @@ header! {
     ReplicasHeader = "Replicas",
     VerifyHeader = "Verify",
     RecoverHeader = "Recover",
+    CompareHeader = "Compare",
     PartsHeader = "Parts",
     ReceiveHeader = "Receive",
     HandOverHeader = "HandOver",

@@ -7,8 +7,8 @@ use carecord_health::access;
 use carecord_health::events::CHART_ACCESS;
 use carecord_health::ids::{Id, KeyHash, Kid};
 use carecord_proto::carecord::vault::{
-    ChartHeader, ChartResponse, ChartWrap, RecordIds, SignedRequest, Wrap, chart_header::Step,
-    receipt::What,
+    ChartHeader, ChartResponse, ChartWrap, Protect, RecordIds, SignedRequest, Wrap,
+    chart_header::Step, receipt::What,
 };
 
 use crate::Error;
@@ -23,7 +23,11 @@ use crate::service::{Inner, now};
 use crate::wraps::Which;
 
 impl Inner {
-    pub(crate) fn chart(&self, signed: &SignedRequest) -> Result<ChartResponse, Error> {
+    /// A request to protect records needs other vaults. It is only authorised here, and returned with its channel.
+    pub(crate) fn chart(
+        &self,
+        signed: &SignedRequest,
+    ) -> Result<(ChartResponse, Option<(String, Protect)>), Error> {
         let caller: Verified<ChartHeader> = self.verify(signed)?;
         self.may_store(&caller.header.channel_id, &caller)?;
         let (once, by) = (caller.once(), &caller.key);
@@ -48,6 +52,7 @@ impl Inner {
             Step::Store(offered) => {
                 self.store_wraps(channel, by_record(offered.wraps)?, None, &once)?
             }
+            Step::Protect(asked) => return Ok((answer, Some((channel.clone(), asked)))),
             Step::Pending(keys) => self.store_pending(channel, keys, &once)?,
             Step::Holders(records) => answer.holders = self.holders(channel, &ids(records)?, by)?,
             Step::Delete(records) => {
@@ -66,7 +71,7 @@ impl Inner {
                 }
             }
         }
-        Ok(answer)
+        Ok((answer, None))
     }
 
     /// Of other people's records nothing is found.

@@ -1,6 +1,7 @@
 //! One copy at another organisation's vault: proven by a random block, sent again where it is lost.
 
-use std::sync::Arc;
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
 use std::time::SystemTime;
 
 use carecord_comm::Presence;
@@ -10,6 +11,7 @@ use carecord_proto::carecord::vault::{
     ProveHeader, PutHeader, PutRequest, SignedRequest, put_request,
 };
 use carecord_proto::vault_name;
+use parking_lot::Mutex;
 use prost::Message;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -29,6 +31,23 @@ pub(crate) enum Copy {
     Unreachable,
 }
 
+/// One lock for each content and vault to which a copy is being made.
+#[derive(Default)]
+pub(crate) struct Copying(Mutex<HashMap<(ContentId, String), Weak<Turn>>>);
+
+type Turn = tokio::sync::Mutex<()>;
+
+impl Copying {
+    fn turn(&self, kept: &Kept, to: &Neighbour) -> Arc<Turn> {
+        let mut turns = self.0.lock();
+        turns.retain(|_, turn| turn.strong_count() > 0);
+        let known = turns.entry((kept.cid.clone(), to.address.clone())).or_default();
+        let turn = known.upgrade().unwrap_or_default();
+        *known = Arc::downgrade(&turn);
+        turn
+    }
+}
+
 // === impl VaultService ===
 
 impl VaultService {
@@ -37,6 +56,9 @@ impl VaultService {
         if self.0.silent.lock().get(&neighbour.address).is_some_and(Presence::is_silent) {
             return Ok(Copy::Unreachable);
         }
+        // The second of two callers finds the first one's copy, instead of sending another.
+        let turn = self.0.copying.turn(kept, neighbour);
+        let _turn = turn.lock().await;
         let inner = Arc::clone(&self.0);
         let cid = kept.cid.clone();
         let stored = tokio::task::spawn_blocking(move || inner.contents.stored(cid.as_str()));
@@ -94,6 +116,15 @@ impl VaultService {
             }
         }
     }
+}
+
+/// A call to another vault, which fails if that stops answering.
+pub(crate) async fn unless_silent<T>(
+    vault: &Neighbour,
+    call: impl Future<Output = Result<T, Status>>,
+) -> Result<T, Status> {
+    let answer = Presence::new(vault.connection.clone()).unless_silent(Box::pin(call)).await;
+    answer.unwrap_or_else(|| Err(Status::unavailable("no answer")))
 }
 
 /// Whether the answer says that there is no good copy.

@@ -65,6 +65,9 @@ pub enum Error {
     /// Files that hold deleted wraps could not be written anew, or are still being read.
     #[error("CR-VLT-027 deleted wraps are still on the vault's disk; ask once more")]
     NotGone,
+    /// A write would be lost with one vault.
+    #[error("CR-VLT-028 the record is not safe from the loss of one vault yet: {0}; try again")]
+    Unprotected(String),
     /// The peer could not sign a receipt.
     #[error("CR-VLT-026 the vault cannot sign: {0}")]
     Sign(#[from] carecord_msp::Error),
@@ -163,7 +166,7 @@ impl From<Error> for tonic::Status {
             Error::NotRegistered | Error::DeletedSince | Error::OnHold => {
                 Self::failed_precondition(text)
             }
-            Error::NotGone | Error::Versions => Self::unavailable(text),
+            Error::NotGone | Error::Unprotected(_) | Error::Versions => Self::unavailable(text),
             Error::Stalled => Self::deadline_exceeded(text),
             Error::NoContent => Self::not_found(text),
             Error::Disk { what, source } => {

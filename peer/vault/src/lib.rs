@@ -25,6 +25,7 @@ mod outgoing;
 mod pending;
 mod places;
 mod proofs;
+mod protect;
 mod quota;
 mod receipts;
 mod recovery;
@@ -85,6 +86,17 @@ pub trait Ledger: Send + Sync + 'static {
     /// The committed keys and values of chaincode `health` with `start <= key < end`; `None` if there are very many.
     fn health_range(&self, channel: &str, start: &str, end: &str)
     -> Option<Vec<(String, Vec<u8>)>>;
+    /// The first `limit` keys of such a range; `None` if the state cannot be read.
+    fn health_keys(
+        &self,
+        channel: &str,
+        start: &str,
+        end: &str,
+        limit: usize,
+    ) -> Option<Vec<String>> {
+        let rows = self.health_range(channel, start, end)?;
+        Some(rows.into_iter().take(limit).map(|(key, _)| key).collect())
+    }
     /// The time of the newest committed block, as its last transaction tells, in seconds since 1970; `None` if unknown.
     fn time(&self, channel: &str) -> Option<i64>;
     /// Whom the peer signs as: receipts, and requests to other vaults.

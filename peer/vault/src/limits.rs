@@ -69,6 +69,8 @@ pub const SWEEP_REST: u32 = 20;
 pub const SWEEP_REST_MAX: std::time::Duration = std::time::Duration::from_secs(60);
 /// How long a round of proofs between vaults may take to begin again, unless the operator says otherwise.
 pub const REPAIR_PAUSE: std::time::Duration = std::time::Duration::from_secs(600);
+/// Bytes of ciphertexts after which a vault ends the read-back of one such pause.
+pub(crate) const READ_BACK_BYTES: u64 = 256 << 20;
 /// How long another vault may take to answer a question.
 pub const ANSWER_PATIENCE: std::time::Duration = std::time::Duration::from_secs(30);
 /// New contents that wait for their copies; what is beyond is found by the next round.
@@ -78,10 +80,28 @@ pub const FRESH_MAX: usize = 10_000;
 pub const RETRY_PAUSE: std::time::Duration = std::time::Duration::from_millis(500);
 /// See [`RETRY_PAUSE`].
 pub const RETRIES: u32 = 7;
+/// How often a vault tries to make the second copy of a ciphertext while its author waits.
+pub(crate) const COPY_TRIES: u32 = 7;
+/// The pause after the first of those attempts. It doubles each time.
+pub(crate) const COPY_PAUSE: std::time::Duration = std::time::Duration::from_millis(20);
 /// Contents whose copies are looked after at a time.
 pub const COPYING_AT_A_TIME: usize = 4;
 /// Unreadable ciphertexts that wait for their repair. Further ones are repaired after their next read.
 pub const SUSPECTS_MAX: usize = 10_000;
+/// Records that a vault compares with the other holders at a time.
+pub const RECORDS_PER_COMPARISON: usize = 250;
+/// Row tags after which the request of a comparison ends.
+pub(crate) const ROWS_PER_COMPARISON: usize = 100_000;
+/// Bytes after which its answer ends.
+pub(crate) const BYTES_PER_COMPARISON: usize = 1 << 20;
+/// Records that a vault remembers as short, and new ones that wait for their check. With more, it checks the whole channel again.
+pub const SHORT_RECORDS_MAX: usize = 200_000;
+/// The pause between two attempts to complete short records.
+pub(crate) const SHORT_RECORDS_PAUSE: std::time::Duration = std::time::Duration::from_secs(1);
+/// How long a client has to store the key shares of a new record, before the vault looks for them.
+pub(crate) const NEW_RECORD_GRACE: std::time::Duration = std::time::Duration::from_secs(5);
+/// For so many seconds after a deletion, a key share is not recovered: the other holders may not have the request yet.
+pub(crate) const DELETION_GRACE_SECONDS: i64 = 60;
 /// Bytes read after which one request of `vault verify` ends.
 pub const VERIFIED_BYTES_PER_ANSWER: u64 = 256 << 20;
 /// Faults found after which it ends.

@@ -24,6 +24,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::Verified;
 use crate::contents::Incoming;
 use crate::copies::Kept;
+use crate::copying::unless_silent;
 use crate::once::Once;
 use crate::replication::Lane;
 use crate::requests::id;
@@ -152,16 +153,6 @@ impl VaultService {
     }
 }
 
-/// A call to another vault, which fails if that stops answering.
-async fn unless_silent<T>(
-    vault: &Neighbour,
-    call: impl Future<Output = Result<T, Status>>,
-) -> Result<T, Status> {
-    let answer =
-        carecord_comm::Presence::new(vault.connection.clone()).unless_silent(Box::pin(call)).await;
-    answer.unwrap_or_else(|| Err(Status::unavailable("no answer")))
-}
-
 impl Inner {
     /// The move that a request names, with its records. `None` if this peer's ledgers are not at that step.
     fn arrival(&self, signed: &SignedRequest) -> Result<Option<(Arrival, Vec<Id>)>, Error> {
@@ -199,7 +190,7 @@ impl Inner {
         known.flatten().chain(moving.source_holders.iter().cloned()).collect()
     }
 
-    fn vaults_of(&self, main: &str, org: &MspId) -> Vec<Neighbour> {
-        self.ledger.neighbours(main).into_iter().filter(|it| it.msp_id == org.as_str()).collect()
+    pub(crate) fn vaults_of(&self, channel: &str, org: &MspId) -> Vec<Neighbour> {
+        self.ledger.neighbours(channel).into_iter().filter(|it| it.msp_id == org.as_str()).collect()
     }
 }

@@ -94,7 +94,7 @@ impl Inner {
         let storing = Storing { record: &note.record, wraps: &wraps, mark: Mark::default() };
         // A second try replaces the first, so one note never stands for more than the limit.
         self.store.delete_rows((channel, &note.record), all_of(&note), &mut batch)?;
-        self.store.add_rows(channel, &storing, &|_, _, _| Ok(true), once, &mut batch)?;
+        self.store.add_rows(channel, &storing, &|_, _, _| Ok(true), once.at, &mut batch)?;
         batch.put(note.key(), format!("{}/{}", note.caller, note.at));
         batch.put(note.index_key(), []);
         writing.admit(&self.store, once, note.at, &mut batch)?;

@@ -18,6 +18,8 @@ pub(crate) struct Places {
     pub(crate) wanted: usize,
     /// Whether this vault is one of them.
     pub(crate) is_here: bool,
+    /// Whether it is one of them while every organisation is reachable, so that it fetches a copy that it lacks.
+    pub(crate) is_due_here: bool,
     /// Whether this vault keeps it in any case: it is the home of the record.
     pub(crate) is_home: bool,
 }
@@ -39,14 +41,17 @@ impl Inner {
                 (orgs, wanted, is_here)
             }
             None => {
-                let names: Vec<&str> = neighbours.iter().map(|one| one.msp_id.as_str()).collect();
+                let mut names: Vec<&str> =
+                    neighbours.iter().map(|one| one.msp_id.as_str()).collect();
+                names.push(&own);
                 let ordered = order(kept.cid.as_str(), home.as_str(), &names);
                 (ordered.into_iter().map(str::to_owned).collect(), COPIES, true)
             }
         };
+        let is_due_here = ordered.iter().take(wanted).any(|org| *org == own);
         let vaults_of = |org: String| neighbours.iter().filter(move |one| one.msp_id == org);
         let others =
             ordered.into_iter().filter(|org| *org != own).flat_map(vaults_of).cloned().collect();
-        Some(Places { others, wanted, is_here, is_home: home.as_str() == own })
+        Some(Places { others, wanted, is_here, is_due_here, is_home: home.as_str() == own })
     }
 }

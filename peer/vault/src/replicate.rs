@@ -12,7 +12,7 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::copies::Kept;
 use crate::copying::Copy;
-use crate::limits::{COPYING_AT_A_TIME, FRESH_MAX, RETRIES, RETRY_PAUSE};
+use crate::limits::{COPYING_AT_A_TIME, FRESH_MAX, READ_BACK_BYTES, RETRIES, RETRY_PAUSE};
 use crate::places::Places;
 use crate::service::Inner;
 use crate::{Error, VaultService};
@@ -60,6 +60,13 @@ impl Fresh {
 
 // === impl Round ===
 
+impl Round {
+    /// Whether a page shows that other contents may lack copies too. `known` is how many the last whole round found.
+    fn is_trouble(&self, known: i64) -> bool {
+        self.sent > 0 || self.unanswered > 0 || (self.short > 0 && known == 0)
+    }
+}
+
 impl std::ops::AddAssign for Round {
     fn add_assign(&mut self, other: Self) {
         self.contents += other.contents;
@@ -74,24 +81,57 @@ impl std::ops::AddAssign for Round {
 // === impl VaultService ===
 
 impl VaultService {
-    /// Looks after copies until the future is dropped: of new contents at once, of all after each pause.
+    /// Looks after copies until the future is dropped: of new contents at once, and of further ones after each pause.
     pub async fn keep_copies(&self, pause: Duration) {
         // Side by side: a round may take minutes, and a new content lies on one disk until it is copied.
         tokio::join!(self.copy_fresh(), self.go_rounds(pause));
     }
 
+    /// An idle vault takes one page at each pause, however many contents it has. Any trouble leads to a whole round.
     async fn go_rounds(&self, pause: Duration) {
+        let (mut is_troubled, mut after) = (true, String::new());
         loop {
-            match self.replicate().await {
-                Ok(round) if round.sent > 0 || round.short > 0 || round.moved > 0 => {
-                    let Round { sent, short, moved, .. } = round;
-                    tracing::info!(sent, short, moved, "copies looked after");
+            let done = async {
+                let page = self.read_back(&mut after).await?;
+                let is_new_trouble = page.is_trouble(self.0.metrics.short.get());
+                if is_troubled || is_new_trouble {
+                    self.replicate().await
+                } else {
+                    Ok(Round::default())
                 }
-                Ok(_) => {}
-                Err(error) => tracing::warn!(%error, "copies could not be looked after"),
-            }
+            };
+            is_troubled = match done.await {
+                Ok(Round { sent, short, moved, unanswered, .. }) => {
+                    if sent > 0 || short > 0 || moved > 0 {
+                        tracing::info!(sent, short, moved, "copies looked after");
+                    }
+                    unanswered > 0
+                }
+                Err(error) => {
+                    tracing::warn!(%error, "copies could not be looked after");
+                    true
+                }
+            };
             tokio::time::sleep(pause).await;
         }
+    }
+
+    /// Reads the next contents from the disk, replaces damaged ones, and has their copies proven. Advances `after`.
+    async fn read_back(&self, after: &mut String) -> Result<Round, Error> {
+        let mut page = self.0.store.kept_after(after)?;
+        if page.is_empty() {
+            page = self.0.store.kept_after("")?;
+        }
+        let (mut round, mut bytes) = (Round::default(), 0);
+        for kept in &page {
+            self.check_content(kept, true).await;
+            round += self.look_after(kept).await;
+            (*after, bytes) = (kept.key(), bytes + kept.size);
+            if bytes >= READ_BACK_BYTES {
+                break;
+            }
+        }
+        Ok(round)
     }
 
     /// Copies new contents as they come, until the future is dropped.
@@ -159,17 +199,19 @@ impl VaultService {
     /// Goes through the places of a content until there are enough copies.
     async fn look_after(&self, kept: &Kept) -> Round {
         let mut round = Round { contents: 1, ..Round::default() };
-        if self.0.is_erased(&kept.channel, &kept.record)
-            || self.0.is_away(&kept.channel, &kept.record)
-        {
-            return round; // the next sweep removes it
+        if self.0.is_erased(&kept.channel, &kept.record) {
+            self.sweep_soon();
+            return round;
+        }
+        if self.0.is_away(&kept.channel, &kept.record) {
+            return round; // it is deleted when the move has ended
         }
         (round.short, round.unanswered) = (1, 1);
         let Some(places) = self.0.places(kept) else { return round };
         if !self.has(kept).await {
             return round;
         }
-        let Places { others, wanted, is_here, is_home } = places;
+        let Places { others, wanted, is_here, is_home, .. } = places;
         let (mut copies, mut unanswered) = (usize::from(is_here), false);
         let mut counted = None;
         for neighbour in &others {

@@ -17,14 +17,16 @@ use tokio::sync::{Notify, Semaphore, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Response, Status, Streaming};
 
+use crate::copying::Copying;
 use crate::limits::{
     CHUNKS_WAITING, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX, WRITE_THREADS,
 };
 use crate::outgoing::Outgoing;
+use crate::recovery::agenda::Agenda;
 use crate::repair::Suspects;
 use crate::replicate::Fresh;
 use crate::replication::{Lane, Links};
-use crate::sweep::Swept;
+use crate::sweep::{Erasures, Swept};
 use crate::transfers::Transfers;
 use crate::{Contents, Error, Ledger, Limits, Store, VaultMetrics};
 
@@ -51,6 +53,8 @@ pub(crate) struct Inner {
     pub(crate) fresh: Fresh,
     /// Neighbours that fell silent since the last round of copies began, by their addresses.
     pub(crate) silent: Mutex<HashMap<String, Presence>>,
+    pub(crate) copying: Copying,
+    pub(crate) agenda: Agenda,
     pub(crate) links: Links,
     pub(crate) suspects: Suspects,
     pub(crate) metrics: VaultMetrics,
@@ -90,6 +94,8 @@ impl VaultService {
             looked_at: Mutex::default(),
             fresh,
             silent: Mutex::default(),
+            copying: Copying::default(),
+            agenda: Agenda::default(),
             links: Links::default(),
             suspects: Suspects::default(),
             metrics,
@@ -104,13 +110,16 @@ impl VaultService {
         if self.0.limits.unnamed_seconds == 0 {
             tracing::warn!("contents that no record names are never removed, as configured");
         }
+        let mut erasures = Erasures::Due;
         loop {
             let begun = std::time::Instant::now();
-            if let Err(status) = self.sweep(now()).await {
+            let swept = self.sweep_with(erasures, now()).await;
+            if let Err(status) = &swept {
                 tracing::warn!(reason = status.message(), "contents could not be looked through");
             }
             tokio::time::sleep((begun.elapsed() * SWEEP_REST).min(SWEEP_REST_MAX)).await;
-            let _ = tokio::time::timeout(SWEEP_PAUSE, self.0.due.notified()).await;
+            let is_called = tokio::time::timeout(SWEEP_PAUSE, self.0.due.notified()).await.is_ok();
+            erasures = if is_called || swept.is_err() { Erasures::Due } else { Erasures::None };
         }
     }
 
@@ -121,16 +130,23 @@ impl VaultService {
 
     /// Looks through wraps, the contents that no record names and those of erased ones, as of `now`.
     pub async fn sweep(&self, now: i64) -> Result<Swept, Status> {
+        self.sweep_with(Erasures::Due, now).await
+    }
+
+    async fn sweep_with(&self, erasures: Erasures, now: i64) -> Result<Swept, Status> {
         self.blocking(move |inner| {
             inner.drop_stale(now)?;
-            inner.sweep(now)
+            inner.sweep(erasures, now)
         })
         .await
     }
 
     /// Like [`Self::sweep`], but looks at all wraps instead of the next batch.
     pub async fn sweep_all(&self, now: i64) -> Result<Swept, Status> {
-        self.blocking(move |inner| inner.drop_all_stale(now).and_then(|()| inner.sweep(now))).await
+        self.blocking(move |inner| {
+            inner.drop_all_stale(now).and_then(|()| inner.sweep(Erasures::Due, now))
+        })
+        .await
     }
 
     /// Runs a check or a disk access beside the runtime's threads.
@@ -311,7 +327,12 @@ impl Vault for VaultService {
         request: Request<SignedRequest>,
     ) -> Result<Response<ChartResponse>, Status> {
         let signed = request.into_inner();
-        self.serve_write("chart", move |inner| inner.chart(&signed)).await
+        let served = self.serve_write("chart", move |inner| inner.chart(&signed)).await?;
+        let (answer, protecting) = served.into_inner();
+        if let Some((channel, asked)) = protecting {
+            self.protect(&channel, asked).await?;
+        }
+        Ok(Response::new(answer))
     }
 
     async fn custodian(

@@ -2,7 +2,7 @@
 //!
 //! | key | value | see |
 //! |---|---|---|
-//! | `w/` channel, record, data key, recipient | the wrap | [`crate::wraps`] |
+//! | `w/` channel, record, data key, recipient | the wrap, and perhaps another holder's spare share | [`crate::wraps`], [`crate::recovery::spares`] |
 //! | `t/` channel, record, recipient or `*`, data key or `*` | time of the delete request | [`crate::wraps`] |
 //! | `c/` channel, record | deleted bytes may still lie in files | [`crate::tables`] |
 //! | `u/` channel, transaction | time at which the access was used | [`crate::wraps`] |

@@ -21,11 +21,18 @@ pub struct Swept {
     pub erased: u64,
 }
 
+/// Whether the ledger may have erased a record since the last sweep. Only then does a sweep read every kept content's row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Erasures {
+    Due,
+    None,
+}
+
 // === impl Inner ===
 
 impl Inner {
     /// Looks at every content that no record named yet and at those of erased records, and forgets what no request can repeat.
-    pub(crate) fn sweep(&self, now: i64) -> Result<Swept, Error> {
+    pub(crate) fn sweep(&self, erasures: Erasures, now: i64) -> Result<Swept, Error> {
         self.store.forget(now)?;
         self.sweep_pending(now)?;
         let mut swept = Swept::default();
@@ -42,7 +49,9 @@ impl Inner {
             }
             Ok(())
         })?;
-        swept.erased = self.erase_all()?;
+        if erasures == Erasures::Due {
+            swept.erased = self.erase_all()?;
+        }
         let Swept { removed, removed_bytes, erased, .. } = swept;
         if removed > 0 {
             tracing::info!(removed, removed_bytes, "contents that no record named were removed");

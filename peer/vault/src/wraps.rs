@@ -14,6 +14,7 @@ use rocksdb::WriteBatch;
 use crate::limits::{BATCH_KEYS, Limits, USED_KEPT_SECONDS};
 use crate::once::{Moment, Once, horizon};
 use crate::pending::note_key;
+use crate::recovery::spares::{spare_of, with_spare};
 use crate::store::seconds;
 use crate::{Error, Store};
 
@@ -85,36 +86,41 @@ impl Store {
         let mut batch = WriteBatch::default();
         let mut writing = self.writing();
         for storing in all {
-            let added = self.add_rows(channel, storing, may_replace, once, &mut batch)?;
+            let added = self.add_rows(channel, storing, may_replace, once.at, &mut batch)?;
             self.room_for(channel, storing.record, &added, limits)?;
         }
         writing.admit(self, once, now, &mut batch)?;
         self.write(batch)
     }
 
-    /// Answers how many of the rows are new, for each data key.
+    /// Answers how many of the rows are new, for each data key. `at` is the time of the request.
     pub(crate) fn add_rows<'a>(
         &self,
         channel: &str,
         &Storing { record, wraps, mark }: &Storing<'a>,
         may_replace: &MayReplace<'_>,
-        once: &Once,
+        at: Moment,
         batch: &mut WriteBatch,
     ) -> Result<HashMap<&'a Id, usize>, Error> {
         let mut new = HashSet::new();
         let mut added = HashMap::<&Id, usize>::new();
         for (data_key, recipient, wrap) in wraps {
-            if self.deleted_since(channel, record, (data_key, recipient), once.at)? {
+            if self.deleted_since(channel, record, (data_key, recipient), at)? {
                 return Err(Error::DeletedSince);
             }
             let key = wrap_key(channel, record, data_key, recipient);
-            let is_there = self.has(&key)?;
+            let stored = self.db.get(&key)?;
+            let is_there = stored.is_some();
             if !is_there && new.insert(key.clone()) {
                 *added.entry(data_key).or_default() += 1;
             }
             if !is_there || may_replace(record, data_key, recipient)? {
                 let version = self.next_version((channel, record), data_key, recipient)?;
-                batch.put(key, [wrap.encode_to_vec(), mark.encode_to_vec(), version].concat());
+                let row = [wrap.encode_to_vec(), mark.encode_to_vec(), version].concat();
+                // A spare share belongs to one wrap, and must outlive a repeated write of that wrap.
+                let same =
+                    stored.filter(|it| Wrap::decode(it.as_slice()).is_ok_and(|it| it == *wrap));
+                batch.put(key, with_spare(&row, same.and_then(|it| spare_of(&it))));
             }
         }
         Ok(added)

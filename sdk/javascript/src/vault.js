@@ -83,9 +83,23 @@ export class Vault {
    * Stores this vault's shares of a version that the caller is about to commit; false if the vault is too old for that.
    * @param {Keyed & { owner: string }} record @param {Wrap[]} wraps at most 32 @param {Bytes} [card] sealed
    */
-  async storePending({ id, dataKey, owner }, wraps, card) {
+  storePending({ id, dataKey, owner }, wraps, card) {
+    return this.#unlessTooOld({ 9: encode({ 1: id, 2: dataKey, 3: owner, 4: wraps.map(written), 5: card }) });
+  }
+
+  /**
+   * Resolves when a write would survive the loss of any one vault. A vault of an older release cannot see to that.
+   * @param {string[]} records at most 1,000 @param {string[]} absent the holders that did not confirm the write
+   * @param {boolean} contents whether a second organisation must have the ciphertexts
+   */
+  async protect(records, absent, contents) {
+    await this.#unlessTooOld({ 17: encode({ 1: records, 2: absent, 3: Number(contents) }) });
+  }
+
+  /** @param {Parameters<typeof encode>[0]} step */
+  async #unlessTooOld(step) {
     try {
-      await this.#ask("Chart", { 9: encode({ 1: id, 2: dataKey, 3: owner, 4: wraps.map(written), 5: card }) });
+      await this.#ask("Chart", step);
       return true;
     } catch (error) {
       if (error instanceof CarecordError && (error.message.endsWith(UNKNOWN_STEP) || error.class === "UNIMPLEMENTED"))

@@ -4,21 +4,18 @@ use std::ops::ControlFlow;
 
 use carecord_health::homes::vault_key;
 use carecord_health::ids::{Id, MspId};
-use carecord_health::keys::custodian_id;
 use carecord_health::moves::{PatientMove, vaults};
 use carecord_proto::carecord::vault::{
-    HandOverHeader, HandOverResponse, HandedRecord, SharePart, SignedRequest, Wrap,
+    HandOverHeader, HandOverResponse, HandedRecord, SignedRequest,
 };
-use carecord_sealing::custody::open_share;
 use carecord_sealing::recovery::Masks;
-use prost::Message;
 
 use super::RECORDS_PER_REQUEST;
+use crate::Error;
 use crate::caller::Verified;
 use crate::requests::id;
 use crate::service::{Inner, now};
-use crate::wraps::{Mark, range};
-use crate::{Error, stale};
+use crate::wraps::range;
 
 impl Inner {
     pub(super) fn hand_over(&self, signed: &SignedRequest) -> Result<HandOverResponse, Error> {
@@ -79,19 +76,5 @@ impl Inner {
         })?;
         let mask_id = masks.map(|it| it.id()).unwrap_or_default().into();
         Ok(Some(HandedRecord { record_id: record.to_string(), parts, mask_id }))
-    }
-
-    /// A stored row, with a break-glass share decrypted. `None` if it is uncommitted or unreadable.
-    fn own_share(&self, key: &str, value: &[u8]) -> Option<SharePart> {
-        let (channel, record, data_key, _) = stale::parse(key)?;
-        let (mut wrap, of) = (Wrap::decode(value).ok()?, self.bound(channel, &record, &data_key)?);
-        let emergency = wrap.recipient_id == custodian_id(&self.organisation().ok()?).as_str();
-        if emergency {
-            let ciphertext = open_share(&wrap, of, &self.custodian).ok()?.bytes.to_vec().into();
-            wrap = Wrap { ciphertext, share: wrap.share, ..Wrap::default() };
-        }
-        wrap.data_key_id = data_key.to_string();
-        let by_owner = Mark::decode(value).ok()?.by_owner;
-        Some(SharePart { record_id: record.to_string(), wrap: Some(wrap), emergency, by_owner })
     }
 }

@@ -8,17 +8,16 @@ use carecord_comm::vault::moves_client::MovesClient;
 use carecord_health::access;
 use carecord_health::ids::{Id, MspId};
 use carecord_proto::carecord::vault::{
-    HandOverHeader, HandOverResponse, HandedRecord, SharePart, SignedRequest, Wrap,
+    HandOverHeader, HandOverResponse, HandedRecord, SignedRequest,
 };
 use futures::future::join_all;
 use rocksdb::WriteBatch;
 use tonic::Status;
 
-use super::{Arrival, unless_silent};
-use crate::copying::{moment, nonce};
+use super::Arrival;
+use crate::copying::{moment, nonce, unless_silent};
 use crate::recovery::shares::pairs;
 use crate::service::{Inner, now};
-use crate::storing::offered;
 use crate::wraps::{Mark, Named, Storing, range, wrap_key};
 use crate::{Error, VaultService};
 
@@ -127,16 +126,6 @@ impl Inner {
         self.store_moved(arrival, record, rows).map(|()| is_complete)
     }
 
-    /// The row for a share that the predecessor has sent.
-    fn taken(&self, place: (&str, &Id), part: &SharePart) -> Option<Named> {
-        let wrap = part.wrap.clone()?;
-        if !wrap.recipient_kid.is_empty() {
-            return offered(wrap).ok().map(|(_, named)| named);
-        }
-        let zeros = Wrap { ciphertext: vec![0; wrap.ciphertext.len()].into(), ..wrap };
-        self.joined(place, part, Some(SharePart { wrap: Some(zeros), ..SharePart::default() }))
-    }
-
     /// Until the move is finished, this vault mirrors the old ones. Afterwards it only adds what it lacks.
     fn store_moved(&self, arrival: &Arrival, record: &Id, rows: Rows) -> Result<(), Error> {
         let (channel, own) = (arrival.moving.destination.as_str(), self.organisation()?);
@@ -162,7 +151,7 @@ impl Inner {
                 channel,
                 &storing,
                 &|_, _, _| Ok(mirrors),
-                &arrival.once,
+                arrival.once.at,
                 &mut batch,
             ) {
                 Ok(_) | Err(Error::DeletedSince) => {}

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 
 use carecord_health::access;
-use carecord_health::homes::{vault_key, versions};
+use carecord_health::homes::{Home, vault_key, versions};
 use carecord_health::ids::{Id, MspId};
 use carecord_health::keys::custodian_id;
 use carecord_proto::carecord::vault::{PartsHeader, PartsResponse, SharePart, SignedRequest, Wrap};
@@ -14,6 +14,7 @@ use carecord_sealing::shares::Share;
 use prost::Message;
 use zeroize::Zeroizing;
 
+use super::shares::is_card;
 use crate::caller::Verified;
 use crate::limits::BATCH_KEYS;
 use crate::service::{Inner, now};
@@ -35,8 +36,7 @@ impl Inner {
         if !is_peer || caller.as_str() != msp_id {
             return Err(Error::Denied);
         }
-        let key = vault_key(&self.state(channel), &helper).ok_or(Error::NotRegistered)?;
-        let masks = Masks::between(&self.custodian, &key).map_err(|_| Error::NotRegistered)?;
+        let masks = self.masks_with(channel, &helper).ok_or(Error::NotRegistered)?;
         let mut page = PartsResponse { mask_id: masks.id().into(), ..Default::default() };
         let (prefix, mut rows, mut last) = (format!("w/{channel}/"), 0, String::new());
         // `0` is the character after `/`, so this is behind all rows of the cursor's record.
@@ -54,35 +54,68 @@ impl Inner {
         Ok(page)
     }
 
+    /// Fails unless this organisation is one of the channel's three holders.
+    fn other_holders(&self, channel: &str) -> Result<[MspId; 2], Error> {
+        let home = Home::read(&self.state(channel), channel).ok_or(Error::Denied)?;
+        let own = self.organisation()?;
+        let others = Vec::from_iter(home.holders().filter(|it| **it != own).cloned());
+        others.try_into().map_err(|_| Error::Denied)
+    }
+
     /// `None` for a row that is obsolete, uncommitted or unreadable.
-    pub(crate) fn part(
+    pub(crate) fn part(&self, row: (&str, &[u8]), to: &MspId, masks: &Masks) -> Option<SharePart> {
+        self.is_live(row).then(|| self.masked(row, to, Some(masks)))?
+    }
+
+    /// Whether a row belongs to a committed version, and still serves its reader.
+    pub(super) fn is_live(&self, (key, value): (&str, &[u8])) -> bool {
+        let is_live = || {
+            let ((channel, record, data_key, kid), own) =
+                (stale::parse(key)?, self.organisation().ok()?);
+            let reader = Id::new(Wrap::decode(value).ok()?.recipient_id)?;
+            self.bound(channel, &record, &data_key)?;
+            Some(!access::is_stale(&self.ranged(channel), &record, (&reader, &kid), &own, now()))
+        };
+        is_live().unwrap_or(false)
+    }
+
+    /// This vault's part of another holder's row. A card is the same at every holder, and needs no masks.
+    pub(super) fn masked(
         &self,
         (key, value): (&str, &[u8]),
         to: &MspId,
-        masks: &Masks,
+        masks: Option<&Masks>,
     ) -> Option<SharePart> {
-        let ((channel, record, data_key, kid), own) =
-            (stale::parse(key)?, self.organisation().ok()?);
-        let (mut wrap, by_owner) = (Wrap::decode(value).ok()?, Mark::decode(value).ok()?.by_owner);
-        let (reader, of) =
-            (Id::new(wrap.recipient_id.as_str())?, self.bound(channel, &record, &data_key)?);
-        if access::is_stale(&self.ranged(channel), &record, (&reader, &kid), &own, now()) {
-            return None;
+        let ((channel, record, ..), mut part) = (stale::parse(key)?, self.own_share(key, value)?);
+        if is_card(&part) {
+            return Some(part);
         }
-        let (emergency, is_card) = (reader == custodian_id(&own), wrap.recipient_kid.is_empty());
+        let wrap = part.wrap.as_mut()?;
+        let bytes = Zeroizing::new(wrap.ciphertext.to_vec());
+        let share = Share { number: u8::try_from(wrap.share).ok()?, bytes };
+        wrap.share = access::share_kept(&self.state(channel), &record, to)?;
+        let label = format!("{channel}/{}", label(record.as_str(), wrap));
+        wrap.ciphertext =
+            masks?.part(&share, u8::try_from(wrap.share).ok()?, label.as_bytes()).ok()?.into();
+        Some(part)
+    }
+
+    /// `None` if the other helper has not registered its vault's key.
+    pub(super) fn masks_with(&self, channel: &str, helper: &MspId) -> Option<Masks> {
+        Masks::between(&self.custodian, &vault_key(&self.state(channel), helper)?).ok()
+    }
+
+    /// A stored row, with a break-glass share decrypted. `None` if it is uncommitted or unreadable.
+    pub(crate) fn own_share(&self, key: &str, value: &[u8]) -> Option<SharePart> {
+        let (channel, record, data_key, _) = stale::parse(key)?;
+        let (mut wrap, of) = (Wrap::decode(value).ok()?, self.bound(channel, &record, &data_key)?);
+        let emergency = wrap.recipient_id == custodian_id(&self.organisation().ok()?).as_str();
+        if emergency {
+            let ciphertext = open_share(&wrap, of, &self.custodian).ok()?.bytes.to_vec().into();
+            wrap = Wrap { ciphertext, share: wrap.share, ..Wrap::default() };
+        }
         wrap.data_key_id = data_key.to_string();
-        if !is_card {
-            let bytes = Zeroizing::new(wrap.ciphertext.to_vec());
-            let mut share = Share { number: u8::try_from(wrap.share).ok()?, bytes };
-            if emergency {
-                share = open_share(&wrap, of, &self.custodian).ok()?;
-                wrap = Wrap { data_key_id: wrap.data_key_id, ..Wrap::default() };
-            }
-            wrap.share = access::share_kept(&self.state(channel), &record, to)?;
-            let label = format!("{channel}/{}", label(record.as_str(), &wrap));
-            let part = masks.part(&share, u8::try_from(wrap.share).ok()?, label.as_bytes());
-            wrap.ciphertext = part.ok()?.into();
-        }
+        let by_owner = Mark::decode(value).ok()?.by_owner;
         Some(SharePart { record_id: record.to_string(), wrap: Some(wrap), emergency, by_owner })
     }
 

@@ -14,6 +14,7 @@ use super::versions::{now_micros, version_of};
 use crate::caller::Verified;
 use crate::limits::{BATCH_KEYS, REPLICA_KEYS_WAIT};
 use crate::once::{Moment, horizon};
+use crate::recovery::spares::spare_of;
 use crate::requests::{id, kid};
 use crate::service::{Inner, now};
 use crate::wraps::{ALL, Mark, Which};
@@ -44,7 +45,7 @@ impl VaultService {
     }
 
     /// On an older ledger than the sender's, the sweep would take the shares of a renewed grant for those of a revoked one.
-    async fn reach_height(&self, channel: &str, height: u64) -> Result<(), Status> {
+    pub(crate) async fn reach_height(&self, channel: &str, height: u64) -> Result<(), Status> {
         let reached = async {
             while self.0.ledger.height(channel) < height {
                 tokio::time::sleep(HEIGHT_POLL).await;
@@ -134,6 +135,9 @@ impl Inner {
             && !self.is_obsolete((channel, &record), &recipient, &row.value)?
         {
             batch.put(&row.key, &row.value);
+            if spare_of(&row.value).is_some() {
+                self.agenda.add_short(channel, &record);
+            }
         }
         Ok(())
     }

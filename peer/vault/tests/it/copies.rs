@@ -97,6 +97,10 @@ impl Fleet {
         found
     }
 
+    pub(crate) fn dir(&self, at: usize) -> &Path {
+        self.dirs[at].path()
+    }
+
     pub(crate) fn file(&self, at: usize, cid: &str) -> PathBuf {
         file_of(self.dirs[at].path(), cid)
     }

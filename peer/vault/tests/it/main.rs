@@ -11,6 +11,7 @@ mod emergency;
 mod erasures;
 mod pending;
 mod places;
+mod recovery;
 mod repair;
 mod replicas;
 mod shares;

@@ -3,7 +3,7 @@
 import { pieces } from "../bytes.js";
 import { inShares, unwrap, wrap } from "../wrap.js";
 import { all } from "./contracts.js";
-import { fromShares, needed } from "./keepers.js";
+import { fromShares, needed, storeSafely } from "./keepers.js";
 
 /** @import { Receiver } from "../wrap.js" */
 /** @import { Caller } from "./caller.js" */
@@ -90,6 +90,6 @@ async function sealBatch(me, records, to) {
   const sealed = await Promise.all(sealing);
   const keptAt = (/** @type {number} */ place) =>
     sealed.flatMap(({ record, shares }) => (shares.length ? [{ record: record.id, wrap: shares[place] }] : []));
-  await me.atVaults(keepers, enough, committed, (vault, place) => vault.storeMany(keptAt(place)));
+  await storeSafely(me, records, { committed }, (vault, place) => vault.storeMany(keptAt(place)));
   return sealed.filter(({ shares }) => !shares.length).map(({ record }) => record);
 }

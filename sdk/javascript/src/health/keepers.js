@@ -3,13 +3,14 @@
 import { NEEDED } from "../crypto/shares.js";
 import { custodianId, sealShare } from "../custody.js";
 import { CarecordError, hasCode, untrusted } from "../error.js";
-import { attempt } from "../wire/patience.js";
+import { attempt, patiently } from "../wire/patience.js";
 import { inShares, join, kidOf, unwrap, wrap } from "../wrap.js";
 import { verified } from "./registration.js";
 
 /** @import { Bytes } from "../bytes.js" */
 /** @import { EncryptionKey } from "../crypto/x25519.js" */
 /** @import { Committed } from "../gateway.js" */
+/** @import { Vault } from "../vault.js" */
 /** @import { Wrap } from "../wrap.js" */
 /** @import { Caller } from "./caller.js" */
 /** @import { Purpose, Recipient, Record } from "./model.js" */
@@ -116,15 +117,36 @@ export async function handOut(me, written, recipients) {
   const sealing = (custodians.length < NEEDED ? [] : custodians).map(async ({ org, share, key }) =>
     sealShare(dataKey, record, share, await verified(channel, await custodianId(org), key)),
   );
-  await storeWraps(me, written, [...wraps, ...(await Promise.all(sealing))]);
+  await storeWraps(me, { ...written, isNew: true }, [...wraps, ...(await Promise.all(sealing))]);
 }
 
-/** Of a whole wrap each keeper gets a share; what is a share already goes to its keeper. @param {Caller} me @param {Keyed} opened @param {Wrap[]} wraps @param {string} [referral] */
-export async function storeWraps(me, { record, dataKey, committed }, wraps, referral) {
+/** Of a whole wrap each keeper gets a share; what is a share already goes to its keeper. @param {Caller} me @param {Keyed & { isNew?: boolean }} opened @param {Wrap[]} wraps @param {string} [referral] */
+export async function storeWraps(me, { record, dataKey, committed, isNew }, wraps, referral) {
   const { id, keepers } = record;
   const shares = (
     await Promise.all(wraps.map((it) => (it.share ? [it] : inShares(it, dataKey, keepers.length))))
   ).flat();
   const keptAt = (/** @type {number} */ place) => shares.filter(({ share }) => !share || share === place + 1);
-  await me.atVaults(keepers, needed(record), committed, (vault, place) => vault.putWraps(id, keptAt(place), referral));
+  await storeSafely(me, [record], { committed, isNew }, (vault, place) => vault.putWraps(id, keptAt(place), referral));
+}
+
+/**
+ * Stores key shares so that they survive the loss of any one vault (decision 83).
+ * @param {Caller} me @param {Record[]} records with the same keepers
+ * @param {{ committed?: Committed, isNew?: boolean }} write `isNew` if only one vault may have the ciphertext so far
+ * @param {(vault: Vault, place: number) => Promise<void>} store
+ */
+export async function storeSafely(me, records, { committed, isNew = false }, store) {
+  const [{ keepers }, ids] = [records[0], records.map((it) => it.id)];
+  const write = async () => {
+    const confirmed = await me.atVaults(keepers, needed(records[0]), committed, (vault, place) =>
+      store(vault, place).then(() => vault.org),
+    );
+    if (keepers.length === 1) return;
+    const present = keepers.filter((it) => confirmed.includes(it));
+    const absent = keepers.filter((it) => !confirmed.includes(it));
+    const asked = present.length <= NEEDED ? present : present.slice(0, isNew ? 1 : 0);
+    await Promise.all(asked.map((org, place) => me.vault(org).protect(ids, absent, isNew && place === 0)));
+  };
+  await patiently(me.gateway.patienceMs, write, (error) => error.transient);
 }

@@ -15,6 +15,7 @@ use carecord_health::records::OPENED_MAX;
 use carecord_proto::carecord::vault::{ChartWrap, Wrap};
 use futures::{StreamExt, TryStreamExt, stream};
 
+use super::protection::Stored;
 use super::quorum::{at_all_but_one, at_keepers};
 use super::records::binding;
 use super::{Person, json};
@@ -113,7 +114,10 @@ impl Person {
         match at_keepers(records, store).await {
             // A vault takes all or none.
             Err(error) if !error.is_unreached() => Ok(records.to_vec()),
-            stored => stored.map(|_| left),
+            stored => {
+                let confirmed = Vec::from_iter(stored?.into_keys());
+                self.protect(records, &confirmed, Stored::Shares).await.map(|()| left)
+            }
         }
     }
 

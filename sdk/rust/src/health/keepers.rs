@@ -14,6 +14,7 @@ use futures::stream::FuturesUnordered;
 
 use super::Person;
 use super::chart::SealTo;
+use super::protection::Stored;
 use super::quorum::{LAST_PATIENCE, enough};
 use super::records::binding;
 use crate::effect::{aside, persist};
@@ -46,20 +47,24 @@ impl Person {
         (record, key): (&Record, &DataKey),
         wraps: &[Wrap],
         under: Under<'_>,
+        stored: Stored,
     ) -> Result<(), Error> {
         let all: BTreeSet<&MspId> = record.keepers.iter().collect();
         let needed = record.keepers.len().min(NEEDED.into());
-        self.store_at((record, key), wraps, under, &all, needed).await
+        let confirmed = self.store_at((record, key), wraps, under, &all, needed).await?;
+        let me = self.at(&record.owner).await?;
+        Box::pin(me.protect(std::slice::from_ref(record), &confirmed, stored)).await
     }
 
-    async fn store_at(
+    /// Returns the holders that have confirmed.
+    async fn store_at<'a>(
         &self,
-        (record, key): (&Record, &DataKey),
+        (record, key): (&'a Record, &DataKey),
         wraps: &[Wrap],
         under: Under<'_>,
         at: &BTreeSet<&MspId>,
         needed: usize,
-    ) -> Result<(), Error> {
+    ) -> Result<Vec<&'a MspId>, Error> {
         let me = &*self.at(&record.owner).await?;
         let count = record.keepers.len();
         let shares = |wrap: &Wrap| match wrap.share {
@@ -77,8 +82,8 @@ impl Person {
             }
         };
         let keepers = record.keepers.iter().enumerate().filter(|(_, keeper)| at.contains(keeper));
-        let calls = keepers.map(store).enumerate().collect();
-        enough(calls, |done| done.len() >= needed).await.map(drop)
+        let calls = keepers.map(|(place, keeper)| (keeper, store((place, keeper)))).collect();
+        Ok(enough(calls, |done| done.len() >= needed).await?.into_keys().collect())
     }
 
     /// The data key that the keepers release for a committed access: of the first two that agree.
@@ -215,7 +220,7 @@ impl Person {
         tx_id: &str,
     ) -> Result<(), Error> {
         let own = self.own_key().wrap(record, key)?;
-        self.store_wraps((record, key), &[own], Under { tx_id, referral: "" }).await
+        self.store_wraps((record, key), &[own], Under { tx_id, referral: "" }, Stored::Shares).await
     }
 
     async fn store_again(
@@ -230,7 +235,7 @@ impl Person {
         let mut wraps = self.wraps((record, key), readers)?;
         wraps.extend(self.emergency_shares(record, key).await?);
         let under = Under { tx_id, referral: "" };
-        self.store_at((record, key), &wraps, under, at, at.len()).await
+        self.store_at((record, key), &wraps, under, at, at.len()).await.map(drop)
     }
 
     /// Stores the wraps of one's own record again, for everyone who may read it now, in all vaults that keep them.

@@ -32,6 +32,7 @@ mod methods;
 mod moves;
 mod notes;
 mod pools;
+mod protection;
 mod providing;
 mod questions;
 mod quorum;

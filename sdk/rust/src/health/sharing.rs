@@ -12,6 +12,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use super::Person;
 use super::chart::SealTo;
 use super::keepers::Under;
+use super::protection::Stored;
 use super::records::Access;
 use crate::Error;
 use crate::effect::persist;
@@ -147,7 +148,7 @@ impl Person {
         referral: &str,
     ) -> Result<(), Error> {
         let wrapped = self.key_of(reader)?.wrap(record, key)?;
-        self.store_wraps((record, key), &[wrapped], Under { tx_id, referral }).await
+        self.store_wraps((record, key), &[wrapped], Under { tx_id, referral }, Stored::Shares).await
     }
 
     pub(super) fn key_of(&self, reader: &PublicSubject) -> Result<SealTo, Error> {

@@ -23,6 +23,7 @@ use serde::de::IgnoredAny;
 
 use super::contents::{Source, commitment};
 use super::keepers::Under;
+use super::protection::Stored;
 use super::quorum::enough;
 use super::records::binding;
 use super::{Person, Upload, json, parse, random_id};
@@ -311,7 +312,7 @@ impl Person {
         readers.extend(more.iter().filter(|it| !known.contains(&it.subject)).cloned());
         let mut wraps = me.wraps((record, key), readers)?;
         wraps.extend(custody);
-        me.store_wraps((record, key), &wraps, Under { tx_id, referral: "" }).await
+        me.store_wraps((record, key), &wraps, Under { tx_id, referral: "" }, Stored::Version).await
     }
 
     /// The record that an earlier call with this draft has committed, with its key handed out; none if there is no such record.

@@ -1,8 +1,10 @@
-//! Key shares of a version that is not committed yet, and who holds shares of committed ones.
+//! The first and last steps of storing key shares, and who holds shares of committed versions.
 
 use std::collections::BTreeMap;
 
-use carecord_proto::carecord::vault::{KeyHolder, PendingKeys, RecordIds, chart_header::Step};
+use carecord_proto::carecord::vault::{
+    KeyHolder, PendingKeys, Protect, RecordIds, chart_header::Step,
+};
 
 use super::{RECORDS_PER_REQUEST, Vault};
 use crate::Error;
@@ -15,7 +17,16 @@ const UNKNOWN_STEP: &str = "no step is named";
 impl Vault {
     /// Stores this vault's shares of a version that the caller is about to commit; false if the vault is too old for that.
     pub async fn store_pending(&self, keys: PendingKeys) -> Result<bool, Error> {
-        match self.chart("", Step::Pending(keys)).await {
+        self.unless_too_old(Step::Pending(keys)).await
+    }
+
+    /// Returns when a write would survive the loss of any one vault. A vault of an older release cannot see to that.
+    pub async fn protect(&self, write: Protect) -> Result<(), Error> {
+        self.unless_too_old(Step::Protect(write)).await.map(drop)
+    }
+
+    async fn unless_too_old(&self, step: Step) -> Result<bool, Error> {
+        match self.chart("", step).await {
             Err(Error::Gateway { status, .. }) if status.message().ends_with(UNKNOWN_STEP) => {
                 Ok(false)
             }

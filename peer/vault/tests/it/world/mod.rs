@@ -15,6 +15,7 @@ use carecord_ca::{KeyKind, NodeRole, Organisation, Person as Named, Validity};
 use carecord_chaincode::test_util::{MemoryLedger, TestIdentity, Verdict};
 use carecord_channel::Bundle;
 use carecord_comm::vault::maintenance_server::MaintenanceServer;
+use carecord_comm::vault::recovery_server::RecoveryServer;
 use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_client::VaultClient;
 use carecord_comm::vault::vault_server::VaultServer;
@@ -360,6 +361,7 @@ impl Ward {
         let connections = tokio_stream::wrappers::TcpListenerStream::new(listener);
         let router = Server::builder()
             .add_service(ReplicationServer::new(service.clone()))
+            .add_service(RecoveryServer::new(service.clone()))
             .add_service(MaintenanceServer::new(service.clone()))
             .add_service(VaultServer::new(service.clone()).max_decoding_message_size(64 << 20));
         let server = tokio::spawn(async move {

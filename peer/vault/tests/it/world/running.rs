@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use carecord_comm::vault::recovery_server::Recovery;
 use carecord_comm::vault::vault_client::VaultClient;
 use carecord_health::ids::MspId;
 use carecord_health::keys;
 use carecord_proto::carecord::vault::{
-    GetHeader, PutHeader, PutRequest, SignedRequest, Wrap, put_request,
+    CompareHeader, ComparedRecord, GetHeader, PutHeader, PutRequest, RecordDifference,
+    SignedRequest, Wrap, put_request,
 };
 use carecord_proto::content;
 use carecord_vault::Neighbour;
@@ -26,6 +28,33 @@ impl Running {
         for neighbour in self.view.neighbours.lock().unwrap().iter_mut() {
             neighbour.connection = endpoint.connect_lazy();
         }
+    }
+
+    /// Gives it a further neighbour, which is a member of the channel and cannot be reached.
+    pub(crate) fn miss(&self, msp_id: &str) {
+        // Nothing can listen on port 0.
+        let connection = Channel::from_static("http://127.0.0.1:0").connect_lazy();
+        let neighbour =
+            Neighbour { msp_id: msp_id.to_owned(), address: "127.0.0.1:0".to_owned(), connection };
+        self.view.neighbours.lock().unwrap().push(neighbour);
+    }
+
+    /// What it answers when the peer of `by` compares one record.
+    pub(crate) async fn compare(&self, by: &Self, record: ComparedRecord) -> RecordDifference {
+        let request = CompareHeader {
+            channel_id: CHANNEL.to_owned(),
+            identity: by.view.signer.serialized(),
+            records: vec![record],
+            timestamp: now(),
+            vault: carecord_proto::vault_name(&self.msp_id, &self.address.to_string()),
+            nonce: nonce(),
+            call: "Compare".to_owned(),
+            ..CompareHeader::default()
+        }
+        .encode_to_vec();
+        let signature = by.view.signer.sign(&request).unwrap().into();
+        let signed = tonic::Request::new(SignedRequest { request: request.into(), signature });
+        self.service.compare(signed).await.unwrap().into_inner().records.remove(0)
     }
 
     /// Uploads a content for version 1 of a record.

@@ -1,0 +1,50 @@
+//! Tells the vault which records the peer's new blocks have added or erased.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use carecord_health::events::{RECORD_ADDED, RECORD_ERASED, RECORD_VERSION_ADDED, RecordChange};
+use carecord_peer::{Channel, Peer};
+use carecord_proto::protos::ChaincodeEvent;
+use carecord_vault::VaultService;
+
+/// How soon after its block a change is seen.
+const PAUSE: Duration = Duration::from_secs(1);
+/// With more new blocks than these, the vault checks everything instead, as it does for a channel that it has not seen yet.
+const BLOCKS_LOOKED_AT: u64 = 100;
+
+pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
+    let mut seen = HashMap::new();
+    loop {
+        for channel in peer.channels() {
+            let height = *channel.height().borrow();
+            let from = seen.insert(channel.id().to_owned(), height);
+            let from = from.filter(|from| height.saturating_sub(*from) <= BLOCKS_LOOKED_AT);
+            let report = |number| report_block(&channel, number, &vault);
+            if from.and_then(|from| (from..height).try_for_each(report)).is_none() {
+                vault.check_channel(channel.id());
+                vault.sweep_soon();
+            }
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
+}
+
+/// `None` if the block cannot be read.
+fn report_block(channel: &Channel, number: u64, vault: &VaultService) -> Option<()> {
+    let block = channel.committed(number).ok()??;
+    let is_health = |event: &&ChaincodeEvent| event.chaincode_id == carecord_health::NAME;
+    for event in block.events.iter().filter(is_health) {
+        match event.event_name.as_str() {
+            RECORD_ERASED => vault.sweep_soon(),
+            RECORD_ADDED | RECORD_VERSION_ADDED => {
+                if let Ok(change) = serde_json::from_slice::<RecordChange>(&event.payload) {
+                    vault.expect_record(channel.id(), change.record);
+                }
+            }
+            _ => {}
+        }
+    }
+    Some(())
+}

@@ -1,0 +1,92 @@
+//! The last step of a client's write: it is confirmed only when it would survive the loss of any one vault (decision 83).
+
+use carecord_health::access;
+use carecord_health::ids::{Id, MspId};
+use carecord_proto::carecord::vault::Protect;
+use tonic::Status;
+
+use crate::copies::Kept;
+use crate::copying::Copy;
+use crate::limits::{COPY_PAUSE, COPY_TRIES, WRAPS_PER_REQUEST};
+use crate::recovery::reconcile::Purpose;
+use crate::replication::Lane;
+use crate::requests::id;
+use crate::{Error, VaultService};
+
+impl VaultService {
+    pub(crate) async fn protect(&self, channel: &str, asked: Protect) -> Result<(), Status> {
+        if asked.record_ids.len().max(asked.absent.len()) > WRAPS_PER_REQUEST {
+            return Err(Error::TooManyWraps.into());
+        }
+        let records = asked.record_ids.into_iter().map(id).collect::<Result<Vec<_>, _>>()?;
+        let absent = asked.absent.into_iter().map(MspId::new).collect::<Option<Vec<_>>>();
+        let absent = absent.ok_or(Error::Malformed("MSP id"))?;
+        let mut exposed = Vec::new();
+        for record in records.iter().filter_map(|it| access::record(&self.0.state(channel), it)) {
+            let is_exposed =
+                record.keepers.len() == 2 || record.keepers.iter().any(|it| absent.contains(it));
+            exposed.extend(is_exposed.then(|| record.id.clone()));
+            if asked.contents {
+                let (cid, version, size) = (record.cid, record.version, record.size);
+                self.protect_content(Kept {
+                    cid,
+                    channel: channel.to_owned(),
+                    record: record.id,
+                    version,
+                    size,
+                })
+                .await?;
+            }
+        }
+        if exposed.is_empty() {
+            Ok(())
+        } else {
+            self.protect_shares(channel, exposed, absent).await
+        }
+    }
+
+    async fn protect_shares(
+        &self,
+        channel: &str,
+        records: Vec<Id>,
+        absent: Vec<MspId>,
+    ) -> Result<(), Status> {
+        let report = self.reconcile(channel, records, Purpose::Protect(absent)).await?;
+        self.wait_for_replicas(Lane::Keys).await;
+        report.outage.map_or(Ok(()), |cause| Err(Error::Unprotected(cause).into()))
+    }
+
+    /// The transfer goes on if the client gives up, so a repeated request for a large ciphertext ends.
+    async fn protect_content(&self, kept: Kept) -> Result<(), Status> {
+        let vault = self.clone();
+        let copying = tokio::spawn(async move {
+            // The other vaults take a ciphertext only when their ledgers name it, and they may be a block behind.
+            for attempt in 0..COPY_TRIES {
+                if vault.has_second_copy(&kept).await {
+                    return true;
+                }
+                tokio::time::sleep(COPY_PAUSE * (1 << attempt)).await;
+            }
+            false
+        });
+        let alone = || Error::Unprotected("no second organisation has its ciphertext".to_owned());
+        if copying.await.unwrap_or(false) { Ok(()) } else { Err(alone().into()) }
+    }
+
+    /// Sends the ciphertext to another organisation, or fetches it from one.
+    async fn has_second_copy(&self, kept: &Kept) -> bool {
+        let Some(places) = self.0.places(kept).filter(|it| !it.others.is_empty()) else {
+            return true;
+        };
+        if !self.has_content(kept).await {
+            // A storage contract may have placed it elsewhere.
+            return !(places.is_here || places.is_home) || self.fetch_content(kept).await;
+        }
+        for other in &places.others {
+            if matches!(self.copy_at(other, kept).await, Ok(Copy::Proven | Copy::Sent)) {
+                return true;
+            }
+        }
+        false
+    }
+}

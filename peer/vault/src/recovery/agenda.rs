@@ -1,0 +1,241 @@
+//! Which records a vault compares, and when. The agenda is not stored: the check of each channel at start-up rebuilds it.
+//!
+//! An idle vault compares one page of each channel at each pause, however many records there are.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::Bound;
+use std::time::Duration;
+
+use carecord_health::ids::Id;
+use parking_lot::Mutex;
+use tokio::time::{Instant, sleep};
+use tonic::Status;
+
+use super::reconcile::Purpose;
+use crate::limits::{
+    NEW_RECORD_GRACE, RECORDS_PER_COMPARISON, SHORT_RECORDS_MAX, SHORT_RECORDS_PAUSE, SWEEP_PAUSE,
+    SWEEP_REST,
+};
+use crate::service::Inner;
+use crate::{Error, VaultService};
+
+/// A channel, and a record of it.
+type Place = (String, Id);
+
+#[derive(Default)]
+pub(crate) struct Agenda(Mutex<Entries>);
+
+#[derive(Default)]
+struct Entries {
+    /// Counts the additions. An entry is removed only by a comparison that began after it was added.
+    clock: u64,
+    short: BTreeMap<Place, u64>,
+    /// Channels whose records are all to be compared.
+    unchecked: BTreeMap<String, u64>,
+    /// Records that were just committed, oldest first.
+    new: VecDeque<(Instant, Place)>,
+}
+
+impl Agenda {
+    pub(super) fn now(&self) -> u64 {
+        self.0.lock().clock
+    }
+
+    pub(crate) fn add_short(&self, channel: &str, record: &Id) {
+        let (mut entries, place) = (self.0.lock(), (channel.to_owned(), record.clone()));
+        let at = entries.tick();
+        if entries.short.len() < SHORT_RECORDS_MAX || entries.short.contains_key(&place) {
+            entries.short.insert(place, at);
+        } else {
+            entries.unchecked.insert(place.0, at);
+        }
+    }
+
+    pub(super) fn remove_short<'a>(
+        &self,
+        channel: &str,
+        records: impl Iterator<Item = &'a Id>,
+        begun: u64,
+    ) {
+        let mut entries = self.0.lock();
+        for place in records.map(|it| (channel.to_owned(), it.clone())) {
+            if entries.short.get(&place).is_some_and(|added| *added <= begun) {
+                entries.short.remove(&place);
+            }
+        }
+    }
+
+    /// The next short records, which are all of one channel.
+    fn short_after(&self, after: Option<&Place>) -> Vec<Place> {
+        let entries = self.0.lock();
+        let rest = entries
+            .short
+            .range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+        let mut page =
+            Vec::from_iter(rest.take(RECORDS_PER_COMPARISON).map(|(place, _)| place.clone()));
+        page.truncate(page.partition_point(|it| it.0 == page[0].0));
+        page
+    }
+
+    fn take_new(&self) -> Vec<Place> {
+        let mut entries = self.0.lock();
+        let due =
+            entries.new.partition_point(|(committed, _)| committed.elapsed() >= NEW_RECORD_GRACE);
+        entries.new.drain(..due).map(|(_, place)| place).collect()
+    }
+}
+
+impl Entries {
+    fn tick(&mut self) -> u64 {
+        self.clock += 1;
+        self.clock
+    }
+}
+
+impl VaultService {
+    /// Has all records of a channel compared with the other holders: the vault may have missed any of them.
+    pub fn check_channel(&self, channel: &str) {
+        let mut entries = self.0.agenda.0.lock();
+        let at = entries.tick();
+        entries.unchecked.insert(channel.to_owned(), at);
+    }
+
+    /// Has the vault look for the key shares and the ciphertext of a version that was just committed.
+    pub fn expect_record(&self, channel: &str, record: Id) {
+        let mut entries = self.0.agenda.0.lock();
+        if entries.new.len() < SHORT_RECORDS_MAX {
+            entries.new.push_back((Instant::now(), (channel.to_owned(), record)));
+        } else {
+            drop(entries);
+            self.check_channel(channel);
+        }
+    }
+
+    /// Works through the agenda until the future is dropped. After each `pause` it also compares one page of each channel.
+    pub async fn keep_complete(&self, channels: impl Fn() -> Vec<String>, pause: Duration) {
+        tokio::join!(
+            self.retry_short(),
+            self.check_channels(),
+            self.watch_new(),
+            self.scrub(channels, pause)
+        );
+    }
+
+    async fn retry_short(&self) {
+        let mut after = None;
+        loop {
+            let page = self.0.agenda.short_after(after.as_ref());
+            after = page.last().cloned();
+            let mut has_progressed = false;
+            if let Some((channel, _)) = &after {
+                let (records, count) =
+                    (Vec::from_iter(page.into_iter().map(|it| it.1)), self.short_records());
+                let report = logged(self.reconcile(channel, records, Purpose::Retry).await);
+                has_progressed =
+                    report.is_some_and(|it| it.has_progressed) || self.short_records() < count;
+            }
+            if !has_progressed {
+                sleep(SHORT_RECORDS_PAUSE).await;
+            }
+        }
+    }
+
+    /// How many records wait for a key share or a ciphertext.
+    pub fn short_records(&self) -> usize {
+        self.0.agenda.0.lock().short.len()
+    }
+
+    /// How many channels have yet to be compared. Until then, [`Self::short_records`] may be too low.
+    pub fn unchecked_channels(&self) -> usize {
+        self.0.agenda.0.lock().unchecked.len()
+    }
+
+    async fn check_channels(&self) {
+        let mut due = BTreeMap::<String, Instant>::new();
+        loop {
+            let unchecked = self.0.agenda.0.lock().unchecked.clone();
+            for (channel, added) in unchecked {
+                let begun = Instant::now();
+                if due.get(&channel).is_some_and(|due| begun < *due) {
+                    continue;
+                }
+                let is_checked = logged(self.check_all(&channel).await) == Some(true);
+                let mut entries = self.0.agenda.0.lock();
+                if is_checked && entries.unchecked.get(&channel) == Some(&added) {
+                    entries.unchecked.remove(&channel);
+                }
+                // Repeated checks of a large channel must leave the vault time to serve.
+                due.insert(
+                    channel,
+                    Instant::now() + (begun.elapsed() * SWEEP_REST).min(SWEEP_PAUSE),
+                );
+            }
+            sleep(SHORT_RECORDS_PAUSE).await;
+        }
+    }
+
+    /// Returns whether another holder has answered about every record. It gives up when none answers at all.
+    async fn check_all(&self, channel: &str) -> Result<bool, Status> {
+        let (mut after, mut is_checked) = (None, true);
+        loop {
+            let (report, last) = self.check_page(channel, after).await?;
+            is_checked &= report.unanswered == 0;
+            if last.is_none() || report.unanswered == RECORDS_PER_COMPARISON {
+                return Ok(is_checked);
+            }
+            after = last;
+        }
+    }
+
+    async fn watch_new(&self) {
+        let gauge = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+        loop {
+            self.0.metrics.short_records.set(gauge(self.short_records()));
+            self.0.metrics.unchecked_channels.set(gauge(self.unchecked_channels()));
+            sleep(SHORT_RECORDS_PAUSE).await;
+            let new = self.0.agenda.take_new();
+            if !new.is_empty() {
+                logged(
+                    self.blocking(move |inner| new.iter().try_for_each(|it| inner.look_at(it)))
+                        .await,
+                );
+            }
+        }
+    }
+
+    async fn scrub(&self, channels: impl Fn() -> Vec<String>, pause: Duration) {
+        let mut cursors = BTreeMap::<String, Id>::new();
+        loop {
+            sleep(pause).await;
+            for channel in BTreeSet::from_iter(channels()) {
+                let page = logged(self.check_page(&channel, cursors.remove(&channel)).await);
+                cursors.extend(page.and_then(|(_, last)| Some((channel, last?))));
+            }
+        }
+    }
+}
+
+impl Inner {
+    /// Notes a new record as short if something of it is missing here. No other vault is asked.
+    fn look_at(&self, (channel, record): &Place) -> Result<(), Error> {
+        let Some(holding) = self.holding(channel, record)? else { return Ok(()) };
+        let rows = self.rows(channel, &holding.record)?;
+        let has_key = rows.iter().any(|row| {
+            row.is_patients && !holding.partner().is_some_and(|it| row.lacks_spare_for(it))
+        });
+        if !(has_key || holding.others.is_empty())
+            || !self.absent_contents(channel, record)?.is_empty()
+        {
+            self.agenda.add_short(channel, record);
+        }
+        Ok(())
+    }
+}
+
+fn logged<T>(result: Result<T, Status>) -> Option<T> {
+    result
+        .inspect_err(|status| {
+            tracing::warn!(reason = status.message(), "records could not be compared")
+        })
+        .ok()
+}

@@ -1,0 +1,211 @@
+//! Applies the other holders' answers: stores the rows that this vault lacks, and adds or drops spare shares.
+
+use std::collections::{BTreeMap, HashMap};
+
+use carecord_health::ids::MspId;
+use carecord_proto::carecord::vault::{OfferedRow, RecordDifference, SharePart, SpareShare, Wrap};
+use prost::Message;
+use rocksdb::WriteBatch;
+
+use super::holding::{Holding, Row};
+use super::parts::label;
+use super::reconcile::{Purpose, Report};
+use super::spares::with_spare;
+use crate::Error;
+use crate::limits::DELETION_GRACE_SECONDS;
+use crate::once::Moment;
+use crate::service::{Inner, now};
+use crate::wraps::{Mark, Named, Storing};
+
+/// What each holder that was asked about a record said. `None` if it did not answer.
+pub(super) type Answers = BTreeMap<MspId, Option<RecordDifference>>;
+
+/// One record's answers.
+struct Merge<'a> {
+    vault: &'a Inner,
+    channel: &'a str,
+    holding: &'a Holding,
+    answers: Answers,
+}
+
+/// What is to be written for one record.
+struct Changes<'a> {
+    holding: &'a Holding,
+    recovered: Vec<(Named, Mark)>,
+    /// Rows, and the spare share that each is to have.
+    spares: Vec<(Row, Option<SpareShare>)>,
+}
+
+impl Inner {
+    pub(super) fn merge_answers(
+        &self,
+        channel: &str,
+        holdings: &[Holding],
+        (answers, purpose): (&mut BTreeMap<String, Answers>, &Purpose),
+        report: &mut Report,
+    ) -> Result<(), Error> {
+        let mut all = Vec::new();
+        for holding in holdings.iter().filter(|it| !it.others.is_empty()) {
+            let answers = answers.remove(holding.record.id.as_str()).unwrap_or_default();
+            let changes =
+                Merge { vault: self, channel, holding, answers }.changes(purpose, report)?;
+            if !(changes.recovered.is_empty() && changes.spares.is_empty()) {
+                all.push(changes);
+            }
+        }
+        if all.is_empty() {
+            return Ok(());
+        }
+        self.check_disk(0)?;
+        let (_writing, mut batch) = (self.store.writing(), WriteBatch::default());
+        // An erasure holds the same lock, so nothing erased comes back.
+        for changes in all.into_iter().filter(|it| !self.is_erased(channel, &it.holding.record.id))
+        {
+            self.add_changes(channel, changes, &mut batch, report)?;
+        }
+        report.has_progressed |= !batch.is_empty();
+        self.store.write(batch)
+    }
+
+    fn add_changes(
+        &self,
+        channel: &str,
+        changes: Changes<'_>,
+        batch: &mut WriteBatch,
+        report: &mut Report,
+    ) -> Result<(), Error> {
+        let (record, at) = (
+            &changes.holding.record.id,
+            Moment { seconds: now() - DELETION_GRACE_SECONDS, nanos: 0 },
+        );
+        for (named, mark) in changes.recovered {
+            let storing = Storing { record, wraps: &[named], mark };
+            match self.store.add_rows(channel, &storing, &|_, _, _| Ok(false), at, batch) {
+                Err(Error::DeletedSince) => drop(report.short.insert(record.clone())),
+                added => report.recovered += added?.len() as u64,
+            }
+        }
+        for (row, spare) in changes.spares {
+            // The share may have been deleted or replaced since it was read.
+            let is_same = |stored: &Vec<u8>| {
+                Wrap::decode(stored.as_slice()) == Wrap::decode(row.value.as_slice())
+            };
+            if let Some(stored) = self.store.db.get(&row.key)?.filter(is_same) {
+                batch.put(&row.key, with_spare(&stored, spare));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl<'a> Merge<'a> {
+    fn changes(&self, purpose: &Purpose, report: &mut Report) -> Result<Changes<'a>, Error> {
+        let rows = self.vault.rows(self.channel, &self.holding.record)?;
+        let is_unanswered = !self.answers.is_empty() && self.answered().next().is_none();
+        report.unanswered += usize::from(is_unanswered);
+        let mut is_short = is_unanswered && !rows.iter().any(|it| it.is_current);
+        let mut changes =
+            Changes { holding: self.holding, recovered: Vec::new(), spares: Vec::new() };
+        for offers in self.offers().into_values() {
+            let Some(row) = self.recovered(&offers) else {
+                report.missing += 1;
+                // If all have answered, a row that only one holder has is what a deletion left behind.
+                let is_leftover =
+                    offers.len() == 1 && self.answered().count() == self.answers.len();
+                is_short |= !is_leftover || offers.iter().any(|(_, it)| it.is_patients);
+                continue;
+            };
+            changes.recovered.push(row);
+        }
+        // The next attempt collects the partner's spare shares for the recovered rows.
+        is_short |= self.holding.partner().is_some() && !changes.recovered.is_empty();
+        for row in rows {
+            let spare = self.new_spare(&row, purpose).or_else(|| self.kept_spare(&row));
+            is_short |= match self.holding.partner() {
+                Some(partner) => {
+                    spare.is_none() && row.is_patients && self.answers.contains_key(partner)
+                }
+                None => spare.is_some(),
+            };
+            if spare != row.spare {
+                changes.spares.push((row, spare));
+            }
+        }
+        report.short.extend(is_short.then(|| self.holding.record.id.clone()));
+        Ok(changes)
+    }
+
+    fn answered(&self) -> impl Iterator<Item = (&MspId, &RecordDifference)> {
+        self.answers.iter().filter_map(|(holder, answer)| Some((holder, answer.as_ref()?)))
+    }
+
+    /// For each row that this vault lacks, each holder's offer with the id of its masks.
+    fn offers(&self) -> BTreeMap<u64, Vec<(&[u8], &OfferedRow)>> {
+        let mut offers = BTreeMap::<u64, Vec<_>>::new();
+        for (_, answer) in self.answered() {
+            // One offer of each holder, or a dishonest one could supply both parts.
+            let by_row: HashMap<u64, &OfferedRow> =
+                answer.offered.iter().map(|it| (it.row, it)).collect();
+            for (row, offer) in by_row {
+                offers.entry(row).or_default().push((answer.mask_id.as_ref(), offer));
+            }
+        }
+        offers
+    }
+
+    /// This vault's row, from the holders' parts or else from a spare share.
+    fn recovered(&self, offers: &[(&[u8], &OfferedRow)]) -> Option<(Named, Mark)> {
+        let fitting = offers.iter().filter(|(mask_id, _)| *mask_id == offers[0].0);
+        let parts = Vec::from_iter(fitting.filter_map(|(_, it)| it.part.clone()));
+        let from_spare = |(_, offer): &(&[u8], &OfferedRow)| {
+            let parts = self
+                .vault
+                .opened((self.channel, self.holding, offer.row), offer.spare.as_ref()?)?;
+            let [own] = parts.as_slice() else { return self.joined(&parts) };
+            let named = self.vault.taken((self.channel, &self.holding.record.id), own)?;
+            Some((named, Mark { by_owner: own.by_owner }))
+        };
+        self.joined(&parts).or_else(|| offers.iter().find_map(from_spare))
+    }
+
+    /// A card needs one part, and a key share needs two.
+    fn joined(&self, parts: &[SharePart]) -> Option<(Named, Mark)> {
+        let (record, one) = (&self.holding.record.id, parts.first()?);
+        let name =
+            |part: &SharePart| Some((label(record.as_str(), part.wrap.as_ref()?), part.emergency));
+        let other = parts.get(1).filter(|it| name(it) == name(one));
+        let by_owner = one.by_owner && other.is_some_and(|it| it.by_owner);
+        Some((self.vault.joined((self.channel, record), one, other.cloned())?, Mark { by_owner }))
+    }
+
+    /// The spare share that another holder has sent its part of.
+    fn new_spare(&self, row: &Row, purpose: &Purpose) -> Option<SpareShare> {
+        let holder = purpose.spare_for(self.holding).filter(|it| row.lacks_spare_for(it))?;
+        let (helper, answer) = self.answered().next()?;
+        let mut parts = vec![answer.sealed.get(&row.tag)?.clone()];
+        if helper != holder {
+            let masks = self
+                .vault
+                .masks_with(self.channel, helper)
+                .filter(|it| it.id() == answer.sealed_mask_id)?;
+            let own = self.vault.masked(row.stored(), holder, Some(&masks))?;
+            parts.push(self.vault.sealed(
+                (self.channel, &self.holding.record.id, row.tag),
+                &own,
+                holder,
+            )?);
+        }
+        Some(SpareShare { holder: holder.to_string(), parts })
+    }
+
+    /// A third holder's spare share stays until that holder has the row. A partner's stays as long as the row.
+    fn kept_spare(&self, row: &Row) -> Option<SpareShare> {
+        let spare = row.spare.as_ref()?;
+        let holder = self.holding.others.iter().find(|it| it.as_str() == spare.holder)?;
+        let answer = self.answers.get(holder).and_then(Option::as_ref);
+        let is_delivered = answer.is_some_and(|it| !it.lacking.contains(&row.tag));
+        let is_needed =
+            self.holding.partner().is_some() || (!is_delivered && self.vault.is_live(row.stored()));
+        is_needed.then(|| spare.clone())
+    }
+}

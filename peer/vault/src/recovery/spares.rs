@@ -1,0 +1,81 @@
+//! Spare shares: a vault keeps another holder's key share, in a form that only that holder can read (decision 83).
+//!
+//! A spare share is the last field of the vault's own row, so whatever deletes the row deletes it too.
+
+use carecord_health::homes::vault_key;
+use carecord_health::ids::{Id, MspId};
+use carecord_proto::carecord::vault::{SealedPart, SharePart, SpareShare};
+use carecord_sealing::Sealed;
+use carecord_sealing::recovery::{open_part, seal_part};
+use prost::Message;
+use zeroize::Zeroizing;
+
+use super::holding::Holding;
+use crate::service::Inner;
+
+#[derive(Message)]
+struct SpareField {
+    #[prost(message, optional, tag = "102")]
+    spare: Option<SpareShare>,
+}
+
+pub(crate) fn spare_of(row: &[u8]) -> Option<SpareShare> {
+    SpareField::decode(row).ok()?.spare
+}
+
+/// The same row with this spare share, or without one.
+pub(crate) fn with_spare(row: &[u8], spare: Option<SpareShare>) -> Vec<u8> {
+    let old = SpareField { spare: spare_of(row) }.encode_to_vec();
+    let without = row.strip_suffix(old.as_slice()).unwrap_or(row);
+    [without, &SpareField { spare }.encode_to_vec()].concat()
+}
+
+impl Inner {
+    /// `None` unless the keys of both vaults are registered.
+    pub(super) fn sealed(
+        &self,
+        (channel, record, row): (&str, &Id, u64),
+        part: &SharePart,
+        holder: &MspId,
+    ) -> Option<SealedPart> {
+        let (state, sender) = (self.state(channel), self.organisation().ok()?);
+        vault_key(&state, &sender).filter(|it| it == self.custodian.public())?;
+        let key = vault_key(&state, holder)?;
+        let (part, label) = (Zeroizing::new(part.encode_to_vec()), label(channel, record, row));
+        let Sealed { enc, ciphertext } = seal_part(&part, &label, &self.custodian, &key).ok()?;
+        Some(SealedPart {
+            sender: sender.to_string(),
+            enc: enc.into(),
+            ciphertext: ciphertext.into(),
+        })
+    }
+
+    /// The parts in a spare share for this vault: its own share, or one masked part from each of the two other holders.
+    ///
+    /// Nothing else is accepted, so one dishonest holder cannot plant a row here.
+    pub(super) fn opened(
+        &self,
+        (channel, holding, row): (&str, &Holding, u64),
+        spare: &SpareShare,
+    ) -> Option<Vec<SharePart>> {
+        let senders = spare.parts.iter().map(|it| MspId::new(it.sender.as_str()));
+        let senders = senders.collect::<Option<Vec<_>>>()?;
+        let is_sound = match senders.as_slice() {
+            [only] => *only == self.organisation().ok()?,
+            [one, other] => holding.others.contains(one) && holding.third(one) == Some(other),
+            _ => false,
+        };
+        let label = label(channel, &holding.record.id, row);
+        let open = |(part, sender): (&SealedPart, &MspId)| {
+            let sealed = Sealed { enc: part.enc.to_vec(), ciphertext: part.ciphertext.to_vec() };
+            let key = vault_key(&self.state(channel), sender)?;
+            let opened = open_part(&sealed, &label, &key, &self.custodian).ok()?;
+            SharePart::decode(opened.as_slice()).ok()
+        };
+        is_sound.then(|| spare.parts.iter().zip(&senders).map(open).collect())?
+    }
+}
+
+fn label(channel: &str, record: &Id, row: u64) -> Vec<u8> {
+    format!("{channel}/{record}/{row}").into_bytes()
+}

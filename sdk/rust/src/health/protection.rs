@@ -1,0 +1,49 @@
+//! The last step of storing key shares: the write must survive the loss of any one vault (decision 83).
+
+use carecord_health::ids::MspId;
+use carecord_health::model::Record;
+use carecord_proto::carecord::vault::Protect;
+use futures::future::try_join_all;
+
+use super::Person;
+use crate::Error;
+use crate::wrap::NEEDED;
+
+/// What a write has stored.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Stored {
+    /// A new version, whose ciphertext only one vault may have so far.
+    Version,
+    /// Further key shares of a version.
+    Shares,
+}
+
+impl Person {
+    /// `confirmed` are the holders that have stored their shares. If a record has none to spare, they keep spare shares.
+    pub(super) async fn protect(
+        &self,
+        records: &[Record],
+        confirmed: &[&MspId],
+        stored: Stored,
+    ) -> Result<(), Error> {
+        let mut requests = std::collections::BTreeMap::<&MspId, Protect>::new();
+        for record in records.iter().filter(|it| it.keepers.len() > 1) {
+            let (present, absent): (Vec<_>, Vec<_>) =
+                record.keepers.iter().partition(|it| confirmed.contains(it));
+            let is_exposed = present.len() <= NEEDED.into();
+            for (place, holder) in present.into_iter().enumerate() {
+                let contents = stored == Stored::Version && place == 0;
+                if contents || is_exposed {
+                    let request = requests.entry(holder).or_default();
+                    request.record_ids.push(record.id.to_string());
+                    request.absent.extend(absent.iter().map(ToString::to_string));
+                    request.absent.sort();
+                    request.absent.dedup();
+                    request.contents |= contents;
+                }
+            }
+        }
+        let send = |(holder, request)| async move { self.vault(holder)?.protect(request).await };
+        try_join_all(Vec::from_iter(requests.into_iter().map(send))).await.map(drop)
+    }
+}
