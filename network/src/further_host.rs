@@ -8,12 +8,14 @@ mod add;
 mod anchors;
 mod custodian;
 mod export;
+mod relist;
 mod status;
 
 pub(crate) use add::{Addition, add};
 pub(crate) use anchors::remove;
 pub(crate) use custodian::{create_first_key, require_shared_key};
 pub(crate) use export::Export;
+pub(crate) use relist::relist_if_restored;
 pub(crate) use status::{problems, replicas};
 
 use crate::codes::Code;
@@ -22,6 +24,11 @@ use crate::state::{NetworkFile, NodeEntry};
 
 /// The vault's key for break-glass access, below a peer's data directory. All replicas have the same one.
 pub(crate) const CUSTODIAN_KEY: &str = "vault/custodian.key";
+
+/// Whether this host was the organisation's first. Only that one runs the CA service.
+pub(crate) fn is_original(file: &NetworkFile) -> bool {
+    file.nodes_of("ca").next().is_some()
+}
 
 /// The peer of this host.
 fn own_peer(file: &NetworkFile) -> Outcome<&NodeEntry> {

@@ -4,6 +4,7 @@
 //! orderer or peer, and ends it gracefully on SIGTERM or Ctrl-C.
 
 pub(crate) mod application;
+pub(crate) mod background;
 pub mod ca;
 pub mod config;
 pub(crate) mod data;

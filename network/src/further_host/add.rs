@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::{Export, anchors, own_peer, problems, replicas};
+use super::{Export, anchors, is_original, own_peer, problems, replicas};
 use crate::bringup::host::{self, Place, Plan};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
@@ -84,7 +84,7 @@ impl Addition {
         let file = dir.read()?;
         let peer = own_peer(&file)?;
         let is_same = peer.address == self.place.peer_address() && self.export.is_of(peer);
-        if !is_same || file.nodes_of("ca").next().is_some() {
+        if !is_same || is_original(&file) {
             let cause = format!("the directory already holds the host at {}", peer.address);
             return Err(Failure::new(Code::OldFolder, cause)
                 .at(dir.root().display())

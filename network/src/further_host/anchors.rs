@@ -5,7 +5,7 @@ use std::time::Duration;
 use carecord_proto::common::ConfigGroup;
 use carecord_proto::protos::AnchorPeer;
 
-use super::own_peer;
+use super::{is_original, own_peer};
 use crate::codes::Code;
 use crate::configuring::organisation::edit_anchors;
 use crate::configuring::{self, Change, port_of};
@@ -15,12 +15,12 @@ use crate::state::host::host_of;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Lists a peer of this organisation on all of this host's channels.
+/// Lists this host's peer on all of its channels. The original host comes first, because that one has the orderer.
 pub(super) async fn announce(session: &Session, address: &str) -> Outcome<()> {
     let anchor = anchor(address)?;
     let add = |all: &mut Vec<AnchorPeer>| {
         if !all.contains(&anchor) {
-            all.push(anchor.clone());
+            all.insert(if is_original(session.file()) { 0 } else { all.len() }, anchor.clone());
         }
     };
     change_all(session, &add).await.map(drop)

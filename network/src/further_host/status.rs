@@ -8,8 +8,10 @@ use serde::Serialize;
 use super::own_peer;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::founding::Member;
 use crate::session::{Session, from_sdk};
-use crate::state::NodeEntry;
+use crate::state::host::newest_kept;
+use crate::state::{ChannelEntry, NodeEntry};
 
 const TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -53,6 +55,9 @@ pub(crate) async fn replicas(session: &Session) -> Outcome<Vec<Replica>> {
             let mut others = peers.iter().zip(&answers).filter(|it| it.0.address != peer.address);
             let problem = match answer {
                 Err(failure) => Some(failure.cause().to_owned()),
+                Ok(_) if !is_listed(channel, peer) => {
+                    Some("the channel does not list it".to_owned())
+                }
                 Ok(own) => others.find_map(|(other, theirs)| {
                     Some(format!("{} {}", own.difference(peer, theirs)?, other.address))
                 }),
@@ -65,6 +70,12 @@ pub(crate) async fn replicas(session: &Session) -> Outcome<Vec<Replica>> {
         }
     }
     Ok(all)
+}
+
+/// Other members know only the anchor peers of the newest configuration.
+fn is_listed(channel: &ChannelEntry, peer: &NodeEntry) -> bool {
+    let Ok((_, newest)) = newest_kept(&channel.genesis_file) else { return true };
+    Member::all_of(&newest).iter().any(|it| it.peers.contains(&peer.address))
 }
 
 /// All problems in one line, if there are any.

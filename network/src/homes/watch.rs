@@ -10,16 +10,16 @@ use std::time::Duration;
 use carecord_monitoring::PeerMetrics;
 use carecord_peer::Peer;
 use carecord_vault::VaultService;
-use tokio::sync::{oneshot, watch};
+use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-use super::{Main, members, shares, waiting};
+use super::{Main, members, waiting};
 use crate::catch_up;
-use crate::codes::Code;
-use crate::error::{Failure, Outcome};
-use crate::renewal::automatic::{directory_of, in_session};
+use crate::error::Outcome;
+use crate::node::background::in_thread;
+use crate::renewal::automatic::directory_of;
 use crate::session::Session;
-use crate::state::{NetworkDir, host, replace_file};
+use crate::state::{NetworkDir, host};
 use seen::Seen;
 pub(crate) use seen::is_replaced;
 
@@ -29,17 +29,12 @@ const TICK: Duration = Duration::from_secs(2);
 const PASS_INTERVAL: Duration = Duration::from_secs(60);
 /// In a single directory, the command that changed the main channel gets this long to update the home channels itself.
 const COMMAND_FIRST: Duration = Duration::from_secs(15);
-/// A pass runs the same code as a command, so it gets the stack of a main thread.
-const STACK_BYTES: usize = 8 << 20;
 
 /// Starts watching. A peer outside a network directory has no administrator's key, and only reports.
-pub(crate) fn start(config_file: &Path, peer: &Arc<Peer>, vault: &VaultService, is_restored: bool) {
+pub(crate) fn start(config_file: &Path, peer: &Arc<Peer>, vault: &VaultService) {
     let (dir, (tell, told)) = (directory_of(config_file), watch::channel(Vec::new()));
     tokio::spawn(look(Arc::clone(peer), vault.clone(), tell));
     if let Some(dir) = dir {
-        if is_restored && replace_file(&repair_mark(&dir), b"").is_err() {
-            tracing::warn!("if this organisation holds home channels, run `carecord home repair`");
-        }
         tokio::spawn(act(dir, Arc::clone(peer), told));
     }
 }
@@ -80,7 +75,7 @@ async fn act(dir: NetworkDir, peer: Arc<Peer>, mut told: watch::Receiver<Vec<See
             sleep(COMMAND_FIRST).await;
         }
         let mut due = told.borrow_and_update().clone();
-        due.retain(|it| is_host || repair_mark(&dir).exists() || it.lags(&peer));
+        due.retain(|it| is_host || it.lags(&peer));
         let mains = BTreeSet::from_iter(due.iter().map(|it| it.main.clone()));
         let outcome = pass(dir.root().to_owned(), mains).await;
         due.iter().for_each(|it| expect_newest(&dir, &peer, it));
@@ -107,40 +102,21 @@ fn expect_newest(dir: &NetworkDir, peer: &Peer, seen: &Seen) {
     }
 }
 
-/// Uses a thread, because locks and calls to the orderer's administration block.
 async fn pass(root: PathBuf, mains: BTreeSet<String>) -> Outcome<()> {
     if mains.is_empty() {
         return Ok(());
     }
-    let (done, outcome) = oneshot::channel();
-    let work = move || {
-        let _ = done.send(in_session(&root, async |it| steps(it, &mains).await));
-    };
-    let thread = std::thread::Builder::new().name("homes".to_owned()).stack_size(STACK_BYTES);
-    thread.spawn(work).map_err(|it| Failure::new(Code::NodeStopped, it))?;
-    outcome.await.map_err(|it| Failure::new(Code::NodeStopped, it))??
+    in_thread("homes", root, async move |session| steps(session, &mains).await).await
 }
 
 async fn steps(session: &Session, mains: &BTreeSet<String>) -> Outcome<()> {
     if catch_up::is_pending(session.file()) {
         return Err(waiting("this host is catching up after a restore".to_owned()));
     }
-    let (mut synced, mark) = (Ok(()), repair_mark(session.dir()));
+    let mut synced = Ok(());
     for name in mains {
         let outcome = members::sync(Main { session, name }).await;
         synced = synced.and(outcome);
     }
-    if mark.exists() {
-        for name in mains {
-            shares::repair_all(Main { session, name }, None).await?;
-        }
-        std::fs::remove_file(&mark).map_err(|error| Failure::file(&mark, &error))?;
-        tracing::info!("the key shares of the home channels are recovered");
-    }
     synced
-}
-
-/// This file exists from a restore until the vaults have recovered their newer key shares.
-fn repair_mark(dir: &NetworkDir) -> PathBuf {
-    dir.genesis("homes").with_extension("repair")
 }

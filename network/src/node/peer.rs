@@ -55,7 +55,8 @@ pub(super) async fn run(
     let gate = Gate::start(config, Arc::clone(&peer), catch_up.clone());
     let routes = vault::add_to(peer.routes_behind(gate.clone()), &vault, &gate);
     let handle = peer.serve(routes).await.map_err(|error| failed(config, &error))?;
-    crate::homes::watch::start(path, &peer, &vault, catch_up.health().is_err());
+    crate::homes::watch::start(path, &peer, &vault);
+    crate::further_host::relist_if_restored(path, catch_up);
     let (watched, progress) = (Arc::clone(&peer), catch_up.clone());
     let health = Arc::new(move || watched.health().and_then(|()| progress.health()));
     let beside = observed.serve(config, &identity, "peer", health).await?;

@@ -14,16 +14,20 @@ use crate::configuring::organisation::ORDERER;
 use crate::configuring::{Current, consenters};
 use crate::error::{Failure, Outcome};
 use crate::founding::{Member, Orderer};
+use crate::further_host::is_original;
 use crate::homes::config::{govern, section, update};
 use crate::homes::{Main, PATIENCE, waiting};
 use crate::node::config::NodeConfig;
 use crate::output::Output;
 use crate::session::{Session, takes_connections};
 use crate::state::{NodeEntry, host};
-use crate::{bringup, participation};
+use crate::{bringup, participation, supervisor};
 
 /// An orderer that has just fetched the block which names it becomes a consenter within this time.
 const PROMOTION: Duration = Duration::from_secs(3);
+
+/// The name of an orderer that a host gets for its home channels.
+const NEW_ORDERER: &str = "orderer";
 
 /// This host's orderer, if this is the organisation's first host.
 pub(super) fn own(main: Main<'_>) -> Outcome<Option<&NodeEntry>> {
@@ -45,7 +49,7 @@ pub(in crate::homes) fn provide(main: Main<'_>, output: Output) -> Outcome<Order
         return Err(Failure::new(Code::OtherForm, "this is not the organisation's first host")
             .hint("run the command there. Further hosts follow by themselves"));
     }
-    let (dir, name) = (main.session.dir(), own(main)?.map_or("orderer", |it| &it.name));
+    let (dir, name) = (main.session.dir(), own(main)?.map_or(NEW_ORDERER, |it| &it.name));
     bringup::host::add_orderer(dir, name)?;
     let file = dir.read()?;
     let node = file.own_node(name)?;
@@ -91,8 +95,11 @@ impl Holder<'_> {
 
     /// An orderer that has lost its votes is withdrawn. When the others have removed it, it is emptied and announced again.
     pub(super) async fn tend_orderer(&self, current: &Current) -> Outcome<()> {
-        let (session, Some(node)) = (self.main.session, own(self.main)?) else { return Ok(()) };
-        let is_listed = host::orderers(&current.bundle).iter().any(|it| it.0 == node.organisation);
+        let is_listed =
+            host::orderers(&current.bundle).iter().any(|it| it.0 == self.admin.organisation);
+        let (session, Some(node)) = (self.main.session, own(self.main)?) else {
+            return self.replace_lost_orderer(is_listed).await;
+        };
         if !is_listed {
             discard(session, node, self.home)?;
         } else if !participation::is_on(session, node, &current.channel)? {
@@ -105,6 +112,26 @@ impl Holder<'_> {
             return Err(waiting("this host's orderer is not a current consenter yet".to_owned()));
         }
         Ok(())
+    }
+
+    /// A host that was restored from before it became a witness has lost its orderer. That one is withdrawn before a new one starts.
+    async fn replace_lost_orderer(&self, is_listed: bool) -> Outcome<()> {
+        let (session, announced) = (self.main.session, self.announced(&self.admin.msp_id));
+        if announced.is_none() || !is_first_host(self.main)? || !is_original(session.file()) {
+            return Ok(());
+        }
+        if announced != Some(None) {
+            self.main.post(self.home, HomeNotice::ORDERER, &None::<Orderer>).await?;
+        } else if !is_listed {
+            let is_supervised =
+                session.file().nodes_of("peer").any(|it| supervisor::manages(&it.pid_file));
+            match is_supervised {
+                // The supervisor starts it, and `network status` says so until then.
+                true => bringup::host::add_orderer(session.dir(), NEW_ORDERER)?,
+                false => drop(provide(self.main, Output::silent())?),
+            }
+        }
+        Err(waiting("this host's lost orderer is being replaced".to_owned()))
     }
 
     fn standing(&self, node: &NodeEntry) -> Outcome<participation::Standing> {

@@ -189,7 +189,13 @@ impl VaultService {
 
     async fn watch_new(&self) {
         let gauge = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+        let mut is_checking = false;
         loop {
+            is_checking |= self.unchecked_channels() > 0;
+            if is_checking && self.unchecked_channels() + self.short_records() == 0 {
+                tracing::info!("the vault has all its key shares and ciphertexts");
+                is_checking = false;
+            }
             self.0.metrics.short_records.set(gauge(self.short_records()));
             self.0.metrics.unchecked_channels.set(gauge(self.unchecked_channels()));
             sleep(SHORT_RECORDS_PAUSE).await;

@@ -23,6 +23,17 @@ const REPLACED: [(&str, &str, &str); 1] = [(
     "an app that may not read allergies still gets the warning against an order",
 )];
 
+/// The cases of `faults/durability` about outages, restores, restarts, backups, renewal and the CA. Each founds its own network.
+const DURABILITY: [&str; 7] = [
+    "ca-damaged-log-forgets-revocation",
+    "outage-then-restore-loses-record",
+    "removed-first-host-restored",
+    "restart-without-archive-stops-peer",
+    "restored-witness-has-no-orderer",
+    "second-host-never-renews",
+    "stopped-backup-stays-for-ever",
+];
+
 macro_rules! cases {
     ($name:literal, $group:literal, $directory:literal, $count:literal) => {
         Check {
@@ -43,6 +54,12 @@ pub(super) const CHECKS: &[Check] = &[
     cases!("faults-operations", "operations", "faults/operations", 9),
     cases!("faults-portal", "portal", "faults/portal", 8),
     cases!("faults-pharmacy", "claims", "faults/benefits/claim-pharmacy-two-items", 1),
+    Check {
+        name: "faults-durability",
+        group: "operations",
+        goal: "7 of 7 cases are right",
+        work: |context| Box::pin(durability(context)),
+    },
     cases!("cases", "outside", "cases", 21),
 ];
 
@@ -50,10 +67,7 @@ pub(super) const CHECKS: &[Check] = &[
 async fn run(context: &Context, directory: &str, cases_min: usize) -> Outcome<Finding> {
     let directory = match data(directory) {
         Ok(directory) => directory,
-        Err(missing) => {
-            let finding = Finding::new("no test data", false).remark(missing.in_one_line());
-            return Ok(Finding { left_out: true, ..finding });
-        }
+        Err(missing) => return Ok(left_out(&missing)),
     };
     let cases = cases_in(&directory).map_err(|error| Failure::file(&directory, &error))?;
     let dir = context.work.join("network");
@@ -79,6 +93,26 @@ async fn run(context: &Context, directory: &str, cases_min: usize) -> Outcome<Fi
     let figure = format!("{} of {} cases are right", cases.len() - wrong.len(), cases.len());
     let finding = Finding::new(figure, wrong.is_empty() && cases.len() >= cases_min);
     Ok(wrong.into_iter().chain(replaced).fold(finding, Finding::remark))
+}
+
+async fn durability(context: &Context) -> Outcome<Finding> {
+    let directory = match data("faults/durability") {
+        Ok(directory) => directory,
+        Err(missing) => return Ok(left_out(&missing)),
+    };
+    let directory = directory.canonicalize().map_err(|error| Failure::file(&directory, &error))?;
+    let mut wrong = Vec::new();
+    for case in DURABILITY {
+        wrong.extend(fault_of(context, &context.work, &directory.join(case)).await);
+    }
+    let figure =
+        format!("{} of {} cases are right", DURABILITY.len() - wrong.len(), DURABILITY.len());
+    let finding = Finding::new(figure, wrong.is_empty());
+    Ok(wrong.into_iter().fold(finding, Finding::remark))
+}
+
+fn left_out(missing: &Failure) -> Finding {
+    Finding { left_out: true, ..Finding::new("no test data", false).remark(missing.in_one_line()) }
 }
 
 /// The directory may itself be one case.

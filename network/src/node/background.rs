@@ -1,0 +1,26 @@
+//! Runs an operator's step from inside a node, with the keys of the node's network directory.
+
+use std::path::PathBuf;
+
+use tokio::sync::oneshot;
+
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::renewal::automatic::in_session;
+use crate::session::Session;
+
+/// A step runs the same code as a command, so it gets the stack of a main thread.
+const STACK_BYTES: usize = 8 << 20;
+
+/// Uses a thread, because locks and calls to the orderer's administration block.
+pub(crate) async fn in_thread<T: Send + 'static>(
+    name: &str,
+    root: PathBuf,
+    step: impl AsyncFnOnce(&Session) -> Outcome<T> + Send + 'static,
+) -> Outcome<T> {
+    let (done, outcome) = oneshot::channel();
+    let work = move || drop(done.send(in_session(&root, step)));
+    let thread = std::thread::Builder::new().name(name.to_owned()).stack_size(STACK_BYTES);
+    thread.spawn(work).map_err(|it| Failure::new(Code::NodeStopped, it))?;
+    outcome.await.map_err(|it| Failure::new(Code::NodeStopped, it))??
+}
