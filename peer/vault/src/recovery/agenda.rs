@@ -19,6 +19,9 @@ use crate::limits::{
 use crate::service::Inner;
 use crate::{Error, VaultService};
 
+/// A check that ends within this time has mostly waited for other vaults, so it is repeated without a rest.
+const QUICK_CHECK: Duration = Duration::from_secs(5);
+
 /// A channel, and a record of it.
 type Place = (String, Id);
 
@@ -165,10 +168,8 @@ impl VaultService {
                     entries.unchecked.remove(&channel);
                 }
                 // Repeated checks of a large channel must leave the vault time to serve.
-                due.insert(
-                    channel,
-                    Instant::now() + (begun.elapsed() * SWEEP_REST).min(SWEEP_PAUSE),
-                );
+                let rest = begun.elapsed().saturating_sub(QUICK_CHECK) * SWEEP_REST;
+                due.insert(channel, Instant::now() + rest.min(SWEEP_PAUSE));
             }
             sleep(SHORT_RECORDS_PAUSE).await;
         }
