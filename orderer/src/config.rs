@@ -30,6 +30,8 @@ pub struct Config {
     pub signer: Arc<dyn Signer>,
     /// When clients hear SUCCESS.
     pub acknowledge: Acknowledge,
+    /// Whether this node asks the other consenters to readmit it after it has lost data. Every node answers such a request.
+    pub asks_for_readmission: bool,
 }
 
 // === impl Config ===

@@ -103,12 +103,12 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
         }
     }
     if !without_vote.is_empty() {
-        let out = if file.is_host() { " --out FILE" } else { "" };
-        status.problem = Some(format!(
-            "follows channel {} without a vote. If this persists, its data is not the data that it voted with: run `carecord orderer remove {name}{out}`, then `orderer add {name}{out}`. For a circle, see \"Return the orderer to each circle\" in the recovery guide",
-            without_vote.join(" and "),
-            name = node.name
-        ));
+        let (channels, name) = (without_vote.join(" and "), &node.name);
+        let remedy = match file.is_host() {
+            true => "It votes again when all other orderers answer. Otherwise see \"If the orderer does not vote again\" in the recovery guide".to_owned(),
+            false => format!("If this persists, its data is not the data that it voted with: run `carecord orderer remove {name}`, then `orderer add {name}`"),
+        };
+        status.problem = Some(format!("follows channel {channels} without a vote. {remedy}"));
     }
     status
 }

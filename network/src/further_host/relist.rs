@@ -9,8 +9,7 @@ use super::{anchors, own_peer};
 use crate::catch_up::CatchUp;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
-use crate::node::background::in_thread;
-use crate::renewal::automatic::directory_of;
+use crate::node::background::{host_of, in_thread};
 use crate::session::Session;
 use crate::state::{NetworkDir, replace_file};
 
@@ -20,8 +19,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(60);
 
 /// Starts the work in the background, if it is due.
 pub(crate) fn relist_if_restored(config_file: &Path, catch_up: &CatchUp) {
-    let dir = directory_of(config_file).filter(|it| it.read().is_ok_and(|it| it.is_host()));
-    let Some(dir) = dir else { return };
+    let Some(dir) = host_of(config_file) else { return };
     if catch_up.health().is_err() && replace_file(&mark(&dir), b"").is_err() {
         tracing::warn!("check with `carecord peer status` that the channels list this peer");
     }

@@ -1,16 +1,22 @@
 //! Runs an operator's step from inside a node, with the keys of the node's network directory.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use tokio::sync::oneshot;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::renewal::automatic::in_session;
+use crate::renewal::automatic::{directory_of, in_session};
 use crate::session::Session;
+use crate::state::NetworkDir;
 
 /// A step runs the same code as a command, so it gets the stack of a main thread.
 const STACK_BYTES: usize = 8 << 20;
+
+/// The host directory that contains a node's configuration file.
+pub(crate) fn host_of(config_file: &Path) -> Option<NetworkDir> {
+    directory_of(config_file).filter(|it| it.read().is_ok_and(|it| it.is_host()))
+}
 
 /// Uses a thread, because locks and calls to the orderer's administration block.
 pub(crate) async fn in_thread<T: Send + 'static>(

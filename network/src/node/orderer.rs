@@ -1,5 +1,6 @@
 //! An ordering node: from its configuration to [`carecord_orderer::Orderer`].
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,6 +13,7 @@ use carecord_orderer::{Config, Credentials, Orderer, OwnCertificates};
 
 use tokio::net::TcpListener;
 
+use super::background::host_of;
 use super::config::NodeConfig;
 use super::files::unusable;
 use super::listener::ListenerTls;
@@ -23,11 +25,15 @@ use crate::error::{Failure, Outcome};
 use crate::node::failure::stopped;
 
 /// Runs the orderer until it is told to end or cannot go on.
-pub(super) async fn run(config: &NodeConfig, observed: &Observed) -> Outcome<()> {
+pub(super) async fn run(config: &NodeConfig, path: &Path, observed: &Observed) -> Outcome<()> {
     let metrics = OrdererMetrics::new(observed.registry.clone());
     let genesis = config.genesis_blocks()?;
     let identity = config.identity()?;
-    let mut orderer = Orderer::start(orderer_config(config, &identity)?, &genesis, metrics)
+    let settings = Config {
+        asks_for_readmission: host_of(path).is_some(),
+        ..orderer_config(config, &identity)?
+    };
+    let mut orderer = Orderer::start(settings, &genesis, metrics)
         .await
         .map_err(|error| failed(config, &error))?;
     let (statuses, leaders) = (orderer.statuses(), orderer.statuses());
@@ -124,6 +130,7 @@ fn orderer_config(config: &NodeConfig, identity: &TlsIdentity) -> Outcome<Config
         own: Arc::new(own),
         signer: Arc::new(config.judged_signer()?.0),
         acknowledge: Acknowledge::Committed,
+        asks_for_readmission: false,
     })
 }
 

@@ -55,9 +55,10 @@ pub fn run_with(
     crate::renewal::automatic::start_in_node(path);
     let catch_up = CatchUp::new(path)?;
     let ended = runtime.block_on(match kind {
-        Kind::Orderer => {
-            catch_up.orderer(&config).then(|()| orderer::run(&config, &observed)).boxed_local()
-        }
+        Kind::Orderer => catch_up
+            .orderer(&config)
+            .then(|()| orderer::run(&config, path, &observed))
+            .boxed_local(),
         Kind::Peer => peer::run(&config, path, &observed, built_in(), &catch_up).boxed_local(),
         Kind::Ca => ca::run(&config, &observed, &catch_up).boxed_local(),
     });

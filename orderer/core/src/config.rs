@@ -7,6 +7,7 @@ use carecord_proto::etcdraft::Options;
 
 use crate::event::{Millis, NodeId};
 use crate::limits;
+use crate::readmission::LogEnd;
 
 /// Why a configuration cannot drive a core.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -53,6 +54,8 @@ pub struct Config {
     pub acknowledge: Acknowledge,
     /// False for a node that lost its data and came back under its old id: it replicates but never votes or leads.
     pub votes: bool,
+    /// A readmitted node votes for no log that ends before this, and is no candidate while its own does.
+    pub vote_floor: LogEnd,
     /// Least time from a block of several envelopes to one that is cut only because the pipeline is idle.
     pub idle_cut_interval: Duration,
     /// Envelopes that may wait, see [`limits::MAX_PENDING_ENVELOPES`].
@@ -73,6 +76,7 @@ impl Config {
             seed,
             acknowledge: Acknowledge::default(),
             votes: true,
+            vote_floor: LogEnd::default(),
             idle_cut_interval: Duration::from_millis(5),
             max_pending_envelopes: limits::MAX_PENDING_ENVELOPES,
             max_pending_bytes: limits::MAX_PENDING_BYTES,

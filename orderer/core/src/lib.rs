@@ -19,6 +19,7 @@ pub mod limits;
 pub mod onboarding;
 mod raft;
 mod reader;
+pub mod readmission;
 mod record;
 mod restored;
 #[cfg(test)]

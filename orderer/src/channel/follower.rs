@@ -149,7 +149,7 @@ impl Follower {
                 return End::Over;
             }
             pause = if self.next() > before { PAUSES.0 } else { (pause * 2).min(PAUSES.1) };
-            tokio::time::sleep(pause).await;
+            self.shared.return_path.sleep(pause).await;
         }
     }
 
@@ -177,7 +177,9 @@ impl Follower {
     }
 
     fn is_consenter(&self) -> bool {
-        !self.is_once() && self.shared.is_whole() && self.shared.own_id(&self.host).is_some()
+        let may_vote =
+            self.shared.own_id(&self.host).is_some() || self.shared.return_path.is_granted();
+        !self.is_once() && self.shared.is_whole() && may_vote
     }
 
     async fn pull_from(&mut self, address: &str) -> Result<(), Left> {
@@ -228,7 +230,7 @@ impl Follower {
     /// this very node; or until this node finds itself among the consenters.
     async fn overtaken(&self, address: &str) {
         loop {
-            tokio::time::sleep(QUIET).await;
+            self.shared.return_path.sleep(QUIET).await;
             if self.is_once() || self.is_consenter() {
                 return;
             }

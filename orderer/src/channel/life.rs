@@ -16,10 +16,12 @@ use std::time::Duration;
 
 use carecord_channel::Bundle;
 use carecord_consensus::{ChannelCore, ChannelParams, NodeId, Restored};
+use futures::FutureExt;
 use tokio::sync::mpsc;
 
 use super::follower::{Follower, Mode, refuse};
 use super::onboarding::{self, Onboarding, Outcome};
+use super::readmission::{self, Granted};
 use super::{Input, Owner, Shared, Start, State};
 use crate::Error;
 use crate::host::Host;
@@ -61,8 +63,14 @@ impl Life {
             let log_reach = restored.as_ref().map_or(0, Restored::log_reach);
             self.shared.log_reach.store(log_reach, Ordering::Relaxed);
             let own = self.shared.own_id(&self.host).filter(|_| !suspects);
-            let (end, returned) = match (own, restored.take()) {
-                (Some(own), Some(restored)) if self.shared.is_whole() => {
+            let (end, returned) = match (self.shared.return_path.take(), own, restored.take()) {
+                (Some(granted), None, Some(restored)) => {
+                    match self.readmit(granted, appender, restored).await {
+                        Ok(appender) => (End::Over, Some(appender)),
+                        Err(error) => return self.fail(&error.to_string()).await,
+                    }
+                }
+                (_, Some(own), Some(restored)) if self.shared.is_whole() => {
                     match self.take_part(own, appender, restored, &mut onboarding).await {
                         Ok(ended) => ended,
                         Err(error) => return self.fail(&error.to_string()).await,
@@ -82,6 +90,19 @@ impl Life {
                 Err(error) => return self.fail(&error.to_string()).await,
             }
         }
+    }
+
+    async fn readmit(
+        &self,
+        granted: Granted,
+        mut appender: Appender,
+        log: Restored,
+    ) -> Result<Appender, Error> {
+        let shared = Arc::clone(&self.shared);
+        let storing = move || granted.store(&shared, &mut appender, &log).map(|()| appender);
+        let failed =
+            |error| Error::Disk { what: "log".to_owned(), source: std::io::Error::other(error) };
+        tokio::task::spawn_blocking(storing).await.map_err(failed)?
     }
 
     fn onboarding(&self) -> Onboarding {
@@ -128,6 +149,9 @@ impl Life {
         let params = ChannelParams::from_bundle(&Bundle::from_block(&block)?)?;
         let mut config = carecord_consensus::Config::new(own, rand::random());
         config.acknowledge = self.host.config.acknowledge;
+        let (epoch, floor) = readmission::last(shared, own)?;
+        config.vote_floor = floor;
+        shared.greeting.set_readmission(epoch, floor.index);
         let first_block = shared.log.header_hash(0)?.ok_or(Error::NoGenesis)?;
         shared.greeting.begin(own, first_block, restored.term(), restored.log_end());
         let proven = is_proven(&restored);
@@ -167,7 +191,11 @@ impl Life {
         tracing::info!(channel = shared.name, "follower");
         let mode = if once { Mode::Once } else { Mode::Follow };
         let mut follower = Follower::new(host, shared, appender, stored, mode);
-        let end = follower.run(&mut self.inputs).await;
+        let asking = readmission::ask(&self.host, &self.shared).then(|()| std::future::pending());
+        let end = tokio::select! {
+            end = follower.run(&mut self.inputs) => end,
+            never = asking => never,
+        };
         (end, follower.into_appender())
     }
 

@@ -8,6 +8,7 @@ mod onboarding;
 mod open;
 mod owner;
 mod peers;
+mod readmission;
 mod replies;
 mod shared;
 mod standing;
@@ -47,6 +48,8 @@ pub(crate) enum Input {
     Readmitted { submission: Submission, verdict: Result<Admitted, Rejection> },
     /// Another consenter refuses this node's data, so it must not vote any more.
     Barred { by: NodeId, info: String },
+    /// A consenter that has lost data is being readmitted.
+    Fence { node: NodeId, reply: oneshot::Sender<Option<carecord_consensus::readmission::Report>> },
     /// Another consenter does not know this node.
     Stranger,
     /// Hand leadership to this consenter and tell what became of it.

@@ -14,6 +14,7 @@ use tokio::task::JoinHandle;
 
 use super::ahead::Ahead;
 use super::life::Life;
+use super::readmission::ReturnPath;
 use super::{ChannelHandle, Inbox, Shared, State};
 use crate::Error;
 use crate::cluster::{Greeting, Members, Pins};
@@ -65,6 +66,8 @@ pub(crate) fn open(
         log_reach: AtomicU64::new(opened.restored.as_ref().map_or(0, Restored::log_reach)),
         waits_for: Mutex::new(None),
         barred: Mutex::new(Shared::read_barred(folder)?),
+        return_path: ReturnPath::default(),
+        fence: tokio::sync::RwLock::default(),
     });
     let name = shared.name.as_str();
     let proven = opened.restored.as_ref().is_some_and(super::life::is_proven);

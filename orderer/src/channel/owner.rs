@@ -172,6 +172,7 @@ impl<'a> Owner<'a> {
                 tracing::warn!(channel = self.start.shared.name, by, "refused");
                 self.barred(&info);
             }
+            Input::Fence { node, reply } => drop(reply.send(self.start.core.fence(node))),
             Input::Stranger => self.doubts.stranger = true,
             Input::Transfer { to, reply } => {
                 let token = self.transfers.enter(reply);

@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 
 use super::ahead::Ahead;
+use super::readmission::ReturnPath;
 use super::{Inbox, State};
 use crate::Error;
 use crate::cluster::{Greeting, Members, Pins};
@@ -43,6 +44,9 @@ pub(crate) struct Shared {
     /// How many blocks the log holds.
     pub(crate) stored: AtomicU64,
     pub(crate) barred: Mutex<Option<NodeId>>,
+    pub(super) return_path: ReturnPath,
+    /// Held for reading while a consenter's message is passed on, and for writing while one is readmitted.
+    pub(crate) fence: tokio::sync::RwLock<()>,
     /// True from the creation or the restore of the channel's data until this node commits a block.
     pub(crate) new_data: AtomicBool,
     pub(super) ahead: Ahead,
@@ -67,6 +71,12 @@ impl Shared {
     /// Whether this node must not vote under this id.
     pub(crate) fn is_barred(&self, own: NodeId) -> bool {
         *self.barred.lock() == Some(own)
+    }
+
+    /// The id under which this node must not vote, as long as the configuration names it.
+    pub(crate) fn barred_id(&self) -> Option<NodeId> {
+        let barred = *self.barred.lock();
+        barred.filter(|id| self.members.load().iter().any(|member| member.id == *id))
     }
 
     /// Whether all blocks up to the one that the channel was joined by are here.
@@ -99,12 +109,11 @@ impl Shared {
     pub(crate) fn progress(&self) -> Progress {
         let joined_by = self.join_point().map_or(0, |(number, _)| number.saturating_add(1));
         let elsewhere = self.node_ahead().map(|ahead| ahead.height);
-        let is_barred = self.members.load().iter().any(|member| self.is_barred(member.id));
         let is_halted = matches!(*self.state.borrow(), State::Failed { .. });
         Progress {
             height: self.stored().max(joined_by).max(elsewhere.unwrap_or(0)),
             log_reach: if elsewhere.is_some() { 0 } else { self.log_reach.load(Ordering::Relaxed) },
-            votes: !is_barred && !is_halted,
+            votes: self.barred_id().is_none() && !is_halted,
         }
     }
 
@@ -145,6 +154,12 @@ impl Shared {
     pub(crate) fn bar(&self, own: NodeId) -> Result<(), Error> {
         self.folder.write(BARRED, own.to_string().as_bytes())?;
         *self.barred.lock() = Some(own);
+        Ok(())
+    }
+
+    pub(super) fn lift_bar(&self) -> Result<(), Error> {
+        self.folder.remove(BARRED)?;
+        *self.barred.lock() = None;
         Ok(())
     }
 

@@ -19,6 +19,9 @@ pub(crate) struct Greeting {
     own: AtomicU64,
     term: AtomicU64,
     log_end: AtomicU64,
+    /// The epoch of this node's last readmission, and the index up to which its vote floor stands in for its log.
+    epoch: AtomicU64,
+    floor: AtomicU64,
 }
 
 // === impl Greeting ===
@@ -32,6 +35,8 @@ impl Greeting {
             own: zero(),
             term: zero(),
             log_end: zero(),
+            epoch: zero(),
+            floor: zero(),
         }
     }
 
@@ -40,6 +45,16 @@ impl Greeting {
         self.first_block.get_or_init(|| first_block);
         self.note(term, log_end);
         self.own.store(own, Ordering::Release);
+    }
+
+    pub(crate) fn incarnation(&self) -> Incarnation {
+        self.incarnation
+    }
+
+    /// To be called before [`Self::begin`].
+    pub(crate) fn set_readmission(&self, epoch: u64, floor: u64) {
+        self.epoch.store(epoch, Ordering::Release);
+        self.floor.store(floor, Ordering::Release);
     }
 
     /// This node follows from now on.
@@ -70,7 +85,8 @@ impl Greeting {
             to,
             incarnation: Bytes::copy_from_slice(self.incarnation.bytes()),
             term: self.term.load(Ordering::Acquire),
-            log_end: self.log_end.load(Ordering::Acquire),
+            log_end: self.log_end.load(Ordering::Acquire).max(self.floor.load(Ordering::Acquire)),
+            epoch: self.epoch.load(Ordering::Acquire),
             first_block: self.first_block.get().cloned().unwrap_or_default(),
         })
     }

@@ -12,6 +12,7 @@ mod members;
 mod own;
 mod pins;
 mod progress;
+mod readmit;
 mod service;
 
 pub(crate) use fetch::{Start as FetchStart, fetch};
@@ -22,4 +23,5 @@ pub(crate) use members::{Member, Members};
 pub use own::OwnCertificates;
 pub(crate) use pins::Pins;
 pub(crate) use progress::ask as ask_progress;
+pub(crate) use readmit::ask as ask_readmission;
 pub(crate) use service::ClusterService;

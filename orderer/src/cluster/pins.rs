@@ -36,6 +36,9 @@ struct Pin {
     term: u64,
     /// The highest committed index that it has confirmed to this node.
     confirmed: u64,
+    /// The epoch of its last readmission.
+    #[serde(default)]
+    epoch: u64,
 }
 
 // === impl Pins ===
@@ -58,14 +61,41 @@ impl Pins {
             return Ok(Verdict::OtherData);
         };
         let mut known = self.known.lock();
-        if let Some(pin) = known.pins.get(&hello.from) {
-            return Ok(pin.verdict(incarnation, hello));
+        // All consenters have accepted the epoch in a hello. A lower one here means that these pins come from a backup.
+        match known.pins.get(&hello.from).filter(|pin| pin.epoch >= hello.epoch) {
+            Some(pin) => Ok(pin.verdict(incarnation, hello)),
+            None => self
+                .pin(&mut known, hello.from, (incarnation, hello.epoch))
+                .map(|()| Verdict::Welcome),
         }
-        let pin = Pin { incarnation: incarnation.to_string(), term: 0, confirmed: 0 };
-        known.pins.insert(hello.from, pin);
-        // Who could not be written down is not known.
-        self.write(&mut known).inspect_err(|_| drop(known.pins.remove(&hello.from)))?;
-        Ok(Verdict::Welcome)
+    }
+
+    /// Pins a consenter's new life durably, if its epoch is higher than the last one. Returns whether it is.
+    pub(crate) fn readmit(&self, node: NodeId, life: (Incarnation, u64)) -> Result<bool, Error> {
+        let mut known = self.known.lock();
+        if known.pins.get(&node).is_some_and(|pin| pin.epoch >= life.1) {
+            return Ok(false);
+        }
+        self.pin(&mut known, node, life).map(|()| true)
+    }
+
+    pub(crate) fn epoch(&self, node: NodeId) -> u64 {
+        self.known.lock().pins.get(&node).map_or(0, |pin| pin.epoch)
+    }
+
+    /// A pin that cannot be written does not count.
+    fn pin(
+        &self,
+        known: &mut Known,
+        node: NodeId,
+        (incarnation, epoch): (Incarnation, u64),
+    ) -> Result<(), Error> {
+        let before = known.pins.clone();
+        known.pins.insert(
+            node,
+            Pin { incarnation: incarnation.to_string(), term: 0, confirmed: 0, epoch },
+        );
+        self.write(known).inspect_err(|_| known.pins = before)
     }
 
     /// A message of `node` proves that it has this term on its disk.
@@ -111,7 +141,10 @@ impl Pin {
     fn verdict(&self, incarnation: Incarnation, hello: &Hello) -> Verdict {
         if self.incarnation != incarnation.to_string() {
             Verdict::OtherData
-        } else if hello.log_end < self.confirmed || hello.term < self.term {
+        } else if hello.log_end < self.confirmed
+            || hello.term < self.term
+            || hello.epoch < self.epoch
+        {
             Verdict::OldData
         } else {
             Verdict::Welcome
@@ -154,6 +187,23 @@ mod tests {
             let reopened = Pins::open(&folder).unwrap();
             assert_eq!(reopened.check(&again).unwrap(), verdict, "{again:?}");
         }
+    }
+
+    #[test]
+    fn only_the_life_with_the_highest_epoch_is_welcome() {
+        let dir = tempfile::tempdir().unwrap();
+        let pins = Pins::open(&folder(&dir)).unwrap();
+        let life = |byte, epoch| (Incarnation::from_bytes(&[byte; 16]).unwrap(), epoch);
+        let verdict = |byte, epoch| pins.check(&Hello { epoch, ..hello(2, byte, 0, 0) }).unwrap();
+        assert_eq!(verdict(7, 0), Verdict::Welcome);
+        pins.note_confirmed(2, 40);
+        assert!(pins.readmit(2, life(7, 1)).unwrap());
+        assert!(!pins.readmit(2, life(8, 1)).unwrap(), "a second copy of the node");
+        assert_eq!(
+            [verdict(7, 0), verdict(8, 1), verdict(7, 1)],
+            [Verdict::OldData, Verdict::OtherData, Verdict::Welcome]
+        );
+        assert_eq!([verdict(9, 2), verdict(7, 1)], [Verdict::Welcome, Verdict::OtherData]);
     }
 
     #[test]

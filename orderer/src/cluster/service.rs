@@ -9,8 +9,8 @@ use carecord_comm::cluster::cluster_server::Cluster;
 use carecord_comm::{PASSED_ON, PeerCertificate, peer_certificate};
 use carecord_consensus::{Event, NodeId};
 use carecord_proto::carecord::orderer::{
-    BlocksRequest, BlocksResponse, Hello, HelloAnswer, StepRequest, StepResponse, SubmitRequest,
-    Verdict, step_request,
+    BlocksRequest, BlocksResponse, Hello, HelloAnswer, ReadmitRequest, ReadmitResponse,
+    StepRequest, StepResponse, SubmitRequest, Verdict, step_request,
 };
 use carecord_proto::common::Status as Code;
 use futures::Stream;
@@ -49,8 +49,8 @@ struct Session {
     registry: Arc<Registry>,
     certificate: PeerCertificate,
     answers: mpsc::Sender<Result<StepResponse, Status>>,
-    /// As whom the sender was welcomed, for each channel.
-    welcomed: BTreeMap<String, NodeId>,
+    /// As whom and in which epoch the sender was welcomed, for each channel.
+    welcomed: BTreeMap<String, (NodeId, u64)>,
     /// Answers that are due.
     due: JoinSet<()>,
 }
@@ -118,6 +118,19 @@ impl Cluster for ClusterService {
         tokio::task::spawn_blocking(move || send_blocks(&channel, start, end, &sender));
         Ok(response)
     }
+
+    async fn readmit(
+        &self,
+        request: Request<ReadmitRequest>,
+    ) -> Result<Response<ReadmitResponse>, Status> {
+        let (certificate, asked) = (certificate(&request)?, request.into_inner());
+        let channel = self
+            .registry
+            .get(&asked.channel)
+            .ok_or_else(|| not_member(&certificate, &asked.channel))?;
+        let node = member(&channel, &certificate)?;
+        super::readmit::answer(channel.shared(), node, &asked).await.map(Response::new)
+    }
 }
 
 fn send_blocks(
@@ -155,10 +168,16 @@ impl Session {
                     return;
                 }
             };
+            // Held until the message is in the inbox, so that none of an earlier life follows a readmission's report.
+            let open = channel.shared().fence.read().await;
+            if self.is_of_earlier_life(&channel, from) {
+                return;
+            }
             let refused = match request.payload {
                 None => Some(refusal("Message is neither a Submit nor Consensus request")),
                 Some(payload) => self.take(&channel, from, payload).await.err(),
             };
+            drop(open);
             // A bad message costs its sender an answer, not the stream.
             if let Some(mut answer) = refused {
                 answer.channel = request.channel;
@@ -175,6 +194,12 @@ impl Session {
         let channel = channel.ok_or_else(|| not_member(&self.certificate, name))?;
         let from = member(&channel, &self.certificate)?;
         Ok((channel, from))
+    }
+
+    fn is_of_earlier_life(&self, channel: &ChannelHandle, from: NodeId) -> bool {
+        self.welcomed
+            .get(channel.name())
+            .is_some_and(|(_, epoch)| *epoch < channel.shared().pins.epoch(from))
     }
 
     async fn take(
@@ -206,7 +231,7 @@ impl Session {
     /// The stream must have begun with a hello, and the configuration must give its sender the same id still.
     fn check_welcomed(&self, channel: &ChannelHandle, from: NodeId) -> Result<(), StepResponse> {
         match self.welcomed.get(channel.name()) {
-            Some(welcomed) if *welcomed == from => Ok(()),
+            Some((welcomed, _)) if *welcomed == from => Ok(()),
             _ => Err(refusal("session binding mismatch")),
         }
     }
@@ -215,7 +240,7 @@ impl Session {
     async fn greet(&mut self, channel: &ChannelHandle, from: NodeId, hello: &Hello) {
         let (verdict, info) = judge(channel, from, hello);
         if verdict == Verdict::Welcome {
-            self.welcomed.insert(channel.name().to_owned(), from);
+            self.welcomed.insert(channel.name().to_owned(), (from, hello.epoch));
         } else if channel.shared().greeting.own().is_none() {
             // Usual while this node is onboarding; the sender tries again.
             tracing::debug!(channel = channel.name(), from, info, "hello refused");

@@ -207,7 +207,7 @@ impl Folder {
         self.remove(NEW_DATA)
     }
 
-    fn remove(&self, name: &str) -> Result<(), Error> {
+    pub(crate) fn remove(&self, name: &str) -> Result<(), Error> {
         let path = self.0.join(name);
         match fs::remove_file(&path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(disk(&path, error)),

@@ -14,5 +14,6 @@ mod joining;
 mod membership;
 mod onboarding;
 mod participation;
+mod readmission;
 mod rows;
 mod updating;

@@ -1,7 +1,5 @@
 //! A home channel's consenters are the orderers that its holders announce. They need not order the main channel.
 
-use std::time::Duration;
-
 use bytes::Bytes;
 use carecord_channel::{Bundle, HOLDERS};
 use carecord_health::homes::{Home, HomeNotice};
@@ -22,9 +20,6 @@ use crate::output::Output;
 use crate::session::{Session, takes_connections};
 use crate::state::{NodeEntry, host};
 use crate::{bringup, participation, supervisor};
-
-/// An orderer that has just fetched the block which names it becomes a consenter within this time.
-const PROMOTION: Duration = Duration::from_secs(3);
 
 /// The name of an orderer that a host gets for its home channels.
 const NEW_ORDERER: &str = "orderer";
@@ -93,7 +88,7 @@ impl Holder<'_> {
         self.main.post(self.home, HomeNotice::ORDERER, &orderer).await.map(|()| true)
     }
 
-    /// An orderer that has lost its votes is withdrawn. When the others have removed it, it is emptied and announced again.
+    /// Announces this host's orderer, and joins it to the channel. One that was withdrawn waits until the others have removed it.
     pub(super) async fn tend_orderer(&self, current: &Current) -> Outcome<()> {
         let is_listed =
             host::orderers(&current.bundle).iter().any(|it| it.0 == self.admin.organisation);
@@ -106,7 +101,7 @@ impl Holder<'_> {
             participation::join(session, node, &current.block.encode_to_vec())?;
         }
         let is_withdrawn = self.announced(&self.admin.msp_id) == Some(None);
-        let must_leave = is_listed && (is_withdrawn || self.is_barred(node, current).await?);
+        let must_leave = is_listed && is_withdrawn;
         let is_news = self.announce(!must_leave).await?;
         if is_news || must_leave || !is_listed || self.standing(node)?.relation != "consenter" {
             return Err(waiting("this host's orderer is not a current consenter yet".to_owned()));
@@ -136,17 +131,6 @@ impl Holder<'_> {
 
     fn standing(&self, node: &NodeEntry) -> Outcome<participation::Standing> {
         participation::standing(self.main.session, node, &self.home.channel)
-    }
-
-    async fn is_barred(&self, node: &NodeEntry, current: &Current) -> Outcome<bool> {
-        let only_follows = || {
-            self.standing(node).map(|it| it.relation == "follower" && it.height > current.number)
-        };
-        if !only_follows()? {
-            return Ok(false);
-        }
-        tokio::time::sleep(PROMOTION).await;
-        only_follows()
     }
 
     /// One update for each consenter that differs, because Raft changes one at a time. Removals come first.

@@ -38,7 +38,7 @@ fn without_most_orderers_a_call_says_who_is_missing_and_no_orderer_is_restarted(
 }
 
 #[test]
-fn a_host_that_comes_back_with_an_old_disk_catches_up_and_does_not_vote() {
+fn a_host_that_comes_back_with_an_old_disk_catches_up_and_votes_only_after_its_readmission() {
     let hosts = Hosts::founded(&ALL);
     hosts.run("C", "network down");
     assert!(
@@ -56,6 +56,8 @@ fn a_host_that_comes_back_with_an_old_disk_catches_up_and_does_not_vote() {
     hosts.run("C", "network down");
     hosts.run("old", "network up --detach");
     hosts.until(|| hosts.read("old/logs/orderer.log").contains("must not vote"));
+    hosts.until(|| hosts.read("old/logs/orderer.log").contains("epoch=1"));
+    hosts.run("B", "network down --node orderer");
     hosts.run("old", "identity register bob --role patient");
     hosts.until(|| height("old") == height("A"));
 }

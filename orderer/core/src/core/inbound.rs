@@ -17,7 +17,10 @@ impl ChannelCore {
             // The first heartbeat tells whether this node lost what it had confirmed; entries would cover that up.
             Ok(()) if !self.has_met_leader && brings_entries(&message) => self.on_early(&message),
             Ok(()) if message.snapshot.is_some() => self.on_snapshot(message),
-            Ok(()) if self.would_elect_short_log(&message) => {
+            Ok(())
+                if self.would_elect_short_log(&message)
+                    || self.would_elect_below_floor(&message) =>
+            {
                 *self.counts.dropped.entry(Dropped::NotVoting).or_default() += 1;
                 Ok(())
             }
@@ -37,8 +40,8 @@ impl ChannelCore {
                     self.has_met_leader = true;
                     let answer = self.node.resync(message)?;
                     self.effects.push(Effect::Send { to: answer.to, message: answer });
-                    // A leader commits to a node only what that node confirmed.
-                    if self.node.stop_voting() {
+                    // A leader commits to a node only what that node confirmed. The floor covers what it confirmed before a readmission.
+                    if !self.is_below_floor() && self.node.stop_voting() {
                         self.effects.push(Effect::LostData);
                     }
                 }

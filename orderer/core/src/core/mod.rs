@@ -11,6 +11,7 @@ mod cut;
 mod inbound;
 mod membership;
 mod persisted;
+mod readmission;
 mod submit;
 mod tick;
 mod transfer;

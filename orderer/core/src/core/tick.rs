@@ -6,7 +6,8 @@ impl ChannelCore {
     pub(super) fn on_tick(&mut self) -> Result<(), Stop> {
         self.ticks += 1;
         let settled = self.is_settled();
-        let stands = !self.tip.evicts(self.config.id) && !self.log_lacks_blocks();
+        let stands =
+            !self.tip.evicts(self.config.id) && !self.log_lacks_blocks() && !self.is_below_floor();
         self.node.tick(settled, stands)?;
         self.urge_transferee()?;
         self.miss_leader();

@@ -9,5 +9,6 @@ mod hostile;
 mod membership;
 mod onboarding;
 mod ordering;
+mod readmission;
 mod transfer;
 mod world;

@@ -7,6 +7,7 @@ mod checks;
 mod faults;
 mod membership;
 mod onboarding;
+mod readmission;
 mod shell;
 mod transfer;
 
@@ -18,6 +19,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use carecord_channel::raft::{Consenters, Membership};
 use carecord_consensus::onboarding::Progress;
+use carecord_consensus::readmission::LogEnd;
 use carecord_consensus::{
     BatchSize, ChannelCore, ChannelParams, Class, Config, ConfigChange, Event, Millis, NodeId,
     RaftOptions, Record, RequestId, TransferError, TransferToken,
@@ -78,13 +80,15 @@ pub(crate) enum Lie {
     ReadBack,
     /// A consenter starts Raft as soon as it has its join block, and its core is not told of the blocks that it fetched.
     NoOnboarding,
+    /// A readmitted consenter votes for any log that is as long as its own.
+    NoVoteFloor,
 }
 
 impl Lie {
     fn covers(self, records: &[Record]) -> bool {
         let entries = records.iter().any(|record| matches!(record, Record::Entry(_)));
         match self {
-            Self::Never | Self::ReadBack | Self::NoOnboarding => false,
+            Self::Never | Self::ReadBack | Self::NoOnboarding | Self::NoVoteFloor => false,
             Self::Always => true,
             Self::Votes => !entries,
             Self::Entries => entries,
@@ -102,6 +106,7 @@ pub(crate) struct Peer {
     pub height: u64,
     pub config_seq: u64,
     pub votes: bool,
+    vote_floor: LogEnd,
     /// It was a consenter and is none any more; it does not come back under this id.
     pub retired: bool,
     /// Its disk was wiped or replaced by an older state.
@@ -242,6 +247,7 @@ impl World {
         config.max_append_lag = self.setting.max_append_lag;
         config.window_bytes = self.setting.window_bytes;
         config.votes = peer.votes;
+        config.vote_floor = peer.vote_floor;
         peer.height = restored.height();
         peer.config_seq = 0;
         let height = peer.height;
@@ -427,6 +433,7 @@ impl Peer {
             height: 1,
             config_seq: 0,
             votes: true,
+            vote_floor: LogEnd::default(),
             retired: false,
             lost_data: false,
             joining: None,

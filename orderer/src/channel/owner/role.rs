@@ -12,6 +12,8 @@ use crate::channel::{State, onboarding};
 const ELECTIONS_TO_LEAVE: u32 = 6;
 /// How long Raft gets to bring blocks that are known to exist, before this node goes through onboarding again.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
+/// Lost data is noticed soon after a start. A node that is refused later has been replaced by a copy of itself.
+const LOSS_NOTICED_WITHIN: Duration = Duration::from_secs(60);
 
 impl Owner<'_> {
     /// Another role, if the configuration or what others say asks for one.
@@ -58,6 +60,9 @@ impl Owner<'_> {
     pub(super) fn barred(&mut self, info: &str) {
         let shared = &self.start.shared;
         tracing::error!(channel = shared.name, own = self.start.own, info, "must not vote");
+        if self.begun.elapsed() > LOSS_NOTICED_WITHIN {
+            shared.return_path.close();
+        }
         if let Err(error) = shared.bar(self.start.own) {
             self.halted(format!("this node must not vote, and cannot remember it: {error}"));
         }

@@ -25,6 +25,7 @@ pub(crate) struct Node {
     pub(super) dir: TempDir,
     pub(super) admin_port: u16,
     pub(super) clock: HandshakeClock,
+    pub(crate) asks_for_readmission: bool,
     pub(super) running: Option<Orderer>,
     pub(super) administered: Option<tokio::task::JoinHandle<()>>,
 }
@@ -61,6 +62,7 @@ impl Node {
             dir,
             admin_port,
             clock,
+            asks_for_readmission: false,
             running: None,
             administered: None,
         }
@@ -112,6 +114,7 @@ impl Node {
             own: own(&self.tls, orderers, self.clock),
             signer: orderers.signer(&self.signing),
             acknowledge: Acknowledge::Committed,
+            asks_for_readmission: self.asks_for_readmission,
         }
     }
 }

@@ -8,6 +8,7 @@ use super::{Fault, Node};
 use crate::event::NodeId;
 use crate::raft::convert;
 use crate::raft::view::View;
+use crate::readmission::LogEnd;
 
 impl Node {
     /// A heartbeat claims that this node had more than it has. The leader's claim to lead is taken, its commit index
@@ -47,6 +48,29 @@ impl Node {
                 progress.become_probe();
             }
         })
+    }
+
+    /// As leader, starts over with a follower as after an election.
+    pub(crate) fn forget_progress(&mut self, id: NodeId) {
+        let next = self.last_index() + 1;
+        if let Some(progress) = self.raw.raft.mut_prs().get_mut(id) {
+            progress.matched = 0;
+            progress.become_probe();
+            progress.next_idx = next;
+        }
+    }
+
+    /// The newest entry that is on this node's disk, or committed and therefore on another's.
+    pub(crate) fn durable_end(&self) -> LogEnd {
+        self.end_at(self.raw.raft.raft_log.persisted.max(self.committed()))
+    }
+
+    pub(crate) fn end_at(&self, index: u64) -> LogEnd {
+        LogEnd { term: self.entry_term(index).unwrap_or_default(), index }
+    }
+
+    pub(crate) fn votes(&self) -> bool {
+        self.votes
     }
 
     /// A returning follower answers all the heartbeats that were queued for it. For each answer, Raft would read the same

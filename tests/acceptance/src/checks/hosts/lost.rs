@@ -17,6 +17,7 @@ const LEFT: [&str; 3] = ["hospital-a", "insurer", "research"];
 const LOSE_ORDERER: &str =
     "carecord network down --node orderer; rm -r $CARECORD_DIR/nodes/orderer/data";
 
+const VOTES: &str = "until carecord network status; do sleep 1; done";
 const STORE: &str = "carecord identity register alice --role patient; date > ~/r; carecord record add ~/r --as alice";
 const OPEN: &str = "carecord record open --as alice | cmp ~/r";
 
@@ -28,8 +29,8 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     story.write(&FOUNDERS).await?;
 
     story.lab.lose("insurer").await?;
-    story.lab.follow(DOCUMENT, "Restore a host on a new machine").await?;
-    story.mend("Return the orderer to the main channel", &FOUNDERS).await?;
+    story.mend("Restore a host on a new machine", &FOUNDERS).await?;
+    story.lab.run("insurer", VOTES).await?;
     // With two orderers left the channel orders only if the restored one votes again.
     story.lab.lose("hospital-b").await?;
     story.mend("Replace a host that is permanently lost", &LEFT).await?;

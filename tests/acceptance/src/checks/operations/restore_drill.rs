@@ -88,11 +88,10 @@ impl Round {
         // These must hold as soon as the host serves.
         self.step(lab, self.host, "verify_erasure").await?;
         self.step(lab, LAPTOP, "verify_guests").await?;
-        if self.orders {
-            self.follow(lab, "Return the orderer to the main channel").await?;
-        }
-        if [HOSPITAL, INSURER].contains(&self.host) {
-            self.follow(lab, "Return the orderer to each circle").await?;
+        // The steps that 0.3.0 needed must still work, although the orderer has returned by itself.
+        if self.host == INSURER {
+            self.step(lab, self.host, "verify_orderer").await?;
+            self.follow(lab, "If the orderer does not vote again").await?;
         }
         Ok(())
     }
