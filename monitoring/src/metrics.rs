@@ -12,6 +12,7 @@ mod orderer;
 mod private_data;
 mod services;
 mod vault;
+mod verdict;
 
 use std::{
     collections::BTreeMap,
@@ -32,6 +33,7 @@ pub use orderer::OrdererMetrics;
 pub use private_data::PrivateDataMetrics;
 pub use services::{PortalMetrics, ServiceMetrics, SyncMetrics};
 pub use vault::VaultMetrics;
+pub use verdict::{AvailabilityMetrics, BackupMetrics, LogDamageMetrics};
 
 /// The level of Hyperledger Fabric whose interfaces and verdicts these nodes keep to; dashboards read it as
 /// `fabric_version`.

@@ -2,7 +2,10 @@
 
 use std::{collections::BTreeSet, path::Path, process::Command};
 
-use carecord_monitoring::metrics::{PortalMetrics, ServiceMetrics, SyncMetrics};
+use carecord_monitoring::metrics::{
+    AvailabilityMetrics, BackupMetrics, LogDamageMetrics, PortalMetrics, ServiceMetrics,
+    SyncMetrics,
+};
 use carecord_monitoring::{CertificateMetrics, OrdererMetrics, PeerMetrics, Registry};
 use serde_json::Value;
 
@@ -113,6 +116,9 @@ fn registered() -> BTreeSet<String> {
     CertificateMetrics::hsm_unavailable(&registry);
     carecord_monitoring::VaultMetrics::replicas_behind(&registry);
     PeerMetrics::homes_lagging(&registry);
+    AvailabilityMetrics::new(&registry);
+    BackupMetrics::new(&registry);
+    LogDamageMetrics::new(&registry);
     ServiceMetrics::new(&registry);
     PortalMetrics::new(&registry);
     SyncMetrics::new(&registry);

@@ -50,3 +50,4 @@ fn consenters(bundle: &Bundle) -> Result<Vec<Consenter>, Error> {
     let metadata = bundle.orderer().and_then(|orderer| orderer.raft());
     Ok(metadata.ok_or(Error::NotRaft)?.consenters)
 }
+pub use storage::INCARNATION;

@@ -21,6 +21,7 @@ use std::sync::Arc;
 
 use crate::Error;
 
+pub use folders::INCARNATION;
 pub(crate) use folders::{Folder, Folders, delete};
 pub(crate) use incarnation::Incarnation;
 use places::Places;

@@ -1,6 +1,6 @@
 //! What a peer's vault tells: requests, what counts against quotas, what was removed, and copies at other organisations.
 
-use prometheus::{IntCounterVec, IntGauge};
+use prometheus::{IntCounter, IntCounterVec, IntGauge};
 
 use super::Registry;
 
@@ -23,6 +23,10 @@ pub struct VaultMetrics {
     pub short_records: IntGauge,
     /// Channels whose records this vault has yet to compare with the other holders.
     pub unchecked_channels: IntGauge,
+    /// Ciphertexts that are damaged or missing, and could not be replaced.
+    pub damaged: IntGauge,
+    /// Ciphertexts that were found damaged or missing.
+    pub damage_found: IntCounter,
 }
 
 // === impl VaultMetrics ===
@@ -73,6 +77,14 @@ impl VaultMetrics {
             unchecked_channels: registry.int_gauge(
                 "carecord_vault_unchecked_channels",
                 "Channels whose records the vault has yet to compare with the other holders.",
+            ),
+            damaged: registry.int_gauge(
+                "carecord_vault_damaged_contents",
+                "Encrypted records that are damaged or missing, and are not replaced yet.",
+            ),
+            damage_found: registry.counter(
+                "carecord_vault_damage_found_total",
+                "Encrypted records that were found damaged or missing.",
             ),
         }
     }

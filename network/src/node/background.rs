@@ -18,6 +18,15 @@ pub(crate) fn host_of(config_file: &Path) -> Option<NetworkDir> {
     directory_of(config_file).filter(|it| it.read().is_ok_and(|it| it.is_host()))
 }
 
+/// Runs `work` in a thread that ends with the process.
+pub(crate) fn spawn(name: &str, work: impl FnOnce() + Send + 'static) {
+    if let Err(error) =
+        std::thread::Builder::new().name(name.to_owned()).stack_size(STACK_BYTES).spawn(work)
+    {
+        tracing::error!(%error, name, "a background thread did not start");
+    }
+}
+
 /// Uses a thread, because locks and calls to the orderer's administration block.
 pub(crate) async fn in_thread<T: Send + 'static>(
     name: &str,

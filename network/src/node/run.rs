@@ -1,16 +1,21 @@
 //! The life of a node's process: configuration, logs, start, wait, graceful end.
 
+use std::os::unix::process::CommandExt;
 use std::path::Path;
+use std::process::Command;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use carecord_chaincode::Chaincode;
 use carecord_monitoring::logging;
 use futures::FutureExt;
 use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::Notify;
 
 use super::config::NodeConfig;
 use super::operations::Observed;
+use super::read_back::Logs;
 use super::{ca, lost, orderer, peer};
 use crate::catch_up::CatchUp;
 use crate::chaincodes;
@@ -34,6 +39,15 @@ pub enum Kind {
 /// How long a thread for heavy work stays when there is none; each holds memory of its own.
 const IDLE_THREAD: Duration = Duration::from_secs(1);
 
+static RESTART: Notify = Notify::const_new();
+/// Set only if the node ends because of [`restart`], and not because of a signal.
+static IS_RESTARTING: AtomicBool = AtomicBool::new(false);
+
+/// Ends the node gracefully, and starts it again with the same process id.
+pub(super) fn restart() {
+    RESTART.notify_one();
+}
+
 /// Runs the node until it is told to end or cannot go on.
 pub fn run(kind: Kind, path: &Path) -> Outcome<()> {
     run_with(kind, path, chaincodes::built_in)
@@ -53,6 +67,9 @@ pub fn run_with(
     let runtime = runtime(config.threads)
         .map_err(|error| Failure::new(Code::NodeConfig, error).at(path.display()))?;
     crate::renewal::automatic::start_in_node(path);
+    if kind != Kind::Ca {
+        Logs::watch(kind, &config, path, &observed.registry);
+    }
     let catch_up = CatchUp::new(path)?;
     let ended = runtime.block_on(match kind {
         Kind::Orderer => catch_up
@@ -64,7 +81,21 @@ pub fn run_with(
     });
     drop(runtime);
     logging::tend();
-    ended
+    ended?;
+    if IS_RESTARTING.load(Ordering::Relaxed) { Err(start_again()) } else { Ok(()) }
+}
+
+/// Returns only if the program cannot be run.
+fn start_again() -> Failure {
+    let arguments = Vec::from_iter(std::env::args_os());
+    let mut command = Command::new(
+        std::env::current_exe()
+            .ok()
+            .filter(|it| it.exists())
+            .unwrap_or_else(|| "/proc/self/exe".into()),
+    );
+    let error = command.args(arguments.iter().skip(1)).exec();
+    Failure::new(Code::NodeStopped, format!("cannot restart to repair a block log: {error}"))
 }
 
 /// One thread is the cheapest on few cores; what takes long runs on threads of its own in any case.
@@ -97,6 +128,10 @@ async fn signalled() -> std::io::Result<&'static str> {
             _ = terminate.recv() => return Ok("SIGTERM"),
             _ = interrupt.recv() => return Ok("SIGINT"),
             _ = hangup.recv() => {}
+            () = RESTART.notified() => {
+                IS_RESTARTING.store(true, Ordering::Relaxed);
+                return Ok("none: it restarts to repair a block log");
+            }
         }
     }
 }

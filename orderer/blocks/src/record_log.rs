@@ -8,13 +8,15 @@
 //!
 //! Once a write or sync has failed, every call answers [`Error::Stopped`]: the process restarts and recovers.
 //!
-//! No byte is ever overwritten by another one. Readers on other threads ([`RecordReader`]) see what is synced, and nothing else.
+//! No byte is ever overwritten, except by [`Damage::mend`]. Readers on other threads ([`RecordReader`]) see what is synced, and nothing else.
 
 mod archive;
 mod compression;
 mod copy;
+mod damage;
 mod format;
 mod inspect;
+mod mend;
 mod open;
 mod read;
 mod settle;
@@ -32,6 +34,7 @@ use read::{Segment, Shared};
 
 pub use archive::{Moved, archive, unarchive};
 pub use copy::{Copied, check, copy, is_log};
+pub use damage::{Damage, ReadBack, read_back};
 pub use inspect::{read_expanded, scan_segment};
 pub use read::{Head, RecordReader, Scan};
 

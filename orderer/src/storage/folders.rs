@@ -31,7 +31,7 @@ const JOIN_BLOCK: &str = "join.block";
 /// Present from the creation or the restore of a channel's data until this node commits a block as a consenter.
 const NEW_DATA: &str = "new-data";
 /// The name of this body of data. A backup leaves it out.
-const INCARNATION: &str = "incarnation";
+pub const INCARNATION: &str = "incarnation";
 
 /// The folders of all channels.
 #[derive(Debug)]

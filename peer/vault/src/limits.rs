@@ -88,6 +88,8 @@ pub(crate) const COPY_PAUSE: std::time::Duration = std::time::Duration::from_mil
 pub const COPYING_AT_A_TIME: usize = 4;
 /// Unreadable ciphertexts that wait for their repair. Further ones are repaired after their next read.
 pub const SUSPECTS_MAX: usize = 10_000;
+/// The pause between two attempts to replace a damaged ciphertext.
+pub const DAMAGED_PAUSE: std::time::Duration = std::time::Duration::from_secs(60);
 /// Records that a vault compares with the other holders at a time.
 pub const RECORDS_PER_COMPARISON: usize = 250;
 /// Row tags after which the request of a comparison ends.

@@ -10,7 +10,7 @@ use tonic::Status;
 
 use crate::contents::Incoming;
 use crate::copies::Kept;
-use crate::limits::{RETRY_PAUSE, SUSPECTS_MAX};
+use crate::limits::{DAMAGED_PAUSE, RETRY_PAUSE, SUSPECTS_MAX};
 use crate::service::Inner;
 use crate::{Error, Neighbour, VaultService};
 
@@ -19,16 +19,25 @@ use crate::{Error, Neighbour, VaultService};
 pub(crate) struct Suspects {
     waiting: Mutex<BTreeSet<ContentId>>,
     added: Notify,
+    /// Those that failed their verification, and are not replaced yet.
+    damaged: Mutex<BTreeSet<ContentId>>,
 }
 
 impl VaultService {
     /// Repairs the ciphertexts that could not be read, until the future is dropped.
     pub async fn keep_repairing(&self) {
         loop {
-            self.0.suspects.added.notified().await;
-            let waiting = std::mem::take(&mut *self.0.suspects.waiting.lock());
+            let is_due = tokio::time::timeout(DAMAGED_PAUSE, self.0.suspects.added.notified())
+                .await
+                .is_err();
+            let mut waiting = std::mem::take(&mut *self.0.suspects.waiting.lock());
+            waiting.extend(self.0.suspects.damaged.lock().iter().filter(|_| is_due).cloned());
             for cid in waiting {
-                let rows = self.blocking(move |inner| inner.store.kept_as(&cid)).await;
+                let asked = cid.clone();
+                let rows = self.blocking(move |inner| inner.store.kept_as(&asked)).await;
+                if rows.as_ref().is_ok_and(Vec::is_empty) {
+                    self.0.note_damage(&cid, false);
+                }
                 for kept in rows.unwrap_or_default() {
                     self.check_content(&kept, true).await;
                 }
@@ -70,6 +79,17 @@ impl Inner {
         if waiting.len() < SUSPECTS_MAX && waiting.insert(cid) {
             self.suspects.added.notify_one();
         }
+    }
+
+    /// Keeps the metrics, and the list of repairs to repeat.
+    pub(crate) fn note_damage(&self, cid: &ContentId, is_damaged: bool) {
+        let mut damaged = self.suspects.damaged.lock();
+        if !is_damaged {
+            damaged.remove(cid);
+        } else if damaged.len() < SUSPECTS_MAX && damaged.insert(cid.clone()) {
+            self.metrics.damage_found.inc();
+        }
+        self.metrics.damaged.set(i64::try_from(damaged.len()).unwrap_or(i64::MAX));
     }
 
     /// Whether this vault should still have the ciphertext.

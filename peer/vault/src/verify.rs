@@ -46,7 +46,9 @@ impl VaultService {
             // It may have been erased or moved since it was listed.
             Ok(inner.contents.verify(row.cid.as_str()).err().filter(|_| inner.still_keeps(&row)))
         });
-        let error = read.await.unwrap_or(Some(Error::Damaged))?;
+        let error = read.await.unwrap_or(Some(Error::Damaged));
+        self.0.note_damage(&kept.cid, error.is_some());
+        let error = error?;
         let (cid, missing) = (kept.cid.to_string(), matches!(error, Error::NoContent));
         let mut fault = ContentFault { cid, missing, ..ContentFault::default() };
         if repairs {
@@ -55,6 +57,7 @@ impl VaultService {
                 Err(reason) => fault.reason = reason,
             }
         }
+        self.0.note_damage(&kept.cid, !fault.repaired);
         let ContentFault { cid, repaired, reason, .. } = &fault;
         tracing::warn!(%cid, %error, %repaired, %reason, "a ciphertext failed verification");
         Some(fault)

@@ -1,4 +1,4 @@
-//! One damaged byte in a database's log neither stops a running node nor makes it forget a write.
+//! One damaged byte in a database's log neither stops a running node nor makes it forget a write. A block log is repaired.
 
 use std::fs;
 use std::os::unix::fs::FileExt;
@@ -8,13 +8,18 @@ use super::Hosts;
 
 /// Flips a bit in the first record of the write-ahead log in `database`. A second call repairs it.
 fn flip(hosts: &Hosts, database: &str) {
+    flip_at(hosts, database, |_| 20);
+}
+
+/// Flips a bit in the newest log file of a directory, at the offset that `place` gives for the file's length.
+fn flip_at(hosts: &Hosts, database: &str, place: fn(u64) -> u64) {
     let files = fs::read_dir(hosts.path(database)).unwrap().map(|it| it.unwrap().path());
     let is_log = |path: &PathBuf| path.extension().is_some_and(|it| it == "log");
     let log = files.filter(is_log).max().unwrap();
     let file = fs::File::options().read(true).write(true).open(log).unwrap();
-    let mut byte = [0];
-    file.read_exact_at(&mut byte, 20).unwrap();
-    file.write_all_at(&[byte[0] ^ 1], 20).unwrap();
+    let (mut byte, offset) = ([0], place(file.metadata().unwrap().len()));
+    file.read_exact_at(&mut byte, offset).unwrap();
+    file.write_all_at(&[byte[0] ^ 1], offset).unwrap();
 }
 
 #[test]
@@ -43,4 +48,44 @@ fn a_node_with_a_damaged_database_log_is_not_restarted_backed_up_or_started() {
     hosts.run("A", "network up --detach");
     hosts.run("A", "record open --as nora --out opened.txt");
     assert_eq!(hosts.read("opened.txt"), "a made-up finding");
+}
+
+#[test]
+fn damaged_block_logs_are_repaired_from_other_hosts_while_running_and_at_a_start() {
+    let hosts = Hosts::founded(&["A", "B"]);
+    hosts.run("A", "identity register nora --role patient");
+    let (pid, damage) = (
+        || hosts.read("A/nodes/orderer/pid"),
+        |place| {
+            flip_at(&hosts, "A/nodes/peer/data/ledgers/care/blocks", place);
+            flip_at(&hosts, "A/nodes/orderer/data/care", place);
+        },
+    );
+    let repairs = |node| {
+        hosts
+            .read(&format!("A/logs/{node}.log"))
+            .matches("a damaged block log was repaired")
+            .count()
+    };
+    let await_repairs = |count, user: String| {
+        hosts.until(|| [repairs("peer"), repairs("orderer")] == [count; 2]);
+        hosts.until(|| {
+            hosts
+                .says("A", &format!("identity register {user} --role patient"))
+                .contains("registered")
+        });
+    };
+    let before = pid();
+    damage(|length| length - 200);
+    await_repairs(1, "olga".to_owned());
+    assert_eq!(pid(), before);
+
+    for (count, place) in [(2, (|length| length * 3 / 4) as fn(u64) -> u64), (3, |_| 100)] {
+        hosts.run("A", "network down");
+        damage(place);
+        hosts.run("A", "network up --detach");
+        await_repairs(count, format!("user{count}"));
+    }
+    hosts.run("A", "network down");
+    hosts.run("A", "ledger verify --node peer");
 }

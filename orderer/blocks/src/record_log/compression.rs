@@ -67,8 +67,7 @@ impl Compressor {
             None => encode(Mode::Alone, body, &[]).filter(is_shorter),
         };
         self.since += stored.as_ref().map_or(body.len(), Vec::len);
-        self.recent.drain(..(self.recent.len() + body.len()).saturating_sub(DICTIONARY_BYTES));
-        self.recent.extend_from_slice(body);
+        remember(&mut self.recent, body);
         stored
     }
 
@@ -80,6 +79,53 @@ impl Compressor {
         self.dictionary = Some((offset, dictionary));
         self.distance = std::mem::take(&mut self.since);
         Some(stored)
+    }
+}
+
+fn remember(recent: &mut Vec<u8>, body: &[u8]) {
+    recent.drain(..(recent.len() + body.len()).saturating_sub(DICTIONARY_BYTES));
+    recent.extend_from_slice(body);
+}
+
+/// What a [`Compressor`] may have known, as far as the stored records show it. They do not show when it was restarted.
+#[derive(Default)]
+pub(super) struct History {
+    recent: Vec<u8>,
+    dictionary: Option<(u64, Vec<u8>)>,
+}
+
+impl History {
+    /// Takes the next record, with its offset and dictionary if it carries one.
+    pub(super) fn push(&mut self, body: &[u8], carried: Option<(u64, Vec<u8>)>) {
+        if (PLAIN_LEN_MIN..=DICTIONARY_BYTES).contains(&body.len()) {
+            remember(&mut self.recent, body);
+        }
+        self.dictionary = carried.or(self.dictionary.take());
+    }
+
+    /// Every way in which the next record can have been stored, the likeliest first. `None` is the uncompressed one.
+    ///
+    /// `stored` is the mode in the damaged bytes. It gives the length of a dictionary that began at a restart.
+    pub(super) fn forms(&self, body: &[u8], stored: Option<Mode>) -> Vec<Option<Vec<u8>>> {
+        if !(PLAIN_LEN_MIN..=PLAIN_LEN_MAX).contains(&body.len()) {
+            return vec![None];
+        }
+        let dependent = self.dictionary.as_ref().filter(|_| body.len() <= DICTIONARY_BYTES);
+        let dependent = dependent.and_then(|(at, it)| encode(Mode::Dependent(*at), body, it));
+        let shorter = dependent
+            .into_iter()
+            .chain(encode(Mode::Alone, body, &[]))
+            .filter(|it| it.len() < body.len());
+        let stated = if let Some(Mode::Carrier(length)) = stored {
+            (length as usize).checked_sub(1)
+        } else {
+            None
+        };
+        let carriers = stated.into_iter().chain([self.recent.len()]).filter_map(|length| {
+            let recent = self.recent.get(self.recent.len().checked_sub(length)?..)?;
+            encode(Mode::Carrier(length as u64 + 1), &[&[0], recent, body].concat(), &[])
+        });
+        shorter.map(Some).chain([None]).chain(carriers.map(Some)).collect()
     }
 }
 
@@ -118,6 +164,10 @@ impl<'a> Compressed<'a> {
             _ => return None,
         };
         Some(Self { mode, frame, plain_len: plain_len as usize })
+    }
+
+    pub(super) fn is_carrier(&self) -> bool {
+        matches!(self.mode, Mode::Carrier(_))
     }
 
     /// The dictionary that the record carries, which is empty for most, and its body.

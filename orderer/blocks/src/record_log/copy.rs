@@ -38,12 +38,14 @@ pub fn copy(from: &Path, to: &Path, label: Option<[u8; 4]>) -> Result<Copied, Er
         reading.records((label, Check::Everything), &mut write, copied)?;
         out.sync_all().map_err(io(&target))
     })?;
-    let path = to.join(MARK_NAME);
-    let mut mark = vec![0; MARK_SLOT as usize];
-    mark.extend_from_slice(&format::mark(end, 1));
-    write(&path, &mark)?;
+    write(&to.join(MARK_NAME), &mark_file(end))?;
     File::open(to).and_then(|folder| folder.sync_all()).map_err(io(to))?;
     Ok(copied)
+}
+
+/// The content of a new mark.
+pub(super) fn mark_file(synced: u64) -> Vec<u8> {
+    [&[0; MARK_SLOT as usize][..], &format::mark(synced, 1)].concat()
 }
 
 /// Fails if the log in `folder` would not open with this `check`, or if an archived segment is out of reach.
@@ -83,7 +85,7 @@ pub(super) fn segment_bases(folder: &Path) -> std::io::Result<Vec<u64>> {
 }
 
 /// How far the log is durable, as its mark says.
-fn synced(folder: &Path) -> Result<Option<u64>, Error> {
+pub(super) fn synced(folder: &Path) -> Result<Option<u64>, Error> {
     let path = folder.join(MARK_NAME);
     let mark = fs::read(&path).map_err(io(&path))?;
     let slot = |offset: u64| {
@@ -94,9 +96,9 @@ fn synced(folder: &Path) -> Result<Option<u64>, Error> {
 }
 
 /// A segment file that may be growing.
-struct Segment<'a> {
+pub(super) struct Segment<'a> {
     path: &'a Path,
-    file: Arc<dyn StoredFile>,
+    pub(super) file: Arc<dyn StoredFile>,
     size: u64,
     /// Its position in the log.
     base: u64,
@@ -105,7 +107,7 @@ struct Segment<'a> {
 }
 
 impl<'a> Segment<'a> {
-    fn open(path: &'a Path, base: u64, end: u64) -> Result<Self, Error> {
+    pub(super) fn open(path: &'a Path, base: u64, end: u64) -> Result<Self, Error> {
         let file = open_read_only(path).map_err(io(path))?;
         let size = file.size().map_err(io(path))?;
         Ok(Self { path, file, size, base, end })
@@ -124,12 +126,9 @@ impl<'a> Segment<'a> {
         take(&self.checked_head(label)?)?;
         let reads_all = check == Check::Everything || self.base + self.size >= self.end;
         let mut offset = HEAD as u64;
-        while self.base + offset < self.end && offset < self.size {
-            let raw = self.head_at(offset, "record is cut off")?;
-            let head = RecordHead::decode(&raw).ok_or_else(|| {
-                self.corrupt(offset, "checksum of a record's head does not match")
-            })?;
-            take(&raw)?;
+        while offset < self.synced_len() {
+            let head = self.record_head(offset)?;
+            take(&head.encode())?;
             // An archived segment's heads are in its stub. Only reading a body shows that the archive is there.
             if reads_all || offset == HEAD as u64 {
                 take(&self.checked_body(offset, &head)?)?;
@@ -143,7 +142,7 @@ impl<'a> Segment<'a> {
     }
 
     /// The head of the segment. Without a `label`, any label is accepted.
-    fn checked_head(&self, label: Option<[u8; 4]>) -> Result<[u8; HEAD], Error> {
+    pub(super) fn checked_head(&self, label: Option<[u8; 4]>) -> Result<[u8; HEAD], Error> {
         let head = self.head_at(0, "segment is too short")?;
         let own = label.unwrap_or_else(|| head[12..16].try_into().unwrap_or_default());
         match format::check_segment_head(&head, own, self.base) {
@@ -155,7 +154,17 @@ impl<'a> Segment<'a> {
         }
     }
 
-    fn checked_body(&self, offset: u64, head: &RecordHead) -> Result<Vec<u8>, Error> {
+    /// How many of its bytes are synced.
+    pub(super) fn synced_len(&self) -> u64 {
+        self.size.min(self.end.saturating_sub(self.base))
+    }
+
+    pub(super) fn record_head(&self, offset: u64) -> Result<RecordHead, Error> {
+        RecordHead::decode(&self.head_at(offset, "record is cut off")?)
+            .ok_or_else(|| self.corrupt(offset, "checksum of a record's head does not match"))
+    }
+
+    pub(super) fn checked_body(&self, offset: u64, head: &RecordHead) -> Result<Vec<u8>, Error> {
         let body = self.read(offset + HEAD as u64, head.len as usize)?;
         if body.len() != head.len as usize || crc32fast::hash(&body) != head.body_crc {
             return Err(self.corrupt(offset, "checksum of a record's body does not match"));
@@ -172,7 +181,7 @@ impl<'a> Segment<'a> {
     }
 
     /// Up to `len` bytes; fewer at the end of the file.
-    fn read(&self, offset: u64, len: usize) -> Result<Vec<u8>, Error> {
+    pub(super) fn read(&self, offset: u64, len: usize) -> Result<Vec<u8>, Error> {
         let left = usize::try_from(self.size.saturating_sub(offset)).unwrap_or(usize::MAX);
         let mut bytes = vec![0; len.min(left)];
         self.file.read_at(&mut bytes, offset).map_err(io(self.path))?;
@@ -188,7 +197,7 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), Error> {
     written.map_err(io(path))
 }
 
-fn io(path: &Path) -> impl FnOnce(std::io::Error) -> Error + use<> {
+pub(super) fn io(path: &Path) -> impl FnOnce(std::io::Error) -> Error + use<> {
     let file = path.display().to_string();
     move |source| Error::Io { file, source }
 }

@@ -5,6 +5,7 @@
 mod archive;
 mod block_log;
 mod compression;
+mod damage;
 mod deliver;
 mod record_log;
 mod restarts;

@@ -20,6 +20,10 @@ pub(super) fn page() -> String {
     let peer = PeerMetrics::new(Registry::default()).registry;
     carecord_monitoring::VaultMetrics::replicas_behind(&peer);
     PeerMetrics::homes_lagging(&peer);
+    carecord_monitoring::metrics::AvailabilityMetrics::new(&peer);
+    let storing = Registry::default();
+    carecord_monitoring::metrics::BackupMetrics::new(&storing);
+    carecord_monitoring::metrics::LogDamageMetrics::new(&storing);
     let orderer = Registry::default();
     OrdererMetrics::new(orderer.clone());
     orderer.tell_leaders(Vec::new);
@@ -30,6 +34,7 @@ pub(super) fn page() -> String {
     let mut page = format!("{INTRODUCTION}\n");
     for (title, registry) in [
         ("All nodes", &common()),
+        ("Peers and orderers", &storing),
         ("Peers", &peer),
         ("Orderers", &orderer),
         ("Portal and EHR synchronisation", &services),

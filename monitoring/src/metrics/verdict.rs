@@ -1,0 +1,87 @@
+//! The parts of a host's health verdict that are not the vault's.
+
+use prometheus::{IntGauge, IntGaugeVec};
+
+use super::Registry;
+
+/// Whether an organisation's records can be used, as its peer finds every few seconds.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct AvailabilityMetrics {
+    /// {channel}
+    pub available: IntGaugeVec,
+    /// {channel}
+    pub survives_failure: IntGaugeVec,
+    /// {channel}
+    pub holders_down: IntGaugeVec,
+}
+
+/// A host's backups.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct BackupMetrics {
+    /// When the last good one was taken.
+    pub last_success: IntGauge,
+    /// When the next one is overdue.
+    pub deadline: IntGauge,
+}
+
+/// What a node has found in its block logs.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct LogDamageMetrics {
+    /// Logs that are still damaged.
+    pub damaged: IntGauge,
+    /// When damage was last found. A counter would not survive the restart that repairs an orderer.
+    pub last_found: IntGauge,
+}
+
+impl AvailabilityMetrics {
+    /// Registers the metrics; once per registry.
+    pub fn new(registry: &Registry) -> Self {
+        let gauge = |name, help| registry.int_gauge_vec(name, help, &["channel"]);
+        Self {
+            available: gauge(
+                "carecord_records_available",
+                "Whether this organisation can store and open all its records of the channel.",
+            ),
+            survives_failure: gauge(
+                "carecord_records_survive_failure",
+                "Whether it still could after the failure of any one other host.",
+            ),
+            holders_down: gauge(
+                "carecord_records_holders_down",
+                "Organisations of the channel that have no serving vault.",
+            ),
+        }
+    }
+}
+
+impl BackupMetrics {
+    /// Registers the metrics; once per registry.
+    pub fn new(registry: &Registry) -> Self {
+        Self {
+            last_success: registry.int_gauge(
+                "carecord_backup_last_success_timestamp_seconds",
+                "When the host's last complete backup was taken, in Unix seconds. 0 until there is one.",
+            ),
+            deadline: registry.int_gauge(
+                "carecord_backup_deadline_timestamp_seconds",
+                "When the host's next backup is overdue, in Unix seconds.",
+            ),
+        }
+    }
+}
+
+impl LogDamageMetrics {
+    /// Registers the metrics; once per registry.
+    pub fn new(registry: &Registry) -> Self {
+        Self {
+            damaged: registry.int_gauge("carecord_damaged_logs", "Block logs with damage that is not repaired."),
+            last_found: registry.int_gauge(
+                "carecord_log_damage_timestamp_seconds",
+                "When the node last found damage in a block log, in Unix seconds. 0 if it has found none.",
+            ),
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! A node reads its block logs back at a limited rate. On a host it also repairs what it finds (decision 85).
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use carecord_blocks::record_log::{self, Check, Damage, ReadBack};
+use carecord_monitoring::Registry;
+use carecord_monitoring::metrics::LogDamageMetrics;
+
+use super::background::{host_of, spawn};
+use super::config::NodeConfig;
+use super::{Kind, data, log_repair, run};
+use crate::clock::now_unix_s;
+use crate::state::{NetworkDir, NodeEntry};
+
+/// A node reads at most this many bytes after each pause, which is 145 GB a day.
+const BYTES_PER_STEP: u64 = 16 << 20;
+const PAUSE: Duration = Duration::from_secs(10);
+/// Opening a log counts as this many bytes.
+const BYTES_PER_LOG: u64 = 256 << 10;
+/// A repair that has failed is repeated after this many steps.
+const STEPS_PER_RETRY: u64 = 3;
+
+/// The block logs of one node.
+pub(super) struct Logs {
+    kind: Kind,
+    node: NodeEntry,
+    host: Option<NetworkDir>,
+    metrics: LogDamageMetrics,
+    /// The position of each channel's known damage.
+    damaged: BTreeMap<String, u64>,
+    /// Channels whose damage has kept the node from opening them.
+    unopened: BTreeSet<String>,
+    /// The channel and the position at which the next step begins.
+    cursor: (String, u64),
+}
+
+impl Logs {
+    /// Repairs what would keep the node from opening its logs. Then reads them back in a thread, for as long as the node runs.
+    pub(super) fn watch(kind: Kind, config: &NodeConfig, config_file: &Path, registry: &Registry) {
+        let role = if kind == Kind::Peer { "peer" } else { "orderer" };
+        let mut logs = Self {
+            kind,
+            node: NodeEntry {
+                role: role.to_owned(),
+                data_dir: config.data_dir.clone(),
+                ..NodeEntry::default()
+            },
+            host: host_of(config_file),
+            metrics: LogDamageMetrics::new(registry),
+            damaged: BTreeMap::new(),
+            unopened: BTreeSet::new(),
+            cursor: (String::new(), 0),
+        };
+        if logs.host.is_some() {
+            logs.before_start();
+        }
+        spawn("read-back", move || {
+            for step in 1.. {
+                std::thread::sleep(PAUSE);
+                logs.step(step % STEPS_PER_RETRY == 0);
+            }
+        });
+    }
+
+    fn before_start(&mut self) {
+        for (channel, log) in self.all() {
+            if self.kind == Kind::Orderer || record_log::check(&log, Check::Heads).is_err() {
+                self.read(&channel, &log, (0, u64::MAX), false);
+            }
+        }
+        self.unopened.extend(self.damaged.keys().cloned());
+    }
+
+    fn step(&mut self, retries: bool) {
+        let (all, mut left) = (self.all(), BYTES_PER_STEP);
+        self.damaged.retain(|channel, _| all.contains_key(channel));
+        for (channel, position) in self.damaged.clone().into_iter().filter(|_| retries) {
+            self.read(&channel, &all[&channel], (position, BYTES_PER_STEP), true);
+        }
+        let (first, position) = std::mem::take(&mut self.cursor);
+        for (channel, log) in all.range(first.clone()..) {
+            if self.damaged.contains_key(channel) {
+                continue;
+            }
+            let from = if *channel == first { position } else { 0 };
+            let (bytes, next) = self.read(channel, log, (from, left), true);
+            left = left.saturating_sub(bytes.max(BYTES_PER_LOG));
+            if let Some(next) = next {
+                self.cursor = (channel.clone(), next);
+                break;
+            }
+        }
+        if self.unopened.iter().any(|it| !self.damaged.contains_key(it)) {
+            run::restart();
+        }
+    }
+
+    /// Returns the bytes read, and where to continue unless the log has ended.
+    fn read(
+        &mut self,
+        channel: &str,
+        log: &Path,
+        (mut from, budget): (u64, u64),
+        is_open: bool,
+    ) -> (u64, Option<u64>) {
+        let read = loop {
+            match record_log::read_back(log, from, budget) {
+                Ok(ReadBack::Intact { bytes, next }) => {
+                    self.damaged.remove(channel);
+                    break (bytes, next);
+                }
+                Ok(ReadBack::Damaged(damage)) if self.repair(channel, log, &damage, is_open) => {
+                    from = damage.position()
+                }
+                Ok(ReadBack::Damaged(_)) => break (0, None),
+                // The channel was removed meanwhile.
+                Err(_) if !log.exists() => {
+                    self.damaged.remove(channel);
+                    break (0, None);
+                }
+                Err(error) => {
+                    self.note(channel, from, &error);
+                    break (0, None);
+                }
+            }
+        };
+        self.metrics.damaged.set(i64::try_from(self.damaged.len()).unwrap_or(i64::MAX));
+        read
+    }
+
+    /// Returns whether the damage is gone.
+    fn repair(&mut self, channel: &str, log: &Path, damage: &Damage, is_open: bool) -> bool {
+        self.note(channel, damage.position(), &damage.error);
+        let Some(host) = &self.host else { return false };
+        let repaired = match (self.kind, is_open) {
+            (Kind::Peer, _) => log_repair::mend_blocks(host, channel, damage),
+            (_, false) => log_repair::cut_raft_log(host, channel, log, damage),
+            (_, true) => match log_repair::require_all_orderers(host, channel) {
+                Ok(()) => {
+                    run::restart();
+                    return false;
+                }
+                refused => refused,
+            },
+        };
+        match &repaired {
+            Ok(()) => tracing::warn!(channel, "a damaged block log was repaired"),
+            Err(failure) => tracing::warn!(
+                channel,
+                reason = failure.cause(),
+                "a damaged block log cannot be repaired now"
+            ),
+        }
+        repaired.is_ok()
+    }
+
+    fn note(&mut self, channel: &str, position: u64, error: &carecord_blocks::Error) {
+        if self.damaged.insert(channel.to_owned(), position) != Some(position) {
+            tracing::error!(channel, %error, "CR-LED-002: a block log is damaged");
+            self.metrics.last_found.set(now_unix_s());
+        }
+    }
+
+    fn all(&self) -> BTreeMap<String, PathBuf> {
+        let parent = data::channels_dir(&self.node, &self.node.data_dir);
+        data::block_logs(&self.node, &parent).unwrap_or_default().into_iter().collect()
+    }
+}
