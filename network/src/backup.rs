@@ -23,7 +23,9 @@ mod manifest;
 mod pieces;
 mod restore;
 mod rows;
+pub(crate) mod schedule;
 mod sources;
+pub(crate) mod status;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -77,6 +79,8 @@ pub(crate) struct Job {
     parent: PathBuf,
     /// How many encrypted records the vaults should have, but lack.
     pub(crate) missing_records: u64,
+    /// The id of the schedule that takes it.
+    schedule: Option<String>,
     /// Once this is set, the backup fails after the file that it is copying.
     pub(crate) interrupted: Arc<AtomicBool>,
 }
@@ -84,7 +88,12 @@ pub(crate) struct Job {
 impl Job {
     /// The backup will be a new directory in `parent`.
     pub(crate) fn new(parent: &Path) -> Self {
-        Self { parent: parent.to_owned(), missing_records: 0, interrupted: Arc::default() }
+        Self {
+            parent: parent.to_owned(),
+            missing_records: 0,
+            schedule: None,
+            interrupted: Arc::default(),
+        }
     }
 
     /// Backs up one node, with its private keys only if `with_keys`.
@@ -117,8 +126,11 @@ impl Job {
                 .at(folder.display()));
         }
         let draft = Draft::begin(&parent, &name)?;
-        let manifest =
-            Manifest { missing_records: self.missing_records, ..write(&draft.backup(), now)? };
+        let manifest = Manifest {
+            missing_records: self.missing_records,
+            schedule: self.schedule.clone(),
+            ..write(&draft.backup(), now)?
+        };
         manifest.write(&draft.backup())?;
         std::fs::rename(draft.backup(), &folder).map_err(|error| Failure::file(&folder, &error))?;
         sync(&parent)?;

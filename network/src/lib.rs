@@ -47,6 +47,7 @@ mod supervisor;
 pub mod support;
 mod test_network;
 pub mod topology;
+mod vault_check;
 pub mod version;
 
 pub use carecord_client::{chain, clock, codes, error, output, session, state, wallet};

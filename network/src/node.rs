@@ -5,6 +5,7 @@
 
 pub(crate) mod application;
 pub(crate) mod background;
+mod backups;
 pub mod ca;
 pub mod config;
 pub(crate) mod data;

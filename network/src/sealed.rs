@@ -54,3 +54,13 @@ mod tests {
         assert!(open(&sealed, "tulip").is_none());
     }
 }
+
+/// The one line of a file.
+pub(crate) fn passphrase(path: &std::path::Path) -> Outcome<zeroize::Zeroizing<String>> {
+    let text = zeroize::Zeroizing::new(crate::state::read_text(path)?);
+    let text = zeroize::Zeroizing::new(text.trim_end_matches(['\r', '\n']).to_owned());
+    if text.is_empty() {
+        return Err(Failure::new(Code::CaPassphrase, "the passphrase is empty").at(path.display()));
+    }
+    Ok(text)
+}

@@ -46,6 +46,13 @@ impl Drop for Draft {
     }
 }
 
+/// Deletes a finished backup. It becomes a draft first, so that an interruption leaves no half of it in the list.
+pub(super) fn discard(backup: &Path) -> Outcome<()> {
+    let name = backup.file_name().unwrap_or_default().to_string_lossy();
+    let draft = Draft::begin(backup.parent().unwrap_or(backup), &name)?;
+    fs::rename(backup, draft.backup()).map_err(|error| Failure::file(backup, &error))
+}
+
 /// The drafts in `parent` that no running command owns.
 pub(crate) fn abandoned(parent: &Path) -> Outcome<Vec<PathBuf>> {
     let is_draft = |name: &str| {

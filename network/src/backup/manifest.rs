@@ -43,6 +43,9 @@ pub struct Manifest {
     /// How many encrypted records the running vault lacked.
     #[serde(default)]
     pub missing_records: u64,
+    /// The id of the schedule that took it, and may delete it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schedule: Option<String>,
 }
 
 /// A log in a backup.
@@ -84,6 +87,7 @@ impl Manifest {
             chains: Vec::new(),
             files: BTreeMap::new(),
             missing_records: 0,
+            schedule: None,
         }
     }
 

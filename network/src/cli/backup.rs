@@ -1,5 +1,7 @@
 //! `carecord backup`.
 
+mod schedule;
+
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
@@ -8,18 +10,18 @@ use serde_json::json;
 
 use crate::backup::{self, Job, Listed, Manifest};
 use crate::catch_up;
-use crate::cli::ca::passphrase;
 use crate::cli::host;
 use crate::cli::interrupt::wait_for_interrupt_or_hangup;
 use crate::cli::target::Folder;
-use crate::cli::vault::count_missing;
 use crate::clock::moment;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::{Output, table};
 use crate::portals::Home;
+use crate::sealed::passphrase;
 use crate::session::Session;
 use crate::state::NetworkDir;
+use crate::vault_check::Check;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Backup {
@@ -40,6 +42,8 @@ pub(super) enum Backup {
         #[arg(long)]
         with_keys: bool,
     },
+    /// Have this host back itself up regularly, verify each backup, and delete the oldest.
+    Schedule(schedule::Schedule),
     /// List the backups in a directory.
     List {
         /// Directory that was given to `backup create --to`.
@@ -82,16 +86,24 @@ impl Backup {
                 let (dir, passphrase) = (session.dir().clone(), passphrase(&path)?);
                 let mut job = Job::new(&to);
                 job.missing_records = count_missing(&session, None, output).await;
-                create(job, move |job| backup::back_up_host(job, &dir, &passphrase), output)
-                    .await?;
+                let made =
+                    create(job, move |job| backup::back_up_host(job, &dir, &passphrase), output)
+                        .await?;
+                if let Err(failure) = backup::status::record(session.dir(), &made.manifest) {
+                    output.warning(&format!(
+                        "`network status` will not know of this backup: {}",
+                        failure.placed_cause()
+                    ));
+                }
             }
             Self::Create { folder, node, to, with_keys, .. } => {
                 let session = Session::open(&folder.dir)?;
                 let entry = session.file().own_node(node.as_deref().unwrap_or_default())?.clone();
                 let mut job = Job::new(&to);
-                job.missing_records = count_missing(&session, node, output).await;
+                job.missing_records = count_missing(&session, node.as_deref(), output).await;
                 create(job, move |job| job.node(&entry, with_keys), output).await?;
             }
+            Self::Schedule(schedule) => schedule.run(output).await?,
             Self::List { parent } => list(output, &parent)?,
             Self::Verify { folder } => {
                 let manifest = backup::verify(&folder)?;
@@ -129,12 +141,21 @@ impl Backup {
     }
 }
 
+/// A backup copies the files that exist. Only a running vault can tell which ones are missing.
+async fn count_missing(session: &Session, node: Option<&str>, output: Output) -> u64 {
+    let (missing, is_checked) = Check { node, repair: false }.count_missing(session).await;
+    if !is_checked {
+        output.warning("the vault did not answer, so this backup is not checked for missing records. Run `carecord vault verify` when the peer is up");
+    }
+    missing
+}
+
 /// After a signal it waits for `copy`, which then stops early and removes what it has written.
 async fn create(
     job: Job,
     copy: impl FnOnce(&Job) -> Outcome<Listed> + Send + 'static,
     output: Output,
-) -> Outcome<()> {
+) -> Outcome<Listed> {
     let interrupted = job.interrupted.clone();
     let copying = async move { tokio::task::spawn_blocking(move || copy(&job)).await };
     tokio::pin!(copying);
@@ -149,7 +170,7 @@ async fn create(
     };
     let made = made.map_err(|error| Failure::new(Code::BackupCopy, error))??;
     show(output, &made);
-    made.manifest.require_all_records(&made.folder)
+    made.manifest.require_all_records(&made.folder).map(|()| made)
 }
 
 fn resume(output: Output, folder: &Folder) -> Outcome<()> {

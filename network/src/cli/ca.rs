@@ -15,8 +15,6 @@ use crate::node::{self, Kind};
 use crate::output::{Output, table};
 use crate::state::{NetworkDir, replace_file};
 
-pub(super) use init::passphrase;
-
 #[derive(Debug, Subcommand)]
 pub(super) enum Ca {
     /// Create a standalone CA outside any network: encrypted keys, certificates and configuration.

@@ -1,17 +1,13 @@
 //! `carecord vault`.
 
-use carecord_proto::carecord::vault::ContentFault;
-use carecord_sdk::vault::{PeerAt, Vault as Client};
 use clap::{Args, Subcommand};
-use serde::Serialize;
 use serde_json::json;
 
 use super::target::Folder;
-use crate::codes::Code;
 use crate::error::{Exit, Failure, Outcome};
 use crate::output::{Output, table};
-use crate::session::{Session, from_sdk};
-use crate::state::{NetworkFile, NodeEntry};
+use crate::session::Session;
+use crate::vault_check::{Check, Fault, Report};
 
 /// The vault's own code for a damaged ciphertext.
 const DAMAGED: &str = "CR-VLT-023";
@@ -34,31 +30,12 @@ pub(super) struct Verify {
     repair: bool,
 }
 
-/// The result for one peer and one channel.
-#[derive(Default, Serialize)]
-struct Report {
-    node: String,
-    channel: String,
-    /// False if the vault did not answer to the end.
-    complete: bool,
-    contents: u64,
-    bytes: u64,
-    faults: Vec<Fault>,
-}
-
-#[derive(Serialize)]
-struct Fault {
-    cid: String,
-    problem: &'static str,
-    repaired: bool,
-    repair_error: Option<String>,
-}
-
 impl Vault {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let Self::Verify(verify) = self;
         let session = Session::open(&verify.folder.dir)?;
-        let (reports, failure) = verify.reports(&session).await?;
+        let check = Check { node: verify.node.as_deref(), repair: verify.repair };
+        let (reports, failure) = check.reports(&session).await?;
         let value = json!({"schema": "carecord.vault-verified/v1", "vaults": reports});
         output.result(&value, || text(&reports));
         verify.verdict(&reports)?;
@@ -66,67 +43,7 @@ impl Vault {
     }
 }
 
-/// A backup copies the files that exist. Only a running vault can tell which ones are missing.
-pub(super) async fn count_missing(session: &Session, node: Option<String>, output: Output) -> u64 {
-    let folder = Folder { dir: session.dir().root().to_owned() };
-    let verify = Verify { folder, node, repair: false };
-    let (reports, unanswered) = verify.reports(session).await.unwrap_or_default();
-    if unanswered.is_some() {
-        output.warning("the vault did not answer, so this backup is not checked for missing records. Run `carecord vault verify` when the peer is up");
-    }
-    reports.iter().map(|it| it.faults.len() as u64).sum()
-}
-
 impl Verify {
-    /// Also returns the first failure to ask a vault.
-    async fn reports(&self, session: &Session) -> Outcome<(Vec<Report>, Option<Failure>)> {
-        let (mut reports, mut failure) = (Vec::new(), None);
-        for (peer, channel) in self.targets(session.file())? {
-            let mut report = Report {
-                node: peer.name.clone(),
-                channel: channel.to_owned(),
-                ..Report::default()
-            };
-            if let Err(error) = Box::pin(self.fill(&mut report, session, peer)).await {
-                failure.get_or_insert_with(|| error.at(format!("{} on {channel}", peer.name)));
-            }
-            reports.push(report);
-        }
-        Ok((reports, failure))
-    }
-
-    /// The selected peers, once for each of their channels.
-    fn targets<'a>(&self, file: &'a NetworkFile) -> Outcome<Vec<(&'a NodeEntry, &'a str)>> {
-        let named = self.node.as_deref().map(|name| file.own_node(name)).transpose()?;
-        let mut targets = Vec::new();
-        for channel in &file.channels {
-            let peers = file.peers_on(channel).filter(|it| it.is_here());
-            let peers = peers.filter(|it| named.is_none_or(|named| named.name == it.name));
-            targets.extend(peers.map(|peer| (peer, channel.name.as_str())));
-        }
-        if targets.is_empty() {
-            return Err(Failure::new(Code::Argument, "there is no vault to verify")
-                .hint("a vault is part of a peer that has joined a channel; see `carecord network status`"));
-        }
-        Ok(targets)
-    }
-
-    async fn fill(&self, report: &mut Report, session: &Session, peer: &NodeEntry) -> Outcome<()> {
-        let admin = session.file().admin(&peer.organisation)?;
-        let at = PeerAt { channel: session.connect(peer, admin)?, address: peer.address.clone() };
-        let vault = Client::new(&at, &peer.msp_id, &report.channel, session.signer(admin)?);
-        let mut cursor = String::new();
-        while !report.complete {
-            let page = vault.verify_page(&cursor, self.repair).await.map_err(|it| from_sdk(&it))?;
-            report.contents += page.contents;
-            report.bytes += page.bytes;
-            report.faults.extend(page.faults.into_iter().map(Fault::from));
-            report.complete = page.cursor.is_empty();
-            cursor = page.cursor;
-        }
-        Ok(())
-    }
-
     fn verdict(&self, reports: &[Report]) -> Outcome<()> {
         let left = reports.iter().flat_map(|it| &it.faults).filter(|it| !it.repaired).count();
         if left == 0 {
@@ -139,13 +56,6 @@ impl Verify {
             }
             false => "`carecord vault verify --repair` replaces them with other vaults' copies",
         }))
-    }
-}
-
-impl From<ContentFault> for Fault {
-    fn from(ContentFault { cid, missing, repaired, reason }: ContentFault) -> Self {
-        let problem = if missing { "missing" } else { "damaged" };
-        Self { cid, problem, repaired, repair_error: (!reason.is_empty()).then_some(reason) }
     }
 }
 

@@ -69,6 +69,7 @@ pub fn run_with(
     crate::renewal::automatic::start_in_node(path);
     if kind != Kind::Ca {
         Logs::watch(kind, &config, path, &observed.registry);
+        super::backups::start(path, &observed.registry);
     }
     let catch_up = CatchUp::new(path)?;
     let ended = runtime.block_on(match kind {

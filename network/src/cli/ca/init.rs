@@ -82,7 +82,7 @@ impl Init {
         let home =
             std::path::absolute(&self.home).map_err(|error| Failure::file(&self.home, &error))?;
         refuse_used(&home)?;
-        let passphrase = passphrase(&self.passphrase_file)?;
+        let passphrase = crate::sealed::passphrase(&self.passphrase_file)?;
         let validity = Validity::days_from(now_unix_s(), CA_DAYS);
         let token = crate::hsm::token_for(&[])?;
         let organisation = Organisation::create_in(
@@ -210,16 +210,6 @@ impl Init {
         }
         Ok(())
     }
-}
-
-/// The one line of a file.
-pub(in crate::cli) fn passphrase(path: &Path) -> Outcome<zeroize::Zeroizing<String>> {
-    let text = zeroize::Zeroizing::new(read_text(path)?);
-    let text = zeroize::Zeroizing::new(text.trim_end_matches(['\r', '\n']).to_owned());
-    if text.is_empty() {
-        return Err(Failure::new(Code::CaPassphrase, "the passphrase is empty").at(path.display()));
-    }
-    Ok(text)
 }
 
 fn refuse_used(home: &Path) -> Outcome<()> {

@@ -198,3 +198,40 @@ fn a_restored_host_with_the_only_orderer_waits_for_the_others_and_continues_thei
     hosts.run("A", "network up --detach");
     hosts.run("A", "chaincode query health identity:Me --as nora");
 }
+
+#[test]
+fn a_schedule_keeps_its_newest_backups_and_is_overdue_when_its_volume_is_gone() {
+    let hosts = Hosts::founded(&["A"]);
+    hosts.run("A", "identity register nora --role patient");
+    hosts.write("note.txt", "a made-up finding");
+    hosts.write("passphrase", "twelve or more letters");
+    let schedule = "backup schedule --to b --passphrase-file passphrase --keep 1 --every";
+    hosts.refuses("A", &format!("{schedule} 1d"), &["units h, m or s"]);
+    let manual =
+        hosts.run("A", "backup create --to b --passphrase-file passphrase")["folder"].clone();
+    hosts.run("A", "record add note.txt --as nora");
+    std::thread::sleep(std::time::Duration::from_secs(1)); // a backup is named after its second
+    let first = hosts.run("A", &format!("{schedule} 10s"))["first"].clone();
+    let listed = || hosts.run("A", "backup list --in b")["backups"].as_array().unwrap().clone();
+    hosts.until(|| !std::path::Path::new(first.as_str().unwrap()).exists());
+    assert_eq!((listed().len(), &listed()[0]["folder"]), (2, &manual));
+
+    std::fs::rename(hosts.path("b"), hosts.path("unmounted")).unwrap();
+    hosts.until(|| hosts.says("A", "network status").contains("backup is overdue"));
+    hosts.refuses("A", "network status", &["backup is overdue"]);
+    hosts.run("A", "backup schedule --off");
+    hosts.run("A", "network status");
+
+    hosts.run("A", "network down");
+    let newest = hosts.run("A", "backup list --in unmounted")["backups"][1]["folder"].clone();
+    hosts.run(
+        "new",
+        &format!(
+            "backup restore --from {} --to new --passphrase-file passphrase",
+            newest.as_str().unwrap()
+        ),
+    );
+    hosts.run("new", "network up --detach");
+    hosts.run("new", "record open --as nora --out opened.txt");
+    assert_eq!(hosts.read("opened.txt"), "a made-up finding");
+}

@@ -26,6 +26,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     story.lab.run("hospital-a", STORE).await?;
     story.write(&FOUNDERS).await?;
     story.lab.follow(DOCUMENT, "Back up a host").await?;
+    story.lab.follow(DOCUMENT, "Schedule backups").await?;
     story.write(&FOUNDERS).await?;
 
     story.lab.lose("insurer").await?;

@@ -1,0 +1,166 @@
+//! A host's scheduled backups: `backup.toml`, and one backup with its verification and the expiry of older ones.
+
+use std::fs::File;
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Job, Listed, Manifest, back_up_host, draft, sources, status, verify};
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::sealed::passphrase;
+use crate::session::Session;
+use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
+use crate::vault_check::Check;
+
+const FILE: &str = "backup.toml";
+const INTERVAL_MIN_S: i64 = 10;
+
+/// The content of `backup.toml`.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Settings {
+    /// Tells this schedule's backups from those of other hosts in the same place.
+    id: String,
+    to: PathBuf,
+    passphrase_file: PathBuf,
+    pub(crate) every: String,
+    pub(crate) keep: usize,
+}
+
+impl Settings {
+    /// A changed schedule keeps its id, so its earlier backups still expire.
+    pub(crate) fn new(
+        dir: &NetworkDir,
+        [to, passphrase_file]: [PathBuf; 2],
+        every: String,
+        keep: usize,
+    ) -> Outcome<Self> {
+        let id = Self::load(dir)
+            .ok()
+            .flatten()
+            .map_or_else(|| hex::encode(rand::random::<[u8; 8]>()), |it| it.id);
+        Self { id, to, passphrase_file, every, keep }.checked()
+    }
+
+    pub(crate) fn load(dir: &NetworkDir) -> Outcome<Option<Self>> {
+        let path = dir.root().join(FILE);
+        if !path.exists() {
+            return Ok(None);
+        }
+        let settings =
+            toml::from_str::<Self>(&read_text(&path)?).map_err(|error| invalid(error.message()));
+        settings.and_then(Self::checked).map(Some).map_err(|it| it.at(path.display()))
+    }
+
+    pub(crate) fn save(&self, dir: &NetworkDir) -> Outcome<()> {
+        let text = toml::to_string(self).map_err(|error| invalid(&error.to_string()))?;
+        replace_file(&dir.root().join(FILE), text.as_bytes())
+    }
+
+    pub(crate) fn remove(dir: &NetworkDir) -> Outcome<()> {
+        remove_if_present(&dir.root().join(FILE))
+    }
+
+    pub(crate) fn interval_s(&self) -> i64 {
+        carecord_channel::duration::parse_nanos(&self.every).unwrap_or(0) / 1_000_000_000
+    }
+
+    fn checked(self) -> Outcome<Self> {
+        if self.interval_s() < INTERVAL_MIN_S {
+            return Err(invalid(&format!(
+                "the interval must be at least {INTERVAL_MIN_S}s, in the units h, m or s"
+            )));
+        }
+        if self.keep == 0 { Err(invalid("at least one backup must be kept")) } else { Ok(self) }
+    }
+}
+
+fn invalid(cause: &str) -> Failure {
+    Failure::new(Code::Argument, cause).hint("see `carecord backup schedule --help`")
+}
+
+/// Keeps the host's other nodes from taking the same backup. `None` if one of them has the lock.
+pub(crate) fn try_lock(dir: &NetworkDir) -> Option<File> {
+    File::open(dir.root().join(FILE)).ok().filter(|it| it.try_lock().is_ok())
+}
+
+/// Takes and verifies one backup, and returns its directory. Older ones are deleted only after that.
+pub(crate) async fn take(session: &Session, settings: &Settings) -> Outcome<PathBuf> {
+    // An unmounted volume must not be replaced by a directory on the disk below it.
+    if !settings.to.is_dir() {
+        return Err(Failure::new(Code::BackupCopy, "the directory for backups is missing")
+            .at(settings.to.display())
+            .hint("mount its volume"));
+    }
+    let (missing_records, is_checked) =
+        Check { node: None, repair: true }.count_missing(session).await;
+    if !is_checked {
+        tracing::warn!(
+            "the vault did not answer, so this backup is not checked for missing records"
+        );
+    }
+    let job =
+        Job { missing_records, schedule: Some(settings.id.clone()), ..Job::new(&settings.to) };
+    let Listed { folder, manifest } =
+        back_up_host(&job, session.dir(), &passphrase(&settings.passphrase_file)?)?;
+    if manifest.missing_records == 0
+        && let Err(failure) = verify(&folder)
+    {
+        return draft::discard(&folder).and(Err(failure));
+    }
+    expired(settings)?.iter().try_for_each(|it| draft::discard(it))?;
+    manifest.require_all_records(&folder)?;
+    status::record(session.dir(), &manifest).map(|()| folder)
+}
+
+/// All of this schedule's backups but the newest `keep` complete ones. An incomplete one stays only while it is the newest of all.
+fn expired(settings: &Settings) -> Outcome<Vec<PathBuf>> {
+    let folders = sources::entries(&settings.to)?.into_iter().map(|name| settings.to.join(name));
+    let read = |folder: PathBuf| Some((Manifest::read(&folder).ok()?, folder));
+    let mut own = Vec::from_iter(
+        folders.filter_map(read).filter(|(it, _)| it.schedule.as_ref() == Some(&settings.id)),
+    );
+    own.sort_by_key(|(it, _)| std::cmp::Reverse(it.created_unix_s));
+    let (mut complete, mut expired) = (0, Vec::new());
+    for (rank, (manifest, folder)) in own.into_iter().enumerate() {
+        complete += usize::from(manifest.missing_records == 0);
+        if complete > settings.keep || manifest.missing_records > 0 && rank > 0 {
+            expired.push(folder);
+        }
+    }
+    Ok(expired)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn incomplete_backups_never_displace_complete_ones_and_foreign_ones_stay() {
+        let to = tempfile::tempdir().unwrap();
+        let backups = [
+            (1, Some("own"), 0),
+            (2, None, 0),
+            (3, Some("other"), 0),
+            (4, Some("own"), 0),
+            (5, Some("own"), 0),
+            (6, Some("own"), 1),
+            (7, Some("own"), 1),
+        ];
+        for (created_unix_s, schedule, missing_records) in backups {
+            let (schedule, config) = (schedule.map(str::to_owned), "network.json".to_owned());
+            let manifest =
+                Manifest { created_unix_s, schedule, missing_records, config, ..Manifest::new() };
+            manifest.write(&to.path().join(created_unix_s.to_string())).unwrap();
+        }
+        let settings = Settings {
+            id: "own".to_owned(),
+            to: to.path().to_owned(),
+            passphrase_file: PathBuf::new(),
+            every: "1h".to_owned(),
+            keep: 2,
+        };
+        assert_eq!(expired(&settings).unwrap(), ["6", "1"].map(|it| to.path().join(it)));
+    }
+}

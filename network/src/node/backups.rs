@@ -1,0 +1,64 @@
+//! A host's peer and orderer take its scheduled backups, whichever comes first, and export their age.
+
+use std::path::Path;
+use std::time::Duration;
+
+use carecord_monitoring::Registry;
+use carecord_monitoring::metrics::BackupMetrics;
+
+use super::background::{host_of, spawn};
+use crate::backup::schedule::{self, Settings};
+use crate::backup::status::BackupStatus;
+use crate::catch_up;
+use crate::clock::now_unix_s;
+use crate::error::Outcome;
+use crate::renewal::automatic::in_session;
+use crate::state::NetworkDir;
+
+const PAUSE: Duration = Duration::from_secs(5);
+/// The longest wait after a backup has failed.
+const RETRY_MAX_S: i64 = 3_600;
+
+pub(super) fn start(config_file: &Path, registry: &Registry) {
+    let Some(dir) = host_of(config_file) else { return };
+    let metrics = BackupMetrics::new(registry);
+    let export = move |dir: &NetworkDir| {
+        let status = BackupStatus::of(dir);
+        metrics.last_success.set(status.last_unix_s.unwrap_or(0));
+        metrics.deadline.set(status.deadline_unix_s);
+    };
+    export(&dir);
+    spawn("backups", move || {
+        let mut retry_at = 0;
+        loop {
+            std::thread::sleep(PAUSE);
+            if let Ok(Some(settings)) = Settings::load(&dir)
+                && now_unix_s() >= retry_at
+                && let Err(failure) = take_if_due(&dir, &settings)
+            {
+                // A cause or a path can contain a user's name.
+                tracing::error!(
+                    code = failure.code(),
+                    "a scheduled backup failed; `carecord backup schedule` shows the cause"
+                );
+                retry_at = now_unix_s() + settings.interval_s().min(RETRY_MAX_S);
+            }
+            export(&dir);
+        }
+    });
+}
+
+fn take_if_due(dir: &NetworkDir, settings: &Settings) -> Outcome<()> {
+    let Some(_alone) = schedule::try_lock(dir) else { return Ok(()) };
+    // A time in the future comes from a wrong clock, and must not stop the schedule.
+    let is_recent =
+        |last: i64| (0..settings.interval_s()).contains(&now_unix_s().saturating_sub(last));
+    if BackupStatus::of(dir).last_unix_s.is_some_and(is_recent)
+        || catch_up::is_pending(&dir.read()?)
+    {
+        return Ok(());
+    }
+    in_session(dir.root(), async |session| schedule::take(session, settings).await)??;
+    tracing::info!("a scheduled backup was taken and verified");
+    Ok(())
+}
