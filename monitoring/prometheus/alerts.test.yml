@@ -468,3 +468,53 @@ tests:
               summary: "b:9443 does not answer"
               description: "Look at the process and the end of its log."
               runbook_url: docs/operate/runbook.md#carecordnodedown
+
+  - name: one witness is down at A, both at B, and C's only peer
+    interval: 1m
+    input_series:
+      - {series: 'carecord_records_available{organisation="A", channel="a"}', values: 1x60}
+      - {series: 'carecord_records_survive_failure{organisation="A", channel="a"}', values: 0x60}
+      - {series: 'carecord_records_holders_down{organisation="A", channel="a"}', values: 1x60}
+      - {series: 'carecord_records_available{organisation="A", channel="circle"}', values: 1x60}
+      - {series: 'carecord_records_survive_failure{organisation="A", channel="circle"}', values: 0x60}
+      - {series: 'carecord_records_holders_down{organisation="A", channel="circle"}', values: 0x60}
+      - {series: 'up{organisation="A"}', values: 1x60}
+      - {series: 'carecord_vault_short_records{organisation="A"}', values: 0x60}
+      - {series: 'carecord_records_available{organisation="B", channel="b"}', values: 1x5 0x55}
+      - {series: 'up{organisation="B"}', values: 1x60}
+      - {series: 'carecord_vault_short_records{organisation="B"}', values: 0x60}
+      - {series: 'carecord_records_available{organisation="C", channel="c", node="peer"}', values: 1x5 stale}
+      - {series: 'carecord_vault_short_records{organisation="C", node="peer"}', values: 0x5 stale}
+      - {series: 'up{organisation="C", node="peer"}', values: 1x5 0x55}
+      - {series: 'up{organisation="C", node="ca"}', values: 1x60}
+    promql_expr_test:
+      - expr: &by_channel count by (alertname, channel) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: *by_channel
+        eval_time: 40m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordRecordsAtRisk", channel="a"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", channel="b"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnavailable", channel="c"}'}
+
+  - name: damage that stays, damage that was repaired, missing key shares, and a late backup
+    interval: 1m
+    input_series:
+      - {series: 'carecord_damaged_logs{node="a"}', values: 1x140}
+      - {series: 'carecord_log_damage_timestamp_seconds{node="a"}', values: 7200x140}
+      - {series: 'carecord_damaged_logs{node="b"}', values: 0x140}
+      - {series: 'carecord_log_damage_timestamp_seconds{node="b"}', values: 7200x140}
+      - {series: 'carecord_vault_damage_found_total{node="c"}', values: 0x120 1x20}
+      - {series: 'carecord_vault_short_records{node="d"}', values: 3x140}
+      - {series: 'carecord_backup_deadline_timestamp_seconds{organisation="E"}', values: 3600x140}
+      - {series: 'carecord_backup_deadline_timestamp_seconds{organisation="F"}', values: 86400x140}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 130m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CarecordDataDamaged", node="a"}'}
+          - {value: 1, labels: '{alertname="CarecordDamageFound", node="b"}'}
+          - {value: 1, labels: '{alertname="CarecordDamageFound", node="c"}'}
+          - {value: 1, labels: '{alertname="CarecordRecordsUnderReplicated", node="d"}'}
+          - {value: 1, labels: '{alertname="CarecordBackupOverdue"}'}

@@ -6,6 +6,70 @@
 # The rules hold whether Prometheus scrapes all nodes of a channel or only those of one organisation.
 
 groups:
+  - name: carecord-records
+    rules:
+      # The peers' verdict, or none of the organisation's peers answers. Only a peer has the vault's metrics.
+      - alert: CarecordRecordsUnavailable
+        expr: |-
+          max by (organisation, channel) (carecord_records_available) == 0
+          or
+            0 * max by (organisation, channel) (last_over_time(carecord_records_available[24h]))
+            unless on (organisation) (up == 1 and last_over_time(carecord_vault_short_records[24h]))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.organisation }} cannot store or open records on channel {{ $labels.channel }}"
+          description: "`carecord network status` names the nodes that are missing."
+          runbook_url: docs/operate/runbook.md#carecordrecordsunavailable
+
+      - alert: CarecordRecordsAtRisk
+        expr: |-
+          max by (organisation, channel) (
+            carecord_records_holders_down > 0 and carecord_records_available == 1 and carecord_records_survive_failure == 0)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.organisation }} cannot lose another key-share holder on channel {{ $labels.channel }}"
+          description: "One more failure would stop records from opening."
+          runbook_url: docs/operate/runbook.md#carecordrecordsatrisk
+
+      - alert: CarecordRecordsUnderReplicated
+        expr: carecord_vault_short_records > 0 or carecord_vault_short_contents > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} records of {{ or $labels.node $labels.instance }} have too few copies or key shares"
+          description: "Other members' vaults are unreachable, or refuse the copies."
+          runbook_url: docs/operate/runbook.md#carecordrecordsunderreplicated
+
+      - alert: CarecordDataDamaged
+        expr: carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} has damaged data that it cannot repair"
+          description: "Its log names the file. It may not start again."
+          runbook_url: docs/operate/runbook.md#carecorddatadamaged
+
+      - alert: CarecordDamageFound
+        expr: |-
+          (time() - carecord_log_damage_timestamp_seconds < 3600 or increase(carecord_vault_damage_found_total[1h]) > 0)
+          unless (carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} has found and repaired damaged data"
+          description: "Its disk may be failing."
+          runbook_url: docs/operate/runbook.md#carecorddamagefound
+
+      - alert: CarecordBackupOverdue
+        expr: time() - max by (organisation) (carecord_backup_deadline_timestamp_seconds) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the backup of {{ $labels.organisation }}'s host is overdue"
+          description: "Its keys and wallets have no other copy."
+          runbook_url: docs/operate/runbook.md#carecordbackupoverdue
+
   - name: carecord-nodes
     rules:
       - alert: CarecordNodeDown
@@ -168,15 +232,6 @@ groups:
           summary: "a home channel at {{ or $labels.node $labels.instance }} lags behind the main channel's membership"
           description: "New members and certificates from new roots are refused there, and a removed holder may still get its blocks."
           runbook_url: docs/operate/runbook.md#carecordhomechannellagging
-
-      - alert: CarecordRecordsUnderReplicated
-        expr: carecord_vault_short_contents > 0
-        for: 2h
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $value }} records of {{ or $labels.node $labels.instance }} have too few copies"
-          description: "Other members' vaults are unreachable, or refuse the copies."
-          runbook_url: docs/operate/runbook.md#carecordrecordsunderreplicated
 
       - alert: CarecordSyncStalled
         expr: time() - carecord_sync_round_start_timestamp_seconds > 2 * 3600

@@ -48,6 +48,7 @@ pub mod support;
 mod test_network;
 pub mod topology;
 mod vault_check;
+mod verdict;
 pub mod version;
 
 pub use carecord_client::{chain, clock, codes, error, output, session, state, wallet};

@@ -43,6 +43,7 @@ pub use import::{Import, StoredChain};
 pub use orderer::{ChannelStatus, Orderer, Statuses};
 pub use participation::{ConsenterView, Consenters};
 pub use recovery::{Recovery, RecoveryError};
+pub use storage::INCARNATION;
 pub use verify::{LogReport, verify_log};
 
 /// The consenters that a channel's configuration names.
@@ -50,4 +51,3 @@ fn consenters(bundle: &Bundle) -> Result<Vec<Consenter>, Error> {
     let metadata = bundle.orderer().and_then(|orderer| orderer.raft());
     Ok(metadata.ok_or(Error::NotRaft)?.consenters)
 }
-pub use storage::INCARNATION;

@@ -15,7 +15,8 @@ use crate::{configuring, members, supervisor};
 const POLL: Duration = Duration::from_millis(50);
 
 /// Starts `node` anew as this program, and waits until it has what the others have. An orderer hands leadership over as it ends, and
-/// does not end while another is missing. A node that could not start on its data is not ended either. `force` skips both checks.
+/// does not end while another is missing. Nor does a peer that the channel cannot spare, or a node that could not start on its data.
+/// `force` skips these checks.
 pub async fn restart(
     session: &Session,
     node: &NodeEntry,
@@ -32,6 +33,9 @@ pub async fn restart(
         for channel in &channels {
             members::refuse_missing_orderers(session, channel).await?;
         }
+    }
+    if node.role == "peer" && Process::of_file(&node.pid_file).is_some() && !force {
+        Box::pin(crate::verdict::refuse_last_needed(session, node)).await?;
     }
     let deadline = Instant::now() + patience;
     replace_process(session.file(), node, patience).await?;

@@ -99,7 +99,10 @@ impl Organisation for Issuer {
     fn status(&self, session: &Session) -> Outcome<Value> {
         let status = self.runtime.block_on(bringup::status(session));
         let beside = session.file().nodes.iter().map(|node| (&node.name, beside(node)));
-        Ok(json!({"nodes": status.nodes, "beside": BTreeMap::from_iter(beside)}))
+        let verdict = self.runtime.block_on(Box::pin(crate::verdict::Verdict::of(session)));
+        Ok(
+            json!({"nodes": status.nodes, "verdict": verdict, "beside": BTreeMap::from_iter(beside)}),
+        )
     }
 }
 

@@ -17,6 +17,7 @@ use crate::output::{Output, table};
 use crate::services::{self, ServiceStatus};
 use crate::session::Session;
 use crate::supervisor;
+use crate::verdict::Verdict;
 
 const HASH_SHOWN: usize = 12;
 /// In the place of a channel, for a peer whose organisation is not yet, or no longer, on any.
@@ -33,6 +34,7 @@ pub(in crate::cli) struct Status {
 struct Shown<'a> {
     #[serde(flatten)]
     own: bringup::Status,
+    verdict: Verdict,
     services: Vec<ServiceStatus>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     chaincodes: Vec<Supervised>,
@@ -47,7 +49,8 @@ struct Shown<'a> {
 impl Status {
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
-        let status = bringup::status(&session).await;
+        let (status, verdict) =
+            (bringup::status(&session).await, Box::pin(Verdict::of(&session)).await);
         let mut members = BTreeMap::new();
         for channel in session.file().channels.iter().filter(|_| session.file().is_host()) {
             members.insert(channel.name.as_str(), members::seen(&session, channel).await);
@@ -75,8 +78,11 @@ impl Status {
         problems.extend(chaincodes.iter().filter_map(Supervised::problem));
         let (is_only_homes, (homes, of_homes)) = (problems.is_empty(), homes::held(&session).await);
         problems.extend(of_homes);
+        let is_only_verdict = problems.is_empty();
+        problems.splice(0..0, verdict.problems());
         let shown = Shown {
             own: bringup::Status { healthy: problems.is_empty(), ..status.clone() },
+            verdict,
             services,
             chaincodes,
             homes,
@@ -86,7 +92,9 @@ impl Status {
         if problems.is_empty() {
             return Ok(());
         }
-        let hint = if is_only_homes {
+        let hint = if is_only_verdict {
+            "the nodes are running. Their logs give the cause, and docs/operate/monitoring.md explains the verdict"
+        } else if is_only_homes {
             "the nodes are healthy. See `carecord explain CarecordHomeChannelLagging`"
         } else if is_rest_healthy {
             "the nodes are healthy, and keep trying to start the chaincode. Fix its builder, or deploy a corrected version"
@@ -137,7 +145,8 @@ impl Shown<'_> {
             table(["PEER", "STATE", "CHAINCODE PACKAGE"], self.chaincodes.iter().map(row))
         });
         let homes = (!self.homes.is_empty()).then(|| homes::text(&self.homes));
-        Vec::from_iter(own.into_iter().chain(chaincodes).chain(members).chain(homes)).join("\n\n")
+        let tables = own.into_iter().chain(chaincodes).chain(members).chain(homes);
+        Vec::from_iter(tables.chain([self.verdict.text()])).join("\n\n")
     }
 }
 

@@ -21,7 +21,7 @@ pub(in crate::cli) struct Restart {
     /// Restart every node of the network directory.
     #[arg(long)]
     all: bool,
-    /// Restart a node even if its data is damaged or out of reach, and an orderer even if another orderer is down.
+    /// Restart a node even if its data is damaged or out of reach, or if the channel cannot spare it because another node is down.
     #[arg(long)]
     force: bool,
     /// Seconds to wait for each node to catch up.

@@ -162,3 +162,21 @@ fn a_circle_among_hosts_is_joined_by_its_two_members_and_learns_of_no_patient_un
     hosts.run("A", "circle enter alice --with I");
     hosts.run("I", &enroll);
 }
+
+#[test]
+fn the_verdict_follows_the_peers_and_the_last_needed_one_is_not_restarted() {
+    let hosts = Hosts::founded(&ALL);
+    let verdict = || {
+        let output = hosts.command("A", "network status -o json").output().unwrap();
+        let status: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        ["available", "survives_failure"].map(|it| status["verdict"]["channels"][0][it] == true)
+    };
+    assert_eq!(verdict(), [true, true]);
+    hosts.run("C", "network down --node peer");
+    assert_eq!(verdict(), [true, false]);
+    hosts.refuses("B", "node restart peer", &["records on care would stop opening", "peer@C"]);
+    hosts.run("B", "network down --node peer");
+    assert_eq!(verdict(), [false, false]);
+    hosts.refuses("A", "network status", &["the key shares at B and C are needed"]);
+    hosts.until(|| hosts.read("A/logs/peer.log").contains("records cannot be stored and opened"));
+}

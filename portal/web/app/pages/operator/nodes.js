@@ -1,8 +1,9 @@
-// The operator's first page: what needs attention, then each node of this host.
+// The operator's first page: what needs attention, the verdict on the records, then each node of this host.
 
 import { h } from "../../dom.js";
 import { callout, facts, folded, panel, row, rows, table, tag } from "../../parts.js";
 import { day, t } from "../../texts.js";
+import { verdictPanel, verdictTroubles } from "./verdict.js";
 
 /** @import { Session } from "../../session.js" */
 /**
@@ -24,11 +25,11 @@ const LAG_MAX = 100;
 
 /** @param {Session} me */
 export async function page(me) {
-  const { nodes: listed, beside } = await me.ask("status");
+  const { nodes: listed, beside, verdict } = await me.ask("status");
   /** @type {Node[]} */
   const nodes = listed.map((/** @type {Node} */ node) => ({ ...node, ...beside[node.name] }));
   const { channel } = me.portal.network;
-  const problems = troubles(nodes, me.now());
+  const problems = [...verdictTroubles(verdict), ...troubles(nodes, me.now())];
   const list = rows(problems, ([name, what]) => row(h("strong", {}, name), [what]), "");
   const title = t("Nodes on this host");
   const headings = [
@@ -53,6 +54,7 @@ export async function page(me) {
       problems.length
         ? panel({ icon: "alert", title: t("Needs attention") }, list)
         : callout("good", t("All nodes are healthy and in sync.")),
+      verdictPanel(verdict),
       panel({ icon: "server", title }, table(title, headings, cells)),
       folded(t("Related commands and metrics"), commands()),
     ],

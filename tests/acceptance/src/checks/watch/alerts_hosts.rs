@@ -23,7 +23,9 @@ const ADD_SERVICES: &str = "carecord identity register ehr --role practitioner
 carecord identity register alice --role patient
 mkdir ~/ehr; echo alice,Patient/1 > ~/patients.csv
 echo '{\"resourceType\": \"Patient\", \"id\": \"1\"}' > ~/ehr/all.ndjson
-carecord portal add HospitalA";
+carecord portal add HospitalA
+head -c 24 /dev/urandom | base64 > ~/passphrase
+carecord backup create --to ~/backups --passphrase-file ~/passphrase";
 const START_SERVICES: &str = "carecord network up --detach
 carecord sync ~/ehr --patients ~/patients.csv --as ehr &>> ~/sync.log &
 until grep -qsx $! $CARECORD_DIR/services/HospitalA/sync-EHR.pid; do sleep 1; done";
@@ -31,6 +33,13 @@ const KILL_SERVICES: &str =
     "cd $CARECORD_DIR; kill $(cat portals/HospitalA/pid services/HospitalA/sync-EHR.pid)";
 const ORDERER: (&str, &str) =
     ("carecord network down --node orderer", "carecord network up --detach");
+const PEER: (&str, &str) = ("carecord network down --node peer", "carecord network up --detach");
+const BACKUPS: (&str, &str) = (
+    "carecord backup schedule --to ~/backups --passphrase-file ~/passphrase --every 10s; mv ~/backups ~/unmounted",
+    "carecord backup schedule --off",
+);
+/// Changes one byte of the first block.
+const DAMAGE: &str = "printf X | dd of=$(ls $CARECORD_DIR/nodes/peer/data/ledgers/care/blocks/*.log) bs=1 seek=34 conv=notrunc";
 
 enum Cause {
     /// The commands that cause and repair the fault on each of these hosts.
@@ -39,7 +48,7 @@ enum Cause {
 }
 
 /// Each fault, and all the alerts that it must fire: host, alert and node.
-const FAULTS: [(&str, Cause, &[&str]); 6] = [
+const FAULTS: [(&str, Cause, &[&str]); 8] = [
     ("no fault", Cause::Commands(&[], ("", "")), &[]),
     (
         "one orderer",
@@ -53,7 +62,15 @@ const FAULTS: [(&str, Cause, &[&str]); 6] = [
     (
         "two orderers",
         Cause::Commands(&["hospital-b", "insurer"], ORDERER),
-        &["hospital-a OrdererNoLeader", "hospital-b NodeDown orderer", "insurer NodeDown orderer"],
+        &[
+            "hospital-a OrdererNoLeader",
+            "hospital-b NodeDown orderer",
+            "insurer NodeDown orderer",
+            "hospital-a RecordsUnavailable",
+            "hospital-b RecordsUnavailable",
+            "insurer RecordsUnavailable",
+            "research RecordsUnavailable",
+        ],
     ),
     (
         "portal and sync",
@@ -72,8 +89,22 @@ const FAULTS: [(&str, Cause, &[&str]); 6] = [
             "hospital-a OrdererQuorumAtRisk",
             "hospital-b OrdererQuorumAtRisk",
             "insurer OrdererNoLeader",
+            "insurer RecordsUnavailable",
         ],
     ),
+    (
+        "two key-share holders",
+        Cause::Commands(&["insurer", "research"], PEER),
+        &[
+            "insurer NodeDown peer",
+            "research NodeDown peer",
+            "hospital-a RecordsUnavailable",
+            "hospital-b RecordsUnavailable",
+            "insurer RecordsUnavailable",
+            "research RecordsUnavailable",
+        ],
+    ),
+    ("an overdue backup", Cause::Commands(&["hospital-a"], BACKUPS), &["hospital-a BackupOverdue"]),
 ];
 
 struct Consortium {
@@ -102,6 +133,19 @@ pub(super) async fn watch(context: &Context) -> Outcome<Vec<(String, bool)>> {
         let is_right = in_time && is_resolved && fired == expected;
         let (mark, fired) = (if is_right { "" } else { " (WRONG)" }, Vec::from_iter(fired));
         seen.push((format!("on hosts, {what}{mark}: [{}]", fired.join(", ")), is_right));
+    }
+    // This alert lasts an hour, so it comes last.
+    consortium.lab.run("research", DAMAGE).await?;
+    let is_found =
+        consortium.reaches(&BTreeSet::from(["research DamageFound peer".to_owned()])).await?;
+    seen.push((
+        format!("on hosts, a damaged segment: {:?}", consortium.fired(None).await?),
+        is_found,
+    ));
+    for query in super::dashboard::queries_for_hosts() {
+        if consortium.servers[0].now(&query).await?.is_empty() {
+            seen.push((format!("the dashboard's {query} gives no data (WRONG)"), false));
+        }
     }
     Ok(seen)
 }

@@ -101,7 +101,10 @@ impl Watch<'_> {
             self.trial.kill(names).await?;
             sleep(minutes(TROUBLE)).await;
             self.trial.restart().await?;
-            let expected = names.iter().map(|name| ("NodeDown", *name, 3)).chain(beside);
+            // The peers look every 10 s, which no factor shortens.
+            let unavailable = (what != "one orderer").then_some(("RecordsUnavailable", "", 8));
+            let expected =
+                names.iter().map(|name| ("NodeDown", *name, 3)).chain(beside).chain(unavailable);
             self.judge(what, begun, &Vec::from_iter(expected)).await?;
         }
         Ok(())

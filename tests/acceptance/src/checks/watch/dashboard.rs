@@ -48,7 +48,7 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let mut picture = Picture::new(asking.begun, &marks);
     for (panel, node) in repeated(&dashboard, &asking.nodes(&dashboard).await?) {
         let (unit, mut lines) = (text(&panel["fieldConfig"]["defaults"]["unit"]), Vec::new());
-        for target in list(&panel["targets"]) {
+        for target in list(&panel["targets"]).iter().filter(|it| !needs_host(text(&it["expr"]))) {
             lines.extend(asking.ask(target, node, unit).await?);
         }
         picture.draw(panel, &text(&panel["title"]).replace("$node", node), &lines);
@@ -61,6 +61,23 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     );
     let finding = Finding::new(figure, wrong.is_empty());
     Ok(wrong.into_iter().fold(finding, Finding::remark))
+}
+
+/// The queries about backups, the portal and sync. The check `alerts-live` has a host with those, and asks them there.
+pub(super) fn queries_for_hosts() -> Vec<String> {
+    let dashboard: Value = serde_json::from_str(DASHBOARD).unwrap_or_default();
+    let queries = list(&dashboard["panels"])
+        .iter()
+        .flat_map(|it| list(&it["targets"]))
+        .map(|it| text(&it["expr"]));
+    queries
+        .filter(|it| needs_host(it))
+        .map(|it| shortened(&it.replace("$__rate_interval", "1m")))
+        .collect()
+}
+
+fn needs_host(query: &str) -> bool {
+    ["carecord_backup_", "carecord_portal_", "carecord_sync_"].iter().any(|it| query.contains(it))
 }
 
 /// The health load, and an alert for some minutes of it.

@@ -1,0 +1,151 @@
+//! One verdict on health, for `network status`, the metrics, the portal's operator page and the check before a restart.
+//!
+//! ```text
+//! probe: who serves each channel ──► availability: is that enough, and by how much? ──┐
+//! the own nodes' metrics: short records, damage ──────────────────────────────────────┼──► Verdict
+//! the host directory: backups ────────────────────────────────────────────────────────┘
+//! ```
+
+mod availability;
+mod probe;
+pub(crate) mod watch;
+
+use serde::Serialize;
+
+use crate::backup::status::BackupStatus;
+use crate::bringup;
+use crate::clock::moment;
+use crate::codes::Code;
+use crate::error::{Failure, Outcome};
+use crate::output::table;
+use crate::session::Session;
+use crate::state::{NetworkFile, NodeEntry};
+use availability::Availability;
+
+/// The state of a network directory's records.
+#[derive(Serialize)]
+pub(crate) struct Verdict {
+    /// The channels on which the directory's organisation has records of its own.
+    channels: Vec<Availability>,
+    /// Records with too few copies or key shares. `None` until every vault here has answered and finished comparing.
+    short_records: Option<u64>,
+    /// Block logs and encrypted records with damage that is not repaired.
+    damaged_files: u64,
+    /// Only for a host with nodes.
+    backup: Option<BackupStatus>,
+}
+
+impl Verdict {
+    pub(crate) async fn of(session: &Session) -> Self {
+        let file = session.file();
+        let own = own_organisation(file);
+        let channels = probe::channels(session)
+            .await
+            .iter()
+            .filter(|it| it.is_used_by(own))
+            .map(|it| it.judge(own))
+            .collect();
+        let metrics = Vec::from_iter(
+            file.nodes.iter().filter(|it| it.role != "ca").map(|it| (it, metrics_of(it))),
+        );
+        let short = metrics.iter().filter(|(node, _)| node.role == "peer").map(|(_, text)| {
+            let is_counted = gauge(text, "carecord_vault_unchecked_channels")? == 0;
+            is_counted.then_some(
+                gauge(text, "carecord_vault_short_records")?
+                    .max(gauge(text, "carecord_vault_short_contents")?),
+            )
+        });
+        let damaged = metrics.iter().flat_map(|(_, text)| {
+            ["carecord_damaged_logs", "carecord_vault_damaged_contents"].map(|it| gauge(text, it))
+        });
+        Self {
+            channels,
+            short_records: short.collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max()),
+            damaged_files: damaged.flatten().sum(),
+            backup: (file.is_host() && !metrics.is_empty())
+                .then(|| BackupStatus::of(session.dir())),
+        }
+    }
+
+    /// What makes `network status` fail. Short records do not, because every restart has some for a moment.
+    pub(crate) fn problems(&self) -> Vec<String> {
+        let unavailable = self.channels.iter().filter_map(|it| {
+            Some(format!("records on {} cannot be used: {}", it.channel, it.cause.as_ref()?))
+        });
+        let damaged = (self.damaged_files > 0)
+            .then(|| format!("damaged files that are not repaired: {}", self.damaged_files));
+        let overdue = self
+            .backup
+            .as_ref()
+            .filter(|it| it.overdue && it.every.is_some())
+            .map(|_| "the scheduled backup is overdue".to_owned());
+        unavailable.chain(damaged).chain(overdue).collect()
+    }
+
+    pub(crate) fn text(&self) -> String {
+        let yes_no = |it| if it { "yes" } else { "NO" }.to_owned();
+        let row = |it: &Availability| {
+            let down = if it.down.is_empty() { "-".to_owned() } else { it.down.join(", ") };
+            [
+                it.channel.clone(),
+                yes_no(it.available),
+                yes_no(it.survives_failure).to_lowercase(),
+                down,
+            ]
+        };
+        let mut lines = Vec::new();
+        if !self.channels.is_empty() {
+            lines.push(table(
+                ["RECORDS ON", "STORE AND OPEN", "AFTER ONE MORE FAILURE", "NOT SERVING"],
+                self.channels.iter().map(row),
+            ));
+            let short =
+                self.short_records.map_or_else(|| "not known".to_owned(), |it| it.to_string());
+            lines.push(format!("records with too few copies or key shares: {short}"));
+        }
+        lines.push(format!("damaged files: {}", self.damaged_files));
+        lines.extend(self.backup.as_ref().map(|BackupStatus { last_unix_s, every, .. }| {
+            let schedule = every.as_ref().map_or_else(
+                || "none is scheduled, see `carecord backup schedule --help`".to_owned(),
+                |it| format!("every {it}"),
+            );
+            format!(
+                "last backup: {}; {schedule}",
+                last_unix_s.map_or_else(|| "never".to_owned(), moment)
+            )
+        }));
+        lines.join("\n")
+    }
+}
+
+/// Fails if records work now, but another peer is already down and they would stop for everybody without `peer`.
+pub(crate) async fn refuse_last_needed(session: &Session, peer: &NodeEntry) -> Outcome<()> {
+    for channel in probe::channels(session).await {
+        let (now, after) =
+            (channel.judge(None), channel.without(|it| it.name == peer.name).judge(None));
+        if now.available && now.holders_down > 0 && !after.available {
+            let cause = format!(
+                "records on {} would stop opening, because {} is already down",
+                now.channel,
+                now.down.join(" and ")
+            );
+            return Err(Failure::new(Code::Unhealthy, cause)
+                .at(&peer.name)
+                .hint("wait until it is back, or add --force"));
+        }
+    }
+    Ok(())
+}
+
+/// A single directory speaks for all its organisations.
+fn own_organisation(file: &NetworkFile) -> Option<&str> {
+    file.organisations.first().filter(|_| file.is_host()).map(|it| it.name.as_str())
+}
+
+fn metrics_of(node: &NodeEntry) -> String {
+    bringup::http_get(node, "/metrics").map(|(_, text)| text).unwrap_or_default()
+}
+
+fn gauge(metrics: &str, name: &str) -> Option<u64> {
+    metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')?.parse().ok())
+}

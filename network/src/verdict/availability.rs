@@ -1,0 +1,166 @@
+//! Whether the nodes that serve a channel are enough to store and open its records. This file does no I/O.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+
+/// A record opens with two key shares, or with one if its channel has only one organisation.
+const SHARES_NEEDED: usize = 2;
+
+/// One peer or orderer.
+#[derive(Clone)]
+pub(super) struct Node {
+    pub(super) name: String,
+    pub(super) organisation: String,
+    /// Nodes with the same value fail together.
+    pub(super) machine: String,
+    pub(super) is_orderer: bool,
+    pub(super) serves: bool,
+}
+
+/// A channel with records, as it was found.
+#[derive(Clone)]
+pub(super) struct Channel {
+    pub(super) name: String,
+    /// The hospital, if it is a home channel.
+    pub(super) hospital: Option<String>,
+    pub(super) nodes: Vec<Node>,
+    /// Those of the main channel, without which a home channel or a circle stops.
+    pub(super) main_orderers: Option<Vec<Node>>,
+}
+
+/// The verdict on one channel.
+#[derive(Serialize)]
+pub(super) struct Availability {
+    pub(super) channel: String,
+    /// Whether every record can be stored and opened.
+    pub(super) available: bool,
+    /// Why not.
+    pub(super) cause: Option<String>,
+    /// Whether that would still hold after the failure of any one machine, other than the organisation's own.
+    pub(super) survives_failure: bool,
+    /// The nodes that do not serve the channel.
+    pub(super) down: Vec<String>,
+    /// Organisations without a serving peer.
+    pub(super) holders_down: usize,
+}
+
+impl Channel {
+    /// A witness has no records of its own on a home channel.
+    pub(super) fn is_used_by(&self, own: Option<&str>) -> bool {
+        own.zip(self.hospital.as_deref()).is_none_or(|(own, hospital)| own == hospital)
+    }
+
+    /// The verdict for the users of `own`, who need one of its peers. Without `own`, for whoever has a peer.
+    pub(super) fn judge(&self, own: Option<&str>) -> Availability {
+        let all = || self.nodes.iter().chain(self.main_orderers.iter().flatten());
+        let others = all().filter(|it| it.serves && Some(it.organisation.as_str()) != own);
+        let machines = BTreeSet::from_iter(others.map(|it| it.machine.as_str()));
+        let cause = self.obstacle(own);
+        let survives = |machine: &&str| {
+            self.without(|it| it.machine == *machine).lacks_quorum_or_holders(own).is_none()
+        };
+        Availability {
+            channel: self.name.clone(),
+            available: cause.is_none(),
+            survives_failure: cause.is_none() && machines.iter().all(survives),
+            down: self.nodes.iter().filter(|it| !it.serves).map(|it| it.name.clone()).collect(),
+            holders_down: self.holders(false).len(),
+            cause,
+        }
+    }
+
+    pub(super) fn without(&self, fails: impl Fn(&Node) -> bool) -> Self {
+        let mut after = self.clone();
+        for node in after.nodes.iter_mut().chain(after.main_orderers.iter_mut().flatten()) {
+            node.serves &= !fails(node);
+        }
+        after
+    }
+
+    /// An orderer serves only while it has a leader, so one that does proves a quorum, even if this host cannot reach the rest.
+    fn obstacle(&self, own: Option<&str>) -> Option<String> {
+        self.lacks(own, |serving, _| serving > 0)
+    }
+
+    fn lacks_quorum_or_holders(&self, own: Option<&str>) -> Option<String> {
+        self.lacks(own, |serving, all| 2 * serving > all)
+    }
+
+    fn lacks(&self, own: Option<&str>, is_enough: fn(usize, usize) -> bool) -> Option<String> {
+        let orders = |nodes: &[Node]| {
+            let orderers = || nodes.iter().filter(|it| it.is_orderer);
+            is_enough(orderers().filter(|it| it.serves).count(), orderers().count())
+        };
+        let (up, down) = (self.holders(true), self.holders(false));
+        if let Some(own) = own.filter(|it| down.contains(it)) {
+            Some(format!("no peer of {own} serves it"))
+        } else if !orders(&self.nodes) {
+            Some("no orderer with a leader answers".to_owned())
+        } else if !self.main_orderers.as_deref().is_none_or(orders) {
+            Some("the main channel has no orderer with a leader".to_owned())
+        } else if down.len() > 1 || up.len() < SHARES_NEEDED.min(up.len() + down.len()) {
+            // On a main channel, any two organisations hold two of some record's three shares.
+            Some(format!("the key shares at {} are needed", Vec::from_iter(down).join(" and ")))
+        } else {
+            None
+        }
+    }
+
+    /// The organisations that have a serving peer, or those that have none.
+    fn holders(&self, serving: bool) -> BTreeSet<&str> {
+        let peers = || self.nodes.iter().filter(|it| !it.is_orderer);
+        let up =
+            BTreeSet::from_iter(peers().filter(|it| it.serves).map(|it| it.organisation.as_str()));
+        peers().map(|it| it.organisation.as_str()).filter(|it| up.contains(it) == serving).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each word is a machine: its organisation's letter, and `p` and `o` for a peer and an orderer. `-` marks it as down.
+    fn nodes(machines: &str) -> Vec<Node> {
+        let of_machine = |(at, word): (usize, &str)| {
+            let node = |role| Node {
+                name: format!("{word}{role}"),
+                organisation: word[..1].to_owned(),
+                machine: at.to_string(),
+                is_orderer: role == 'o',
+                serves: !word.ends_with('-'),
+            };
+            Vec::from_iter(word.chars().filter(char::is_ascii_lowercase).map(node))
+        };
+        machines.split(' ').enumerate().flat_map(of_machine).collect()
+    }
+
+    #[test]
+    fn what_each_outage_means_for_the_users_of_a() {
+        for (machines, main, expected) in [
+            ("Apo", None, (true, true)),
+            ("Apo Bpo Cpo", None, (true, true)),
+            ("Apo Bpo Cpo-", None, (true, false)),
+            ("Apo Bp- Cp-", None, (false, false)),
+            ("Apo Bpo Cpo Dp- Ep-", None, (false, false)),
+            ("Ap- Bpo Cpo Dpo", None, (false, false)),
+            ("Ap- Bpo Cpo Dpo Ap", None, (true, true)),
+            ("Apo Bpo", None, (true, false)),
+            ("Apo Bp-", None, (false, false)),
+            ("Apo Bp- Bp", None, (true, false)),
+            ("Ap Bp Cp Do-", None, (false, false)),
+            ("Apo Bpo Cpo", Some("Ao Bo Co"), (true, true)),
+            ("Apo Bpo Cpo", Some("Ao Bo"), (true, false)),
+            ("Apo Bpo Cpo", Some("Ao- Bo-"), (false, false)),
+        ] {
+            let channel = Channel {
+                name: String::new(),
+                hospital: None,
+                nodes: nodes(machines),
+                main_orderers: main.map(nodes),
+            };
+            let Availability { available, survives_failure, .. } = channel.judge(Some("A"));
+            assert_eq!((available, survives_failure), expected, "{machines}, main {main:?}");
+        }
+    }
+}

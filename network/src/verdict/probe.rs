@@ -1,0 +1,113 @@
+//! Finds out which nodes serve each channel that has records.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use carecord_health::home;
+use carecord_sdk::vault::{PeerAt, Vault};
+use futures::StreamExt;
+
+use super::availability::{Channel, Node};
+use crate::members;
+use crate::session::Session;
+use crate::state::{ChannelEntry, NetworkFile, NodeEntry};
+
+/// Channels that are probed at a time.
+const CHANNELS_AT_ONCE: usize = 16;
+/// A peer that lacks more blocks than these endorses nothing that is current.
+const LAG_MAX: u64 = 100;
+const VAULT_TIMEOUT: Duration = Duration::from_secs(3);
+
+pub(super) async fn channels(session: &Session) -> Vec<Channel> {
+    let file = session.file();
+    let entries = Vec::from_iter(file.channels.iter().filter(|it| has_records(file, it)));
+    let heights = futures::stream::iter(&entries)
+        .map(|it| members::heights(session, it))
+        .buffered(CHANNELS_AT_ONCE);
+    let (heights, vaults) =
+        futures::join!(heights.collect::<Vec<_>>(), serving_vaults(session, &entries));
+    let found = entries.iter().zip(heights).map(|(entry, heights)| {
+        let highest = heights.iter().map(|it| it.1).max().unwrap_or(0);
+        let is_current = |node: &NodeEntry| {
+            heights.iter().any(|(it, height)| it.name == node.name && highest - height <= LAG_MAX)
+        };
+        let node = |it: &NodeEntry| {
+            described(
+                file,
+                it,
+                is_current(it) && (it.role == "orderer" || vaults.contains(it.name.as_str())),
+            )
+        };
+        let nodes = members::nodes(session, entry).into_iter().map(node).collect();
+        Channel {
+            name: entry.name.clone(),
+            hospital: hospital(file, entry),
+            nodes,
+            main_orderers: None,
+        }
+    });
+    let mut found = Vec::from_iter(found);
+    for at in 0..found.len() {
+        let main = found
+            .iter()
+            .find(|it| home::or_circle_parent(&found[at].name) == Some(it.name.as_str()));
+        found[at].main_orderers =
+            main.map(|it| it.nodes.iter().filter(|it| it.is_orderer).cloned().collect());
+    }
+    found.retain(|it| it.nodes.iter().any(|node| !node.is_orderer));
+    found
+}
+
+/// The main channel says whether the health application is deployed.
+fn has_records(file: &NetworkFile, channel: &ChannelEntry) -> bool {
+    let is_deployed = || {
+        file.chaincodes
+            .iter()
+            .any(|it| it.channel == channel.name && it.name == carecord_health::NAME)
+    };
+    let is_member = file.organisations.iter().any(|it| channel.organisations.contains(&it.name));
+    is_member && (home::or_circle_parent(&channel.name).is_some() || is_deployed())
+}
+
+fn hospital(file: &NetworkFile, channel: &ChannelEntry) -> Option<String> {
+    let main = home::parent(&channel.name)?;
+    let owns = |name: &&String| {
+        file.organisation(name).is_ok_and(|it| home::name(main, &it.msp_id) == channel.name)
+    };
+    Some(channel.organisations.iter().find(owns).cloned().unwrap_or_default())
+}
+
+/// A host has one peer, and its orderer is on the organisation's first host. In a single directory, nodes fail one by one.
+fn described(file: &NetworkFile, node: &NodeEntry, serves: bool) -> Node {
+    let is_orderer = node.role == "orderer";
+    let beside = file.peers_of(&node.organisation).next().filter(|_| is_orderer && file.is_host());
+    Node {
+        name: node.name.clone(),
+        organisation: node.organisation.clone(),
+        machine: beside.unwrap_or(node).name.clone(),
+        is_orderer,
+        serves,
+    }
+}
+
+/// The peers whose vaults answer. A restored peer delivers blocks before its vault does.
+async fn serving_vaults<'a>(
+    session: &'a Session,
+    channels: &[&'a ChannelEntry],
+) -> BTreeSet<&'a str> {
+    let mut peers =
+        Vec::from_iter(channels.iter().flat_map(|channel| {
+            session.file().peers_on(channel).map(move |peer| (peer, *channel))
+        }));
+    peers.sort_by_key(|(peer, _)| &peer.name);
+    peers.dedup_by_key(|(peer, _)| &peer.name);
+    let asking = peers.into_iter().map(async |(peer, channel)| {
+        let reader = session.file().reader(&peer.organisation).ok()?;
+        let at =
+            PeerAt { channel: session.connect(peer, reader).ok()?, address: peer.address.clone() };
+        let vault = Vault::new(&at, &peer.msp_id, &channel.name, session.signer(reader).ok()?);
+        tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.custodian_key())).await.ok()?.ok()?;
+        Some(peer.name.as_str())
+    });
+    futures::future::join_all(asking).await.into_iter().flatten().collect()
+}
