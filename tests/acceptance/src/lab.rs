@@ -83,7 +83,12 @@ impl Lab {
             host.off().await?;
         }
         let disk = self.disk(name);
-        std::fs::remove_dir_all(&disk).map_err(|error| Failure::file(&disk, &error))?;
+        // The disk may be a mount point.
+        Program::new("find")
+            .args([&disk])
+            .args(["-mindepth", "1", "-delete"])
+            .succeed(PATIENCE)
+            .await?;
         self.hosts.insert(name, Host::on(&self.root, name, &self.binary).await?);
         Ok(())
     }

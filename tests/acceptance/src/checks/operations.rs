@@ -1,6 +1,7 @@
 //! Group `operations`: restore, certificate renewal, failover and supervision.
 
 pub(super) mod deployment;
+mod nemesis;
 mod peer_failover;
 mod restore_drill;
 
@@ -16,6 +17,14 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| {
             Box::pin(crate::lab::apart(it, "restore-drill", Box::pin(restore_drill::check(it))))
         },
+    },
+    Check {
+        name: "nemesis",
+        group: "operations",
+        goal: "Five hosts with home channels and a circle work through 500 random faults over 20 seeds, one host at a time, and \
+               nobody repairs anything. Every acknowledged record opens, nothing ended or erased is back, all chains agree, and \
+               the verdict on health matches what opens",
+        work: |it| Box::pin(crate::lab::apart(it, "nemesis", Box::pin(nemesis::check(it)))),
     },
     Check {
         name: "restore-released",

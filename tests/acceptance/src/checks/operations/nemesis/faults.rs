@@ -1,0 +1,164 @@
+//! The faults. Ending one only removes its cause and starts what is down: nobody repairs anything.
+
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+
+use carecord::error::{Failure, Outcome};
+use rand::Rng;
+use rand::rngs::StdRng;
+use rand::seq::IndexedRandom;
+
+use super::cluster::{Cluster, HOMES, HOSTS, ROOMY, mount, organisation};
+use crate::lab::{Line, NETWORK_DIR};
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Kind {
+    Kill,
+    Partition,
+    Pause,
+    Restore,
+    Damage,
+    FullDisk,
+    ReplaceWitness,
+}
+
+pub(super) const KINDS: [Kind; 7] = [
+    Kind::Kill,
+    Kind::Partition,
+    Kind::Pause,
+    Kind::Restore,
+    Kind::Damage,
+    Kind::FullDisk,
+    Kind::ReplaceWitness,
+];
+/// What a byte can be changed in, below a host's `nodes`.
+const DAMAGEABLE: [&str; 3] =
+    ["peer/data/ledgers/*/blocks/*.log", "orderer/data/*/*.log", CIPHERTEXTS];
+const CIPHERTEXTS: &str = "peer/data/vault/contents/*/baf*";
+
+/// A fault that lasts, with the step that brings its host back.
+#[derive(Debug)]
+pub(super) struct Fault {
+    kind: Kind,
+    host: &'static str,
+    comeback: String,
+}
+
+pub(super) struct Nemesis<'a> {
+    cluster: &'a Cluster,
+    /// The two witnesses of each home channel that take turns. The first is in office.
+    turns: [[&'static str; 2]; HOMES.len()],
+}
+
+impl<'a> Nemesis<'a> {
+    /// Every host has a backup from before the load's first operations.
+    pub(super) async fn new(cluster: &'a Cluster) -> Outcome<Self> {
+        cluster.together(HOSTS.map(|(host, ..)| (host, format!("soon back_up {host}")))).await?;
+        Ok(Self { cluster, turns: HOMES.map(|it| it.2) })
+    }
+
+    pub(super) async fn begin(&mut self, kind: Kind, rng: &mut StdRng) -> Outcome<Fault> {
+        let (cluster, (host, ..), choice) =
+            (self.cluster, HOSTS[rng.random_range(0..HOSTS.len())], rng.random::<u32>() as usize);
+        if rng.random_bool(0.3) {
+            cluster.attempt(host, &format!("back_up {host}")).await?;
+        }
+        cluster.note(format!("FAULT {kind:?} {host}"));
+        let comeback = match kind {
+            Kind::Kill => cluster.run(host, "signal KILL").await.map(|_| "start".to_owned())?,
+            Kind::Pause => {
+                cluster.run(host, "signal STOP").await.map(|_| "signal CONT".to_owned())?
+            }
+            Kind::Partition => {
+                cluster.lab().await.set(
+                    host,
+                    *[Line::Cut, Line::Deaf, Line::Mute].choose(rng).unwrap_or(&Line::Cut),
+                );
+                "true".to_owned()
+            }
+            Kind::Restore => {
+                let backup = self.pick(host, &format!("{host}.backups/*"), choice).await?;
+                cluster.lose(host).await?;
+                format!("restore {}", backup.unwrap_or_default())
+            }
+            Kind::Damage => self.damage(host, DAMAGEABLE[choice % DAMAGEABLE.len()], rng).await?,
+            Kind::FullDisk => {
+                let used = cluster.run(host, "df --output=used -k /srv | tail -n 1").await?;
+                self.resize(host, &format!("size={used}k")).await?;
+                "start".to_owned()
+            }
+            Kind::ReplaceWitness => {
+                self.replace_witness(choice % HOMES.len()).await.map(|()| "true".to_owned())?
+            }
+        };
+        Ok(Fault { kind, host, comeback })
+    }
+
+    pub(super) async fn end(&self, Fault { kind, host, comeback }: &Fault) -> Outcome<()> {
+        match kind {
+            Kind::Partition => self.cluster.lab().await.set(host, Line::Whole),
+            Kind::FullDisk => self.resize(host, ROOMY).await?,
+            _ => {}
+        }
+        self.cluster.run(host, comeback).await?;
+        self.cluster.note(format!("BACK {host}"));
+        Ok(())
+    }
+
+    /// A host with a damaged block log is back when it has repaired that by itself.
+    async fn damage(&self, host: &str, pattern: &str, rng: &mut StdRng) -> Outcome<String> {
+        let (choice, place, repairs) =
+            (rng.random::<u32>() as usize, rng.random(), self.cluster.run(host, "repairs").await?);
+        let Some(file) =
+            self.pick(host, &format!("/srv/{NETWORK_DIR}/nodes/{pattern}"), choice).await?
+        else {
+            return Ok("true".to_owned());
+        };
+        let path = self.disk(host).await.join(file.trim_start_matches("/srv/"));
+        let offset = flip(&path, place).map_err(|error| Failure::file(&path, &error))?;
+        self.cluster.note(format!("changed byte {offset} of {file}"));
+        Ok(if pattern == CIPHERTEXTS {
+            "true".to_owned()
+        } else {
+            format!("await_repair {repairs}")
+        })
+    }
+
+    async fn replace_witness(&mut self, home: usize) -> Outcome<()> {
+        let ((hospital, stays, _), [old, new]) = (HOMES[home], self.turns[home]);
+        self.turns[home].reverse();
+        let replace = |name: &str, _: &str| {
+            format!(
+                "soon carecord home replace-witness {name} {} --with {}",
+                organisation(old),
+                organisation(new)
+            )
+        };
+        self.cluster.agree_on_home(hospital, [stays, new], replace).await
+    }
+
+    /// One of the files on a host that match a pattern.
+    async fn pick(&self, host: &str, pattern: &str, choice: usize) -> Outcome<Option<String>> {
+        let files = self.cluster.run(host, &format!("ls -d {pattern} 2>/dev/null || true")).await?;
+        Ok(choice
+            .checked_rem(files.lines().count())
+            .and_then(|at| files.lines().nth(at))
+            .map(str::to_owned))
+    }
+
+    async fn resize(&self, host: &str, size: &str) -> Outcome<()> {
+        mount(&["-o", &format!("remount,{size}")], &self.disk(host).await).await
+    }
+
+    async fn disk(&self, host: &str) -> PathBuf {
+        self.cluster.lab().await.disk(host)
+    }
+}
+
+/// Changes the byte at this fraction of a file, and returns its offset.
+fn flip(path: &Path, place: f64) -> std::io::Result<u64> {
+    let file = std::fs::File::options().read(true).write(true).open(path)?;
+    let (offset, mut byte) = ((file.metadata()?.len() as f64 * place) as u64, [0]);
+    file.read_exact_at(&mut byte, offset)?;
+    file.write_all_at(&[!byte[0]], offset).map(|()| offset)
+}
