@@ -21,6 +21,8 @@ use crate::state::{NetworkFile, NodeEntry};
 use crate::supervisor;
 
 const POLL: Duration = Duration::from_millis(20);
+/// How long a failing node gets to exit.
+const EXIT_PATIENCE: Duration = Duration::from_secs(6);
 /// Lines of a log that a failure shows.
 const LOG_LINES: usize = 5;
 /// A node that ends without a word on a disk with less room had none to say so.
@@ -43,6 +45,7 @@ pub fn waiting(file: &NetworkFile) -> Vec<&NodeEntry> {
 ///
 /// A node that does not come up keeps no other from it: those run on, and the failure names it.
 pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<usize> {
+    await_exits(file);
     let waiting = waiting(file);
     // Before anything runs, since the remedy gives the nodes other addresses.
     waiting.iter().try_for_each(|node| moves::check_free(file, node))?;
@@ -70,6 +73,20 @@ pub fn start(file: &NetworkFile, patience: Duration, output: Output) -> Outcome<
     };
     step.done(&format!("{orderers} orderers, {peers} peers{cas} are healthy"));
     Ok(waiting.len())
+}
+
+/// A node whose disk has failed still runs while it shuts down. It would be taken for started, and then stay down.
+fn await_exits(file: &NetworkFile) {
+    let is_failing = |node: &NodeEntry| {
+        let is_expected =
+            |reason: &str| health::degraded(reason).is_some() || reason.contains("catching up");
+        Process::of_file(&node.pid_file).is_some()
+            && health::healthy(node).is_err_and(|it| !is_expected(&it))
+    };
+    let deadline = Instant::now() + EXIT_PATIENCE;
+    while file.nodes.iter().any(is_failing) && Instant::now() < deadline {
+        std::thread::sleep(POLL);
+    }
 }
 
 /// The same for one node.

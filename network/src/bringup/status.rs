@@ -113,7 +113,7 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
     status
 }
 
-fn has_lost_its_vote(session: &Session, node: &NodeEntry, channel: &str) -> bool {
+pub(crate) fn has_lost_its_vote(session: &Session, node: &NodeEntry, channel: &str) -> bool {
     node.role == "orderer"
         && participation::standing(session, node, channel)
             .is_ok_and(|it| (it.relation.as_str(), it.status.as_str()) == ("follower", "active"))

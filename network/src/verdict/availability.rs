@@ -57,9 +57,8 @@ impl Channel {
         let others = all().filter(|it| it.serves && Some(it.organisation.as_str()) != own);
         let machines = BTreeSet::from_iter(others.map(|it| it.machine.as_str()));
         let cause = self.obstacle(own);
-        let survives = |machine: &&str| {
-            self.without(|it| it.machine == *machine).lacks_quorum_or_holders(own).is_none()
-        };
+        let survives =
+            |machine: &&str| self.without(|it| it.machine == *machine).obstacle(own).is_none();
         Availability {
             channel: self.name.clone(),
             available: cause.is_none(),
@@ -78,27 +77,19 @@ impl Channel {
         after
     }
 
-    /// An orderer serves only while it has a leader, so one that does proves a quorum, even if this host cannot reach the rest.
+    /// One serving orderer does not prove a quorum, because an orderer without a vote serves blocks too.
     fn obstacle(&self, own: Option<&str>) -> Option<String> {
-        self.lacks(own, |serving, _| serving > 0)
-    }
-
-    fn lacks_quorum_or_holders(&self, own: Option<&str>) -> Option<String> {
-        self.lacks(own, |serving, all| 2 * serving > all)
-    }
-
-    fn lacks(&self, own: Option<&str>, is_enough: fn(usize, usize) -> bool) -> Option<String> {
         let orders = |nodes: &[Node]| {
             let orderers = || nodes.iter().filter(|it| it.is_orderer);
-            is_enough(orderers().filter(|it| it.serves).count(), orderers().count())
+            2 * orderers().filter(|it| it.serves).count() > orderers().count()
         };
         let (up, down) = (self.holders(true), self.holders(false));
         if let Some(own) = own.filter(|it| down.contains(it)) {
             Some(format!("no peer of {own} serves it"))
         } else if !orders(&self.nodes) {
-            Some("no orderer with a leader answers".to_owned())
+            Some("too few of its orderers answer and have a leader".to_owned())
         } else if !self.main_orderers.as_deref().is_none_or(orders) {
-            Some("the main channel has no orderer with a leader".to_owned())
+            Some("too few of the main channel's orderers answer and have a leader".to_owned())
         } else if down.len() > 1 || up.len() < SHARES_NEEDED.min(up.len() + down.len()) {
             // On a main channel, any two organisations hold two of some record's three shares.
             Some(format!("the key shares at {} are needed", Vec::from_iter(down).join(" and ")))
@@ -145,6 +136,7 @@ mod tests {
             ("Apo Bpo Cpo Dp- Ep-", None, (false, false)),
             ("Ap- Bpo Cpo Dpo", None, (false, false)),
             ("Ap- Bpo Cpo Dpo Ap", None, (true, true)),
+            ("Apo Bp Cp Bo- Co-", None, (false, false)),
             ("Apo Bpo", None, (true, false)),
             ("Apo Bp-", None, (false, false)),
             ("Apo Bp- Bp", None, (true, false)),

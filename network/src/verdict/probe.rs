@@ -8,9 +8,9 @@ use carecord_sdk::vault::{PeerAt, Vault};
 use futures::StreamExt;
 
 use super::availability::{Channel, Node};
-use crate::members;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkFile, NodeEntry};
+use crate::{bringup, members};
 
 /// Channels that are probed at a time.
 const CHANNELS_AT_ONCE: usize = 16;
@@ -31,13 +31,11 @@ pub(super) async fn channels(session: &Session) -> Vec<Channel> {
         let is_current = |node: &NodeEntry| {
             heights.iter().any(|(it, height)| it.name == node.name && highest - height <= LAG_MAX)
         };
-        let node = |it: &NodeEntry| {
-            described(
-                file,
-                it,
-                is_current(it) && (it.role == "orderer" || vaults.contains(it.name.as_str())),
-            )
+        let is_ready = |node: &NodeEntry| match node.role == "orderer" {
+            true => !(node.is_here() && bringup::has_lost_its_vote(session, node, &entry.name)),
+            false => vaults.contains(node.name.as_str()),
         };
+        let node = |it: &NodeEntry| described(file, it, is_current(it) && is_ready(it));
         let nodes = members::nodes(session, entry).into_iter().map(node).collect();
         Channel {
             name: entry.name.clone(),

@@ -208,13 +208,13 @@ fn a_schedule_keeps_its_newest_backups_and_is_overdue_when_its_volume_is_gone() 
     let schedule = "backup schedule --to b --passphrase-file passphrase --keep 1 --every";
     hosts.refuses("A", &format!("{schedule} 1d"), &["units h, m or s"]);
     let manual =
-        hosts.run("A", "backup create --to b --passphrase-file passphrase")["folder"].clone();
+        hosts.run("A", "backup create --to b --passphrase-file passphrase")["manifest"].clone();
     hosts.run("A", "record add note.txt --as nora");
     std::thread::sleep(std::time::Duration::from_secs(1)); // a backup is named after its second
     let first = hosts.run("A", &format!("{schedule} 10s"))["first"].clone();
     let listed = || hosts.run("A", "backup list --in b")["backups"].as_array().unwrap().clone();
     hosts.until(|| !std::path::Path::new(first.as_str().unwrap()).exists());
-    assert_eq!((listed().len(), &listed()[0]["folder"]), (2, &manual));
+    assert_eq!((listed().len(), listed()[0]["manifest"].clone()), (2, manual));
 
     std::fs::rename(hosts.path("b"), hosts.path("unmounted")).unwrap();
     hosts.until(|| hosts.says("A", "network status").contains("backup is overdue"));
