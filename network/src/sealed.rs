@@ -1,10 +1,13 @@
 //! Bytes that only a phrase opens: AES-256-GCM under Argon2id, as `salt ‖ ciphertext`. Each salt makes another key, so the nonce is zero.
 
+use std::path::Path;
+
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use zeroize::Zeroizing;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::state::read_text;
 
 const SALT_BYTES: usize = 16;
 
@@ -41,6 +44,16 @@ fn failed(error: impl std::fmt::Display) -> Failure {
     Failure::new(Code::Seal, error)
 }
 
+/// The one line of a file.
+pub(crate) fn passphrase(path: &Path) -> Outcome<Zeroizing<String>> {
+    let text = Zeroizing::new(read_text(path)?);
+    let text = Zeroizing::new(text.trim_end_matches(['\r', '\n']).to_owned());
+    if text.is_empty() {
+        return Err(Failure::new(Code::CaPassphrase, "the passphrase is empty").at(path.display()));
+    }
+    Ok(text)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -53,14 +66,4 @@ mod tests {
         sealed[SALT_BYTES] ^= 1;
         assert!(open(&sealed, "tulip").is_none());
     }
-}
-
-/// The one line of a file.
-pub(crate) fn passphrase(path: &std::path::Path) -> Outcome<zeroize::Zeroizing<String>> {
-    let text = zeroize::Zeroizing::new(crate::state::read_text(path)?);
-    let text = zeroize::Zeroizing::new(text.trim_end_matches(['\r', '\n']).to_owned());
-    if text.is_empty() {
-        return Err(Failure::new(Code::CaPassphrase, "the passphrase is empty").at(path.display()));
-    }
-    Ok(text)
 }

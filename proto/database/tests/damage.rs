@@ -1,4 +1,5 @@
 //! What happens to synced writes when the files that RocksDB wrote are damaged or cut short.
+#![allow(clippy::unwrap_used)]
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -100,7 +100,9 @@ impl History {
         if (PLAIN_LEN_MIN..=DICTIONARY_BYTES).contains(&body.len()) {
             remember(&mut self.recent, body);
         }
-        self.dictionary = carried.or(self.dictionary.take());
+        if carried.is_some() {
+            self.dictionary = carried;
+        }
     }
 
     /// Every way in which the next record can have been stored, the likeliest first. `None` is the uncompressed one.
