@@ -56,6 +56,8 @@ async fn snapshot_join(context: &Context) -> Outcome<Finding> {
     let begun = Instant::now();
     let valid = load.valid();
     let (one, other) = twins(&trial).await?;
+    // A peer makes one snapshot of a block. Each client may still have had an answer from that block on its way.
+    load.wait_for(2 * CLIENTS as u64, PATIENCE).await?;
     let shown = make(&trial, PRESENT[0]).await?;
     let rate = (load.valid() - valid) as f64 / begun.elapsed().as_secs_f64();
     let pause = load.longest_pause();
