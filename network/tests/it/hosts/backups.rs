@@ -13,8 +13,10 @@ use super::Hosts;
 const CREATE: &str = "backup create --to backups --passphrase-file passphrase";
 const VAULT: &str = "A/nodes/peer/data/vault";
 /// The beginnings of the paths that a restore does not bring back. Add to it only what is safe to lose.
-const NOT_RESTORED: [&str; 5] = [
+const NOT_RESTORED: [&str; 6] = [
     "logs/",
+    // It is written after the backup. Without it, a restored host's schedule takes a new backup at once.
+    "last-backup",
     "nodes/peer/data/ledgers/care/state/",
     // With these, a restored orderer would pass for one that remembers its votes.
     "nodes/orderer/data/care/incarnation",
