@@ -1,7 +1,7 @@
 //! Emergency access without an escrow key: a data key in shares, each sealed to one custodian organisation.
 //!
 //! Whoever writes a record splits its data key ([`seal_shares`]). A custodian opens its own share only ([`open_share`]) and
-//! seals it anew to the reader whom a committed grant names ([`release_share`]); the reader joins two ([`join_released`]). Each
+//! seals it anew to the reader whom a committed grant names ([`release_share`]); the reader joins two ([`join_unverified`]). Each
 //! seal is bound to record, version, data key, share number and its receiver's key, and a released one to the transaction that
 //! it was released for, so none serves anywhere else.
 
@@ -77,8 +77,18 @@ pub fn release_share(
     seal(share, of, reader, (RELEASED, tx_id), &Seed::random())
 }
 
-/// The reader joins what custodians released for the transaction. Whether they told the truth shows at once: the right data key
-/// is split into these very shares again.
+/// The reader joins what custodians released for the transaction. A wrong share gives a wrong key, which decrypts nothing.
+pub fn join_unverified(
+    released: &[Wrap],
+    of: Of<'_>,
+    reader: &EncryptionKey,
+    tx_id: &str,
+) -> Result<Zeroizing<Vec<u8>>, Error> {
+    let opened = released.iter().map(|sealed| open(sealed, of, reader, (RELEASED, tx_id)));
+    shares::join(&opened.collect::<Result<Vec<_>, _>>()?, NEEDED)
+}
+
+/// Like [`join_unverified`], but accepts only the shares into which the key was first split. It refuses refreshed ones.
 pub fn join_released(
     released: &[Wrap],
     of: Of<'_>,

@@ -10,7 +10,7 @@ use rand::RngCore;
 use zeroize::Zeroizing;
 
 use crate::key::Kem;
-use crate::seed::MASKING;
+use crate::seed::{MASKING, REFRESHING};
 use crate::shares::{Share, inverse, multiply};
 use crate::{EncryptionKey, Error, Sealed, Seed};
 
@@ -61,6 +61,16 @@ pub fn combine(number: u8, one: &[u8], other: &[u8]) -> Result<Share, Error> {
     if one.len() == other.len() { Ok(Share { number, bytes }) } else { Err(Error::Shares) }
 }
 
+/// Adds a share of zero. Shares that are refreshed with one seed give the same secret, but not with a share from before.
+pub fn refreshed(share: &Share, seed: &[u8; 32]) -> Share {
+    let mut bytes = Zeroizing::new(vec![0; share.bytes.len()]);
+    Seed::of(seed, &[DOMAIN]).stream(REFRESHING).fill_bytes(&mut bytes);
+    for (slope, old) in bytes.iter_mut().zip(share.bytes.iter()) {
+        *slope = multiply(*slope, share.number) ^ old;
+    }
+    Share { number: share.number, bytes }
+}
+
 /// Encrypts a part to its holder's public key. HPKE's authenticated mode keeps the vault that stores it from forging one.
 pub fn seal_part(
     part: &[u8],
@@ -108,7 +118,7 @@ fn public_key(bytes: &[u8]) -> Result<<Kem as hpke::Kem>::PublicKey, Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::shares::split;
+    use crate::shares::{join, split};
 
     #[test]
     fn a_sealed_part_opens_only_for_its_holder_sender_and_label() {
@@ -121,6 +131,17 @@ mod tests {
         assert_eq!(open(b"other", &sender, &holder), Err(Error::NotAuthentic));
         assert_eq!(open(b"label", &other, &holder), Err(Error::NotAuthentic));
         assert_eq!(open(b"label", &sender, &other), Err(Error::NotAuthentic));
+    }
+
+    #[test]
+    fn refreshed_shares_give_the_secret_only_with_each_other() {
+        let old = split(&[7; 48], 2, 3, &Seed::random()).unwrap();
+        let new = Vec::from_iter(old.iter().map(|it| refreshed(it, &[1; 32])));
+        let gives = |a: &Share, b: &Share| *join(&[a.clone(), b.clone()], 2).unwrap() == [7; 48];
+        for [a, b] in [[0, 1], [1, 2], [2, 0]] {
+            assert!(gives(&new[a], &new[b]));
+            assert!(!gives(&old[a], &new[b]) && !gives(&new[a], &old[b]));
+        }
     }
 
     #[test]

@@ -11,6 +11,8 @@ pub(crate) const SEALING: u64 = 0;
 pub(crate) const SPLITTING: u64 = 1;
 /// The stream that masks a part of a share.
 pub(crate) const MASKING: u64 = 2;
+/// The stream that a refresh takes its coefficients from.
+pub(crate) const REFRESHING: u64 = 3;
 
 /// 32 bytes that nobody can guess who does not hold the secret that they come from.
 #[derive(Clone, Zeroize, ZeroizeOnDrop)]

@@ -62,6 +62,10 @@ pub struct NodeConfig {
     /// Fabric does. Otherwise the certificate needs the OU `admin`. Default: `false`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub any_certificate_administers: bool,
+    /// Peers only: refresh the key shares of this hospital's patients after a witness is replaced or a patient has moved in.
+    /// Clients of 0.3.0 cannot open such records in an emergency. Default: `false`. New peers are created with `true`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refresh_key_shares: bool,
     /// Genesis blocks of the channels that the node joins at startup, if it has not joined them yet.
     #[serde(default)]
     pub channels: Vec<PathBuf>,
@@ -234,6 +238,7 @@ impl NodeConfig {
             admin_address: None,
             admin_client_roots: Default::default(),
             any_certificate_administers: false,
+            refresh_key_shares: false,
             handshake_time_shift_s: Default::default(),
             channels: Vec::new(),
             threads: 1,
@@ -296,6 +301,7 @@ mod tests {
             admin_address: Some("127.0.0.1:7053".to_owned()),
             admin_client_roots: vec!["/n/own.crt".into()],
             any_certificate_administers: true,
+            refresh_key_shares: true,
             channels: vec!["/n/care.block".into()],
             threads: 1,
             handshake_time_shift_s: 0,

@@ -14,9 +14,11 @@ use super::application::stored;
 /// How soon the end of a move is noticed.
 const PAUSE: Duration = Duration::from_secs(2);
 
-/// Runs whenever a move has ended, and again until it succeeds. It also runs with each sweep, because a move can expire.
+/// Runs whenever a move has ended, and again until it succeeds. It also runs now and then while a move is open, because
+/// that can expire. It reads every row, so an idle vault never runs it.
 pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
     let (mut seen, mut due, mut retry) = (HashMap::new(), Instant::now(), PAUSE);
+    let mut has_failed = false;
     loop {
         tokio::time::sleep(PAUSE).await;
         let (channels, begun) = (peer.channels(), Instant::now());
@@ -27,16 +29,17 @@ pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
         );
         if latest != seen {
             (seen, retry) = (latest, PAUSE);
-        } else if begun < due {
+        } else if begun < due || !(has_failed || vault.take_open_moves()) {
             continue;
         }
-        due = begun + SWEEP_PAUSE;
+        (due, has_failed) = (begun + SWEEP_PAUSE, false);
         for channel in &channels {
             if let Err(status) = vault.release_moved(channel.id()).await {
                 tracing::warn!(
                     reason = status.message(),
                     "copies of a moved patient are kept for now"
                 );
+                has_failed = true;
                 (due, retry) = (begun + retry, (retry * 2).min(SWEEP_PAUSE));
             }
         }

@@ -61,6 +61,9 @@ pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcom
     let metrics = peer.config().metrics.vault.clone();
     let limits = limits(&settings);
     let service = VaultService::new(&name, ledger, contents, store, custodian, limits, metrics);
+    if config.refresh_key_shares {
+        service.allow_refreshes();
+    }
     let sweeping = service.clone();
     tokio::spawn(async move { sweeping.keep_clean().await });
     let (copying, pause) = (service.clone(), settings.repair_seconds);

@@ -93,7 +93,8 @@ impl Inner {
         }
         self.check_disk(0)?;
         let owner = access::owner(&state, record).ok_or(Error::Denied)?;
-        let (wraps, mark) = (&[card_row(data_key, &owner, card.sealed)?], Mark { by_owner });
+        let (wraps, mark) =
+            (&[card_row(data_key, &owner, card.sealed)?], Mark::of_client(by_owner));
         let all = [Storing { record, wraps, mark }];
         self.store.put(channel, &all, &|_, _, _| Ok(by_owner), (once, now()), &self.limits)
     }

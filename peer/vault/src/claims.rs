@@ -206,14 +206,29 @@ impl Store {
             if !is_named(claim) {
                 continue;
             }
-            let mut batch = WriteBatch::default();
             kept.push(Kept::of(claim));
-            Self::note_kept(&Kept::of(claim), &mut batch);
-            batch.delete(claim.key());
-            self.write(batch)?;
-            self.usage.lock().take(claim);
+            self.turn_into(claim, &Kept::of(claim))?;
         }
         Ok(kept)
+    }
+
+    /// The same for one claim, whose content something else names than it has announced.
+    pub(crate) fn settle_as(&self, claim: &Claim, kept: &Kept) -> Result<(), Error> {
+        let _writing = self.writing();
+        if self.claims_of(&claim.cid)?.contains(claim) {
+            self.turn_into(claim, kept)
+        } else {
+            Ok(())
+        }
+    }
+
+    fn turn_into(&self, claim: &Claim, kept: &Kept) -> Result<(), Error> {
+        let mut batch = WriteBatch::default();
+        Self::note_kept(kept, &mut batch);
+        batch.delete(claim.key());
+        self.write(batch)?;
+        self.usage.lock().take(claim);
+        Ok(())
     }
 
     /// Ends a claim whose time is over, and calls `remove` for the content if it was the last one. The note goes last: what

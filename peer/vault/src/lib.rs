@@ -7,6 +7,7 @@
 //!
 //! Everything here is primary data: it cannot be rebuilt from blocks, so it is durable before it is confirmed.
 
+mod anchors;
 mod caller;
 mod cards;
 mod chart;

@@ -69,6 +69,8 @@ pub const SWEEP_REST: u32 = 20;
 pub const SWEEP_REST_MAX: std::time::Duration = std::time::Duration::from_secs(60);
 /// How long a round of proofs between vaults may take to begin again, unless the operator says otherwise.
 pub const REPAIR_PAUSE: std::time::Duration = std::time::Duration::from_secs(600);
+/// The shortest pause before a round is repeated in which a vault did not answer.
+pub(crate) const ROUND_RETRY_PAUSE: std::time::Duration = std::time::Duration::from_secs(5);
 /// Bytes of ciphertexts after which a vault ends the read-back of one such pause.
 pub(crate) const READ_BACK_BYTES: u64 = 256 << 20;
 /// How long another vault may take to answer a question.
@@ -84,6 +86,8 @@ pub const RETRIES: u32 = 7;
 pub(crate) const COPY_TRIES: u32 = 7;
 /// The pause after the first of those attempts. It doubles each time.
 pub(crate) const COPY_PAUSE: std::time::Duration = std::time::Duration::from_millis(20);
+/// How long the answer to an upload waits for the copy at a second organisation.
+pub(crate) const UPLOAD_COPY_WAIT: std::time::Duration = std::time::Duration::from_secs(5);
 /// Contents whose copies are looked after at a time.
 pub const COPYING_AT_A_TIME: usize = 4;
 /// Unreadable ciphertexts that wait for their repair. Further ones are repaired after their next read.

@@ -8,6 +8,7 @@ mod release;
 mod shares;
 
 use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
 
 use carecord_channel::readers::Reader;
 use carecord_comm::vault::moves_server::Moves;
@@ -26,6 +27,7 @@ use crate::contents::Incoming;
 use crate::copies::Kept;
 use crate::copying::unless_silent;
 use crate::once::Once;
+use crate::recovery::agenda::Need;
 use crate::replication::Lane;
 use crate::requests::id;
 use crate::service::{Inner, now};
@@ -81,6 +83,7 @@ impl VaultService {
         if self.0.store.has(&arrival.complete_key())? {
             return Ok(());
         }
+        self.0.has_open_moves.store(true, Ordering::Relaxed);
         for page in records.chunks(RECORDS_PER_REQUEST) {
             self.receive_shares(&arrival, page).await?;
             for record in page {
@@ -93,6 +96,8 @@ impl VaultService {
             let mut batch = WriteBatch::default();
             batch.put(arrival.complete_key(), []);
             self.blocking(move |inner| inner.store.write(batch)).await?;
+            let channel = &arrival.moving.destination;
+            records.iter().for_each(|it| self.0.agenda.add(Need::Refresh, channel, it));
         }
         Ok(())
     }

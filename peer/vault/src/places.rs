@@ -5,6 +5,7 @@
 //! is lost. Otherwise [`order`] decides, and an organisation that cannot be reached is passed over.
 
 use carecord_health::access;
+use carecord_health::telemetry::vaults;
 
 use crate::Neighbour;
 use crate::copies::{COPIES, Kept, order};
@@ -30,7 +31,18 @@ impl Inner {
     /// The places of a content; `None` if the ledger does not know what names it.
     pub(crate) fn places(&self, kept: &Kept) -> Option<Places> {
         let state = self.state(&kept.channel);
-        let home = access::home(&state, &kept.record)?;
+        let home =
+            access::home(&state, &kept.record).or_else(|| vaults::home(&state, &kept.record))?;
+        Some(self.places_with(kept, home.as_str()))
+    }
+
+    /// The other vaults that will keep an upload once a user of this organisation has committed its record.
+    pub(crate) fn places_of_upload(&self, kept: &Kept) -> Vec<Neighbour> {
+        self.places_with(kept, self.ledger.signer().msp_id()).others
+    }
+
+    fn places_with(&self, kept: &Kept, home: &str) -> Places {
+        let state = self.state(&kept.channel);
         let own = self.ledger.signer().msp_id().to_owned();
         let neighbours = self.ledger.neighbours(&kept.channel);
         let placed = access::keepers(&state, &kept.record, kept.version);
@@ -44,7 +56,7 @@ impl Inner {
                 let mut names: Vec<&str> =
                     neighbours.iter().map(|one| one.msp_id.as_str()).collect();
                 names.push(&own);
-                let ordered = order(kept.cid.as_str(), home.as_str(), &names);
+                let ordered = order(kept.cid.as_str(), home, &names);
                 (ordered.into_iter().map(str::to_owned).collect(), COPIES, true)
             }
         };
@@ -52,6 +64,6 @@ impl Inner {
         let vaults_of = |org: String| neighbours.iter().filter(move |one| one.msp_id == org);
         let others =
             ordered.into_iter().filter(|org| *org != own).flat_map(vaults_of).cloned().collect();
-        Some(Places { others, wanted, is_here, is_due_here, is_home: home.as_str() == own })
+        Places { others, wanted, is_here, is_due_here, is_home: home == own }
     }
 }

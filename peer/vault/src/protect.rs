@@ -5,9 +5,9 @@ use carecord_health::ids::{Id, MspId};
 use carecord_proto::carecord::vault::Protect;
 use tonic::Status;
 
-use crate::copies::Kept;
+use crate::copies::{COPIES, Kept};
 use crate::copying::Copy;
-use crate::limits::{COPY_PAUSE, COPY_TRIES, WRAPS_PER_REQUEST};
+use crate::limits::{COPY_PAUSE, COPY_TRIES, UPLOAD_COPY_WAIT, WRAPS_PER_REQUEST};
 use crate::recovery::reconcile::Purpose;
 use crate::replication::Lane;
 use crate::requests::id;
@@ -45,6 +45,20 @@ impl VaultService {
         }
     }
 
+    /// Sends an upload to a second organisation before its record is committed. Otherwise the loss of this vault could leave a
+    /// record on the ledger that never opens. If this fails or takes long, [`Self::protect`] still makes the copy.
+    pub(crate) async fn copy_upload(&self, upload: Option<Kept>) {
+        let (Some(kept), vault) = (upload, self.clone()) else { return };
+        let copying = tokio::spawn(async move {
+            for other in vault.0.places_of_upload(&kept).iter().take(COPIES) {
+                if matches!(vault.copy_at(other, &kept).await, Ok(Copy::Proven | Copy::Sent)) {
+                    return;
+                }
+            }
+        });
+        let _ = tokio::time::timeout(UPLOAD_COPY_WAIT, copying).await;
+    }
+
     async fn protect_shares(
         &self,
         channel: &str,
@@ -60,7 +74,7 @@ impl VaultService {
     async fn protect_content(&self, kept: Kept) -> Result<(), Status> {
         let vault = self.clone();
         let copying = tokio::spawn(async move {
-            // The other vaults take a ciphertext only when their ledgers name it, and they may be a block behind.
+            // A vault of 0.3.0 takes a ciphertext only when its ledger names it, and it may be a block behind.
             for attempt in 0..COPY_TRIES {
                 if vault.has_second_copy(&kept).await {
                     return true;

@@ -1,4 +1,4 @@
-//! A vault compares the records that it holds with the other holders, and recovers what it lacks (decisions 74 and 83).
+//! A vault compares the records that it holds with the other holders, and recovers what it lacks (decisions 83 and 86).
 //!
 //! ```text
 //! agenda ──► reconcile ──► Compare at each other holder ──► merge their rows ──► fetch ciphertexts
@@ -9,10 +9,12 @@
 pub(crate) mod agenda;
 mod compare;
 mod contents;
+mod generations;
 mod holding;
 mod merge;
 mod parts;
 pub(crate) mod reconcile;
+pub(crate) mod refresh;
 mod release;
 pub(crate) mod shares;
 pub(crate) mod spares;

@@ -1,18 +1,21 @@
 //! Rounds over the copies of contents: each is proven where it should lie, and made where it is not.
 //!
 //! Every vault that keeps a content looks after its copies, so the loss of any one of them, the record's own included, is made
-//! good by the others. A vault takes a content from another only if its own ledger names it.
+//! good by the others. A vault keeps a content from another only if its own ledger names it.
 
 use std::time::Duration;
 
 use futures::StreamExt;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout_at};
 
 use crate::copies::Kept;
 use crate::copying::Copy;
-use crate::limits::{COPYING_AT_A_TIME, FRESH_MAX, READ_BACK_BYTES, RETRIES, RETRY_PAUSE};
+use crate::limits::{
+    COPYING_AT_A_TIME, FRESH_MAX, READ_BACK_BYTES, RETRIES, RETRY_PAUSE, ROUND_RETRY_PAUSE,
+    SWEEP_REST,
+};
 use crate::places::Places;
 use crate::service::Inner;
 use crate::{Error, VaultService};
@@ -89,30 +92,34 @@ impl VaultService {
 
     /// An idle vault takes one page at each pause, however many contents it has. Any trouble leads to a whole round.
     async fn go_rounds(&self, pause: Duration) {
-        let (mut is_troubled, mut after) = (true, String::new());
+        let (mut is_troubled, mut after, mut next_page) = (true, String::new(), Instant::now());
         loop {
-            let done = async {
-                let page = self.read_back(&mut after).await?;
-                let is_new_trouble = page.is_trouble(self.0.metrics.short.get());
-                if is_troubled || is_new_trouble {
-                    self.replicate().await
-                } else {
-                    Ok(Round::default())
+            if Instant::now() >= next_page {
+                let page = self.read_back(&mut after).await;
+                is_troubled |= page.map_or(true, |it| it.is_trouble(self.0.metrics.short.get()));
+                next_page = Instant::now() + pause;
+            }
+            let begun = Instant::now();
+            is_troubled = is_troubled && self.whole_round().await;
+            // The count of short contents must not stay high for long after the missing vault is back.
+            let retry = Instant::now() + (begun.elapsed() * SWEEP_REST).max(ROUND_RETRY_PAUSE);
+            sleep_until(if is_troubled { retry.min(next_page) } else { next_page }).await;
+        }
+    }
+
+    /// Returns whether another round may get further.
+    async fn whole_round(&self) -> bool {
+        match self.replicate().await {
+            Ok(Round { sent, short, moved, unanswered, .. }) => {
+                if sent > 0 || short > 0 || moved > 0 {
+                    tracing::info!(sent, short, moved, "copies looked after");
                 }
-            };
-            is_troubled = match done.await {
-                Ok(Round { sent, short, moved, unanswered, .. }) => {
-                    if sent > 0 || short > 0 || moved > 0 {
-                        tracing::info!(sent, short, moved, "copies looked after");
-                    }
-                    unanswered > 0
-                }
-                Err(error) => {
-                    tracing::warn!(%error, "copies could not be looked after");
-                    true
-                }
-            };
-            tokio::time::sleep(pause).await;
+                unanswered > 0
+            }
+            Err(error) => {
+                tracing::warn!(%error, "copies could not be looked after");
+                true
+            }
         }
     }
 

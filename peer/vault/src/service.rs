@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use carecord_comm::Presence;
@@ -55,6 +56,9 @@ pub(crate) struct Inner {
     pub(crate) silent: Mutex<HashMap<String, Presence>>,
     pub(crate) copying: Copying,
     pub(crate) agenda: Agenda,
+    pub(crate) may_refresh: AtomicBool,
+    /// Whether copies may lie here for a move that has not ended.
+    pub(crate) has_open_moves: AtomicBool,
     pub(crate) links: Links,
     pub(crate) suspects: Suspects,
     pub(crate) metrics: VaultMetrics,
@@ -96,6 +100,8 @@ impl VaultService {
             silent: Mutex::default(),
             copying: Copying::default(),
             agenda: Agenda::default(),
+            may_refresh: AtomicBool::new(false),
+            has_open_moves: AtomicBool::new(true),
             links: Links::default(),
             suspects: Suspects::default(),
             metrics,
@@ -221,8 +227,9 @@ impl VaultService {
                 })
                 .await?;
         }
+        let of_client = upload.of_client();
         let stored = self.upload_step(move |inner| inner.finish_put(incoming, &upload)).await?;
-        self.wait_for_replicas(Lane::Contents).await;
+        tokio::join!(self.wait_for_replicas(Lane::Contents), self.copy_upload(of_client));
         Ok(stored)
     }
 

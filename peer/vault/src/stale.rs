@@ -42,6 +42,19 @@ impl Inner {
         State { ledger: self.ledger.as_ref(), channel }
     }
 
+    /// The first keys in a range of a channel's state.
+    pub(crate) fn state_keys(
+        &self,
+        channel: &str,
+        (start, end): (String, String),
+        limit: usize,
+    ) -> Result<Vec<String>, Error> {
+        self.ledger.health_keys(channel, &start, &end, limit).ok_or_else(|| Error::Disk {
+            what: channel.to_owned(),
+            source: std::io::Error::other("the channel's state cannot be read"),
+        })
+    }
+
     /// Looks at the next wraps, and drops those that serve nobody; answers how many.
     pub(crate) fn drop_stale(&self, now: i64) -> Result<u64, Error> {
         self.drop_stale_from(&mut self.looked_at.lock(), now)

@@ -60,13 +60,13 @@ impl Inner {
             let wraps = wraps.into_iter().map(offered).collect::<Result<Vec<_>, _>>()?;
             Offer { state: &state, record: &record, by, referral }.check(&wraps, &own)?;
             let wraps: Vec<Named> = wraps.into_iter().map(|(_, named)| named).collect();
-            let mark = Mark { by_owner: access::may_delete_wraps(&state, &record, by) };
+            let mark = Mark::of_client(access::may_delete_wraps(&state, &record, by));
             checked.insert(record, (wraps, mark));
         }
         self.check_disk(0)?;
         // Only the owner may replace a wrap that is there: nobody else can take a reader's key away.
         let may_replace = |record: &Id, data_key: &Id, recipient: &Kid| {
-            let (_, Mark { by_owner }) = checked[record];
+            let (_, Mark { by_owner, .. }) = checked[record];
             if by_owner {
                 return Ok(!self.is_last_held((channel, record), data_key, recipient)?);
             }
@@ -76,8 +76,11 @@ impl Inner {
                 !access::may_put_wraps_at(&state, record, data_key, &it.caller, now())
             }))
         };
-        let all =
-            checked.iter().map(|(record, (wraps, mark))| Storing { record, wraps, mark: *mark });
+        let all = checked.iter().map(|(record, (wraps, mark))| Storing {
+            record,
+            wraps,
+            mark: mark.clone(),
+        });
         self.store.put(channel, &Vec::from_iter(all), &may_replace, (once, now()), &self.limits)
     }
 

@@ -1,4 +1,6 @@
-//! The sweep: contents that a record names are kept for good, those whose time is over or whose record is erased are removed.
+//! The sweep: contents that a record or an anchor names are kept for good, those whose time is over or whose record is erased are removed.
+
+use std::collections::BTreeSet;
 
 use carecord_health::ids::ContentId;
 
@@ -35,13 +37,15 @@ impl Inner {
     pub(crate) fn sweep(&self, erasures: Erasures, now: i64) -> Result<Swept, Error> {
         self.store.forget(now)?;
         self.sweep_pending(now)?;
-        let mut swept = Swept::default();
+        let (mut swept, mut indexed) = (Swept::default(), BTreeSet::new());
         self.each_claim(|claim| {
             if is_named(self, claim) {
                 swept.named += 1;
                 return self.settle(&claim.cid);
             }
-            if self.is_over(claim, now)
+            if self.settle_batch(claim, now, &mut indexed)? {
+                swept.named += 1;
+            } else if self.is_over(claim, now)
                 && self.store.expire(claim, || self.contents.remove(claim.cid.as_str()))?
             {
                 swept.removed += 1;
@@ -79,6 +83,32 @@ impl Inner {
         self.fresh.add(kept);
         self.tell_usage();
         Ok(())
+    }
+
+    /// Keeps an upload that an anchor names. `indexed` has the channels whose anchors this sweep has read.
+    ///
+    /// A batch that is also a record must go when that is erased. So it is kept as a batch only when no record is to be expected.
+    fn settle_batch(
+        &self,
+        claim: &Claim,
+        now: i64,
+        indexed: &mut BTreeSet<String>,
+    ) -> Result<bool, Error> {
+        let is_old =
+            now.saturating_sub(claim.at) >= REQUEST_WINDOW_SECONDS || self.is_over(claim, now);
+        if !is_old
+            || self.is_erased(&claim.channel, &claim.record)
+            || self.ledger.bundle(&claim.channel).is_none()
+        {
+            return Ok(false);
+        }
+        if indexed.insert(claim.channel.clone()) {
+            self.index_anchors(&claim.channel)?;
+        }
+        let Some(kept) = self.as_batch(claim)? else { return Ok(false) };
+        self.store.settle_as(claim, &kept)?;
+        self.fresh.add(vec![kept]);
+        Ok(true)
     }
 
     /// Sets the metrics of what counts against quotas.

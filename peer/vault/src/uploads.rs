@@ -4,6 +4,7 @@ use std::time::Instant;
 
 use carecord_health::access;
 use carecord_health::ids::ContentId;
+use carecord_health::telemetry::vaults;
 use carecord_proto::carecord::vault::{
     Custody, GetHeader, PutHeader, PutResponse, SignedRequest, receipt::What,
 };
@@ -28,8 +29,16 @@ pub(crate) struct Upload {
     request: SignedRequest,
     /// From another vault: the ledger names it already.
     is_copy: bool,
+    is_from_peer: bool,
     _room: Option<Room>,
     _place: Place,
+}
+
+impl Upload {
+    /// The content, if a client sends it.
+    pub(crate) fn of_client(&self) -> Option<Kept> {
+        (!self.is_from_peer).then(|| Kept::of(&self.claim))
+    }
 }
 
 // === impl Inner ===
@@ -37,16 +46,14 @@ pub(crate) struct Upload {
 impl Inner {
     pub(crate) fn begin_put(&self, signed: &SignedRequest) -> Result<(Incoming, Upload), Error> {
         let caller: Verified<PutHeader> = self.verify(signed)?;
-        let is_copy = caller.is_peer;
-        if !is_copy {
+        let is_from_peer = caller.is_peer;
+        if !is_from_peer {
             self.may_store(&caller.header.channel_id, &caller)?;
         }
         let once = caller.once();
         let place = self.transfers.enter(&caller.key)?;
         let claim = claim_of(caller, now())?;
-        if is_copy {
-            self.may_copy(&claim)?;
-        }
+        let is_copy = is_from_peer && self.is_named_copy(&claim)?;
         self.check_disk(claim.size)?;
         let room = if is_copy { None } else { Some(self.room_for(&claim)?) };
         let incoming = self.contents.begin(claim.cid.as_str(), claim.size)?;
@@ -56,7 +63,7 @@ impl Inner {
         self.store.write(batch)?;
         drop(writing);
         let request = signed.clone();
-        Ok((incoming, Upload { claim, request, is_copy, _room: room, _place: place }))
+        Ok((incoming, Upload { claim, request, is_copy, is_from_peer, _room: room, _place: place }))
     }
 
     pub(crate) fn finish_put(
@@ -94,16 +101,17 @@ impl Inner {
         Ok(PutResponse { cid: claim.cid.to_string(), size: claim.size, receipt: Some(receipt) })
     }
 
-    /// Another vault's copy is taken if this vault's own ledger names the content, and it is not here.
-    fn may_copy(&self, claim: &Claim) -> Result<(), Error> {
-        if !is_named(self, claim)
-            || self.is_away(&claim.channel, &claim.record)
+    /// Whether this vault's own ledger names what another vault sends. If not, it counts against that peer's quota, and expires
+    /// like any upload. Fails if the copy is not wanted here.
+    fn is_named_copy(&self, claim: &Claim) -> Result<bool, Error> {
+        if self.is_away(&claim.channel, &claim.record)
             || self.is_erased(&claim.channel, &claim.record)
         {
             return Err(Error::Denied);
         }
-        if !self.holds(&claim.cid) {
-            return Ok(());
+        let is_named = is_named(self, claim);
+        if !(is_named && self.holds(&claim.cid)) {
+            return Ok(is_named);
         }
         // Here already, perhaps from when no record named it: from now on its copies are looked after.
         let mut batch = WriteBatch::default();
@@ -188,4 +196,5 @@ fn claim_of(caller: Verified<PutHeader>, now: i64) -> Result<Claim, Error> {
 pub(crate) fn is_named(inner: &Inner, claim: &Claim) -> bool {
     let state = inner.state(&claim.channel);
     access::names_content(&state, &claim.record, claim.version, &claim.cid)
+        || vaults::anchored(&state, &claim.record, claim.version).is_some_and(|it| it == claim.cid)
 }

@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 use std::ops::ControlFlow;
 
 use carecord_health::ids::{Id, Kid};
-use carecord_proto::carecord::vault::Wrap;
+use carecord_proto::carecord::vault::{ShareGeneration, SharePart, Wrap};
 use prost::Message;
 use rocksdb::WriteBatch;
 
@@ -32,11 +32,41 @@ pub(crate) struct Storing<'a> {
 }
 
 /// What a row holds behind its wrap, as further fields of the same message.
-#[derive(Clone, Copy, Message)]
+#[derive(Clone, Message)]
 pub(crate) struct Mark {
     /// The record's owner made it, and need not make it again.
     #[prost(bool, tag = "100")]
     pub(crate) by_owner: bool,
+    /// A client's write has none. Neither has a stored share that was never refreshed.
+    #[prost(message, optional, tag = "103")]
+    pub(crate) generation: Option<ShareGeneration>,
+    /// A former holder knows a share of this generation, and this vault is to begin the refresh.
+    #[prost(bool, tag = "104")]
+    pub(crate) is_due: bool,
+}
+
+impl Mark {
+    pub(crate) fn of_client(by_owner: bool) -> Self {
+        Self { by_owner, ..Self::default() }
+    }
+
+    /// For a share that comes from other vaults.
+    pub(crate) fn of_part(part: &SharePart) -> Self {
+        let generation = Some(part.generation.clone().unwrap_or_default());
+        Self { by_owner: part.by_owner, generation, is_due: false }
+    }
+
+    /// The wrap and the mark to store over a row. A client can only make a share of generation 0, which must not replace a
+    /// refreshed one: an interrupted write would leave shares that do not belong together.
+    fn over(&self, wrap: &Wrap, stored: Option<&[u8]>) -> (Wrap, Self) {
+        let old = stored.and_then(|it| Some((Wrap::decode(it).ok()?, Self::decode(it).ok()?)));
+        let Some((old_wrap, old)) = old.filter(|_| self.generation.is_none()) else {
+            let generation = self.generation.clone().filter(|it| *it != ShareGeneration::default());
+            return (wrap.clone(), Self { generation, ..self.clone() });
+        };
+        let wrap = if old.generation.is_some() { old_wrap } else { wrap.clone() };
+        (wrap, Self { by_owner: self.by_owner, ..old })
+    }
 }
 
 /// Whether the wrap of a record, a data key and a reader's key may make way for another.
@@ -97,7 +127,7 @@ impl Store {
     pub(crate) fn add_rows<'a>(
         &self,
         channel: &str,
-        &Storing { record, wraps, mark }: &Storing<'a>,
+        &Storing { record, wraps, ref mark }: &Storing<'a>,
         may_replace: &MayReplace<'_>,
         at: Moment,
         batch: &mut WriteBatch,
@@ -116,10 +146,11 @@ impl Store {
             }
             if !is_there || may_replace(record, data_key, recipient)? {
                 let version = self.next_version((channel, record), data_key, recipient)?;
+                let (wrap, mark) = mark.over(wrap, stored.as_deref());
                 let row = [wrap.encode_to_vec(), mark.encode_to_vec(), version].concat();
                 // A spare share belongs to one wrap, and must outlive a repeated write of that wrap.
                 let same =
-                    stored.filter(|it| Wrap::decode(it.as_slice()).is_ok_and(|it| it == *wrap));
+                    stored.filter(|it| Wrap::decode(it.as_slice()).is_ok_and(|it| it == wrap));
                 batch.put(key, with_spare(&row, same.and_then(|it| spare_of(&it))));
             }
         }

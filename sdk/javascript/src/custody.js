@@ -1,11 +1,10 @@
 // Emergency access without an escrow key: a data key in shares, each sealed to one custodian organisation.
 
-import { framed, hex, joined, same } from "./bytes.js";
+import { framed, hex, joined } from "./bytes.js";
 import { sha256 } from "./crypto/hash.js";
 import * as hpke from "./crypto/hpke.js";
 import { SEALING, seedOf, stream } from "./crypto/seed.js";
 import { join, split } from "./crypto/shares.js";
-import { notAuthentic } from "./error.js";
 import { associatedData } from "./seal.js";
 
 /** @import { Bytes } from "./bytes.js" */
@@ -27,7 +26,7 @@ export async function sealShare(dataKey, record, share, to) {
 }
 
 /**
- * The data key of what two custodians released for a transaction. The right one is split into these very shares again.
+ * The data key of what two custodians released for a transaction. A wrong share gives a wrong key, which decrypts nothing.
  * @param {[Wrap, Wrap]} released @param {Keyed} record @param {EncryptionKey} own @param {string} txId
  */
 export async function joinReleased(released, record, own, txId) {
@@ -36,9 +35,7 @@ export async function joinReleased(released, record, own, txId) {
     bytes: await hpke.open(it, own, joined([RELEASED, it.recipientKid]), boundTo(record, it.share, txId)),
   }));
   const [one, other] = await Promise.all(opening);
-  const dataKey = join(one, other);
-  if (!same(await shareOf(dataKey, record, one.number), one.bytes)) throw notAuthentic("a custodian's share");
-  return dataKey;
+  return join(one, other);
 }
 
 /** @param {Bytes} dataKey @param {Keyed} record @param {number} share */

@@ -14,6 +14,7 @@ mod prove;
 mod rules;
 pub mod statement;
 mod store;
+pub mod vaults;
 pub mod watch;
 pub mod words;
 

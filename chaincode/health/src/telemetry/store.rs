@@ -15,6 +15,7 @@ use carecord_chaincode::key::composite;
 
 use crate::{ids::Id, store::padded};
 
+pub(super) const LINK: &str = "tllink";
 pub(super) const OF_PATIENT: &str = "tlof";
 
 fn build(object_type: &str, attributes: &[&str]) -> String {
@@ -22,7 +23,7 @@ fn build(object_type: &str, attributes: &[&str]) -> String {
 }
 
 pub(super) fn link(id: &Id) -> String {
-    build("tllink", &[id.as_str()])
+    build(LINK, &[id.as_str()])
 }
 
 pub(super) fn device(device: &Id) -> String {

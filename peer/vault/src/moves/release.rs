@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
+use std::sync::atomic::Ordering;
 
 use carecord_comm::vault::moves_client::MovesClient;
 use carecord_health::homes::{Home, versions};
@@ -37,6 +38,11 @@ impl VaultService {
             }
         }
         outcome
+    }
+
+    /// Whether a move to this vault may expire, which changes nothing on the ledger. [`Self::release_moved`] finds out anew.
+    pub fn take_open_moves(&self) -> bool {
+        self.0.has_open_moves.swap(false, Ordering::Relaxed)
     }
 
     async fn confirm_arrival(&self, main: &str, patient: &Id) -> Result<(), Status> {
@@ -101,10 +107,13 @@ impl Inner {
         self.settle_all()?;
         let mut note = |record: Option<Id>| {
             if let Some(record) = record.filter(|it| last.replace(it.clone()).as_ref() != Some(it))
-                && let Some(patient) =
-                    access::owner(&state, &record).filter(|it| self.has_left(channel, it))
+                && let Some(patient) = access::owner(&state, &record)
             {
-                found.entry(patient).or_default().insert(record);
+                if self.has_left(channel, &patient) {
+                    found.entry(patient).or_default().insert(record);
+                } else if vaults::is_away(&state, &patient) {
+                    self.has_open_moves.store(true, Ordering::Relaxed);
+                }
             }
             Ok(ControlFlow::Continue(()))
         };

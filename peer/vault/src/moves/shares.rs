@@ -7,6 +7,7 @@ use carecord_comm::MAX_MESSAGE_BYTES;
 use carecord_comm::vault::moves_client::MovesClient;
 use carecord_health::access;
 use carecord_health::ids::{Id, MspId};
+use carecord_health::moves::PatientMove;
 use carecord_proto::carecord::vault::{
     HandOverHeader, HandOverResponse, HandedRecord, SignedRequest,
 };
@@ -110,20 +111,29 @@ impl Inner {
         let (mut rows, halves) = (Rows::new(), pairs([one.parts, other.parts]));
         let known = halves.len();
         let joined = halves.into_iter().map(|(one, other)| {
-            (self.joined((channel, record), &one, other.filter(|_| can_join)), one.by_owner)
+            (self.joined((channel, record), &one, other.filter(|_| can_join)), Mark::of_part(&one))
         });
         let own = own
             .iter()
             .flat_map(|it| &it.parts)
-            .map(|it| (self.taken((channel, record), it), it.by_owner));
-        for (named, by_owner) in joined.chain(own) {
-            rows.extend(
-                named.map(|it| (wrap_key(channel, record, &it.0, &it.1), (it, Mark { by_owner }))),
-            );
+            .map(|it| (self.taken((channel, record), it), Mark::of_part(it)));
+        let is_due = self.is_refresh_due(&arrival.moving, record)?;
+        for (named, mark) in joined.chain(own) {
+            rows.extend(named.map(|it| {
+                let is_due = is_due && it.2.share != 0;
+                (wrap_key(channel, record, &it.0, &it.1), (it, Mark { is_due, ..mark }))
+            }));
         }
         // If all have answered, a share that only one vault knows of could not be used before the move either.
         let is_complete = all_answered || rows.len() >= known;
         self.store_moved(arrival, record, rows).map(|()| is_complete)
+    }
+
+    /// The new hospital has the shares refreshed if the move leaves a holder behind.
+    fn is_refresh_due(&self, moving: &PatientMove, record: &Id) -> Result<bool, Error> {
+        let former = self.former_keepers(moving, std::slice::from_ref(record));
+        Ok(moving.to == self.organisation()?
+            && former.iter().any(|it| !moving.holders.contains(it)))
     }
 
     /// Until the move is finished, this vault mirrors the old ones. Afterwards it only adds what it lacks.

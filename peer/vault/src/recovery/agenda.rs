@@ -21,9 +21,20 @@ use crate::{Error, VaultService};
 
 /// A check that ends within this time has mostly waited for other vaults, so it is repeated without a rest.
 const QUICK_CHECK: Duration = Duration::from_secs(5);
+/// How long a record is short before the log names it, and how many it names in that time.
+const STUCK_AFTER: Duration = Duration::from_secs(60);
+const STUCK_LOGGED: usize = 10;
 
 /// A channel, and a record of it.
 type Place = (String, Id);
+
+/// Why a record is compared again and again. Each need has its own queue, so that a refresh delays no repair.
+#[derive(Clone, Copy)]
+pub(crate) enum Need {
+    /// The record is short of a key share or a ciphertext.
+    Repair,
+    Refresh,
+}
 
 #[derive(Default)]
 pub(crate) struct Agenda(Mutex<Entries>);
@@ -32,7 +43,8 @@ pub(crate) struct Agenda(Mutex<Entries>);
 struct Entries {
     /// Counts the additions. An entry is removed only by a comparison that began after it was added.
     clock: u64,
-    short: BTreeMap<Place, u64>,
+    /// By [`Need`].
+    queues: [BTreeMap<Place, u64>; 2],
     /// Channels whose records are all to be compared.
     unchecked: BTreeMap<String, u64>,
     /// Records that were just committed, oldest first.
@@ -45,34 +57,38 @@ impl Agenda {
     }
 
     pub(crate) fn add_short(&self, channel: &str, record: &Id) {
+        self.add(Need::Repair, channel, record);
+    }
+
+    pub(crate) fn add(&self, need: Need, channel: &str, record: &Id) {
         let (mut entries, place) = (self.0.lock(), (channel.to_owned(), record.clone()));
-        let at = entries.tick();
-        if entries.short.len() < SHORT_RECORDS_MAX || entries.short.contains_key(&place) {
-            entries.short.insert(place, at);
+        let (at, queue) = (entries.tick(), &mut entries.queues[need as usize]);
+        if queue.len() < SHORT_RECORDS_MAX || queue.contains_key(&place) {
+            queue.insert(place, at);
         } else {
             entries.unchecked.insert(place.0, at);
         }
     }
 
-    pub(super) fn remove_short<'a>(
+    pub(super) fn remove<'a>(
         &self,
+        need: Need,
         channel: &str,
         records: impl Iterator<Item = &'a Id>,
         begun: u64,
     ) {
-        let mut entries = self.0.lock();
+        let queue = &mut self.0.lock().queues[need as usize];
         for place in records.map(|it| (channel.to_owned(), it.clone())) {
-            if entries.short.get(&place).is_some_and(|added| *added <= begun) {
-                entries.short.remove(&place);
+            if queue.get(&place).is_some_and(|added| *added <= begun) {
+                queue.remove(&place);
             }
         }
     }
 
-    /// The next short records, which are all of one channel.
-    fn short_after(&self, after: Option<&Place>) -> Vec<Place> {
+    /// The next records of a queue, which are all of one channel.
+    fn page_after(&self, need: Need, after: Option<&Place>) -> Vec<Place> {
         let entries = self.0.lock();
-        let rest = entries
-            .short
+        let rest = entries.queues[need as usize]
             .range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
         let mut page =
             Vec::from_iter(rest.take(RECORDS_PER_COMPARISON).map(|(place, _)| place.clone()));
@@ -118,16 +134,18 @@ impl VaultService {
     pub async fn keep_complete(&self, channels: impl Fn() -> Vec<String>, pause: Duration) {
         tokio::join!(
             self.retry_short(),
+            self.continue_refreshes(&channels),
             self.check_channels(),
             self.watch_new(),
-            self.scrub(channels, pause)
+            self.log_stuck(),
+            self.scrub(&channels, pause)
         );
     }
 
     async fn retry_short(&self) {
         let mut after = None;
         loop {
-            let page = self.0.agenda.short_after(after.as_ref());
+            let page = self.0.agenda.page_after(Need::Repair, after.as_ref());
             after = page.last().cloned();
             let mut has_progressed = false;
             if let Some((channel, _)) = &after {
@@ -143,9 +161,47 @@ impl VaultService {
         }
     }
 
+    async fn continue_refreshes(&self, channels: impl Fn() -> Vec<String>) {
+        loop {
+            sleep(SHORT_RECORDS_PAUSE).await;
+            // A restored vault must first have its rows back, or they would not be marked.
+            let unchecked = self.0.agenda.0.lock().unchecked.clone();
+            for channel in channels().iter().filter(|it| !unchecked.contains_key(*it)) {
+                logged(self.refresh_after_replacement(channel).await);
+            }
+            let mut page = self.0.agenda.page_after(Need::Refresh, None);
+            while let Some(last) = page.last().cloned() {
+                let records = Vec::from_iter(page.into_iter().map(|it| it.1));
+                let report = logged(self.reconcile(&last.0, records, Purpose::Check).await);
+                if report.is_none_or(|it| it.failure.is_some() && !it.has_progressed) {
+                    sleep(SHORT_RECORDS_PAUSE).await;
+                }
+                page = self.0.agenda.page_after(Need::Refresh, Some(&last));
+            }
+        }
+    }
+
+    /// Names some of the records that stay short, so that an operator can find out whose they are.
+    async fn log_stuck(&self) {
+        loop {
+            let earlier = self.0.agenda.page_after(Need::Repair, None);
+            sleep(STUCK_AFTER).await;
+            let now = self.0.agenda.page_after(Need::Repair, None);
+            for (channel, record) in now.iter().filter(|it| earlier.contains(it)).take(STUCK_LOGGED)
+            {
+                tracing::warn!(channel, %record, "a record stays short of a key share or a copy");
+            }
+        }
+    }
+
+    /// How many records wait for a refresh of their key shares.
+    pub fn refreshing_records(&self) -> usize {
+        self.0.agenda.0.lock().queues[Need::Refresh as usize].len()
+    }
+
     /// How many records wait for a key share or a ciphertext.
     pub fn short_records(&self) -> usize {
-        self.0.agenda.0.lock().short.len()
+        self.0.agenda.0.lock().queues[Need::Repair as usize].len()
     }
 
     /// How many channels have yet to be compared. Until then, [`Self::short_records`] may be too low.
@@ -190,8 +246,12 @@ impl VaultService {
 
     async fn watch_new(&self) {
         let gauge = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
-        let mut is_checking = false;
+        let (mut is_checking, mut was_refreshing) = (false, false);
         loop {
+            let is_refreshing = self.refreshing_records() > 0;
+            if std::mem::replace(&mut was_refreshing, is_refreshing) && !is_refreshing {
+                tracing::info!("the key shares are refreshed");
+            }
             is_checking |= self.unchecked_channels() > 0;
             if is_checking && self.unchecked_channels() + self.short_records() == 0 {
                 tracing::info!("the vault has all its key shares and ciphertexts");

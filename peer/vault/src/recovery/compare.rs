@@ -5,11 +5,13 @@ use std::collections::{BTreeMap, HashSet};
 use carecord_health::ids::MspId;
 use carecord_proto::carecord::vault::{
     CompareHeader, CompareResponse, ComparedRecord, OfferedRow, RecordDifference, SealedPart,
-    SignedRequest,
+    ShareGeneration, SignedRequest,
 };
 use prost::Message;
 use tonic::Status;
 
+use super::agenda::Need;
+use super::generations::reaches;
 use super::holding::{Holding, Row};
 use crate::caller::Verified;
 use crate::limits::{BYTES_PER_COMPARISON, WRAPS_PER_REQUEST};
@@ -66,15 +68,33 @@ impl Inner {
 
 impl Comparison<'_> {
     fn difference(&self, asked: &ComparedRecord) -> RecordDifference {
-        let own: HashSet<u64> = self.rows.iter().map(|it| it.tag).collect();
-        let lacking = Vec::from_iter(asked.rows.iter().copied().filter(|it| !own.contains(it)));
+        let theirs: HashSet<u64> = asked.rows.iter().copied().collect();
+        let is_common = |row: &&Row| {
+            let generation = asked.generations.get(&row.tag).copied().unwrap_or(0);
+            theirs.contains(&row.tag) && reaches(&row.generation, generation)
+        };
+        let common: HashSet<u64> = self.rows.iter().filter(is_common).map(|it| it.tag).collect();
+        let lacking = Vec::from_iter(asked.rows.iter().copied().filter(|it| !common.contains(it)));
         if asked.notify && !lacking.is_empty() {
             self.vault.agenda.add_short(self.channel, &self.holding.record.id);
         }
-        let (offered, mask_id) = self.offered(&asked.rows.iter().copied().collect());
+        if asked.is_refreshing {
+            self.vault.agenda.add(Need::Refresh, self.channel, &self.holding.record.id);
+        }
+        let refreshed = self.rows.iter().filter(|it| it.generation != ShareGeneration::default());
+        let generations = refreshed.map(|it| (it.tag, it.generation.clone())).collect();
+        let (offered, mask_id) = self.offered(&common);
         let (sealed, sealed_mask_id) = self.sealed(asked).unwrap_or_default();
         let (mask_id, sealed_mask_id) = (mask_id.into(), sealed_mask_id.into());
-        RecordDifference { is_shared: true, offered, mask_id, lacking, sealed, sealed_mask_id }
+        RecordDifference {
+            is_shared: true,
+            offered,
+            mask_id,
+            lacking,
+            sealed,
+            sealed_mask_id,
+            generations,
+        }
     }
 
     /// The rows that the caller lacks, and the id of their masks.

@@ -6,14 +6,14 @@ use carecord_health::access;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::keys::custodian_id;
 use carecord_health::model::Record;
-use carecord_proto::carecord::vault::{SpareShare, Wrap};
+use carecord_proto::carecord::vault::{ShareGeneration, SpareShare, Wrap};
 use carecord_proto::hash::sha256;
 use prost::Message;
 
 use super::spares::spare_of;
 use crate::limits::RECORDS_PER_COMPARISON;
 use crate::service::Inner;
-use crate::wraps::range;
+use crate::wraps::{Mark, range};
 use crate::{Error, stale};
 
 /// A record that is in force on its channel.
@@ -35,6 +35,9 @@ pub(super) struct Row {
     /// Whether it is also for the patient.
     pub(super) is_patients: bool,
     pub(super) spare: Option<SpareShare>,
+    pub(super) generation: ShareGeneration,
+    /// Whether this vault is to begin its refresh.
+    pub(super) is_due: bool,
 }
 
 impl Holding {
@@ -79,6 +82,8 @@ impl Inner {
                 wrap.recipient_id == custodian.as_str() && kid.as_str() == self.custodian_kid();
             let is_card = wrap.recipient_kid.is_empty();
             let is_current = !is_card && data_key == record.data_key;
+            let Mark { generation, is_due, .. } =
+                Mark::decode(value).map_err(|_| Error::Damaged)?;
             rows.push(Row {
                 key: key.to_owned(),
                 value: value.to_vec(),
@@ -87,6 +92,8 @@ impl Inner {
                 is_current,
                 is_patients: is_current && wrap.recipient_id == record.owner.as_str(),
                 spare: spare_of(value),
+                generation: generation.unwrap_or_default(),
+                is_due,
             });
             Ok(ControlFlow::Continue(()))
         })?;
@@ -99,13 +106,8 @@ impl Inner {
         channel: &str,
         after: Option<&Id>,
     ) -> Result<Vec<Id>, Error> {
-        let (start, end) = access::record_keys(after);
-        let keys = self.ledger.health_keys(channel, &start, &end, RECORDS_PER_COMPARISON);
-        let unreadable = || Error::Disk {
-            what: channel.to_owned(),
-            source: std::io::Error::other("the channel's state cannot be read"),
-        };
-        Ok(keys.ok_or_else(unreadable)?.iter().filter_map(|it| access::record_id(it)).collect())
+        let keys = self.state_keys(channel, access::record_keys(after), RECORDS_PER_COMPARISON)?;
+        Ok(keys.iter().filter_map(|it| access::record_id(it)).collect())
     }
 }
 

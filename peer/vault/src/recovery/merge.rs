@@ -1,12 +1,16 @@
-//! Applies the other holders' answers: stores the rows that this vault lacks, and adds or drops spare shares.
+//! Applies the other holders' answers: stores the rows that this vault lacks, advances refreshes, and adds or drops
+//! spare shares.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use carecord_health::ids::MspId;
-use carecord_proto::carecord::vault::{OfferedRow, RecordDifference, SharePart, SpareShare, Wrap};
+use carecord_proto::carecord::vault::{
+    ComparedRecord, OfferedRow, RecordDifference, ShareGeneration, SharePart, SpareShare, Wrap,
+};
 use prost::Message;
 use rocksdb::WriteBatch;
 
+use super::generations::reaches;
 use super::holding::{Holding, Row};
 use super::parts::label;
 use super::reconcile::{Purpose, Report};
@@ -25,6 +29,7 @@ struct Merge<'a> {
     vault: &'a Inner,
     channel: &'a str,
     holding: &'a Holding,
+    asked: &'a ComparedRecord,
     answers: Answers,
 }
 
@@ -32,6 +37,8 @@ struct Merge<'a> {
 struct Changes<'a> {
     holding: &'a Holding,
     recovered: Vec<(Named, Mark)>,
+    /// Rows, and what is to replace each.
+    replaced: Vec<(Row, (Named, Mark))>,
     /// Rows, and the spare share that each is to have.
     spares: Vec<(Row, Option<SpareShare>)>,
 }
@@ -40,16 +47,16 @@ impl Inner {
     pub(super) fn merge_answers(
         &self,
         channel: &str,
-        holdings: &[Holding],
+        holdings: &[(Holding, ComparedRecord)],
         (answers, purpose): (&mut BTreeMap<String, Answers>, &Purpose),
         report: &mut Report,
     ) -> Result<(), Error> {
         let mut all = Vec::new();
-        for holding in holdings.iter().filter(|it| !it.others.is_empty()) {
+        for (holding, asked) in holdings.iter().filter(|it| !it.0.others.is_empty()) {
             let answers = answers.remove(holding.record.id.as_str()).unwrap_or_default();
             let changes =
-                Merge { vault: self, channel, holding, answers }.changes(purpose, report)?;
-            if !(changes.recovered.is_empty() && changes.spares.is_empty()) {
+                Merge { vault: self, channel, holding, asked, answers }.changes(purpose, report)?;
+            if changes.recovered.len() + changes.replaced.len() + changes.spares.len() > 0 {
                 all.push(changes);
             }
         }
@@ -85,6 +92,15 @@ impl Inner {
                 added => report.recovered += added?.len() as u64,
             }
         }
+        for (row, (named, mark)) in changes.replaced {
+            if self.store.db.get(&row.key)?.is_some_and(|it| it == row.value) {
+                // The row is there, so no deletion covers it.
+                let at = Moment { seconds: i64::MAX, nanos: 0 };
+                let storing = Storing { record, wraps: &[named], mark };
+                self.store.add_rows(channel, &storing, &|_, _, _| Ok(true), at, batch)?;
+                self.store.note_deleted(channel, record, batch);
+            }
+        }
         for (row, spare) in changes.spares {
             // The share may have been deleted or replaced since it was read.
             let is_same = |stored: &Vec<u8>| {
@@ -104,10 +120,11 @@ impl<'a> Merge<'a> {
         let is_unanswered = !self.answers.is_empty() && self.answered().next().is_none();
         report.unanswered += usize::from(is_unanswered);
         let mut is_short = is_unanswered && !rows.iter().any(|it| it.is_current);
-        let mut changes =
-            Changes { holding: self.holding, recovered: Vec::new(), spares: Vec::new() };
-        for offers in self.offers().into_values() {
-            let Some(row) = self.recovered(&offers) else {
+        let (recovered, replaced, spares) = (Vec::new(), Vec::new(), Vec::new());
+        let mut changes = Changes { holding: self.holding, recovered, replaced, spares };
+        let (offers, asked) = (self.offers(), HashSet::<&u64>::from_iter(&self.asked.rows));
+        for (_, offers) in offers.iter().filter(|(tag, _)| !asked.contains(tag)) {
+            let Some(row) = self.recovered(offers) else {
                 report.missing += 1;
                 // If all have answered, a row that only one holder has is what a deletion left behind.
                 let is_leftover =
@@ -120,6 +137,22 @@ impl<'a> Merge<'a> {
         // The next attempt collects the partner's spare shares for the recovered rows.
         is_short |= self.holding.partner().is_some() && !changes.recovered.is_empty();
         for row in rows {
+            let generation = self.asked.generations.get(&row.tag).copied().unwrap_or(0);
+            let is_compared = asked.contains(&row.tag) && generation == row.generation.id;
+            let offers = offers.get(&row.tag).filter(|_| is_compared && self.is_outdated(&row));
+            // The next attempt confirms a replacement, which a concurrent write can prevent.
+            is_short |= offers.is_some();
+            let next = match offers {
+                Some(offers) => self
+                    .recovered(offers)
+                    .map(|(named, mark)| (named, Mark { is_due: row.is_due, ..mark })),
+                None => self.advanced(&row, is_compared, report),
+            };
+            if let Some(next) = next.filter(|_| !matches!(purpose, Purpose::Protect(_))) {
+                is_short |= row.spare.is_some();
+                changes.replaced.push((row, next));
+                continue;
+            }
             let spare = self.new_spare(&row, purpose).or_else(|| self.kept_spare(&row));
             is_short |= match self.holding.partner() {
                 Some(partner) => {
@@ -133,6 +166,31 @@ impl<'a> Merge<'a> {
         }
         report.short.extend(is_short.then(|| self.holding.record.id.clone()));
         Ok(changes)
+    }
+
+    /// Whether no holder that answered has a share that fits this one.
+    fn is_outdated(&self, row: &Row) -> bool {
+        self.answered().all(|(_, answer)| {
+            let theirs = generation_in(answer, row.tag);
+            answer.lacking.contains(&row.tag)
+                && !theirs.is_some_and(|it| reaches(&row.generation, it.id))
+        })
+    }
+
+    /// The row after the next step of a refresh. Also reports whether the refresh goes on.
+    fn advanced(&self, row: &Row, is_compared: bool, report: &mut Report) -> Option<(Named, Mark)> {
+        let [one, other] = self.holding.others.as_slice() else { return None };
+        let others = [one, other].map(|it| generation_in(self.answers.get(it)?.as_ref()?, row.tag));
+        let is_begun = others.iter().flatten().chain([&row.generation]).any(|it| it.step.is_some());
+        let is_due = row.is_due && self.vault.may_refresh();
+        if !(is_begun || is_due) || !self.vault.is_live(row.stored()) {
+            return None;
+        }
+        let is_leftover = self.answered().count() == 2 && others == [None, None];
+        if self.answers.len() == 2 && !is_leftover {
+            report.refreshing.insert(self.holding.record.id.clone());
+        }
+        is_compared.then(|| self.vault.advanced_row(row, &others))?
     }
 
     fn answered(&self) -> impl Iterator<Item = (&MspId, &RecordDifference)> {
@@ -163,7 +221,7 @@ impl<'a> Merge<'a> {
                 .opened((self.channel, self.holding, offer.row), offer.spare.as_ref()?)?;
             let [own] = parts.as_slice() else { return self.joined(&parts) };
             let named = self.vault.taken((self.channel, &self.holding.record.id), own)?;
-            Some((named, Mark { by_owner: own.by_owner }))
+            Some((named, Mark::of_part(own)))
         };
         self.joined(&parts).or_else(|| offers.iter().find_map(from_spare))
     }
@@ -175,7 +233,10 @@ impl<'a> Merge<'a> {
             |part: &SharePart| Some((label(record.as_str(), part.wrap.as_ref()?), part.emergency));
         let other = parts.get(1).filter(|it| name(it) == name(one));
         let by_owner = one.by_owner && other.is_some_and(|it| it.by_owner);
-        Some((self.vault.joined((self.channel, record), one, other.cloned())?, Mark { by_owner }))
+        Some((
+            self.vault.joined((self.channel, record), one, other.cloned())?,
+            Mark { by_owner, ..Mark::of_part(one) },
+        ))
     }
 
     /// The spare share that another holder has sent its part of.
@@ -208,4 +269,11 @@ impl<'a> Merge<'a> {
             self.holding.partner().is_some() || (!is_delivered && self.vault.is_live(row.stored()));
         is_needed.then(|| spare.clone())
     }
+}
+
+/// The generation of a compared row at the holder that answered. `None` if it lacks the row.
+fn generation_in(answer: &RecordDifference, tag: u64) -> Option<ShareGeneration> {
+    let has_row =
+        || !answer.lacking.contains(&tag) || answer.offered.iter().any(|it| it.row == tag);
+    answer.generations.get(&tag).cloned().or_else(|| has_row().then(ShareGeneration::default))
 }

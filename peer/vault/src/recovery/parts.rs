@@ -90,6 +90,8 @@ impl Inner {
         if is_card(&part) {
             return Some(part);
         }
+        // A spare share can be stored for long, so it must not contain the seed of a refresh.
+        part.generation.iter_mut().for_each(|it| it.step = None);
         let wrap = part.wrap.as_mut()?;
         let bytes = Zeroizing::new(wrap.ciphertext.to_vec());
         let share = Share { number: u8::try_from(wrap.share).ok()?, bytes };
@@ -115,8 +117,9 @@ impl Inner {
             wrap = Wrap { ciphertext, share: wrap.share, ..Wrap::default() };
         }
         wrap.data_key_id = data_key.to_string();
-        let by_owner = Mark::decode(value).ok()?.by_owner;
-        Some(SharePart { record_id: record.to_string(), wrap: Some(wrap), emergency, by_owner })
+        let (record_id, Mark { by_owner, generation, .. }) =
+            (record.to_string(), Mark::decode(value).ok()?);
+        Some(SharePart { record_id, wrap: Some(wrap), emergency, by_owner, generation })
     }
 
     /// What a committed data key's break-glass shares are bound to.

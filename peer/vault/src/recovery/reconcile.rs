@@ -9,6 +9,7 @@ use carecord_proto::carecord::vault::{CompareHeader, ComparedRecord, RecordDiffe
 use futures::future::join_all;
 use tonic::{Code, Status};
 
+use super::agenda::Need;
 use super::holding::Holding;
 use super::merge::Answers;
 use crate::copying::{moment, nonce, unless_silent};
@@ -36,6 +37,8 @@ pub(crate) struct Report {
     pub(super) missing: u64,
     /// The records that need another attempt.
     pub(super) short: BTreeSet<Id>,
+    /// The records whose refresh is not finished.
+    pub(super) refreshing: BTreeSet<Id>,
     /// Whether something was stored, or another holder was told to recover something.
     pub(super) has_progressed: bool,
     /// Records about which no other holder answered.
@@ -49,7 +52,7 @@ pub(crate) struct Report {
 /// The records of a page, and what each other holder is asked about them.
 #[derive(Default)]
 struct Questions {
-    holdings: Vec<Holding>,
+    holdings: Vec<(Holding, ComparedRecord)>,
     by_holder: BTreeMap<MspId, Vec<ComparedRecord>>,
 }
 
@@ -89,13 +92,14 @@ impl VaultService {
             .await?;
         if !matches!(purpose, Purpose::Protect(_)) {
             self.recover_contents(channel, &records, &mut report).await?;
-            self.0.agenda.remove_short(
-                channel,
-                records.iter().filter(|it| !report.short.contains(it)),
-                begun,
-            );
         }
-        report.short.iter().for_each(|it| self.0.agenda.add_short(channel, it));
+        for (need, left) in [(Need::Repair, &report.short), (Need::Refresh, &report.refreshing)] {
+            if !matches!(purpose, Purpose::Protect(_)) {
+                let done = records.iter().filter(|it| !left.contains(it));
+                self.0.agenda.remove(need, channel, done, begun);
+            }
+            left.iter().for_each(|it| self.0.agenda.add(need, channel, it));
+        }
         Ok(report)
     }
 
@@ -204,12 +208,17 @@ impl Inner {
             );
             let unprotected =
                 rows.iter().filter(|row| spare_for.is_some_and(|it| row.lacks_spare_for(it)));
+            let generations = rows.iter().map(|it| (it.tag, it.generation.id));
             let asked = ComparedRecord {
                 record_id: id.to_string(),
                 rows: rows.iter().map(|it| it.tag).collect(),
                 notify: false,
                 spare_for: spare_for.map(MspId::to_string).unwrap_or_default(),
                 unprotected: unprotected.map(|it| it.tag).collect(),
+                generations: generations.filter(|(_, id)| *id != 0).collect(),
+                is_refreshing: rows
+                    .iter()
+                    .any(|it| it.generation.step.is_some() && self.is_live(it.stored())),
             };
             for holder in
                 holding.others.iter().filter(is_member).filter(|it| !purpose.is_absent(it))
@@ -224,7 +233,7 @@ impl Inner {
                     .or_default()
                     .push(ComparedRecord { notify, ..asked.clone() });
             }
-            questions.holdings.push(holding);
+            questions.holdings.push((holding, asked));
         }
         Ok(questions)
     }

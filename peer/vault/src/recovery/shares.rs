@@ -29,6 +29,8 @@ impl Inner {
         if is_card(one) {
             return card_row(data_key, &access::owner(&state, record)?, wrap.ciphertext).ok();
         }
+        let generation = |part: &SharePart| part.generation.as_ref().map_or(0, |it| it.id);
+        let other = other.filter(|it| generation(it) == generation(one));
         let (other, number) = (other?.wrap?, access::share_kept(&state, record, &own)?);
         if [wrap.share, other.share] != [number; 2] {
             return None;
@@ -54,7 +56,7 @@ impl Inner {
             return offered(wrap).ok().map(|(_, named)| named);
         }
         let zeros = Wrap { ciphertext: vec![0; wrap.ciphertext.len()].into(), ..wrap };
-        self.joined(place, part, Some(SharePart { wrap: Some(zeros), ..SharePart::default() }))
+        self.joined(place, part, Some(SharePart { wrap: Some(zeros), ..part.clone() }))
     }
 }
 

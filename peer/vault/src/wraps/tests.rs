@@ -120,7 +120,7 @@ fn only_who_may_replace_replaces_a_wrap_that_is_there() {
     let put = |text: &str, may_replace: bool| {
         let (named, limits) = ([(id('d'), kid(1), wrap(text))], Limits::default());
         let request = (&once(1), 1);
-        let storing = Storing { record: &id('a'), wraps: &named, mark: Mark { by_owner: true } };
+        let storing = Storing { record: &id('a'), wraps: &named, mark: Mark::of_client(true) };
         store.put(CHANNEL, &[storing], &|_, _, _| Ok(may_replace), request, &limits).unwrap();
         get(&store, 1).unwrap().ciphertext
     };

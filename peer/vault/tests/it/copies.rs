@@ -1,15 +1,15 @@
 //! Copies at other organisations: made, proven, restored; parts of contents; receipts.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use carecord_proto::carecord::vault::{Wrap, receipt::What};
 use carecord_sdk::seal::{Binding, DataKey, SEGMENT_BYTES};
 use carecord_vault::{Limits, Round, verify_receipt};
 use tempfile::TempDir;
-use tonic::Code;
 
 use crate::world::running::acquaint;
-use crate::world::{Added, Person, Running, VAULT, Ward, content, random_id, refused};
+use crate::world::{Added, Person, Running, VAULT, Ward, content, random_id};
 
 const MEMBERS: [&str; 4] = ["WardMSP", "ClinicMSP", "LabMSP", "InsurerMSP"];
 
@@ -77,7 +77,10 @@ impl Fleet {
         let id = random_id();
         let named_by = carecord_sdk::vault::NamedBy { record_id: &id, version: 1 };
         let vault = self.vault(0).sdk(author).await;
+        // Alone, the vault cannot copy the upload at once.
+        acquaint(&[self.vault(0)]).await;
         let cid = vault.put(sealed, named_by).await.unwrap();
+        acquaint(&Vec::from_iter(self.vaults.iter().flatten())).await;
         let added = self.ward.record_as(author, patient, &cid, id);
         let swept = self.vault(0).service.sweep(crate::world::now()).await.unwrap();
         assert_eq!(swept.named, 1);
@@ -181,15 +184,18 @@ async fn a_copy_that_was_damaged_does_not_prove_itself_and_is_replaced() {
 }
 
 #[tokio::test]
-async fn a_vault_takes_no_copy_that_its_own_ledger_does_not_name() {
+async fn a_copy_that_the_own_ledger_does_not_name_expires_like_any_upload() {
     let fleet = Fleet::new().await;
-    let unnamed = content(500);
+    let (unnamed, later) = (content(500), crate::world::now() + 2 * 86_400);
     let patient = fleet.ward.person("patient");
     let named = fleet.ward.record(&fleet.author, &patient, &crate::world::cid("something else"));
     let header = fleet.vault(1).copy_header(&fleet.vault(0).view, &named.id, &unnamed);
-    let refusal = fleet.vault(1).put_parts(header, &unnamed).await;
-    refused(refusal, Code::PermissionDenied, "CR-VLT-031 ");
-    assert!(fleet.readable(&carecord_proto::content::id(&unnamed), &unnamed).await.is_empty());
+    fleet.vault(1).put_parts(header, &unnamed).await.unwrap();
+    let cid = carecord_proto::content::id(&unnamed);
+    assert_eq!(fleet.readable(&cid, &unnamed).await, [1]);
+    fleet.ward.reaches(later);
+    assert_eq!(fleet.vault(1).service.sweep(later).await.unwrap().removed, 1);
+    assert!(fleet.readable(&cid, &unnamed).await.is_empty());
 }
 
 #[tokio::test]
@@ -292,4 +298,28 @@ async fn a_round_goes_past_vaults_that_take_a_connection_and_say_nothing() {
     let round = fleet.vault(0).service.replicate();
     let round = tokio::time::timeout(carecord_vault::limits::ANSWER_PATIENCE, round).await;
     assert_eq!(round.expect("nobody waits for the silent").unwrap().unanswered, 1);
+}
+
+#[tokio::test]
+async fn a_round_that_found_a_vault_down_is_repeated_long_before_the_next_pause() {
+    let fleet = Fleet::of(&MEMBERS[..2]).await;
+    let (_, cid) = fleet.record(&content(100)).await;
+    fleet.vault(0).miss(MEMBERS[1]);
+    let copied = async {
+        // The first attempts for a new content end with the future that makes them.
+        let first = fleet.vault(0).service.keep_copies(Duration::from_secs(3_600));
+        tokio::time::timeout(Duration::from_millis(100), first).await.unwrap_err();
+        let returning = async {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            acquaint(&[fleet.vault(0), fleet.vault(1)]).await;
+            while !fleet.file(1, &cid).exists() {
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        };
+        tokio::select! {
+            () = fleet.vault(0).service.keep_copies(Duration::from_secs(3_600)) => unreachable!(),
+            () = returning => {}
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(120), copied).await.unwrap();
 }

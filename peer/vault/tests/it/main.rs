@@ -3,6 +3,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should stop")]
 
+mod anchors;
 mod attacks;
 mod chart;
 mod contents;
@@ -12,6 +13,7 @@ mod erasures;
 mod pending;
 mod places;
 mod recovery;
+mod refresh;
 mod repair;
 mod replicas;
 mod shares;

@@ -7,6 +7,7 @@ use carecord_health::ids::Id;
 use carecord_proto::carecord::vault::{ComparedRecord, Protect, Wrap};
 use carecord_sdk::Error;
 use carecord_sdk::seal::{Binding, DataKey};
+use carecord_sdk::vault::NamedBy;
 use carecord_sdk::wrap;
 use carecord_vault::Ledger;
 use carecord_vault::limits::RECORDS_PER_COMPARISON;
@@ -14,24 +15,24 @@ use futures::future::join_all;
 
 use crate::copies::Fleet;
 use crate::shares::{on_disk, refused};
-use crate::world::{Added, CHANNEL, Person};
+use crate::world::{Added, CHANNEL, Person, random_id};
 
 const MEMBERS: [&str; 4] = ["WardMSP", "ClinicMSP", "LabMSP", "InsurerMSP"];
 /// The test ledger gives every record a size of one byte.
 const SEALED: &[u8] = &[7];
 
 /// One record, whose ciphertext only the first vault has, and whose key shares are not stored yet.
-struct Scene {
-    fleet: Fleet,
+pub(crate) struct Scene {
+    pub(crate) fleet: Fleet,
     members: &'static [&'static str],
-    patient: Person,
-    record: Added,
+    pub(crate) patient: Person,
+    pub(crate) record: Added,
     cid: String,
     down: Vec<usize>,
 }
 
 impl Scene {
-    async fn of(count: usize) -> Self {
+    pub(crate) async fn of(count: usize) -> Self {
         let members = &MEMBERS[..count];
         let fleet = Fleet::of(members).await;
         for at in 0..count {
@@ -42,12 +43,12 @@ impl Scene {
         Self { fleet, members, patient, record, cid, down: Vec::new() }
     }
 
-    fn running(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn running(&self) -> impl Iterator<Item = usize> {
         (0..self.members.len()).filter(|it| !self.down.contains(it))
     }
 
     /// The patient's share of a record that belongs at a vault, if it is a holder.
-    fn share(&self, record: &Added, at: usize) -> Option<Wrap> {
+    pub(crate) fn share(&self, record: &Added, at: usize) -> Option<Wrap> {
         let (key, to) = (DataKey::from_bytes(&[3; 32]).unwrap(), &self.patient);
         let binding = Binding { record_id: &record.id, version: 1 };
         let whole =
@@ -63,7 +64,7 @@ impl Scene {
         )
     }
 
-    async fn store(&self, record: &Added) {
+    pub(crate) async fn store(&self, record: &Added) {
         for at in self.running() {
             let vault = self.fleet.vault(at).sdk(&self.fleet.author).await;
             vault.put_wraps(&record.id, Vec::from_iter(self.share(record, at)), "").await.unwrap();
@@ -83,13 +84,13 @@ impl Scene {
         Ok(())
     }
 
-    async fn stop(&mut self, at: usize) {
+    pub(crate) async fn stop(&mut self, at: usize) {
         self.fleet.stop(at).await;
         self.down.push(at);
         self.miss_the_stopped();
     }
 
-    async fn start(&mut self, at: usize) {
+    pub(crate) async fn start(&mut self, at: usize) {
         self.fleet.start(at).await;
         self.down.retain(|it| *it != at);
         self.miss_the_stopped();
@@ -102,14 +103,14 @@ impl Scene {
     }
 
     /// Stops a vault, and leaves it what a backup from before the record has: its key.
-    async fn lose(&mut self, at: usize) {
+    pub(crate) async fn lose(&mut self, at: usize) {
         self.stop(at).await;
         for store in ["wraps", "contents"] {
             std::fs::remove_dir_all(self.fleet.dir(at).join(store)).unwrap();
         }
     }
 
-    async fn released(&self, record: &Added, at: usize) -> Option<Wrap> {
+    pub(crate) async fn released(&self, record: &Added, at: usize) -> Option<Wrap> {
         let tx_id = self.fleet.ward.open(&self.patient, record);
         let vault = self.fleet.vault(at).sdk(&self.patient).await;
         vault.release_wrap(&record.id, &self.patient.kid, &tx_id).await.ok()
@@ -123,13 +124,13 @@ impl Scene {
         self.running().map(|it| self.fleet.vault(it).service.short_records()).collect()
     }
 
-    fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         let mut vaults = self.running().map(|it| &self.fleet.vault(it).service);
-        vaults.all(|it| it.unchecked_channels() + it.short_records() == 0)
+        vaults.all(|it| it.unchecked_channels() + it.short_records() + it.refreshing_records() == 0)
     }
 
     /// Runs the vaults' own work until the condition holds.
-    async fn until(&self, condition: impl AsyncFn() -> bool) {
+    pub(crate) async fn until(&self, condition: impl AsyncFn() -> bool) {
         let work =
             |at| self.fleet.vault(at).service.keep_complete(Vec::new, Duration::from_secs(3_600));
         let holds = async {
@@ -144,7 +145,7 @@ impl Scene {
     }
 
     /// Starts a vault as a peer does.
-    async fn restart(&mut self, at: usize) {
+    pub(crate) async fn restart(&mut self, at: usize) {
         self.start(at).await;
         self.fleet.vault(at).service.check_channel(CHANNEL);
     }
@@ -297,4 +298,17 @@ async fn only_a_holder_gets_parts_and_never_a_spare_share_that_it_could_read() {
     for spare_for in [holders[0], others[0], 0] {
         assert!(ask(holders[0], spare_for, &rows).await.sealed.is_empty(), "{spare_for}");
     }
+}
+
+#[tokio::test]
+async fn a_record_that_is_committed_after_its_vault_was_lost_has_its_ciphertext() {
+    let mut scene = Scene::of(3).await;
+    let (id, sealed) = (random_id(), &[8]);
+    let vault = scene.fleet.vault(0).sdk(&scene.fleet.author).await;
+    let cid = vault.put(sealed, NamedBy { record_id: &id, version: 1 }).await.unwrap();
+    drop(vault);
+    scene.lose(0).await;
+    scene.fleet.ward.record_as(&scene.fleet.author, &scene.patient, &cid, id);
+    scene.restart(0).await;
+    scene.until(async || scene.fleet.readable(&cid, sealed).await.contains(&0)).await;
 }

@@ -17,7 +17,6 @@ import { storeRecord } from "./storing.js";
 /** @import { Bytes } from "../bytes.js" */
 /** @import { Card } from "../card.js" */
 /** @import { Caller } from "./caller.js" */
-/** @import { Access } from "./keepers.js" */
 /** @import { Purpose, Record } from "./model.js" */
 
 /** A content is held in memory whole, and more than once. */
@@ -92,9 +91,8 @@ export class Records {
 
   /** @param {string} id @param {Purpose} purpose */
   async #openHere(id, purpose) {
-    const { record, dataKey, committed } = await (purpose === "ETREAT"
-      ? this.#inEmergency(id)
-      : this.#mended(id, purpose));
+    if (purpose === "ETREAT") return this.#inEmergency(id);
+    const { record, dataKey, committed } = await this.#mended(id, purpose);
     const content = await decrypted(dataKey, record, await sealedOf(this.#me, record));
     return { record, content, txId: committed.txId };
   }
@@ -154,16 +152,18 @@ export class Records {
     return opened;
   }
 
-  /** @param {string} id @returns {Promise<Access>} */
+  /** Opens a record with the first two custodians' shares whose key decrypts it. @param {string} id */
   async #inEmergency(id) {
     const me = this.#me;
     const { record, committed } = await permitted(me, id, "ETREAT");
     const shares = await me.atVaults(record.keepers, needed(record), committed, (vault) =>
       vault.release("ReleaseShare", id, me.kid, committed.txId),
     );
+    const sealed = await sealedOf(me, record);
     for (const two of pairs(shares)) {
-      const dataKey = await attempt(() => joinReleased(two, record, me.keys[0], committed.txId));
-      if (dataKey) return { record, dataKey, committed };
+      const open = async () => decrypted(await joinReleased(two, record, me.keys[0], committed.txId), record, sealed);
+      const content = await attempt(open);
+      if (content) return { record, content, txId: committed.txId };
     }
     throw untrusted("the custodians' shares do not belong together");
   }

@@ -14,16 +14,16 @@ use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::{Refusal, Wrap};
 use carecord_proto::hash::sha256;
-use carecord_sealing::custody::{NEEDED, Of, Receiver, join_released, seal_shares};
+use carecord_sealing::custody::{NEEDED, Of, Receiver, join_unverified, seal_shares};
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
 use super::chart::kept_by;
 use super::identity::verified_key;
-use super::records::{Access, Opened, binding};
+use super::records::{Access, Opened, binding, opened};
 use super::{Person, json, random_id};
 use crate::effect::persist;
-use crate::seal::DataKey;
+use crate::seal::{self, DataKey};
 use crate::vault::RECORDS_PER_REQUEST;
 use crate::{Error, operation};
 
@@ -69,13 +69,11 @@ impl Person {
     /// Opens a record of a patient for whom the caller broke the glass.
     pub async fn open_in_emergency(&self, record: &Id) -> Result<Opened, Error> {
         let (record, tx_id) = self.permitted(record, Purpose::EmergencyTreatment).await?;
-        let me = &*self.at(&record.owner).await?;
-        let key = me.released_by_custodians(&record, &tx_id).await?;
-        me.content(Access { record, key, tx_id }).await
+        self.at(&record.owner).await?.open_by_custodians(&record, &tx_id).await
     }
 
-    /// The data key of the first two custodians whose shares belong together.
-    async fn released_by_custodians(&self, record: &Record, tx_id: &str) -> Result<DataKey, Error> {
+    /// Opens a record with the first two custodians' shares whose key decrypts it.
+    async fn open_by_custodians(&self, record: &Record, tx_id: &str) -> Result<Opened, Error> {
         let kid = self.kid();
         let ask = |custodian| {
             let kid = kid.as_str();
@@ -85,22 +83,28 @@ impl Person {
             }
         };
         let mut asked: FuturesUnordered<_> = record.keepers.iter().map(ask).collect();
-        let (mut shares, mut failure) = (Vec::<Wrap>::new(), None);
+        let (mut shares, mut failure, mut sealed) = (Vec::<Wrap>::new(), None, None);
         while let Some(answer) = asked.next().await {
-            match answer {
-                Ok(share) => {
-                    let with = |other: &Wrap| {
-                        let two = [other.clone(), share.clone()];
-                        let key = join_released(&two, of(record), &self.encryption, tx_id).ok()?;
-                        DataKey::from_bytes(&key)
-                    };
-                    if let Some(key) = shares.iter().find_map(with) {
-                        return Ok(key);
-                    }
-                    shares.push(share);
+            let Ok(share) = answer.map_err(|error| failure = Some(error)) else { continue };
+            for other in &shares {
+                let two = [other.clone(), share.clone()];
+                let joined = join_unverified(&two, of(record), &self.encryption, tx_id);
+                let Some(key) = joined.ok().and_then(|it| DataKey::from_bytes(&it)) else {
+                    continue;
+                };
+                let sealed = match &sealed {
+                    Some(sealed) => sealed,
+                    None => sealed.insert(self.sealed(record).await?),
+                };
+                match opened(
+                    Access { record: record.clone(), key, tx_id: tx_id.to_owned() },
+                    sealed,
+                ) {
+                    Err(Error::Seal(seal::Error::NotAuthentic)) => {}
+                    opened => return opened,
                 }
-                Err(error) => failure = Some(error),
             }
+            shares.push(share);
         }
         let apart = Error::Untrusted("the custodians' shares do not belong together");
         Err(failure.unwrap_or(apart))

@@ -190,11 +190,14 @@ impl Person {
     /// Stores every reader's wraps again where the caller's own share is missing or wrong; a failure leaves it to the next time.
     async fn mend(&self, (record, key): (&Record, &DataKey), answers: &Answers<'_>, tx_id: &str) {
         let own = self.own_key().wrap(record, key);
-        let own = own.map(|own| wrap::in_shares(&own, key, record.keepers.len()));
-        let is_wrong = |share: &Wrap| {
-            own.as_ref()
-                .is_ok_and(|own| !own.iter().any(|good| good.ciphertext == share.ciphertext))
+        let is_right = |share: &Wrap, own: &Wrap| {
+            let original = wrap::in_shares(own, key, record.keepers.len());
+            // A refreshed share differs from the original, and still gives the wrap with another one.
+            let mut joined = answers.shares.iter().filter_map(|(_, it)| wrap::join(share, it).ok());
+            original.iter().any(|it| it.ciphertext == share.ciphertext)
+                || joined.any(|it| it.ciphertext == own.ciphertext)
         };
+        let is_wrong = |share: &Wrap| own.as_ref().is_ok_and(|own| !is_right(share, own));
         let wrong = answers.shares.iter().filter(|(_, share)| is_wrong(share));
         let at: BTreeSet<&MspId> =
             wrong.map(|(keeper, _)| *keeper).chain(answers.without.iter().copied()).collect();

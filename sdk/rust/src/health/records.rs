@@ -79,12 +79,6 @@ impl Person {
         opened(Access { record, key, tx_id }, &sealed)
     }
 
-    /// Fetches, decrypts and verifies what an access released the data key of.
-    pub(super) async fn content(&self, access: Access) -> Result<Opened, Error> {
-        let sealed = self.sealed(&access.record).await?;
-        opened(access, &sealed)
-    }
-
     /// The data key of a record, released as for opening it: for a person's other device, or for a search for keys
     /// where none may be.
     pub async fn data_key(&self, record: &Id, purpose: Purpose) -> Result<DataKey, Error> {
