@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use carecord_health::circle;
 use carecord_health::vocabulary::OrgKind;
+use carecord_proto::etcdraft::Consenter;
 
 use super::{name, refuse_strangers, refuse_unfit};
 use crate::codes::Code;
@@ -13,7 +14,10 @@ use crate::founding::{self, Card, Charter, Member};
 use crate::output::Output;
 use crate::session::Session;
 use crate::state::alone;
-use crate::state::host::newest_kept;
+use crate::state::host::{newest_kept, orderers};
+
+/// How many orderers a new circle gets, if its members have as many.
+const ORDERERS: usize = 3;
 
 /// The file of this host's circle with `hospital`.
 pub async fn draft(session: &Session, parent: &str, hospital: &str) -> Outcome<Charter> {
@@ -45,7 +49,23 @@ pub async fn draft(session: &Session, parent: &str, hospital: &str) -> Outcome<C
     }
     let name = name(session, parent, sides)?;
     crate::bringup::lost_circle::refuse_existing(session, &name, hospital).await?;
-    founding::of_members(&name, &members, vec![carecord_health::NAME.to_owned()], 0)
+    let (_, main) = newest_kept(&session.file().channel(Some(parent))?.genesis_file)?;
+    let further = further_orderers(orderers(&main), &members);
+    founding::of_members(&name, (&members, &further), vec![carecord_health::NAME.to_owned()], 0)
+}
+
+/// The members' other orderers on the parent channel, if they bring the circle to three. Two tolerate no failure.
+fn further_orderers<'a>(
+    mut all: Vec<(&'a str, &'a str, Consenter)>,
+    members: &[Member],
+) -> Vec<(&'a str, &'a str, Consenter)> {
+    let wanted = ORDERERS - members.iter().filter(|it| it.orderer.is_some()).count();
+    all.retain(|(name, address, _)| {
+        let member = members.iter().find(|it| it.name == *name);
+        member.and_then(|it| it.orderer.as_ref()).is_some_and(|first| first.address != *address)
+    });
+    all.truncate(if all.len() < wanted { 0 } else { wanted });
+    all
 }
 
 /// Puts a circle into this folder; a host's nodes join it, and wait for the other member.

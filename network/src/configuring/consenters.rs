@@ -39,22 +39,30 @@ pub fn consenter(node: &NodeEntry) -> Outcome<Consenter> {
 
 /// Adds `node` to the consenters, and its address to those of its organisation.
 pub fn add(root: &mut ConfigGroup, file: &NetworkFile, node: &NodeEntry) -> Outcome<()> {
-    let new = consenter(node)?;
-    edit(root, |consenters| {
-        if consenters.iter().any(|other| (&other.host, other.port) == (&new.host, new.port)) {
-            return Err(Failure::new(Code::ConfigMember, "the orderer is already a consenter")
-                .at(&node.name));
-        }
-        consenters.push(new);
-        Ok(())
-    })?;
     let organisation = file.organisation(&node.organisation)?;
     if file.is_host() {
         let_order(root, &organisation.name, &organisation.msp_id)?;
     }
-    addresses(root, &organisation.name, |list| {
-        if !list.contains(&node.address) {
-            list.push(node.address.clone());
+    list(root, &organisation.name, &node.address, consenter(node)?).map_err(|it| it.at(&node.name))
+}
+
+/// Adds a consenter of an ordering organisation, and the address at which clients reach it.
+pub(crate) fn list(
+    root: &mut ConfigGroup,
+    organisation: &str,
+    address: &str,
+    new: Consenter,
+) -> Outcome<()> {
+    edit(root, |consenters| {
+        if consenters.iter().any(|other| (&other.host, other.port) == (&new.host, new.port)) {
+            return Err(Failure::new(Code::ConfigMember, "the orderer is already a consenter"));
+        }
+        consenters.push(new);
+        Ok(())
+    })?;
+    addresses(root, organisation, |list| {
+        if !list.iter().any(|it| it == address) {
+            list.push(address.to_owned());
         }
     })
 }

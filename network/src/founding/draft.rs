@@ -5,12 +5,14 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 use carecord_channel::genesis::{ChannelLevel, ChannelSpec, edited_genesis_block};
 use carecord_proto::common::{Block, ConfigGroup};
+use carecord_proto::etcdraft::Consenter;
 use carecord_proto::hash::sha256;
 
 use super::member::is_loopback;
 use super::{Card, Charter, Member};
 use crate::codes::Code;
 use crate::configuring::Current;
+use crate::configuring::consenters;
 use crate::configuring::organisation::{MEMBERS, ORDERER};
 use crate::error::{Failure, Outcome};
 use crate::topology::Topology;
@@ -48,18 +50,26 @@ pub fn draft(paths: &[PathBuf], channel: &str, mut chaincodes: Vec<String>) -> O
             "three of them should create their descriptors with `carecord org new … --orderer`",
         ));
     }
-    of_members(channel, &members, chaincodes, made)
+    of_members(channel, (&members, &[]), chaincodes, made)
 }
 
-/// The same of members that are known, sorted by name.
+/// The same of members that are known, sorted by name. `further` are their orderers beside the first: each with its
+/// member's name and its address.
 pub(crate) fn of_members(
     channel: &str,
-    members: &[Member],
+    (members, further): (&[Member], &[(&str, &str, Consenter)]),
     chaincodes: Vec<String>,
     made_unix_s: i64,
 ) -> Outcome<Charter> {
-    let first = Current::first(first_block(channel, members, &chaincodes, made_unix_s)?)?;
-    Ok(Charter::new(vec![first], chaincodes))
+    let mut listed = Ok(());
+    let first = edited_first_block(channel, members, &chaincodes, made_unix_s, |root| {
+        leave_ordering_to_members(root);
+        listed = further.iter().try_for_each(|(member, address, consenter)| {
+            consenters::list(root, member, address, consenter.clone())
+        });
+    })?;
+    listed?;
+    Ok(Charter::new(vec![Current::first(first)?], chaincodes))
 }
 
 /// What the founders should know before they sign up to `members`.
