@@ -427,14 +427,14 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordHomeChannelLagging", node="a"}'}
 
-  - name: records lack copies for hours
+  - name: records lack copies for over half an hour
     interval: 1m
     input_series:
       - {series: 'carecord_vault_short_contents{node="a"}', values: 3x130}
       - {series: 'carecord_vault_short_contents{node="b"}', values: 3x20 0x110}
     promql_expr_test:
       - expr: *firing
-        eval_time: 125m
+        eval_time: 35m
         exp_samples:
           - {value: 1, labels: '{alertname="CarecordRecordsUnderReplicated", node="a"}'}
 

@@ -35,7 +35,7 @@ groups:
 
       - alert: CarecordRecordsUnderReplicated
         expr: carecord_vault_short_records > 0 or carecord_vault_short_contents > 0
-        for: 2h
+        for: 30m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} records of {{ or $labels.node $labels.instance }} have too few copies or key shares"

@@ -93,6 +93,11 @@ impl Lab {
         Ok(())
     }
 
+    /// The program that hosts get when they are next lost.
+    pub(super) fn install(&mut self, binary: PathBuf) {
+        self.binary = binary;
+    }
+
     /// What the line of a host does from now on.
     pub(super) fn set(&self, name: &str, line: Line) {
         self.switch.set(switch::port_of(name), line);

@@ -6,6 +6,7 @@ mod large_files;
 mod many_records;
 mod organisations;
 mod overload;
+mod repair_idle;
 mod silent_node;
 mod spent;
 
@@ -39,6 +40,13 @@ pub(super) const CHECKS: &[Check] = &[
         goal: "With 100, 1,000 and 10,000 records and each command interrupted once, ten times as many records cost at most 12 \
                times as much. Revocation takes under 2 minutes, and lists are complete",
         work: |context| Box::pin(many_records::check(context)),
+    },
+    Check {
+        name: "repair-idle",
+        group: "growth",
+        goal: "Idle peers with 100,000 records spend at most twice the CPU time on them as with 10,000, apart from the read-back \
+               of their block logs",
+        work: |context| Box::pin(repair_idle::check(context)),
     },
     Check {
         name: "large-files",

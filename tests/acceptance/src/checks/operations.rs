@@ -27,6 +27,18 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(crate::lab::apart(it, "nemesis", Box::pin(nemesis::check(it)))),
     },
     Check {
+        name: "nemesis-planted",
+        group: "operations",
+        goal: "`nemesis` catches each of three faults that are planted in the program, and fails on 6a5fa75",
+        work: |it| Box::pin(nemesis::planted::check(it)),
+    },
+    Check {
+        name: "third-orderer",
+        group: "operations",
+        goal: "A new circle also gets the orderer of a member's second host, and works while any one of its three is down",
+        work: |context| Box::pin(deployment::with_node(context, "third-orderer")),
+    },
+    Check {
         name: "restore-released",
         group: "operations",
         goal: "Host backups of the previous release restore and catch up. A circle that is newer than the backup continues, \

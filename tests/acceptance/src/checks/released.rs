@@ -69,6 +69,12 @@ pub(super) async fn any_build_of(commit: &str) -> Outcome<PathBuf> {
     Ok(build.succeed(BUILD_PATIENCE).await?.out.trim().into())
 }
 
+/// The same of the current commit with a patch.
+pub(super) async fn patched_build(patch: &str) -> Outcome<PathBuf> {
+    let build = Program::new(suite::sources().join("scripts/released.sh")).args(["HEAD", patch]);
+    Ok(build.succeed(BUILD_PATIENCE).await?.out.trim().into())
+}
+
 /// A release's program for servers, built once.
 pub(super) async fn program_of(context: &Context, commit: &str) -> Outcome<PathBuf> {
     let cache = checkout::cache_of(commit);

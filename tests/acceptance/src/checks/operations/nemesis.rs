@@ -7,6 +7,7 @@ mod cluster;
 mod faults;
 mod history;
 mod load;
+pub(super) mod planted;
 mod verdicts;
 
 use std::cell::{Cell, RefCell};
@@ -37,19 +38,26 @@ struct Tally {
     violations: Vec<String>,
 }
 
+impl Tally {
+    async fn add_run(&mut self, cluster: &Cluster, seed: u64, faults: usize) {
+        if let Err(failure) = Box::pin(run(cluster, seed, faults, self)).await {
+            self.violations.push(failure.placed_cause());
+        }
+    }
+}
+
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let number = |name| std::env::var(name).ok().and_then(|it| it.parse::<u64>().ok());
     let seeds = ((SEEDS as f64 * context.scale) as u64).max(1);
     let faults = number("CARECORD_FAULTS")
         .map_or(if seeds > 1 { FAULTS_PER_SEED } else { KINDS.len() }, |it| it as usize);
-    let (cluster, mut tally, first) =
-        (Cluster::up(context).await?, Tally::default(), number("CARECORD_SEED").unwrap_or(0));
+    let first = number("CARECORD_SEED").unwrap_or(0);
+    let (cluster, mut tally) = (Cluster::up(context).await?, Tally::default());
     for seed in first..first + seeds {
-        if let Err(failure) = Box::pin(run(&cluster, seed, faults, &mut tally)).await {
-            tally.violations.push(failure.placed_cause());
-        }
+        tally.add_run(&cluster, seed, faults).await;
         if !tally.violations.is_empty() {
-            let kept = cluster.keep_logs(&context.reports).await?;
+            let kept = context.reports.join(format!("nemesis-{seed}"));
+            cluster.keep_logs(&kept).await?;
             tally.violations.push(format!(
                 "seed {seed}; the journal and the hosts' logs are in {}",
                 kept.display()
@@ -85,9 +93,9 @@ async fn run(cluster: &Cluster, seed: u64, faults: usize, tally: &mut Tally) -> 
         .acknowledged
         .iter()
         .for_each(|(kind, count)| *tally.operations.entry(kind).or_default() += count);
-    cluster.await_agreement().await?;
+    let agreement = cluster.await_agreement().await;
     tally.violations.extend(history.violations(cluster).await);
-    Ok(())
+    agreement
 }
 
 /// Each round has every kind of fault once, in a random order.

@@ -38,6 +38,8 @@ const BACKUPS: (&str, &str) = (
     "carecord backup schedule --to ~/backups --passphrase-file ~/passphrase --every 10s; mv ~/backups ~/unmounted",
     "carecord backup schedule --off",
 );
+/// With so many records, every pair of the other members holds two shares of one.
+const STORE: &str = "for _ in {1..30}; do carecord record add ~/patients.csv --as alice; done";
 /// Changes one byte of the first block.
 const DAMAGE: &str = "printf X | dd of=$(ls $CARECORD_DIR/nodes/peer/data/ledgers/care/blocks/*.log) bs=1 seek=34 conv=notrunc";
 
@@ -45,10 +47,12 @@ enum Cause {
     /// The commands that cause and repair the fault on each of these hosts.
     Commands(&'static [&'static str], (&'static str, &'static str)),
     Partition(&'static str),
+    /// Records are stored while this host's peer is down.
+    MissedShares(&'static str),
 }
 
 /// Each fault, and all the alerts that it must fire: host, alert and node.
-const FAULTS: [(&str, Cause, &[&str]); 8] = [
+const FAULTS: [(&str, Cause, &[&str]); 9] = [
     ("no fault", Cause::Commands(&[], ("", "")), &[]),
     (
         "one orderer",
@@ -104,6 +108,20 @@ const FAULTS: [(&str, Cause, &[&str]); 8] = [
             "research RecordsUnavailable",
         ],
     ),
+    (
+        "too few shares",
+        Cause::MissedShares("research"),
+        &[
+            "research NodeDown peer",
+            "research RecordsUnavailable",
+            "hospital-a RecordsAtRisk",
+            "hospital-b RecordsAtRisk",
+            "insurer RecordsAtRisk",
+            "hospital-a RecordsUnderReplicated peer",
+            "hospital-b RecordsUnderReplicated peer",
+            "insurer RecordsUnderReplicated peer",
+        ],
+    ),
     ("an overdue backup", Cause::Commands(&["hospital-a"], BACKUPS), &["hospital-a BackupOverdue"]),
 ];
 
@@ -155,6 +173,10 @@ impl Consortium {
         match cause {
             Cause::Partition(host) => {
                 self.lab.set(host, if is_broken { Line::Cut } else { Line::Whole })
+            }
+            Cause::MissedShares(host) => {
+                self.lab.run(host, if is_broken { PEER.0 } else { PEER.1 }).await?;
+                self.lab.run(FOUNDERS[0], if is_broken { STORE } else { "true" }).await?;
             }
             Cause::Commands(hosts, (fault, repair)) => {
                 let script: &str = if is_broken { fault } else { repair };

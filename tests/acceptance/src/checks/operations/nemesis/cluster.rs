@@ -38,6 +38,8 @@ const PATIENCE: Duration = Duration::from_secs(180);
 pub(super) struct Cluster {
     lab: RwLock<Lab>,
     begun: Instant,
+    /// The planted fault that is switched on, if the program has any.
+    planted: &'static str,
     /// Every step with its outcome, for whoever examines a violation.
     journal: RefCell<Vec<String>>,
 }
@@ -62,8 +64,15 @@ impl Cluster {
         Ok(Self {
             lab: RwLock::new(Lab::up(context).await?),
             begun: Instant::now(),
+            planted: "",
             journal: RefCell::default(),
         })
+    }
+
+    /// From the next start on, the hosts run this program, with this planted fault switched on.
+    pub(super) fn install(&mut self, binary: PathBuf, planted: &'static str) {
+        self.lab.get_mut().install(binary);
+        self.planted = planted;
     }
 
     /// Starts over with empty hosts.
@@ -146,8 +155,14 @@ impl Cluster {
     }
 
     pub(super) async fn attempt(&self, host: &str, step: &str) -> Outcome<Said> {
-        let (script, begun) =
-            (format!(". '{}'; {step}", sources().join(STEPS).display()), self.begun.elapsed());
+        let (script, begun) = (
+            format!(
+                "export PLANTED={}; . '{}'; {step}",
+                self.planted,
+                sources().join(STEPS).display()
+            ),
+            self.begun.elapsed(),
+        );
         let started = self.lab().await.shell(host, &script)?.start()?;
         let said = started.end(PATIENCE).await;
         let outcome = said.as_ref().map_or_else(Failure::placed_cause, |it| {
@@ -199,14 +214,13 @@ impl Cluster {
         self.lab.write().await.lose(host).await
     }
 
-    pub(super) async fn keep_logs(&self, reports: &Path) -> Outcome<PathBuf> {
-        let kept = reports.join("nemesis");
+    pub(super) async fn keep_logs(&self, kept: &Path) -> Outcome<()> {
         replace_file(&kept.join("journal.txt"), self.journal.borrow().concat().as_bytes())?;
         for (host, ..) in HOSTS {
             let logs = self.lab().await.disk(host).join(NETWORK_DIR).join("logs");
             Program::new("cp").args(["-rT"]).args([logs, kept.join(host)]).run(PATIENCE).await?;
         }
-        Ok(kept)
+        Ok(())
     }
 }
 
