@@ -57,7 +57,14 @@ impl Inner {
                     neighbours.iter().map(|one| one.msp_id.as_str()).collect();
                 names.push(&own);
                 let ordered = order(kept.cid.as_str(), home, &names);
-                (ordered.into_iter().map(str::to_owned).collect(), COPIES, true)
+                // A circle has only two members, and its contents lack nothing with two copies.
+                let bundle = self.ledger.bundle(&kept.channel);
+                let members = bundle.and_then(|it| Some(it.application()?.organizations.len()));
+                (
+                    ordered.into_iter().map(str::to_owned).collect(),
+                    COPIES.min(members.unwrap_or(COPIES)),
+                    true,
+                )
             }
         };
         let is_due_here = ordered.iter().take(wanted).any(|org| *org == own);

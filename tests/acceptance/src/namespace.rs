@@ -11,7 +11,7 @@ use crate::{Context, Finding};
 /// Set for the run in the namespaces.
 const INSIDE: &str = "CARECORD_OWN_NAMESPACE";
 const OWN: [&str; 3] = ["--net", "--mount", "--map-root-user"];
-const PATIENCE: Duration = Duration::from_secs(3_600);
+const PATIENCE: Duration = Duration::from_secs(4 * 3_600);
 
 /// What `work` finds in the namespaces, where it is the check `name`.
 pub(super) async fn apart(

@@ -323,3 +323,10 @@ async fn a_round_that_found_a_vault_down_is_repeated_long_before_the_next_pause(
     };
     tokio::time::timeout(Duration::from_secs(120), copied).await.unwrap();
 }
+
+#[tokio::test]
+async fn on_a_channel_of_two_a_content_with_two_copies_is_not_short() {
+    let fleet = Fleet::of(&MEMBERS[..2]).await;
+    fleet.record(&content(100)).await;
+    assert_eq!(fleet.round(0).await, Round { contents: 1, sent: 1, ..Round::default() });
+}

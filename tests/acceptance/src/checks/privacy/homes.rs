@@ -6,6 +6,7 @@ mod probes;
 pub(super) mod relations;
 pub(super) mod routing;
 mod scenario;
+mod shares;
 mod stranger;
 pub(super) mod witness;
 

@@ -3,7 +3,6 @@
 //! In `moves.txt`, a line that starts with `@` is one of the steps below.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 use std::time::{Duration, Instant};
 
 use carecord::error::Outcome;
@@ -11,11 +10,10 @@ use carecord::session::{from_sdk, retry};
 use carecord::state::read_text;
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Purpose;
-use rocksdb::{DB, IteratorMode, Options};
 
 use super::probes::failed;
 use super::scenario::Scenario;
-use super::{Town, topology};
+use super::{Town, shares, topology};
 use crate::program::Started;
 use crate::suite::sources;
 use crate::{Context, Finding, disk};
@@ -39,6 +37,7 @@ pub(in crate::checks::privacy) async fn check(context: &Context) -> Outcome<Find
             Some(("@both", rest)) => together(&scenario, rest, 2).await,
             Some(("@one-of", rest)) => together(&scenario, rest, 1).await,
             Some(("@stored", rest)) => stored(&scenario, rest).await,
+            Some(("@refreshed", rest)) => shares::refreshed(&mut scenario, rest).await,
             _ => scenario.play(line).await,
         };
         outcome.map_err(|failure| failure.at(line))?;
@@ -119,21 +118,10 @@ fn vaults_with(scenario: &Scenario, id: &str) -> Outcome<Vec<String>> {
         let vault = node.data_dir.join("vault");
         let files = disk::files(&vault.join("contents"))?;
         let copies = files.iter().filter(|(path, _)| path.ends_with(id)).count();
-        nodes.extend(vec![node.name.clone(); copies + channels_with_shares(&vault, id)?]);
+        let channels = BTreeSet::from_iter(shares::rows(&vault, id)?.into_iter().map(|it| it.0));
+        nodes.extend(vec![node.name.clone(); copies + channels.len()]);
     }
     Ok(nodes)
-}
-
-/// For how many channels a vault has key shares of a record. Its files are compressed, so they cannot be searched.
-fn channels_with_shares(vault: &Path, record: &str) -> Outcome<usize> {
-    let store = DB::open_for_read_only(&Options::default(), vault.join("wraps"), false);
-    let (store, mut channels) = (store.map_err(failed)?, BTreeSet::new());
-    for row in store.iterator(IteratorMode::Start) {
-        let key = String::from_utf8_lossy(&row.map_err(failed)?.0).into_owned();
-        let channel = key.strip_prefix("w/").and_then(|it| it.split_once(record));
-        channels.extend(channel.map(|it| it.0.to_owned()));
-    }
-    Ok(channels.len())
 }
 
 fn start(scenario: &Scenario, command: &str) -> Outcome<Started> {

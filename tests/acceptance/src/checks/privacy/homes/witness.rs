@@ -18,7 +18,7 @@ use prost::Message;
 
 use super::probes::{channel, failed, peer_identity};
 use super::scenario::Scenario;
-use super::{Town, topology};
+use super::{Town, shares, topology};
 use crate::suite::sources;
 use crate::{Context, Finding, disk};
 
@@ -42,7 +42,12 @@ pub(in crate::checks::privacy) async fn check(context: &Context) -> Outcome<Find
     let topology = topology(&["A", "B", "C", "D", "E"], &[], &["orderer1"]);
     let mut scenario = Scenario::new(Town::of(context, "home-witness", &topology).await?)?;
     scenario.play(include_str!("setup.txt")).await?;
-    scenario.play(&read_text(&sources().join(STEPS))?).await?;
+    for line in read_text(&sources().join(STEPS))?.lines() {
+        match line.strip_prefix("@refreshed ") {
+            Some(rest) => shares::refreshed(&mut scenario, rest).await?,
+            None => scenario.play(line).await?,
+        }
+    }
     scenario.town.trial.reopen()?;
     for (endorsers, expected) in ENDORSERS {
         if Box::pin(is_valid(&scenario, endorsers)).await? != expected {
