@@ -84,6 +84,11 @@ async fn missing_orderers(session: &Session, channel: &ChannelEntry) -> Vec<Stri
     join_all(asked).await.into_iter().flatten().collect()
 }
 
+/// Whether `node` neither answers nor refuses.
+pub(crate) async fn is_silent(session: &Session, node: &NodeEntry) -> bool {
+    probe(session, node).await.is_err_and(|why| why == line::SILENT)
+}
+
 /// What `node` tells of itself, or in a few words why it does not.
 async fn probe(session: &Session, node: &NodeEntry) -> Result<Introduction, String> {
     let reader = session.file().reader(&node.organisation);

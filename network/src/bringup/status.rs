@@ -84,6 +84,10 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
         Ok(()) => status.healthy = true,
         Err(reason) => status.problem = Some(reason),
     }
+    // A node that hangs would let every question about every channel time out.
+    if !status.healthy && node.role != "ca" && crate::members::is_silent(session, node).await {
+        return status;
+    }
     let mut without_vote = Vec::new();
     for channel in &file.channels {
         let serves = channel.orderers.contains(&node.name)

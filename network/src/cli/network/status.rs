@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
+use futures::future::join_all;
 use serde::Serialize;
 
 use crate::bringup::{self, NodeStatus};
@@ -51,10 +52,9 @@ impl Status {
         let session = Session::open(&self.folder.dir)?;
         let (status, verdict) =
             (bringup::status(&session).await, Box::pin(Verdict::of(&session)).await);
-        let mut members = BTreeMap::new();
-        for channel in session.file().channels.iter().filter(|_| session.file().is_host()) {
-            members.insert(channel.name.as_str(), members::seen(&session, channel).await);
-        }
+        let channels = session.file().channels.iter().filter(|_| session.file().is_host());
+        let seen = channels.map(async |it| (it.name.as_str(), members::seen(&session, it).await));
+        let members = BTreeMap::from_iter(join_all(seen).await);
         let own = status
             .nodes
             .iter()
@@ -76,7 +76,11 @@ impl Status {
         );
         let (is_rest_healthy, chaincodes) = (problems.is_empty(), supervised(&session, &status));
         problems.extend(chaincodes.iter().filter_map(Supervised::problem));
-        let (is_only_homes, (homes, of_homes)) = (problems.is_empty(), homes::held(&session).await);
+        let is_only_homes = problems.is_empty();
+        // Without a peer, every question about them would wait for its timeout.
+        let has_peer = status.nodes.iter().any(|it| it.role == "peer" && !it.channels.is_empty());
+        let (homes, of_homes) =
+            if has_peer { homes::held(&session).await } else { Default::default() };
         problems.extend(of_homes);
         let is_only_verdict = problems.is_empty();
         problems.splice(0..0, verdict.problems());

@@ -9,6 +9,8 @@ use super::cluster::{A, B, Cluster};
 
 /// How long the two may differ after a fault has begun. An election takes some of it, and so does a client's timeout.
 const GRACE: Duration = Duration::from_secs(20);
+/// Even if all nodes of its host hang.
+const STATUS_MAX: Duration = Duration::from_secs(90);
 /// Seconds after which a patient gives up.
 const PATIENCE_S: u32 = 8;
 
@@ -56,7 +58,11 @@ impl Probes {
             let opening = left.iter().map(async |it| {
                 cluster.run(host, &format!("PATIENCE={PATIENCE_S} {}", it.open)).await.is_ok()
             });
+            let asked = Instant::now();
             let (status, opened) = tokio::join!(cluster.status(host), join_all(opening));
+            if asked.elapsed() > STATUS_MAX {
+                return vec![format!("at {host}, `network status` gave no verdict in time")];
+            }
             let channels = status["verdict"]["channels"].as_array().cloned().unwrap_or_default();
             let is_available = |probe: &Probe| {
                 let is_its = |name: &str| {
