@@ -126,10 +126,11 @@ impl Job {
                 .at(folder.display()));
         }
         let draft = Draft::begin(&parent, &name)?;
+        let written = write(&draft.backup(), now)?;
         let manifest = Manifest {
-            missing_records: self.missing_records,
+            missing_records: self.missing_records.max(written.missing_records),
             schedule: self.schedule.clone(),
-            ..write(&draft.backup(), now)?
+            ..written
         };
         manifest.write(&draft.backup())?;
         std::fs::rename(draft.backup(), &folder).map_err(|error| Failure::file(&folder, &error))?;

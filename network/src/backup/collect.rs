@@ -233,9 +233,9 @@ impl Collector {
             .and_then(|_| target.sync_all())
             .map_err(|error| Failure::file(&path, &error))?;
         if sources::is_damaged_record(&self.root, to)? {
-            return Err(Failure::new(Code::BackupCopy, "this encrypted record is damaged")
-                .at(from.display())
-                .hint("no backup was made. Run `carecord vault verify --repair`, or move the file out of the network directory. Then repeat the backup"));
+            // One record that nobody can repair must not keep all the others from being backed up.
+            self.manifest.missing_records += 1;
+            return fs::remove_file(&path).map_err(|error| Failure::file(&path, &error));
         }
         self.note(to, false)
     }

@@ -141,7 +141,7 @@ impl Manifest {
             return Ok(());
         }
         let cause = format!(
-            "this backup is incomplete. Encrypted records that its vault lacked: {}",
+            "this backup is incomplete. Encrypted records that were damaged or missing: {}",
             self.missing_records
         );
         Err(damaged(folder, cause).hint("it can be restored, without those records. Run `carecord vault verify --repair`, and back up again"))

@@ -126,8 +126,9 @@ fn missing_or_damaged_data_is_refused_and_a_node_backup_has_no_key_unasked() {
     let record =
         files(&hosts.path(&contents)).into_iter().find(|it| !it.ends_with(".tree")).unwrap();
     hosts.write(&format!("{contents}/{record}"), "damaged");
-    hosts.refuses("A", CREATE, &["CR-SNP-009", &record, "damaged"]);
-    assert_eq!(files(&hosts.path("backups")), BTreeSet::new());
+    hosts.refuses("A", CREATE, &["incomplete", "damaged or missing: 1"]);
+    let kept = files(&hosts.path("backups"));
+    assert!(!kept.is_empty() && !kept.iter().any(|it| it.ends_with(&record)), "{kept:?}");
 }
 
 #[test]
