@@ -101,6 +101,12 @@ impl Store {
         Ok(!self.kept_as(cid)?.is_empty())
     }
 
+    /// Like [`Self::kept_after`], but begins again after the last.
+    pub(crate) fn kept_in_turn(&self, after: &str) -> Result<Vec<Kept>, Error> {
+        let page = self.kept_after(after)?;
+        if page.is_empty() { self.kept_after("") } else { Ok(page) }
+    }
+
     /// Up to a batch of kept contents behind the key `after`.
     pub(crate) fn kept_after(&self, after: &str) -> Result<Vec<Kept>, Error> {
         let mut kept = Vec::new();

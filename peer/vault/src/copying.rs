@@ -78,7 +78,7 @@ impl VaultService {
             Ok(Ok(_)) => self.send_copy(neighbour, kept, stored).await,
             Ok(Err(status)) if lacks(&status) => self.send_copy(neighbour, kept, stored).await,
             Ok(Err(status)) => {
-                tracing::info!(at = neighbour.address, reason = status.message(), "not asked");
+                tracing::debug!(at = neighbour.address, reason = status.message(), "not asked");
                 Ok(Copy::Unreachable)
             }
             Err(_) => Ok(Copy::Unreachable),

@@ -71,8 +71,12 @@ pub const SWEEP_REST_MAX: std::time::Duration = std::time::Duration::from_secs(6
 pub const REPAIR_PAUSE: std::time::Duration = std::time::Duration::from_secs(600);
 /// The shortest pause before a round is repeated in which a vault did not answer.
 pub(crate) const ROUND_RETRY_PAUSE: std::time::Duration = std::time::Duration::from_secs(5);
-/// Bytes of ciphertexts after which a vault ends the read-back of one such pause.
-pub(crate) const READ_BACK_BYTES: u64 = 256 << 20;
+/// Steps in which a vault reads ciphertexts back from its disk, in each pause between two rounds of proofs.
+pub(crate) const READ_BACK_STEPS: u32 = 60;
+/// Ciphertexts after which such a step ends.
+pub(crate) const READ_BACK_CONTENTS: usize = 100;
+/// Bytes after which it ends.
+pub(crate) const READ_BACK_BYTES: u64 = 16 << 20;
 /// How long another vault may take to answer a question.
 pub const ANSWER_PATIENCE: std::time::Duration = std::time::Duration::from_secs(30);
 /// New contents that wait for their copies; what is beyond is found by the next round.

@@ -96,6 +96,8 @@ impl VaultService {
             let mut batch = WriteBatch::default();
             batch.put(arrival.complete_key(), []);
             self.blocking(move |inner| inner.store.write(batch)).await?;
+            // An earlier round may have brought records that the patient has erased since.
+            self.sweep_soon();
             let channel = &arrival.moving.destination;
             records.iter().for_each(|it| self.0.agenda.add(Need::Refresh, channel, it));
         }

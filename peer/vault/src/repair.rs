@@ -81,6 +81,10 @@ impl Inner {
         }
     }
 
+    pub(crate) fn is_damaged(&self, cid: &ContentId) -> bool {
+        self.suspects.damaged.lock().contains(cid)
+    }
+
     /// Keeps the metrics, and the list of repairs to repeat.
     pub(crate) fn note_damage(&self, cid: &ContentId, is_damaged: bool) {
         let mut damaged = self.suspects.damaged.lock();

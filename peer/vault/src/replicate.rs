@@ -13,8 +13,7 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use crate::copies::Kept;
 use crate::copying::Copy;
 use crate::limits::{
-    COPYING_AT_A_TIME, FRESH_MAX, READ_BACK_BYTES, RETRIES, RETRY_PAUSE, ROUND_RETRY_PAUSE,
-    SWEEP_REST,
+    COPYING_AT_A_TIME, FRESH_MAX, RETRIES, RETRY_PAUSE, ROUND_RETRY_PAUSE, SWEEP_REST,
 };
 use crate::places::Places;
 use crate::service::Inner;
@@ -87,7 +86,7 @@ impl VaultService {
     /// Looks after copies until the future is dropped: of new contents at once, and of further ones after each pause.
     pub async fn keep_copies(&self, pause: Duration) {
         // Side by side: a round may take minutes, and a new content lies on one disk until it is copied.
-        tokio::join!(self.copy_fresh(), self.go_rounds(pause));
+        tokio::join!(self.copy_fresh(), self.go_rounds(pause), self.keep_reading_back(pause));
     }
 
     /// An idle vault takes one page at each pause, however many contents it has. Any trouble leads to a whole round.
@@ -95,7 +94,7 @@ impl VaultService {
         let (mut is_troubled, mut after, mut next_page) = (true, String::new(), Instant::now());
         loop {
             if Instant::now() >= next_page {
-                let page = self.read_back(&mut after).await;
+                let page = self.prove_page(&mut after).await;
                 is_troubled |= page.map_or(true, |it| it.is_trouble(self.0.metrics.short.get()));
                 next_page = Instant::now() + pause;
             }
@@ -123,20 +122,12 @@ impl VaultService {
         }
     }
 
-    /// Reads the next contents from the disk, replaces damaged ones, and has their copies proven. Advances `after`.
-    async fn read_back(&self, after: &mut String) -> Result<Round, Error> {
-        let mut page = self.0.store.kept_after(after)?;
-        if page.is_empty() {
-            page = self.0.store.kept_after("")?;
-        }
-        let (mut round, mut bytes) = (Round::default(), 0);
-        for kept in &page {
-            self.check_content(kept, true).await;
-            round += self.look_after(kept).await;
-            (*after, bytes) = (kept.key(), bytes + kept.size);
-            if bytes >= READ_BACK_BYTES {
-                break;
-            }
+    /// Has the copies of the next contents proven. Advances `after`.
+    async fn prove_page(&self, after: &mut String) -> Result<Round, Error> {
+        let mut round = Round::default();
+        for kept in self.0.store.kept_in_turn(after)? {
+            round += self.look_after(&kept).await;
+            *after = kept.key();
         }
         Ok(round)
     }
@@ -211,7 +202,7 @@ impl VaultService {
             return round;
         }
         if self.0.is_away(&kept.channel, &kept.record) {
-            return round; // it is deleted when the move has ended
+            return round; // it is deleted when the move or the replacement has ended
         }
         (round.short, round.unanswered) = (1, 1);
         let Some(places) = self.0.places(kept) else { return round };

@@ -1,4 +1,6 @@
-//! An operator's check of every ciphertext that this vault keeps, one page for each request.
+//! Checks of the ciphertexts that this vault keeps: the routine read-back, and an operator's check of all.
+
+use std::time::Duration;
 
 use carecord_comm::vault::maintenance_server::Maintenance;
 use carecord_proto::carecord::vault::{ContentFault, SignedRequest, VerifyHeader, VerifyResponse};
@@ -6,7 +8,10 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::Verified;
 use crate::copies::Kept;
-use crate::limits::{VERIFIED_BYTES_PER_ANSWER, VERIFIED_FAULTS_PER_ANSWER};
+use crate::limits::{
+    READ_BACK_BYTES, READ_BACK_CONTENTS, READ_BACK_STEPS, VERIFIED_BYTES_PER_ANSWER,
+    VERIFIED_FAULTS_PER_ANSWER,
+};
 use crate::service::Inner;
 use crate::{Error, VaultService};
 
@@ -39,6 +44,30 @@ impl Maintenance for VaultService {
 }
 
 impl VaultService {
+    /// Reads all contents in turn and replaces damaged ones, until the future is dropped. Until damage is found, a record has one
+    /// copy less than anybody knows. An object store guards its own data and charges for reads, so it gets one step for each pause.
+    pub(crate) async fn keep_reading_back(&self, pause: Duration) {
+        let is_on_disk = matches!(self.blocking(|it| it.contents.free_bytes()).await, Ok(Some(_)));
+        let mut after = String::new();
+        loop {
+            tokio::time::sleep(if is_on_disk { pause / READ_BACK_STEPS } else { pause }).await;
+            let (page, mut bytes) = (self.0.store.kept_in_turn(&after).unwrap_or_default(), 0);
+            for kept in page.iter().take(READ_BACK_CONTENTS) {
+                // A known damage has its own, slower repetition.
+                if !self.0.is_damaged(&kept.cid) {
+                    self.check_content(kept, true).await;
+                }
+                (after, bytes) = (kept.key(), bytes + kept.size);
+                if bytes >= READ_BACK_BYTES {
+                    break;
+                }
+            }
+            // One large content uses up several steps.
+            let steps = u32::try_from(bytes / READ_BACK_BYTES).unwrap_or(u32::MAX);
+            tokio::time::sleep(pause / READ_BACK_STEPS * steps.saturating_sub(1)).await;
+        }
+    }
+
     /// Reads a whole ciphertext, and returns what was wrong with it.
     pub(crate) async fn check_content(&self, kept: &Kept, repairs: bool) -> Option<ContentFault> {
         let row = kept.clone();

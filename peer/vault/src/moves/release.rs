@@ -86,11 +86,14 @@ fn main_of(channel: &str) -> &str {
 }
 
 impl Inner {
-    /// Whether a record's patient has left this channel, or has not arrived yet.
+    /// Whether a record is not this vault's to keep: its patient has left the channel or has not arrived yet, or this
+    /// organisation is no longer a witness there.
     pub(crate) fn is_away(&self, channel: &str, record: &Id) -> bool {
         let state = self.state(channel);
-        vaults::has_moves(&state)
-            && access::owner(&state, record).is_some_and(|it| vaults::is_away(&state, &it))
+        let home = home::parent(channel).and_then(|_| Home::read(&state, channel));
+        home.is_some_and(|it| !it.is_held_by(self.ledger.signer().msp_id()))
+            || vaults::has_moves(&state)
+                && access::owner(&state, record).is_some_and(|it| vaults::is_away(&state, &it))
     }
 
     fn has_left(&self, channel: &str, patient: &Id) -> bool {

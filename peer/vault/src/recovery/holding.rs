@@ -63,7 +63,7 @@ impl Row {
 }
 
 impl Inner {
-    /// `None` if the record is unknown or erased, or if its patient is on another channel.
+    /// `None` if the record is unknown or erased, or not this vault's to keep.
     pub(super) fn holding(&self, channel: &str, id: &Id) -> Result<Option<Holding>, Error> {
         let record = access::record(&self.state(channel), id);
         let Some(record) = record.filter(|_| !self.is_away(channel, id)) else { return Ok(None) };

@@ -105,7 +105,7 @@ impl<'a> Nemesis<'a> {
         Ok(())
     }
 
-    /// A host with a damaged block log is back when it has repaired that by itself.
+    /// A host with a damaged file is back when it has repaired that by itself.
     async fn damage(&self, host: &str, pattern: &str, rng: &mut StdRng) -> Outcome<String> {
         let (choice, place, repairs) =
             (rng.random::<u32>() as usize, rng.random(), self.cluster.run(host, "repairs").await?);
@@ -115,10 +115,14 @@ impl<'a> Nemesis<'a> {
             return Ok("true".to_owned());
         };
         let path = self.disk(host).await.join(file.trim_start_matches("/srv/"));
+        let Ok(hash) = self.cluster.run(host, &format!("sha256sum <{file} | cut -c 1-64")).await
+        else {
+            return Ok("true".to_owned());
+        };
         let offset = flip(&path, place).map_err(|error| Failure::file(&path, &error))?;
         self.cluster.note(format!("changed byte {offset} of {file}"));
         Ok(if pattern == CIPHERTEXTS {
-            "true".to_owned()
+            format!("await_content {file} {hash}")
         } else {
             format!("await_repair {repairs}")
         })

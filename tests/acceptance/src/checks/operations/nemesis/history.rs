@@ -56,6 +56,14 @@ impl History {
                     .map(|it| it.placed_cause()),
             );
         }
+        let erased = self.records.iter().filter(|it| it.is_erased == Some(true));
+        let erased = Vec::from_iter(erased.map(|it| it.cid.as_str())).join(" ");
+        for (host, ..) in HOSTS {
+            let left = cluster.run(host, &format!("soon lacks {erased}")).await.err();
+            found.extend(left.map(|it| {
+                format!("{host} has the ciphertext of an erased record: {}", it.cause())
+            }));
+        }
         if self.records.is_empty() {
             found.push("no record was acknowledged".to_owned());
         }
@@ -89,15 +97,6 @@ impl Record {
                     self.id,
                     said.map(|it| it.last_words()).unwrap_or_default()
                 ));
-            }
-        }
-        for (host, ..) in HOSTS.into_iter().filter(|_| self.is_erased == Some(true)) {
-            if cluster
-                .run(host, &format!("! ls /srv/*/nodes/peer/data/vault/contents/*/{}", self.cid))
-                .await
-                .is_err()
-            {
-                return Some(format!("{host} has the ciphertext of the erased record {}", self.id));
             }
         }
         None

@@ -60,6 +60,10 @@ impl Client<'_> {
                 usize::from(acknowledged.is_some());
             tokio::time::sleep(PAUSE).await;
         }
+        // The destination of an interrupted move learns of no erasure until the move ends.
+        for patient in self.patients {
+            self.ask(&format!("cancel_move {patient}")).await;
+        }
     }
 
     async fn store(&mut self, patient: &'static str, file: String) -> Option<()> {

@@ -15,7 +15,7 @@ const BEFORE: &str = "6a5fa75";
 const SEED: u64 = 0;
 /// The value of `PLANTED` that switches each fault on, and words of the violation that it must cause.
 const FAULTS: [(&str, &str); 3] = [
-    ("erasure-keeps-ciphertext", "has the ciphertext of the erased record"),
+    ("erasure-keeps-ciphertext", "has the ciphertext of an erased record"),
     ("no-spare-shares", "opens_claim"),
     ("verdict-ignores-outages", "is true, but opening says false"),
 ];

@@ -33,6 +33,7 @@ revoke() { client consent revoke "$2" --as "$1"; }
 erase() { client record erase "$2" --as "$1"; }
 approve_move() { client home approve-move "$1" --to "$2" --as "$1"; }
 move() { client home move "$(cat "$1.id")" --to "$2"; }
+cancel_move() { client home cancel-move "$1" --as "$1"; }
 # Prints the id of the claim's record.
 claim() {
   jq -n --arg id "$1" '(now | todate) as $now | {value: 12.5, currency: "USD"} as $price | {
@@ -43,6 +44,7 @@ claim() {
   client claim submit "$1.json" --patient alice --plan plan.json --as doctor-a -o json | jq -er '.claims[0].record'
 }
 opens() { client record open "$2" --as "$1" | cmp - "$3"; }
+lacks() { ! ls "$CARECORD_DIR"/nodes/peer/data/vault/contents/* | grep -Fx -f <(printf '%s\n' "${@:-none}") >&2; }
 opens_claim() { client record open "$1" --as alice | grep -F "\"$2\"" >/dev/null; }
 
 # Faults, and what an operator does when the cause is gone.
@@ -55,3 +57,7 @@ back_up() {
 restore() { carecord backup restore --from "$1" --to "$CARECORD_DIR" --passphrase-file passphrase && start; }
 repairs() { cat "$CARECORD_DIR"/logs/*.log | grep -c 'a damaged block log was repaired' || true; }
 await_repair() { until [ "$(repairs)" -gt "$1" ]; do sleep 0.5; done && soon carecord node health orderer; }
+# An upload that no record names is never repaired, so the wait ends without a failure.
+await_content() {
+  for _ in {1..90}; do [ -e "$1" ] && [ "$(sha256sum <"$1" | cut -c 1-64)" != "$2" ] || return 0; sleep 0.5; done
+}
