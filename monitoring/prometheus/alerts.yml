@@ -43,7 +43,7 @@ groups:
           runbook_url: docs/operate/runbook.md#carecordrecordsunderreplicated
 
       - alert: CarecordDataDamaged
-        expr: carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0
+        expr: carecord_damaged_logs > 0 or carecord_vault_damaged_contents > 0 or carecord_vault_unrepairable_records > 0
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -29,6 +29,7 @@ mod run;
 mod started;
 mod vault;
 mod vault_blocks;
+mod vault_key;
 mod watch;
 
 pub use run::{Kind, run, run_with};

@@ -29,6 +29,8 @@ pub(crate) struct Verdict {
     channels: Vec<Availability>,
     /// Records with too few copies or key shares. `None` until every vault here has answered and finished comparing.
     short_records: Option<u64>,
+    /// Those among them that no vault can complete.
+    unrepairable_records: u64,
     /// Block logs and encrypted records with damage that is not repaired.
     damaged_files: u64,
     /// Only for a host with nodes.
@@ -61,6 +63,11 @@ impl Verdict {
         Self {
             channels,
             short_records: short.collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max()),
+            unrepairable_records: metrics
+                .iter()
+                .filter_map(|(_, text)| gauge(text, "carecord_vault_unrepairable_records"))
+                .max()
+                .unwrap_or(0),
             damaged_files: damaged.flatten().sum(),
             backup: (file.is_host() && !metrics.is_empty())
                 .then(|| BackupStatus::of(session.dir())),
@@ -74,12 +81,16 @@ impl Verdict {
         });
         let damaged = (self.damaged_files > 0)
             .then(|| format!("damaged files that are not repaired: {}", self.damaged_files));
+        let lost = (self.unrepairable_records > 0).then(|| {
+            let count = self.unrepairable_records;
+            format!("records that no vault can complete: {count}. See `carecord explain CarecordDataDamaged`")
+        });
         let overdue = self
             .backup
             .as_ref()
             .filter(|it| it.overdue && it.every.is_some())
             .map(|_| "the scheduled backup is overdue".to_owned());
-        unavailable.chain(damaged).chain(overdue).collect()
+        unavailable.chain(damaged).chain(lost).chain(overdue).collect()
     }
 
     pub(crate) fn text(&self) -> String {
@@ -123,7 +134,7 @@ pub(crate) async fn refuse_last_needed(session: &Session, peer: &NodeEntry) -> O
     for channel in probe::channels(session).await {
         let (now, after) =
             (channel.judge(None), channel.without(|it| it.name == peer.name).judge(None));
-        if now.available && now.holders_down > 0 && !after.available {
+        if now.opens && now.holders_down > 0 && !after.opens {
             let cause = format!(
                 "records on {} would stop opening, because {} is already down",
                 now.channel,

@@ -21,6 +21,8 @@ pub struct VaultMetrics {
     pub short: IntGauge,
     /// Records of which a holder lacks a key share or a ciphertext, as far as this vault knows.
     pub short_records: IntGauge,
+    /// Short records that the vault cannot complete, although all their holders answer.
+    pub unrepairable_records: IntGauge,
     /// Channels whose records this vault has yet to compare with the other holders.
     pub unchecked_channels: IntGauge,
     /// Ciphertexts that are damaged or missing, and could not be replaced.
@@ -78,9 +80,13 @@ impl VaultMetrics {
                 "carecord_vault_unchecked_channels",
                 "Channels whose records the vault has yet to compare with the other holders.",
             ),
+            unrepairable_records: registry.int_gauge(
+                "carecord_vault_unrepairable_records",
+                "Records that stay short of a key share or a copy, although all their holders answer.",
+            ),
             damaged: registry.int_gauge(
                 "carecord_vault_damaged_contents",
-                "Encrypted records that are damaged or missing, and are not replaced yet.",
+                "Encrypted records that are damaged or missing, and are not replaced yet. A damaged key store counts as one.",
             ),
             damage_found: registry.counter(
                 "carecord_vault_damage_found_total",

@@ -62,6 +62,16 @@ impl Settings {
         remove_if_present(&dir.root().join(FILE))
     }
 
+    /// Creates the directory for the backups, with a file by which it is told from an empty mount point.
+    pub(crate) fn prepare_target(&self) -> Outcome<()> {
+        std::fs::create_dir_all(&self.to).map_err(|error| Failure::file(&self.to, &error))?;
+        replace_file(&self.marker(), b"")
+    }
+
+    fn marker(&self) -> PathBuf {
+        self.to.join(format!(".schedule-{}", self.id))
+    }
+
     pub(crate) fn interval_s(&self) -> i64 {
         carecord_channel::duration::parse_nanos(&self.every).unwrap_or(0) / 1_000_000_000
     }
@@ -88,10 +98,13 @@ pub(crate) fn try_lock(dir: &NetworkDir) -> Option<File> {
 /// Takes and verifies one backup, and returns its directory. Older ones are deleted only after that.
 pub(crate) async fn take(session: &Session, settings: &Settings) -> Outcome<PathBuf> {
     // An unmounted volume must not be replaced by a directory on the disk below it.
-    if !settings.to.is_dir() {
-        return Err(Failure::new(Code::BackupCopy, "the directory for backups is missing")
-            .at(settings.to.display())
-            .hint("mount its volume"));
+    if !settings.marker().exists() {
+        return Err(Failure::new(
+            Code::BackupCopy,
+            "the directory for backups is missing, or was emptied",
+        )
+        .at(settings.to.display())
+        .hint("mount its volume, or run `carecord backup schedule` again"));
     }
     let (missing_records, is_checked) =
         Check { node: None, repair: true }.count_missing(session).await;

@@ -129,7 +129,7 @@ impl Backup {
             Self::Restore { from, to, .. } => {
                 let restored = backup::restore(&from, &to)?;
                 if restored.lacks_custodian_key() {
-                    output.note("the backup has no data/vault/custodian.key. Put your copy there before you start the peer, or register its new key with `carecord identity register`");
+                    output.note("the backup has no data/vault/custodian.key. Put your copy there before you start the peer. Otherwise the peer creates and registers a new key");
                 }
                 output.result(&restored, || {
                     let config = restored.config.display();

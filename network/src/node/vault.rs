@@ -47,7 +47,9 @@ struct OwnLedger(Arc<Peer>);
 /// Starts the vault over its stores in `dir`, which hold primary data.
 pub(super) fn start(config: &NodeConfig, peer: &Arc<Peer>, dir: &Path) -> Outcome<VaultService> {
     let failed = |error: carecord_vault::Error| Failure::new(Code::Vault, error).at(dir.display());
-    let store = Store::open(&dir.join(WRAPS), now_unix_s()).map_err(failed)?;
+    let store = Store::open(&dir.join(WRAPS), now_unix_s()).map_err(|it| {
+        failed(it).hint("see `carecord explain CR-VLT-021`. Keep the file custodian.key")
+    })?;
     let settings = config.vault.clone().unwrap_or_default();
     let contents = match &settings.contents {
         Some(address) => Contents::at(address, store_options()),

@@ -1,10 +1,13 @@
-//! Tells the vault which records the peer's new blocks have added or erased.
+//! Tells the vault which records the peer's new blocks have added or erased, and when a vault has a new key.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use carecord_health::events::{RECORD_ADDED, RECORD_ERASED, RECORD_VERSION_ADDED, RecordChange};
+use carecord_health::events::{
+    CUSTODIAN_REGISTERED, RECORD_ADDED, RECORD_ERASED, RECORD_VERSION_ADDED, RecordChange,
+};
+use carecord_health::home;
 use carecord_peer::{Channel, Peer};
 use carecord_proto::protos::ChaincodeEvent;
 use carecord_vault::VaultService;
@@ -21,7 +24,7 @@ pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
             let height = *channel.height().borrow();
             let from = seen.insert(channel.id().to_owned(), height);
             let from = from.filter(|from| height.saturating_sub(*from) <= BLOCKS_LOOKED_AT);
-            let report = |number| report_block(&channel, number, &vault);
+            let report = |number| report_block(&peer, &channel, number, &vault);
             if from.and_then(|from| (from..height).try_for_each(report)).is_none() {
                 vault.check_channel(channel.id());
                 vault.sweep_soon();
@@ -32,7 +35,7 @@ pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
 }
 
 /// `None` if the block cannot be read.
-fn report_block(channel: &Channel, number: u64, vault: &VaultService) -> Option<()> {
+fn report_block(peer: &Peer, channel: &Channel, number: u64, vault: &VaultService) -> Option<()> {
     let block = channel.committed(number).ok()??;
     let is_health = |event: &&ChaincodeEvent| event.chaincode_id == carecord_health::NAME;
     for event in block.events.iter().filter(is_health) {
@@ -43,6 +46,12 @@ fn report_block(channel: &Channel, number: u64, vault: &VaultService) -> Option<
                     vault.expect_record(channel.id(), change.record);
                 }
             }
+            // Spare shares and break-glass shares are encrypted to that key, also on the home channels.
+            CUSTODIAN_REGISTERED => peer
+                .channels()
+                .iter()
+                .filter(|it| home::parent(it.id()).unwrap_or(it.id()) == channel.id())
+                .for_each(|it| vault.check_channel(it.id())),
             _ => {}
         }
     }

@@ -16,6 +16,8 @@ pub(super) struct Node {
     pub(super) machine: String,
     pub(super) is_orderer: bool,
     pub(super) serves: bool,
+    /// Why writes cannot rely on a peer that serves.
+    pub(super) write_obstacle: Option<String>,
 }
 
 /// A channel with records, as it was found.
@@ -37,7 +39,9 @@ pub(super) struct Availability {
     pub(super) available: bool,
     /// Why not.
     pub(super) cause: Option<String>,
-    /// Whether that would still hold after the failure of any one machine, other than the organisation's own.
+    /// Whether they can at least be opened.
+    pub(super) opens: bool,
+    /// Whether it would still be available after the failure of any one machine, other than the organisation's own.
     pub(super) survives_failure: bool,
     /// The nodes that do not serve the channel.
     pub(super) down: Vec<String>,
@@ -53,20 +57,32 @@ impl Channel {
 
     /// The verdict for the users of `own`, who need one of its peers. Without `own`, for whoever has a peer.
     pub(super) fn judge(&self, own: Option<&str>) -> Availability {
-        let all = || self.nodes.iter().chain(self.main_orderers.iter().flatten());
+        let writable = self.without(|it| it.write_obstacle.is_some());
+        let all = || writable.nodes.iter().chain(writable.main_orderers.iter().flatten());
         let others = all().filter(|it| it.serves && Some(it.organisation.as_str()) != own);
         let machines = BTreeSet::from_iter(others.map(|it| it.machine.as_str()));
-        let cause = self.obstacle(own);
+        let obstacle = self.obstacle(own);
+        let opens = obstacle.is_none();
+        let cause = obstacle.or_else(|| writable.obstacle(own).map(|_| self.write_obstacles()));
         let survives =
-            |machine: &&str| self.without(|it| it.machine == *machine).obstacle(own).is_none();
+            |machine: &&str| writable.without(|it| it.machine == *machine).obstacle(own).is_none();
         Availability {
             channel: self.name.clone(),
             available: cause.is_none(),
+            opens,
             survives_failure: cause.is_none() && machines.iter().all(survives),
-            down: self.nodes.iter().filter(|it| !it.serves).map(|it| it.name.clone()).collect(),
-            holders_down: self.holders(false).len(),
+            down: writable.nodes.iter().filter(|it| !it.serves).map(|it| it.name.clone()).collect(),
+            holders_down: writable.holders(false).len(),
             cause,
         }
+    }
+
+    fn write_obstacles(&self) -> String {
+        let named = |it: &Node| Some(format!("{}: {}", it.name, it.write_obstacle.as_ref()?));
+        format!(
+            "they open, but cannot be stored safely ({})",
+            Vec::from_iter(self.nodes.iter().filter_map(named)).join("; ")
+        )
     }
 
     pub(super) fn without(&self, fails: impl Fn(&Node) -> bool) -> Self {
@@ -120,6 +136,7 @@ mod tests {
                 machine: at.to_string(),
                 is_orderer: role == 'o',
                 serves: !word.ends_with('-'),
+                write_obstacle: (role == 'p' && word.ends_with('!')).then(|| "full".to_owned()),
             };
             Vec::from_iter(word.chars().filter(char::is_ascii_lowercase).map(node))
         };
@@ -141,6 +158,9 @@ mod tests {
             ("Apo Bp-", None, (false, false)),
             ("Apo Bp- Bp", None, (true, false)),
             ("Ap Bp Cp Do-", None, (false, false)),
+            ("Apo Bpo Cpo!", None, (true, false)),
+            ("Apo Bpo! Cpo!", None, (false, false)),
+            ("Apo! Bpo Cpo", None, (false, false)),
             ("Apo Bpo Cpo", Some("Ao Bo Co"), (true, true)),
             ("Apo Bpo Cpo", Some("Ao Bo"), (true, false)),
             ("Apo Bpo Cpo", Some("Ao- Bo-"), (false, false)),
@@ -151,7 +171,8 @@ mod tests {
                 nodes: nodes(machines),
                 main_orderers: main.map(nodes),
             };
-            let Availability { available, survives_failure, .. } = channel.judge(Some("A"));
+            let Availability { available, opens, survives_failure, .. } = channel.judge(Some("A"));
+            assert_eq!(opens, available || machines.contains('!'), "{machines}");
             assert_eq!((available, survives_failure), expected, "{machines}, main {main:?}");
         }
     }

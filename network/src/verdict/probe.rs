@@ -1,6 +1,6 @@
 //! Finds out which nodes serve each channel that has records.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use carecord_health::home;
@@ -33,9 +33,12 @@ pub(super) async fn channels(session: &Session) -> Vec<Channel> {
         };
         let is_ready = |node: &NodeEntry| match node.role == "orderer" {
             true => !(node.is_here() && bringup::has_lost_its_vote(session, node, &entry.name)),
-            false => vaults.contains(node.name.as_str()),
+            false => vaults.contains_key(node.name.as_str()),
         };
-        let node = |it: &NodeEntry| described(file, it, is_current(it) && is_ready(it));
+        let node = |it: &NodeEntry| Node {
+            write_obstacle: vaults.get(it.name.as_str()).cloned().flatten(),
+            ..described(file, it, is_current(it) && is_ready(it))
+        };
         let nodes = members::nodes(session, entry).into_iter().map(node).collect();
         Channel {
             name: entry.name.clone(),
@@ -85,14 +88,15 @@ fn described(file: &NetworkFile, node: &NodeEntry, serves: bool) -> Node {
         machine: beside.unwrap_or(node).name.clone(),
         is_orderer,
         serves,
+        write_obstacle: None,
     }
 }
 
-/// The peers whose vaults answer. A restored peer delivers blocks before its vault does.
+/// The peers whose vaults answer, each with its obstacle to writes. A restored peer delivers blocks before its vault does.
 async fn serving_vaults<'a>(
     session: &'a Session,
     channels: &[&'a ChannelEntry],
-) -> BTreeSet<&'a str> {
+) -> BTreeMap<&'a str, Option<String>> {
     let mut peers =
         Vec::from_iter(channels.iter().flat_map(|channel| {
             session.file().peers_on(channel).map(move |peer| (peer, *channel))
@@ -104,8 +108,10 @@ async fn serving_vaults<'a>(
         let at =
             PeerAt { channel: session.connect(peer, reader).ok()?, address: peer.address.clone() };
         let vault = Vault::new(&at, &peer.msp_id, &channel.name, session.signer(reader).ok()?);
-        tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.custodian_key())).await.ok()?.ok()?;
-        Some(peer.name.as_str())
+        let obstacle = tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.write_obstacle())).await;
+        // Another member chooses this text, and it is printed.
+        let plain = |text: String| text.chars().filter(|it| !it.is_control()).take(100).collect();
+        Some((peer.name.as_str(), obstacle.ok()?.ok()?.map(plain)))
     });
     futures::future::join_all(asking).await.into_iter().flatten().collect()
 }

@@ -294,14 +294,14 @@ fn judge(channel: &ChannelHandle, from: NodeId, hello: &Hello) -> (Verdict, Stri
             Verdict::OtherData,
             format!(
                 "node {from} of channel {name} does not have the data that it voted with: they were wiped or replaced; \
-                 it must not vote under this id again: remove it from the consenters and add it again"
+                 it must not vote under this id again: remove it from the consenters and add it again, unless it is readmitted"
             ),
         ),
         Ok(Verdict::OldData) => (
             Verdict::OldData,
             format!(
                 "node {from} of channel {name} has older data than it voted with: an old backup was restored; it must \
-                 not vote under this id again: remove it from the consenters and add it again"
+                 not vote under this id again: remove it from the consenters and add it again, unless it is readmitted"
             ),
         ),
         Ok(verdict) => (verdict, String::new()),

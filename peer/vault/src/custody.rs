@@ -9,6 +9,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
 use carecord_health::access;
+use carecord_health::homes::vault_key;
 use carecord_proto::carecord::vault::{
     CustodianHeader, CustodianResponse, ReleaseShareHeader, SignedRequest, Wrap,
 };
@@ -17,6 +18,7 @@ use carecord_sealing::{Binding, EncryptionKey};
 use zeroize::Zeroizing;
 
 use crate::Error;
+use crate::VaultService;
 use crate::caller::Verified;
 use crate::quota::Quota;
 use crate::refusals::Reason;
@@ -27,7 +29,7 @@ const SECRET_MODE: u32 = 0o600;
 
 /// The key pair of a vault as custodian; made at its first start, readable by its owner only.
 ///
-/// Who loses the file loses this organisation's shares, which clients then store again for the next key.
+/// If the file is lost, the vault recovers its break-glass shares for the next key from the other holders.
 pub fn custodian_key(path: &Path) -> Result<EncryptionKey, Error> {
     let failed = |source| Error::disk(path)(source);
     let mut bytes = Zeroizing::new(Vec::new());
@@ -52,13 +54,36 @@ pub fn custodian_key(path: &Path) -> Result<EncryptionKey, Error> {
     }
 }
 
+impl VaultService {
+    /// Whether the channel has registered another key for this vault. It then cannot read the spare shares that are kept for it.
+    pub fn has_other_key(&self, channel: &str) -> bool {
+        self.0.has_other_key(channel)
+    }
+}
+
 // === impl Inner ===
 
 impl Inner {
     /// The public key that the organisation's administrator registers.
     pub(crate) fn custodian(&self, signed: &SignedRequest) -> Result<CustodianResponse, Error> {
-        let _: Verified<CustodianHeader> = self.verify(signed)?;
-        Ok(CustodianResponse { public_key: self.custodian.public().to_vec().into() })
+        let caller: Verified<CustodianHeader> = self.verify(signed)?;
+        let write_obstacle = if self.has_other_key(&caller.header.channel_id) {
+            "its vault's key is not the registered one"
+        } else if self.is_store_damaged() {
+            "its vault's key store is damaged"
+        } else if self.is_disk_low(0)? {
+            "its vault's disk is nearly full"
+        } else {
+            ""
+        };
+        let public_key = self.custodian.public().to_vec().into();
+        Ok(CustodianResponse { public_key, write_obstacle: write_obstacle.to_owned() })
+    }
+
+    fn has_other_key(&self, channel: &str) -> bool {
+        let registered =
+            self.organisation().ok().and_then(|it| vault_key(&self.state(channel), &it));
+        registered.is_some_and(|it| it != self.custodian.public())
     }
 
     pub(crate) fn release_share(&self, signed: &SignedRequest) -> Result<Wrap, Error> {

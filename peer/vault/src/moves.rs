@@ -84,15 +84,16 @@ impl VaultService {
             return Ok(());
         }
         self.0.has_open_moves.store(true, Ordering::Relaxed);
+        let mut is_supplied = true;
         for page in records.chunks(RECORDS_PER_REQUEST) {
-            self.receive_shares(&arrival, page).await?;
+            is_supplied &= self.receive_shares(&arrival, page).await?;
             for record in page {
                 self.receive_contents(&arrival, record).await?;
             }
         }
         self.wait_for_replicas(Lane::Keys).await;
         self.wait_for_replicas(Lane::Contents).await;
-        if arrival.is_finished() {
+        if arrival.is_finished() && is_supplied {
             let mut batch = WriteBatch::default();
             batch.put(arrival.complete_key(), []);
             self.blocking(move |inner| inner.store.write(batch)).await?;

@@ -1,6 +1,7 @@
 //! Replaces a damaged or missing ciphertext with another vault's copy. Readers do not wait for this: they ask the other vaults.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use carecord_comm::Presence;
 use carecord_health::ids::ContentId;
@@ -21,6 +22,8 @@ pub(crate) struct Suspects {
     added: Notify,
     /// Those that failed their verification, and are not replaced yet.
     damaged: Mutex<BTreeSet<ContentId>>,
+    /// Whether the database has reported corruption since the start. Only an operator repairs that.
+    is_store_damaged: AtomicBool,
 }
 
 impl VaultService {
@@ -93,7 +96,20 @@ impl Inner {
         } else if damaged.len() < SUSPECTS_MAX && damaged.insert(cid.clone()) {
             self.metrics.damage_found.inc();
         }
-        self.metrics.damaged.set(i64::try_from(damaged.len()).unwrap_or(i64::MAX));
+        let count = damaged.len() + usize::from(self.is_store_damaged());
+        self.metrics.damaged.set(i64::try_from(count).unwrap_or(i64::MAX));
+    }
+
+    pub(crate) fn note_failure(&self, error: &Error) {
+        let is_corruption =
+            matches!(error, Error::Store(it) if it.kind() == rocksdb::ErrorKind::Corruption);
+        if is_corruption && !self.suspects.is_store_damaged.swap(true, Ordering::Relaxed) {
+            self.metrics.damaged.inc();
+        }
+    }
+
+    pub(crate) fn is_store_damaged(&self) -> bool {
+        self.suspects.is_store_damaged.load(Ordering::Relaxed)
     }
 
     /// Whether this vault should still have the ciphertext.

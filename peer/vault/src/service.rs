@@ -161,7 +161,10 @@ impl VaultService {
         work: impl FnOnce(&Inner) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Status> {
         let inner = Arc::clone(&self.0);
-        let done = tokio::task::spawn_blocking(move || work(&inner)).await;
+        let done = tokio::task::spawn_blocking(move || {
+            work(&inner).inspect_err(|it| inner.note_failure(it))
+        })
+        .await;
         Ok(done.map_err(|_| Status::internal("vault request ended early"))??)
     }
 

@@ -139,16 +139,20 @@ impl Inner {
 
     /// Refuses what would leave less of the disk free than the reserve.
     pub(crate) fn check_disk(&self, bytes: u64) -> Result<(), Error> {
+        if self.is_disk_low(bytes)? {
+            tracing::warn!("the vault refuses writes: the disk has no more free than its reserve");
+            return Err(Error::DiskLow);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn is_disk_low(&self, bytes: u64) -> Result<bool, Error> {
         let coming = self.store.usage.lock().coming_bytes();
         let (free, wanted) = match self.contents.free_bytes()? {
             Some(free) => (free, bytes.saturating_add(coming)),
             None => (contents::free_bytes(self.store.db.path())?, 0), // wraps lie here all the same
         };
-        if free < wanted.saturating_add(self.limits.free_bytes) {
-            tracing::warn!("the vault refuses writes: the disk has no more free than its reserve");
-            return Err(Error::DiskLow);
-        }
-        Ok(())
+        Ok(free < wanted.saturating_add(self.limits.free_bytes))
     }
 
     /// Room for the content; who has none left may have had records committed meanwhile.

@@ -62,7 +62,7 @@ impl Schedule {
             self.every,
             self.keep,
         )?;
-        std::fs::create_dir_all(&to).map_err(|error| Failure::file(&to, &error))?;
+        settings.prepare_target()?;
         let first = schedule::take(&session, &settings).await?;
         settings.save(session.dir())?;
         let value =

@@ -15,7 +15,7 @@ const VAULT: &str = "A/nodes/peer/data/vault";
 /// The beginnings of the paths that a restore does not bring back. Add to it only what is safe to lose.
 const NOT_RESTORED: [&str; 6] = [
     "logs/",
-    // It is written after the backup. Without it, a restored host's schedule takes a new backup at once.
+    // It is written after the backup, and anew by the restore.
     "last-backup",
     "nodes/peer/data/ledgers/care/state/",
     // With these, a restored orderer would pass for one that remembers its votes.
@@ -220,6 +220,7 @@ fn a_schedule_keeps_its_newest_backups_and_is_overdue_when_its_volume_is_gone() 
     assert_eq!((listed().len(), listed()[0]["manifest"].clone()), (2, manual));
 
     std::fs::rename(hosts.path("b"), hosts.path("unmounted")).unwrap();
+    std::fs::create_dir(hosts.path("b")).unwrap(); // its mount point
     hosts.until(|| hosts.says("A", "network status").contains("backup is overdue"));
     hosts.refuses("A", "network status", &["backup is overdue"]);
     hosts.run("A", "backup schedule --off");

@@ -89,3 +89,32 @@ fn damaged_block_logs_are_repaired_from_other_hosts_while_running_and_at_a_start
     hosts.run("A", "network down");
     hosts.run("A", "ledger verify --node peer");
 }
+
+#[test]
+fn a_damaged_vault_key_is_registered_anew_so_that_later_writes_stay_safe() {
+    let hosts = Hosts::founded(&["A", "B", "C"]);
+    ["B", "C", "A"]
+        .iter()
+        .for_each(|it| drop(hosts.run(it, &format!("identity register nora-{it} --role patient"))));
+    hosts.run("C", "network down --node peer");
+    hosts.write("C/nodes/peer/data/vault/custodian.key", [7; 32]);
+    hosts.run("C", "network up --detach");
+    hosts.until(|| hosts.read("C/logs/peer.log").contains("and is registered now"));
+
+    hosts.run("C", "network down --node peer");
+    hosts.write("note.txt", "a made-up finding");
+    hosts.run("A", "record add note.txt --as nora-A");
+    hosts.run("A", "network down --node peer");
+    fs::remove_dir_all(hosts.path("A/nodes/peer/data/vault/wraps")).unwrap();
+    ["C", "A"].iter().for_each(|it| drop(hosts.run(it, "network up --detach")));
+    hosts.until(|| hosts.says("A", "record open --as nora-A").contains("a made-up finding"));
+}
+
+#[test]
+fn a_vault_with_a_nearly_full_disk_fails_the_verdict() {
+    let hosts = Hosts::founded(&["A"]);
+    let config = hosts.read("A/nodes/peer/node.toml");
+    hosts.write("A/nodes/peer/node.toml", format!("{config}\n[vault]\nfree_mib = 4000000000\n"));
+    hosts.run("A", "node restart peer");
+    hosts.refuses("A", "network status", &["cannot be stored safely", "disk is nearly full"]);
+}

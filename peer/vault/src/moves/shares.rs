@@ -13,7 +13,7 @@ use carecord_proto::carecord::vault::{
 };
 use futures::future::join_all;
 use rocksdb::WriteBatch;
-use tonic::Status;
+use tonic::{Code, Status};
 
 use super::Arrival;
 use crate::copying::{moment, nonce, unless_silent};
@@ -26,39 +26,54 @@ use crate::{Error, VaultService};
 type Rows = BTreeMap<String, (Named, Mark)>;
 
 impl VaultService {
+    /// Returns whether the old vaults have supplied everything.
+    ///
+    /// Long after a move they may refuse, for example as replaced witnesses. A vault that has its shares by then lacks nothing.
     pub(super) async fn receive_shares(
         &self,
         arrival: &Arrival,
         records: &[Id],
-    ) -> Result<(), Status> {
+    ) -> Result<bool, Status> {
         let keepers = Vec::from_iter(self.0.former_keepers(&arrival.moving, records));
         let asking =
             Vec::from_iter(keepers.iter().map(|org| self.handed_by(org, arrival, records)));
         let (mut handed, mut failure) = (BTreeMap::<String, Vec<HandedRecord>>::new(), None);
+        let (mut may_rest, mut is_supplied) = (arrival.is_finished(), true);
         for (answer, org) in join_all(asking).await.into_iter().zip(&keepers) {
             match answer {
                 Ok(answer) => answer
                     .records
                     .into_iter()
                     .for_each(|it| handed.entry(it.record_id.clone()).or_default().push(it)),
-                Err(status) => failure = Some(format!("{org}: {}", status.message())),
+                Err(status) => {
+                    may_rest &= status.code() == Code::PermissionDenied;
+                    failure = Some(format!("{org}: {}", status.message()));
+                }
             }
         }
         for record in records {
             let (offers, all_answered) =
                 (handed.remove(record.as_str()).unwrap_or_default(), failure.is_none());
             let (arrival, id) = (arrival.clone(), record.clone());
-            if !self
-                .blocking(move |inner| inner.take_shares(&arrival, &id, offers, all_answered))
-                .await?
-            {
+            let taking = self.blocking(move |inner| {
+                let is_taken = inner.take_shares(&arrival, &id, offers, all_answered)?;
+                Ok((
+                    is_taken,
+                    !is_taken
+                        && may_rest
+                        && inner.has_patients_share(&arrival.moving.destination, &id)?,
+                ))
+            });
+            let (is_taken, was_here) = taking.await?;
+            is_supplied &= is_taken;
+            if !(is_taken || was_here) {
                 let cause = failure.unwrap_or_else(|| "too few old vaults have them".to_owned());
                 return Err(Status::unavailable(format!(
                     "key shares of record {record} are missing: {cause}"
                 )));
             }
         }
-        Ok(())
+        Ok(is_supplied)
     }
 
     /// The answer of the first of an organisation's vaults that gives one. A removed organisation has nothing.

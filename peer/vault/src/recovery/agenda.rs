@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 use tonic::Status;
 
-use super::reconcile::Purpose;
+use super::reconcile::{Purpose, Report};
 use crate::limits::{
     NEW_RECORD_GRACE, RECORDS_PER_COMPARISON, SHORT_RECORDS_MAX, SHORT_RECORDS_PAUSE, SWEEP_PAUSE,
     SWEEP_REST,
@@ -21,9 +21,8 @@ use crate::{Error, VaultService};
 
 /// A check that ends within this time has mostly waited for other vaults, so it is repeated without a rest.
 const QUICK_CHECK: Duration = Duration::from_secs(5);
-/// How long a record is short before the log names it, and how many it names in that time.
-const STUCK_AFTER: Duration = Duration::from_secs(60);
-const STUCK_LOGGED: usize = 10;
+/// After so many attempts in a row to which all its holders have answered, a short record counts as unrepairable.
+const FRUITLESS_MAX: u32 = 20;
 
 /// A channel, and a record of it.
 type Place = (String, Id);
@@ -45,6 +44,8 @@ struct Entries {
     clock: u64,
     /// By [`Need`].
     queues: [BTreeMap<Place, u64>; 2],
+    /// For short records: the attempts in a row that have failed although all holders answered.
+    fruitless: BTreeMap<Place, u32>,
     /// Channels whose records are all to be compared.
     unchecked: BTreeMap<String, u64>,
     /// Records that were just committed, oldest first.
@@ -96,6 +97,27 @@ impl Agenda {
         page
     }
 
+    fn count_attempt(&self, page: Vec<Place>, have_all_answered: bool) {
+        let Entries { queues, fruitless, .. } = &mut *self.0.lock();
+        for place in page {
+            if !(have_all_answered && queues[Need::Repair as usize].contains_key(&place)) {
+                fruitless.remove(&place);
+                continue;
+            }
+            let count = fruitless.entry(place.clone()).or_default();
+            *count = count.saturating_add(1);
+            if *count == FRUITLESS_MAX {
+                tracing::error!(channel = place.0, record = %place.1, "no vault can complete a record");
+            }
+        }
+    }
+
+    fn unrepairable(&self) -> usize {
+        let Entries { queues, fruitless, .. } = &mut *self.0.lock();
+        fruitless.retain(|place, _| queues[Need::Repair as usize].contains_key(place));
+        fruitless.values().filter(|it| **it >= FRUITLESS_MAX).count()
+    }
+
     fn take_new(&self) -> Vec<Place> {
         let mut entries = self.0.lock();
         let due =
@@ -137,7 +159,6 @@ impl VaultService {
             self.continue_refreshes(&channels),
             self.check_channels(),
             self.watch_new(),
-            self.log_stuck(),
             self.scrub(&channels, pause)
         );
     }
@@ -150,8 +171,11 @@ impl VaultService {
             let mut has_progressed = false;
             if let Some((channel, _)) = &after {
                 let (records, count) =
-                    (Vec::from_iter(page.into_iter().map(|it| it.1)), self.short_records());
+                    (Vec::from_iter(page.iter().map(|it| it.1.clone())), self.short_records());
                 let report = logged(self.reconcile(channel, records, Purpose::Retry).await);
+                let is_fruitless =
+                    |it: &Report| it.failure.is_none() && it.unanswered == 0 && !it.has_progressed;
+                self.0.agenda.count_attempt(page, report.as_ref().is_some_and(is_fruitless));
                 has_progressed =
                     report.is_some_and(|it| it.has_progressed) || self.short_records() < count;
             }
@@ -181,19 +205,6 @@ impl VaultService {
         }
     }
 
-    /// Names some of the records that stay short, so that an operator can find out whose they are.
-    async fn log_stuck(&self) {
-        loop {
-            let earlier = self.0.agenda.page_after(Need::Repair, None);
-            sleep(STUCK_AFTER).await;
-            let now = self.0.agenda.page_after(Need::Repair, None);
-            for (channel, record) in now.iter().filter(|it| earlier.contains(it)).take(STUCK_LOGGED)
-            {
-                tracing::warn!(channel, %record, "a record stays short of a key share or a copy");
-            }
-        }
-    }
-
     /// How many records wait for a refresh of their key shares.
     pub fn refreshing_records(&self) -> usize {
         self.0.agenda.0.lock().queues[Need::Refresh as usize].len()
@@ -202,6 +213,11 @@ impl VaultService {
     /// How many records wait for a key share or a ciphertext.
     pub fn short_records(&self) -> usize {
         self.0.agenda.0.lock().queues[Need::Repair as usize].len()
+    }
+
+    /// How many of those stay short although all their holders answer.
+    pub fn unrepairable_records(&self) -> usize {
+        self.0.agenda.unrepairable()
     }
 
     /// How many channels have yet to be compared. Until then, [`Self::short_records`] may be too low.
@@ -258,6 +274,7 @@ impl VaultService {
                 is_checking = false;
             }
             self.0.metrics.short_records.set(gauge(self.short_records()));
+            self.0.metrics.unrepairable_records.set(gauge(self.unrepairable_records()));
             self.0.metrics.unchecked_channels.set(gauge(self.unchecked_channels()));
             sleep(SHORT_RECORDS_PAUSE).await;
             let new = self.0.agenda.take_new();

@@ -3,6 +3,7 @@
 use std::ops::ControlFlow;
 
 use carecord_health::access;
+use carecord_health::homes::vault_key;
 use carecord_health::ids::{Id, MspId};
 use carecord_health::keys::custodian_id;
 use carecord_health::model::Record;
@@ -35,6 +36,8 @@ pub(super) struct Row {
     /// Whether it is also for the patient.
     pub(super) is_patients: bool,
     pub(super) spare: Option<SpareShare>,
+    /// Whether its holder has registered another key since, and cannot read it.
+    is_spare_useless: bool,
     pub(super) generation: ShareGeneration,
     /// Whether this vault is to begin its refresh.
     pub(super) is_due: bool,
@@ -58,7 +61,8 @@ impl Row {
     }
 
     pub(super) fn lacks_spare_for(&self, holder: &MspId) -> bool {
-        !self.is_card && self.spare.as_ref().is_none_or(|it| it.holder != holder.as_str())
+        let is_usable = |it: &SpareShare| it.holder == holder.as_str() && !self.is_spare_useless;
+        !self.is_card && !self.spare.as_ref().is_some_and(is_usable)
     }
 }
 
@@ -84,6 +88,13 @@ impl Inner {
             let is_current = !is_card && data_key == record.data_key;
             let Mark { generation, is_due, .. } =
                 Mark::decode(value).map_err(|_| Error::Damaged)?;
+            let spare = spare_of(value);
+            let is_spare_useless = spare.as_ref().is_some_and(|spare| {
+                let holder = MspId::new(spare.holder.as_str());
+                holder
+                    .and_then(|it| vault_key(&self.state(channel), &it))
+                    .is_some_and(|it| it != spare.holder_key)
+            });
             rows.push(Row {
                 key: key.to_owned(),
                 value: value.to_vec(),
@@ -91,13 +102,20 @@ impl Inner {
                 is_card,
                 is_current,
                 is_patients: is_current && wrap.recipient_id == record.owner.as_str(),
-                spare: spare_of(value),
+                spare,
+                is_spare_useless,
                 generation: generation.unwrap_or_default(),
                 is_due,
             });
             Ok(ControlFlow::Continue(()))
         })?;
         Ok(rows)
+    }
+
+    /// Whether this vault has its share of the patient's own key to a record.
+    pub(crate) fn has_patients_share(&self, channel: &str, id: &Id) -> Result<bool, Error> {
+        let Some(record) = access::record(&self.state(channel), id) else { return Ok(false) };
+        Ok(self.rows(channel, &record)?.iter().any(|it| it.is_patients))
     }
 
     /// The next page of the records in the ledger.

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use carecord_health::homes::vault_key;
 use carecord_health::ids::MspId;
 use carecord_proto::carecord::vault::{
     ComparedRecord, OfferedRow, RecordDifference, ShareGeneration, SharePart, SpareShare, Wrap,
@@ -153,10 +154,14 @@ impl<'a> Merge<'a> {
                 changes.replaced.push((row, next));
                 continue;
             }
-            let spare = self.new_spare(&row, purpose).or_else(|| self.kept_spare(&row));
+            let new = self.new_spare(&row, purpose);
+            let (is_renewed, spare) = (new.is_some(), new.or_else(|| self.kept_spare(&row)));
             is_short |= match self.holding.partner() {
                 Some(partner) => {
-                    spare.is_none() && row.is_patients && self.answers.contains_key(partner)
+                    !is_renewed
+                        && row.lacks_spare_for(partner)
+                        && row.is_patients
+                        && self.answers.contains_key(partner)
                 }
                 None => spare.is_some(),
             };
@@ -256,7 +261,8 @@ impl<'a> Merge<'a> {
                 holder,
             )?);
         }
-        Some(SpareShare { holder: holder.to_string(), parts })
+        let holder_key = vault_key(&self.vault.state(self.channel), holder)?.into();
+        Some(SpareShare { holder: holder.to_string(), parts, holder_key })
     }
 
     /// A third holder's spare share stays until that holder has the row. A partner's stays as long as the row.

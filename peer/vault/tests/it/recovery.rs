@@ -195,7 +195,8 @@ async fn a_record_with_one_share_left_is_reported_and_no_share_is_made_up() {
     scene.restart(0).await;
     scene
         .until(async || {
-            scene.short().iter().sum::<usize>() > 0 && scene.fleet.file(0, &scene.cid).exists()
+            scene.fleet.vault(0).service.unrepairable_records() == 1
+                && scene.fleet.file(0, &scene.cid).exists()
         })
         .await;
     assert_eq!(scene.released(&scene.record, 0).await, None);
@@ -311,4 +312,21 @@ async fn a_record_that_is_committed_after_its_vault_was_lost_has_its_ciphertext(
     scene.fleet.ward.record_as(&scene.fleet.author, &scene.patient, &cid, id);
     scene.restart(0).await;
     scene.until(async || scene.fleet.readable(&cid, sealed).await.contains(&0)).await;
+}
+
+#[tokio::test]
+async fn a_partners_spare_shares_are_renewed_when_it_registers_another_key() {
+    let mut scene = Scene::of(2).await;
+    scene.store(&scene.record).await;
+    scene.protect().await.unwrap();
+    scene.stop(1).await;
+    std::fs::remove_file(scene.fleet.dir(1).join("custodian.key")).unwrap();
+    scene.start(1).await;
+    assert!(scene.fleet.vault(1).service.has_other_key(CHANNEL));
+    scene.fleet.ward.register_custodian(scene.fleet.vault(1));
+    scene.fleet.vault(0).service.check_channel(CHANNEL);
+    scene.until(async || scene.is_idle()).await;
+    scene.lose(1).await;
+    scene.restart(1).await;
+    scene.until(async || scene.has_its_share(1).await).await;
 }

@@ -1,7 +1,7 @@
 //! The vault as a custodian: its key, its shares for emergencies, and what it refused.
 
 use carecord_proto::carecord::vault::{
-    CustodianHeader, Refusal, RefusalsHeader, ReleaseShareHeader, Wrap,
+    CustodianHeader, CustodianResponse, Refusal, RefusalsHeader, ReleaseShareHeader, Wrap,
 };
 
 use super::{Vault, failed, header};
@@ -12,11 +12,20 @@ use crate::Error;
 impl Vault {
     /// The public key of the vault's organisation as custodian, for its administrator to register.
     pub async fn custodian_key(&self) -> Result<Vec<u8>, Error> {
+        Ok(self.custodian().await?.public_key.into())
+    }
+
+    /// Why writes cannot rely on the vault now, such as a full disk. `None` if they can.
+    pub async fn write_obstacle(&self) -> Result<Option<String>, Error> {
+        Ok(Some(self.custodian().await?.write_obstacle).filter(|it| !it.is_empty()))
+    }
+
+    async fn custodian(&self) -> Result<CustodianResponse, Error> {
         let header = header!(self, "Custodian", CustodianHeader {});
         let signed = self.sign(&header)?;
         let sent = self.ask(signed, |mut at, it| async move { at.custodian(it).await });
         let answer = sent.await.map_err(failed)?;
-        Ok(answer.into_inner().public_key.into())
+        Ok(answer.into_inner())
     }
 
     /// Asks for this custodian's share of a data key, against one's committed `records:Open` for emergency treatment.

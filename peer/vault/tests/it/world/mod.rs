@@ -20,7 +20,7 @@ use carecord_comm::vault::recovery_server::RecoveryServer;
 use carecord_comm::vault::replication_server::ReplicationServer;
 use carecord_comm::vault::vault_client::VaultClient;
 use carecord_comm::vault::vault_server::VaultServer;
-use carecord_health::ids::{Id, Kid};
+use carecord_health::ids::{Id, Kid, MspId};
 use carecord_health::keys;
 use carecord_monitoring::Registry;
 use carecord_msp::{Signer, SigningIdentity};
@@ -207,7 +207,13 @@ impl Ward {
     pub(crate) fn register_custodian(&self, vault: &Running) -> String {
         let admin = self.admins.iter().find(|admin| admin.caller().msp_id == vault.msp_id).unwrap();
         let id = Id::new(vault.custodian_id()).unwrap();
-        let (kid, registration) = registration(admin, &id, vault.custodian.public(), None);
+        let first = carecord_health::homes::vault_key(
+            &|key: &str| vault.view.health_value(CHANNEL, key),
+            &MspId::new(vault.msp_id.as_str()).unwrap(),
+        );
+        let first = first.map(|it| keys::kid(keys::SUITE_X25519_AES256GCM, &it));
+        let (kid, registration) =
+            registration(admin, &id, vault.custodian.public(), first.as_ref());
         self.submit(admin, &["identity:RegisterCustodian", &registration]);
         kid
     }

@@ -7,15 +7,16 @@ import { moment, t } from "../../texts.js";
  * @typedef {object} Verdict
  * @property {{ channel: string, available: boolean, survives_failure: boolean, down: string[] }[]} channels
  * @property {number | null} short_records
+ * @property {number} unrepairable_records
  * @property {number} damaged_files
  * @property {{ last_unix_s: number | null, overdue: boolean } | null} backup
  */
 
 /** What needs attention, each with its subject. @param {Verdict} verdict @returns {string[][]} */
-export function verdictTroubles({ channels, damaged_files: damaged, backup }) {
+export function verdictTroubles({ channels, unrepairable_records: lost, damaged_files: damaged, backup }) {
   return [
     ...channels.filter((it) => !it.available).map((it) => [it.channel, t("Records cannot be stored or opened.")]),
-    ...(damaged > 0 ? [[t("Damaged files"), t("Stored data is damaged. Check the nodes' logs.")]] : []),
+    ...(damaged > 0 || lost > 0 ? [[t("Damaged files"), t("Stored data is damaged. Check the nodes' logs.")]] : []),
     ...(backup?.overdue ? [[t("Last backup"), t("A backup is overdue.")]] : []),
   ];
 }

@@ -31,6 +31,7 @@ pub(super) const KINDS: [Kind; 7] = [
     Kind::FullDisk,
     Kind::ReplaceWitness,
 ];
+const FILL_ATTEMPTS: usize = 30;
 /// What a byte can be changed in, below a host's `nodes`.
 const DAMAGEABLE: [&str; 3] =
     ["peer/data/ledgers/*/blocks/*.log", "orderer/data/*/*.log", CIPHERTEXTS];
@@ -83,8 +84,7 @@ impl<'a> Nemesis<'a> {
             }
             Kind::Damage => self.damage(host, DAMAGEABLE[choice % DAMAGEABLE.len()], rng).await?,
             Kind::FullDisk => {
-                let used = cluster.run(host, "df --output=used -k /srv | tail -n 1").await?;
-                self.resize(host, &format!("size={used}k")).await?;
+                self.fill(host).await?;
                 "start".to_owned()
             }
             Kind::ReplaceWitness => {
@@ -148,6 +148,18 @@ impl<'a> Nemesis<'a> {
             .checked_rem(files.lines().count())
             .and_then(|at| files.lines().nth(at))
             .map(str::to_owned))
+    }
+
+    /// A disk cannot shrink below what it holds, and the host writes meanwhile.
+    async fn fill(&self, host: &str) -> Outcome<()> {
+        let mut attempts = 1..FILL_ATTEMPTS;
+        loop {
+            let used = self.cluster.run(host, "df --output=used -k /srv | tail -n 1").await?;
+            match self.resize(host, &format!("size={used}k")).await {
+                Err(_) if attempts.next().is_some() => {}
+                filled => return filled,
+            }
+        }
     }
 
     async fn resize(&self, host: &str, size: &str) -> Outcome<()> {

@@ -59,10 +59,12 @@ impl History {
         let erased = self.records.iter().filter(|it| it.is_erased == Some(true));
         let erased = Vec::from_iter(erased.map(|it| it.cid.as_str())).join(" ");
         for (host, ..) in HOSTS {
-            let left = cluster.run(host, &format!("soon lacks {erased}")).await.err();
-            found.extend(left.map(|it| {
-                format!("{host} has the ciphertext of an erased record: {}", it.cause())
-            }));
+            let left = cluster.attempt(host, &format!("soon lacks {erased}")).await;
+            let left = left
+                .map_or_else(|it| Some(it.placed_cause()), |it| (!it.ok).then(|| it.last_words()));
+            found.extend(
+                left.map(|it| format!("{host} has the ciphertext of an erased record: {it}")),
+            );
         }
         if self.records.is_empty() {
             found.push("no record was acknowledged".to_owned());

@@ -71,7 +71,7 @@ impl Probes {
                 };
                 channels
                     .iter()
-                    .any(|it| it["channel"].as_str().is_some_and(is_its) && it["available"] == true)
+                    .any(|it| it["channel"].as_str().is_some_and(is_its) && it["opens"] == true)
             };
             let differing = Vec::from_iter(
                 left.iter()
