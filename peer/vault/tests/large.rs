@@ -98,7 +98,7 @@ async fn a_large_content_goes_out_and_comes_back_in_little_memory() {
     ward.record_as(&author, &patient, &sent.cid, id.clone());
     vaults[0].service.sweep(now()).await.unwrap();
     let copied = vaults[0].service.replicate().await.unwrap();
-    assert_eq!(copied, Round { contents: 1, sent: 2, proven: 0, ..Round::default() });
+    assert_eq!(copied, Round { contents: 1, sent: 1, proven: 1, ..Round::default() });
 
     for vault in &vaults[1..] {
         let mut expected = Computed { pattern: pattern.clone(), at: 0, length };

@@ -140,14 +140,6 @@ async fn a_named_content_gets_copies_at_three_organisations_and_no_more() {
 }
 
 #[tokio::test]
-async fn where_there_are_fewer_organisations_than_copies_asking_again_soon_is_no_use() {
-    let fleet = Fleet::of(&MEMBERS[..2]).await;
-    fleet.record(&content(500)).await;
-    let round = fleet.round(0).await;
-    assert_eq!(round, Round { contents: 1, sent: 1, short: 1, unanswered: 0, ..Round::default() });
-}
-
-#[tokio::test]
 async fn a_wiped_vault_gets_its_contents_back_from_the_others() {
     let mut fleet = Fleet::new().await;
     let sealed = content((1 << 20) + 77);

@@ -105,6 +105,8 @@ impl Scene {
     /// Stops a vault, and leaves it what a backup from before the record has: its key.
     pub(crate) async fn lose(&mut self, at: usize) {
         self.stop(at).await;
+        // It opens only when the stopped vault has let go of it.
+        drop(crate::world::open(&self.fleet.dir(at).join("wraps")).await);
         for store in ["wraps", "contents"] {
             std::fs::remove_dir_all(self.fleet.dir(at).join(store)).unwrap();
         }

@@ -397,7 +397,7 @@ async fn connected(address: SocketAddr) -> VaultClient<Channel> {
 }
 
 /// Connections of a vault that was stopped have tasks of their own, which let go of its stores a moment later.
-async fn open(path: &Path) -> Store {
+pub(crate) async fn open(path: &Path) -> Store {
     let mut opened = Store::open(path, now());
     for _ in 0..100 {
         if opened.is_ok() {
