@@ -50,7 +50,7 @@ fn report_block(peer: &Peer, channel: &Channel, number: u64, vault: &VaultServic
             CUSTODIAN_REGISTERED => peer
                 .channels()
                 .iter()
-                .filter(|it| home::parent(it.id()).unwrap_or(it.id()) == channel.id())
+                .filter(|it| home::parent(it.id()).unwrap_or_else(|| it.id()) == channel.id())
                 .for_each(|it| vault.check_channel(it.id())),
             _ => {}
         }
