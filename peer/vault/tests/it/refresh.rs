@@ -51,9 +51,9 @@ async fn each_refresh_makes_all_earlier_shares_worthless() {
         assert_eq!((fitting(&scene, &now, &now), fitting(&scene, &now, &earlier)), (6, 0));
         earlier.extend(now);
     }
-    for at in 0..3 {
+    for (at, share) in original(&scene).iter().enumerate() {
         scene.fleet.vault(at).service.sweep(now()).await.unwrap();
-        assert!(!on_disk(scene.fleet.dir(at), &earlier[at].ciphertext));
+        assert!(!on_disk(scene.fleet.dir(at), &share.ciphertext));
     }
 }
 
