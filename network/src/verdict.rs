@@ -85,11 +85,11 @@ impl Verdict {
             let count = self.unrepairable_records;
             format!("records that no vault can complete: {count}. See `carecord explain CarecordDataDamaged`")
         });
-        let overdue = self
-            .backup
-            .as_ref()
-            .filter(|it| it.overdue && it.every.is_some())
-            .map(|_| "the scheduled backup is overdue".to_owned());
+        let overdue = self.backup.as_ref().and_then(|it| match it.lacks_vault_key {
+            true => Some("no backup has the vault's new key. Take one now".to_owned()),
+            false => (it.overdue && it.every.is_some())
+                .then(|| "the scheduled backup is overdue".to_owned()),
+        });
         unavailable.chain(damaged).chain(lost).chain(overdue).collect()
     }
 

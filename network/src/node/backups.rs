@@ -39,7 +39,7 @@ pub(super) fn start(config_file: &Path, registry: &Registry) {
                 // A cause or a path can contain a user's name.
                 tracing::error!(
                     code = failure.code(),
-                    "a scheduled backup failed; `carecord backup schedule` shows the cause"
+                    "a scheduled backup failed; repeat the command `carecord backup schedule --to ...` to see the cause"
                 );
                 retry_at = now_unix_s() + settings.interval_s().min(RETRY_MAX_S);
             }
@@ -53,7 +53,8 @@ fn take_if_due(dir: &NetworkDir, settings: &Settings) -> Outcome<()> {
     // A time in the future comes from a wrong clock, and must not stop the schedule.
     let is_recent =
         |last: i64| (0..settings.interval_s()).contains(&now_unix_s().saturating_sub(last));
-    if BackupStatus::of(dir).last_unix_s.is_some_and(is_recent)
+    let status = BackupStatus::of(dir);
+    if status.last_unix_s.is_some_and(is_recent) && !status.lacks_vault_key
         || catch_up::is_pending(&dir.read()?)
     {
         return Ok(());

@@ -56,7 +56,7 @@ pub(super) async fn run(
     let routes = vault::add_to(peer.routes_behind(gate.clone()), &vault, &gate);
     let handle = peer.serve(routes).await.map_err(|error| failed(config, &error))?;
     crate::homes::watch::start(path, &peer, &vault);
-    super::vault_key::keep_registered(path, Arc::clone(&peer), vault.clone());
+    super::vault_key::guard(path, &config.data_dir, Arc::clone(&peer), vault.clone());
     crate::verdict::watch::start(path, &config.msp_id, &observed.registry);
     crate::further_host::relist_if_restored(path, catch_up);
     let (watched, progress) = (Arc::clone(&peer), catch_up.clone());

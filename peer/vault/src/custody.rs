@@ -40,21 +40,39 @@ pub fn custodian_key(path: &Path) -> Result<EncryptionKey, Error> {
         }
         Err(error) if error.kind() == ErrorKind::NotFound => {
             let key = EncryptionKey::random();
-            let draft = path.with_extension("new");
-            let mut options = OpenOptions::new();
-            let options = options.write(true).create(true).truncate(true).mode(SECRET_MODE);
-            let mut file = options.open(&draft).map_err(failed)?;
-            file.write_all(&key.to_bytes()).and_then(|()| file.sync_all()).map_err(failed)?;
-            std::fs::rename(&draft, path).map_err(failed)?;
-            let folder = path.parent().unwrap_or_else(|| Path::new("."));
-            File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed)?;
+            write_key(path, &key)?;
             Ok(key)
         }
         Err(error) => Err(failed(error)),
     }
 }
 
+fn write_key(path: &Path, key: &EncryptionKey) -> Result<(), Error> {
+    let failed = |source| Error::disk(path)(source);
+    let draft = path.with_extension("new");
+    let mut options = OpenOptions::new();
+    let options = options.write(true).create(true).truncate(true).mode(SECRET_MODE);
+    let mut file = options.open(&draft).map_err(failed)?;
+    file.write_all(&key.to_bytes()).and_then(|()| file.sync_all()).map_err(failed)?;
+    std::fs::rename(&draft, path).map_err(failed)?;
+    let folder = path.parent().unwrap_or_else(|| Path::new("."));
+    File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed)?;
+    Ok(())
+}
+
 impl VaultService {
+    /// Whether a file holds the key that this vault uses.
+    pub fn is_key_in(&self, path: &Path) -> bool {
+        let stored = std::fs::read(path).map(Zeroizing::new);
+        stored.is_ok_and(|it| it.as_slice() == self.0.custodian.to_bytes().as_slice())
+    }
+
+    /// Replaces a damaged key file.
+    pub fn write_key_to(&self, path: &Path) -> Result<(), Error> {
+        self.0.metrics.damage_found.inc();
+        write_key(path, &self.0.custodian)
+    }
+
     /// Whether the channel has registered another key for this vault. It then cannot read the spare shares that are kept for it.
     pub fn has_other_key(&self, channel: &str) -> bool {
         self.0.has_other_key(channel)

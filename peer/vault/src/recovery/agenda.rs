@@ -22,7 +22,9 @@ use crate::{Error, VaultService};
 /// A check that ends within this time has mostly waited for other vaults, so it is repeated without a rest.
 const QUICK_CHECK: Duration = Duration::from_secs(5);
 /// After so many attempts in a row to which all its holders have answered, a short record counts as unrepairable.
-const FRUITLESS_MAX: u32 = 20;
+const FRUITLESS_MAX: u32 = 10;
+/// Such a record is then tried only in one of so many passes through the queue.
+const UNREPAIRABLE_EVERY: u32 = 10;
 
 /// A channel, and a record of it.
 type Place = (String, Id);
@@ -112,6 +114,11 @@ impl Agenda {
         }
     }
 
+    fn drop_unrepairable(&self, page: &mut Vec<Place>) {
+        let entries = self.0.lock();
+        page.retain(|it| entries.fruitless.get(it).is_none_or(|count| *count < FRUITLESS_MAX));
+    }
+
     fn unrepairable(&self) -> usize {
         let Entries { queues, fruitless, .. } = &mut *self.0.lock();
         fruitless.retain(|place, _| queues[Need::Repair as usize].contains_key(place));
@@ -164,12 +171,16 @@ impl VaultService {
     }
 
     async fn retry_short(&self) {
-        let mut after = None;
+        let (mut after, mut passes) = (None, 0_u32);
         loop {
-            let page = self.0.agenda.page_after(Need::Repair, after.as_ref());
+            let mut page = self.0.agenda.page_after(Need::Repair, after.as_ref());
             after = page.last().cloned();
+            passes = passes.wrapping_add(after.is_none().into());
+            if passes % UNREPAIRABLE_EVERY != 0 {
+                self.0.agenda.drop_unrepairable(&mut page);
+            }
             let mut has_progressed = false;
-            if let Some((channel, _)) = &after {
+            if let Some((channel, _)) = after.as_ref().filter(|_| !page.is_empty()) {
                 let (records, count) =
                     (Vec::from_iter(page.iter().map(|it| it.1.clone())), self.short_records());
                 let report = logged(self.reconcile(channel, records, Purpose::Retry).await);

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use carecord_health::homes::vault_key;
 use carecord_health::ids::MspId;
+use carecord_health::model::RecordStatus;
 use carecord_proto::carecord::vault::{
     ComparedRecord, OfferedRow, RecordDifference, ShareGeneration, SharePart, SpareShare, Wrap,
 };
@@ -120,7 +121,9 @@ impl<'a> Merge<'a> {
         let rows = self.vault.rows(self.channel, &self.holding.record)?;
         let is_unanswered = !self.answers.is_empty() && self.answered().next().is_none();
         report.unanswered += usize::from(is_unanswered);
-        let mut is_short = is_unanswered && !rows.iter().any(|it| it.is_current);
+        // A record in force whose key shares all holders have lost must not look complete.
+        let needs_key = is_unanswered || self.holding.record.status == RecordStatus::Active;
+        let mut is_short = needs_key && !rows.iter().any(|it| it.is_current);
         let (recovered, replaced, spares) = (Vec::new(), Vec::new(), Vec::new());
         let mut changes = Changes { holding: self.holding, recovered, replaced, spares };
         let (offers, asked) = (self.offers(), HashSet::<&u64>::from_iter(&self.asked.rows));

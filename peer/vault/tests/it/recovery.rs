@@ -227,7 +227,7 @@ async fn a_lost_vault_recovers_every_page_from_the_holders_of_each_record() {
     }
     scene.lose(1).await;
     scene.restart(1).await;
-    scene.until(async || scene.is_idle()).await;
+    scene.until(async || scene.fleet.vault(1).service.unchecked_channels() == 0).await;
     for record in stored {
         assert_eq!(scene.released(record, 1).await, scene.share(record, 1));
     }
@@ -331,4 +331,11 @@ async fn a_partners_spare_shares_are_renewed_when_it_registers_another_key() {
     scene.lose(1).await;
     scene.restart(1).await;
     scene.until(async || scene.has_its_share(1).await).await;
+}
+
+#[tokio::test]
+async fn a_record_whose_shares_every_holder_has_lost_is_reported() {
+    let scene = Scene::of(2).await;
+    scene.fleet.vault(0).service.check_channel(CHANNEL);
+    scene.until(async || scene.fleet.vault(0).service.unrepairable_records() == 1).await;
 }
