@@ -163,7 +163,7 @@ fn a_backup_that_lacks_a_record_fails_and_can_still_be_restored() {
     let record = files(&contents).into_iter().find(|it| it.ends_with(cid.as_str().unwrap()));
     fs::remove_file(contents.join(record.unwrap())).unwrap();
 
-    let incomplete = ["CR-SNP-007", "this backup is incomplete", "lacked: 1"];
+    let incomplete = ["CR-SNP-007", "this backup is incomplete", "damaged or missing: 1"];
     hosts.refuses("A", CREATE, &incomplete);
     let listed = hosts.run("", "backup list --in backups");
     let folder = listed["backups"][0]["folder"].as_str().unwrap();
