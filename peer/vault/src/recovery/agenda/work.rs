@@ -1,0 +1,180 @@
+//! The loops that work through the agenda.
+//!
+//! An idle vault compares one page of each channel at each pause, however many records there are.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use carecord_health::ids::Id;
+use tokio::time::{Instant, sleep};
+use tonic::Status;
+
+use super::{Need, Place};
+use crate::limits::{RECORDS_PER_COMPARISON, SHORT_RECORDS_PAUSE, SWEEP_PAUSE, SWEEP_REST};
+use crate::recovery::reconcile::{Purpose, Report};
+use crate::service::Inner;
+use crate::{Error, VaultService};
+
+/// A check that ends within this time has mostly waited for other vaults, so it is repeated without a rest.
+const QUICK_CHECK: Duration = Duration::from_secs(5);
+/// An unrepairable record is tried only in one of so many passes through the queue.
+const UNREPAIRABLE_EVERY: u32 = 10;
+
+impl VaultService {
+    /// Works through the agenda until the future is dropped. After each `pause` it also compares one page of each channel.
+    pub async fn keep_complete(&self, channels: impl Fn() -> Vec<String>, pause: Duration) {
+        tokio::join!(
+            self.retry_short(),
+            self.continue_refreshes(&channels),
+            self.check_channels(),
+            self.watch_new(),
+            self.scrub(&channels, pause)
+        );
+    }
+
+    async fn retry_short(&self) {
+        let (mut after, mut passes) = (None, 0_u32);
+        loop {
+            let mut page = self.0.agenda.page_after(Need::Repair, after.as_ref());
+            after = page.last().cloned();
+            passes = passes.wrapping_add(after.is_none().into());
+            if passes % UNREPAIRABLE_EVERY != 0 {
+                self.0.agenda.drop_unrepairable(&mut page);
+            }
+            let mut has_progressed = false;
+            if let Some((channel, _)) = after.as_ref().filter(|_| !page.is_empty()) {
+                let (records, count) =
+                    (Vec::from_iter(page.iter().map(|it| it.1.clone())), self.short_records());
+                let report = logged(self.reconcile(channel, records, Purpose::Retry).await);
+                let is_fruitless =
+                    |it: &Report| it.failure.is_none() && it.unanswered == 0 && !it.has_progressed;
+                self.0.agenda.count_attempt(page, report.as_ref().is_some_and(is_fruitless));
+                has_progressed =
+                    report.is_some_and(|it| it.has_progressed) || self.short_records() < count;
+            }
+            if !has_progressed {
+                sleep(SHORT_RECORDS_PAUSE).await;
+            }
+        }
+    }
+
+    async fn continue_refreshes(&self, channels: impl Fn() -> Vec<String>) {
+        let mut has_refreshed = false;
+        loop {
+            if has_refreshed && self.refreshing_records() == 0 {
+                tracing::info!("the key shares are refreshed");
+                has_refreshed = false;
+            }
+            sleep(SHORT_RECORDS_PAUSE).await;
+            // A restored vault must first have its rows back, or they would not be marked.
+            let unchecked = self.0.agenda.0.lock().unchecked.clone();
+            for channel in channels().iter().filter(|it| !unchecked.contains_key(*it)) {
+                logged(self.refresh_after_replacement(channel).await);
+            }
+            let mut page = self.0.agenda.page_after(Need::Refresh, None);
+            while let Some(last) = page.last().cloned() {
+                let records = Vec::from_iter(page.into_iter().map(|it| it.1));
+                let report = logged(self.reconcile(&last.0, records, Purpose::Check).await);
+                has_refreshed |= report.as_ref().is_some_and(|it| !it.refreshing.is_empty());
+                if report.is_none_or(|it| it.failure.is_some() && !it.has_progressed) {
+                    sleep(SHORT_RECORDS_PAUSE).await;
+                }
+                page = self.0.agenda.page_after(Need::Refresh, Some(&last));
+            }
+        }
+    }
+
+    async fn check_channels(&self) {
+        let mut due = BTreeMap::<String, Instant>::new();
+        loop {
+            let unchecked = self.0.agenda.0.lock().unchecked.clone();
+            for (channel, added) in unchecked {
+                let begun = Instant::now();
+                if due.get(&channel).is_some_and(|due| begun < *due) {
+                    continue;
+                }
+                let is_checked = logged(self.check_all(&channel).await) == Some(true);
+                let mut entries = self.0.agenda.0.lock();
+                if is_checked && entries.unchecked.get(&channel) == Some(&added) {
+                    entries.unchecked.remove(&channel);
+                }
+                // Repeated checks of a large channel must leave the vault time to serve.
+                let rest = begun.elapsed().saturating_sub(QUICK_CHECK) * SWEEP_REST;
+                due.insert(channel, Instant::now() + rest.min(SWEEP_PAUSE));
+            }
+            sleep(SHORT_RECORDS_PAUSE).await;
+        }
+    }
+
+    /// Returns whether another holder has answered about every record. It gives up when none answers at all.
+    async fn check_all(&self, channel: &str) -> Result<bool, Status> {
+        let (mut after, mut is_checked) = (None, true);
+        loop {
+            let (report, last) = self.check_page(channel, after).await?;
+            is_checked &= report.unanswered == 0;
+            if last.is_none() || report.unanswered == RECORDS_PER_COMPARISON {
+                return Ok(is_checked);
+            }
+            after = last;
+        }
+    }
+
+    async fn watch_new(&self) {
+        let gauge = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+        let mut is_checking = false;
+        loop {
+            is_checking |= self.unchecked_channels() > 0;
+            if is_checking && self.unchecked_channels() + self.short_records() == 0 {
+                tracing::info!("the vault has all its key shares and ciphertexts");
+                is_checking = false;
+            }
+            self.0.metrics.short_records.set(gauge(self.short_records()));
+            self.0.metrics.unrepairable_records.set(gauge(self.unrepairable_records()));
+            self.0.metrics.unchecked_channels.set(gauge(self.unchecked_channels()));
+            sleep(SHORT_RECORDS_PAUSE).await;
+            let new = self.0.agenda.take_new();
+            if !new.is_empty() {
+                logged(
+                    self.blocking(move |inner| new.iter().try_for_each(|it| inner.look_at(it)))
+                        .await,
+                );
+            }
+        }
+    }
+
+    async fn scrub(&self, channels: impl Fn() -> Vec<String>, pause: Duration) {
+        let mut cursors = BTreeMap::<String, Id>::new();
+        loop {
+            sleep(pause).await;
+            for channel in BTreeSet::from_iter(channels()) {
+                let page = logged(self.check_page(&channel, cursors.remove(&channel)).await);
+                cursors.extend(page.and_then(|(_, last)| Some((channel, last?))));
+            }
+        }
+    }
+}
+
+impl Inner {
+    /// Notes a new record as short if something of it is missing here. No other vault is asked.
+    fn look_at(&self, (channel, record): &Place) -> Result<(), Error> {
+        let Some(holding) = self.holding(channel, record)? else { return Ok(()) };
+        let rows = self.rows(channel, &holding.record)?;
+        let has_key = rows.iter().any(|row| {
+            row.is_patients && !holding.partner().is_some_and(|it| row.lacks_spare_for(it))
+        });
+        if !(has_key || holding.others.is_empty())
+            || !self.absent_contents(channel, record)?.is_empty()
+        {
+            self.agenda.add_short(channel, record);
+        }
+        Ok(())
+    }
+}
+
+fn logged<T>(result: Result<T, Status>) -> Option<T> {
+    result
+        .inspect_err(|status| {
+            tracing::warn!(reason = status.message(), "records could not be compared")
+        })
+        .ok()
+}
