@@ -24,7 +24,7 @@ pub(super) const CHECKS: &[Check] = &[
         goal: "Five hosts with home channels and a circle work through 500 random faults over 20 seeds, one host at a time, and \
                nobody repairs anything. Every acknowledged record opens, nothing ended or erased is back, all chains agree, and \
                the verdict on health matches what opens",
-        work: |it| Box::pin(crate::lab::apart(it, "nemesis", Box::pin(nemesis::check(it)))),
+        work: |it| Box::pin(nemesis::check(it)),
     },
     Check {
         name: "nemesis-planted",

@@ -15,25 +15,35 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use carecord::error::Outcome;
+use futures::StreamExt;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use rand::{Rng, SeedableRng};
+use serde::{Deserialize, Serialize};
 
-use crate::{Context, Finding};
+use crate::program::Program;
+use crate::run::{child, cores};
+use crate::{Context, Finding, lab};
 use cluster::Cluster;
 use faults::{KINDS, Nemesis};
 use history::History;
 use verdicts::Probes;
 
-const SEEDS: u64 = 20;
+const NAME: &str = "nemesis";
+const SEED_VARIABLE: &str = "CARECORD_SEED";
+const FAULTS_VARIABLE: &str = "CARECORD_FAULTS";
+const SEEDS: usize = 20;
+/// Seeds run side by side, because each mostly waits for elections and timeouts.
+const SEEDS_PER_CORE: usize = 2;
+const SEED_TIMEOUT: Duration = Duration::from_secs(3_600);
 const FAULTS_PER_SEED: usize = 25;
 /// Milliseconds from a host's return to the next fault.
 const REST_MS: std::ops::Range<u64> = 2_000..5_000;
 
-#[derive(Default)]
+#[derive(Default, Serialize, Deserialize)]
 struct Tally {
     faults: BTreeMap<String, usize>,
-    operations: BTreeMap<&'static str, usize>,
+    operations: BTreeMap<String, usize>,
     verdicts: usize,
     violations: Vec<String>,
 }
@@ -44,37 +54,77 @@ impl Tally {
             self.violations.push(failure.placed_cause());
         }
     }
+
+    /// Adds what the run of one seed has found.
+    fn add_finding(&mut self, seed: u64, finding: Finding) {
+        let Some(Ok(other)) = finding.details.map(serde_json::from_value::<Self>) else {
+            let cause = finding.remark.unwrap_or_default();
+            return self.violations.push(format!("seed {seed}: {}: {cause}", finding.figure));
+        };
+        for (sums, counts) in
+            [(&mut self.faults, other.faults), (&mut self.operations, other.operations)]
+        {
+            counts.into_iter().for_each(|(kind, count)| *sums.entry(kind).or_default() += count);
+        }
+        self.verdicts += other.verdicts;
+        self.violations.extend(other.violations);
+    }
+
+    fn finding(&self, seeds: usize) -> Finding {
+        let Self { faults, operations, verdicts, violations } = self;
+        let figure = format!(
+            "{} faults over {seeds} seeds, {} acknowledged operations, {verdicts} verdicts compared: {}",
+            faults.values().sum::<usize>(),
+            operations.values().sum::<usize>(),
+            if violations.is_empty() { "no violation" } else { "violated" }
+        );
+        let finding = Finding::new(figure, violations.is_empty()).details(self);
+        violations
+            .iter()
+            .fold(finding.remark(format!("{faults:?}; {operations:?}")), Finding::remark)
+    }
 }
 
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let number = |name| std::env::var(name).ok().and_then(|it| it.parse::<u64>().ok());
-    let seeds = ((SEEDS as f64 * context.scale) as u64).max(1);
-    let faults = number("CARECORD_FAULTS")
+    let (first, seeds) = (number(SEED_VARIABLE).unwrap_or(0), context.scaled(SEEDS, 1));
+    let faults = number(FAULTS_VARIABLE)
         .map_or(if seeds > 1 { FAULTS_PER_SEED } else { KINDS.len() }, |it| it as usize);
-    let first = number("CARECORD_SEED").unwrap_or(0);
-    let (cluster, mut tally) = (Cluster::up(context).await?, Tally::default());
-    for seed in first..first + seeds {
-        tally.add_run(&cluster, seed, faults).await;
-        if !tally.violations.is_empty() {
-            let kept = context.reports.join(format!("nemesis-{seed}"));
-            cluster.keep_logs(&kept).await?;
-            tally.violations.push(format!(
-                "seed {seed}; the journal and the hosts' logs are in {}",
-                kept.display()
-            ));
-            break;
-        }
+    if seeds == 1 {
+        return lab::apart(context, NAME, Box::pin(one_seed(context, first, faults))).await;
     }
-    let Tally { faults, operations, verdicts, violations } = tally;
-    let figure = format!(
-        "{} faults over {seeds} seeds, {} acknowledged operations, {verdicts} verdicts compared: {}",
-        faults.values().sum::<usize>(),
-        operations.values().sum::<usize>(),
-        if violations.is_empty() { "no violation" } else { "violated" }
-    );
-    let finding =
-        Finding::new(figure, violations.is_empty()).remark(format!("{faults:?}; {operations:?}"));
-    Ok(violations.into_iter().fold(finding, Finding::remark))
+    let mut runs = futures::stream::iter((first..).take(seeds))
+        .map(async |seed| (seed, in_own_process(context, seed, faults).await))
+        .buffer_unordered(SEEDS_PER_CORE * cores::count());
+    let mut tally = Tally::default();
+    while let Some((seed, finding)) = runs.next().await {
+        tally.add_finding(seed, finding?);
+    }
+    Ok(tally.finding(seeds))
+}
+
+/// Each seed needs its own network namespace.
+async fn in_own_process(context: &Context, seed: u64, faults: usize) -> Outcome<Finding> {
+    let work = context.work.join(seed.to_string());
+    let context = Context { scale: 1.0 / SEEDS as f64, work, ..context.clone() };
+    let runner = Program::new(context.runner())
+        .env(SEED_VARIABLE, seed.to_string())
+        .env(FAULTS_VARIABLE, faults.to_string());
+    child::run(runner, &context, NAME, SEED_TIMEOUT).await
+}
+
+async fn one_seed(context: &Context, seed: u64, faults: usize) -> Outcome<Finding> {
+    let (cluster, mut tally) = (Cluster::up(context).await?, Tally::default());
+    tally.add_run(&cluster, seed, faults).await;
+    if !tally.violations.is_empty() {
+        let kept = context.reports.join(format!("nemesis-{seed}"));
+        cluster.keep_logs(&kept).await?;
+        let place = kept.display();
+        tally
+            .violations
+            .push(format!("seed {seed}; the journal and the hosts' logs are in {place}"));
+    }
+    Ok(tally.finding(1))
 }
 
 async fn run(cluster: &Cluster, seed: u64, faults: usize, tally: &mut Tally) -> Outcome<()> {
@@ -89,10 +139,9 @@ async fn run(cluster: &Cluster, seed: u64, faults: usize, tally: &mut Tally) -> 
     let (harmed, ()) = tokio::join!(harming, load::run(cluster, &history, seed, &is_over));
     harmed?;
     let history = history.into_inner();
-    history
-        .acknowledged
-        .iter()
-        .for_each(|(kind, count)| *tally.operations.entry(kind).or_default() += count);
+    history.acknowledged.iter().for_each(|(kind, count)| {
+        *tally.operations.entry((*kind).to_owned()).or_default() += count
+    });
     let agreement = cluster.await_agreement().await;
     tally.violations.extend(history.violations(cluster).await);
     agreement
