@@ -1,4 +1,4 @@
-//! Has the running vaults of a directory read all their encrypted records.
+//! Has the vaults of a directory read all their encrypted records.
 
 use carecord_proto::carecord::vault::ContentFault;
 use carecord_sdk::vault::{PeerAt, Vault};
@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
+use crate::node::config::NodeConfig;
 use crate::session::{Session, from_sdk};
 use crate::state::{NetworkFile, NodeEntry};
 
@@ -38,10 +39,14 @@ pub(crate) struct Fault {
 
 impl Check<'_> {
     /// How many records are damaged or missing afterwards, and whether every vault has answered.
+    /// The files of a vault that does not answer are compared with its own database.
     pub(crate) async fn count_missing(&self, session: &Session) -> (u64, bool) {
         let (reports, unanswered) = self.reports(session).await.unwrap_or_default();
         let faults = reports.iter().flat_map(|it| &it.faults).filter(|it| !it.repaired);
-        (faults.count() as u64, unanswered.is_none())
+        let is_silent =
+            |peer: &&NodeEntry| reports.iter().any(|it| it.node == peer.name && !it.complete);
+        let on_disk = session.file().nodes.iter().filter(is_silent).filter_map(missing_files);
+        ((faults.count() as u64).max(on_disk.sum()), unanswered.is_none())
     }
 
     /// Also returns the first failure to ask a vault.
@@ -95,6 +100,16 @@ impl Check<'_> {
         }
         Ok(())
     }
+}
+
+/// `None` if the contents are in an object store, or the database cannot be read. A backup then fails when it copies that database.
+fn missing_files(peer: &NodeEntry) -> Option<u64> {
+    let config = NodeConfig::load(&peer.config_file).ok()?;
+    if config.vault.is_some_and(|it| it.contents.is_some()) {
+        return None;
+    }
+    let vault = config.data_dir.join("vault");
+    carecord_vault::count_missing_files(&vault.join("wraps"), &vault.join("contents")).ok()
 }
 
 impl From<ContentFault> for Fault {

@@ -109,9 +109,7 @@ pub(crate) async fn take(session: &Session, settings: &Settings) -> Outcome<Path
     let (missing_records, is_checked) =
         Check { node: None, repair: true }.count_missing(session).await;
     if !is_checked {
-        tracing::warn!(
-            "the vault did not answer, so this backup is not checked for missing records"
-        );
+        tracing::warn!("the vault did not answer, so this backup is not compared with the ledger");
     }
     let job =
         Job { missing_records, schedule: Some(settings.id.clone()), ..Job::new(&settings.to) };

@@ -141,11 +141,11 @@ impl Backup {
     }
 }
 
-/// A backup copies the files that exist. Only a running vault can tell which ones are missing.
+/// A backup copies the files that exist. The vault knows which ones are missing.
 async fn count_missing(session: &Session, node: Option<&str>, output: Output) -> u64 {
     let (missing, is_checked) = Check { node, repair: false }.count_missing(session).await;
     if !is_checked {
-        output.warning("the vault did not answer, so this backup is not checked for missing records. Run `carecord vault verify` when the peer is up");
+        output.warning("the vault did not answer, so this backup is not compared with the ledger. Run `carecord vault verify` when the peer is up");
     }
     missing
 }

@@ -142,7 +142,7 @@ impl Contents {
 }
 
 /// The name of a ciphertext's file: two letters of the id spread the files over folders.
-fn name(cid: &str) -> Result<String, Error> {
+pub(crate) fn name(cid: &str) -> Result<String, Error> {
     if !content::is_id(cid) {
         return Err(Error::Malformed("content id"));
     }

@@ -13,7 +13,7 @@ use crate::claims::Claim;
 use crate::limits::BATCH_KEYS;
 use crate::{Error, Store};
 
-const PREFIX: &str = "k/";
+pub(crate) const PREFIX: &str = "k/";
 
 /// How many organisations keep a content.
 pub const COPIES: usize = 3;

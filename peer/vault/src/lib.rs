@@ -66,6 +66,7 @@ pub use service::VaultService;
 pub use store::Store;
 pub use sweep::Swept;
 pub use tree::BLOCK_BYTES;
+pub use verify::count_missing_files;
 
 /// A committed, valid transaction, as far as the vault looks at it.
 #[derive(Clone, Debug)]

@@ -1,19 +1,29 @@
 //! Checks of the ciphertexts that this vault keeps: the routine read-back, and an operator's check of all.
 
-use std::time::Duration;
+use std::path::Path;
+use std::time::{Duration, Instant};
 
 use carecord_comm::vault::maintenance_server::Maintenance;
+use carecord_database::Access;
+use carecord_health::ids::Id;
 use carecord_proto::carecord::vault::{ContentFault, SignedRequest, VerifyHeader, VerifyResponse};
+use rocksdb::Options;
 use tonic::{Request, Response, Status};
 
 use crate::caller::Verified;
-use crate::copies::Kept;
+use crate::copies::{self, Kept};
 use crate::limits::{
     READ_BACK_BYTES, READ_BACK_CONTENTS, READ_BACK_STEPS, VERIFIED_BYTES_PER_ANSWER,
     VERIFIED_FAULTS_PER_ANSWER,
 };
+use crate::requests::{id, unless_empty};
 use crate::service::Inner;
-use crate::{Error, VaultService};
+use crate::{Error, VaultService, contents};
+
+/// An operator's check goes through the vault's database, and then through the ledger. Cursors of the second part begin with this.
+const LEDGER_CURSOR: &str = "ledger/";
+/// After this time a page ends early, so that it is answered before the client's timeout.
+const FETCHING_PER_ANSWER: Duration = Duration::from_secs(5);
 
 #[tonic::async_trait]
 impl Maintenance for VaultService {
@@ -22,8 +32,26 @@ impl Maintenance for VaultService {
         request: Request<SignedRequest>,
     ) -> Result<Response<VerifyResponse>, Status> {
         let signed = request.into_inner();
-        let (header, page) = self.blocking(move |inner| inner.page_to_verify(&signed)).await?;
-        let mut answer = VerifyResponse::default();
+        let caller: Verified<VerifyHeader> = self.blocking(move |it| it.verify(&signed)).await?;
+        self.0.require_own_operator(&caller)?;
+        let header = caller.header;
+        let answer = match header.cursor.strip_prefix(LEDGER_CURSOR) {
+            Some(after) => {
+                self.verify_ledger(&header.channel_id, unless_empty(after.to_owned(), id)?).await
+            }
+            None => self.verify_kept(&header).await,
+        };
+        answer.map(Response::new)
+    }
+}
+
+impl VaultService {
+    /// Reads the next ciphertexts that the vault's database lists.
+    async fn verify_kept(&self, header: &VerifyHeader) -> Result<VerifyResponse, Status> {
+        let cursor = header.cursor.clone();
+        let page = self.blocking(move |inner| inner.page_to_verify(&cursor)).await?;
+        let mut answer =
+            VerifyResponse { cursor: LEDGER_CURSOR.to_owned(), ..VerifyResponse::default() };
         for kept in page {
             answer.cursor = kept.key();
             if kept.channel != header.channel_id {
@@ -39,11 +67,41 @@ impl Maintenance for VaultService {
                 break;
             }
         }
-        Ok(Response::new(answer))
+        Ok(answer)
     }
-}
 
-impl VaultService {
+    /// Finds the ciphertexts of the ledger's next records that the database does not list, as after the loss of the vault.
+    ///
+    /// Each is fetched first, because the copy of a new record may be on its way.
+    async fn verify_ledger(
+        &self,
+        channel: &str,
+        after: Option<Id>,
+    ) -> Result<VerifyResponse, Status> {
+        let name = channel.to_owned();
+        let records = self.blocking(move |it| it.records_after(&name, after.as_ref())).await?;
+        let (mut answer, begun) = (VerifyResponse::default(), Instant::now());
+        for record in records {
+            answer.cursor = format!("{LEDGER_CURSOR}{record}");
+            let name = channel.to_owned();
+            for kept in self.blocking(move |it| it.unlisted_contents(&name, &record)).await? {
+                if self.fetch_content(&kept).await || self.0.is_erased(channel, &kept.record) {
+                    continue;
+                }
+                answer.faults.push(ContentFault {
+                    cid: kept.cid.to_string(),
+                    missing: true,
+                    repaired: false,
+                    reason: "no other vault that answers has a copy".to_owned(),
+                });
+            }
+            if begun.elapsed() >= FETCHING_PER_ANSWER {
+                break;
+            }
+        }
+        Ok(answer)
+    }
+
     /// Reads all contents in turn and replaces damaged ones, until the future is dropped. Until damage is found, a record has one
     /// copy less than anybody knows. An object store guards its own data and charges for reads, so it gets one step for each pause.
     pub(crate) async fn keep_reading_back(&self, pause: Duration) {
@@ -94,14 +152,29 @@ impl VaultService {
 }
 
 impl Inner {
-    fn page_to_verify(&self, signed: &SignedRequest) -> Result<(VerifyHeader, Vec<Kept>), Error> {
-        let caller: Verified<VerifyHeader> = self.verify(signed)?;
-        self.require_own_operator(&caller)?;
-        if caller.header.cursor.is_empty() {
+    fn page_to_verify(&self, cursor: &str) -> Result<Vec<Kept>, Error> {
+        if cursor.is_empty() {
             // New records still count as uploads until the next sweep.
             self.settle_all()?;
         }
-        let page = self.store.kept_after(&caller.header.cursor)?;
-        Ok((caller.header, page))
+        self.store.kept_after(cursor)
     }
+
+    fn unlisted_contents(&self, channel: &str, record: &Id) -> Result<Vec<Kept>, Error> {
+        let mut absent = self.absent_contents(channel, record)?;
+        absent.retain(|it| !self.store.has(&it.key()).unwrap_or(false));
+        Ok(absent)
+    }
+}
+
+/// How many ciphertexts the database of a stopped vault lists that are not in its directory `contents`. No file is changed.
+pub fn count_missing_files(database: &Path, contents: &Path) -> Result<u64, Error> {
+    let db = carecord_database::open(database, Options::default(), Vec::new(), Access::ReadOnly)?;
+    let mut missing = 0;
+    for row in db.prefix_iterator(copies::PREFIX) {
+        let (key, value) = row?;
+        let Some(kept) = Kept::parse(&String::from_utf8_lossy(&key), &value) else { break };
+        missing += u64::from(!contents.join(contents::name(kept.cid.as_str())?).exists());
+    }
+    Ok(missing)
 }

@@ -65,7 +65,7 @@ impl VaultService {
 }
 
 impl Inner {
-    pub(super) fn absent_contents(&self, channel: &str, record: &Id) -> Result<Vec<Kept>, Error> {
+    pub(crate) fn absent_contents(&self, channel: &str, record: &Id) -> Result<Vec<Kept>, Error> {
         let mut absent = Vec::new();
         if self.is_erased(channel, record) || self.is_away(channel, record) {
             return Ok(absent);

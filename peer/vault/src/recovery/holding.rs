@@ -119,7 +119,7 @@ impl Inner {
     }
 
     /// The next page of the records in the ledger.
-    pub(super) fn records_after(
+    pub(crate) fn records_after(
         &self,
         channel: &str,
         after: Option<&Id>,

@@ -7,6 +7,7 @@ use std::time::Duration;
 use carecord_vault::limits::VERIFIED_FAULTS_PER_ANSWER;
 
 use crate::copies::Fleet;
+use crate::recovery::Scene;
 use crate::world::content;
 
 const MEMBERS: [&str; 3] = ["WardMSP", "ClinicMSP", "LabMSP"];
@@ -55,6 +56,22 @@ async fn missing_files_without_a_copy_are_reported_on_every_page() {
         fs::remove_file(fleet.file(0, &fleet.record(&content(100 + size)).await.1)).unwrap();
     }
     assert_eq!(verify(&fleet, true).await, [(true, false); VERIFIED_FAULTS_PER_ANSWER + 1]);
+}
+
+#[tokio::test]
+async fn a_content_that_only_the_ledger_lists_is_fetched_or_reported() {
+    for (is_copied, faults) in [(true, vec![]), (false, vec![(true, false)])] {
+        let mut scene = Scene::of(3).await;
+        if is_copied {
+            scene.fleet.round(0).await;
+        } else {
+            scene.stop(1).await;
+            scene.stop(2).await;
+        }
+        scene.lose(0).await;
+        scene.start(0).await;
+        assert_eq!(verify(&scene.fleet, false).await, faults);
+    }
 }
 
 #[tokio::test]
