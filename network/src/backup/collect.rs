@@ -29,6 +29,8 @@ const LEFT_OUT: [&str; 7] = [
     "data/snapshots/completed",
     "data/snapshots/in_progress",
 ];
+/// The encrypted records, in a peer's data directory.
+const CONTENTS: &str = "vault/contents";
 /// Locks of logs and databases.
 const LOCK: &str = "LOCK";
 /// Beside an orderer's log while blocks below it are missing. What else lies there stays out: by its own name for its
@@ -119,6 +121,23 @@ impl Collector {
             let path = self.place(&to)?;
             rows::dump(&from, &self.root.join(".secondary"), &path)?;
             self.note(&to, true)?;
+        }
+        self.drop_deleted(&data.join(CONTENTS), &to.join(CONTENTS))
+    }
+
+    /// Removes the copies of files that the node has deleted meanwhile. The copy of the vault's database may no longer list an
+    /// erased record, and a restored vault would then keep its ciphertext for ever.
+    fn drop_deleted(&mut self, from: &Path, to: &Path) -> Outcome<()> {
+        // A vault deletes no directory, so a missing one means that its volume is gone.
+        let is_deleted = |it: PathBuf| {
+            matches!(it.try_exists(), Ok(false)) && it.parent().is_some_and(Path::exists)
+        };
+        let source = |name: &str| Some(from.join(Path::new(name).strip_prefix(to).ok()?));
+        let names = self.manifest.files.keys().filter(|it| source(it).is_some_and(is_deleted));
+        for name in Vec::from_iter(names.cloned()) {
+            let path = self.root.join(&name);
+            fs::remove_file(&path).map_err(|error| Failure::file(&path, &error))?;
+            self.manifest.files.remove(&name);
         }
         Ok(())
     }
@@ -295,6 +314,23 @@ pub(super) fn sync_folders(folder: &Path) -> std::io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_record_that_is_erased_during_a_backup_is_not_in_it() {
+        let dir = tempfile::tempdir().unwrap();
+        let (from, backup, to) =
+            (dir.path().join("node"), dir.path().join("backup"), Path::new("data"));
+        let files = ["ab/erased", "ab/kept", "cd/unmounted"].map(|it| Path::new(CONTENTS).join(it));
+        files.iter().for_each(|it| crate::state::replace_file(&from.join(it), b"x").unwrap());
+        let mut collector = Collector::new(&backup, Vec::new(), Arc::default()).unwrap();
+        collector.data(&from, to, &[]).unwrap();
+
+        fs::remove_file(from.join(&files[0])).unwrap();
+        fs::remove_dir_all(from.join(CONTENTS).join("cd")).unwrap();
+        collector.drop_deleted(&from.join(CONTENTS), &to.join(CONTENTS)).unwrap();
+        assert_eq!(files.map(|it| backup.join(to).join(it).exists()), [false, true, true]);
+        assert_eq!(collector.manifest.files.len(), 2);
+    }
 
     #[test]
     fn what_can_be_made_again_is_left_out() {

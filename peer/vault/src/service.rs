@@ -20,7 +20,8 @@ use tonic::{Code, Request, Response, Status, Streaming};
 
 use crate::copying::Copying;
 use crate::limits::{
-    CHUNKS_WAITING, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX, WRITE_THREADS,
+    CHUNKS_WAITING, RETRY_PAUSE, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX,
+    WRITE_THREADS,
 };
 use crate::outgoing::Outgoing;
 use crate::recovery::agenda::Agenda;
@@ -116,7 +117,7 @@ impl VaultService {
         if self.0.limits.unnamed_seconds == 0 {
             tracing::warn!("contents that no record names are never removed, as configured");
         }
-        let mut erasures = Erasures::Due;
+        let (mut erasures, mut retry) = (Erasures::Due, RETRY_PAUSE);
         loop {
             let begun = std::time::Instant::now();
             let swept = self.sweep_with(erasures, now()).await;
@@ -124,7 +125,10 @@ impl VaultService {
                 tracing::warn!(reason = status.message(), "contents could not be looked through");
             }
             tokio::time::sleep((begun.elapsed() * SWEEP_REST).min(SWEEP_REST_MAX)).await;
-            let is_called = tokio::time::timeout(SWEEP_PAUSE, self.0.due.notified()).await.is_ok();
+            // A sweep that has failed, for example on a full disk, may have left an erasure undone.
+            retry = if swept.is_ok() { RETRY_PAUSE } else { (retry * 2).min(SWEEP_REST_MAX) };
+            let pause = if swept.is_ok() { SWEEP_PAUSE } else { retry };
+            let is_called = tokio::time::timeout(pause, self.0.due.notified()).await.is_ok();
             erasures = if is_called || swept.is_err() { Erasures::Due } else { Erasures::None };
         }
     }

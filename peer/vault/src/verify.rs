@@ -111,8 +111,11 @@ impl VaultService {
             tokio::time::sleep(if is_on_disk { pause / READ_BACK_STEPS } else { pause }).await;
             let (page, mut bytes) = (self.0.store.kept_in_turn(&after).unwrap_or_default(), 0);
             for kept in page.iter().take(READ_BACK_CONTENTS) {
-                // A known damage has its own, slower repetition.
-                if !self.0.is_damaged(&kept.cid) {
+                if self.0.is_erased(&kept.channel, &kept.record) {
+                    // A copy can arrive just after the sweep that followed its erasure.
+                    self.sweep_soon();
+                } else if !self.0.is_damaged(&kept.cid) {
+                    // A known damage has its own, slower repetition.
                     self.check_content(kept, true).await;
                 }
                 (after, bytes) = (kept.key(), bytes + kept.size);

@@ -1,5 +1,7 @@
 //! What becomes of the contents of an erased record.
 
+use std::time::Duration;
+
 use carecord_proto::carecord::vault::{Erasure, receipt::What};
 use carecord_vault::{Round, Swept, verify_receipt};
 use tonic::Code;
@@ -76,4 +78,31 @@ async fn what_another_record_names_stays_until_that_one_is_erased_too() {
     fleet.erase(&other, &second);
     assert_eq!(fleet.sweep(0).await.erased, 1);
     assert!(fleet.readable(&cid, &sealed).await.is_empty());
+}
+
+#[tokio::test]
+async fn an_erasure_that_a_disk_error_interrupts_is_repeated_soon() {
+    let fleet = Fleet::of(&MEMBERS).await;
+    let patient = fleet.ward.person("patient");
+    let (record, cid) = fleet.record_of(&patient, &patient, &content(1_000)).await;
+    fleet.round(0).await;
+    fleet.erase(&patient, &record);
+    // The vault cannot delete a directory that is in the place of a file.
+    let (file, tree) = (fleet.file(0, &cid), fleet.file(0, &cid).with_extension("tree"));
+    std::fs::remove_file(&file).and_then(|()| std::fs::create_dir(&file)).unwrap();
+    let pause = || tokio::time::sleep(Duration::from_millis(200));
+    let erased = tokio::time::timeout(Duration::from_secs(90), async {
+        // The tree is deleted just before the step that fails.
+        while tree.exists() {
+            pause().await;
+        }
+        std::fs::remove_dir(&file).unwrap();
+        while fleet.told(0, &record).await.is_empty() {
+            pause().await;
+        }
+    });
+    tokio::select! {
+        () = fleet.vault(0).service.keep_clean() => panic!("the sweeps have stopped"),
+        waited = erased => waited.unwrap(),
+    }
 }
