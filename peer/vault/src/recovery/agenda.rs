@@ -88,10 +88,10 @@ impl Agenda {
         page
     }
 
-    fn count_attempt(&self, page: Vec<Place>, have_all_answered: bool) {
+    fn count_attempt(&self, page: Vec<Place>, was_fruitless: impl Fn(&Id) -> bool) {
         let Entries { queues, fruitless, .. } = &mut *self.0.lock();
         for place in page {
-            if !(have_all_answered && queues[Need::Repair as usize].contains_key(&place)) {
+            if !(was_fruitless(&place.1) && queues[Need::Repair as usize].contains_key(&place)) {
                 fruitless.remove(&place);
                 continue;
             }

@@ -31,8 +31,11 @@ impl VaultService {
             .buffer_unordered(COPYING_AT_A_TIME);
         while let Some((is_fetched, kept)) = fetching.next().await {
             report.has_progressed |= is_fetched;
-            report.missing += u64::from(!is_fetched);
-            report.short.extend((!is_fetched).then_some(kept.record));
+            if !is_fetched {
+                report.missing += 1;
+                report.short.insert(kept.record.clone());
+                report.unsupplied.insert(kept.record);
+            }
         }
         Ok(())
     }

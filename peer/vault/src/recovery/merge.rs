@@ -123,7 +123,8 @@ impl<'a> Merge<'a> {
         report.unanswered += usize::from(is_unanswered);
         // A record in force whose key shares all holders have lost must not look complete.
         let needs_key = is_unanswered || self.holding.record.status == RecordStatus::Active;
-        let mut is_short = needs_key && !rows.iter().any(|it| it.is_current);
+        let lacks_key = needs_key && !rows.iter().any(|it| it.is_current);
+        let mut is_unsupplied = false;
         let (recovered, replaced, spares) = (Vec::new(), Vec::new(), Vec::new());
         let mut changes = Changes { holding: self.holding, recovered, replaced, spares };
         let (offers, asked) = (self.offers(), HashSet::<&u64>::from_iter(&self.asked.rows));
@@ -133,13 +134,15 @@ impl<'a> Merge<'a> {
                 // If all have answered, a row that only one holder has is what a deletion left behind.
                 let is_leftover =
                     offers.len() == 1 && self.answered().count() == self.answers.len();
-                is_short |= !is_leftover || offers.iter().any(|(_, it)| it.is_patients);
+                is_unsupplied |= !is_leftover || offers.iter().any(|(_, it)| it.is_patients);
                 continue;
             };
             changes.recovered.push(row);
         }
+        is_unsupplied |= lacks_key && changes.recovered.is_empty();
         // The next attempt collects the partner's spare shares for the recovered rows.
-        is_short |= self.holding.partner().is_some() && !changes.recovered.is_empty();
+        let mut is_short =
+            lacks_key || self.holding.partner().is_some() && !changes.recovered.is_empty();
         for row in rows {
             let generation = self.asked.generations.get(&row.tag).copied().unwrap_or(0);
             let is_compared = asked.contains(&row.tag) && generation == row.generation.id;
@@ -152,6 +155,7 @@ impl<'a> Merge<'a> {
                     .map(|(named, mark)| (named, Mark { is_due: row.is_due, ..mark })),
                 None => self.advanced(&row, is_compared, report),
             };
+            is_unsupplied |= offers.is_some() && next.is_none();
             if let Some(next) = next.filter(|_| !matches!(purpose, Purpose::Protect(_))) {
                 is_short |= row.spare.is_some();
                 changes.replaced.push((row, next));
@@ -172,7 +176,9 @@ impl<'a> Merge<'a> {
                 changes.spares.push((row, spare));
             }
         }
-        report.short.extend(is_short.then(|| self.holding.record.id.clone()));
+        let id = || self.holding.record.id.clone();
+        report.short.extend((is_short || is_unsupplied).then(id));
+        report.unsupplied.extend(is_unsupplied.then(id));
         Ok(changes)
     }
 

@@ -37,6 +37,8 @@ pub(crate) struct Report {
     pub(super) missing: u64,
     /// The records that need another attempt.
     pub(super) short: BTreeSet<Id>,
+    /// Those among them of which no answer supplied what this vault lacks. The others only wait.
+    pub(super) unsupplied: BTreeSet<Id>,
     /// The records whose refresh is not finished.
     pub(super) refreshing: BTreeSet<Id>,
     /// Whether something was stored, or another holder was told to recover something.

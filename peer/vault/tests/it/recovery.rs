@@ -268,6 +268,19 @@ async fn a_deleted_share_takes_its_spare_share_along() {
 }
 
 #[tokio::test]
+async fn a_share_that_only_waits_after_a_deletion_is_not_reported_as_lost() {
+    let scene = Scene::of(3).await;
+    scene.store(&scene.record).await;
+    let (vault, begun) = (scene.fleet.vault(0), std::time::Instant::now());
+    let client = vault.sdk(&scene.patient).await;
+    client.delete_wraps(&scene.record.id, Some(&scene.patient.kid)).await.unwrap();
+    vault.service.check_channel(CHANNEL);
+    // A record counts as lost after ten attempts, which are two seconds apart.
+    scene.until(async || begun.elapsed() > Duration::from_secs(25)).await;
+    assert_eq!((vault.service.short_records(), vault.service.unrepairable_records()), (1, 0));
+}
+
+#[tokio::test]
 async fn a_write_is_not_confirmed_while_one_vault_alone_has_it() {
     let mut scene = Scene::of(3).await;
     scene.store(&scene.record).await;

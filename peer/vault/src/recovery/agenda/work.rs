@@ -11,7 +11,7 @@ use tonic::Status;
 
 use super::{Need, Place};
 use crate::limits::{RECORDS_PER_COMPARISON, SHORT_RECORDS_PAUSE, SWEEP_PAUSE, SWEEP_REST};
-use crate::recovery::reconcile::{Purpose, Report};
+use crate::recovery::reconcile::Purpose;
 use crate::service::Inner;
 use crate::{Error, VaultService};
 
@@ -46,9 +46,12 @@ impl VaultService {
                 let (records, count) =
                     (Vec::from_iter(page.iter().map(|it| it.1.clone())), self.short_records());
                 let report = logged(self.reconcile(channel, records, Purpose::Retry).await);
-                let is_fruitless =
-                    |it: &Report| it.failure.is_none() && it.unanswered == 0 && !it.has_progressed;
-                self.0.agenda.count_attempt(page, report.as_ref().is_some_and(is_fruitless));
+                let answered = report
+                    .as_ref()
+                    .filter(|it| it.failure.is_none() && it.unanswered == 0 && !it.has_progressed);
+                self.0.agenda.count_attempt(page, |id| {
+                    answered.is_some_and(|it| it.unsupplied.contains(id))
+                });
                 has_progressed =
                     report.is_some_and(|it| it.has_progressed) || self.short_records() < count;
             }

@@ -63,6 +63,9 @@ impl Probes {
             if asked.elapsed() > STATUS_MAX {
                 return vec![format!("at {host}, `network status` gave no verdict in time")];
             }
+            if status["verdict"]["unrepairable_records"].as_u64().is_some_and(|it| it > 0) {
+                return vec![format!("at {host}, the verdict reports a lost record")];
+            }
             let channels = status["verdict"]["channels"].as_array().cloned().unwrap_or_default();
             let is_available = |probe: &Probe| {
                 let is_its = |name: &str| {
