@@ -31,7 +31,7 @@ pub(crate) struct Verdict {
     short_records: Option<u64>,
     /// Those among them that no vault can complete.
     unrepairable_records: u64,
-    /// Block logs and encrypted records with damage that is not repaired.
+    /// Block logs, databases and encrypted records with damage that is not repaired.
     damaged_files: u64,
     /// Only for a host with nodes.
     backup: Option<BackupStatus>,
@@ -47,9 +47,7 @@ impl Verdict {
             .filter(|it| it.is_used_by(own))
             .map(|it| it.judge(own))
             .collect();
-        let metrics = Vec::from_iter(
-            file.nodes.iter().filter(|it| it.role != "ca").map(|it| (it, metrics_of(it))),
-        );
+        let metrics = Vec::from_iter(file.nodes.iter().map(|it| (it, metrics_of(it))));
         let short = metrics.iter().filter(|(node, _)| node.role == "peer").map(|(_, text)| {
             let is_counted = gauge(text, "carecord_vault_unchecked_channels")? == 0;
             is_counted.then_some(

@@ -77,10 +77,10 @@ impl LogDamageMetrics {
     /// Registers the metrics; once per registry.
     pub fn new(registry: &Registry) -> Self {
         Self {
-            damaged: registry.int_gauge("carecord_damaged_logs", "Block logs with damage that is not repaired."),
+            damaged: registry.int_gauge("carecord_damaged_logs", "Block and database logs with damage that is not repaired."),
             last_found: registry.int_gauge(
                 "carecord_log_damage_timestamp_seconds",
-                "When the node last found damage in a block log, in Unix seconds. 0 if it has found none.",
+                "When the node last found damage in such a log, in Unix seconds. 0 if it has found none.",
             ),
         }
     }

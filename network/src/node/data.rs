@@ -28,9 +28,15 @@ pub(crate) fn block_logs(node: &NodeEntry, parent: &Path) -> Outcome<Vec<(String
     Ok(logs)
 }
 
+/// The databases that a node can have. A peer's state is not among them, because the peer rebuilds it from the blocks.
+pub(super) fn databases(config: &NodeConfig) -> Vec<PathBuf> {
+    let ledgers = std::fs::read_dir(config.data_dir.join(LEDGERS)).into_iter().flatten().flatten();
+    let private = ledgers.map(|it| it.path().join("private")).filter(|it| it.is_dir());
+    let of_cas = config.cas.iter().map(|ca| ca.data_dir.clone());
+    of_cas.chain([config.data_dir.join("vault/wraps")]).chain(private).collect()
+}
+
 /// Reads the logs that the node reads at its start, and fails if one is damaged or out of reach. The node may be running.
-///
-/// A peer's state database is not checked, because the peer rebuilds it from the blocks.
 pub(crate) fn check(node: &NodeEntry) -> Outcome<()> {
     let refuse = |error: &dyn std::fmt::Display| {
         Failure::new(Code::Unhealthy, format!("the node could not start again: {error}"))
@@ -38,14 +44,13 @@ pub(crate) fn check(node: &NodeEntry) -> Outcome<()> {
             .hint("it was not stopped. Mount the missing volume, or see docs/operate/recovery.md for damaged data. `carecord node restart --force` stops it anyway")
     };
     let config = NodeConfig::load(&node.config_file)?;
-    let mut databases = Vec::from_iter(config.cas.iter().map(|ca| ca.data_dir.clone()));
-    databases.push(config.data_dir.join("vault/wraps"));
     let parent = channels_dir(node, &config.data_dir);
     let logs = if parent.exists() { block_logs(node, &parent)? } else { Vec::new() };
     let depth = if node.role == "peer" { Check::Heads } else { Check::Everything };
-    for (channel, log) in logs {
+    for (_, log) in logs {
         record_log::check(&log, depth).map_err(|error| refuse(&error))?;
-        databases.push(parent.join(channel).join("private"));
     }
-    databases.iter().try_for_each(|it| carecord_database::check(it).map_err(|error| refuse(&error)))
+    databases(&config)
+        .iter()
+        .try_for_each(|it| carecord_database::check(it).map_err(|error| refuse(&error)))
 }

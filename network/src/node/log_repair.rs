@@ -29,7 +29,9 @@ pub(super) fn mend_blocks(host: &NetworkDir, channel: &str, damage: &Damage) -> 
             return Ok(());
         }
     }
-    Err(waiting("no other peer that answers has blocks that fit"))
+    Err(waiting(
+        "no other peer that answers has blocks that fit. If this lasts, fetch the ledger again (docs/operate/recovery.md)",
+    ))
 }
 
 /// Makes a stopped orderer's log an old backup of itself. The orderer then fetches the rest, and is readmitted.

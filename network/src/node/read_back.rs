@@ -1,8 +1,8 @@
-//! A node reads its block logs back at a limited rate. On a host it also repairs what it finds (decision 85).
+//! A node reads its block logs and its databases' logs back at a limited rate. On a host it also repairs the block logs (decision 85).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use carecord_blocks::record_log::{self, Check, Damage, ReadBack};
 use carecord_monitoring::Registry;
@@ -21,8 +21,10 @@ const PAUSE: Duration = Duration::from_secs(10);
 const BYTES_PER_LOG: u64 = 256 << 10;
 /// A repair that has failed is repeated after this many steps.
 const STEPS_PER_RETRY: u64 = 3;
+/// After a check of its databases, a node rests this many times as long as the check took.
+const DATABASES_REST: u32 = 200;
 
-/// The block logs of one node.
+/// The logs of one node.
 pub(super) struct Logs {
     kind: Kind,
     node: NodeEntry,
@@ -30,6 +32,7 @@ pub(super) struct Logs {
     metrics: LogDamageMetrics,
     /// The position of each channel's known damage.
     damaged: BTreeMap<String, u64>,
+    damaged_databases: BTreeSet<PathBuf>,
     /// Channels whose damage has kept the node from opening them.
     unopened: BTreeSet<String>,
     /// The channel and the position at which the next step begins.
@@ -50,18 +53,46 @@ impl Logs {
             host: host_of(config_file),
             metrics: LogDamageMetrics::new(registry),
             damaged: BTreeMap::new(),
+            damaged_databases: BTreeSet::new(),
             unopened: BTreeSet::new(),
             cursor: (String::new(), 0),
         };
         if logs.host.is_some() {
             logs.before_start();
         }
+        let (config, mut databases_due) = (config.clone(), Instant::now());
         spawn("read-back", move || {
             for step in 1.. {
                 std::thread::sleep(PAUSE);
                 logs.step(step % STEPS_PER_RETRY == 0);
+                let begun = Instant::now();
+                if begun >= databases_due {
+                    logs.check_databases(&config);
+                    databases_due = begun + begun.elapsed() * DATABASES_REST;
+                }
+                logs.export();
             }
         });
+    }
+
+    /// A node serves from memory what a damaged log has lost, so nothing else shows the damage before its next start.
+    fn check_databases(&mut self, config: &NodeConfig) {
+        let known = std::mem::take(&mut self.damaged_databases);
+        for database in data::databases(config) {
+            let damage = || carecord_database::check(&database).err().filter(|it| it.is_damage());
+            // The node may be replacing a log at this moment, so damage must show twice.
+            let Some(error) = damage().and_then(|_| damage()) else { continue };
+            if !known.contains(&database) {
+                tracing::error!(%error, "a database's log is damaged; see docs/operate/recovery.md");
+                self.metrics.last_found.set(now_unix_s());
+            }
+            self.damaged_databases.insert(database);
+        }
+    }
+
+    fn export(&self) {
+        let count = self.damaged.len() + self.damaged_databases.len();
+        self.metrics.damaged.set(i64::try_from(count).unwrap_or(i64::MAX));
     }
 
     fn before_start(&mut self) {
@@ -126,7 +157,7 @@ impl Logs {
                 }
             }
         };
-        self.metrics.damaged.set(i64::try_from(self.damaged.len()).unwrap_or(i64::MAX));
+        self.export();
         read
     }
 

@@ -67,8 +67,8 @@ pub fn run_with(
     let runtime = runtime(config.threads)
         .map_err(|error| Failure::new(Code::NodeConfig, error).at(path.display()))?;
     crate::renewal::automatic::start_in_node(path);
+    Logs::watch(kind, &config, path, &observed.registry);
     if kind != Kind::Ca {
-        Logs::watch(kind, &config, path, &observed.registry);
         super::backups::start(path, &observed.registry);
     }
     let catch_up = CatchUp::new(path)?;

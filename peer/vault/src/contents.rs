@@ -88,6 +88,11 @@ impl Contents {
         self.files.has(&name(cid)?)
     }
 
+    /// Begins a file, and discards it.
+    pub(crate) fn try_writing(&self) -> Result<(), Error> {
+        self.files.create("trial", 0).map(drop)
+    }
+
     /// Removes a ciphertext; one that is not there is removed already.
     pub(crate) fn remove(&self, cid: &str) -> Result<(), Error> {
         self.files.remove(&tree_of(&name(cid)?))?;

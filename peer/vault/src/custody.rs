@@ -89,8 +89,10 @@ impl Inner {
             "its vault's key is not the registered one"
         } else if self.is_store_damaged() {
             "its vault's key store is damaged"
-        } else if self.is_disk_low(0)? {
+        } else if self.is_disk_low(0).unwrap_or(false) {
             "its vault's disk is nearly full"
+        } else if self.try_writing().is_err() {
+            "its vault cannot write to its storage"
         } else {
             ""
         };

@@ -107,7 +107,7 @@ impl Status {
         } else if lack.is_some() {
             "`carecord network up` starts this host's nodes. If the members' certificates have an unknown issuer, see `carecord network refresh --help`; if most orderers are lost for good, docs/operate/recovery.md has the way back"
         } else if status.nodes.iter().all(|node| node.problem.is_none()) {
-            "this host is healthy. `carecord network check` tests the connections to the others"
+            "this host's nodes are running. `carecord network check` tests the connections to the others"
         } else if problems.iter().any(|it| it.contains("catching up")) {
             "a restored node serves when it has caught up. Its log says what it waits for"
         } else if status.nodes.iter().all(|node| node.pid.is_some()) {

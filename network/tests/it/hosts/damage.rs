@@ -35,12 +35,16 @@ fn a_node_with_a_damaged_database_log_is_not_restarted_backed_up_or_started() {
     ] {
         let pid = || hosts.read(&format!("A/nodes/{node}/pid"));
         let (before, damaged) = (pid(), [database, "is damaged at byte 0"]);
+        let is_report = |line: &str| damaged.iter().all(|it| line.contains(it));
         flip(&hosts, database);
         hosts.refuses("A", &format!("node restart {node}"), &damaged);
         hosts.refuses("A", &format!("backup create --node {node} --to backups"), &damaged);
         assert_eq!(pid(), before);
+        hosts.until(|| hosts.read(&format!("A/logs/{node}.log")).lines().any(is_report));
+        hosts.until(|| hosts.says("A", "network status").contains("that are not repaired"));
         flip(&hosts, database);
     }
+    hosts.until(|| !hosts.says("A", "network status").contains("that are not repaired"));
 
     flip(&hosts, "A/nodes/ca/data");
     hosts.refuses("A", "node restart ca --force", &["CR-CA-002", "is damaged at byte 0"]);
@@ -121,8 +125,23 @@ fn a_damaged_vault_key_is_registered_anew_so_that_later_writes_stay_safe() {
 }
 
 #[test]
-fn a_vault_with_a_nearly_full_disk_fails_the_verdict() {
+fn a_peer_that_has_lost_a_segment_fails_the_verdict_and_is_not_restarted() {
     let hosts = Hosts::founded(&["A"]);
+    let segment = "A/nodes/peer/data/ledgers/care/blocks/00000000000000000000.log";
+    fs::remove_file(hosts.path(segment)).unwrap();
+    hosts.refuses("A", "node restart peer", &["could not start again"]);
+    hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 1"));
+}
+
+#[test]
+fn a_vault_whose_disk_is_gone_or_nearly_full_fails_the_verdict() {
+    let hosts = Hosts::founded(&["A"]);
+    let contents = hosts.path("A/nodes/peer/data/vault/contents");
+    fs::remove_dir_all(&contents).unwrap();
+    hosts.refuses("A", "network status", &["cannot be stored safely", "cannot write"]);
+    fs::create_dir(&contents).unwrap();
+    hosts.run("A", "network status");
+
     let config = hosts.read("A/nodes/peer/node.toml");
     hosts.write("A/nodes/peer/node.toml", format!("{config}\n[vault]\nfree_mib = 4000000000\n"));
     hosts.run("A", "node restart peer");

@@ -21,9 +21,11 @@ pub struct Copied {
     pub bytes: u64,
 }
 
-/// Whether a folder holds a log.
+/// Whether a folder holds a log, or the mark of one that has lost its first segment.
 pub fn is_log(folder: &Path) -> bool {
-    folder.join(MARK_NAME).is_file() && folder.join(format::segment_name(0)).is_file()
+    let was_written = || matches!(synced(folder), Ok(Some(1..)));
+    folder.join(MARK_NAME).is_file()
+        && (folder.join(format::segment_name(0)).is_file() || was_written())
 }
 
 /// Copies the log in `from` into the new folder `to`; no lock is taken, so the log may be in use.

@@ -35,10 +35,22 @@ pub struct Damage {
 }
 
 /// Checks the synced records from the position `from` on, until `budget` bytes are read. Archived segments are skipped.
+///
+/// Fails if whole records are missing. They leave nothing that could be mended.
 pub fn read_back(folder: &Path, from: u64, budget: u64) -> Result<ReadBack, Error> {
     let (end, bases) = (synced(folder)?.unwrap_or(0), segment_bases(folder).map_err(io(folder))?);
     let (first, mut bytes) = (bases.partition_point(|it| *it <= from).saturating_sub(1), 0);
-    for base in bases.into_iter().skip(first) {
+    let require_next = |at: usize, position: u64| {
+        let (file, reason) = (folder.display().to_string(), "a segment is missing or cut short");
+        let next = bases.get(at).map_or(end, |it| end.min(*it));
+        if position < next {
+            Err(Error::Corrupt { file, offset: position, reason })
+        } else {
+            Ok(())
+        }
+    };
+    require_next(0, 0)?;
+    for (at, base) in bases.iter().copied().enumerate().skip(first) {
         let path = folder.join(format::segment_name(base));
         let (segment, start) = (Segment::open(&path, base, end)?, from.saturating_sub(base));
         let mut offset = start;
@@ -64,6 +76,7 @@ pub fn read_back(folder: &Path, from: u64, budget: u64) -> Result<ReadBack, Erro
                 Err(error) => return Err(error),
             }
         }
+        require_next(at + 1, base + segment.synced_len())?;
     }
     Ok(ReadBack::Intact { bytes, next: None })
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use carecord_blocks::block_log::{BlockLog, LABEL};
-use carecord_blocks::record_log::{Damage, Options, ReadBack, read_back};
+use carecord_blocks::record_log::{Damage, Options, ReadBack, is_log, read_back};
 use carecord_blocks::storage::Disk;
 use sha2::{Digest, Sha256};
 
@@ -104,5 +104,18 @@ fn a_log_that_is_cut_at_its_damage_opens_with_all_that_came_before() {
         let log = open(dir.path());
         assert!((50..BLOCKS).contains(&log.height()) && first_damage(dir.path()).is_none());
         assert!((0..log.height()).all(|it| log.read(it).unwrap().unwrap() == block(it)));
+    }
+}
+
+#[test]
+fn a_segment_that_is_emptied_or_deleted_is_reported() {
+    let dir = tempfile::tempdir().unwrap();
+    let cause = || read_back(dir.path(), 0, u64::MAX).unwrap_err().to_string();
+    for (path, intact) in written(dir.path()) {
+        fs::write(&path, []).unwrap();
+        assert!(cause().contains("missing or cut short"));
+        fs::remove_file(&path).unwrap();
+        assert!(cause().contains("missing or cut short") && is_log(dir.path()));
+        fs::write(&path, intact).unwrap();
     }
 }

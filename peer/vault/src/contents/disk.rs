@@ -84,6 +84,8 @@ impl Files for Disk {
         let mut random = [0; 16];
         getrandom::fill(&mut random).map_err(|_| Error::Malformed("no randomness"))?;
         let path = self.path(INCOMING).join(hex::encode(random));
+        // The directory may have been emptied. If this fails for another reason than that it exists, so does the next step.
+        let _ = fs::create_dir(self.path(INCOMING));
         let file = File::create_new(&path).map_err(Error::disk(&path))?;
         Ok(Box::new(Unnamed { file, path, root: Arc::clone(&self.root), name: name.to_owned() }))
     }
