@@ -32,7 +32,8 @@ pub(super) struct Logs {
     metrics: LogDamageMetrics,
     /// The position of each channel's known damage.
     damaged: BTreeMap<String, u64>,
-    damaged_databases: BTreeSet<PathBuf>,
+    /// The databases that the node has created, and whether each is damaged.
+    databases: BTreeMap<PathBuf, bool>,
     /// Channels whose damage has kept the node from opening them.
     unopened: BTreeSet<String>,
     /// The channel and the position at which the next step begins.
@@ -53,7 +54,7 @@ impl Logs {
             host: host_of(config_file),
             metrics: LogDamageMetrics::new(registry),
             damaged: BTreeMap::new(),
-            damaged_databases: BTreeSet::new(),
+            databases: BTreeMap::new(),
             unopened: BTreeSet::new(),
             cursor: (String::new(), 0),
         };
@@ -77,21 +78,28 @@ impl Logs {
 
     /// A node serves from memory what a damaged log has lost, so nothing else shows the damage before its next start.
     fn check_databases(&mut self, config: &NodeConfig) {
-        let known = std::mem::take(&mut self.damaged_databases);
+        let known = std::mem::take(&mut self.databases);
         for database in data::databases(config) {
-            let damage = || carecord_database::check(&database).err().filter(|it| it.is_damage());
+            let exists = || database.join("CURRENT").exists();
+            let damage = || match exists() {
+                true => carecord_database::check(&database).err().filter(|it| it.is_damage()),
+                false => Some(carecord_database::Error::LogMissing(database.clone())),
+            };
+            if !known.contains_key(&database) && !exists() {
+                continue;
+            }
             // The node may be replacing a log at this moment, so damage must show twice.
-            let Some(error) = damage().and_then(|_| damage()) else { continue };
-            if !known.contains(&database) {
-                tracing::error!(%error, "a database's log is damaged; see docs/operate/recovery.md");
+            let error = damage().and_then(|_| damage());
+            if let Some(error) = error.as_ref().filter(|_| known.get(&database) != Some(&true)) {
+                tracing::error!(%error, "a database is damaged; see docs/operate/recovery.md");
                 self.metrics.last_found.set(now_unix_s());
             }
-            self.damaged_databases.insert(database);
+            self.databases.insert(database, error.is_some());
         }
     }
 
     fn export(&self) {
-        let count = self.damaged.len() + self.damaged_databases.len();
+        let count = self.damaged.len() + self.databases.values().filter(|it| **it).count();
         self.metrics.damaged.set(i64::try_from(count).unwrap_or(i64::MAX));
     }
 

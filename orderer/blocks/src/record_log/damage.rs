@@ -18,7 +18,7 @@ pub enum ReadBack {
         /// The position at which to continue. `None` at the end of the log.
         next: Option<u64>,
     },
-    /// The first checksum that does not match.
+    /// The first checksum that does not match, or the first gap.
     Damaged(Damage),
 }
 
@@ -35,21 +35,22 @@ pub struct Damage {
 }
 
 /// Checks the synced records from the position `from` on, until `budget` bytes are read. Archived segments are skipped.
-///
-/// Fails if whole records are missing. They leave nothing that could be mended.
 pub fn read_back(folder: &Path, from: u64, budget: u64) -> Result<ReadBack, Error> {
     let (end, bases) = (synced(folder)?.unwrap_or(0), segment_bases(folder).map_err(io(folder))?);
     let (first, mut bytes) = (bases.partition_point(|it| *it <= from).saturating_sub(1), 0);
-    let require_next = |at: usize, position: u64| {
-        let (file, reason) = (folder.display().to_string(), "a segment is missing or cut short");
-        let next = bases.get(at).map_or(end, |it| end.min(*it));
-        if position < next {
-            Err(Error::Corrupt { file, offset: position, reason })
-        } else {
-            Ok(())
-        }
+    let damaged = |base, offset, error| {
+        ReadBack::Damaged(Damage { folder: folder.to_owned(), base, offset, end, error })
     };
-    require_next(0, 0)?;
+    // The segment with the index `next` must begin where the one before it ends.
+    let gap = |base: u64, offset: u64, next: usize| {
+        let file = folder.join(format::segment_name(base)).display().to_string();
+        let error = Error::Corrupt { file, offset, reason: "what follows is missing" };
+        let due = bases.get(next).map_or(end, |it| end.min(*it));
+        (base + offset < due).then(|| damaged(base, offset, error))
+    };
+    if let Some(gap) = gap(0, 0, 0) {
+        return Ok(gap);
+    }
     for (at, base) in bases.iter().copied().enumerate().skip(first) {
         let path = folder.join(format::segment_name(base));
         let (segment, start) = (Segment::open(&path, base, end)?, from.saturating_sub(base));
@@ -64,19 +65,13 @@ pub fn read_back(folder: &Path, from: u64, budget: u64) -> Result<ReadBack, Erro
                 Err(Error::Corrupt { .. }) if offset == start && start > 0 => {
                     return read_back(folder, base, budget.saturating_add(start));
                 }
-                Err(error @ Error::Corrupt { .. }) => {
-                    return Ok(ReadBack::Damaged(Damage {
-                        folder: folder.to_owned(),
-                        base,
-                        offset,
-                        end,
-                        error,
-                    }));
-                }
+                Err(error @ Error::Corrupt { .. }) => return Ok(damaged(base, offset, error)),
                 Err(error) => return Err(error),
             }
         }
-        require_next(at + 1, base + segment.synced_len())?;
+        if let Some(gap) = gap(base, segment.synced_len(), at + 1) {
+            return Ok(gap);
+        }
     }
     Ok(ReadBack::Intact { bytes, next: None })
 }
@@ -113,6 +108,10 @@ impl Damage {
             sync_folder()?;
         }
         overwrite(&self.folder.join(MARK_NAME), &mark_file(self.position()), 0)?;
+        // Before a missing segment there is nothing to cut, and the file may be the stub of an archived one.
+        if Segment::open(&self.path(), self.base, u64::MAX)?.synced_len() == self.offset {
+            return Ok(());
+        }
         // Opening writes the head of an empty last segment again.
         let file = File::options().write(true).open(self.path());
         file.and_then(|it| it.set_len(self.offset).and_then(|()| it.sync_all()))

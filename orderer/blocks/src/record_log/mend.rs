@@ -18,6 +18,10 @@ impl Damage {
     /// Repairs a block log with the blocks that `original` returns by number. Returns false, and writes nothing, if they do not fit.
     pub fn mend(&self, original: impl FnMut(u64) -> Option<Vec<u8>>) -> Result<bool, Error> {
         let path = self.path();
+        // After a gap, nothing shows in which forms the blocks were stored.
+        if !path.metadata().is_ok_and(|it| it.len() > self.offset) {
+            return Ok(false);
+        }
         let patch = match self.offset {
             0 => Some(format::segment_head(LABEL, self.base).to_vec()),
             _ => self.patch(&Segment::open(&path, self.base, self.end)?, original)?,

@@ -110,12 +110,17 @@ fn a_log_that_is_cut_at_its_damage_opens_with_all_that_came_before() {
 #[test]
 fn a_segment_that_is_emptied_or_deleted_is_reported() {
     let dir = tempfile::tempdir().unwrap();
-    let cause = || read_back(dir.path(), 0, u64::MAX).unwrap_err().to_string();
-    for (path, intact) in written(dir.path()) {
+    let cause = || first_damage(dir.path()).unwrap().error.to_string();
+    let segments = written(dir.path());
+    for (path, intact) in segments.clone() {
         fs::write(&path, []).unwrap();
-        assert!(cause().contains("missing or cut short"));
+        assert!(cause().contains("is missing"));
         fs::remove_file(&path).unwrap();
-        assert!(cause().contains("missing or cut short") && is_log(dir.path()));
+        assert!(cause().contains("is missing") && is_log(dir.path()));
+        assert!(!first_damage(dir.path()).unwrap().mend(|it| Some(block(it))).unwrap());
         fs::write(&path, intact).unwrap();
     }
+    fs::remove_file(segments.keys().nth(1).unwrap()).unwrap();
+    first_damage(dir.path()).unwrap().cut().unwrap();
+    assert!((50..BLOCKS).contains(&open(dir.path()).height()));
 }

@@ -29,13 +29,19 @@ impl VaultService {
         let mut fetching = futures::stream::iter(absent.await?)
             .map(|kept| async move { (self.fetch_content(&kept).await, kept) })
             .buffer_unordered(COPYING_AT_A_TIME);
+        let mut unsupplied = Vec::new();
         while let Some((is_fetched, kept)) = fetching.next().await {
             report.has_progressed |= is_fetched;
             if !is_fetched {
                 report.missing += 1;
                 report.short.insert(kept.record.clone());
-                report.unsupplied.insert(kept.record);
+                unsupplied.push(kept.record);
             }
+        }
+        // A vault that cannot store a ciphertext does not know whether another has it.
+        let has_room = |inner: &Inner| Ok(!inner.is_disk_low(0)? && inner.try_writing().is_ok());
+        if !unsupplied.is_empty() && self.blocking(has_room).await? {
+            report.unsupplied.extend(unsupplied);
         }
         Ok(())
     }
