@@ -52,6 +52,5 @@ pub(crate) use ready::{rejoin, take_in};
 pub use restart::{renew_process, restart};
 pub use retire::retire;
 pub use start::{start, start_node, waiting};
-pub(crate) use status::has_lost_its_vote;
 pub use status::{NodeStatus, Status, status};
 pub use stop::{stop, stop_nodes};

@@ -57,6 +57,20 @@ pub async fn heights<'a>(
     join_all(heights).await.into_iter().flatten().collect()
 }
 
+/// The orderers of `channel` that vote and have a leader.
+pub(crate) async fn voting<'a>(
+    session: &'a Session,
+    channel: &'a ChannelEntry,
+) -> Vec<&'a NodeEntry> {
+    let orderers = nodes(session, channel).into_iter().filter(|node| node.role == "orderer");
+    let asked = orderers.map(async |node| {
+        probe(session, node).await.ok()?;
+        let answer = tokio::time::timeout(READ, chain::has_leader(session, node, &channel.name));
+        answer.await.ok()?.ok()?.then_some(node)
+    });
+    join_all(asked).await.into_iter().flatten().collect()
+}
+
 /// In words that too few orderers of `channel` answer, and who does not; nothing if enough do.
 pub async fn lack_of_orderers(session: &Session, channel: &ChannelEntry) -> Option<String> {
     let (missing, all) = (missing_orderers(session, channel).await, channel.orderers.len());

@@ -127,19 +127,23 @@ impl Verdict {
     }
 }
 
-/// Fails if records work now, but another peer is already down and they would stop for everybody without `peer`.
-pub(crate) async fn refuse_last_needed(session: &Session, peer: &NodeEntry) -> Outcome<()> {
+/// Fails if records work now, but another node of its kind does not serve, and they would stop for everybody without `node`.
+pub(crate) async fn refuse_last_needed(session: &Session, node: &NodeEntry) -> Outcome<()> {
     for channel in probe::channels(session).await {
         let (now, after) =
-            (channel.judge(None), channel.without(|it| it.name == peer.name).judge(None));
-        if now.opens && now.holders_down > 0 && !after.opens {
+            (channel.judge(None), channel.without(|it| it.name == node.name).judge(None));
+        let is_other_down = match node.role == "orderer" {
+            true => channel.nodes.iter().any(|it| it.is_orderer && !it.serves),
+            false => now.holders_down > 0,
+        };
+        if now.opens && is_other_down && !after.opens {
             let cause = format!(
-                "records on {} would stop opening, because {} is already down",
+                "records on {} would stop opening. Already not serving: {}",
                 now.channel,
-                now.down.join(" and ")
+                now.down.join(", ")
             );
             return Err(Failure::new(Code::Unhealthy, cause)
-                .at(&peer.name)
+                .at(&node.name)
                 .hint("wait until it is back, or add --force"));
         }
     }

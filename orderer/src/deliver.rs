@@ -29,6 +29,8 @@ pub(crate) struct Stream {
     pub(crate) metrics: OrdererMetrics,
     /// SHA-256 of the client's TLS certificate, where the listener requires one.
     pub(crate) binding: Option<Option<[u8; 32]>>,
+    /// Whether the client has sent [`carecord_comm::REQUIRE_LEADER`].
+    pub(crate) requires_leader: bool,
     pub(crate) budget: Arc<Budget>,
     pub(crate) progress: Arc<Progress>,
     pub(crate) responses: mpsc::Sender<Charged<DeliverResponse>>,
@@ -96,7 +98,7 @@ impl Stream {
         }
         let identity = channel.bundle().msps().identity(&request.creator).ok();
         let share = self.budget.share(&reader(identity.as_deref()), &self.progress);
-        let view = view(&channel);
+        let view = view(&channel, self.requires_leader);
         let expires = identity.map(|identity| identity.expires_at());
         let session =
             Session::start(request, view, expires, |request| authorise(&channel, request))?;
@@ -111,7 +113,7 @@ impl Stream {
     ) -> Result<Refusal, End> {
         let (mut height, mut states) = (channel.height(), channel.states());
         loop {
-            let view = view(channel);
+            let view = view(channel, self.requires_leader);
             match session.step(view, |request| authorise(channel, request)) {
                 Step::End(refusal) => return Ok(refusal),
                 Step::Send { number, header_only } => {
@@ -187,20 +189,20 @@ fn unreadable(channel: &ChannelHandle, number: u64, error: &dyn std::fmt::Displa
     End::Refused(Refusal::unreadable(number))
 }
 
-fn view(channel: &ChannelHandle) -> View {
+fn view(channel: &ChannelHandle, requires_leader: bool) -> View {
     View {
         height: *channel.height().borrow(),
         config_sequence: channel.bundle().sequence(),
-        errored: is_errored(&channel.state()),
+        errored: is_errored(&channel.state(), requires_leader),
         now_unix_ms: now_ms(),
     }
 }
 
 /// In error: halted, or without a leader, so that newer blocks may exist elsewhere.
-fn is_errored(state: &State) -> bool {
+fn is_errored(state: &State, requires_leader: bool) -> bool {
     let good = |state: &State| match state {
         State::Active { leader, .. } => leader.is_some(),
-        State::Following { connected, .. } => *connected,
+        State::Following { connected, .. } => *connected && !requires_leader,
         State::Failed { .. } | State::Removed => false,
     };
     !good(state)

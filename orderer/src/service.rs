@@ -54,6 +54,7 @@ impl AtomicBroadcast for ClientService {
             registry: Arc::clone(&self.registry),
             metrics: self.metrics.clone(),
             binding: self.binds_certificates.then_some(hash),
+            requires_leader: request.metadata().contains_key(carecord_comm::REQUIRE_LEADER),
             budget: Arc::clone(&self.budget),
             progress,
             responses,

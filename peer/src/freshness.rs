@@ -5,6 +5,7 @@
 
 use std::{sync::Arc, time::Duration};
 
+use carecord_comm::requiring_leader;
 use carecord_proto::orderer::{
     SeekInfo, SeekNewest, SeekPosition,
     deliver_response::Type,
@@ -100,7 +101,7 @@ pub(crate) async fn confirm(peer: &Peer, channel: &Channel) -> Option<Instant> {
     None
 }
 
-/// The number of an orderer's newest block. An orderer without a leader may be behind, and does not answer a strict request.
+/// The number of an orderer's newest block. An orderer without a leader or a vote may be behind, and does not answer.
 async fn newest(peer: &Peer, channel: &Channel, orderer: &Orderer) -> Option<u64> {
     let newest = || Some(SeekPosition { r#type: Some(seek_position::Type::Newest(SeekNewest {})) });
     let seek = SeekInfo {
@@ -110,7 +111,7 @@ async fn newest(peer: &Peer, channel: &Channel, orderer: &Orderer) -> Option<u64
         error_response: SeekErrorResponse::Strict as i32,
         content_type: SeekContentType::HeaderWithSig as i32,
     };
-    let request = tokio_stream::once(puller::signed(peer, channel, &seek).ok()?);
+    let request = requiring_leader(tokio_stream::once(puller::signed(peer, channel, &seek).ok()?));
     let mut answers = orderer.client().deliver(request).await.ok()?.into_inner();
     let Type::Block(block) = answers.message().await.ok()??.r#type? else { return None };
     // Reading to the end of the stream lets the orderer count the request as a success.

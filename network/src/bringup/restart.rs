@@ -34,7 +34,7 @@ pub async fn restart(
             members::refuse_missing_orderers(session, channel).await?;
         }
     }
-    if node.role == "peer" && Process::of_file(&node.pid_file).is_some() && !force {
+    if node.role != "ca" && Process::of_file(&node.pid_file).is_some() && !force {
         Box::pin(crate::verdict::refuse_last_needed(session, node)).await?;
     }
     let deadline = Instant::now() + patience;

@@ -117,7 +117,7 @@ async fn node_status(session: &Session, file: &NetworkFile, node: &NodeEntry) ->
     status
 }
 
-pub(crate) fn has_lost_its_vote(session: &Session, node: &NodeEntry, channel: &str) -> bool {
+fn has_lost_its_vote(session: &Session, node: &NodeEntry, channel: &str) -> bool {
     node.role == "orderer"
         && participation::standing(session, node, channel)
             .is_ok_and(|it| (it.relation.as_str(), it.status.as_str()) == ("follower", "active"))

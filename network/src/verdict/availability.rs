@@ -93,7 +93,7 @@ impl Channel {
         after
     }
 
-    /// One serving orderer does not prove a quorum, because an orderer without a vote serves blocks too.
+    /// One serving orderer does not prove a quorum, because it notices the loss of its leader only after a while.
     fn obstacle(&self, own: Option<&str>) -> Option<String> {
         let orders = |nodes: &[Node]| {
             let orderers = || nodes.iter().filter(|it| it.is_orderer);

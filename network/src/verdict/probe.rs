@@ -6,11 +6,12 @@ use std::time::Duration;
 use carecord_health::home;
 use carecord_sdk::vault::{PeerAt, Vault};
 use futures::StreamExt;
+use futures::future::join;
 
 use super::availability::{Channel, Node};
+use crate::members;
 use crate::session::Session;
 use crate::state::{ChannelEntry, NetworkFile, NodeEntry};
-use crate::{bringup, members};
 
 /// Channels that are probed at a time.
 const CHANNELS_AT_ONCE: usize = 16;
@@ -22,17 +23,17 @@ pub(super) async fn channels(session: &Session) -> Vec<Channel> {
     let file = session.file();
     let entries = Vec::from_iter(file.channels.iter().filter(|it| has_records(file, it)));
     let heights = futures::stream::iter(&entries)
-        .map(|it| members::heights(session, it))
+        .map(|it| join(members::heights(session, it), members::voting(session, it)))
         .buffered(CHANNELS_AT_ONCE);
     let (heights, vaults) =
         futures::join!(heights.collect::<Vec<_>>(), serving_vaults(session, &entries));
-    let found = entries.iter().zip(heights).map(|(entry, heights)| {
+    let found = entries.iter().zip(heights).map(|(entry, (heights, voting))| {
         let highest = heights.iter().map(|it| it.1).max().unwrap_or(0);
         let is_current = |node: &NodeEntry| {
             heights.iter().any(|(it, height)| it.name == node.name && highest - height <= LAG_MAX)
         };
         let is_ready = |node: &NodeEntry| match node.role == "orderer" {
-            true => !(node.is_here() && bringup::has_lost_its_vote(session, node, &entry.name)),
+            true => voting.contains(&node),
             false => vaults.contains_key(node.name.as_str()),
         };
         let node = |it: &NodeEntry| Node {

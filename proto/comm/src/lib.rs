@@ -115,3 +115,13 @@ pub const TOO_FEW: &str =
 pub const AWAIT_COMMIT: &str = "carecord-await-commit";
 /// A header of that answer: the number of the block in which the transaction is valid. Without it, ask `CommitStatus`.
 pub const VALID_IN_BLOCK: &str = "carecord-valid-in-block";
+/// A header of ours on an orderer's `Deliver`: only a consenter with a leader is to answer a strict request. An orderer without a
+/// vote otherwise answers while it has any source of blocks, which may be as far behind as it is.
+pub const REQUIRE_LEADER: &str = "carecord-require-leader";
+
+/// A request with the header [`REQUIRE_LEADER`].
+pub fn requiring_leader<T>(message: T) -> tonic::Request<T> {
+    let mut request = tonic::Request::new(message);
+    request.metadata_mut().insert(REQUIRE_LEADER, 1.into());
+    request
+}

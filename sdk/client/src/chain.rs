@@ -9,7 +9,7 @@ mod show;
 mod tip;
 
 pub use export::{Export, export, read_export};
-pub use fetch::{Range, block, headers_as, private, stream, stream_as};
+pub use fetch::{Range, block, has_leader, headers_as, private, stream, stream_as};
 pub use show::{BlockSummary, TransactionSummary, summary, transaction_summary};
 pub(crate) use tip::prompt_height;
 pub use tip::{Tip, height, settle, tip};

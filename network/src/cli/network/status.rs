@@ -1,6 +1,6 @@
 //! `carecord network status`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use futures::future::join_all;
@@ -65,7 +65,7 @@ impl Status {
             .flatten()
             .filter(is_away)
             .filter_map(|it| Some(format!("{}: {}", it.node, it.problem.as_ref()?)));
-        let mut problems = Vec::from_iter(own.chain(away));
+        let mut problems = Vec::from_iter(own.chain(BTreeSet::from_iter(away)));
         let may_lack = session.file().is_host() && !problems.is_empty();
         let lack = if may_lack { host::lack_of_orderers(&session).await } else { None };
         problems.extend(lack.clone());
@@ -111,7 +111,7 @@ impl Status {
         } else if problems.iter().any(|it| it.contains("catching up")) {
             "a restored node serves when it has caught up. Its log says what it waits for"
         } else if status.nodes.iter().all(|node| node.pid.is_some()) {
-            "fix the problems listed above, then run `carecord node restart NODE`"
+            "if the problems listed above last, fix them and run `carecord node restart NODE`"
         } else if session.file().nodes.iter().any(|node| supervisor::manages(&node.pid_file)) {
             "start the nodes through their supervisor, such as `systemctl start carecord@NODE`"
         } else {

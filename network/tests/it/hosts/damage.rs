@@ -90,6 +90,9 @@ fn damaged_block_logs_are_repaired_from_other_hosts_while_running_and_at_a_start
         hosts.run("A", "network up --detach");
         await_repairs(count, format!("user{count}"));
     }
+    fs::remove_file(hosts.path("A/nodes/orderer/data/care/00000000000000000000.log")).unwrap();
+    hosts.until(|| repairs("orderer") == 4);
+    hosts.until(|| hosts.says("A", "identity register last --role patient").contains("registered"));
     hosts.run("A", "network down");
     hosts.run("A", "ledger verify --node peer");
 }
@@ -131,6 +134,8 @@ fn a_peer_that_has_lost_a_segment_fails_the_verdict_and_is_not_restarted() {
     fs::remove_file(hosts.path(segment)).unwrap();
     hosts.refuses("A", "node restart peer", &["could not start again"]);
     hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 1"));
+    fs::remove_dir_all(hosts.path("A/nodes/peer/data/vault/wraps")).unwrap();
+    hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 2"));
 }
 
 #[test]
@@ -146,4 +151,26 @@ fn a_vault_whose_disk_is_gone_or_nearly_full_fails_the_verdict() {
     hosts.write("A/nodes/peer/node.toml", format!("{config}\n[vault]\nfree_mib = 4000000000\n"));
     hosts.run("A", "node restart peer");
     hosts.refuses("A", "network status", &["cannot be stored safely", "disk is nearly full"]);
+}
+
+#[test]
+fn orderers_that_have_lost_their_votes_are_no_quorum_for_another_host() {
+    let hosts = Hosts::founded(&["A", "B", "C"]);
+    hosts.run("A", "identity register nora --role patient");
+    let pins = || hosts.read("C/nodes/orderer/data/care/pins.json");
+    hosts.until(|| pins().matches("incarnation").count() == 2);
+    for host in ["A", "B"] {
+        hosts.run(host, "network down --node orderer");
+        fs::remove_file(hosts.path(&format!("{host}/nodes/orderer/data/care/incarnation")))
+            .unwrap();
+    }
+    for host in ["A", "B"] {
+        hosts.run(host, "network up --detach");
+        hosts.until(|| hosts.says(host, "network status").contains("without a vote"));
+    }
+    hosts.refuses(
+        "C",
+        "network status",
+        &["records on care cannot be used", "too few of its orderers"],
+    );
 }

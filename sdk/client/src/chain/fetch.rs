@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use carecord_comm::orderer::atomic_broadcast_client::AtomicBroadcastClient;
 use carecord_comm::protos::deliver_client::DeliverClient;
-use carecord_comm::{MAX_MESSAGE_BYTES, cause_of_end};
+use carecord_comm::{MAX_MESSAGE_BYTES, cause_of_end, requiring_leader};
 use carecord_msp::Signer;
 use carecord_proto::common::{Block, Envelope, Status};
 use carecord_proto::envelope::{SeekHeader, seek_payload};
@@ -93,6 +93,24 @@ pub async fn headers_as(
     each: impl FnMut(Block) -> Outcome<()>,
 ) -> Outcome<()> {
     read(session, node, user, channel, (range, SeekContentType::HeaderWithSig), each).await
+}
+
+/// Whether an orderer votes on `channel` and has a leader. An orderer of 0.3.0 also says so while it only follows.
+pub async fn has_leader(session: &Session, node: &NodeEntry, channel: &str) -> Outcome<bool> {
+    let reader = session.file().reader(&node.organisation)?;
+    let seek = seek(
+        session.signer(reader)?.as_ref(),
+        channel,
+        Range::Newest,
+        SeekContentType::HeaderWithSig,
+    )?;
+    let mut client = AtomicBroadcastClient::new(session.connect(node, reader)?)
+        .max_decoding_message_size(MAX_MESSAGE_BYTES);
+    let stream = client.deliver(requiring_leader(futures::stream::iter([seek]))).await;
+    let stream = stream.map_err(|status| unreachable(node, &status))?.into_inner();
+    let is_success =
+        |answer| std::future::ready(matches!(answer, Ok(Answer::Status(Status::Success, _))));
+    Ok(answers_of(stream, of_orderer).any(is_success).await)
 }
 
 async fn read(
