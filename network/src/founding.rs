@@ -22,7 +22,7 @@ pub use card::Card;
 pub use charter::Charter;
 pub(crate) use charter::Written;
 pub use draft::{draft, remarks};
-pub(crate) use draft::{edited_first_block, of_members};
+pub(crate) use draft::{edited_first_block, further_orderers, of_members};
 pub use join::{Joining, join};
 pub(crate) use join::{place, start_on};
 pub(crate) use member::Orderer;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use carecord_channel::Bundle;
 use carecord_health::circle;
 use carecord_health::vocabulary::OrgKind;
-use carecord_proto::etcdraft::Consenter;
 
 use super::{name, refuse_strangers, refuse_unfit};
 use crate::codes::Code;
@@ -37,8 +37,9 @@ pub async fn draft(session: &Session, parent: &str, hospital: &str) -> Outcome<C
             vec![carecord_health::NAME.to_owned()],
         ));
     }
+    let main = configuration(session, parent)?;
     let members = Vec::from_iter(
-        members_of(session, parent)?.into_iter().filter(|it| sides.contains(&it.name.as_str())),
+        Member::all_of(&main).into_iter().filter(|it| sides.contains(&it.name.as_str())),
     );
     if members.iter().all(|member| member.orderer.is_none()) {
         return Err(Failure::new(
@@ -49,23 +50,12 @@ pub async fn draft(session: &Session, parent: &str, hospital: &str) -> Outcome<C
     }
     let name = name(session, parent, sides)?;
     crate::bringup::lost_circle::refuse_existing(session, &name, hospital).await?;
-    let (_, main) = newest_kept(&session.file().channel(Some(parent))?.genesis_file)?;
-    let further = further_orderers(orderers(&main), &members);
-    founding::of_members(&name, (&members, &further), vec![carecord_health::NAME.to_owned()], 0)
-}
-
-/// The members' other orderers on the parent channel, if they bring the circle to three. Two tolerate no failure.
-fn further_orderers<'a>(
-    mut all: Vec<(&'a str, &'a str, Consenter)>,
-    members: &[Member],
-) -> Vec<(&'a str, &'a str, Consenter)> {
+    let mut further = founding::further_orderers(&main);
+    further.retain(|(member, ..)| sides.contains(member));
+    // Further orderers are of use only if they bring the circle to three. Two tolerate no failure.
     let wanted = ORDERERS - members.iter().filter(|it| it.orderer.is_some()).count();
-    all.retain(|(name, address, _)| {
-        let member = members.iter().find(|it| it.name == *name);
-        member.and_then(|it| it.orderer.as_ref()).is_some_and(|first| first.address != *address)
-    });
-    all.truncate(if all.len() < wanted { 0 } else { wanted });
-    all
+    further.truncate(if further.len() < wanted { 0 } else { wanted });
+    founding::of_members(&name, (&members, &further), vec![carecord_health::NAME.to_owned()], 0)
 }
 
 /// Puts a circle into this folder; a host's nodes join it, and wait for the other member.
@@ -107,7 +97,8 @@ fn check(session: &Session, charter: &Charter) -> Outcome<()> {
     };
     let parent = circle::parent(charter.channel())
         .ok_or_else(|| refused("this is a network file, not a circle's file"))?;
-    let (known, members) = (members_of(session, parent)?, charter.members());
+    let main = configuration(session, parent)?;
+    let (known, members) = (Member::all_of(&main), charter.members());
     let own = &session.file().reader("")?.organisation;
     let [one, other] = &members[..] else {
         return Err(refused("a circle must have exactly two members"));
@@ -121,12 +112,21 @@ fn check(session: &Session, charter: &Charter) -> Outcome<()> {
             stranger.name
         )));
     }
+    // Both members have signed each later configuration, but the insurer alone has drafted the first.
+    if let [first] = charter.history() {
+        let (known, further) = (orderers(&main), founding::further_orderers(&first.bundle));
+        if let Some((_, address, _)) = further.iter().find(|it| !known.contains(it)) {
+            return Err(refused(&format!(
+                "the orderer at {address:?} in this file is not one of channel {parent}"
+            )));
+        }
+    }
     match session.file().circle(parent, [&one.name, &other.name]) {
         Some(_) => Err(refused("these two organisations already have a circle")),
         None => Ok(()),
     }
 }
 
-fn members_of(session: &Session, parent: &str) -> Outcome<Vec<Member>> {
-    Ok(Member::all_of(&newest_kept(&session.file().channel(Some(parent))?.genesis_file)?.1))
+fn configuration(session: &Session, parent: &str) -> Outcome<Bundle> {
+    Ok(newest_kept(&session.file().channel(Some(parent))?.genesis_file)?.1)
 }

@@ -135,9 +135,16 @@ impl Charter {
             .and_then(|it| envelope::Opened::open(&it).ok()?.channel_header.timestamp)
             .unwrap_or_default();
         let members = Member::all_of(&first.bundle);
-        let Ok(again) =
-            draft::first_block(&first.channel, &members, &self.chaincodes, made.seconds)
-        else {
+        // Only a circle begins with further orderers. Whoever joins it compares them with those of the main channel.
+        let further = carecord_health::circle::parent(&first.channel)
+            .map(|_| draft::further_orderers(&first.bundle))
+            .unwrap_or_default();
+        let Ok(again) = draft::first_block(
+            &first.channel,
+            (&members, &further),
+            &self.chaincodes,
+            made.seconds,
+        ) else {
             return false;
         };
         let says = |block: &Block| block::config_envelope(block).ok();

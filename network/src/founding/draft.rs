@@ -1,8 +1,10 @@
 //! The first block out of cards. The same cards give the same block, in whatever order and whoever puts them together.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
+use carecord_channel::Bundle;
 use carecord_channel::genesis::{ChannelLevel, ChannelSpec, edited_genesis_block};
 use carecord_proto::common::{Block, ConfigGroup};
 use carecord_proto::etcdraft::Consenter;
@@ -15,10 +17,14 @@ use crate::configuring::Current;
 use crate::configuring::consenters;
 use crate::configuring::organisation::{MEMBERS, ORDERER};
 use crate::error::{Failure, Outcome};
+use crate::state::host;
 use crate::topology::Topology;
 use crate::{bringup, chaincodes};
 
 const NONCE_BYTES: usize = 24;
+
+/// An orderer beside a member's first: the member's name, the address for clients, and the consenter.
+pub(crate) type FurtherOrderer<'a> = (&'a str, &'a str, Consenter);
 
 /// The charter of `channel` among the organisations whose cards lie at `paths`.
 pub fn draft(paths: &[PathBuf], channel: &str, mut chaincodes: Vec<String>) -> Outcome<Charter> {
@@ -53,23 +59,21 @@ pub fn draft(paths: &[PathBuf], channel: &str, mut chaincodes: Vec<String>) -> O
     of_members(channel, (&members, &[]), chaincodes, made)
 }
 
-/// The same of members that are known, sorted by name. `further` are their orderers beside the first: each with its
-/// member's name and its address.
+/// The same of members that are known, sorted by name.
 pub(crate) fn of_members(
     channel: &str,
-    (members, further): (&[Member], &[(&str, &str, Consenter)]),
+    members: (&[Member], &[FurtherOrderer<'_>]),
     chaincodes: Vec<String>,
     made_unix_s: i64,
 ) -> Outcome<Charter> {
-    let mut listed = Ok(());
-    let first = edited_first_block(channel, members, &chaincodes, made_unix_s, |root| {
-        leave_ordering_to_members(root);
-        listed = further.iter().try_for_each(|(member, address, consenter)| {
-            consenters::list(root, member, address, consenter.clone())
-        });
-    })?;
-    listed?;
-    Ok(Charter::new(vec![Current::first(first)?], chaincodes))
+    let first = Current::first(first_block(channel, members, &chaincodes, made_unix_s)?)?;
+    Ok(Charter::new(vec![first], chaincodes))
+}
+
+/// All orderers of a channel but the first of each member.
+pub(crate) fn further_orderers(bundle: &Bundle) -> Vec<FurtherOrderer<'_>> {
+    let mut members = BTreeSet::new();
+    host::orderers(bundle).into_iter().filter(|(member, ..)| !members.insert(*member)).collect()
 }
 
 /// What the founders should know before they sign up to `members`.
@@ -136,11 +140,18 @@ pub(super) fn refuse_clash(
 /// With the settings of the demonstration network. The nonce is of the chaincodes, so that the words cover them too.
 pub(super) fn first_block(
     channel: &str,
-    members: &[Member],
+    (members, further): (&[Member], &[FurtherOrderer<'_>]),
     chaincodes: &[String],
     made_unix_s: i64,
 ) -> Outcome<Block> {
-    edited_first_block(channel, members, chaincodes, made_unix_s, leave_ordering_to_members)
+    let mut listed = Ok(());
+    let block = edited_first_block(channel, members, chaincodes, made_unix_s, |root| {
+        leave_ordering_to_members(root);
+        listed = further.iter().try_for_each(|(member, address, consenter)| {
+            consenters::list(root, member, address, consenter.clone())
+        });
+    });
+    listed.and(block)
 }
 
 /// The same, with the policies that `edit` sets.

@@ -11,7 +11,7 @@ on Second orderer add orderer --out second.update
 on HospitalB org approve second.update --out second.HospitalB
 on Second org submit second.update second.HospitalB
 # knows_four HOST: its copy of the main channel's configuration has the new orderer.
-knows_four() { [ "$(on "$1" network status -o json | jq '[.nodes[] | select(.role == "orderer")] | length')" = 4 ]; }
+knows_four() { [ "$(on "$1" network status -o json | jq '[.members.care[] | select(.node | startswith("orderer"))] | length')" = 4 ]; }
 eventually knows_four Insurer
 eventually knows_four HospitalA
 
