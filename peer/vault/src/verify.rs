@@ -172,6 +172,8 @@ impl Inner {
 
 /// How many ciphertexts the database of a stopped vault lists that are not in its directory `contents`. No file is changed.
 pub fn count_missing_files(database: &Path, contents: &Path) -> Result<u64, Error> {
+    // RocksDB creates a missing directory even to read it, and that may be on an empty mount point.
+    database.metadata().map_err(Error::disk(database))?;
     let db = carecord_database::open(database, Options::default(), Vec::new(), Access::ReadOnly)?;
     let mut missing = 0;
     for row in db.prefix_iterator(copies::PREFIX) {
