@@ -93,8 +93,7 @@ const PAGE: usize = 100;
 const AGREED_TRIES: u32 = 20;
 const AGREED_PAUSE: Duration = Duration::from_millis(100);
 /// Why nothing is handed on while all but the caller's own organisation are away.
-const NOBODY_ELSE: &str =
-    "no other organisation's peer can be reached, and two must agree on who gets a key";
+const NOBODY_ELSE: &str = "no other organisation's peer can be reached and serves this channel. Two must agree on who gets a key";
 const UNKNOWN_PEER: Error =
     Error::Untrusted("the record names an organisation whose peer is not known");
 
