@@ -5,7 +5,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { api } from "../test/api.js";
 import { patient, result } from "../test/ehr.js";
 import { countAcrossChannels, registerCohort } from "./homes/question.js";
-import { eventually, register, run, stop, writeExport } from "./homes/steps.js";
+import { eventually, hideRegistrars, register, run, stop, writeExport } from "./homes/steps.js";
 import { atTheEnd, check, net, WORK } from "./stage.js";
 
 /** @typedef {import("./homes/steps.js").Patient} Patient */
@@ -139,6 +139,8 @@ function startSync() {
 }
 
 await check(async () => {
+  // D, E and F will be down together, so at most one of them may hold key shares of the patient on the main channel.
+  const showRegistrars = hideRegistrars("E", "F");
   for (const it of "ADG") await run(`identity register doctor-${it}`);
   const [old, earlyCohort] = [await admit("old", "A"), await registerCohort("early")];
   // Both services start before the first home channel exists.
@@ -146,6 +148,9 @@ await check(async () => {
   atTheEnd(fhir.kill);
   await eventually(() => assertCurrent(fhir));
 
+  assert.doesNotMatch(await net.text("tx", "evaluate", "health", "identity:Orgs", "--as", "doctor-A"), /[EF]MSP/);
+  showRegistrars();
+  await run("identity register doctor-D");
   await run("home create A --witness B,C");
   await run("home create D --witness E,F");
   const [ann, dan] = [await admit("ann", "A"), await admit("dan", "D")];

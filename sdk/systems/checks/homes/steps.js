@@ -34,6 +34,23 @@ export function writeExport(name, resources) {
   return `${WORK}/${name}`;
 }
 
+/**
+ * Hides the registrars of these hospitals, so that commands do not register them as key-share holders.
+ * @param {...string} hospitals
+ * @returns {() => void} Brings them back.
+ */
+export function hideRegistrars(...hospitals) {
+  const path = `${net.dir}/network.json`;
+  const setRole = (/** @type {string | null} */ role) => {
+    const file = JSON.parse(readFileSync(path, "utf8"));
+    for (const name of hospitals) file.users.find((it) => it.name === `registrar-${name}`).role = role;
+    writeFileSync(`${path}.next`, JSON.stringify(file));
+    renameSync(`${path}.next`, path);
+  };
+  setRole(null);
+  return () => setRole("hospital-admin");
+}
+
 /** @param {...string} names The nodes to kill. */
 export function stop(...names) {
   const { nodes } = JSON.parse(readFileSync(`${net.dir}/network.json`, "utf8"));

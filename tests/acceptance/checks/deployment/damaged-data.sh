@@ -16,17 +16,21 @@ by_command() { open small; open large; }
 by_batch() { carecord record search finding --as nora -o json | grep "$(jq -r .record.id small.json)"; open large; }
 by_portal() { node "$here/damaged-data.js" "$1" "http://$PORTAL"; }
 
-damage_records() {
-  rm "$(copy HospitalA small)"
-  flip "$(copy HospitalA large)" 2000000
-  refused "damaged or missing: 2" carecord vault verify
+try_damaging() {
+  carecord vault verify --repair &&
+    rm "$(copy HospitalA small)" &&
+    flip "$(copy HospitalA large)" 2000000 &&
+    refused "damaged or missing: 2" carecord vault verify
 }
+# A repair that an earlier step has started can undo the damage before it is seen.
+damage_records() { eventually try_damaging; }
 
 # damage_ledger CHANNEL OTHER: the peer starts with the other channel, and says what is wrong.
 damage_ledger() {
   carecord portal stop HospitalA
   carecord network down --node peer
-  flip "$(find "HospitalA/nodes/peer/data/ledgers/$1/blocks" -name '*.log' | sort | head -n 1)" 2000
+  # The peer would repair a changed byte by itself.
+  truncate -s 2000 "$(find "HospitalA/nodes/peer/data/ledgers/$1/blocks" -name '*.log' | sort | head -n 1)"
   refused "running with its other channels" carecord network up --detach --timeout 300
   refused "channel '$1'" carecord network status
   refused "channel '$1'" carecord node health peer
@@ -80,6 +84,11 @@ all_are_revoked() {
 }
 
 create_members
+# This check is about the repairs that readers and commands start, so the routine read-back must not come first.
+for host in "${MEMBERS[@]}"; do
+  printf '\n[vault]\nrepair_seconds = 360000\n' >> "$host/nodes/peer/node.toml"
+  on "$host" node restart peer
+done
 carecord portal add HospitalA --listen $PORTAL
 echo "a made-up finding" > small
 head -c 3000000 /dev/urandom > large

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use carecord::clock::now_unix_s;
@@ -11,6 +12,7 @@ use carecord::session::retry;
 use carecord::state::UserEntry;
 use carecord_ca::{KeyKind, Person};
 use carecord_cases::{Actor, Call, Hand, Told, Wanted, World, cast::Signs};
+use carecord_health::keys::EncryptionKey;
 use carecord_msp::Signer;
 use carecord_sdk::{Contract, Error, Gateway};
 use futures::{StreamExt, stream};
@@ -21,6 +23,8 @@ use crate::trial::{CHANNEL, Trial};
 
 /// Calls under way at any time.
 const IN_FLIGHT: usize = 16;
+/// How long a peer may take to register its vault's key.
+const VAULT_KEY_SECONDS: usize = 120;
 
 /// The network, and everybody's view of it; used from a thread that may wait.
 pub(in crate::checks) struct Running {
@@ -122,7 +126,23 @@ async fn one(contract: &Contract, call: &Call) -> Result<Bytes, Error> {
     let transaction = proposal.endorse().await?;
     let result = transaction.result().clone();
     transaction.submit().await?.wait_valid().await?;
+    if call.function == "identity:RegisterCustodian" {
+        await_real_vault_key(contract, &call.who.caller.msp_id).await?;
+    }
     Ok(result)
+}
+
+/// The cases register a made-up first key for a vault, which its peer then replaces. That block must not look like the effect of a
+/// later, refused call.
+async fn await_real_vault_key(contract: &Contract, msp_id: &str) -> Result<(), Error> {
+    for _ in 0..VAULT_KEY_SECONDS {
+        let key = retry(|| contract.evaluate("identity:Custodian", [msp_id.to_owned()])).await?;
+        if serde_json::from_slice::<EncryptionKey>(&key).is_ok_and(|it| it.registration.seq > 1) {
+            return Ok(());
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+    Err(Error::Untrusted("the peer has not registered its vault's key"))
 }
 
 impl World for Running {
