@@ -6,6 +6,7 @@
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -24,6 +25,8 @@ pub(super) struct Disk {
 
 struct Root {
     path: PathBuf,
+    /// The directory's device and inode at the start. They change when its volume is unmounted.
+    inode: (u64, u64),
     /// Held while a folder is made: nobody names a file in it before its own name is durable.
     making: Mutex<()>,
 }
@@ -51,7 +54,8 @@ impl Disk {
         }
         fs::create_dir_all(&incoming).map_err(Error::disk(&incoming))?;
         sync_folder(root)?;
-        Ok(Self { root: Arc::new(Root { path: root.to_owned(), making: Mutex::default() }) })
+        let root = Root { path: root.to_owned(), inode: inode(root)?, making: Mutex::default() };
+        Ok(Self { root: Arc::new(root) })
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -84,8 +88,11 @@ impl Files for Disk {
         let mut random = [0; 16];
         getrandom::fill(&mut random).map_err(|_| Error::Malformed("no randomness"))?;
         let path = self.path(INCOMING).join(hex::encode(random));
-        // The directory may have been emptied. If this fails for another reason than that it exists, so does the next step.
-        let _ = fs::create_dir(self.path(INCOMING));
+        // A directory that was emptied is filled again, but nothing is written to an empty mount point.
+        if inode(&self.root.path)? == self.root.inode {
+            // If this fails for another reason than that it exists, so does the next step.
+            let _ = fs::create_dir(self.path(INCOMING));
+        }
         let file = File::create_new(&path).map_err(Error::disk(&path))?;
         Ok(Box::new(Unnamed { file, path, root: Arc::clone(&self.root), name: name.to_owned() }))
     }
@@ -175,6 +182,10 @@ impl Source for Part {
         }
         Ok(filled)
     }
+}
+
+fn inode(path: &Path) -> Result<(u64, u64), Error> {
+    fs::metadata(path).map(|it| (it.dev(), it.ino())).map_err(Error::disk(path))
 }
 
 fn folder_of(path: &Path) -> &Path {
