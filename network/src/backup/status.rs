@@ -52,7 +52,11 @@ impl BackupStatus {
     }
 }
 
+/// Only a complete backup counts.
 pub(crate) fn record(dir: &NetworkDir, backup: &Manifest) -> Outcome<()> {
+    if backup.missing_records > 0 {
+        return Ok(());
+    }
     replace_file(&dir.root().join(FILE), backup.created_unix_s.to_string().as_bytes())?;
     remove_if_present(&dir.root().join(NEW_KEY))
 }

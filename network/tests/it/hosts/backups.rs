@@ -169,6 +169,7 @@ fn a_backup_that_lacks_a_record_fails_and_can_still_be_restored() {
     let folder = listed["backups"][0]["folder"].as_str().unwrap();
     hosts.refuses("", &format!("backup verify {folder}"), &incomplete);
     hosts.run("", &format!("backup restore --from {folder} --to new --passphrase-file passphrase"));
+    assert!(!hosts.path("new/last-backup").exists());
 
     // A stopped vault's own database lists the record. After the loss of that database, only the ledger does.
     hosts.run("A", "network down");
