@@ -15,6 +15,7 @@ use super::{ARCHIVE, CHANNELS, MSP, ROWS, TLS, rows};
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
+use crate::node::data::is_database;
 use crate::state::NodeEntry;
 
 /// Private keys of an MSP folder.
@@ -38,8 +39,6 @@ const LOCK: &str = "LOCK";
 const JOIN_BLOCK: &str = "join.block";
 /// Channels that an orderer has left.
 const REMOVED: &str = ".removed";
-/// The file by which a database is known.
-pub(super) const CURRENT: &str = "CURRENT";
 
 /// A backup in the making.
 pub(super) struct Collector {
@@ -176,7 +175,7 @@ impl Collector {
         left_out: &dyn Fn(&Path) -> bool,
         databases: &mut Vec<(PathBuf, PathBuf)>,
     ) -> Outcome<()> {
-        if from.join(CURRENT).is_file() {
+        if is_database(from) {
             databases.push((from.to_owned(), to.to_owned()));
             return Ok(());
         }

@@ -9,10 +9,10 @@ use carecord_blocks::record_log::is_log;
 use carecord_client::restored::Marker;
 use carecord_proto::{block, content};
 
-use super::collect::CURRENT;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::node::config::NodeConfig;
+use crate::node::data::is_database;
 use crate::snapshots::LEDGERS;
 use crate::state::NodeEntry;
 
@@ -72,7 +72,6 @@ pub(super) fn require_data(node: &NodeEntry, config: &NodeConfig, is_in_use: boo
         true => Ok(()),
         false => Err(missing(&format!("{what} of {}", node.name), path)),
     };
-    let is_database = |path: &Path| path.join(CURRENT).is_file();
     let is_filled = |path: &Path| entries(path).is_ok_and(|it| !it.is_empty());
     let data = &config.data_dir;
     if let Some(ca) = config.cas.iter().find(|ca| !ca.data_dir.starts_with(data)) {

@@ -31,9 +31,13 @@ pub(crate) fn block_logs(node: &NodeEntry, parent: &Path) -> Outcome<Vec<(String
 /// The databases that a node can have. A peer's state is not among them, because the peer rebuilds it from the blocks.
 pub(super) fn databases(config: &NodeConfig) -> Vec<PathBuf> {
     let ledgers = std::fs::read_dir(config.data_dir.join(LEDGERS)).into_iter().flatten().flatten();
-    let private = ledgers.map(|it| it.path().join("private")).filter(|it| it.is_dir());
+    let private = ledgers.map(|it| it.path()).filter(|it| it.is_dir()).map(|it| it.join("private"));
     let of_cas = config.cas.iter().map(|ca| ca.data_dir.clone());
     of_cas.chain([config.data_dir.join("vault/wraps")]).chain(private).collect()
+}
+
+pub(crate) fn is_database(directory: &Path) -> bool {
+    directory.join("CURRENT").is_file()
 }
 
 /// Reads the logs that the node reads at its start, and fails if one is damaged or out of reach. The node may be running.
@@ -49,6 +53,10 @@ pub(crate) fn check(node: &NodeEntry) -> Outcome<()> {
     let depth = if node.role == "peer" { Check::Heads } else { Check::Everything };
     for (_, log) in logs {
         record_log::check(&log, depth).map_err(|error| refuse(&error))?;
+    }
+    // A peer refills a lost database from the other members. A CA has no such source.
+    if let Some(ca) = config.cas.iter().find(|it| !is_database(&it.data_dir)) {
+        return Err(refuse(&format!("the database in {} is missing", ca.data_dir.display())));
     }
     databases(&config)
         .iter()

@@ -80,7 +80,7 @@ impl Logs {
     fn check_databases(&mut self, config: &NodeConfig) {
         let known = std::mem::take(&mut self.databases);
         for database in data::databases(config) {
-            let exists = || database.join("CURRENT").exists();
+            let exists = || data::is_database(&database);
             let damage = || match exists() {
                 true => carecord_database::check(&database).err().filter(|it| it.is_damage()),
                 false => Some(carecord_database::Error::LogMissing(database.clone())),

@@ -136,15 +136,22 @@ fn a_peer_that_has_lost_a_segment_fails_the_verdict_and_is_not_restarted() {
     hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 1"));
     fs::remove_dir_all(hosts.path("A/nodes/peer/data/vault/wraps")).unwrap();
     hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 2"));
+    fs::remove_dir_all(hosts.path("A/nodes/peer/data/ledgers/care/private")).unwrap();
+    hosts.until(|| hosts.says("A", "network status").contains("that are not repaired: 3"));
+    fs::remove_dir_all(hosts.path("A/nodes/ca/data")).unwrap();
+    hosts.refuses("A", "node restart ca", &["could not start again", "is missing"]);
 }
 
 #[test]
 fn a_vault_whose_disk_is_gone_or_nearly_full_fails_the_verdict() {
     let hosts = Hosts::founded(&["A"]);
     let contents = hosts.path("A/nodes/peer/data/vault/contents");
-    fs::remove_dir_all(&contents).unwrap();
-    hosts.refuses("A", "network status", &["cannot be stored safely", "cannot write"]);
+    fs::rename(&contents, hosts.path("unmounted")).unwrap();
     fs::create_dir(&contents).unwrap();
+    hosts.refuses("A", "network status", &["cannot be stored safely", "cannot write"]);
+    assert_eq!(fs::read_dir(&contents).unwrap().count(), 0);
+    fs::remove_dir_all(hosts.path("unmounted/incoming")).unwrap();
+    fs::rename(hosts.path("unmounted"), &contents).unwrap();
     hosts.run("A", "network status");
 
     let config = hosts.read("A/nodes/peer/node.toml");
