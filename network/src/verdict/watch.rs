@@ -14,6 +14,8 @@ use crate::renewal::automatic::{directory_of, in_session};
 use crate::session::Session;
 
 const PAUSE: Duration = Duration::from_secs(10);
+/// A new outage is confirmed after this time, because clients wait out the election of a leader.
+const ELECTION: Duration = Duration::from_secs(3);
 /// After so many rounds the directory is read again, for new channels, members and certificates.
 const ROUNDS_PER_SESSION: usize = 6;
 
@@ -43,21 +45,25 @@ pub(crate) fn start(config_file: &Path, msp_id: &str, registry: &Registry) {
     });
 }
 
+/// The availability of each channel that the organisation `own` uses and has a node on.
+async fn judge(session: &Session, own: Option<&str>) -> Vec<Availability> {
+    let mut channels = probe::channels(session).await;
+    channels.retain(|it| {
+        it.is_used_by(own) && it.nodes.iter().any(|it| Some(it.organisation.as_str()) == own)
+    });
+    channels.iter().map(|it| it.judge(own)).collect()
+}
+
 impl Exporter {
     /// Ends early when a node does not serve, because the connection to it may be dead.
     async fn rounds(&mut self, session: &Session) {
         let own = session.file().name_of(&self.msp_id).ok();
         for round in 1..=ROUNDS_PER_SESSION {
-            let channels = probe::channels(session).await;
-            let verdicts = Vec::from_iter(
-                channels
-                    .iter()
-                    .filter(|it| {
-                        it.is_used_by(own)
-                            && it.nodes.iter().any(|it| Some(it.organisation.as_str()) == own)
-                    })
-                    .map(|it| it.judge(own)),
-            );
+            let mut verdicts = judge(session, own).await;
+            if verdicts.iter().any(|it| !it.available && !self.unavailable.contains(&it.channel)) {
+                tokio::time::sleep(ELECTION).await;
+                verdicts = judge(session, own).await;
+            }
             self.export(&verdicts);
             if round == ROUNDS_PER_SESSION || verdicts.iter().any(|it| !it.down.is_empty()) {
                 return;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant, SystemTime};
 
 use carecord::error::Outcome;
+use futures::future::try_join_all;
 use tokio::time::sleep;
 
 use super::prometheus::{Prometheus, minutes};
@@ -42,6 +43,13 @@ const BACKUPS: (&str, &str) = (
 const STORE: &str = "for _ in {1..30}; do carecord record add ~/patients.csv --as alice; done";
 /// Changes one byte of the first block.
 const DAMAGE: &str = "printf X | dd of=$(ls $CARECORD_DIR/nodes/peer/data/ledgers/care/blocks/*.log) bs=1 seek=34 conv=notrunc";
+
+const WITNESSES: [&str; 2] = ["insurer", "research"];
+const CREATE_HOME: &str = "carecord home create HospitalA --witness Insurer,Research";
+const ACCEPT_HOME: &str =
+    "until carecord home accept HospitalA --witness Insurer,Research; do sleep 1; done";
+const HOME_AVAILABLE: &str = r#"carecord_records_available{channel!="care"} == 1"#;
+const HOME_ALERT: &str = r#"ALERTS{alertstate="firing",alertname="CarecordRecordsUnavailable",severity="critical",channel!="care"}"#;
 
 enum Cause {
     /// The commands that cause and repair the fault on each of these hosts.
@@ -152,7 +160,7 @@ pub(super) async fn watch(context: &Context) -> Outcome<Vec<(String, bool)>> {
         let (mark, fired) = (if is_right { "" } else { " (WRONG)" }, Vec::from_iter(fired));
         seen.push((format!("on hosts, {what}{mark}: [{}]", fired.join(", ")), is_right));
     }
-    // This alert lasts an hour, so it comes last.
+    // This alert lasts an hour, so no later step compares all alerts.
     consortium.lab.run("research", DAMAGE).await?;
     let is_found =
         consortium.reaches(&BTreeSet::from(["research DamageFound peer".to_owned()])).await?;
@@ -165,6 +173,11 @@ pub(super) async fn watch(context: &Context) -> Outcome<Vec<(String, bool)>> {
             seen.push((format!("the dashboard's {query} gives no data (WRONG)"), false));
         }
     }
+    let is_paged = consortium.pages_without_witnesses().await?;
+    seen.push((
+        format!("on hosts, both witnesses of a home channel: critical alert {is_paged}"),
+        is_paged,
+    ));
     Ok(seen)
 }
 
@@ -180,11 +193,35 @@ impl Consortium {
             }
             Cause::Commands(hosts, (fault, repair)) => {
                 let script: &str = if is_broken { fault } else { repair };
-                futures::future::try_join_all(hosts.iter().map(|host| self.lab.run(host, script)))
-                    .await?;
+                try_join_all(hosts.iter().map(|host| self.lab.run(host, script))).await?;
             }
         }
         Ok(())
+    }
+
+    /// Whether a hospital gets the critical alert for its home channel while both witnesses are down, and only then.
+    async fn pages_without_witnesses(&self) -> Outcome<bool> {
+        let accepted = WITNESSES.map(|host| self.lab.run(host, ACCEPT_HOME));
+        tokio::try_join!(self.lab.run(FOUNDERS[0], CREATE_HOME), try_join_all(accepted))?;
+        let mut is_right = self.hospital_has(HOME_AVAILABLE, true).await?
+            && self.hospital_has(HOME_ALERT, false).await?;
+        for is_down in [true, false] {
+            self.set(&Cause::Commands(&WITNESSES, PEER), is_down).await?;
+            is_right &= self.hospital_has(HOME_ALERT, is_down).await?;
+        }
+        Ok(is_right)
+    }
+
+    /// Waits until `query` has a result, or has none, at the first hospital. Returns false after the timeout.
+    async fn hospital_has(&self, query: &str, has_result: bool) -> Outcome<bool> {
+        let begun = Instant::now();
+        while self.servers[0].now(query).await?.is_empty() == has_result {
+            if begun.elapsed() > TIMEOUT {
+                return Ok(false);
+            }
+            sleep(minutes(1)).await;
+        }
+        Ok(true)
     }
 
     /// Whether exactly the alerts `expected` fire before the timeout.
