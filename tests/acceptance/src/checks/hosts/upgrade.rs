@@ -118,6 +118,7 @@ async fn start_released(lab: &Lab, host: &str, released: &Path) -> Outcome<()> {
         node.local_address = None;
         let mut config = NodeConfig::load(&node.config_file)?;
         (config.role, config.root, config.listen, config.cluster_listen) = (None, None, None, None);
+        config.refresh_key_shares = false;
         let text = config
             .to_toml()
             .replace(&*dir.root().to_string_lossy(), &format!("/srv/{NETWORK_DIR}"));
