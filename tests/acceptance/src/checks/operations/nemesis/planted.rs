@@ -28,8 +28,8 @@ pub(in crate::checks) async fn check(context: &Context) -> Outcome<Finding> {
 async fn catch(context: &Context, patched: PathBuf, before: PathBuf) -> Outcome<Finding> {
     let runs = FAULTS.map(|(name, words)| (name, words, patched.clone()));
     let (mut cluster, mut caught, mut remarks) = (Cluster::up(context).await?, 0, Vec::new());
-    // The old commit has no verdict either, so its run must fail for another reason.
-    for (name, words, binary) in runs.into_iter().chain([(BEFORE, "after Fault", before)]) {
+    // The old commit has no verdict either, but only an acknowledged claim that does not open counts here.
+    for (name, words, binary) in runs.into_iter().chain([(BEFORE, "opens_claim", before)]) {
         cluster.install(binary, name);
         let mut tally = Tally::default();
         tally.add_run(&cluster, SEED, KINDS.len()).await;
