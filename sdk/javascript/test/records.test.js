@@ -111,10 +111,14 @@ test("a patient who opens a record gives a keeper the shares and the card that i
   let record;
   const others = Object.keys(alice.gateway.transport.peers).filter((org) => org !== alice.org);
   const writer = await without(() => others[0]);
-  do record = await writer.records.add(utf8("twice kept"), { card: { title: "Mended" } });
-  while (!record.keepers.includes(others[0]));
-  const reader = await without(() => record.keepers.findLast((org) => org !== others[0]));
-  await assert.rejects(reader.records.open(record.id, "PATRQT"));
+  const reader = await without(() => record?.keepers.findLast((org) => org !== others[0]));
+  // The vault also fetches a missed share by itself, and may be first.
+  for (let attempts = 0, isLacking = false; !isLacking; attempts++) {
+    assert.ok(attempts < 30, "the keeper never lacked a share");
+    record = await writer.records.add(utf8("twice kept"), { card: { title: "Mended" } });
+    const [opening] = await Promise.allSettled([reader.records.open(record.id, "PATRQT")]);
+    isLacking = record.keepers.includes(others[0]) && opening.status === "rejected";
+  }
   await alice.records.open(record.id, "PATRQT");
   assert.equal(textOf((await reader.records.open(record.id, "PATRQT")).content), "twice kept");
   assert.deepEqual(await alice.vault(others[0]).findCards([record.id]), [record.id]);
