@@ -23,6 +23,7 @@ pub mod limits;
 mod moves;
 mod once;
 mod outgoing;
+mod pacing;
 mod pending;
 mod places;
 mod proofs;

@@ -12,9 +12,8 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 
 use crate::copies::Kept;
 use crate::copying::Copy;
-use crate::limits::{
-    COPYING_AT_A_TIME, FRESH_MAX, RETRIES, RETRY_PAUSE, ROUND_RETRY_PAUSE, SWEEP_REST,
-};
+use crate::limits::{COPYING_AT_A_TIME, FRESH_MAX, RETRIES, RETRY_PAUSE, ROUND_RETRY_PAUSE};
+use crate::pacing::rest_after;
 use crate::places::Places;
 use crate::service::Inner;
 use crate::{Error, VaultService};
@@ -92,32 +91,43 @@ impl VaultService {
     /// An idle vault takes one page at each pause, however many contents it has. Any trouble leads to a whole round.
     async fn go_rounds(&self, pause: Duration) {
         let (mut is_troubled, mut after, mut next_page) = (true, String::new(), Instant::now());
+        // One content that the last round left short. When it is complete, for example with a new witness, others may be too.
+        let mut sample = None;
         loop {
             if Instant::now() >= next_page {
                 let page = self.prove_page(&mut after).await;
                 is_troubled |= page.map_or(true, |it| it.is_trouble(self.0.metrics.short.get()));
                 next_page = Instant::now() + pause;
             }
-            let begun = Instant::now();
-            is_troubled = is_troubled && self.whole_round().await;
+            if let Some(kept) = sample.as_ref().filter(|_| !is_troubled) {
+                is_troubled = self.look_after(kept).await.short == 0;
+            }
+            let rest = if is_troubled { self.whole_round(&mut sample).await } else { None };
+            is_troubled = rest.is_some();
             // The count of short contents must not stay high for long after the missing vault is back.
-            let retry = Instant::now() + (begun.elapsed() * SWEEP_REST).max(ROUND_RETRY_PAUSE);
-            sleep_until(if is_troubled { retry.min(next_page) } else { next_page }).await;
+            let retry = Instant::now() + rest.unwrap_or_default().max(ROUND_RETRY_PAUSE);
+            sleep_until(if is_troubled || sample.is_some() {
+                retry.min(next_page)
+            } else {
+                next_page
+            })
+            .await;
         }
     }
 
-    /// Returns whether another round may get further.
-    async fn whole_round(&self) -> bool {
-        match self.replicate().await {
-            Ok(Round { sent, short, moved, unanswered, .. }) => {
+    /// Returns the rest before another round, if that may get further.
+    async fn whole_round(&self, sample: &mut Option<Kept>) -> Option<Duration> {
+        let begun = Instant::now();
+        match self.replicate_sampling(sample).await {
+            Ok(Round { contents, sent, short, moved, unanswered, .. }) => {
                 if sent > 0 || short > 0 || moved > 0 {
                     tracing::info!(sent, short, moved, "copies looked after");
                 }
-                unanswered > 0
+                (unanswered > 0).then(|| rest_after(begun.elapsed(), contents))
             }
             Err(error) => {
                 tracing::warn!(%error, "copies could not be looked after");
-                true
+                Some(rest_after(begun.elapsed(), u64::MAX))
             }
         }
     }
@@ -174,6 +184,12 @@ impl VaultService {
 
     /// Looks after the copies of everything that this vault keeps.
     pub async fn replicate(&self) -> Result<Round, Error> {
+        self.replicate_sampling(&mut None).await
+    }
+
+    /// Also sets `sample` to one of the contents that stay short.
+    async fn replicate_sampling(&self, sample: &mut Option<Kept>) -> Result<Round, Error> {
+        *sample = None;
         // Their connections may have been replaced.
         self.0.silent.lock().clear();
         let mut round = Round::default();
@@ -186,9 +202,12 @@ impl VaultService {
             };
             after = last.key();
             let mut looked = futures::stream::iter(kept)
-                .map(|kept| async move { self.look_after(&kept).await })
+                .map(|kept| async move { (self.look_after(&kept).await, kept) })
                 .buffer_unordered(COPYING_AT_A_TIME);
-            while let Some(one) = looked.next().await {
+            while let Some((one, kept)) = looked.next().await {
+                if one.short > 0 {
+                    *sample = Some(kept);
+                }
                 round += one;
             }
         }

@@ -294,9 +294,18 @@ async fn a_round_goes_past_vaults_that_take_a_connection_and_say_nothing() {
 
 #[tokio::test]
 async fn a_round_that_found_a_vault_down_is_repeated_long_before_the_next_pause() {
+    is_copied_soon_after(async |vault| vault.miss(MEMBERS[1])).await;
+}
+
+#[tokio::test]
+async fn a_round_is_repeated_when_a_new_members_peer_becomes_known() {
+    is_copied_soon_after(async |vault| acquaint(&[vault]).await).await;
+}
+
+async fn is_copied_soon_after(outage: impl AsyncFnOnce(&Running)) {
     let fleet = Fleet::of(&MEMBERS[..2]).await;
     let (_, cid) = fleet.record(&content(100)).await;
-    fleet.vault(0).miss(MEMBERS[1]);
+    outage(fleet.vault(0)).await;
     let copied = async {
         // The first attempts for a new content end with the future that makes them.
         let first = fleet.vault(0).service.keep_copies(Duration::from_secs(3_600));

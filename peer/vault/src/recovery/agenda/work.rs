@@ -10,13 +10,12 @@ use tokio::time::{Instant, sleep};
 use tonic::Status;
 
 use super::{Need, Place};
-use crate::limits::{RECORDS_PER_COMPARISON, SHORT_RECORDS_PAUSE, SWEEP_PAUSE, SWEEP_REST};
+use crate::limits::{RECORDS_PER_COMPARISON, SHORT_RECORDS_PAUSE};
+use crate::pacing::rest_after;
 use crate::recovery::reconcile::Purpose;
 use crate::service::Inner;
 use crate::{Error, VaultService};
 
-/// A check that ends within this time has mostly waited for other vaults, so it is repeated without a rest.
-const QUICK_CHECK: Duration = Duration::from_secs(5);
 /// An unrepairable record is tried only in one of so many passes through the queue.
 const UNREPAIRABLE_EVERY: u32 = 10;
 
@@ -96,21 +95,23 @@ impl VaultService {
                 if due.get(&channel).is_some_and(|due| begun < *due) {
                     continue;
                 }
-                let is_checked = logged(self.check_all(&channel).await) == Some(true);
+                let mut compared = 0;
+                let is_checked =
+                    logged(self.check_all(&channel, &mut compared).await) == Some(true);
                 let mut entries = self.0.agenda.0.lock();
                 if is_checked && entries.unchecked.get(&channel) == Some(&added) {
                     entries.unchecked.remove(&channel);
                 }
-                // Repeated checks of a large channel must leave the vault time to serve.
-                let rest = begun.elapsed().saturating_sub(QUICK_CHECK) * SWEEP_REST;
-                due.insert(channel, Instant::now() + rest.min(SWEEP_PAUSE));
+                due.insert(channel, Instant::now() + rest_after(begun.elapsed(), compared));
             }
             sleep(SHORT_RECORDS_PAUSE).await;
         }
     }
 
     /// Returns whether another holder has answered about every record. It gives up when none answers at all.
-    async fn check_all(&self, channel: &str) -> Result<bool, Status> {
+    ///
+    /// `compared` counts the records of all pages but the last, so a small channel needs no rest.
+    async fn check_all(&self, channel: &str, compared: &mut u64) -> Result<bool, Status> {
         let (mut after, mut is_checked) = (None, true);
         loop {
             let (report, last) = self.check_page(channel, after).await?;
@@ -119,6 +120,7 @@ impl VaultService {
                 return Ok(is_checked);
             }
             after = last;
+            *compared += RECORDS_PER_COMPARISON as u64;
         }
     }
 
