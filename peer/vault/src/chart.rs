@@ -17,17 +17,24 @@ use crate::limits::{
     CONTENT_BYTES_PER_ANSWER, CONTENTS_PER_REQUEST, RECORDS_PER_REQUEST, WRAPS_PER_REQUEST,
 };
 use crate::receipts::hash;
+use crate::recovery::pending::PendingVersion;
 use crate::refusals::{MORE, Reason};
 use crate::requests::{Asked, id, kid, unless_empty};
 use crate::service::{Inner, now};
 use crate::wraps::Which;
 
+/// The part of an authorised request that needs other vaults.
+pub(crate) enum Protection {
+    /// Records of this channel.
+    Committed(String, Protect),
+    Pending(PendingVersion),
+}
+
 impl Inner {
-    /// A request to protect records needs other vaults. It is only authorised here, and returned with its channel.
     pub(crate) fn chart(
         &self,
         signed: &SignedRequest,
-    ) -> Result<(ChartResponse, Option<(String, Protect)>), Error> {
+    ) -> Result<(ChartResponse, Option<Protection>), Error> {
         let caller: Verified<ChartHeader> = self.verify(signed)?;
         self.may_store(&caller.header.channel_id, &caller)?;
         let (once, by) = (caller.once(), &caller.key);
@@ -52,8 +59,13 @@ impl Inner {
             Step::Store(offered) => {
                 self.store_wraps(channel, by_record(offered.wraps)?, None, &once)?
             }
-            Step::Protect(asked) => return Ok((answer, Some((channel.clone(), asked)))),
-            Step::Pending(keys) => self.store_pending(channel, keys, &once)?,
+            Step::Protect(asked) => {
+                return Ok((answer, Some(Protection::Committed(channel.clone(), asked))));
+            }
+            Step::Pending(keys) => {
+                let version = self.store_pending(channel, keys, &once)?;
+                return Ok((answer, Some(Protection::Pending(version))));
+            }
             Step::Holders(records) => answer.holders = self.holders(channel, &ids(records)?, by)?,
             Step::Delete(records) => {
                 let recipient = unless_empty(recipient_kid, kid)?;

@@ -48,6 +48,17 @@ impl Once {
 // === impl Moment ===
 
 impl Moment {
+    /// Nanoseconds since 1970.
+    pub(crate) fn to_nanos(self) -> u64 {
+        let seconds = u64::try_from(self.seconds).unwrap_or(0);
+        seconds.saturating_mul(1_000_000_000).saturating_add(self.nanos.into())
+    }
+
+    pub(crate) fn from_nanos(nanos: u64) -> Self {
+        let time = std::time::Duration::from_nanos(nanos);
+        Self { seconds: i64::try_from(time.as_secs()).unwrap_or(0), nanos: time.subsec_nanos() }
+    }
+
     pub(crate) fn to_bytes(self) -> Vec<u8> {
         [&self.seconds.to_be_bytes()[..], &self.nanos.to_be_bytes()].concat()
     }

@@ -14,6 +14,7 @@ use rocksdb::WriteBatch;
 use crate::cards::card_row;
 use crate::limits::{BATCH_KEYS, PENDING_WRAPS_MAX};
 use crate::once::Once;
+use crate::recovery::pending::PendingVersion;
 use crate::requests::id;
 use crate::service::{Inner, now};
 use crate::storing::offered;
@@ -71,7 +72,7 @@ impl Inner {
         channel: &str,
         keys: PendingKeys,
         once: &Once,
-    ) -> Result<(), Error> {
+    ) -> Result<PendingVersion, Error> {
         if keys.wraps.len() > PENDING_WRAPS_MAX {
             return Err(Error::TooManyWraps);
         }
@@ -98,7 +99,8 @@ impl Inner {
         batch.put(note.key(), format!("{}/{}", note.caller, note.at));
         batch.put(note.index_key(), []);
         writing.admit(&self.store, once, note.at, &mut batch)?;
-        self.store.write(batch)
+        self.store.write(batch)?;
+        Ok(PendingVersion { channel: note.channel, record: note.record, data_key: note.data_key })
     }
 
     /// The data key must be new to the ledger and nobody else's, and the caller must have room.

@@ -13,6 +13,7 @@ mod generations;
 mod holding;
 mod merge;
 mod parts;
+pub(crate) mod pending;
 pub(crate) mod reconcile;
 pub(crate) mod refresh;
 mod release;

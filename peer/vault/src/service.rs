@@ -18,6 +18,7 @@ use tokio::sync::{Notify, Semaphore, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request, Response, Status, Streaming};
 
+use crate::chart::Protection;
 use crate::copying::Copying;
 use crate::limits::{
     CHUNKS_WAITING, RETRY_PAUSE, SWEEP_PAUSE, SWEEP_REST, SWEEP_REST_MAX, TRANSFER_PAUSE_MAX,
@@ -343,8 +344,10 @@ impl Vault for VaultService {
         let signed = request.into_inner();
         let served = self.serve_write("chart", move |inner| inner.chart(&signed)).await?;
         let (answer, protecting) = served.into_inner();
-        if let Some((channel, asked)) = protecting {
-            self.protect(&channel, asked).await?;
+        match protecting {
+            Some(Protection::Committed(channel, asked)) => self.protect(&channel, asked).await?,
+            Some(Protection::Pending(version)) => self.protect_pending(version).await?,
+            None => {}
         }
         Ok(Response::new(answer))
     }

@@ -60,7 +60,8 @@ impl Inner {
             let wraps = wraps.into_iter().map(offered).collect::<Result<Vec<_>, _>>()?;
             Offer { state: &state, record: &record, by, referral }.check(&wraps, &own)?;
             let wraps: Vec<Named> = wraps.into_iter().map(|(_, named)| named).collect();
-            let mark = Mark::of_client(access::may_delete_wraps(&state, &record, by));
+            let by_owner = access::may_delete_wraps(&state, &record, by);
+            let mark = Mark { written: once.at.to_nanos(), ..Mark::of_client(by_owner) };
             checked.insert(record, (wraps, mark));
         }
         self.check_disk(0)?;

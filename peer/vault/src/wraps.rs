@@ -43,6 +43,9 @@ pub(crate) struct Mark {
     /// A former holder knows a share of this generation, and this vault is to begin the refresh.
     #[prost(bool, tag = "104")]
     pub(crate) is_due: bool,
+    /// When a client signed the write, in nanoseconds since 1970. It is 0 if that is not known.
+    #[prost(uint64, tag = "105")]
+    pub(crate) written: u64,
 }
 
 impl Mark {
@@ -53,7 +56,7 @@ impl Mark {
     /// For a share that comes from other vaults.
     pub(crate) fn of_part(part: &SharePart) -> Self {
         let generation = Some(part.generation.clone().unwrap_or_default());
-        Self { by_owner: part.by_owner, generation, is_due: false }
+        Self { by_owner: part.by_owner, generation, is_due: false, written: part.written }
     }
 
     /// The wrap and the mark to store over a row. A client can only make a share of generation 0, which must not replace a
@@ -65,7 +68,7 @@ impl Mark {
             return (wrap.clone(), Self { generation, ..self.clone() });
         };
         let wrap = if old.generation.is_some() { old_wrap } else { wrap.clone() };
-        (wrap, Self { by_owner: self.by_owner, ..old })
+        (wrap, Self { by_owner: self.by_owner, written: self.written, ..old })
     }
 }
 

@@ -50,6 +50,9 @@ impl Inner {
         for record in &asked.records {
             let holding = self.holding(channel, &id(record.record_id.clone())?)?;
             let difference = match holding.filter(|it| it.others.contains(caller)) {
+                _ if !record.pending_data_key.is_empty() => {
+                    self.pending_spares(channel, caller, record)?
+                }
                 Some(holding) => {
                     let rows = self.rows(channel, &holding.record)?;
                     Comparison { vault: self, channel, caller, holding, rows }.difference(record)
@@ -107,6 +110,7 @@ impl Comparison<'_> {
             part: self.vault.masked(row.stored(), self.caller, masks.as_ref()),
             spare: row.spare.clone().filter(|it| it.holder == self.caller.as_str()),
             is_patients: row.is_patients,
+            has_spare: row.spare.is_some(),
         };
         let offered = rows.into_iter().map(offer).collect();
         (offered, masks.map(|it| it.id()).unwrap_or_default())

@@ -129,7 +129,7 @@ impl Inner {
     }
 }
 
-fn tag(data_key: &Id, recipient: &str) -> u64 {
+pub(super) fn tag(data_key: &Id, recipient: &str) -> u64 {
     let hash = sha256(&[data_key.as_str().as_bytes(), b"/", recipient.as_bytes()]);
     hash.iter().take(8).fold(0, |tag, byte| tag << 8 | u64::from(*byte))
 }

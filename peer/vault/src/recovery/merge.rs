@@ -7,16 +7,14 @@ use carecord_health::homes::vault_key;
 use carecord_health::ids::MspId;
 use carecord_health::model::RecordStatus;
 use carecord_proto::carecord::vault::{
-    ComparedRecord, OfferedRow, RecordDifference, ShareGeneration, SharePart, SpareShare, Wrap,
+    ComparedRecord, OfferedRow, RecordDifference, ShareGeneration, SharePart, SpareShare,
 };
-use prost::Message;
 use rocksdb::WriteBatch;
 
 use super::generations::reaches;
 use super::holding::{Holding, Row};
 use super::parts::label;
 use super::reconcile::{Purpose, Report};
-use super::spares::with_spare;
 use crate::Error;
 use crate::limits::DELETION_GRACE_SECONDS;
 use crate::once::Moment;
@@ -83,11 +81,13 @@ impl Inner {
         batch: &mut WriteBatch,
         report: &mut Report,
     ) -> Result<(), Error> {
-        let (record, at) = (
+        let (record, settled) = (
             &changes.holding.record.id,
             Moment { seconds: now() - DELETION_GRACE_SECONDS, nanos: 0 },
         );
         for (named, mark) in changes.recovered {
+            // A recent deletion may still be on its way to the others, but it does not concern a share that was written after it.
+            let at = settled.max(Moment::from_nanos(mark.written));
             let storing = Storing { record, wraps: &[named], mark };
             match self.store.add_rows(channel, &storing, &|_, _, _| Ok(false), at, batch) {
                 Err(Error::DeletedSince) => drop(report.short.insert(record.clone())),
@@ -104,13 +104,7 @@ impl Inner {
             }
         }
         for (row, spare) in changes.spares {
-            // The share may have been deleted or replaced since it was read.
-            let is_same = |stored: &Vec<u8>| {
-                Wrap::decode(stored.as_slice()) == Wrap::decode(row.value.as_slice())
-            };
-            if let Some(stored) = self.store.db.get(&row.key)?.filter(is_same) {
-                batch.put(&row.key, with_spare(&stored, spare));
-            }
+            self.store.set_spare(row.stored(), spare, batch)?;
         }
         Ok(())
     }
@@ -124,22 +118,22 @@ impl<'a> Merge<'a> {
         // A record in force whose key shares all holders have lost must not look complete.
         let needs_key = is_unanswered || self.holding.record.status == RecordStatus::Active;
         let lacks_key = needs_key && !rows.iter().any(|it| it.is_current);
-        let mut is_unsupplied = false;
+        let (mut is_unsupplied, mut is_awaited) = (false, false);
         let (recovered, replaced, spares) = (Vec::new(), Vec::new(), Vec::new());
         let mut changes = Changes { holding: self.holding, recovered, replaced, spares };
         let (offers, asked) = (self.offers(), HashSet::<&u64>::from_iter(&self.asked.rows));
         for (_, offers) in offers.iter().filter(|(tag, _)| !asked.contains(tag)) {
-            let Some(row) = self.recovered(offers) else {
-                report.missing += 1;
-                // If all have answered, a row that only one holder has is what a deletion left behind.
-                let is_leftover =
-                    offers.len() == 1 && self.answered().count() == self.answers.len();
-                is_unsupplied |= !is_leftover || offers.iter().any(|(_, it)| it.is_patients);
-                continue;
-            };
-            changes.recovered.push(row);
+            match self.recovered(offers) {
+                Some(row) => changes.recovered.push(row),
+                None if self.is_leftover(offers) => {}
+                None => {
+                    report.missing += 1;
+                    is_awaited = true;
+                    is_unsupplied |= !awaits_third_holder(offers);
+                }
+            }
         }
-        is_unsupplied |= lacks_key && changes.recovered.is_empty();
+        is_unsupplied |= lacks_key && changes.recovered.is_empty() && !is_awaited;
         // The next attempt collects the partner's spare shares for the recovered rows.
         let mut is_short =
             lacks_key || self.holding.partner().is_some() && !changes.recovered.is_empty();
@@ -177,9 +171,16 @@ impl<'a> Merge<'a> {
             }
         }
         let id = || self.holding.record.id.clone();
-        report.short.extend((is_short || is_unsupplied).then(id));
+        report.short.extend((is_short || is_awaited || is_unsupplied).then(id));
         report.unsupplied.extend(is_unsupplied.then(id));
         Ok(changes)
+    }
+
+    /// Whether a row is what an interrupted write or deletion left at one holder. The patient's own key never counts as that.
+    fn is_leftover(&self, offers: &[(&[u8], &OfferedRow)]) -> bool {
+        matches!(offers, [(_, only)] if !only.is_patients)
+            && !awaits_third_holder(offers)
+            && self.answered().count() == self.answers.len()
     }
 
     /// Whether no holder that answered has a share that fits this one.
@@ -247,9 +248,10 @@ impl<'a> Merge<'a> {
             |part: &SharePart| Some((label(record.as_str(), part.wrap.as_ref()?), part.emergency));
         let other = parts.get(1).filter(|it| name(it) == name(one));
         let by_owner = one.by_owner && other.is_some_and(|it| it.by_owner);
+        let written = other.map_or(0, |it| it.written.min(one.written));
         Some((
             self.vault.joined((self.channel, record), one, other.cloned())?,
-            Mark { by_owner, ..Mark::of_part(one) },
+            Mark { by_owner, written, ..Mark::of_part(one) },
         ))
     }
 
@@ -284,6 +286,11 @@ impl<'a> Merge<'a> {
             self.holding.partner().is_some() || (!is_delivered && self.vault.is_live(row.stored()));
         is_needed.then(|| spare.clone())
     }
+}
+
+/// Whether the only holder of a row keeps a spare share for the third, which can help once it has collected that.
+fn awaits_third_holder(offers: &[(&[u8], &OfferedRow)]) -> bool {
+    matches!(offers, [(_, only)] if only.has_spare && only.spare.is_none())
 }
 
 /// The generation of a compared row at the holder that answered. `None` if it lacks the row.

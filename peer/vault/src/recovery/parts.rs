@@ -117,9 +117,9 @@ impl Inner {
             wrap = Wrap { ciphertext, share: wrap.share, ..Wrap::default() };
         }
         wrap.data_key_id = data_key.to_string();
-        let (record_id, Mark { by_owner, generation, .. }) =
+        let (record_id, Mark { by_owner, generation, written, .. }) =
             (record.to_string(), Mark::decode(value).ok()?);
-        Some(SharePart { record_id, wrap: Some(wrap), emergency, by_owner, generation })
+        Some(SharePart { record_id, wrap: Some(wrap), emergency, by_owner, generation, written })
     }
 
     /// What a committed data key's break-glass shares are bound to.

@@ -138,7 +138,7 @@ impl VaultService {
     }
 
     /// The answer of the first of an organisation's vaults that gives one.
-    async fn ask_holder(
+    pub(super) async fn ask_holder(
         &self,
         channel: &str,
         holder: &MspId,
@@ -215,6 +215,7 @@ impl Inner {
                 record_id: id.to_string(),
                 rows: rows.iter().map(|it| it.tag).collect(),
                 notify: false,
+                pending_data_key: String::new(),
                 spare_for: spare_for.map(MspId::to_string).unwrap_or_default(),
                 unprotected: unprotected.map(|it| it.tag).collect(),
                 generations: generations.filter(|(_, id)| *id != 0).collect(),

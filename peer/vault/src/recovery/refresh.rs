@@ -99,8 +99,8 @@ impl Inner {
                 (data_key, kid, Wrap::decode(row.value.as_slice()).ok()?)
             }
         };
-        let by_owner = Mark::decode(row.value.as_slice()).ok()?.by_owner;
-        Some((named, Mark { by_owner, generation: Some(next), is_due: row.is_due && !begins }))
+        let mark = Mark::decode(row.value.as_slice()).ok()?;
+        Some((named, Mark { generation: Some(next), is_due: row.is_due && !begins, ..mark }))
     }
 
     fn applied(&self, row: &Row, step: &RefreshStep) -> Option<Named> {

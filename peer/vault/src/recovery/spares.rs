@@ -4,14 +4,16 @@
 
 use carecord_health::homes::vault_key;
 use carecord_health::ids::{Id, MspId};
-use carecord_proto::carecord::vault::{SealedPart, SharePart, SpareShare};
+use carecord_proto::carecord::vault::{SealedPart, SharePart, SpareShare, Wrap};
 use carecord_sealing::Sealed;
 use carecord_sealing::recovery::{open_part, seal_part};
 use prost::Message;
+use rocksdb::WriteBatch;
 use zeroize::Zeroizing;
 
 use super::holding::Holding;
 use crate::service::Inner;
+use crate::{Error, Store};
 
 #[derive(Message)]
 struct SpareField {
@@ -28,6 +30,22 @@ pub(crate) fn with_spare(row: &[u8], spare: Option<SpareShare>) -> Vec<u8> {
     let old = SpareField { spare: spare_of(row) }.encode_to_vec();
     let without = row.strip_suffix(old.as_slice()).unwrap_or(row);
     [without, &SpareField { spare }.encode_to_vec()].concat()
+}
+
+impl Store {
+    /// Sets a row's spare share, unless its own share was deleted or replaced since it was read. The caller holds [`Store::writing`].
+    pub(super) fn set_spare(
+        &self,
+        (key, read): (&str, &[u8]),
+        spare: Option<SpareShare>,
+        batch: &mut WriteBatch,
+    ) -> Result<(), Error> {
+        let is_same = |stored: &Vec<u8>| Wrap::decode(stored.as_slice()) == Wrap::decode(read);
+        if let Some(stored) = self.db.get(key)?.filter(is_same) {
+            batch.put(key, with_spare(&stored, spare));
+        }
+        Ok(())
+    }
 }
 
 impl Inner {

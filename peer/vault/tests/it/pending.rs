@@ -10,11 +10,11 @@ use crate::world::{Added, Person, Ward, cid, now, random, random_id};
 const DENIED: &str = "CR-VLT-031";
 const DAY: i64 = 86_400;
 
-fn uncommitted() -> Added {
+pub(crate) fn uncommitted() -> Added {
     Added { id: random_id(), data_key: random_id() }
 }
 
-fn keys(patient: &Person, record: &Added) -> PendingKeys {
+pub(crate) fn keys(patient: &Person, record: &Added) -> PendingKeys {
     PendingKeys {
         record_id: record.id.clone(),
         data_key_id: record.data_key.clone(),
@@ -24,7 +24,7 @@ fn keys(patient: &Person, record: &Added) -> PendingKeys {
     }
 }
 
-fn commit(ward: &Ward, patient: &Person, record: &Added) {
+pub(crate) fn commit(ward: &Ward, patient: &Person, record: &Added) {
     let new = json!({"id": record.id, "patient": patient.id, "cid": cid(&record.id), "size": 1, "suite": 1,
         "dataKey": record.data_key, "commitment": hex::encode(random::<32>())});
     ward.act(patient, &["records:Add", &new.to_string()]);

@@ -1,5 +1,7 @@
 //! A confirmed write survives the loss of any one vault, and vaults recover what they lack without a command.
 
+mod sequences;
+
 use std::time::Duration;
 
 use carecord_health::access;

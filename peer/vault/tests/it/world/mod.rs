@@ -219,12 +219,17 @@ impl Ward {
     }
 
     pub(crate) fn with_certificate(&self, role: &str) -> Person {
-        let role = Some(role.to_owned());
+        self.with_certificate_of(0, role)
+    }
+
+    /// An unregistered user of the member with this number.
+    pub(crate) fn with_certificate_of(&self, member: usize, role: &str) -> Person {
+        let ((msp_id, organisation), role) = (&self.members[member], Some(role.to_owned()));
         let named = Named { name: "u".into(), role, admin: false, key: KeyKind::P256 };
-        let issued = self.members[0].1.person(&named, "u", validity()).unwrap();
+        let issued = organisation.person(&named, "u", validity()).unwrap();
         let (certificate, key) = (issued.certificate_pem.as_bytes(), issued.key_pem.as_bytes());
         let signer: Arc<dyn Signer> =
-            Arc::new(SigningIdentity::from_pem(MSP, certificate, key).unwrap());
+            Arc::new(SigningIdentity::from_pem(msp_id, certificate, key).unwrap());
         let identity = TestIdentity::issued(signer.serialized(), &issued.key_pem);
         let encryption = EncryptionKey::random();
         Person { id: random_id(), kid: String::new(), encryption, identity, signer }
