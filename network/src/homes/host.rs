@@ -117,6 +117,10 @@ impl Holder<'_> {
         if self.is_joining() {
             configuring::adopt(session, entry, self.admin, STEP).await?;
             shares::repair(self.main, self.home, own).await?;
+        } else if shares::has_unreleased(self.home, &self.admin.msp_id) {
+            // A former witness keeps even erased records until it is released, so every pass tries again.
+            // `network status` reports a failure, which must not block the commands that wait for this pass.
+            let _ = shares::repair(self.main, self.home, own).await;
         }
         Ok(())
     }

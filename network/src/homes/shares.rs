@@ -54,11 +54,17 @@ pub(super) async fn repair(main: Main<'_>, home: &Home, holder: &str) -> Outcome
         (recovered, missing) = (recovered + again.0, again.1);
     }
     let own = main.msp_id(holder)?;
-    if home.former.iter().any(|it| it.successor == own && !it.released) {
+    let is_news = missing == 0 || home.joining.as_ref() == Some(&own);
+    if is_news && has_unreleased(home, own.as_str()) {
         main.call(holder, calls::homes::finish_replacement(&home.hospital, missing)).await?;
     }
     let (hospital, holder) = (main.name_of(&home.hospital), holder.to_owned());
     Ok(Repaired { hospital, holder, recovered, missing })
+}
+
+/// Whether a former witness still keeps its copies for this successor.
+pub(super) fn has_unreleased(home: &Home, successor: &str) -> bool {
+    home.former.iter().any(|it| it.successor.as_str() == successor && !it.released)
 }
 
 async fn recover(session: &Session, channel: &str, holder: &str) -> Outcome<(u64, u64)> {
