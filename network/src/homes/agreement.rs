@@ -95,7 +95,7 @@ impl Agreement<'_> {
         let can_repair = home.is_open() && home.joining.is_none() && home.witnesses.contains(old);
         if can_repair
             && home.is_held_by(main.msp_id(own)?.as_str())
-            && let Err(failure) = shares::repair(main, home, own).await
+            && let Err(failure) = shares::repair_before_replacing(main, home, own, old).await
         {
             let cause = failure.cause();
             self.output

@@ -1,6 +1,9 @@
 //! Has a holder's vault recover its key shares and ciphertexts from the two other holders.
 
+use std::time::{Duration, Instant};
+
 use carecord_health::homes::Home;
+use carecord_health::ids::MspId;
 use carecord_sdk::health::calls;
 use carecord_sdk::vault::{PeerAt, Vault};
 use serde::Serialize;
@@ -9,6 +12,9 @@ use super::Main;
 use crate::chain;
 use crate::error::Outcome;
 use crate::session::{Session, from_sdk};
+
+/// How long a holder that has just restarted gets to catch up before it agrees to a replacement.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The result for one vault and one home channel.
 #[derive(Serialize)]
@@ -60,6 +66,24 @@ pub(super) async fn repair(main: Main<'_>, home: &Home, holder: &str) -> Outcome
     }
     let (hospital, holder) = (main.name_of(&home.hospital), holder.to_owned());
     Ok(Repaired { hospital, holder, recovered, missing })
+}
+
+/// Repeats a failed repair for a while. It does not wait for the witness that leaves, which may be gone for good.
+pub(super) async fn repair_before_replacing(
+    main: Main<'_>,
+    home: &Home,
+    holder: &str,
+    old: &MspId,
+) -> Outcome<Repaired> {
+    let deadline = Instant::now() + CATCH_UP_TIMEOUT;
+    loop {
+        match repair(main, home, holder).await {
+            Err(failure)
+                if Instant::now() < deadline && !failure.cause().contains(old.as_str()) => {}
+            outcome => return outcome,
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
 }
 
 /// Whether a former witness still keeps its copies for this successor.

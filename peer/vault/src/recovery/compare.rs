@@ -13,6 +13,7 @@ use tonic::Status;
 use super::agenda::Need;
 use super::generations::reaches;
 use super::holding::{Holding, Row};
+use super::pending::needs_same_height;
 use crate::caller::Verified;
 use crate::limits::{BYTES_PER_COMPARISON, WRAPS_PER_REQUEST};
 use crate::requests::id;
@@ -39,7 +40,9 @@ impl VaultService {
         if header.records.len() > WRAPS_PER_REQUEST {
             return Err(Error::TooManyWraps.into());
         }
-        self.reach_height(&header.channel_id, header.height).await?;
+        if needs_same_height(&header.records) {
+            self.reach_height(&header.channel_id, header.height).await?;
+        }
         self.blocking(move |inner| inner.differences(&caller, &header)).await
     }
 }

@@ -16,6 +16,7 @@ use tonic::{Code, Status};
 
 use super::holding::tag;
 use crate::limits::{COPY_PAUSE, COPY_TRIES, PENDING_WRAPS_MAX};
+use crate::replication::Lane;
 use crate::requests::id;
 use crate::service::Inner;
 use crate::wraps::range;
@@ -31,6 +32,11 @@ pub(crate) struct PendingVersion {
 
 /// The database key and the share of each row, by its tag.
 type Shares = BTreeMap<u64, (String, Wrap)>;
+
+/// Whether the two vaults must reach the same block height for a request. An uncommitted version is in no block.
+pub(super) fn needs_same_height(records: &[ComparedRecord]) -> bool {
+    records.iter().any(|it| it.pending_data_key.is_empty())
+}
 
 impl VaultService {
     /// Collects the partner's spare shares. It fails if the partner does not answer, so that the client does not commit.
@@ -52,9 +58,9 @@ impl VaultService {
                 }
             };
             if answer.is_shared {
-                return self
-                    .blocking(move |it| it.keep_spares(&version, &partner, answer.sealed))
-                    .await;
+                self.blocking(move |it| it.keep_spares(&version, &partner, answer.sealed)).await?;
+                self.wait_for_replicas(Lane::Keys).await;
+                break;
             }
             // The client's request to the partner is still on its way.
             tokio::time::sleep(COPY_PAUSE * (1 << attempt)).await;
@@ -117,6 +123,10 @@ impl Inner {
 
     /// The only other organisation of a channel, if it has registered its vault's key.
     fn partner_on(&self, channel: &str) -> Option<MspId> {
+        // A home channel has three holders, also while a new witness's peer is not known yet.
+        if carecord_health::home::parent(channel).is_some() {
+            return None;
+        }
         let mut others =
             BTreeSet::from_iter(self.ledger.neighbours(channel).into_iter().map(|it| it.msp_id));
         others.remove(self.ledger.signer().msp_id());

@@ -12,6 +12,7 @@ use tonic::{Code, Status};
 use super::agenda::Need;
 use super::holding::Holding;
 use super::merge::Answers;
+use super::pending::needs_same_height;
 use crate::copying::{moment, nonce, unless_silent};
 use crate::limits::{ANSWER_PATIENCE, RECORDS_PER_COMPARISON, ROWS_PER_COMPARISON};
 use crate::service::Inner;
@@ -172,7 +173,9 @@ impl VaultService {
                 return Err(Error::Malformed("an answer about other records").into());
             }
             // Both vaults must know the same grants and erasures.
-            self.reach_height(channel, answer.height).await?;
+            if needs_same_height(records) {
+                self.reach_height(channel, answer.height).await?;
+            }
             differences.extend(answer.records);
         }
         Ok(differences)

@@ -2,7 +2,7 @@
 //!
 //! A spare share is the last field of the vault's own row, so whatever deletes the row deletes it too.
 
-use carecord_health::homes::vault_key;
+use carecord_health::homes::{Home, vault_key};
 use carecord_health::ids::{Id, MspId};
 use carecord_proto::carecord::vault::{SealedPart, SharePart, SpareShare, Wrap};
 use carecord_sealing::Sealed;
@@ -80,7 +80,10 @@ impl Inner {
         let senders = senders.collect::<Option<Vec<_>>>()?;
         let is_sound = match senders.as_slice() {
             [only] => *only == self.organisation().ok()?,
-            [one, other] => holding.others.contains(one) && holding.third(one) == Some(other),
+            [one, other] => {
+                let home = Home::read(&self.state(channel), channel);
+                stand_for(&holding.others, [one, other], home.as_ref())
+            }
             _ => false,
         };
         let label = label(channel, &holding.record.id, row);
@@ -94,6 +97,48 @@ impl Inner {
     }
 }
 
+/// Whether there is one sender for each of the two holders. A witness may have been replaced since it made its part.
+fn stand_for(holders: &[MspId], senders: [&MspId; 2], home: Option<&Home>) -> bool {
+    let former = home.map_or(&[][..], |it| &it.former);
+    let [one, other] = senders.map(|sender| {
+        former.iter().find(|it| it.org == *sender).map_or(sender, |it| &it.successor)
+    });
+    one != other && holders.contains(one) && holders.contains(other)
+}
+
 fn label(channel: &str, record: &Id, row: u64) -> Vec<u8> {
     format!("{channel}/{record}/{row}").into_bytes()
+}
+
+#[cfg(test)]
+mod tests {
+    use carecord_health::homes::FormerWitness;
+
+    use super::*;
+
+    #[test]
+    fn a_former_witnesss_part_counts_as_its_successors() {
+        let [hospital, own, old, new] =
+            ["H", "Own", "Old", "New"].map(|it| MspId::new(it).unwrap());
+        let mut home =
+            Home::new("home".to_owned(), hospital.clone(), vec![own.clone(), new.clone()]);
+        home.former.push(FormerWitness {
+            org: old.clone(),
+            successor: new.clone(),
+            released: true,
+        });
+        let holders = [hospital.clone(), new.clone()];
+        let pairs = [
+            [&hospital, &new],
+            [&old, &hospital],
+            [&old, &new],
+            [&hospital, &hospital],
+            [&hospital, &own],
+        ];
+        assert_eq!(
+            pairs.map(|it| stand_for(&holders, it, Some(&home))),
+            [true, true, false, false, false]
+        );
+        assert!(!stand_for(&holders, [&old, &hospital], None));
+    }
 }
