@@ -23,12 +23,40 @@ pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
         for channel in peer.channels() {
             let height = *channel.height().borrow();
             let from = seen.insert(channel.id().to_owned(), height);
+            if from.is_none() {
+                tokio::spawn(check_after_catching_up(
+                    Arc::clone(&peer),
+                    channel.id().to_owned(),
+                    height,
+                    vault.clone(),
+                ));
+            }
             let from = from.filter(|from| height.saturating_sub(*from) <= BLOCKS_LOOKED_AT);
             let report = |number| report_block(&peer, &channel, number, &vault);
             if from.and_then(|from| (from..height).try_for_each(report)).is_none() {
                 vault.check_channel(channel.id());
                 vault.sweep_soon();
             }
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
+}
+
+/// The first check of a channel covers only the ledger that the peer started with, which is old after a restore.
+///
+/// Events do not name all that the vault had received since: a move brings records without one, and a grant brings key shares.
+async fn check_after_catching_up(
+    peer: Arc<Peer>,
+    name: String,
+    first_height: u64,
+    vault: VaultService,
+) {
+    while let Some(channel) = peer.channel(&name) {
+        if !channel.is_shut_out() && peer.has_newest_block(&channel).await {
+            if *channel.height().borrow() > first_height {
+                vault.check_channel(&name);
+            }
+            return;
         }
         tokio::time::sleep(PAUSE).await;
     }

@@ -31,6 +31,7 @@ mod read_matrix;
 mod readers;
 mod released;
 mod renewal;
+mod restored_vault;
 mod running;
 mod test_network;
 mod topology;

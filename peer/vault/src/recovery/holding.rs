@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 
 use carecord_health::access;
-use carecord_health::homes::vault_key;
+use carecord_health::homes::{Home, vault_key};
 use carecord_health::ids::{Id, MspId};
 use carecord_health::keys::custodian_id;
 use carecord_health::model::Record;
@@ -67,6 +67,12 @@ impl Row {
 }
 
 impl Inner {
+    /// Without a current main channel, a home channel's holders and patients are unknown, and a record can seem not to belong here.
+    pub(super) fn knows_holdings(&self, channel: &str) -> bool {
+        carecord_health::home::parent(channel).is_none()
+            || Home::read(&self.state(channel), channel).is_some()
+    }
+
     /// `None` if the record is unknown or erased, or not this vault's to keep.
     pub(super) fn holding(&self, channel: &str, id: &Id) -> Result<Option<Holding>, Error> {
         let record = access::record(&self.state(channel), id);

@@ -80,6 +80,15 @@ impl VaultService {
         records: Vec<Id>,
         purpose: Purpose,
     ) -> Result<Report, Status> {
+        if !self.0.knows_holdings(channel) {
+            let outage = Some("the peer's copy of the main channel is not current".to_owned());
+            return Ok(Report {
+                unanswered: records.len(),
+                failure: outage.clone(),
+                outage,
+                ..Report::default()
+            });
+        }
         let begun = self.0.agenda.now();
         let (name, ids, why) = (channel.to_owned(), records.clone(), purpose.clone());
         let Questions { holdings, by_holder } =

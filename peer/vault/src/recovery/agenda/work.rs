@@ -162,6 +162,9 @@ impl VaultService {
 impl Inner {
     /// Notes a new record as short if something of it is missing here. No other vault is asked.
     fn look_at(&self, (channel, record): &Place) -> Result<(), Error> {
+        if !self.knows_holdings(channel) {
+            self.agenda.add_short(channel, record);
+        }
         let Some(holding) = self.holding(channel, record)? else { return Ok(()) };
         let rows = self.rows(channel, &holding.record)?;
         let has_key = rows.iter().any(|row| {
