@@ -86,8 +86,8 @@ pub const FRESH_MAX: usize = 10_000;
 pub const RETRY_PAUSE: std::time::Duration = std::time::Duration::from_millis(500);
 /// See [`RETRY_PAUSE`].
 pub const RETRIES: u32 = 7;
-/// How often a vault tries to make the second copy of a ciphertext while its author waits.
-pub(crate) const COPY_TRIES: u32 = 7;
+/// How often a vault tries to copy a ciphertext, or to collect spare shares, while the author waits.
+pub(crate) const COPY_TRIES: u32 = 8;
 /// The pause after the first of those attempts. It doubles each time.
 pub(crate) const COPY_PAUSE: std::time::Duration = std::time::Duration::from_millis(20);
 /// How long the answer to an upload waits for the copy at a second organisation.

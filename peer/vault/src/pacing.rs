@@ -1,8 +1,8 @@
-//! How long background work rests before it is repeated, so that the vault has time to serve.
+//! How long a vault waits before it repeats work.
 
 use std::time::Duration;
 
-use crate::limits::{SWEEP_PAUSE, SWEEP_REST};
+use crate::limits::{COPY_PAUSE, SWEEP_PAUSE, SWEEP_REST};
 
 /// Time beyond this for one record or ciphertext was spent waiting for an unresponsive vault.
 const WORK_PER_ITEM_MAX: Duration = Duration::from_millis(2);
@@ -11,6 +11,13 @@ const WORK_PER_ITEM_MAX: Duration = Duration::from_millis(2);
 pub(crate) fn rest_after(elapsed: Duration, items: u64) -> Duration {
     let work = elapsed.min(WORK_PER_ITEM_MAX * u32::try_from(items).unwrap_or(u32::MAX));
     (work * SWEEP_REST).min(SWEEP_PAUSE)
+}
+
+/// Waits before each attempt at a copy but the first, which has the number 0.
+pub(crate) async fn pause_before(attempt: u32) {
+    if let Some(doublings) = attempt.checked_sub(1) {
+        tokio::time::sleep(COPY_PAUSE * (1 << doublings)).await;
+    }
 }
 
 #[cfg(test)]

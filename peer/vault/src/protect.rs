@@ -7,7 +7,8 @@ use tonic::Status;
 
 use crate::copies::{COPIES, Kept};
 use crate::copying::Copy;
-use crate::limits::{COPY_PAUSE, COPY_TRIES, UPLOAD_COPY_WAIT, WRAPS_PER_REQUEST};
+use crate::limits::{COPY_TRIES, UPLOAD_COPY_WAIT, WRAPS_PER_REQUEST};
+use crate::pacing::pause_before;
 use crate::recovery::reconcile::Purpose;
 use crate::replication::Lane;
 use crate::requests::id;
@@ -76,10 +77,10 @@ impl VaultService {
         let copying = tokio::spawn(async move {
             // A vault of 0.3.0 takes a ciphertext only when its ledger names it, and it may be a block behind.
             for attempt in 0..COPY_TRIES {
+                pause_before(attempt).await;
                 if vault.has_second_copy(&kept).await {
                     return true;
                 }
-                tokio::time::sleep(COPY_PAUSE * (1 << attempt)).await;
             }
             false
         });

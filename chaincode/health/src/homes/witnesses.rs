@@ -103,6 +103,11 @@ impl Home {
         self.joining = Some(new);
     }
 
+    /// The witness that holds a former witness's key shares now.
+    pub fn successor_of(&self, former: &MspId) -> Option<&MspId> {
+        self.former.iter().find(|it| it.org == *former).map(|it| &it.successor)
+    }
+
     /// A stored value of this channel. In a record, each former witness among the key-share holders becomes its successor.
     pub fn with_current_keepers<T: AsRef<[u8]> + From<Vec<u8>>>(&self, key: &str, value: T) -> T {
         if self.former.is_empty() || table(key) != "record" {
@@ -110,8 +115,8 @@ impl Home {
         }
         let Ok(mut record) = serde_json::from_slice::<Record>(value.as_ref()) else { return value };
         for keeper in &mut record.keepers {
-            if let Some(former) = self.former.iter().find(|it| it.org == *keeper) {
-                keeper.clone_from(&former.successor);
+            if let Some(successor) = self.successor_of(keeper) {
+                keeper.clone_from(successor);
             }
         }
         serde_json::to_vec(&record).map_or(value, T::from)

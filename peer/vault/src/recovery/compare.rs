@@ -51,16 +51,10 @@ impl Inner {
     fn differences(&self, caller: &MspId, asked: &CompareHeader) -> Result<CompareResponse, Error> {
         let (channel, mut records, mut bytes) = (asked.channel_id.as_str(), Vec::new(), 0);
         for record in &asked.records {
-            let holding = self.holding(channel, &id(record.record_id.clone())?)?;
-            let difference = match holding.filter(|it| it.others.contains(caller)) {
-                _ if !record.pending_data_key.is_empty() => {
-                    self.pending_spares(channel, caller, record)?
-                }
-                Some(holding) => {
-                    let rows = self.rows(channel, &holding.record)?;
-                    Comparison { vault: self, channel, caller, holding, rows }.difference(record)
-                }
-                None => RecordDifference::default(),
+            let difference = if record.pending_data_key.is_empty() {
+                self.difference(channel, caller, record)?
+            } else {
+                self.pending_spares(channel, caller, record)?
             };
             bytes += difference.encoded_len();
             records.push(difference);
@@ -69,6 +63,21 @@ impl Inner {
             }
         }
         Ok(CompareResponse { records, height: self.ledger.height(channel) })
+    }
+
+    /// Empty unless both vaults hold the record.
+    fn difference(
+        &self,
+        channel: &str,
+        caller: &MspId,
+        asked: &ComparedRecord,
+    ) -> Result<RecordDifference, Error> {
+        let holding = self.holding(channel, &id(asked.record_id.clone())?)?;
+        let Some(holding) = holding.filter(|it| it.others.contains(caller)) else {
+            return Ok(RecordDifference::default());
+        };
+        let rows = self.rows(channel, &holding.record)?;
+        Ok(Comparison { vault: self, channel, caller, holding, rows }.difference(asked))
     }
 }
 

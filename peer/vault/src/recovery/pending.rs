@@ -15,7 +15,8 @@ use rocksdb::WriteBatch;
 use tonic::{Code, Status};
 
 use super::holding::tag;
-use crate::limits::{COPY_PAUSE, COPY_TRIES, PENDING_WRAPS_MAX};
+use crate::limits::{COPY_TRIES, PENDING_WRAPS_MAX};
+use crate::pacing::pause_before;
 use crate::replication::Lane;
 use crate::requests::id;
 use crate::service::Inner;
@@ -47,7 +48,9 @@ impl VaultService {
             pending_data_key: version.data_key.to_string(),
             ..ComparedRecord::default()
         }];
+        // The client's request to the partner may still be on its way.
         for attempt in 0..COPY_TRIES {
+            pause_before(attempt).await;
             let answer = match self.ask_holder(&version.channel, &partner, &asked).await {
                 Ok(mut answers) => answers.pop().unwrap_or_default(),
                 // A vault of 0.3.0 has no spare shares.
@@ -62,8 +65,6 @@ impl VaultService {
                 self.wait_for_replicas(Lane::Keys).await;
                 break;
             }
-            // The client's request to the partner is still on its way.
-            tokio::time::sleep(COPY_PAUSE * (1 << attempt)).await;
         }
         Ok(())
     }
@@ -108,8 +109,9 @@ impl Inner {
         let Some(holder_key) = vault_key(&self.state(&version.channel), partner) else {
             return Ok(());
         };
+        let shares = self.pending_shares(version)?;
         let (_writing, mut batch) = (self.store.writing(), WriteBatch::default());
-        for (tag, (key, share)) in self.pending_shares(version)? {
+        for (tag, (key, share)) in shares {
             let Some(part) = sealed.remove(&tag) else { continue };
             let spare = SpareShare {
                 holder: partner.to_string(),

@@ -99,10 +99,7 @@ impl Inner {
 
 /// Whether there is one sender for each of the two holders. A witness may have been replaced since it made its part.
 fn stand_for(holders: &[MspId], senders: [&MspId; 2], home: Option<&Home>) -> bool {
-    let former = home.map_or(&[][..], |it| &it.former);
-    let [one, other] = senders.map(|sender| {
-        former.iter().find(|it| it.org == *sender).map_or(sender, |it| &it.successor)
-    });
+    let [one, other] = senders.map(|it| home.and_then(|home| home.successor_of(it)).unwrap_or(it));
     one != other && holders.contains(one) && holders.contains(other)
 }
 
