@@ -1,6 +1,6 @@
 //! Has a holder's vault recover its key shares and ciphertexts from the two other holders.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use carecord_health::homes::Home;
 use carecord_health::ids::MspId;
@@ -8,10 +8,11 @@ use carecord_sdk::health::calls;
 use carecord_sdk::vault::{PeerAt, Vault};
 use serde::Serialize;
 
-use super::Main;
-use crate::chain;
+use super::{Main, until};
 use crate::error::Outcome;
+use crate::output::Output;
 use crate::session::{Session, from_sdk};
+use crate::{chain, members};
 
 /// How long a holder that has just restarted gets to catch up before it agrees to a replacement.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(30);
@@ -68,22 +69,18 @@ pub(super) async fn repair(main: Main<'_>, home: &Home, holder: &str) -> Outcome
     Ok(Repaired { hospital, holder, recovered, missing })
 }
 
-/// Repeats a failed repair for a while. It does not wait for the witness that leaves, which may be gone for good.
+/// Repeats a failed repair for a while, but only if the witness that leaves answers. It may be gone for good.
 pub(super) async fn repair_before_replacing(
     main: Main<'_>,
     home: &Home,
     holder: &str,
     old: &MspId,
-) -> Outcome<Repaired> {
-    let deadline = Instant::now() + CATCH_UP_TIMEOUT;
-    loop {
-        match repair(main, home, holder).await {
-            Err(failure)
-                if Instant::now() < deadline && !failure.cause().contains(old.as_str()) => {}
-            outcome => return outcome,
-        }
-        tokio::time::sleep(Duration::from_secs(1)).await;
-    }
+) -> Outcome<()> {
+    let entry = main.session.file().channel(Some(&home.channel))?;
+    let serving = members::heights(main.session, entry).await;
+    let can_help = serving.iter().any(|(it, _)| it.role == "peer" && it.msp_id == old.as_str());
+    let timeout = if can_help { CATCH_UP_TIMEOUT } else { Duration::ZERO };
+    until(timeout, Output::silent(), || async { repair(main, home, holder).await.map(drop) }).await
 }
 
 /// Whether a former witness still keeps its copies for this successor.
