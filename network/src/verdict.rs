@@ -150,6 +150,22 @@ pub(crate) async fn refuse_last_needed(session: &Session, node: &NodeEntry) -> O
     Ok(())
 }
 
+/// Fails until every vault here has compared its channels, and has recovered all that the other holders can supply.
+pub(crate) fn require_complete_vaults(file: &NetworkFile) -> Outcome<()> {
+    for text in file.nodes_of("peer").map(metrics_of) {
+        let count = |name: &str| gauge(&text, &format!("carecord_vault_{name}"));
+        let cause = if count("unchecked_channels") != Some(0) {
+            "the vault has not compared its records with the other holders yet"
+        } else if count("short_records") > count("unrepairable_records") {
+            "some records still have too few copies or key shares"
+        } else {
+            continue;
+        };
+        return Err(Failure::new(Code::Waiting, cause));
+    }
+    Ok(())
+}
+
 /// A single directory speaks for all its organisations.
 fn own_organisation(file: &NetworkFile) -> Option<&str> {
     file.organisations.first().filter(|_| file.is_host()).map(|it| it.name.as_str())

@@ -10,7 +10,7 @@ use super::{CatchUp, RESUME_HINT, RETRY, is_main, require_peers, waiting};
 use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
-use crate::homes::watch::is_replaced;
+use crate::homes::watch::has_left;
 use crate::session::Session;
 use crate::state::ChannelEntry;
 use crate::{configuring, members};
@@ -38,8 +38,7 @@ impl CatchUp {
             }
             let host = self.session()?.filter(|it| it.file().is_host());
             for channel in peer.channels() {
-                let is_out = channel.is_shut_out() || is_replaced(peer, channel.id());
-                if !is_main(channel.id()) || is_out {
+                if !is_main(channel.id()) || has_left(peer, &channel) {
                     continue;
                 }
                 let listed = host.as_ref().and_then(|it| Some((it, it.file().channel(Some(channel.id())).ok()?)));

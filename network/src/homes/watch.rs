@@ -21,7 +21,7 @@ use crate::renewal::automatic::directory_of;
 use crate::session::Session;
 use crate::state::{NetworkDir, host};
 use seen::Seen;
-pub(crate) use seen::is_replaced;
+pub(crate) use seen::{has_left, held_channels};
 
 /// The pause between two looks at the ledgers, and before the first retry. Each further retry waits twice as long.
 const TICK: Duration = Duration::from_secs(2);

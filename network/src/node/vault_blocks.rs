@@ -1,6 +1,6 @@
-//! Tells the vault which records the peer's new blocks have added or erased, and when a vault has a new key.
+//! Tells the vault which ledgers are current, which records their new blocks have added or erased, and when a vault has a new key.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,26 +11,28 @@ use carecord_health::home;
 use carecord_peer::{Channel, Peer};
 use carecord_proto::protos::ChaincodeEvent;
 use carecord_vault::VaultService;
+use tokio::task::JoinHandle;
+
+use crate::homes::watch::{has_left, held_channels};
 
 /// How soon after its block a change is seen.
 const PAUSE: Duration = Duration::from_secs(1);
 /// With more new blocks than these, the vault checks everything instead, as it does for a channel that it has not seen yet.
 const BLOCKS_LOOKED_AT: u64 = 100;
 
+/// For each channel that the peer is on, the task that ends when it has caught up.
+#[derive(Default)]
+struct CatchingUp(HashMap<String, JoinHandle<()>>);
+
 pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
-    let mut seen = HashMap::new();
+    let (mut seen, mut catching_up) = (HashMap::new(), CatchingUp::default());
     loop {
-        for channel in peer.channels() {
+        let channels = peer.channels();
+        catching_up.start(&peer, &channels, &vault);
+        vault.defer_checks(catching_up.behind(&peer));
+        for channel in channels {
             let height = *channel.height().borrow();
             let from = seen.insert(channel.id().to_owned(), height);
-            if from.is_none() {
-                tokio::spawn(check_after_catching_up(
-                    Arc::clone(&peer),
-                    channel.id().to_owned(),
-                    height,
-                    vault.clone(),
-                ));
-            }
             let from = from.filter(|from| height.saturating_sub(*from) <= BLOCKS_LOOKED_AT);
             let report = |number| report_block(&peer, &channel, number, &vault);
             if from.and_then(|from| (from..height).try_for_each(report)).is_none() {
@@ -42,21 +44,35 @@ pub(super) async fn follow(peer: Arc<Peer>, vault: VaultService) {
     }
 }
 
-/// The first check of a channel covers only the ledger that the peer started with, which is old after a restore.
-///
-/// Events do not name all that the vault had received since: a move brings records without one, and a grant brings key shares.
-async fn check_after_catching_up(
-    peer: Arc<Peer>,
-    name: String,
-    first_height: u64,
-    vault: VaultService,
-) {
+impl CatchingUp {
+    /// Starts a task for each new channel. A channel that the organisation has left is new again when it returns.
+    fn start(&mut self, peer: &Arc<Peer>, channels: &[Arc<Channel>], vault: &VaultService) {
+        let mut earlier = std::mem::take(&mut self.0);
+        for name in channels.iter().filter(|it| !has_left(peer, it)).map(|it| it.id()) {
+            let task = earlier.remove(name).unwrap_or_else(|| {
+                tokio::spawn(check_when_current(Arc::clone(peer), name.to_owned(), vault.clone()))
+            });
+            self.0.insert(name.to_owned(), task);
+        }
+        earlier.values().for_each(JoinHandle::abort);
+    }
+
+    /// The channels that the peer has yet to catch up with, or to join.
+    fn behind(&self, peer: &Peer) -> BTreeSet<String> {
+        let unfinished = self.0.iter().filter(|(_, task)| !task.is_finished());
+        let mut behind = BTreeSet::from_iter(unfinished.map(|(name, _)| name.clone()));
+        // These are read last, because only a main channel that has caught up lists them all.
+        behind.extend(held_channels(peer).into_iter().filter(|it| !self.0.contains_key(it)));
+        behind
+    }
+}
+
+/// After a restore the ledger is old, and events do not name all that the vault had received since. A move brings records
+/// without one, and a grant brings key shares.
+async fn check_when_current(peer: Arc<Peer>, name: String, vault: VaultService) {
     while let Some(channel) = peer.channel(&name) {
-        if !channel.is_shut_out() && peer.has_newest_block(&channel).await {
-            if *channel.height().borrow() > first_height {
-                vault.check_channel(&name);
-            }
-            return;
+        if peer.has_newest_block(&channel).await {
+            return vault.check_channel(&name);
         }
         tokio::time::sleep(PAUSE).await;
     }

@@ -4,6 +4,9 @@ use std::fs;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use carecord::bringup::http_get;
+use carecord::state::NetworkDir;
+
 use crate::support::Running;
 
 #[test]
@@ -22,19 +25,25 @@ fn a_witness_that_starts_on_an_old_ledger_recovers_records_that_moved_in_since()
     // Until they have finished their part of the move, the other holders would notice what is missing.
     std::thread::sleep(Duration::from_secs(15));
 
-    // Without orderers, the vault's first check ends before any new block arrives.
+    // Without orderers, the peer has only its old ledger, which lists nothing that the vault lacks.
     for node in ["insurer", "orderer1", "orderer2", "orderer3"] {
         network.run(&format!("network down --node {node}"));
     }
     fs::remove_dir_all(&data).unwrap();
     fs::rename(&snapshot, &data).unwrap();
     network.attempt("node restart insurer --force --timeout 6").unwrap_err();
+    let file = NetworkDir::new(dir).unwrap().read().unwrap();
+    let deadline = Instant::now() + Duration::from_secs(120);
+    let scrape = || http_get(file.node("insurer").unwrap(), "/metrics").map(|it| it.1);
+    while !scrape().is_ok_and(|it| it.contains("\ncarecord_vault_unchecked_channels 2\n")) {
+        assert!(Instant::now() < deadline, "the vault takes an old ledger for complete");
+        std::thread::sleep(Duration::from_millis(200));
+    }
     network.run("network up --detach");
 
     // A comparison fetches the ciphertexts after the key shares.
     let cid = added["record"]["cid"].as_str().unwrap();
     let ciphertext = data.join("vault/contents").join(&cid[cid.len() - 2..]).join(cid);
-    let deadline = Instant::now() + Duration::from_secs(120);
     while !ciphertext.exists() {
         assert!(Instant::now() < deadline, "the vault has not recovered the record");
         std::thread::sleep(Duration::from_millis(200));

@@ -14,13 +14,13 @@ use crate::cli::target::Folder;
 use crate::codes::Code;
 use crate::configuring;
 use crate::error::{Failure, Outcome};
-use crate::homes::declared;
+use crate::homes::{self, declared};
 use crate::output::{Output, table};
 use crate::portals::{self, Home};
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile};
 use crate::topology::{Settings, Topology};
-use crate::{connection_profile, test_network};
+use crate::{catch_up, connection_profile, test_network, verdict};
 
 /// The organisation of the demonstration network that has a portal.
 const DEMO_PORTAL: &str = "HospitalA";
@@ -47,7 +47,7 @@ pub(in crate::cli) struct Up {
     /// Run in the background: return once the network is up, instead of waiting for Ctrl-C.
     #[arg(long)]
     detach: bool,
-    /// Seconds to wait for the nodes and the chaincodes.
+    /// Seconds to wait for the nodes and the chaincodes, and for the vault of a restored host.
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     timeout: u64,
 }
@@ -104,8 +104,9 @@ impl Up {
                 "`listen` in node.toml changes the local port. Other members keep connecting to `address`",
             )?;
         }
-        let begun = Instant::now();
-        bringup::start(file, Duration::from_secs(self.timeout), output)
+        let (begun, timeout) = (Instant::now(), Duration::from_secs(self.timeout));
+        let is_restored = catch_up::is_pending(file);
+        bringup::start(file, timeout, output)
             .inspect_err(|it| after_failure(it, dir, file, output))?;
         let session = Session::open(dir.root())?;
         for channel in &file.channels {
@@ -125,7 +126,13 @@ impl Up {
         if let Some(lack) = host::lack_of_orderers(&session).await {
             output.note(&format!("waiting: {lack}"));
         }
-        if self.detach { Ok(()) } else { stay(dir, file, output).await }
+        if !self.detach {
+            return stay(dir, file, output).await;
+        }
+        if is_restored {
+            await_vault(file, timeout.saturating_sub(begun.elapsed()), output).await;
+        }
+        Ok(())
     }
 
     fn moved(
@@ -185,6 +192,18 @@ impl Up {
         }
         output.note(&format!("{} is a new network in {}", file.name, dir.root().display()));
         Ok(file)
+    }
+}
+
+/// A restored host serves before its vault is complete. Until then, the loss of a second host could lose records.
+async fn await_vault(file: &NetworkFile, timeout: Duration, output: Output) {
+    let is_complete = || async { verdict::require_complete_vaults(file) };
+    if let Err(failure) = homes::until(timeout, output, is_complete).await {
+        output.warning(&format!(
+            "the restore is not finished: {}. It continues in the background. Restore or replace no other host until \
+             `carecord network status` counts 0 records with too few copies or key shares",
+            failure.cause()
+        ));
     }
 }
 

@@ -1,5 +1,7 @@
 //! What a peer's own ledgers say about its organisation's home channels.
 
+use std::sync::Arc;
+
 use carecord_health::homes::{Home, HomeNotice};
 use carecord_health::{NAME, home};
 use carecord_peer::{Channel, Peer};
@@ -23,7 +25,7 @@ pub(super) struct Seen {
 impl Seen {
     pub(super) fn all(peer: &Peer) -> Vec<Self> {
         let (signer, mut all) = (peer.signer(), Vec::new());
-        for main in peer.channels().iter().filter(|it| home::or_circle_parent(it.id()).is_none()) {
+        for main in &main_channels(peer) {
             for home in homes(main).unwrap_or_default() {
                 let former = home.former.iter().find(|it| it.org.as_str() == signer.msp_id());
                 if former.is_some() || home.is_held_by(signer.msp_id()) {
@@ -57,11 +59,25 @@ impl Seen {
     }
 }
 
-/// Whether `channel` is a home channel that this peer's organisation no longer holds.
-pub(crate) fn is_replaced(peer: &Peer, channel: &str) -> bool {
-    let main = home::parent(channel).and_then(|it| peer.channel(it));
-    let home = main.and_then(|main| Home::read(&|key: &str| stored(&main, key), channel));
-    home.is_some_and(|it| !it.is_held_by(peer.signer().msp_id()))
+/// Whether this peer's organisation was removed from a channel, or replaced as its witness. It gets no more blocks there.
+pub(crate) fn has_left(peer: &Peer, channel: &Channel) -> bool {
+    let main = home::parent(channel.id()).and_then(|it| peer.channel(it));
+    let home = main.and_then(|main| Home::read(&|key: &str| stored(&main, key), channel.id()));
+    channel.is_shut_out() || home.is_some_and(|it| !it.is_held_by(peer.signer().msp_id()))
+}
+
+/// The open home channels that this peer's organisation holds, whether or not the peer has joined them.
+pub(crate) fn held_channels(peer: &Peer) -> Vec<String> {
+    let all = main_channels(peer).into_iter().filter_map(|main| homes(&main)).flatten();
+    all.filter(|it| it.is_open() && it.is_held_by(peer.signer().msp_id()))
+        .map(|it| it.channel)
+        .collect()
+}
+
+fn main_channels(peer: &Peer) -> Vec<Arc<Channel>> {
+    let mut channels = peer.channels();
+    channels.retain(|it| home::or_circle_parent(it.id()).is_none());
+    channels
 }
 
 fn homes(main: &Channel) -> Option<Vec<Home>> {

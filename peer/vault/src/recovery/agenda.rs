@@ -2,7 +2,7 @@
 
 mod work;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound;
 
 use carecord_health::ids::Id;
@@ -39,6 +39,8 @@ struct Entries {
     fruitless: BTreeMap<Place, u32>,
     /// Channels whose records are all to be compared.
     unchecked: BTreeMap<String, u64>,
+    /// Channels whose ledgers are not current, so that a comparison would overlook records.
+    behind: BTreeSet<String>,
     /// Records that were just committed, oldest first.
     new: VecDeque<(Instant, Place)>,
 }
@@ -114,6 +116,14 @@ impl Agenda {
         fruitless.values().filter(|it| **it >= FRUITLESS_MAX).count()
     }
 
+    /// The channels that can be checked now, each with the time at which it was added.
+    fn checkable(&self) -> BTreeMap<String, u64> {
+        let entries = self.0.lock();
+        let mut channels = entries.unchecked.clone();
+        channels.retain(|channel, _| !entries.behind.contains(channel));
+        channels
+    }
+
     fn take_new(&self) -> Vec<Place> {
         let mut entries = self.0.lock();
         let due =
@@ -135,6 +145,12 @@ impl VaultService {
         let mut entries = self.0.agenda.0.lock();
         let at = entries.tick();
         entries.unchecked.insert(channel.to_owned(), at);
+    }
+
+    /// Names the channels that the peer has yet to join or to catch up with. Their checks wait, and they count as unchecked.
+    pub fn defer_checks(&self, behind: BTreeSet<String>) {
+        self.0.agenda.0.lock().behind = behind;
+        self.export_agenda();
     }
 
     /// Has the vault look for the key shares and the ciphertext of a version that was just committed.
@@ -165,6 +181,16 @@ impl VaultService {
 
     /// How many channels have yet to be compared. Until then, [`Self::short_records`] may be too low.
     pub fn unchecked_channels(&self) -> usize {
-        self.0.agenda.0.lock().unchecked.len()
+        let Entries { unchecked, behind, .. } = &*self.0.agenda.0.lock();
+        behind.len() + unchecked.keys().filter(|it| !behind.contains(*it)).count()
+    }
+
+    /// A check finds its short records before it ends. In this order, the metrics never show its end without them.
+    fn export_agenda(&self) {
+        let gauge = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+        let (metrics, unchecked) = (&self.0.metrics, self.unchecked_channels());
+        metrics.short_records.set(gauge(self.short_records()));
+        metrics.unrepairable_records.set(gauge(self.unrepairable_records()));
+        metrics.unchecked_channels.set(gauge(unchecked));
     }
 }

@@ -89,8 +89,7 @@ impl VaultService {
     async fn check_channels(&self) {
         let mut due = BTreeMap::<String, Instant>::new();
         loop {
-            let unchecked = self.0.agenda.0.lock().unchecked.clone();
-            for (channel, added) in unchecked {
+            for (channel, added) in self.0.agenda.checkable() {
                 let begun = Instant::now();
                 if due.get(&channel).is_some_and(|due| begun < *due) {
                     continue;
@@ -125,7 +124,6 @@ impl VaultService {
     }
 
     async fn watch_new(&self) {
-        let gauge = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
         let mut is_checking = false;
         loop {
             is_checking |= self.unchecked_channels() > 0;
@@ -133,9 +131,7 @@ impl VaultService {
                 tracing::info!("the vault has all its key shares and ciphertexts");
                 is_checking = false;
             }
-            self.0.metrics.short_records.set(gauge(self.short_records()));
-            self.0.metrics.unrepairable_records.set(gauge(self.unrepairable_records()));
-            self.0.metrics.unchecked_channels.set(gauge(self.unchecked_channels()));
+            self.export_agenda();
             sleep(SHORT_RECORDS_PAUSE).await;
             let new = self.0.agenda.take_new();
             if !new.is_empty() {
@@ -164,6 +160,7 @@ impl Inner {
     fn look_at(&self, (channel, record): &Place) -> Result<(), Error> {
         if !self.knows_holdings(channel) {
             self.agenda.add_short(channel, record);
+            return Ok(());
         }
         let Some(holding) = self.holding(channel, record)? else { return Ok(()) };
         let rows = self.rows(channel, &holding.record)?;
