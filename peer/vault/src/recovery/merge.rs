@@ -202,7 +202,8 @@ impl<'a> Merge<'a> {
             return None;
         }
         let is_leftover = self.answered().count() == 2 && others == [None, None];
-        if self.answers.len() == 2 && !is_leftover {
+        // This also waits for a holder that was not asked, such as a new witness that the channel does not list yet.
+        if !is_leftover {
             report.refreshing.insert(self.holding.record.id.clone());
         }
         is_compared.then(|| self.vault.advanced_row(row, &others))?

@@ -191,6 +191,13 @@ impl VaultService {
     }
 }
 
+impl Report {
+    /// Whether nothing was done, and the page waits for another holder.
+    pub(super) fn is_stalled(&self) -> bool {
+        !self.has_progressed && (self.failure.is_some() || !self.refreshing.is_empty())
+    }
+}
+
 impl Purpose {
     /// The holder whose spare shares this vault is to collect.
     pub(super) fn spare_for<'a>(&self, holding: &'a Holding) -> Option<&'a MspId> {

@@ -5,6 +5,7 @@ use carecord_sdk::wrap::join;
 
 use crate::recovery::Scene;
 use crate::shares::on_disk;
+use crate::world::running::acquaint;
 use crate::world::{CHANNEL, now};
 
 async fn stored() -> Scene {
@@ -65,6 +66,19 @@ async fn no_share_changes_while_a_holder_is_down() {
     scene.until(async || scene.fleet.vault(0).service.refreshing_records() == 1).await;
     assert_eq!(current(&scene).await, original(&scene)[..2]);
     scene.restart(2).await;
+    scene.until(async || scene.is_idle()).await;
+    let now = current(&scene).await;
+    assert_eq!((fitting(&scene, &now, &now), fitting(&scene, &now, &original(&scene))), (6, 0));
+}
+
+#[tokio::test]
+async fn a_refresh_waits_for_a_holder_that_the_channel_does_not_list_yet() {
+    let mut scene = stored().await;
+    scene.stop(2).await;
+    acquaint(&[scene.fleet.vault(0), scene.fleet.vault(1)]).await;
+    scene.fleet.vault(0).service.refresh_channel(CHANNEL).await.unwrap();
+    scene.until(async || scene.fleet.vault(0).service.unchecked_channels() == 0).await;
+    scene.start(2).await;
     scene.until(async || scene.is_idle()).await;
     let now = current(&scene).await;
     assert_eq!((fitting(&scene, &now, &now), fitting(&scene, &now, &original(&scene))), (6, 0));

@@ -78,7 +78,7 @@ impl VaultService {
                 let records = Vec::from_iter(page.into_iter().map(|it| it.1));
                 let report = logged(self.reconcile(&last.0, records, Purpose::Check).await);
                 has_refreshed |= report.as_ref().is_some_and(|it| !it.refreshing.is_empty());
-                if report.is_none_or(|it| it.failure.is_some() && !it.has_progressed) {
+                if report.is_none_or(|it| it.is_stalled()) {
                     sleep(SHORT_RECORDS_PAUSE).await;
                 }
                 page = self.0.agenda.page_after(Need::Refresh, Some(&last));
