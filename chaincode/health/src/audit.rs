@@ -17,7 +17,7 @@ use crate::{
     ids::{Id, MspId},
     model::Subject,
     page::Page,
-    person, store,
+    person, store, two_parties,
     vocabulary::{Decision, Purpose},
 };
 
@@ -229,7 +229,7 @@ fn trails(contract: Contract) -> Contract {
                 list_for_auditor,
             )
             .roles(&["auditor"])
-            .errors(&[PERSON, ABSENT, codes::VALUE]),
+            .errors(&[PERSON, FOREIGN, ABSENT, codes::VALUE]),
         )
         .function(
             Function::evaluate(
@@ -264,6 +264,16 @@ fn mandates(contract: Contract) -> Contract {
             )
             .roles(&["hospital-admin"])
             .errors(&[ORG, FOREIGN, ABSENT, STATE]),
+        )
+        .function(
+            Function::submit(
+                "NameRegulator",
+                "casts (permit) or withdraws (deny) the caller's vote for an organisation as a regulator of the consortium, which takes a majority of the members",
+                &["org", "decision"],
+                two_parties::name_regulator,
+            )
+            .roles(&["hospital-admin"])
+            .errors(&[ORG, ABSENT]),
         )
         .function(
             Function::submit(

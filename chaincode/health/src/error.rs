@@ -18,7 +18,7 @@ pub const PERSON: &ErrorCode = &ErrorCode::new(
 pub const FOREIGN: &ErrorCode = &ErrorCode::new(
     "CR-CC-023",
     Class::PermissionDenied,
-    "let an administrator of the person's own organisation do it",
+    "ask an administrator of the organisation that is responsible for this step",
 );
 /// More would be passed on than the sender has.
 pub const WIDER: &ErrorCode = &ErrorCode::new(

@@ -51,6 +51,7 @@ pub mod storage;
 mod store;
 pub mod telemetry;
 pub mod token;
+pub mod two_parties;
 pub mod vocabulary;
 
 use carecord_chaincode::Contracts;

@@ -84,15 +84,25 @@ fn admitted(context: &mut Context<'_>, subject: Option<Subject>) -> Result<Subje
     Ok(subject)
 }
 
+/// The part of a stored [`crate::moves::PatientMove`] that other contracts need.
+#[derive(serde::Deserialize)]
+pub(crate) struct FinishedMove {
+    pub(crate) former: Vec<MspId>,
+    pub(crate) to: MspId,
+    pub(crate) until: i64,
+}
+
+/// A patient's latest move to a home channel.
+pub(crate) fn finished_move(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<Option<FinishedMove>, ContractError> {
+    on_main(context, |main| main.peek(&state_keys::moved_key(patient)))
+}
+
 /// Whether the caller's organisation is or was the hospital of a patient who has moved.
 fn is_known_to_caller(context: &mut Context<'_>, patient: &Id) -> Result<bool, ContractError> {
-    /// The part of a stored [`crate::moves::PatientMove`] that decides whose certificates are valid.
-    #[derive(serde::Deserialize)]
-    struct Hospitals {
-        former: Vec<MspId>,
-        to: MspId,
-    }
-    let moved = on_main(context, |main| main.peek::<Hospitals>(&state_keys::moved_key(patient)))?;
+    let moved = finished_move(context, patient)?;
     let org = &context.caller()?.msp_id;
     Ok(moved.is_some_and(|it| it.former.iter().chain([&it.to]).any(|it| it.as_str() == org)))
 }

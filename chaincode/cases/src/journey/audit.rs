@@ -47,5 +47,8 @@ fn by_two_organisations(play: &mut Play<'_>) -> Result<(), String> {
         .public("any organisation but the regulator's may be the second one")
         .not(&["hospital-admin"])
         .call("audit:ApproveMandate", |c| args![c.id("inquiry")])?;
+    play.by("hospital-admin")
+        .public("each member votes for itself")
+        .call("audit:NameRegulator", |c| args![c.org("regulator"), "deny"])?;
     Ok(())
 }

@@ -5,6 +5,8 @@
 //! | a patient's | the patient | at once |
 //! | an organisation's | a regulator | once an administrator of another organisation than the regulator's has approved |
 //!
+//! Once a network has home channels, one of the two must be the audited organisation or a named regulator.
+//!
 //! An auditor without a mandate sees nothing, and cannot tell that from a trail without entries.
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
@@ -13,10 +15,12 @@ use super::{Act, Entry};
 use crate::{
     audit::keys,
     consent, error,
+    home::is_at_home,
+    homes::model::any_open_key,
     ids::{Id, MspId},
     model::{Org, Subject},
     page::{self, Page},
-    person, policy, state_keys, status, store,
+    person, policy, state_keys, status, store, two_parties,
     vocabulary::{Decision, Purpose, Role},
 };
 
@@ -132,10 +136,9 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Mandate, Cont
     let org = person::admin_org(context)?;
     let mandate = find(context, &id)?.filter(|mandate| mandate.org.is_some());
     let mut mandate = mandate.ok_or_else(absent)?;
-    if mandate.given_by == org.msp {
-        let reason = "another organisation than the regulator's has to approve";
-        return Err(error::FOREIGN.because(reason));
-    }
+    let has_homes = context.peek::<bool>(&any_open_key())?.is_some();
+    let audited = mandate.org.as_ref().filter(|_| has_homes);
+    two_parties::check(context, [&mandate.given_by, &org.msp], audited)?;
     if mandate.approved_by.is_some() || mandate.ended.is_some() || context.now() >= mandate.until {
         return Err(error::STATE.because("it is approved already, or has ended"));
     }
@@ -210,7 +213,13 @@ pub(super) fn held(
             here => here,
         },
     };
-    mandate.filter(|it| it.auditor == auditor.id && it.holds(now)).ok_or_else(absent)
+    let mandate =
+        mandate.filter(|it| it.auditor == auditor.id && it.holds(now)).ok_or_else(absent)?;
+    // The approval may be older than the home channels, and a regulator may have lost its majority since.
+    if let Some(approver) = mandate.approved_by.as_ref().filter(|_| is_at_home(context)) {
+        two_parties::check(context, [&mandate.given_by, approver], mandate.org.as_ref())?;
+    }
+    Ok(mandate)
 }
 
 /// In a circle: a mandate of the main channel, or of the home channel of the auditor's hospital. A copy that a move left behind is ignored.

@@ -37,7 +37,7 @@ pub(super) const ROUTES: &[(&str, Route, &str)] = &[
     ("appointments", Object("match", at(0, "")), "CheckIn Start Stop NoShow GetMatch"),
     ("appointments", OwnHospital(Some(0)), "ListMine ListMatches ListVisits ListBookable"),
     ("appointments", OwnHospital(Some(1)), "ListOpen ListFreeSlots"),
-    ("audit", Main, "ApproveMandate"),
+    ("audit", Main, "ApproveMandate NameRegulator"),
     ("audit", Own, "ListMine Mandate EndMandate"),
     ("audit", Object("transaction", at(0, "")), "Get"),
     ("audit", All(Some(0)), "ListMyActs ListMandates"),

@@ -29,6 +29,7 @@ use crate::{
     model::Subject,
     person, policy,
     state_keys::identity as keys,
+    two_parties,
     vocabulary::Role,
 };
 
@@ -199,10 +200,10 @@ pub(super) fn approve(
     let org = person::admin_org(context)?;
     let mut recovery = under_way(context, &id, &key_hash)?;
     let patient = person::patient(context, &id)?.ok_or_else(absent)?;
-    if patient.msp == org.msp {
-        let reason = "another organisation than the patient's home has to approve";
-        return Err(error::FOREIGN.because(reason));
+    if two_parties::last_move(context, &id)?.is_some_and(|at| recovery.started <= at) {
+        return Err(two_parties::lapsed());
     }
+    two_parties::check(context, [&patient.msp, &org.msp], None)?;
     recovery.approved_by = Some(org.msp);
     save(context, &recovery, RecoveryStep::Approved)?;
     Ok(recovery)

@@ -94,7 +94,7 @@ fn recoveries(contract: Contract) -> Contract {
                 recovery::approve,
             )
             .roles(ADMIN)
-            .errors(&[ORG, FOREIGN, ABSENT])
+            .errors(&[ORG, FOREIGN, ABSENT, STATE])
             .events(&[RECOVERY_CHANGED]),
         )
 }

@@ -7,7 +7,7 @@ use carecord_chaincode::{Context, ContractError, KeyValue, codes, key::split};
 
 use super::{
     guard,
-    model::{Mark, PatientMove, PatientState, Stage, StateRow, imported_key},
+    model::{Mark, PatientMove, PatientState, Stage, StateRow},
     registry, source, tables, walk,
 };
 use crate::{
@@ -18,6 +18,7 @@ use crate::{
     ids::{Commitment, Id},
     keys::custodian_id,
     policy,
+    state_keys::imported_key,
     store::MARK,
     vocabulary::Decision,
 };

@@ -203,7 +203,3 @@ pub(super) fn move_key(patient: &Id) -> String {
 pub(super) fn any_mark_key() -> String {
     build("movemarks", &[])
 }
-
-pub(super) fn imported_key(patient: &Id, key: &str) -> String {
-    build("imported", &[patient.as_str()]) + key
-}

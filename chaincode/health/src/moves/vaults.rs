@@ -3,13 +3,13 @@
 use carecord_chaincode::key::split;
 
 pub use super::model::changes_key;
-use super::model::{Mark, PatientMove, Stage, any_mark_key, imported_key, move_key};
+use super::model::{Mark, PatientMove, Stage, any_mark_key, move_key};
 use crate::{
     committed::{Committed, Ranged, read},
     homes::model::home_of_key,
     ids::{Id, MspId},
     model::Record,
-    state_keys::{moved_key, records as keys},
+    state_keys::{imported_key, moved_key, records as keys},
     store::build,
 };
 

@@ -91,7 +91,7 @@ fn keeping(contract: Contract) -> Contract {
                 holds::hold,
             )
             .roles(AUTHORITIES)
-            .errors(&[ORG, PERSON, ABSENT, STATE, LIMIT])
+            .errors(&[ORG, PERSON, FOREIGN, ABSENT, STATE, LIMIT])
             .events(&[RECORD_KEPT]),
         )
         .function(

@@ -6,25 +6,29 @@
 //! | an administrator or a regulator of another organisation, shown the same order | makes it last |
 //! | each of the two | releases it; it ends when both have |
 //!
-//! So no organisation keeps a patient from erasing by its own word, nor ends what protects somebody else. One that nobody
-//! confirmed does not hold the same record alone a second time.
+//! So no organisation keeps a patient from erasing by its own word, nor ends what protects somebody else. Its unconfirmed holds
+//! on a record share one period of [`ALONE_SECONDS`] in each [`REPEAT_SECONDS`]. After that period they only wait for confirmation.
 
 use carecord_chaincode::{Context, ContractError, codes, json_object, serde_json};
 
 use crate::{
     common_events::{RECORD_KEPT, RECORD_RELEASED},
     error,
+    home::is_at_home,
     ids::{Commitment, Id, MspId},
     model::Record,
     person, policy,
     records::add::change,
     state_keys::records as keys,
+    two_parties,
     vocabulary::Role,
 };
 
 /// How long a hold lasts that no second organisation confirmed: 14 days.
 pub const ALONE_SECONDS: i64 = 14 * 24 * 3600;
-/// Most orders about one record.
+/// How often an organisation's unconfirmed holds on a record get a new period: every 90 days.
+const REPEAT_SECONDS: i64 = 90 * 24 * 3600;
+/// Most holds that keep one record at a time.
 pub const HOLDS_MAX: usize = 16;
 
 json_object! {
@@ -34,7 +38,7 @@ json_object! {
         pub order: Commitment,
         /// Who began it, and who confirmed it.
         pub by: Vec<MspId>,
-        /// When it began, seconds since 1970.
+        /// When it began, seconds since 1970. For a repeated hold that is not confirmed, when the first one began.
         pub at: i64,
         /// Which of them released it.
         pub released: Vec<MspId>,
@@ -47,7 +51,11 @@ impl LegalHold {
     /// Whether it keeps the record at this time.
     pub fn holds(&self, now: i64) -> bool {
         let lasts = self.by.len() > 1 || now < self.at.saturating_add(ALONE_SECONDS);
-        lasts && self.released.len() < self.by.len()
+        lasts && !self.is_released()
+    }
+
+    fn is_released(&self) -> bool {
+        self.released.len() >= self.by.len()
     }
 
     fn is_alone_of(&self, org: &MspId) -> bool {
@@ -65,22 +73,15 @@ pub(super) fn hold(
     let record = found(context, &id)?;
     let now = context.now();
     let key = keys::legal_hold(&id, &order);
-    let hold = match context.get::<LegalHold>(&key)? {
-        Some(hold) if hold.by.contains(&org) => {
+    let hold = match context.get::<LegalHold>(&key)?.filter(|it| !it.is_released()) {
+        Some(hold) if !hold.by.contains(&org) => confirm(context, &record, hold, org)?,
+        Some(hold) if hold.holds(now) => {
             return Err(error::STATE.because("the caller's organisation holds by this order"));
         }
-        Some(hold) if hold.by.len() > 1 || !hold.holds(now) => {
-            return Err(error::STATE.because("the hold is confirmed, or over"));
+        _ if is_regulator || org == record.home || org == record.org => {
+            begin(context, &id, order, org)?
         }
-        Some(mut hold) => {
-            hold.by.push(org);
-            hold
-        }
-        None if is_regulator || org == record.home || org == record.org => {
-            may_begin(context, &id, &org)?;
-            LegalHold { order, by: vec![org], at: now, released: vec![] }
-        }
-        None => return Err(absent()),
+        _ => return Err(absent()),
     };
     context.put(&key, &hold)?;
     policy::protect_jointly(context, &[key])?;
@@ -116,16 +117,40 @@ pub(super) fn of(context: &mut Context<'_>, record: &Id) -> Result<Vec<LegalHold
     holds.map_err(|e| codes::FAILED.because(e.to_string()))
 }
 
-fn may_begin(context: &mut Context<'_>, id: &Id, org: &MspId) -> Result<(), ContractError> {
-    let holds = of(context, id)?;
-    if holds.iter().any(|hold| hold.is_alone_of(org)) {
-        let reason = "nobody confirmed an earlier hold of the caller's organisation";
-        return Err(error::STATE.because(reason));
+fn begin(
+    context: &mut Context<'_>,
+    id: &Id,
+    order: Commitment,
+    org: MspId,
+) -> Result<LegalHold, ContractError> {
+    let (holds, now) = (of(context, id)?, context.now());
+    let unconfirmed = holds.iter().filter(|it| it.is_alone_of(&org)).map(|it| it.at);
+    let at = unconfirmed.filter(|at| now.saturating_sub(*at) < REPEAT_SECONDS).min().unwrap_or(now);
+    if holds.len() >= HOLDS_MAX && holds.iter().all(|it| it.order != order) {
+        let ended =
+            holds.iter().filter(|it| !it.holds(now)).min_by_key(|it| (!it.is_released(), it.at));
+        let full = || error::LIMIT.because(format!("{HOLDS_MAX} holds keep the record already"));
+        context.delete(&keys::legal_hold(id, &ended.ok_or_else(full)?.order))?;
     }
-    if holds.len() >= HOLDS_MAX {
-        return Err(error::LIMIT.because("the record has 16 orders"));
+    Ok(LegalHold { order, by: vec![org], at, released: vec![] })
+}
+
+fn confirm(
+    context: &mut Context<'_>,
+    record: &Record,
+    mut hold: LegalHold,
+    org: MspId,
+) -> Result<LegalHold, ContractError> {
+    let [proposer] = hold.by.as_slice() else {
+        return Err(error::STATE.because("the hold is confirmed already"));
+    };
+    let hospital = is_at_home(context).then_some(&record.home);
+    two_parties::check(context, [proposer, &org], hospital)?;
+    if !hold.holds(context.now()) {
+        hold.at = context.now();
     }
-    Ok(())
+    hold.by.push(org);
+    Ok(hold)
 }
 
 /// The organisation for which a regulator or an administrator speaks, and whether it is a regulator.

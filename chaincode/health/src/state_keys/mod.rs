@@ -9,3 +9,8 @@ use crate::{ids::Id, store::build};
 pub(crate) fn moved_key(patient: &Id) -> String {
     build("moved", &[patient.as_str()])
 }
+
+/// On a home channel: the mark that `key` arrived with a patient's move.
+pub(crate) fn imported_key(patient: &Id, key: &str) -> String {
+    build("imported", &[patient.as_str()]) + key
+}

@@ -1,5 +1,7 @@
 //! The end of a record: who may want it, what may delay it, and what is left.
 
+mod holds;
+
 use carecord_chaincode::{
     serde_json::{Value, json},
     test_util::{KeyKind, TestIdentity, Verdict},
@@ -14,7 +16,7 @@ use carecord_health::{
     ids::{Id, KeyHash},
     model::{Record, RecordStatus, Tombstone},
     page::Page,
-    records::{ALONE_SECONDS, Kept, LegalHold, Retention},
+    records::{Kept, LegalHold, Retention},
     vocabulary::Decision,
 };
 
@@ -307,19 +309,6 @@ fn a_policy_needs_the_same_words_of_two_organisations() {
         policy[field] = bad;
         house.town.refused(&house.admin_a, &[function, &policy.to_string()], code);
     }
-}
-
-#[test]
-fn a_hold_of_one_organisation_ends_by_itself_and_comes_once() {
-    let mut house = House::new();
-    let record = house.record();
-    let hold: LegalHold = house.town.ok(&house.admin_a, &["records:Hold", &record, &order()]);
-    house.not_erased(&record, "CR-CC-053");
-    assert_eq!(house.kept(&record).holds, [hold]);
-    house.town.refused(&house.admin_a, &["records:Hold", &record, &order()], "CR-CC-050");
-    house.town.ledger.now += ALONE_SECONDS;
-    house.town.refused(&house.admin_a, &["records:Hold", &record, &order()], "CR-CC-050");
-    house.erase(&record);
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! A patient moves between the main channel and the homes of hospitals A and B.
 
+mod two_parties;
+
 use std::collections::BTreeMap;
 
 use carecord_chaincode::{

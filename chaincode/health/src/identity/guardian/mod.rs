@@ -21,7 +21,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     audit::{self, Act},
     common_events::{GUARDIAN_CHANGED, GuardianChange},
-    consent::{functions, passed, resuming},
+    consent::{self, functions, passed, resuming},
     error,
     homes::placement,
     identity::{
@@ -29,9 +29,10 @@ use crate::{
         recovery,
     },
     ids::Id,
+    model::Subject,
     page, person, policy,
-    state_keys::identity as keys,
-    store,
+    state_keys::{identity as keys, imported_key},
+    store, two_parties,
     vocabulary::Role,
 };
 
@@ -58,7 +59,10 @@ pub(super) fn add(context: &mut Context<'_>, new: NewGuardian) -> Result<Guardia
     check(&new, context.now())?;
     let key = keys::guardian(&new.patient, &new.guardian);
     let old: Option<Guardian> = context.get(&key)?;
-    if old.is_some_and(|old| old.is_open(context.now())) {
+    if let Some(old) = old
+        && old.is_open(context.now())
+        && !has_lapsed(context, &old)?
+    {
         return Err(error::TAKEN.because("the guardianship is there already"));
     }
     if all(context, &new.patient)?.len() >= GUARDIANS_MAX {
@@ -136,13 +140,28 @@ pub(super) fn approve(
         if found.basis == Basis::Attorney {
             return Err(error::FOREIGN.because("a power of attorney is the patient's to give"));
         }
-        if org.msp == found.home {
-            let reason = "another organisation than the patient's home has to approve";
-            return Err(error::FOREIGN.because(reason));
+        if has_lapsed(context, &found)? {
+            return Err(two_parties::lapsed());
         }
+        two_parties::check(context, [&found.home, &org.msp], None)?;
         found.approved_by = Some(org.msp);
     }
     save(context, found)
+}
+
+/// Whether a proposal was waiting for a second organisation when its patient changed hospital.
+///
+/// A move rewrites `home`, so that field no longer names the proposer of an imported guardianship.
+fn has_lapsed(context: &mut Context<'_>, proposal: &Guardian) -> Result<bool, ContractError> {
+    if proposal.is_approved() || proposal.basis == Basis::Attorney {
+        return Ok(false);
+    }
+    let imported = imported_key(&proposal.patient, &consent::keys::grant_ref(&proposal.id));
+    if context.stub().peek_state(&imported)?.is_some() {
+        return Ok(two_parties::last_move(context, &proposal.patient)?.is_some());
+    }
+    let patient: Option<Subject> = context.peek(&keys::subject(&proposal.patient))?;
+    Ok(patient.is_none_or(|it| it.msp != proposal.home))
 }
 
 /// `AcceptGuardian(patientId)`.

@@ -1,0 +1,112 @@
+//! Who may approve what another organisation has proposed: a guardian, a key recovery, an audit authorisation or a legal hold.
+//!
+//! Decision 87 has the reasons. The checks add nothing to the read set, so an
+//! approval that passes them is endorsed alike by peers of earlier releases.
+
+use carecord_chaincode::{Context, ContractError, json_object};
+
+use crate::{
+    error,
+    home::on_main,
+    ids::{Id, MspId},
+    model::{Org, Orgs},
+    person, policy, state_keys, store,
+    vocabulary::Decision,
+};
+
+json_object! {
+    /// The members' votes for an organisation as a regulator of the consortium.
+    pub struct RegulatorVotes {
+        /// The organisation.
+        pub org: MspId,
+        /// The current members that vote for it.
+        pub votes: Vec<MspId>,
+        /// Whether they are more than half of all members.
+        pub named: bool,
+    }
+}
+
+/// Requires two different organisations. If there is a `concerned` one, it or a named regulator must be among them.
+pub(crate) fn check(
+    context: &mut Context<'_>,
+    [proposer, approver]: [&MspId; 2],
+    concerned: Option<&MspId>,
+) -> Result<(), ContractError> {
+    if proposer == approver {
+        return Err(error::FOREIGN.because("an organisation cannot approve its own proposal"));
+    }
+    let Some(absent) = concerned.filter(|it| ![proposer, approver].contains(it)) else {
+        return Ok(());
+    };
+    if is_named(context, proposer)? || is_named(context, approver)? {
+        return Ok(());
+    }
+    Err(error::FOREIGN.because(format!(
+        "this needs the approval of {absent}, or a regulator that the consortium has named"
+    )))
+}
+
+/// When a patient who has had another hospital last moved. A proposal that was waiting for approval then has lapsed.
+pub(crate) fn last_move(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<Option<i64>, ContractError> {
+    /// A part of a stored [`crate::records::Move`].
+    #[derive(serde::Deserialize)]
+    struct Transfer {
+        accepted: Option<i64>,
+    }
+    let key = state_keys::records::moving(patient);
+    let transferred =
+        on_main(context, |main| main.peek::<Transfer>(&key))?.and_then(|it| it.accepted);
+    let moved = person::finished_move(context, patient)?
+        .filter(|it| transferred.is_some() || it.former.iter().any(|former| *former != it.to));
+    Ok(transferred.max(moved.map(|it| it.until)))
+}
+
+/// The refusal to approve a proposal from before [`last_move`].
+pub(crate) fn lapsed() -> ContractError {
+    error::STATE
+        .because("the patient has moved since the proposal, so their hospital must make it again")
+}
+
+/// `NameRegulator(org, decision)`: casts or withdraws the vote of the caller's organisation. Idempotent.
+pub(crate) fn name_regulator(
+    context: &mut Context<'_>,
+    org: MspId,
+    decision: Decision,
+) -> Result<RegulatorVotes, ContractError> {
+    let voter = person::admin_org(context)?.msp;
+    let known: Option<Org> = context.get(&state_keys::identity::org(&org))?;
+    known.ok_or_else(|| error::ABSENT.because("no such organisation").at("/org"))?;
+    let key = votes_key(&org);
+    let mut votes: Vec<MspId> = context.get(&key)?.unwrap_or_default();
+    votes.retain(|it| *it != voter);
+    votes.extend((decision == Decision::Permit).then_some(voter));
+    context.put(&key, &votes)?;
+    policy::protect_jointly(context, &[key])?;
+    count(context, org, votes)
+}
+
+fn is_named(context: &mut Context<'_>, org: &MspId) -> Result<bool, ContractError> {
+    on_main(context, |main| {
+        let votes = main.peek(&votes_key(org))?.unwrap_or_default();
+        Ok(count(main, org.clone(), votes)?.named)
+    })
+}
+
+fn count(
+    main: &mut Context<'_>,
+    org: MspId,
+    mut votes: Vec<MspId>,
+) -> Result<RegulatorVotes, ContractError> {
+    let mut members =
+        main.peek(&state_keys::identity::orgs())?.map_or_else(Vec::new, |it: Orgs| it.msps);
+    members.retain(|it| main.stub().is_member(it.as_str()));
+    votes.retain(|it| members.contains(it));
+    Ok(RegulatorVotes { org, named: votes.len() > members.len() / 2, votes })
+}
+
+fn votes_key(org: &MspId) -> String {
+    store::build("regulator", &[org.as_str()])
+}
