@@ -86,6 +86,12 @@ pub const RETAINED: &ErrorCode = &ErrorCode::new(
     Class::FailedPrecondition,
     "hide the record meanwhile with records:Hide; records:Kept tells until when it is kept",
 );
+/// One person may not do this alone.
+pub const SECOND_PERSON: &ErrorCode = &ErrorCode::new(
+    "CR-CC-056",
+    Class::FailedPrecondition,
+    "call records:RequestWithdrawal, and have a second person call records:Withdraw within 7 days",
+);
 /// An order keeps the record.
 pub const HELD: &ErrorCode = &ErrorCode::new(
     "CR-CC-053",
@@ -146,6 +152,7 @@ pub const ALL: &[&ErrorCode] = &[
     RECOVERY,
     PICK,
     RETAINED,
+    SECOND_PERSON,
     HELD,
     UNATTESTED,
     LIMIT,

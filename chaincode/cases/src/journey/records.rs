@@ -27,9 +27,11 @@ pub(super) fn write(play: &mut Play<'_>) -> Result<(), String> {
     play.by("practitioner").call("records:Add", |c| args![new_record(c, "excerpt", &[])])?;
     play.by("practitioner").call("records:Derive", |c| args![c.id("excerpt"), c.id("mistake")])?;
     play.by("practitioner").call("records:Retract", |c| args![c.id("mistake")])?;
-    play.by("practitioner")
-        .colleagues(&["hospital-admin"])
-        .call("records:Withdraw", |c| args![c.id("mistake")])?;
+    for function in ["records:RequestWithdrawal", "records:Withdraw"] {
+        play.by("practitioner")
+            .colleagues(&["hospital-admin"])
+            .call(function, |c| args![c.id("mistake")])?;
+    }
     for function in ["records:Hide", "records:Unhide"] {
         play.by("patient").call(function, |c| args![c.id("record")])?;
     }

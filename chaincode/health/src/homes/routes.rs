@@ -100,7 +100,7 @@ pub(super) const ROUTES: &[(&str, Route, &str)] = &[
     ("records", Patient(at(0, "")), "OpenMany Browse Written ListWritten"),
     ("records", Object("record", at(0, "")), "Retract Open OpenAndGet Get History Erase Withdraw"),
     ("records", Object("record", at(0, "")), "Derive Tombstone Hold ReleaseHold Authored"),
-    ("records", Object("record", at(0, "")), "ProveCustody"),
+    ("records", Object("record", at(0, "")), "ProveCustody RequestWithdrawal"),
     ("records", Object("record", at(0, "id")), "AddVersion"),
     ("records", Object("record", at(0, "record")), "SetRetention"),
     ("records", All(Some(1)), "ListForMe"),

@@ -16,7 +16,7 @@ const AUTHORITIES: &[&str] = &["hospital-admin", "regulator"];
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("records", "encrypted records and access to them");
-    moving(permitting(keeping(reading(opening(writing(contract))))))
+    moving(permitting(withdrawing(keeping(reading(opening(writing(contract)))))))
 }
 
 fn keeping(contract: Contract) -> Contract {
@@ -31,17 +31,6 @@ fn keeping(contract: Contract) -> Contract {
             .roles(&["patient", "hospital-admin"])
             .errors(&[ORG, PERSON, ABSENT, RETAINED, HELD])
             .events(&[RECORD_ERASED]),
-        )
-        .function(
-            Function::submit(
-                "Withdraw",
-                "closes a record that was filed under the wrong patient to everybody, that patient included",
-                &["recordId"],
-                withdraw::withdraw,
-            )
-            .roles(&["practitioner", "hospital-admin"])
-            .errors(&[ORG, PERSON, ABSENT, HELD])
-            .events(&[RECORD_RETRACTED]),
         )
         .function(
             Function::submit(
@@ -104,6 +93,31 @@ fn keeping(contract: Contract) -> Contract {
             .roles(AUTHORITIES)
             .errors(&[ORG, PERSON, ABSENT, STATE])
             .events(&[RECORD_RELEASED]),
+        )
+}
+
+fn withdrawing(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::submit(
+                "Withdraw",
+                "closes a record that was filed under the wrong patient to everybody, that patient included",
+                &["recordId"],
+                withdraw::withdraw,
+            )
+            .roles(&["practitioner", "hospital-admin"])
+            .errors(&[ORG, PERSON, ABSENT, HELD, SECOND_PERSON])
+            .events(&[RECORD_RETRACTED]),
+        )
+        .function(
+            Function::submit(
+                "RequestWithdrawal",
+                "lets a second person withdraw a retained record within 7 days",
+                &["recordId"],
+                withdraw::request,
+            )
+            .roles(&["practitioner", "hospital-admin"])
+            .errors(&[ORG, PERSON, ABSENT]),
         )
 }
 

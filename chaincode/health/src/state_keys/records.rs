@@ -6,6 +6,7 @@
 //! | `version` record, number | [`crate::model::Version`] |
 //! | `erased` record | [`crate::model::Tombstone`], in place of the record and its versions |
 //! | `withdrawn` record | a mark: its hospital withdrew it, and nobody opens it |
+//! | `withdrawalrequest` record | who asked to withdraw it, and when |
 //! | `derived` record | the ids of the records that were derived from it |
 //! | `owned` owner, record | a mark |
 //! | `moving` patient | [`crate::records::Move`] |
@@ -36,6 +37,10 @@ pub(crate) fn erased(record: &Id) -> String {
 
 pub(crate) fn withdrawn(record: &Id) -> String {
     build("withdrawn", &[record.as_str()])
+}
+
+pub(crate) fn withdrawal_request(record: &Id) -> String {
+    build("withdrawalrequest", &[record.as_str()])
 }
 
 pub(crate) fn moving(patient: &Id) -> String {

@@ -1,6 +1,7 @@
 //! The end of a record: who may want it, what may delay it, and what is left.
 
 mod holds;
+mod retained;
 
 use carecord_chaincode::{
     serde_json::{Value, json},
