@@ -138,6 +138,7 @@ fn still_granted_to(
     let record: Record = read(state, &state_keys::records::record(&evidence.record))?;
     let unchanged = evidence.data_key.as_ref() == Some(&record.data_key)
         && epoch(state, &record.owner, reader.role)? == evidence.epoch
+        && !facts::is_of_stopped_study(state, reader.role, &record.tags)
         && !circle::is_ended_at_home(state, &record.owner, &reader.id, evidence.at);
     let key = reader.encryption_key.as_ref().ok_or(NotGranted::Withdrawn)?;
     let own_key = evidence.recipient.as_ref() == Some(&key.registration.kid);

@@ -120,7 +120,7 @@ pub const FUNDS: &ErrorCode = &ErrorCode::new(
 pub const BUDGET: &ErrorCode = &ErrorCode::new(
     "CR-CC-063",
     Class::ResourceExhausted,
-    "ask with a smaller epsilon; a budget is never filled again, and a new pool needs its people's word anew",
+    "ask with a smaller epsilon, or leave another cohort before joining this one; what is spent never returns",
 );
 
 /// A signature or key id does not fit what it is said to cover.

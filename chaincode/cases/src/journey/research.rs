@@ -34,6 +34,7 @@ pub(super) fn join(play: &mut Play<'_>) -> Result<(), String> {
     collect(play)?;
     search(play)?;
     play.by("patient").call("research:Withdraw", |c| args![c.id("study")])?;
+    play.by("regulator").org().call("research:Suspend", |c| args![c.id("declined")])?;
     Ok(())
 }
 

@@ -6,6 +6,7 @@ use crate::{
     ids::{Id, KeyHash},
     model::Subject,
     state_keys,
+    vocabulary::Role,
 };
 
 /// Whether the ledger knows this record as erased: vaults then delete its contents, wraps and shares for good.
@@ -22,6 +23,10 @@ pub(super) fn subject(state: &dyn Committed, key: &KeyHash) -> Result<Subject, N
     let subject: Subject = read(state, &state_keys::identity::subject(&id))?;
     // After a recovery the old key still leads to the person, and speaks for them no more.
     if subject.key_hash == *key { Ok(subject) } else { Err(NotGranted::Withdrawn) }
+}
+
+pub(super) fn is_of_stopped_study(state: &dyn Committed, reader: Role, tags: &[Id]) -> bool {
+    state_keys::stopped_studies(reader, tags).any(|key| state.value(&key).is_some())
 }
 
 /// Whether a grant is there, not revoked and not over.

@@ -1,6 +1,9 @@
 //! Which cards a vault hands out against a committed `records:Browse`: those of the records that the reader could open now.
 
-use super::{ACCESS_SECONDS_MAX, CLOCK_SKEW, circle, epoch, facts::subject};
+use super::{
+    ACCESS_SECONDS_MAX, CLOCK_SKEW, circle, epoch,
+    facts::{is_of_stopped_study, subject},
+};
 use crate::{
     claims::record_tag,
     committed::{Committed, NotGranted, read},
@@ -66,6 +69,7 @@ impl Browsing {
         let question = Question { reader, owner: patient, record: &record, verb, purpose, now };
         let is_shown = found.owner == *patient
             && state.value(&state_keys::records::withdrawn(id)).is_none()
+            && !is_of_stopped_study(state, reader.role, &found.tags)
             && decide(&question, grants).decision == Decision::Permit;
         is_shown.then_some(found.data_key)
     }

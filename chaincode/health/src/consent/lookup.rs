@@ -217,7 +217,9 @@ impl Consents {
         purpose: Purpose,
     ) -> Result<(Verdict, u64), ContractError> {
         let (reader, owner, epoch) = (&self.reader, &self.owner, self.epoch);
-        if record.withdrawn && is_withdrawn(context, &record.id)? {
+        if (record.withdrawn && is_withdrawn(context, &record.id)?)
+            || is_of_stopped_study(context, reader.role, &record.tags)?
+        {
             let (decision, reason) = (Decision::Deny, Reason::Hidden);
             return Ok((Verdict { decision, reason, grants: vec![], from: 0, until: 0 }, epoch));
         }
@@ -244,6 +246,20 @@ impl Consents {
         let record = Claimed::of_record(context, owner, &record.id)?.mark(record.clone());
         Ok((verdict(&record)?, epoch))
     }
+}
+
+/// Whether an ethics board has closed a record to this reader. This is in no read set, because the vaults check it again.
+pub(crate) fn is_of_stopped_study(
+    context: &mut Context<'_>,
+    reader: Role,
+    tags: &[Id],
+) -> Result<bool, ContractError> {
+    for key in state_keys::stopped_studies(reader, tags) {
+        if context.stub().peek_state(&key)?.is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Whether its hospital withdrew a record. Only a retracted one can be.

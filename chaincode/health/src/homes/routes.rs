@@ -105,7 +105,7 @@ pub(super) const ROUTES: &[(&str, Route, &str)] = &[
     ("records", Object("record", at(0, "record")), "SetRetention"),
     ("records", All(Some(1)), "ListForMe"),
     ("records", All(Some(0)), "ListWritable"),
-    ("research", Main, "PublishStudy Approve Settle Get List Offer ListMine"),
+    ("research", Main, "PublishStudy Approve Suspend Settle Get List Offer ListMine"),
     ("research", Main, "Search AnswerSearch Answers"),
     ("research", Own, "Accept Decline Withdraw"),
     ("research", Object("record", at(1, "")), "Contribute"),

@@ -64,7 +64,7 @@ fn pooled(contract: Contract) -> Contract {
                 pools::join,
             )
             .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, TAKEN, STATE]),
+            .errors(&[PERSON, ABSENT, TAKEN, STATE, BUDGET]),
         )
         .function(
             Function::submit(

@@ -12,7 +12,7 @@ pub const QUESTION_CHANGED: &str = "QuestionChanged";
 
 /// Most hospitals of a pool.
 pub const HOSPITALS_MAX: usize = 16;
-/// The largest budget: an epsilon of 10, in thousandths.
+/// The largest budget of a cohort, and of all of one person's cohorts together: an epsilon of 10, in thousandths.
 pub const BUDGET_MAX: u32 = 10_000;
 /// Most groups that one question counts.
 pub const CELLS_MAX: u32 = 100;

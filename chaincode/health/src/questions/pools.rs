@@ -1,11 +1,13 @@
 //! Pools: who opens one, which hospitals agree, and who is counted.
 
+use std::collections::BTreeMap;
+
 use carecord_chaincode::{Context, ContractError, codes};
 
 use super::model::{BUDGET_MAX, HOSPITALS_MAX, NewPool, Pool, PoolHospital};
 use crate::{
     audit::{self, Act},
-    error::{ABSENT, STATE, TAKEN},
+    error::{ABSENT, BUDGET, STATE, TAKEN},
     ids::{Id, MspId},
     model::Org,
     page::{self, Page},
@@ -15,6 +17,9 @@ use crate::{
     store::{MARK, build},
     vocabulary::{OrgKind, Role},
 };
+
+/// What each cohort had spent when a patient left it, in thousandths.
+type SpentByCohort = BTreeMap<Id, u32>;
 
 /// `OpenPool(pool)`.
 pub(super) fn open(context: &mut Context<'_>, new: NewPool) -> Result<Pool, ContractError> {
@@ -87,6 +92,7 @@ pub(super) fn join(context: &mut Context<'_>, id: Id) -> Result<Pool, ContractEr
     if context.bytes(&keys[0])?.is_some() {
         return Err(TAKEN.because("the patient is counted in this pool already"));
     }
+    check_total_budget(context, &patient.id, &pool)?;
     context.put(&keys[0], &patient.msp)?;
     context.put_bytes(&keys[1], MARK)?;
     if pool.exact {
@@ -102,12 +108,40 @@ pub(super) fn join(context: &mut Context<'_>, id: Id) -> Result<Pool, ContractEr
     Ok(pool)
 }
 
-/// `Leave(poolId)`.
+/// Epsilons add up over a person's cohorts. A current cohort counts with its whole budget, so no later query can exceed the limit.
+fn check_total_budget(
+    context: &mut Context<'_>,
+    patient: &Id,
+    joining: &Pool,
+) -> Result<(), ContractError> {
+    let mut epsilons: SpentByCohort = context.get(&left_key(patient))?.unwrap_or_default();
+    let current = page::whole(context, "countedin", &[patient.as_str()])?;
+    for id in current.into_iter().flatten().filter_map(Id::new) {
+        let budget = find(context, &id)?.budget;
+        epsilons.insert(id, budget);
+    }
+    epsilons.insert(joining.id.clone(), joining.budget);
+    let total = epsilons.into_values().fold(0, u32::saturating_add);
+    if total > BUDGET_MAX {
+        return Err(BUDGET.because(format!(
+            "the patient's cohorts would have a total epsilon of {total} thousandths, and the limit for one person is {BUDGET_MAX}"
+        )));
+    }
+    Ok(())
+}
+
+/// `Leave(poolId)`. What the cohort has spent so far keeps counting against the patient's limit.
 pub(super) fn leave(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     let [joined, _] = membership(&id, &patient.msp, &patient.id);
     let hospital: MspId = context.get(&joined)?.ok_or_else(absent)?;
     membership(&id, &hospital, &patient.id).iter().try_for_each(|key| context.delete(key))?;
+    let left = left_key(&patient.id);
+    let mut spent: SpentByCohort = context.get(&left)?.unwrap_or_default();
+    spent.insert(id.clone(), find(context, &id)?.spent);
+    spent.retain(|_, epsilon| *epsilon > 0);
+    context.put(&left, &spent)?;
+    policy::protect_jointly(context, &[left])?;
     audit::record(context, &patient, Act::Revoke, &id, Some(&patient))
 }
 
@@ -165,6 +199,10 @@ pub(super) fn absent() -> ContractError {
 
 pub(super) fn key(id: &Id) -> String {
     build("pool", &[id.as_str()])
+}
+
+fn left_key(patient: &Id) -> String {
+    build("countedbefore", &[patient.as_str()])
 }
 
 fn membership(pool: &Id, hospital: &MspId, patient: &Id) -> [String; 2] {

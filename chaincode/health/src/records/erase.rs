@@ -32,7 +32,7 @@ pub(super) fn erase(context: &mut Context<'_>, id: Id) -> Result<Tombstone, Cont
     let patient = person::find(context, &record.owner)?.ok_or_else(absent)?;
     refuse_while_kept(context, &record)?;
     for copy in derived::of(context, &record)? {
-        let kept = retention::reasons(context, &copy)?;
+        let kept = retention::against_erasure(context, &copy)?;
         if kept.until.is_none() && kept.holds.is_empty() {
             bury(context, &actor, &patient, &copy)?;
         } else {
@@ -70,7 +70,7 @@ pub(super) fn tombstone(context: &mut Context<'_>, id: Id) -> Result<Tombstone, 
 }
 
 fn refuse_while_kept(context: &mut Context<'_>, record: &Record) -> Result<(), ContractError> {
-    let kept = retention::reasons(context, record)?;
+    let kept = retention::against_erasure(context, record)?;
     if !kept.holds.is_empty() {
         return Err(error::HELD.because("an order of a court or authority keeps the record"));
     }

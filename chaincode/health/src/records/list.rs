@@ -129,7 +129,11 @@ impl Scan {
                 page::index(context, "owned", &[owner.as_str()], &after, PAGE_MAX as usize)?;
             for id in owned.items.into_iter().flatten().filter_map(Id::new) {
                 self.looked_at += 1;
-                self.items.extend(context.get::<Record>(&keys::record(&id))?.filter(&may_read));
+                if let Some(record) = context.get::<Record>(&keys::record(&id))?.filter(&may_read)
+                    && !lookup::is_of_stopped_study(context, self.person.role, &record.tags)?
+                {
+                    self.items.push(record);
+                }
                 if self.is_over() {
                     return Ok(Some(id));
                 }

@@ -17,6 +17,7 @@ use crate::{
     person, policy,
     record_limits::VERSIONS_MAX,
     records::add::change,
+    research,
     state_keys::records as keys,
 };
 
@@ -90,7 +91,22 @@ pub(super) fn kept(context: &mut Context<'_>, id: Id) -> Result<Kept, ContractEr
     let record: Option<Record> = context.get(&keys::record(&id))?;
     let record = record.filter(|record| record.owner == patient.id);
     let record = record.ok_or_else(|| error::ABSENT.because("no such record of the caller"))?;
-    reasons(context, &record)
+    against_erasure(context, &record)
+}
+
+/// A study's copy rests on the patient's consent, so it is retained only if a registrar has set a period for that very record.
+pub(super) fn against_erasure(
+    context: &mut Context<'_>,
+    record: &Record,
+) -> Result<Kept, ContractError> {
+    let mut kept = reasons(context, record)?;
+    if kept.until.is_some()
+        && context.bytes(&keys::retention(&record.id))?.is_none()
+        && research::is_study_copy(context, record)?
+    {
+        kept.until = None;
+    }
+    Ok(kept)
 }
 
 /// What keeps a record now.

@@ -9,6 +9,7 @@ use super::{
 };
 use crate::{
     error,
+    home::on_main,
     ids::{Commitment, Id},
     model::{Record, RecordStatus},
     page::{self, Page},
@@ -71,6 +72,9 @@ pub(super) fn collect(
     let limit = page::limit(limit)?;
     let found = studies::find(context, &study)?.filter(|study| study.sponsor == researcher.msp);
     let study = found.ok_or_else(studies::absent)?;
+    if studies::stopped(context, &study.id)?.is_some() {
+        return Err(error::STATE.because("the ethics board has suspended or ended the study"));
+    }
     let listed = page::index(context, keys::DATA, &[study.id.as_str()], &after, limit)?;
     let mut items = Vec::with_capacity(listed.items.len());
     for record in listed.items.iter().filter_map(|a| Id::new(a.first()?.as_str())) {
@@ -92,6 +96,27 @@ fn collectable(
     let record: Option<Record> = context.get(&state_keys::records::record(&contribution.record))?;
     let takes_part = party.is_some_and(|party| party.status == PartyStatus::Accepted);
     Ok(takes_part && record.is_some_and(|r| !r.hidden && r.status == RecordStatus::Active))
+}
+
+/// Whether a record was made for a study that its patient has joined. A record gets that tag only when it is added.
+pub(crate) fn is_study_copy(
+    context: &mut Context<'_>,
+    record: &Record,
+) -> Result<bool, ContractError> {
+    if record.tags.is_empty() {
+        return Ok(false);
+    }
+    on_main(context, |main| {
+        let invited = page::whole(main, keys::OF, &[record.owner.as_str()])?;
+        let studies = invited.into_iter().flatten().filter_map(Id::new);
+        for study in studies.filter(|it| record.tags.contains(&tag(it))) {
+            let party: Option<Party> = main.get(&keys::party(&study, &record.owner))?;
+            if party.is_some_and(|it| it.accepted.is_some()) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    })
 }
 
 /// `Search(search)`: counted, since every answer tells something.

@@ -11,6 +11,8 @@
 //! | `searched` study | how many searches were made |
 //! | `answer` search, msp | [`super::Answer`] |
 
+use sha2::{Digest, Sha256};
+
 use crate::{
     ids::{Id, MspId},
     store::build,
@@ -21,6 +23,13 @@ pub(super) const PLACE: &str = "studyplace";
 pub(super) const OF: &str = "studyof";
 pub(super) const DATA: &str = "studydata";
 pub(super) const ANSWER: &str = "answer";
+
+/// The tag of what is contributed to a study: derived, since who publishes a study chooses its id, and could choose the
+/// tag of somebody's records.
+pub fn tag(study: &Id) -> Id {
+    let hash = Sha256::new().chain_update("carecord-study-tag-v1").chain_update(study.as_str());
+    Id::new(&hex::encode(hash.finalize())[..32]).expect("half a SHA-256 is 32 hexadecimal digits")
+}
 
 pub(super) fn study(id: &Id) -> String {
     build(STUDY, &[id.as_str()])

@@ -7,6 +7,7 @@
 mod at_home;
 mod data;
 pub mod duo;
+mod ethics;
 pub mod events;
 mod keys;
 mod model;
@@ -14,12 +15,13 @@ mod parties;
 mod studies;
 
 use carecord_chaincode::{Contract, Function, codes};
-use sha2::{Digest, Sha256};
 
-use crate::{error::*, ids::Id};
+use crate::error::*;
 use events::*;
 
+pub(crate) use data::is_study_copy;
 pub use data::{NewSearch, SEARCHES_MAX};
+pub use keys::tag;
 pub use model::{Answer, Contribution, Party, PartyStatus, Place, Search, Study, StudyStatus};
 pub use parties::{Acceptance, OFFER_SECONDS};
 pub use studies::{LIFE_SECONDS_MAX, NewStudy, PLACES_MAX, SMALLEST_MIN};
@@ -30,13 +32,6 @@ const PATIENT: &[&str] = &["patient"];
 const PROVIDER: &[&str] = &["practitioner"];
 const WRITERS: &[&str] = &["patient", "practitioner"];
 const READERS: &[&str] = &["patient", "practitioner", "researcher", "regulator"];
-
-/// The tag of what is contributed to a study: derived, since who publishes a study chooses its id, and could choose the
-/// tag of somebody's records.
-pub fn tag(study: &Id) -> Id {
-    let hash = Sha256::new().chain_update("carecord-study-tag-v1").chain_update(study.as_str());
-    Id::new(&hex::encode(hash.finalize())[..32]).expect("half a SHA-256 is 32 hexadecimal digits")
-}
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
@@ -61,9 +56,20 @@ fn studying(contract: Contract) -> Contract {
         .function(
             Function::submit(
                 "Approve",
-                "approves or rejects a study, as its ethics board",
+                "approves or rejects a new or suspended study, as its ethics board",
                 &["studyId", "decision"],
-                studies::approve,
+                ethics::approve,
+            )
+            .roles(ETHICS)
+            .errors(&[PERSON, ABSENT, STATE])
+            .events(&[STUDY_CHANGED]),
+        )
+        .function(
+            Function::submit(
+                "Suspend",
+                "stops recruitment and closes a study's contributions to researchers, until its ethics board approves it again",
+                &["studyId"],
+                ethics::suspend,
             )
             .roles(ETHICS)
             .errors(&[PERSON, ABSENT, STATE])
@@ -166,7 +172,7 @@ fn collecting(contract: Contract) -> Contract {
                 data::collect,
             )
             .roles(RESEARCHER)
-            .errors(&[PERSON, ABSENT, codes::VALUE]),
+            .errors(&[PERSON, ABSENT, STATE, codes::VALUE]),
         )
         .function(
             Function::submit(

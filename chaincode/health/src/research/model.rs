@@ -12,7 +12,7 @@ use crate::{
 vocabulary! {
     /// How far a study has come.
     StudyStatus {
-        /// Waits for the ethics board.
+        /// Waits for the ethics board, because it is new or suspended.
         Proposed = "proposed",
         /// Patients may take part.
         Approved = "approved",

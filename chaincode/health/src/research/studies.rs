@@ -1,4 +1,4 @@
-//! Publishing a study with its rewards set apart, the ethics board's answer, and the end.
+//! Publishing a study with its rewards set apart, and the end.
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
@@ -6,7 +6,7 @@ use super::{
     Place, Study, StudyStatus,
     duo::Intended,
     events::{STUDY_CHANGED, StudyChange},
-    keys,
+    keys::{self, tag},
 };
 use crate::{
     error,
@@ -19,7 +19,6 @@ use crate::{
         book::{Book, Money},
         words::Currency,
     },
-    vocabulary::Decision,
 };
 
 /// Most places of a study.
@@ -110,26 +109,6 @@ fn check(now: i64, new: &NewStudy) -> Result<(), ContractError> {
     Ok(())
 }
 
-/// `Approve(studyId, decision)`: permit or deny, by the ethics board.
-pub(super) fn approve(
-    context: &mut Context<'_>,
-    id: Id,
-    decision: Decision,
-) -> Result<Study, ContractError> {
-    let member = person::caller(context)?;
-    let found = find(context, &id)?.filter(|study| study.ethics == member.msp);
-    let mut study = found.ok_or_else(absent)?;
-    if study.status != StudyStatus::Proposed {
-        return Err(error::STATE.because("the ethics board has decided already"));
-    }
-    study.status = match decision {
-        Decision::Permit => StudyStatus::Approved,
-        Decision::Deny => StudyStatus::Rejected,
-    };
-    write(context, &study)?;
-    Ok(study)
-}
-
 /// `Settle(studyId)`: the rewards that nobody earned go back, once the study is over or rejected.
 pub(super) fn settle(context: &mut Context<'_>, id: Id) -> Result<Study, ContractError> {
     let researcher = person::caller(context)?;
@@ -188,14 +167,26 @@ pub(super) fn list(
 
 /// A study by id.
 pub(super) fn find(context: &mut Context<'_>, id: &Id) -> Result<Option<Study>, ContractError> {
-    context.get(&keys::study(id))
+    let mut found: Option<Study> = context.get(&keys::study(id))?;
+    if let Some(study) = found.as_mut().filter(|it| it.status == StudyStatus::Approved) {
+        study.status = stopped(context, id)?.unwrap_or(study.status);
+    }
+    Ok(found)
+}
+
+/// The status that the ethics board has given a study after approving it.
+pub(super) fn stopped(
+    context: &mut Context<'_>,
+    id: &Id,
+) -> Result<Option<StudyStatus>, ContractError> {
+    context.peek(&state_keys::stopped_study(&tag(id)))
 }
 
 /// A study in which patients take part now.
 pub(super) fn running(context: &mut Context<'_>, id: &Id) -> Result<Study, ContractError> {
     let study = find(context, id)?.ok_or_else(absent)?;
     if study.status != StudyStatus::Approved || context.now() >= study.until {
-        return Err(error::STATE.because("the study is not approved, or over"));
+        return Err(error::STATE.because("the study is not approved, is suspended, or is over"));
     }
     Ok(study)
 }
@@ -213,7 +204,7 @@ pub(super) fn absent() -> ContractError {
     error::ABSENT.because("no such study, or none of the caller's")
 }
 
-fn write(context: &mut Context<'_>, study: &Study) -> Result<(), ContractError> {
+pub(super) fn write(context: &mut Context<'_>, study: &Study) -> Result<(), ContractError> {
     context.put(&keys::study(&study.id), study)?;
     context.event(STUDY_CHANGED, &StudyChange { study: study.id.clone() })
 }

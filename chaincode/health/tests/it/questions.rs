@@ -115,3 +115,23 @@ fn nobody_is_ever_in_two_pools_with_exact_answers_and_who_leaves_is_not_counted(
     assert!(members(&mut town, &author).is_empty());
     town.refused(&patient.identity, &["questions:Join", &other], "CR-CC-050");
 }
+
+#[test]
+fn a_persons_cohorts_share_one_limit_and_leaving_returns_only_what_is_unspent() {
+    let mut town = Town::new();
+    let pools = [(); 12].map(|()| agreed(&mut town, false));
+    people!(town: patient, other_patient, researcher);
+    let join = |at: usize| ["questions:Join", pools[at].as_str()];
+    for at in 0..10 {
+        let _: Value = town.ok(&patient.identity, &join(at));
+    }
+    town.refused(&patient.identity, &join(10), "CR-CC-063");
+    let _: Value = town.ok(&other_patient.identity, &join(10));
+    let _: Value = town.ok(&researcher.identity, &["questions:Ask", &question(&pools[0], Some(1))]);
+    for pool in &pools[..2] {
+        town.ok::<()>(&patient.identity, &["questions:Leave", pool]);
+    }
+    let _: Value = town.ok(&patient.identity, &join(10));
+    town.refused(&patient.identity, &join(11), "CR-CC-063");
+    let _: Value = town.ok(&patient.identity, &join(0));
+}

@@ -1,5 +1,6 @@
 //! Studies: terms that consent covers, rewards that are paid once, and an end that takes effect at once.
 
+mod stopping;
 mod terms;
 
 use carecord_chaincode::{

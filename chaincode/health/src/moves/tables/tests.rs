@@ -18,8 +18,8 @@ const STAYING: &[&str] = &[
     "seat keepfor campaign goal reward motion regulator",
     "stprovider stquota stobject stheld stcontent stchallenge stopen stproven stlatency",
     // Studies and federated queries.
-    "study studyparty studyplace studyof search searched answer",
-    "question questionpart questionof pool counted countedin countedexactly",
+    "study studyparty studyplace studyof studystopped search searched answer",
+    "question questionpart questionof pool counted countedin countedexactly countedbefore",
     // Claims.
     "claim claimplan enrolment encounter claimauth claimonce claimsum claimcarry claimof payplan",
     "payplanof remittance claimindexed claimmigration claimoptions claimcover claimreview claimstate",

@@ -40,6 +40,12 @@ fn an_interrupted_acceptance_leaves_no_grant_after_the_withdrawal() {
     assert_eq!(net.ok(Home, &researcher, &collect)["items"][0]["record"], record["id"]);
     assert!(net.on(Home, |town| opens(town, &researcher, id(&record), "HRESCH")));
 
+    net.ok(Main, &ethics, &["research:Suspend", &study]);
+    assert!(!net.on(Home, |town| opens(town, &researcher, id(&record), "HRESCH")));
+    net.refused(Home, &researcher, &collect, "CR-CC-050");
+    net.ok(Main, &ethics, &["research:Approve", &study, "permit"]);
+    assert!(net.on(Home, |town| opens(town, &researcher, id(&record), "HRESCH")));
+
     net.refused(Main, &patient, &["research:Withdraw", &study], "CR-CC-011");
     net.ok(Home, &patient, &["research:Withdraw", &study]);
     assert!(!net.on(Home, |town| opens(town, &researcher, id(&record), "HRESCH")));
