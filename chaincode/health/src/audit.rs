@@ -185,9 +185,17 @@ impl Entry {
         self.act == Act::Retract && self.purpose == Some(Purpose::Operations)
     }
 
+    /// Whether it says that a review found an emergency access unjustified. The decision of a review is its verdict.
+    pub fn is_unjustified(&self) -> bool {
+        self.act == Act::Review && self.decision == Decision::Deny
+    }
+
     /// What a person may know of it: to whom an access was denied does not learn whose the record is, or whether there is one.
     pub(crate) fn seen_by(self, person: &Id) -> Self {
-        if self.decision == Decision::Permit || self.patient.as_ref() == Some(person) {
+        if self.decision == Decision::Permit
+            || self.is_unjustified()
+            || self.patient.as_ref() == Some(person)
+        {
             return self;
         }
         Self { patient: None, grants: Vec::new(), ..self }
@@ -330,6 +338,18 @@ pub(crate) fn record_ending(
 ) -> Result<(), ContractError> {
     let revocation = permitted(context, actor, Act::Revoke, person, Some(patient));
     write(context, &Entry { grants: vec![denial.clone()], ..revocation }, Some(&patient.msp))
+}
+
+/// Writes the entry of a review, with the decision on the emergency access.
+pub(crate) fn record_review(
+    context: &mut Context<'_>,
+    reviewer: &Subject,
+    emergency: &Id,
+    patient: Option<&Subject>,
+    decision: Decision,
+) -> Result<(), ContractError> {
+    let review = permitted(context, reviewer, Act::Review, emergency, patient);
+    write(context, &Entry { decision, ..review }, patient.map(|it| &it.msp))
 }
 
 fn permitted(

@@ -6,7 +6,7 @@ import { h } from "./dom.js";
 import { actions, empty, onDemand, rows, tag } from "./parts.js";
 import { all } from "./sdk.js";
 import { apart, day, isoDay, t } from "./texts.js";
-import { trailRow } from "./trail.js";
+import { isUnjustified, trailRow } from "./trail.js";
 import { PURPOSES, said } from "./words.js";
 
 /** @import { Entry } from "./model.js" */
@@ -25,7 +25,9 @@ export function accessLog(me) {
 
 /** @param {Session} me @param {Listed[]} records @param {number} [atOnce] lines that are shown beside the emergencies */
 export async function whoLooked(me, records, atOnce = 50) {
-  const accesses = (await accessLog(me)).filter((it) => it.actor !== me.id && isAccess(it)).reverse();
+  const accesses = (await accessLog(me))
+    .filter((it) => it.actor !== me.id && (isAccess(it) || isUnjustified(it)))
+    .reverse();
   const groups = grouped(accesses, (it) => `${it.actor} ${isoDay(it.at)}`);
   if (!groups.size)
     return empty(
@@ -34,7 +36,7 @@ export async function whoLooked(me, records, atOnce = 50) {
       t("Every access appears here, including denied attempts."),
     );
   const titles = new Map(records.map((it) => [it.id, titleOf(it)]));
-  const [pinned, others] = [true, false].map((is) => [...groups.values()].filter((it) => it.some(isEmergency) === is));
+  const [pinned, others] = [true, false].map((is) => [...groups.values()].filter((it) => it.some(isPinned) === is));
   return rows([...pinned, ...others], (it) => dayRow(me, it, titles), "", pinned.length + atOnce);
 }
 
@@ -46,6 +48,9 @@ const isAccess = ({ act, purpose }) =>
 const isEmergency = ({ act, purpose, decision }) =>
   decision === "permit" && (act === "breakGlass" || purpose === "ETREAT");
 
+/** @param {Entry} entry */
+const isPinned = (entry) => isEmergency(entry) || isUnjustified(entry);
+
 /** @param {Session} me @param {Entry[]} entries of one person on one day @param {Map<string, string>} titles */
 function dayRow(me, entries, titles) {
   const [{ actor, org, at, grants }] = entries;
@@ -56,13 +61,14 @@ function dayRow(me, entries, titles) {
     `${isLink ? t("Someone with a shared link") : apart(me.nameOf(actor, org))} · ${day(at)}`,
     h("small", {}, [!isLink && me.organisation(org), ...deeds(permitted), ...purposes].filter(Boolean).join(" · ")),
   ];
-  const denied = entries.length - permitted.length;
+  const denied = entries.filter((it) => it.decision === "deny" && !isUnjustified(it)).length;
   return h(
     "li",
     {},
     onDemand(summary, () => rows(entries, (it) => trailRow(me, it, titles.get(it.object)), "")),
     actions(
       entries.some(isEmergency) && tag(t("Emergency access"), "danger"),
+      entries.some(isUnjustified) && tag(t("Found an emergency access unjustified"), "danger"),
       denied > 0 && tag(t("Denied attempts: {count}", { count: denied }), "warn"),
     ),
   );

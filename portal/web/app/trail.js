@@ -7,6 +7,9 @@ import { PURPOSES, said } from "./words.js";
 /** @import { Entry } from "./model.js" */
 /** @import { Session } from "./session.js" */
 
+/** The decision of a review is its verdict on the emergency access. @param {Entry} entry */
+export const isUnjustified = ({ act, decision }) => act === "review" && decision === "deny";
+
 /** @param {Session} me @param {Entry} entry @param {string} [title] of the record, if the reader knows it */
 export function trailRow(me, entry, title) {
   const { actor, org, at, purpose, decision, object, grants } = entry;
@@ -20,7 +23,8 @@ export function trailRow(me, entry, title) {
   return row(
     [sentence, title && [": ", link(`#/record/${object}`, title)]],
     [moment(at), me.organisation(org), grants[0] !== actor && said(PURPOSES, purpose)],
-    isAlarming && (decision === "deny" ? tag(t("Denied"), "warn") : tag(t("Emergency"), "danger")),
+    isAlarming &&
+      (decision === "deny" && !isUnjustified(entry) ? tag(t("Denied"), "warn") : tag(t("Emergency"), "danger")),
   );
 }
 
@@ -60,7 +64,10 @@ function sentenceOf({ act, decision, object, patient, purpose }, name) {
     link: t("{name} added someone to a group", who),
     unlink: t("{name} removed someone from a group", who),
     setEmergency: t("{name} changed the emergency settings", who),
-    review: t("{name} reviewed an emergency access", who),
+    review:
+      decision === "deny"
+        ? t("{name} found an emergency access unjustified", who)
+        : t("{name} reviewed an emergency access", who),
     anchor: t("{name} registered device readings", who),
     acceptGuardian: t("{name} became a guardian", who),
     endGuardian: t("{name} ended a guardianship", who),

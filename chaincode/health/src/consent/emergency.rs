@@ -27,7 +27,7 @@ use crate::{
     ids::{Commitment, Id, MspId},
     model::Subject,
     page, person, policy, store,
-    vocabulary::{Effect, Purpose, Role, Verb, vocabulary},
+    vocabulary::{Decision, Effect, Purpose, Role, Verb, vocabulary},
 };
 
 /// How long an emergency grant lasts: four hours.
@@ -206,7 +206,8 @@ pub(super) fn review(
         identity::take_back_emergency(context, &emergency.by)?;
     }
     let patient = person::find(context, &emergency.patient)?;
-    audit::record(context, &reviewer, Act::Review, &id, patient.as_ref())?;
+    let decision = if outcome == Outcome::Justified { Decision::Permit } else { Decision::Deny };
+    audit::record_review(context, &reviewer, &id, patient.as_ref(), decision)?;
     let epoch = lookup::epoch(context, &emergency.patient)?;
     context.event(EMERGENCY_REVIEWED, &ConsentChange { grant: id, epoch })?;
     Ok(emergency)

@@ -212,3 +212,24 @@ fn at_one_hospital_an_auditor_of_another_reviews() {
     ward.town.refused(&own.identity, &args, "CR-CC-030");
     let _: Emergency = ward.town.ok(&ward.auditor.identity, &args);
 }
+
+#[test]
+fn the_logs_of_patient_and_reviewer_show_the_verdict() {
+    let mut ward = ward();
+    for verdict in ["justified", "unjustified"] {
+        let id = ward.break_glass(true);
+        let _: Emergency =
+            ward.town.ok(&ward.auditor.identity, &["consent:ReviewBreakGlass", &id, verdict]);
+        for (who, list) in [(&ward.patient, "audit:ListMine"), (&ward.auditor, "audit:ListMyActs")]
+        {
+            let log: Page<Entry> = ward.town.ok(&who.identity, &[list, "", "100"]);
+            let review = log
+                .items
+                .iter()
+                .find(|it| it.act == Act::Review && it.object.as_str() == id)
+                .unwrap();
+            assert_eq!(review.is_unjustified(), verdict == "unjustified");
+            assert!(review.patient.is_some());
+        }
+    }
+}

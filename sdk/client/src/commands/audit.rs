@@ -231,7 +231,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
                     names.of(&entry.actor),
                     entry.org.to_string(),
                     entry.purpose.map(|purpose| purpose.as_str().to_owned()).unwrap_or_default(),
-                    entry.decision.as_str().to_owned(),
+                    if entry.is_unjustified() { "unjustified" } else { entry.decision.as_str() }.to_owned(),
                     short_name(entry, sharing[entry.tx.as_str()] > 1),
                 ]
             };

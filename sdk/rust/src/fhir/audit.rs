@@ -75,7 +75,9 @@ pub fn audit_event(entry: &Entry, channel: &str) -> Value {
         },
         "entity": entities(entry, &deed),
     });
-    if !permitted {
+    if entry.is_unjustified() {
+        event["outcomeDesc"] = json!("a review found the emergency access unjustified");
+    } else if !permitted {
         event["outcomeDesc"] = json!("no consent, or no such record");
     }
     if let Some(profile) = profile.filter(|_| permitted && entry.patient.is_some()) {
@@ -212,6 +214,12 @@ mod tests {
         let event = audit_event(&entry(Act::Open, Decision::Deny), "care");
         assert_eq!((event["outcome"].as_str(), event.get("meta")), (Some("8"), None));
         assert_eq!(provenance(&entry(Act::Add, Decision::Deny)), None);
+    }
+
+    #[test]
+    fn an_unjustified_emergency_is_not_described_as_a_denied_access() {
+        let event = audit_event(&entry(Act::Review, Decision::Deny), "care");
+        assert_eq!(event["outcomeDesc"], "a review found the emergency access unjustified");
     }
 
     #[test]
