@@ -8,11 +8,12 @@ use std::time::Duration;
 use carecord::error::{Failure, Outcome};
 
 use crate::ledgers::data;
-use crate::program::Program;
+use crate::program::{Program, Said};
 use crate::suite::sources;
 use crate::{Check, Context, Finding};
 
 const SCRIPT: &str = "run.sh";
+const LAUNCHER: &str = include_str!("../../checks/fault-case.sh");
 const TIMEOUT: Duration = Duration::from_secs(600);
 /// Cases that no correct product can pass, each with the JavaScript test that runs in its place: file and name.
 ///
@@ -129,13 +130,16 @@ fn cases_in(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
 /// Runs one case against the network in `dir`, and returns what it reports if it fails.
 async fn fault_of(context: &Context, dir: &Path, case: &Path) -> Option<String> {
     let script = Program::new("bash")
+        .args(["-c", LAUNCHER])
         .args([case.join(SCRIPT)])
         .env("CARECORD", &context.binary)
         .env("CARECORD_DIR", dir)
         .env("CARECORD_SOURCE", sources());
     let report = match script.run(TIMEOUT).await {
         Ok(said) if said.ok => return None,
-        Ok(said) => said.out.lines().last().map_or_else(|| said.last_words(), str::to_owned),
+        Ok(said) if said.out.is_empty() => said.last_words(),
+        // A case whose set-up fails prints the cause before its last line.
+        Ok(said) => Said { err: String::new(), ..said }.last_words(),
         Err(failure) => failure.in_one_line(),
     };
     Some(format!("{}: {report}", case.file_name().unwrap_or_default().display()))

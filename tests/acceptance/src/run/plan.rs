@@ -146,11 +146,13 @@ impl Plan {
             let seconds = recorded.get(&job.id).map_or(guess, |it| *it as i64);
             job.rank = match has_budget {
                 true if tiers.long_builds.contains(&job.id) => None,
+                // Only the very first job finds the machine idle without waiting for all others.
+                _ if tiers.first.contains(&job.id) && job.is_alone => Some(i64::MIN),
+                _ if tiers.first.contains(&job.id) => Some(i64::MIN + 1),
                 _ if job.is_alone => Some(i64::MAX),
-                _ if tiers.first.contains(&job.id) => Some(i64::MIN),
                 true => Some(seconds),
                 // The holders of a lock run one after another, so together they are one long job.
-                false if !job.locks.is_empty() => Some(i64::MIN),
+                false if !job.locks.is_empty() => Some(i64::MIN + 1),
                 false => Some(-seconds),
             };
         }
@@ -163,13 +165,14 @@ mod tests {
 
     #[test]
     fn a_time_budget_puts_fault_cases_first_and_leaves_long_builds_out() {
-        let jobs =
-            ["demo", "faults-chart", "compat"].map(|id| Job { id: id.into(), ..Job::default() });
+        let jobs = ["demo", "faults-chart", "compat", "faults-operations"]
+            .map(|id| Job { id: id.into(), ..Job::default() });
         let mut plan = Plan { jobs: jobs.into(), entries: Vec::new() };
         plan.arrange(&Tiers::read().unwrap(), true);
         assert!(
             plan.jobs[1].rank.unwrap() < plan.jobs[0].rank.unwrap() && plan.jobs[2].rank.is_none()
         );
+        assert!(plan.jobs[3].is_alone && plan.jobs[3].rank.unwrap() < plan.jobs[1].rank.unwrap());
         plan.arrange(&Tiers::read().unwrap(), false);
         assert!(plan.jobs.iter().all(|it| it.rank.is_some()));
     }

@@ -15,6 +15,7 @@ use super::tally::Tally;
 use crate::provenance::Provenance;
 use crate::{Context, Finding};
 
+const REMARK_LINES_SHOWN: usize = 12;
 const UNFINISHED: &str = "jobs that had not finished when the run ended";
 
 /// The result of one check.
@@ -115,7 +116,19 @@ impl Report {
         });
         lines.extend(of_tests.map(|it| format!("{:8} {}: {}", it.result(), it.name, it.figure)));
         lines.extend(self.total.missing.iter().map(|it| format!("left out {it}")));
-        lines.extend(self.logs.iter().map(|(id, log)| format!("FAILED   {id}: see {log}")));
+        for (id, log) in &self.logs {
+            lines.push(format!("FAILED   {id}: see {log}"));
+            // A CI service often keeps only the end of the output, and no files.
+            let remark =
+                self.checks.iter().find(|it| it.name == *id).and_then(|it| it.remark.as_deref());
+            lines.extend(
+                remark
+                    .unwrap_or_default()
+                    .lines()
+                    .take(REMARK_LINES_SHOWN)
+                    .map(|it| format!("    {it}")),
+            );
+        }
         if self.total.missing.iter().any(|it| !it.ends_with(UNFINISHED)) {
             lines.push("docs/internals/test-data.md says how to get missing test data.".to_owned());
         }
