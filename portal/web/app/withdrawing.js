@@ -15,7 +15,16 @@ const question = () => t("Withdraw this record? This cannot be undone.");
 
 /** @param {Session} me @param {string} id */
 async function withdraw(me, id) {
-  await me.contracts.records.withdraw(id);
+  await me.contracts.records.withdraw(id).catch(async (error) => {
+    if (error.code !== "CR-CC-056") throw error;
+    await me.contracts.records.requestWithdrawal(id);
+    throw new Mistake(
+      t(
+        "This record is not withdrawn yet, because it must be retained. Ask a second person, its author or a registrar, to withdraw it within 7 days. Record ID: {id}",
+        { id },
+      ),
+    );
+  });
   go(t("The record was withdrawn."), "#/");
 }
 

@@ -50,14 +50,22 @@ function statusOf(me, { status, until }) {
 function reviewing(me, study) {
   const decide = (/** @type {"permit" | "deny"} */ decision) => () =>
     me.contracts.research.approve(study.id, decision).then(() => go(t("Your decision was recorded.")));
+  const suspend = () => me.contracts.research.suspend(study.id).then(() => go(t("Your decision was recorded.")));
   const sure = t("This decision is final. Continue?");
   return [
     !lacksSheet(study) && onDemand(t("Verify the protocol"), () => protocolCheck(study)),
     study.status === "proposed" &&
       me.now() < study.until &&
       actions(
-        !lacksSheet(study) && button(t("Approve"), decide("permit"), { main: true, sure }),
+        !lacksSheet(study) && button(t("Approve"), decide("permit"), { main: true, sure: t("Approve this study?") }),
         button(t("Reject"), decide("deny"), { sure }),
+      ),
+    study.status === "approved" &&
+      me.now() < study.until &&
+      actions(
+        button(t("Suspend study"), suspend, {
+          sure: t("Suspend this study? Researchers lose access to its data until you approve it again."),
+        }),
       ),
   ];
 }

@@ -72,6 +72,12 @@ async function join(me, pool) {
     .join(pool)
     .catch(
       explained(
+        "CR-CC-063",
+        t("You cannot join, because your cohorts together would exceed your privacy budget of 10."),
+      ),
+    )
+    .catch(
+      explained(
         "CR-CC-050",
         t("You cannot join, because you have already been in another cohort with an exact count."),
       ),

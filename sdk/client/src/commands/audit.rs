@@ -18,7 +18,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::clock::{moment, now_unix_s};
-use crate::commands::acting::meant;
+use crate::commands::acting::{By, meant};
 use crate::commands::target::Caller;
 use crate::error::{Exit, Failure, Missing, Outcome};
 use crate::homes::across;
@@ -67,6 +67,8 @@ enum Command {
     Allow(mandate::Allow),
     /// Approve a regulator's audit authorisation on behalf of a second organisation.
     Approve(mandate::Named),
+    /// Vote for an organisation as a regulator, which can audit home channels without their hospitals (registrar).
+    NameRegulator(By<mandate::Vote>),
     /// Revoke an audit authorisation (mandate).
     End(mandate::Named),
     /// List the audit authorisations (mandates) that you hold (auditor).
@@ -98,6 +100,7 @@ impl Audit {
             Command::Verify(verify) => verify.run(output),
             Command::Allow(allow) => allow.run(output).await,
             Command::Approve(named) => named.approve(output).await,
+            Command::NameRegulator(by) => by.administer(output, mandate::vote).await,
             Command::End(named) => named.end(output).await,
             Command::Mandates { caller } => caller.placed(mandate::list(&caller, output).await),
         }

@@ -13,7 +13,7 @@ use carecord_health::research::duo::{Consented, Intended};
 use carecord_health::research::{Party, PartyStatus, Study as Entry, StudyStatus, tag};
 use carecord_health::vocabulary::Decision;
 use carecord_sdk::Error;
-use carecord_sdk::health::Person;
+use carecord_sdk::health::{Person, calls};
 use clap::{Args, Subcommand};
 
 use crate::clock::now_unix_s;
@@ -38,10 +38,12 @@ pub struct Study {
 enum Command {
     /// Publish a study (researcher). The rewards for all participants are reserved from your account.
     Publish(By<Publish>),
-    /// Approve a study (ethics board).
+    /// Approve a new study, or resume a suspended one (ethics board).
     Approve(By<Described>),
-    /// Reject a study (ethics board).
+    /// Reject a new study, or end a suspended one permanently (ethics board).
     Reject(By<Thing>),
+    /// Suspend an approved study: nobody can join it, and researchers cannot open its contributions (ethics board).
+    Suspend(By<Thing>),
     /// List all studies.
     List(By<Nothing>),
     /// Invite a patient of your hospital to a study.
@@ -107,6 +109,7 @@ impl Study {
             Command::Publish(by) => by.act(output, publish).await,
             Command::Approve(by) => by.act(output, approve).await,
             Command::Reject(by) => by.act(output, reject).await,
+            Command::Suspend(by) => by.act(output, suspend).await,
             Command::List(by) => by.act(output, list).await,
             Command::Offer(by) => by.act(output, offer).await,
             Command::Offers(by) => by.act(output, offers).await,
@@ -134,6 +137,13 @@ async fn approve(me: &Acting, step: Described) -> Outcome<()> {
 async fn reject(me: &Acting, thing: Thing) -> Outcome<()> {
     let study = which(me, &thing, StudyStatus::Proposed).await?;
     decide(me, &study.id, Decision::Deny).await
+}
+
+async fn suspend(me: &Acting, thing: Thing) -> Outcome<()> {
+    let id = which(me, &thing, StudyStatus::Approved).await?.id;
+    me.show("study", &me.change(async |it| it.call(calls::research::suspend(&id)).await).await?);
+    me.note("the study is suspended, and awaits your decision: `carecord study approve` resumes it, and `carecord study reject` ends it");
+    Ok(())
 }
 
 async fn decide(me: &Acting, id: &Id, decision: Decision) -> Outcome<()> {
@@ -264,8 +274,20 @@ async fn settle(me: &Acting, thing: Thing) -> Outcome<()> {
 
 async fn which(me: &Acting, thing: &Thing, status: StudyStatus) -> Outcome<Entry> {
     let studies = me.ask(async |person| person.studies().await).await?;
-    let fit = studies.into_iter().filter(|study| study.status == status);
-    meant("study", fit, |study| study.id.to_string(), thing.id.as_deref())
+    let (fit, others): (Vec<_>, _) = studies.into_iter().partition(|study| study.status == status);
+    let find =
+        |among: Vec<Entry>| meant("study", among, |it| it.id.to_string(), thing.id.as_deref());
+    find(fit).map_err(|failure| match find(others).map(|it| it.status) {
+        _ if failure.specific_code().is_none() => failure,
+        Ok(StudyStatus::Proposed) => {
+            failure.hint("the study is new or suspended, and awaits its ethics board")
+        }
+        Ok(StudyStatus::Approved) => {
+            failure.hint("the study is approved. To end it, first run `carecord study suspend`")
+        }
+        Ok(StudyStatus::Rejected | StudyStatus::Settled) => failure.hint("the study has ended"),
+        Err(_) => failure,
+    })
 }
 
 /// The study that is meant, and its sheet as checked against the ledger.

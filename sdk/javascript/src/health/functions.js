@@ -6,7 +6,7 @@ export const FUNCTIONS = {
     evaluate: "VerifyMatching GetBatch GetBatchPart GetResult ListOpen ListMine ListMatches GetMatch GetProfile Stats ListBookable ListFreeSlots ListVisits DepositTerms",
   },
   audit: {
-    submit: "Mandate ApproveMandate EndMandate",
+    submit: "Mandate ApproveMandate NameRegulator EndMandate",
     evaluate: "ListMine ListMyActs ListForAuditor Get ListMandates",
   },
   channels: {
@@ -50,11 +50,11 @@ export const FUNCTIONS = {
     evaluate: "Pools Joined Members Get Mine",
   },
   records: {
-    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse Erase Withdraw Derive SetRetention Hold ReleaseHold GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
+    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
     evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ListWritten Authored ProveCustody",
   },
   research: {
-    submit: "PublishStudy Approve Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",
+    submit: "PublishStudy Approve Suspend Settle Offer Accept Decline Withdraw Contribute Search AnswerSearch",
     evaluate: "Get List ListMine Collect Answers",
   },
   storage: {
@@ -84,7 +84,7 @@ export const ROUTES = [
   { route: {"bookmark":0,"by":"all"}, names: "audit:ListMyActs audit:ListMandates consent:ListReferrals consent:ListForMe records:ListWritable telemetry:ListOpenAlerts" },
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
-  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf records:Retract records:Open records:OpenAndGet records:Get records:History records:Erase records:Withdraw records:Derive records:Tombstone records:Hold records:ReleaseHold records:Authored records:ProveCustody" },
+  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf records:Retract records:Open records:OpenAndGet records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody" },
   { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient records:OpenMany records:Browse records:Written records:ListWritten" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },

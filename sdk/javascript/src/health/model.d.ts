@@ -34,8 +34,6 @@ export interface Contracts {
     listForMe(purpose: Purpose, after: string, limit: number): Promise<Page<Record>>;
     /** Erases a record permanently, as its patient or, once it is retracted, as the hospital that filed it. A retention period or a legal hold prevents this. For patient, hospital-admin. */
     erase(recordId: string): Promise<Tombstone>;
-    /** Closes a record that was filed under the wrong patient to everybody, that patient included. For practitioner, hospital-admin. */
-    withdraw(recordId: string): Promise<void>;
     /** Makes a record by the caller follow its source when that is hidden, retracted, withdrawn or erased. For practitioner. */
     derive(recordId: string, sourceId: string): Promise<void>;
     /** Returns the tombstone of an erased record. For any member. */
@@ -48,6 +46,10 @@ export interface Contracts {
     hold(recordId: string, order: string): Promise<LegalHold>;
     /** Releases a legal hold, once every holding organisation has called it. For hospital-admin, regulator. */
     releaseHold(recordId: string, order: string): Promise<LegalHold>;
+    /** Closes a record that was filed under the wrong patient to everybody, that patient included. For practitioner, hospital-admin. */
+    withdraw(recordId: string): Promise<void>;
+    /** Lets a second person withdraw a retained record within 7 days. For practitioner, hospital-admin. */
+    requestWithdrawal(recordId: string): Promise<void>;
     /** Lists the patients who allow the caller to add records. For practitioner. */
     listWritable(after: string, limit: number): Promise<Page<string>>;
     /** Returns those of the given records that the caller wrote for a patient who allows it. For practitioner. */
@@ -152,6 +154,8 @@ export interface Contracts {
     mandate(mandate: NewMandate): Promise<Mandate>;
     /** Approves an audit authorisation that a regulator of another organisation proposed. For hospital-admin. */
     approveMandate(mandateId: string): Promise<Mandate>;
+    /** Casts (permit) or withdraws (deny) the caller's vote for an organisation as a regulator of the consortium, which takes a majority of the members. For hospital-admin. */
+    nameRegulator(org: string, decision: ("permit" | "deny")): Promise<RegulatorVotes>;
     /** Revokes an audit authorisation that the caller gave. For patient, regulator. */
     endMandate(mandateId: string): Promise<Mandate>;
     /** Lists the calling auditor's authorisations, including ended ones. For auditor. */
@@ -642,8 +646,10 @@ export interface Contracts {
   research: {
     /** Publishes a study and escrows all its rewards. For researcher. */
     publishStudy(study: NewStudy): Promise<Study>;
-    /** Approves or rejects a study, as its ethics board. For regulator. */
+    /** Approves or rejects a new or suspended study, as its ethics board. For regulator. */
     approve(studyId: string, decision: ("permit" | "deny")): Promise<Study>;
+    /** Stops recruitment and closes a study's contributions to researchers, until its ethics board approves it again. For regulator. */
+    suspend(studyId: string): Promise<Study>;
     /** Reclaims a study's unearned rewards. For researcher. */
     settle(studyId: string): Promise<Study>;
     /** Returns a study. For patient, practitioner, researcher, regulator. */
@@ -1134,7 +1140,7 @@ export type ClaimStep = {
   version: number;
 };
 export type ClaimsReason = "late" | "excluded" | "notCovered" | "outside" | "unauthorised" | "covered" | "aboveAllowed" | "copay" | "deductible" | "coinsurance" | "maximum";
-export type ClaimsReason143 = "late" | "excluded" | "notCovered" | "outside" | "unauthorised" | "covered" | "aboveAllowed" | "copay" | "deductible" | "coinsurance" | "maximum" | "noCoverage" | "otherPlan" | "partlyCovered" | "duplicate" | "unitsExceeded" | "otherPayer" | "denied" | "voided" | "closed";
+export type ClaimsReason144 = "late" | "excluded" | "notCovered" | "outside" | "unauthorised" | "covered" | "aboveAllowed" | "copay" | "deductible" | "coinsurance" | "maximum" | "noCoverage" | "otherPlan" | "partlyCovered" | "duplicate" | "unitsExceeded" | "otherPayer" | "denied" | "voided" | "closed";
 export type ClaimsState = "submitted" | "pended" | "adjudicated" | "denied" | "appealed" | "reopened" | "voided" | "closed";
 export type Close = {
   pending?: boolean | null;
@@ -1305,7 +1311,7 @@ export type ExplainedLine = {
   authorisations: string[];
   deductibleCredit: number;
   from?: number | null;
-  reasons: ClaimsReason143[];
+  reasons: ClaimsReason144[];
   sequence: number;
   units: number;
   until?: number | null;
@@ -2194,6 +2200,11 @@ export type Referral = {
   status: ("offered" | "accepted" | "ended");
   to: string;
 };
+export type RegulatorVotes = {
+  named: boolean;
+  org: string;
+  votes: string[];
+};
 export type Remittance = {
   at: number;
   claims: string[];
@@ -2225,7 +2236,7 @@ export type RemittanceLine = {
   number?: string | null;
   paidBefore: number;
   patient: string;
-  reasons: ClaimsReason143[];
+  reasons: ClaimsReason144[];
   state: ClaimsState;
   totals: ClaimAmounts;
 };

@@ -61,6 +61,13 @@ const copyList = (copies) =>
 
 /** @param {Session} me @param {Party} party @param {Described} study */
 function invitation(me, { status, until }, study) {
+  if (study.status !== "approved" && me.now() < study.until && ["offered", "accepted"].includes(status))
+    return studyCard(
+      me,
+      study,
+      tag(t("Stopped by the ethics board"), "warn"),
+      status === "accepted" && leaving(me, study),
+    );
   if (status === "offered" && me.now() < until)
     return studyCard(me, study, tag(t("Reply by {day}", { day: day(until) })), joining(me, study));
   if (status === "accepted" && me.now() < study.until)

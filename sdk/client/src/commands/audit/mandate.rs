@@ -1,15 +1,17 @@
-//! `carecord audit allow`, `approve`, `end` and `mandates`.
+//! `carecord audit allow`, `approve`, `name-regulator`, `end` and `mandates`.
 
 use carecord_health::NAME;
 use carecord_health::audit::{Mandate, NewMandate};
 use carecord_health::ids::MspId;
-use carecord_sdk::health::random_id;
+use carecord_health::vocabulary::Decision;
+use carecord_sdk::health::{calls, random_id};
 use clap::Args;
 use serde_json::json;
 
 use super::moment;
 use crate::clock::now_unix_s;
 use crate::codes::Code;
+use crate::commands::acting::Acting;
 use crate::commands::record::parse_id;
 use crate::commands::target::{Caller, Purposeful};
 use crate::error::{Failure, Outcome};
@@ -46,6 +48,15 @@ pub(in crate::commands) struct Named {
     caller: Caller,
     /// Id of the audit authorisation.
     mandate: String,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::commands) struct Vote {
+    /// Name of the organisation. It is a regulator while more than half of the members vote for it.
+    organisation: String,
+    /// Withdraw your organisation's vote.
+    #[arg(long)]
+    withdraw: bool,
 }
 
 // === impl Allow ===
@@ -111,6 +122,14 @@ impl Named {
         show(output, &mandate, || format!("mandate {} has ended", mandate.id));
         Ok(())
     }
+}
+
+pub(super) async fn vote(me: &Acting, vote: Vote) -> Outcome<()> {
+    let org = me.msp_of(&vote.organisation)?;
+    let decision = if vote.withdraw { Decision::Deny } else { Decision::Permit };
+    let votes = me.change(async |it| it.call(calls::audit::name_regulator(&org, &decision)).await);
+    me.show("regulator", &votes.await?);
+    Ok(())
 }
 
 pub(super) async fn list(caller: &Caller, output: Output) -> Outcome<()> {

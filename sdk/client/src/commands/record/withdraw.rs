@@ -1,8 +1,9 @@
 //! `carecord record withdraw`.
 
-use carecord_health::error::HELD;
+use carecord_health::error::{HELD, SECOND_PERSON};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Role;
+use carecord_sdk::health::calls;
 use clap::Args;
 use serde_json::json;
 
@@ -51,10 +52,25 @@ async fn withdraw_where_it_is(me: &Acting, id: &Id) -> Outcome<Acting> {
             proposal.organisations([&me.user.msp_id]).build()?.evaluate().await
         });
         let answer = dry_run.await;
-        if answer.is_ok() || answer.is_err_and(|failure| failure.is(HELD)) {
-            circle.change(async |person| person.withdraw(id).await).await?;
+        if answer.is_ok()
+            || answer.is_err_and(|failure| failure.is(HELD) || failure.is(SECOND_PERSON))
+        {
+            withdraw_or_request(&circle, id).await?;
             return Ok(circle);
         }
     }
-    me.change(async |person| person.withdraw(id).await).await.map(|()| me.clone())
+    withdraw_or_request(me, id).await.map(|()| me.clone())
+}
+
+/// The first of two people gets a failure, so that no script takes the record for withdrawn.
+async fn withdraw_or_request(me: &Acting, id: &Id) -> Outcome<()> {
+    match me.change(async |person| person.withdraw(id).await).await {
+        Err(failure) if failure.is(SECOND_PERSON) => {
+            me.change(async |it| it.call(calls::records::request_withdrawal(id)).await).await?;
+            Err(failure.hint(format!(
+                "your request is stored. A second person, the author or a registrar, must run `carecord record withdraw {id}` within 7 days"
+            )))
+        }
+        outcome => outcome,
+    }
 }

@@ -53,6 +53,14 @@ pub fn approve_mandate(mandate_id: &model::ids::Id) -> Call<model::audit::Mandat
     Call::submit("audit:ApproveMandate", vec![encode(mandate_id)])
 }
 
+/// Casts (permit) or withdraws (deny) the caller's vote for an organisation as a regulator of the consortium, which takes a majority of the members.
+///
+/// Roles: `hospital-admin`.
+/// The call submits `audit:NameRegulator`.
+pub fn name_regulator(org: &model::ids::MspId, decision: &model::vocabulary::Decision) -> Call<model::two_parties::RegulatorVotes> {
+    Call::submit("audit:NameRegulator", vec![encode(org), encode(decision)])
+}
+
 /// Revokes an audit authorisation that the caller gave.
 ///
 /// Roles: `patient`, `regulator`.

@@ -133,14 +133,6 @@ pub fn erase(record_id: &model::ids::Id) -> Call<model::model::Tombstone> {
     Call::submit("records:Erase", vec![encode(record_id)])
 }
 
-/// Closes a record that was filed under the wrong patient to everybody, that patient included.
-///
-/// Roles: `practitioner`, `hospital-admin`.
-/// The call submits `records:Withdraw`.
-pub fn withdraw(record_id: &model::ids::Id) -> Call<()> {
-    Call::submit("records:Withdraw", vec![encode(record_id)])
-}
-
 /// Makes a record by the caller follow its source when that is hidden, retracted, withdrawn or erased.
 ///
 /// Roles: `practitioner`.
@@ -186,6 +178,22 @@ pub fn hold(record_id: &model::ids::Id, order: &model::ids::Commitment) -> Call<
 /// The call submits `records:ReleaseHold`.
 pub fn release_hold(record_id: &model::ids::Id, order: &model::ids::Commitment) -> Call<model::records::LegalHold> {
     Call::submit("records:ReleaseHold", vec![encode(record_id), encode(order)])
+}
+
+/// Closes a record that was filed under the wrong patient to everybody, that patient included.
+///
+/// Roles: `practitioner`, `hospital-admin`.
+/// The call submits `records:Withdraw`.
+pub fn withdraw(record_id: &model::ids::Id) -> Call<()> {
+    Call::submit("records:Withdraw", vec![encode(record_id)])
+}
+
+/// Lets a second person withdraw a retained record within 7 days.
+///
+/// Roles: `practitioner`, `hospital-admin`.
+/// The call submits `records:RequestWithdrawal`.
+pub fn request_withdrawal(record_id: &model::ids::Id) -> Call<()> {
+    Call::submit("records:RequestWithdrawal", vec![encode(record_id)])
 }
 
 /// Lists the patients who allow the caller to add records.

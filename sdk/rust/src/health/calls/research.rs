@@ -13,12 +13,20 @@ pub fn publish_study(study: &model::research::NewStudy) -> Call<model::research:
     Call::submit("research:PublishStudy", vec![encode(study)])
 }
 
-/// Approves or rejects a study, as its ethics board.
+/// Approves or rejects a new or suspended study, as its ethics board.
 ///
 /// Roles: `regulator`.
 /// The call submits `research:Approve`.
 pub fn approve(study_id: &model::ids::Id, decision: &model::vocabulary::Decision) -> Call<model::research::Study> {
     Call::submit("research:Approve", vec![encode(study_id), encode(decision)])
+}
+
+/// Stops recruitment and closes a study's contributions to researchers, until its ethics board approves it again.
+///
+/// Roles: `regulator`.
+/// The call submits `research:Suspend`.
+pub fn suspend(study_id: &model::ids::Id) -> Call<model::research::Study> {
+    Call::submit("research:Suspend", vec![encode(study_id)])
 }
 
 /// Reclaims a study's unearned rewards.

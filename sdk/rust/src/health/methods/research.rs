@@ -20,7 +20,7 @@ impl crate::health::Person {
         self.all_pages(|after, limit| calls::research::answers(search, after, limit)).await
     }
 
-    /// Approves or rejects a study, as its ethics board.
+    /// Approves or rejects a new or suspended study, as its ethics board.
     ///
     /// Roles: `regulator`.
     /// Calls `research:Approve`.
