@@ -26,6 +26,7 @@ mod rows;
 pub(crate) mod schedule;
 mod sources;
 pub(crate) mod status;
+pub(crate) mod unfinished;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

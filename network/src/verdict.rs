@@ -13,13 +13,14 @@ pub(crate) mod watch;
 use serde::Serialize;
 
 use crate::backup::status::BackupStatus;
-use crate::bringup;
+use crate::backup::unfinished;
 use crate::clock::moment;
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 use crate::output::table;
 use crate::session::Session;
-use crate::state::{NetworkFile, NodeEntry};
+use crate::state::{NetworkDir, NetworkFile, NodeEntry};
+use crate::{bringup, catch_up};
 use availability::Availability;
 
 /// The state of a network directory's records.
@@ -150,11 +151,11 @@ pub(crate) async fn refuse_last_needed(session: &Session, node: &NodeEntry) -> O
     Ok(())
 }
 
-/// Fails until every vault here has compared its channels, and has recovered all that the other holders can supply.
-pub(crate) fn require_complete_vaults(file: &NetworkFile) -> Outcome<()> {
+/// Ends a restore. Fails until every vault here has compared its channels, and has recovered all that the other holders can supply.
+pub(crate) fn finish_restore(dir: &NetworkDir, file: &NetworkFile) -> Outcome<()> {
     for text in file.nodes_of("peer").map(metrics_of) {
         let count = |name: &str| gauge(&text, &format!("carecord_vault_{name}"));
-        let cause = if count("unchecked_channels") != Some(0) {
+        let cause = if catch_up::is_pending(file) || count("unchecked_channels") != Some(0) {
             "the vault has not compared its records with the other holders yet"
         } else if count("short_records") > count("unrepairable_records") {
             "some records still have too few copies or key shares"
@@ -163,7 +164,7 @@ pub(crate) fn require_complete_vaults(file: &NetworkFile) -> Outcome<()> {
         };
         return Err(Failure::new(Code::Waiting, cause));
     }
-    Ok(())
+    unfinished::clear(dir)
 }
 
 /// A single directory speaks for all its organisations.

@@ -100,6 +100,7 @@ pub fn restore_host(from: &Path, to: &Path, passphrase: &str) -> Outcome<Restore
     let file = archive::unpack(archive, dir.root()).map_err(failed)?;
     let mut file = serde_json::from_slice(&file).map_err(|error| damaged(from, error))?;
     prepare_host(&dir, &mut file, &manifest)?;
+    super::unfinished::mark(&dir)?;
     super::status::record(&dir, &manifest)?;
     sync_folders(dir.root()).map_err(failed)?;
     dir.write(&file)?;

@@ -8,7 +8,8 @@ use carecord_monitoring::Registry;
 use carecord_monitoring::metrics::AvailabilityMetrics;
 
 use super::availability::Availability;
-use super::probe;
+use super::{finish_restore, probe};
+use crate::backup::unfinished;
 use crate::node::background::spawn;
 use crate::renewal::automatic::{directory_of, in_session};
 use crate::session::Session;
@@ -65,6 +66,12 @@ impl Exporter {
                 verdicts = judge(session, own).await;
             }
             self.export(&verdicts);
+            // Under systemd, or after a timeout, no command waits for the end of a restore.
+            if unfinished::is_marked(session.dir())
+                && finish_restore(session.dir(), session.file()).is_ok()
+            {
+                tracing::info!("the restore is finished");
+            }
             if round == ROUNDS_PER_SESSION || verdicts.iter().any(|it| !it.down.is_empty()) {
                 return;
             }

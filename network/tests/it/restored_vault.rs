@@ -39,6 +39,9 @@ fn a_witness_that_starts_on_an_old_ledger_recovers_records_that_moved_in_since()
         assert!(Instant::now() < deadline, "the vault takes an old ledger for complete");
         std::thread::sleep(Duration::from_millis(200));
     }
+    // Every start shows that count for a moment. It must stay while the ledger is old.
+    std::thread::sleep(Duration::from_secs(5));
+    assert!(scrape().unwrap().contains("\ncarecord_vault_unchecked_channels 2\n"));
     network.run("network up --detach");
 
     // A comparison fetches the ciphertexts after the key shares.

@@ -7,6 +7,7 @@ use carecord_ca::attributes::PATIENT;
 use clap::Args;
 use serde_json::json;
 
+use crate::backup::unfinished;
 use crate::bringup::{self, moves};
 use crate::cli::host;
 use crate::cli::interrupt::wait_for_interrupt;
@@ -20,7 +21,7 @@ use crate::portals::{self, Home};
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile};
 use crate::topology::{Settings, Topology};
-use crate::{catch_up, connection_profile, test_network, verdict};
+use crate::{connection_profile, test_network, verdict};
 
 /// The organisation of the demonstration network that has a portal.
 const DEMO_PORTAL: &str = "HospitalA";
@@ -105,7 +106,7 @@ impl Up {
             )?;
         }
         let (begun, timeout) = (Instant::now(), Duration::from_secs(self.timeout));
-        let is_restored = catch_up::is_pending(file);
+        let is_restored = unfinished::is_marked(dir);
         bringup::start(file, timeout, output)
             .inspect_err(|it| after_failure(it, dir, file, output))?;
         let session = Session::open(dir.root())?;
@@ -130,7 +131,7 @@ impl Up {
             return stay(dir, file, output).await;
         }
         if is_restored {
-            await_vault(file, timeout.saturating_sub(begun.elapsed()), output).await;
+            await_vault(dir, file, timeout.saturating_sub(begun.elapsed()), output).await;
         }
         Ok(())
     }
@@ -196,14 +197,16 @@ impl Up {
 }
 
 /// A restored host serves before its vault is complete. Until then, the loss of a second host could lose records.
-async fn await_vault(file: &NetworkFile, timeout: Duration, output: Output) {
-    let is_complete = || async { verdict::require_complete_vaults(file) };
+async fn await_vault(dir: &NetworkDir, file: &NetworkFile, timeout: Duration, output: Output) {
+    let is_complete = || async { verdict::finish_restore(dir, file) };
     if let Err(failure) = homes::until(timeout, output, is_complete).await {
         output.warning(&format!(
             "the restore is not finished: {}. It continues in the background. Restore or replace no other host until \
-             `carecord network status` counts 0 records with too few copies or key shares",
+             `carecord network up --detach` ends without this warning",
             failure.cause()
         ));
+    } else {
+        output.note("the restore is finished");
     }
 }
 

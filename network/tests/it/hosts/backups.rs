@@ -212,6 +212,31 @@ fn a_restored_host_with_the_only_orderer_waits_for_the_others_and_continues_thei
 }
 
 #[test]
+fn every_network_up_warns_until_the_restored_vault_is_complete() {
+    let hosts = Hosts::with_cards(&["A"]);
+    hosts.card("B", "B", "");
+    hosts.draft(&["A", "B"], "--out care.network");
+    hosts.join_all(&["A", "B"], "care.network");
+    hosts.run("A", "identity register nora --role patient");
+    hosts.run("A", "record add A.card --as nora");
+    let restore = back_up(&hosts, "A");
+    hosts.run("A", "network down");
+    hosts.run("B", "network down");
+    fs::remove_dir_all(hosts.path("A")).unwrap();
+    hosts.run("", &restore);
+    hosts.run("A", "backup resume");
+
+    hosts.refuses("A", "network up --detach --timeout 0", &["not healthy"]);
+    hosts.until(|| !files(&hosts.path("A/nodes")).iter().any(|it| it.ends_with("restored.json")));
+    hosts.until(|| {
+        hosts.says("A", "network up --detach --timeout 3").contains("the restore is not finished")
+    });
+    hosts.run("B", "network up --detach");
+    hosts.until(|| hosts.read("A/logs/peer.log").contains("the restore is finished"));
+    assert!(!hosts.says("A", "network up --detach").contains("restore"));
+}
+
+#[test]
 fn a_schedule_keeps_its_newest_backups_and_is_overdue_when_its_volume_is_gone() {
     let hosts = Hosts::founded(&["A"]);
     hosts.run("A", "identity register nora --role patient");
