@@ -202,14 +202,19 @@ pub fn check_role(role: &str) -> Outcome<()> {
     Err(Failure::new(Code::Argument, format!("{role:?} is not a role")).hint(hint))
 }
 
+/// The only kind of organisation that registers users with this role.
+fn kind_for(role: &str) -> Option<OrgKind> {
+    match Role::parse_word(role)? {
+        Role::Patient | Role::Practitioner | Role::Device => Some(OrgKind::Hospital),
+        Role::Insurer => Some(OrgKind::Insurer),
+        Role::Researcher => Some(OrgKind::Research),
+        _ => None,
+    }
+}
+
 /// Fails unless an organisation of this `kind` may enter somebody with `role` on the ledger.
 pub fn check_fit(role: &str, kind: OrgKind) -> Outcome<()> {
-    let needed = match Role::parse_word(role) {
-        Some(Role::Patient | Role::Practitioner | Role::Device) => OrgKind::Hospital,
-        Some(Role::Insurer) => OrgKind::Insurer,
-        Some(Role::Researcher) => OrgKind::Research,
-        _ => kind,
-    };
+    let needed = kind_for(role).unwrap_or(kind);
     if needed == kind {
         return Ok(());
     }
@@ -274,17 +279,9 @@ pub(crate) fn kind(session: &Session, organisation: &str) -> Outcome<OrgKind> {
 }
 
 /// In a folder without a card, what an organisation is follows from the roles of its people.
+///
+/// The earliest user decides, because a user whose registration was refused stays in the file.
 pub(crate) fn kind_of(file: &NetworkFile, organisation: &str) -> OrgKind {
-    let has = |role: &str| {
-        file.users
-            .iter()
-            .any(|user| user.organisation == organisation && user.role.as_deref() == Some(role))
-    };
-    if has(Role::Insurer.as_str()) {
-        OrgKind::Insurer
-    } else if has(Role::Researcher.as_str()) {
-        OrgKind::Research
-    } else {
-        OrgKind::Hospital
-    }
+    let mut users = file.users.iter().filter(|user| user.organisation == organisation);
+    users.find_map(|user| kind_for(user.role.as_deref()?)).unwrap_or(OrgKind::Hospital)
 }
