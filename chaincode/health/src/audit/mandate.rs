@@ -136,9 +136,7 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Mandate, Cont
     let org = person::admin_org(context)?;
     let mandate = find(context, &id)?.filter(|mandate| mandate.org.is_some());
     let mut mandate = mandate.ok_or_else(absent)?;
-    let has_homes = context.peek::<bool>(&any_open_key())?.is_some();
-    let audited = mandate.org.as_ref().filter(|_| has_homes);
-    two_parties::check(context, [&mandate.given_by, &org.msp], audited)?;
+    check_parties(context, &mandate, &org.msp)?;
     if mandate.approved_by.is_some() || mandate.ended.is_some() || context.now() >= mandate.until {
         return Err(error::STATE.because("it is approved already, or has ended"));
     }
@@ -216,10 +214,20 @@ pub(super) fn held(
     let mandate =
         mandate.filter(|it| it.auditor == auditor.id && it.holds(now)).ok_or_else(absent)?;
     // The approval may be older than the home channels, and a regulator may have lost its majority since.
-    if let Some(approver) = mandate.approved_by.as_ref().filter(|_| is_at_home(context)) {
-        two_parties::check(context, [&mandate.given_by, approver], mandate.org.as_ref())?;
+    if let Some(approver) = &mandate.approved_by {
+        check_parties(context, &mandate, approver)?;
     }
     Ok(mandate)
+}
+
+fn check_parties(
+    context: &mut Context<'_>,
+    mandate: &Mandate,
+    approver: &MspId,
+) -> Result<(), ContractError> {
+    let has_homes = is_at_home(context) || context.peek::<bool>(&any_open_key())?.is_some();
+    let audited = mandate.org.as_ref().filter(|_| has_homes);
+    two_parties::check(context, [&mandate.given_by, approver], audited)
 }
 
 /// In a circle: a mandate of the main channel, or of the home channel of the auditor's hospital. A copy that a move left behind is ignored.

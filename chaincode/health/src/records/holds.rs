@@ -75,6 +75,10 @@ pub(super) fn hold(
     let key = keys::legal_hold(&id, &order);
     let hold = match context.get::<LegalHold>(&key)?.filter(|it| !it.is_released()) {
         Some(hold) if !hold.by.contains(&org) => confirm(context, &record, hold, org)?,
+        Some(mut hold) if hold.released.contains(&org) => {
+            hold.released.retain(|it| *it != org);
+            hold
+        }
         Some(hold) if hold.holds(now) => {
             return Err(error::STATE.because("the caller's organisation holds by this order"));
         }

@@ -28,7 +28,7 @@ use crate::state::{ChannelEntry, UserEntry};
 
 const PATIENT: &str = "patient";
 const AUDITOR: &str = "auditor";
-const NO_MANDATE: &str = "ask the patient to run `carecord audit allow --to YOU`. `carecord audit mandates` lists your audit authorisations";
+const NO_MANDATE: &str = "ask the patient to run `carecord audit allow --to YOU`, or a registrar to approve a regulator's request. `carecord audit mandates` lists your audit authorisations";
 /// Digits of an entry that a table shows; `prove` takes any beginning that means one.
 const ENTRY_SHOWN: usize = 12;
 
@@ -234,7 +234,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
                     names.of(&entry.actor),
                     entry.org.to_string(),
                     entry.purpose.map(|purpose| purpose.as_str().to_owned()).unwrap_or_default(),
-                    if entry.is_unjustified() { "unjustified" } else { entry.decision.as_str() }.to_owned(),
+                    decision(entry).to_owned(),
                     short_name(entry, sharing[entry.tx.as_str()] > 1),
                 ]
             };
@@ -263,6 +263,10 @@ fn act(entry: &Entry) -> String {
         _ if entry.is_withdrawal() => "withdraw".to_owned(),
         _ => word(&entry.act),
     }
+}
+
+fn decision(entry: &Entry) -> &'static str {
+    if entry.is_unjustified() { "unjustified" } else { entry.decision.as_str() }
 }
 
 async fn export(trail: &Trail, output: Output) -> Outcome<()> {

@@ -12,11 +12,13 @@ use std::path::{Path, PathBuf};
 
 use carecord_health::ids::{Id, MspId};
 use carecord_health::model::Record as Entry;
+use carecord_health::records::ALONE_SECONDS;
 use carecord_health::vocabulary::Role;
 use carecord_sdk::health::{Erased, Person};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
+use crate::clock::moment;
 use crate::codes::Code;
 use crate::commands::acting::{Acting, By, Thing, meant};
 use crate::commands::target::{Caller, Purposeful};
@@ -255,11 +257,15 @@ async fn kept(caller: &Caller, record: &str, output: Output) -> Outcome<()> {
     let (places, id) = (Places::of(caller, &session).await?, parse_id(record)?);
     let kept = places.keeping(&id).await?.kept(&id).await.map_err(|error| from_sdk(&error))?;
     output.result(&json!({"schema": "carecord.kept/v1", "kept": kept}), || {
-        let law = kept.until.map(|until| {
-            ["law".to_owned(), format!("until {until} (seconds since 1970)"), String::new()]
-        });
+        let law = kept
+            .until
+            .map(|until| ["law".to_owned(), format!("until {}", moment(until)), String::new()]);
         let orders = kept.holds.iter().map(|hold| {
-            let by: Vec<_> = hold.by.iter().map(ToString::to_string).collect();
+            let holding = hold.by.iter().filter(|it| !hold.released.contains(it));
+            let mut by = Vec::from_iter(holding.map(ToString::to_string));
+            if hold.by.len() == 1 {
+                by.push(format!("until {} unless confirmed", moment(hold.at + ALONE_SECONDS)));
+            }
             ["order".to_owned(), by.join(", "), hold.order.to_string()]
         });
         table(["KEPT BY", "", "HASH OF THE ORDER"], law.into_iter().chain(orders))

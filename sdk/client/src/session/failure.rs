@@ -95,13 +95,13 @@ fn described(error: &Error) -> Failure {
         Error::Wrap(error) => Failure::new(Code::Seal, error),
         Error::Denied { tx_id } => {
             Failure::foreign("CR-VLT-031", Exit::Denied, "no access to this record")
-                .hint("ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`). This attempt is in the audit log")
+                .hint("ask the patient for consent (`carecord consent grant --as PATIENT --to YOU`), unless the record is erased, withdrawn or part of a stopped study. This attempt is in the audit log")
                 .tx(tx_id)
         }
         Error::NoKey { record } => {
             let cause = format!("no vault has a key to record {record} for this reader");
             Failure::foreign("CR-VLT-031", Exit::Denied, cause).hint(
-                "if `carecord key rotate` was interrupted, run it again; else the key is delivered when the record's patient or author next lists their records, or runs `carecord key rewrap`",
+                "if `carecord key rotate` was interrupted, run it again; else the key is delivered when the record's patient or author next lists their records, or runs `carecord key rewrap`. In an emergency, use `carecord emergency open`",
             )
         }
         Error::Untrusted(reason) if error.is_ambiguous_id() => Failure::new(Code::Argument, reason)

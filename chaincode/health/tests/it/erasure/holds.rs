@@ -65,3 +65,16 @@ fn released_holds_make_room_and_active_ones_never_do() {
         orders
     );
 }
+
+#[test]
+fn holding_again_takes_a_release_back() {
+    let mut house = House::new();
+    let (record, order) = (house.record(), order());
+    let (a, b) = (&house.admin_a, &house.admin_b);
+    for (admin, function) in
+        [(a, "Hold"), (b, "Hold"), (a, "ReleaseHold"), (a, "Hold"), (b, "ReleaseHold")]
+    {
+        let _: LegalHold = house.town.ok(admin, &[&format!("records:{function}"), &record, &order]);
+    }
+    house.not_erased(&record, "CR-CC-053");
+}

@@ -109,6 +109,11 @@ fn a_home_channels_log_needs_its_hospital_or_a_named_regulator() {
     assert_eq!(vote_for_b(&mut world, WITNESSES[1], "permit"), true);
     assert!(reads(&mut world, &older));
     assert_eq!(vote_for_b(&mut world, WITNESSES[1], "deny"), false);
+    world.town.refused(
+        &auditor.identity,
+        &["main:audit:ListForAuditor", &older, "", "10"],
+        "CR-CC-023",
+    );
     world.on(A).refused(&auditor.identity, &list(&older), "CR-CC-023");
 }
 

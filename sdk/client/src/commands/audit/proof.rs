@@ -11,7 +11,7 @@ use clap::Args;
 use prost::Message;
 use serde_json::json;
 
-use super::{InForce, Trail, act, moment};
+use super::{InForce, Trail, act, decision, moment};
 use crate::codes::Code;
 use crate::commands::target::Chain;
 use crate::error::{Failure, Outcome};
@@ -159,7 +159,7 @@ fn show(output: Output, proven: &Proven, file: &Path) {
             entry.object,
             entry.actor,
             entry.org,
-            entry.decision.as_str(),
+            decision(entry),
             moment(entry.at),
             organisations.join(", ")
         )
