@@ -89,7 +89,6 @@ fn admitted(context: &mut Context<'_>, subject: Option<Subject>) -> Result<Subje
 pub(crate) struct FinishedMove {
     pub(crate) former: Vec<MspId>,
     pub(crate) to: MspId,
-    pub(crate) until: i64,
 }
 
 /// A patient's latest move to a home channel.

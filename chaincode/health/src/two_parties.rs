@@ -4,12 +4,13 @@
 //! approval that passes them is endorsed alike by peers of earlier releases.
 
 use carecord_chaincode::{Context, ContractError, json_object};
+use serde::de::IgnoredAny;
 
 use crate::{
     error,
     home::on_main,
     ids::{Id, MspId},
-    model::{Org, Orgs},
+    model::{Org, Orgs, Subject},
     person, policy, state_keys, store,
     vocabulary::Decision,
 };
@@ -46,28 +47,72 @@ pub(crate) fn check(
     )))
 }
 
-/// When a patient who has had another hospital last moved. A proposal that was waiting for approval then has lapsed.
-pub(crate) fn last_move(
-    context: &mut Context<'_>,
-    patient: &Id,
-) -> Result<Option<i64>, ContractError> {
-    /// A part of a stored [`crate::records::Move`].
-    #[derive(serde::Deserialize)]
-    struct Transfer {
-        accepted: Option<i64>,
-    }
-    let key = state_keys::records::moving(patient);
-    let transferred =
-        on_main(context, |main| main.peek::<Transfer>(&key))?.and_then(|it| it.accepted);
-    let moved = person::finished_move(context, patient)?
-        .filter(|it| transferred.is_some() || it.former.iter().any(|former| *former != it.to));
-    Ok(transferred.max(moved.map(|it| it.until)))
+/// What a patient's hospital proposes for them.
+#[derive(Clone, Copy)]
+pub(crate) enum Proposal<'a> {
+    Guardian(&'a Id),
+    Recovery,
 }
 
-/// The refusal to approve a proposal from before [`last_move`].
-pub(crate) fn lapsed() -> ContractError {
-    error::STATE
-        .because("the patient has moved since the proposal, so their hospital must make it again")
+impl Proposal<'_> {
+    /// Stores the patient's hospital as the proposer. A move carries this row unchanged.
+    pub(crate) fn make(
+        self,
+        context: &mut Context<'_>,
+        patient: &Subject,
+    ) -> Result<(), ContractError> {
+        let key = self.key(&patient.id);
+        context.put(&key, &patient.msp)?;
+        policy::protect(context, &patient.msp, &[key])
+    }
+
+    /// The proposer, or `None` if the proposal has lapsed because the patient now has another hospital.
+    pub(crate) fn proposer(
+        self,
+        context: &mut Context<'_>,
+        patient: &Id,
+    ) -> Result<Option<MspId>, ContractError> {
+        let subject = state_keys::identity::subject(patient);
+        let hospital = context.peek::<Subject>(&subject)?.map(|it| it.msp);
+        let stands = match context.peek::<MspId>(&self.key(patient))? {
+            Some(proposer) => hospital == Some(proposer),
+            // Earlier releases did not store the proposer.
+            None => !may_have_changed_hospital(context, patient)?,
+        };
+        Ok(hospital.filter(|_| stands))
+    }
+
+    /// Fails if the proposal has lapsed, or if `approver` made it.
+    pub(crate) fn check_approver(
+        self,
+        context: &mut Context<'_>,
+        patient: &Id,
+        approver: &MspId,
+    ) -> Result<(), ContractError> {
+        let lapsed =
+            "the patient has changed hospital, so their hospital must make the proposal again";
+        let proposer =
+            self.proposer(context, patient)?.ok_or_else(|| error::STATE.because(lapsed))?;
+        check(context, [&proposer, approver], None)
+    }
+
+    fn key(self, patient: &Id) -> String {
+        let subject = match self {
+            Self::Guardian(guardian) => guardian.as_str(),
+            Self::Recovery => "recovery",
+        };
+        store::build("proposer", &[patient.as_str(), subject])
+    }
+}
+
+fn may_have_changed_hospital(
+    context: &mut Context<'_>,
+    patient: &Id,
+) -> Result<bool, ContractError> {
+    let transfer = state_keys::records::moving(patient);
+    let moved = person::finished_move(context, patient)?;
+    Ok(moved.is_some_and(|it| it.former.iter().any(|former| *former != it.to))
+        || on_main(context, |main| main.peek::<IgnoredAny>(&transfer))?.is_some())
 }
 
 /// `NameRegulator(org, decision)`: casts or withdraws the vote of the caller's organisation. Idempotent.

@@ -15,7 +15,7 @@ use super::{Act, Entry};
 use crate::{
     audit::keys,
     consent, error,
-    home::is_at_home,
+    home::{is_at_home, on_main},
     homes::model::any_open_key,
     ids::{Id, MspId},
     model::{Org, Subject},
@@ -225,7 +225,8 @@ fn check_parties(
     mandate: &Mandate,
     approver: &MspId,
 ) -> Result<(), ContractError> {
-    let has_homes = is_at_home(context) || context.peek::<bool>(&any_open_key())?.is_some();
+    let has_homes = is_at_home(context)
+        || on_main(context, |main| main.peek::<bool>(&any_open_key()))?.is_some();
     let audited = mandate.org.as_ref().filter(|_| has_homes);
     two_parties::check(context, [&mandate.given_by, approver], audited)
 }

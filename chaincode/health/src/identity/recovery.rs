@@ -29,7 +29,7 @@ use crate::{
     model::Subject,
     person, policy,
     state_keys::identity as keys,
-    two_parties,
+    two_parties::Proposal,
     vocabulary::Role,
 };
 
@@ -149,6 +149,7 @@ pub(super) fn start(
         return Err(error::RECOVERY.because(reason));
     }
     context.put(&keys::promised(&key_hash), &id)?;
+    Proposal::Recovery.make(context, &patient)?;
     let started = context.now();
     let recovery =
         Recovery { patient: id, key_hash, contacts, votes: vec![], approved_by: None, started };
@@ -199,11 +200,8 @@ pub(super) fn approve(
 ) -> Result<Recovery, ContractError> {
     let org = person::admin_org(context)?;
     let mut recovery = under_way(context, &id, &key_hash)?;
-    let patient = person::patient(context, &id)?.ok_or_else(absent)?;
-    if two_parties::last_move(context, &id)?.is_some_and(|at| recovery.started <= at) {
-        return Err(two_parties::lapsed());
-    }
-    two_parties::check(context, [&patient.msp, &org.msp], None)?;
+    person::patient(context, &id)?.ok_or_else(absent)?;
+    Proposal::Recovery.check_approver(context, &id, &org.msp)?;
     recovery.approved_by = Some(org.msp);
     save(context, &recovery, RecoveryStep::Approved)?;
     Ok(recovery)

@@ -23,7 +23,7 @@ pub const STATE_BYTES_MAX: usize = 64 << 20;
 const ROWS_PER_READ: usize = 10_000;
 
 /// Tables whose first attribute is the patient.
-const ROOTS: [&str; 18] = [
+const ROOTS: [&str; 19] = [
     "epoch",
     "extraepoch",
     "empreset",
@@ -42,6 +42,7 @@ const ROOTS: [&str; 18] = [
     "recovery",
     "recovered",
     "confirmed",
+    "proposer",
 ];
 /// Tables with rows that no index by patient lists, such as a withdrawn record. The patient's audit log names their ids.
 const LOGGED: [&str; 7] =

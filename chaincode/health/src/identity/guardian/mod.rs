@@ -21,7 +21,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 use crate::{
     audit::{self, Act},
     common_events::{GUARDIAN_CHANGED, GuardianChange},
-    consent::{self, functions, passed, resuming},
+    consent::{functions, passed, resuming},
     error,
     homes::placement,
     identity::{
@@ -29,10 +29,10 @@ use crate::{
         recovery,
     },
     ids::Id,
-    model::Subject,
     page, person, policy,
-    state_keys::{identity as keys, imported_key},
-    store, two_parties,
+    state_keys::identity as keys,
+    store,
+    two_parties::Proposal,
     vocabulary::Role,
 };
 
@@ -68,6 +68,7 @@ pub(super) fn add(context: &mut Context<'_>, new: NewGuardian) -> Result<Guardia
     if all(context, &new.patient)?.len() >= GUARDIANS_MAX {
         return Err(error::LIMIT.because("the patient had 16 guardians"));
     }
+    Proposal::Guardian(&new.guardian).make(context, &patient)?;
     let guardian = Guardian {
         id: new.id,
         patient: new.patient,
@@ -140,28 +141,18 @@ pub(super) fn approve(
         if found.basis == Basis::Attorney {
             return Err(error::FOREIGN.because("a power of attorney is the patient's to give"));
         }
-        if has_lapsed(context, &found)? {
-            return Err(two_parties::lapsed());
-        }
-        two_parties::check(context, [&found.home, &org.msp], None)?;
+        Proposal::Guardian(&guardian).check_approver(context, &patient, &org.msp)?;
         found.approved_by = Some(org.msp);
     }
     save(context, found)
 }
 
 /// Whether a proposal was waiting for a second organisation when its patient changed hospital.
-///
-/// A move rewrites `home`, so that field no longer names the proposer of an imported guardianship.
 fn has_lapsed(context: &mut Context<'_>, proposal: &Guardian) -> Result<bool, ContractError> {
     if proposal.is_approved() || proposal.basis == Basis::Attorney {
         return Ok(false);
     }
-    let imported = imported_key(&proposal.patient, &consent::keys::grant_ref(&proposal.id));
-    if context.stub().peek_state(&imported)?.is_some() {
-        return Ok(two_parties::last_move(context, &proposal.patient)?.is_some());
-    }
-    let patient: Option<Subject> = context.peek(&keys::subject(&proposal.patient))?;
-    Ok(patient.is_none_or(|it| it.msp != proposal.home))
+    Ok(Proposal::Guardian(&proposal.guardian).proposer(context, &proposal.patient)?.is_none())
 }
 
 /// `AcceptGuardian(patientId)`.

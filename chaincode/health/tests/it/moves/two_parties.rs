@@ -13,7 +13,7 @@ fn propose(world: &mut World, place: &str, hospital: &str) -> [[String; 3]; 2] {
     let (ann, uncle, key) =
         (world.ann.id.clone(), world.town.other_patient.id.clone(), "a".repeat(64));
     let town = world.on(place);
-    let guardian = json!({"id": random_id(), "patient": ann, "guardian": uncle, "basis": "court", "evidence": key,
+    let guardian = json!({"id": "c".repeat(32), "patient": ann, "guardian": uncle, "basis": "court", "evidence": key,
         "untilDay": town.ledger.now / 86_400 + 300, "powers": ["records"]});
     let _: Value = town.ok(&admin(hospital), &["identity:AddGuardian", &guardian.to_string()]);
     let _: Value = town.ok(&admin(hospital), &["identity:StartRecovery", &ann, &key]);
@@ -46,7 +46,10 @@ fn a_proposal_lapses_with_a_change_of_hospital_and_can_be_made_again() {
         if from == A {
             world.move_to(A);
         }
+        // The client sets a transaction's time, so the proposal can claim to be later than the move.
+        world.on(from).ledger.now += 600;
         let approvals = propose(&mut world, from, A);
+        world.on(from).ledger.now -= 600;
         if to == MAIN {
             world.by_ann(MAIN, &["records:Transfer", B]);
             world.town.ok::<()>(&admin(B), &["records:AcceptTransfer", &world.ann.id]);
