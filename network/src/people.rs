@@ -13,7 +13,7 @@ use carecord_ca::layout::{OrganisationFolder, Tree};
 use carecord_client::contacts;
 use carecord_health::NAME;
 use carecord_health::vocabulary::{OrgKind, Role};
-use carecord_sdk::health::{register_custodian, register_org, register_person};
+use carecord_sdk::health::{calls, register_custodian, register_org, register_person};
 use carecord_sdk::vault::{PeerAt, Vault};
 use carecord_sdk::{Contract, Error};
 use futures::{StreamExt, stream};
@@ -279,9 +279,34 @@ pub(crate) fn kind(session: &Session, organisation: &str) -> Outcome<OrgKind> {
 }
 
 /// In a folder without a card, what an organisation is follows from the roles of its people.
-///
-/// The earliest user decides, because a user whose registration was refused stays in the file.
 pub(crate) fn kind_of(file: &NetworkFile, organisation: &str) -> OrgKind {
-    let mut users = file.users.iter().filter(|user| user.organisation == organisation);
-    users.find_map(|user| kind_for(user.role.as_deref()?)).unwrap_or(OrgKind::Hospital)
+    kind_of_users(file, organisation).unwrap_or(OrgKind::Hospital)
+}
+
+fn kind_of_users(file: &NetworkFile, organisation: &str) -> Option<OrgKind> {
+    let users = file.users.iter().filter(|user| user.organisation == organisation);
+    let kinds = Vec::from_iter(users.filter_map(|user| kind_for(user.role.as_deref()?)));
+    [OrgKind::Insurer, OrgKind::Research, OrgKind::Hospital]
+        .into_iter()
+        .find(|it| kinds.contains(it))
+}
+
+/// Refuses a new user whose role would change [`kind_of`], once the ledger or other users have settled it.
+pub(crate) async fn check_keeps_kind(
+    session: &Session,
+    channel: &str,
+    organisation: &str,
+    role: &str,
+) -> Outcome<()> {
+    let file = session.file();
+    if file.is_host() || check_fit(role, kind_of(file, organisation)).is_ok() {
+        return Ok(());
+    }
+    let registrar = file.registrar(organisation)?;
+    let (contract, list) = (contract(session, registrar, channel)?, calls::identity::orgs());
+    let orgs = retry(|| list.send(&contract)).await.map_err(|it| from_sdk(&it))?;
+    let registered = orgs.iter().find(|it| it.msp.as_str() == registrar.msp_id).map(|it| it.kind);
+    let kind = registered.or_else(|| kind_of_users(file, organisation));
+    kind.map_or(Ok(()), |kind| check_fit(role, kind))
+        .map_err(|it| it.hint("choose another organisation with --organisation"))
 }

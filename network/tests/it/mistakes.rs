@@ -485,13 +485,16 @@ fn a_peer_with_a_full_disk_ends_loses_nothing_and_needs_no_repair() {
 
 #[test]
 fn a_hospital_stays_one_after_a_registration_with_the_wrong_role() {
-    let network = Running::with_people(&["alice"]);
+    let network = Running::with_people(&[]);
+    // The ledger knows the hospital only in the second round.
     for role in ["researcher", "insurer"] {
         network
             .attempt(&format!(
                 "identity register stray-{role} --organisation HospitalA --role {role}"
             ))
             .unwrap_err();
+        network.run("identity register alice");
     }
+    network.run("identity register stray-insurer --organisation Insurer --role insurer");
     network.run("home create HospitalA --witness Insurer,Research");
 }

@@ -88,6 +88,9 @@ impl Register {
             found?;
         } else {
             let (organisation, person) = self.new_person(&file, name)?;
+            let (session, role) = (chain_of.open()?, person.role.as_deref().unwrap_or_default());
+            people::check_keeps_kind(&session, chain_of.channel(&session)?, organisation, role)
+                .await?;
             people::enrol_all(&dir, organisation, &[person])?;
         }
         let session = chain_of.open()?;
