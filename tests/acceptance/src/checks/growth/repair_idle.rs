@@ -8,8 +8,9 @@ use carecord::state::read_text;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::spent::idle;
+use crate::checks::privacy::town::topology;
 use crate::registered::registered;
-use crate::trial::{DEMO, Trial, process};
+use crate::trial::{Trial, process};
 use crate::{Context, Finding};
 
 const RECORDS: usize = 100_000;
@@ -17,6 +18,7 @@ const RATIO_MAX: f64 = 2.0;
 /// Every periodic task of a vault runs once in this time.
 const WINDOW: Duration = Duration::from_secs(620);
 const ADDED_AT_ONCE: usize = 48;
+const PATIENT: &str = "[[users]]\nname = 'alice'\norganisation = 'A'\nrole = 'patient'\n";
 
 pub(super) async fn check(context: &Context) -> Outcome<Finding> {
     let (most, mut trials) = (context.scaled(RECORDS, RECORDS / 10), Vec::new());
@@ -40,8 +42,10 @@ pub(super) async fn check(context: &Context) -> Outcome<Finding> {
 }
 
 async fn filled(context: &Context, size: usize) -> Outcome<Trial> {
-    let trial = Trial::up(context, &format!("repair-idle-{size}"), DEMO).await?;
-    let [patient, author] = registered(trial.session(), ["alice", "doctor-a"]).await?;
+    // With three members, every vault holds every record.
+    let topology = topology(&["A", "B", "C"], &[], &["orderer1"]) + PATIENT;
+    let trial = Trial::without_homes(context, &format!("repair-idle-{size}"), &topology).await?;
+    let [patient, author] = registered(trial.session(), ["alice", "doctor-A"]).await?;
     let add = |_| retry(|| author.add_record(patient.id(), b"a finding"));
     let added = stream::iter(0..size).map(add).buffer_unordered(ADDED_AT_ONCE);
     added.try_for_each(async |_| Ok(())).await.map_err(|it| from_sdk(&it))?;
