@@ -10,6 +10,7 @@ mod availability;
 mod probe;
 pub(crate) mod watch;
 
+use carecord_proto::carecord::vault::Shortage;
 use serde::Serialize;
 
 use crate::backup::status::BackupStatus;
@@ -28,7 +29,7 @@ use availability::Availability;
 pub(crate) struct Verdict {
     /// The channels on which the directory's organisation has records of its own.
     channels: Vec<Availability>,
-    /// Records with too few copies or key shares. `None` until every vault here has answered and finished comparing.
+    /// Records with too few copies or key shares, at any holder. `None` until every vault here has answered and finished comparing.
     short_records: Option<u64>,
     /// Those among them that no vault can complete.
     unrepairable_records: u64,
@@ -42,12 +43,13 @@ impl Verdict {
     pub(crate) async fn of(session: &Session) -> Self {
         let file = session.file();
         let own = own_organisation(file);
-        let channels = probe::channels(session)
-            .await
-            .iter()
-            .filter(|it| it.is_used_by(own))
-            .map(|it| it.judge(own))
-            .collect();
+        let mut channels = probe::channels(session).await;
+        channels.retain(|it| it.is_used_by(own));
+        // Several holders can count the same record, so each channel contributes its highest count.
+        let elsewhere = |count: fn(&Shortage) -> u64| {
+            let highest = channels.iter().filter_map(|it| it.shortages.iter().map(count).max());
+            highest.fold(0, u64::saturating_add)
+        };
         let metrics = Vec::from_iter(file.nodes.iter().map(|it| (it, metrics_of(it))));
         let short = metrics.iter().filter(|(node, _)| node.role == "peer").map(|(_, text)| {
             let is_counted = gauge(text, "carecord_vault_unchecked_channels")? == 0;
@@ -56,17 +58,17 @@ impl Verdict {
                     .max(gauge(text, "carecord_vault_short_contents")?),
             )
         });
+        let short = short.collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max());
         let damaged = metrics.iter().flat_map(|(_, text)| {
             ["carecord_damaged_logs", "carecord_vault_damaged_contents"].map(|it| gauge(text, it))
         });
         Self {
-            channels,
-            short_records: short.collect::<Option<Vec<_>>>().and_then(|it| it.into_iter().max()),
+            channels: channels.iter().map(|it| it.judge(own)).collect(),
+            short_records: short.map(|here| here.max(elsewhere(|it| it.short_records))),
             unrepairable_records: metrics
                 .iter()
                 .filter_map(|(_, text)| gauge(text, "carecord_vault_unrepairable_records"))
-                .max()
-                .unwrap_or(0),
+                .fold(elsewhere(|it| it.unrepairable_records), u64::max),
             damaged_files: damaged.flatten().sum(),
             backup: (file.is_host() && !metrics.is_empty())
                 .then(|| BackupStatus::of(session.dir())),
@@ -84,8 +86,8 @@ impl Verdict {
             let count = self.unrepairable_records;
             format!("records that no vault can complete: {count}. See `carecord explain CarecordDataDamaged`")
         });
-        let overdue = self.backup.as_ref().and_then(|it| match it.lacks_vault_key {
-            true => Some("no backup has the vault's new key. Take one now".to_owned()),
+        let overdue = self.backup.as_ref().and_then(|it| match it.lacks_key {
+            true => Some("a key has changed since the last backup. Take one now".to_owned()),
             false => (it.overdue && it.every.is_some())
                 .then(|| "the scheduled backup is overdue".to_owned()),
         });
@@ -112,6 +114,9 @@ impl Verdict {
             let short =
                 self.short_records.map_or_else(|| "not known".to_owned(), |it| it.to_string());
             lines.push(format!("records with too few copies or key shares: {short}"));
+            if self.short_records > Some(0) {
+                lines.push("the table does not apply to these records. They may not open while a holder is down".to_owned());
+            }
         }
         lines.push(format!("damaged files: {}", self.damaged_files));
         lines.extend(self.backup.as_ref().map(|BackupStatus { last_unix_s, every, .. }| {

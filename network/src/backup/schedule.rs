@@ -13,7 +13,6 @@ use crate::session::Session;
 use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
 use crate::vault_check::Check;
 
-const FILE: &str = "backup.toml";
 const INTERVAL_MIN_S: i64 = 10;
 
 /// The content of `backup.toml`.
@@ -44,7 +43,7 @@ impl Settings {
     }
 
     pub(crate) fn load(dir: &NetworkDir) -> Outcome<Option<Self>> {
-        let path = dir.root().join(FILE);
+        let path = dir.backup_schedule();
         if !path.exists() {
             return Ok(None);
         }
@@ -53,17 +52,17 @@ impl Settings {
         settings.and_then(Self::checked).map(Some).map_err(|it| it.at(path.display()))
     }
 
-    pub(crate) fn save(&self, dir: &NetworkDir) -> Outcome<()> {
+    fn save(&self, dir: &NetworkDir) -> Outcome<()> {
         let text = toml::to_string(self).map_err(|error| invalid(&error.to_string()))?;
-        replace_file(&dir.root().join(FILE), text.as_bytes())
+        replace_file(&dir.backup_schedule(), text.as_bytes())
     }
 
     pub(crate) fn remove(dir: &NetworkDir) -> Outcome<()> {
-        remove_if_present(&dir.root().join(FILE))
+        remove_if_present(&dir.backup_schedule())
     }
 
     /// Creates the directory for the backups, with a file by which it is told from an empty mount point.
-    pub(crate) fn prepare_target(&self) -> Outcome<()> {
+    fn prepare_target(&self) -> Outcome<()> {
         std::fs::create_dir_all(&self.to).map_err(|error| Failure::file(&self.to, &error))?;
         replace_file(&self.marker(), b"")
     }
@@ -92,7 +91,22 @@ fn invalid(cause: &str) -> Failure {
 
 /// Keeps the host's other nodes from taking the same backup. `None` if one of them has the lock.
 pub(crate) fn try_lock(dir: &NetworkDir) -> Option<File> {
-    File::open(dir.root().join(FILE)).ok().filter(|it| it.try_lock().is_ok())
+    File::open(dir.backup_schedule()).ok().filter(|it| it.try_lock().is_ok())
+}
+
+/// Stores a schedule and takes its first backup, so that a mistake shows at once. If that fails, the earlier schedule stays.
+pub(crate) async fn start(session: &Session, settings: &Settings) -> Outcome<PathBuf> {
+    let dir = session.dir();
+    let earlier = Settings::load(dir).ok().flatten();
+    settings.prepare_target()?;
+    // The first backup must contain the schedule, or a host that is restored from it would take no more.
+    settings.save(dir)?;
+    let _alone = try_lock(dir);
+    let first = take(session, settings).await;
+    if first.is_err() {
+        earlier.map_or_else(|| Settings::remove(dir), |it| it.save(dir))?;
+    }
+    first
 }
 
 /// Takes and verifies one backup, and returns its directory. Older ones are deleted only after that.

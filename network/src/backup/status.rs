@@ -9,12 +9,10 @@ use super::schedule::Settings;
 use crate::clock::now_unix_s;
 use crate::error::Outcome;
 use crate::founding::Card;
-use crate::state::{NetworkDir, read_text, remove_if_present, replace_file};
+use crate::state::{NetworkDir, read_text, replace_file};
 
 /// In the host directory. It holds a time in Unix seconds.
 const FILE: &str = "last-backup";
-/// This file exists from a change of the vault's key until the next backup.
-const NEW_KEY: &str = "backup-lacks-vault-key";
 /// How old the last backup of a host without a schedule may be.
 const UNSCHEDULED_AGE_MAX_S: i64 = 7 * 86_400;
 
@@ -27,8 +25,8 @@ pub(crate) struct BackupStatus {
     pub(crate) every: Option<String>,
     pub(crate) deadline_unix_s: i64,
     pub(crate) overdue: bool,
-    /// Whether the vault's key is newer than the last backup. Without that key, a restore loses the circles' newer claims.
-    pub(crate) lacks_vault_key: bool,
+    /// Whether the vault's key or a user's rotated key is newer than the last backup. A restore without it loses records.
+    pub(crate) lacks_key: bool,
 }
 
 impl BackupStatus {
@@ -45,10 +43,10 @@ impl BackupStatus {
         };
         let deadline_unix_s =
             last_unix_s.or_else(|| created(dir)).unwrap_or(0).saturating_add(age_max);
-        let lacks_vault_key = dir.root().join(NEW_KEY).exists();
-        let deadline_unix_s = if lacks_vault_key { 0 } else { deadline_unix_s };
+        let lacks_key = dir.backup_lacks_key();
+        let deadline_unix_s = if lacks_key { 0 } else { deadline_unix_s };
         let overdue = now_unix_s() > deadline_unix_s;
-        Self { last_unix_s, every, deadline_unix_s, overdue, lacks_vault_key }
+        Self { last_unix_s, every, deadline_unix_s, overdue, lacks_key }
     }
 }
 
@@ -58,12 +56,7 @@ pub(crate) fn record(dir: &NetworkDir, backup: &Manifest) -> Outcome<()> {
         return Ok(());
     }
     replace_file(&dir.root().join(FILE), backup.created_unix_s.to_string().as_bytes())?;
-    remove_if_present(&dir.root().join(NEW_KEY))
-}
-
-/// Makes a host's next backup due at once.
-pub(crate) fn note_new_vault_key(dir: &NetworkDir) -> Outcome<()> {
-    replace_file(&dir.root().join(NEW_KEY), b"")
+    dir.note_backup(backup.created_unix_s)
 }
 
 fn created(dir: &NetworkDir) -> Option<i64> {

@@ -54,7 +54,7 @@ fn take_if_due(dir: &NetworkDir, settings: &Settings) -> Outcome<()> {
     let is_recent =
         |last: i64| (0..settings.interval_s()).contains(&now_unix_s().saturating_sub(last));
     let status = BackupStatus::of(dir);
-    if status.last_unix_s.is_some_and(is_recent) && !status.lacks_vault_key
+    if status.last_unix_s.is_some_and(is_recent) && !status.lacks_key
         || catch_up::is_pending(&dir.read()?)
     {
         return Ok(());

@@ -12,7 +12,6 @@ use carecord_peer::Peer;
 use carecord_vault::VaultService;
 
 use super::background::in_thread;
-use crate::backup;
 use crate::further_host::CUSTODIAN_KEY;
 use crate::people::register_organisation;
 use crate::renewal::automatic::directory_of;
@@ -70,7 +69,7 @@ impl Guard {
         }
         let (name, msp_id) = (channel.to_owned(), self.peer.signer().msp_id().to_owned());
         let step = async move |session: &Session| {
-            backup::status::note_new_vault_key(session.dir())?;
+            session.dir().note_new_key()?;
             Box::pin(register_organisation(session, &name, session.file().name_of(&msp_id)?)).await
         };
         match in_thread("vault-key", self.dir.root().to_owned(), step).await {

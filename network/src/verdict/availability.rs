@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use carecord_proto::carecord::vault::Shortage;
 use serde::Serialize;
 
 /// A record opens with two key shares, or with one if its channel has only one organisation.
@@ -29,6 +30,8 @@ pub(super) struct Channel {
     pub(super) nodes: Vec<Node>,
     /// Those of the main channel, without which a home channel or a circle stops.
     pub(super) main_orderers: Option<Vec<Node>>,
+    /// What other holders' vaults report.
+    pub(super) shortages: Vec<Shortage>,
 }
 
 /// The verdict on one channel.
@@ -170,6 +173,7 @@ mod tests {
                 hospital: None,
                 nodes: nodes(machines),
                 main_orderers: main.map(nodes),
+                shortages: Vec::new(),
             };
             let Availability { available, opens, survives_failure, .. } = channel.judge(Some("A"));
             assert_eq!(opens, available || machines.contains('!'), "{machines}");

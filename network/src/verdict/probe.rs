@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use carecord_health::home;
+use carecord_proto::carecord::vault::CustodianResponse;
 use carecord_sdk::vault::{PeerAt, Vault};
 use futures::StreamExt;
 use futures::future::join;
@@ -37,15 +38,18 @@ pub(super) async fn channels(session: &Session) -> Vec<Channel> {
             false => vaults.contains_key(node.name.as_str()),
         };
         let node = |it: &NodeEntry| Node {
-            write_obstacle: vaults.get(it.name.as_str()).cloned().flatten(),
+            write_obstacle: vaults.get(it.name.as_str()).and_then(write_obstacle),
             ..described(file, it, is_current(it) && is_ready(it))
         };
+        let shortage =
+            |it: &NodeEntry| vaults.get(it.name.as_str())?.shortages.get(&entry.name).copied();
         let nodes = members::nodes(session, entry).into_iter().map(node).collect();
         Channel {
             name: entry.name.clone(),
             hospital: hospital(file, entry),
             nodes,
             main_orderers: None,
+            shortages: file.peers_on(entry).filter_map(shortage).collect(),
         }
     });
     let mut found = Vec::from_iter(found);
@@ -93,11 +97,11 @@ fn described(file: &NetworkFile, node: &NodeEntry, serves: bool) -> Node {
     }
 }
 
-/// The peers whose vaults answer, each with its obstacle to writes. A restored peer delivers blocks before its vault does.
+/// The peers whose vaults answer, each with its answer. A restored peer delivers blocks before its vault does.
 async fn serving_vaults<'a>(
     session: &'a Session,
     channels: &[&'a ChannelEntry],
-) -> BTreeMap<&'a str, Option<String>> {
+) -> BTreeMap<&'a str, CustodianResponse> {
     let mut peers =
         Vec::from_iter(channels.iter().flat_map(|channel| {
             session.file().peers_on(channel).map(move |peer| (peer, *channel))
@@ -109,10 +113,14 @@ async fn serving_vaults<'a>(
         let at =
             PeerAt { channel: session.connect(peer, reader).ok()?, address: peer.address.clone() };
         let vault = Vault::new(&at, &peer.msp_id, &channel.name, session.signer(reader).ok()?);
-        let obstacle = tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.write_obstacle())).await;
-        // Another member chooses this text, and it is printed.
-        let plain = |text: String| text.chars().filter(|it| !it.is_control()).take(100).collect();
-        Some((peer.name.as_str(), obstacle.ok()?.ok()?.map(plain)))
+        let status = tokio::time::timeout(VAULT_TIMEOUT, Box::pin(vault.status())).await;
+        Some((peer.name.as_str(), status.ok()?.ok()?))
     });
     futures::future::join_all(asking).await.into_iter().flatten().collect()
+}
+
+/// Another member chooses this text, and it is printed.
+fn write_obstacle(status: &CustodianResponse) -> Option<String> {
+    let text = &status.write_obstacle;
+    (!text.is_empty()).then(|| text.chars().filter(|it| !it.is_control()).take(100).collect())
 }

@@ -3,6 +3,7 @@
 //! A custodian hands out only its own share, against the same evidence as a wrap, if an emergency grant that holds is behind
 //! it, and only so many a day for one reader and for one organisation.
 
+use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::io::{ErrorKind, Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
@@ -11,7 +12,7 @@ use std::path::Path;
 use carecord_health::access;
 use carecord_health::homes::vault_key;
 use carecord_proto::carecord::vault::{
-    CustodianHeader, CustodianResponse, ReleaseShareHeader, SignedRequest, Wrap,
+    CustodianHeader, CustodianResponse, ReleaseShareHeader, Shortage, SignedRequest, Wrap,
 };
 use carecord_sealing::custody::{Of, Receiver, open_share, release_share};
 use carecord_sealing::{Binding, EncryptionKey};
@@ -97,7 +98,20 @@ impl Inner {
             ""
         };
         let public_key = self.custodian.public().to_vec().into();
-        Ok(CustodianResponse { public_key, write_obstacle: write_obstacle.to_owned() })
+        let shortages = self.shortages_for(&caller);
+        Ok(CustodianResponse { public_key, write_obstacle: write_obstacle.to_owned(), shortages })
+    }
+
+    /// Only an administrator of another holder learns the counts of a channel. The vault's own operators have its metrics.
+    fn shortages_for<H>(&self, caller: &Verified<H>) -> BTreeMap<String, Shortage> {
+        if !caller.is_admin {
+            return BTreeMap::new();
+        }
+        let mut shortages = self.agenda.shortages();
+        shortages.retain(|channel, _| {
+            self.ledger.neighbours(channel).iter().any(|it| it.msp_id == caller.msp_id)
+        });
+        shortages
     }
 
     fn has_other_key(&self, channel: &str) -> bool {

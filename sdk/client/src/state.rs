@@ -3,6 +3,7 @@
 //! Place in the flow: bring-up writes it, every other command reads it. `network.json` is an interface that scripts
 //! rely on, in two forms: that of a whole network, with absolute paths, and that of one host among several, see [`host`].
 
+mod backups;
 mod files;
 pub mod host;
 mod lookup;

@@ -35,7 +35,6 @@ pub(in crate::cli) struct Schedule {
 }
 
 impl Schedule {
-    /// Takes the first backup at once, so that a mistake shows now. The schedule is stored only if that succeeds.
     pub(super) async fn run(self, output: Output) -> Outcome<()> {
         let session = Session::open(&self.folder.dir)?;
         host::required(
@@ -62,9 +61,7 @@ impl Schedule {
             self.every,
             self.keep,
         )?;
-        settings.prepare_target()?;
-        let first = schedule::take(&session, &settings).await?;
-        settings.save(session.dir())?;
+        let first = schedule::start(&session, &settings).await?;
         let value =
             json!({"schema": "carecord.backup-schedule/v1", "schedule": settings, "first": first});
         output.result(&value, || {

@@ -21,7 +21,7 @@ use crate::portals::{self, Home};
 use crate::session::Session;
 use crate::state::{NetworkDir, NetworkFile};
 use crate::topology::{Settings, Topology};
-use crate::{connection_profile, test_network, verdict};
+use crate::{catch_up, connection_profile, test_network, verdict};
 
 /// The organisation of the demonstration network that has a portal.
 const DEMO_PORTAL: &str = "HospitalA";
@@ -106,7 +106,7 @@ impl Up {
             )?;
         }
         let (begun, timeout) = (Instant::now(), Duration::from_secs(self.timeout));
-        let is_restored = unfinished::is_marked(dir);
+        let is_restored = unfinished::is_marked(dir) || catch_up::is_pending(file);
         bringup::start(file, timeout, output)
             .inspect_err(|it| after_failure(it, dir, file, output))?;
         let session = Session::open(dir.root())?;

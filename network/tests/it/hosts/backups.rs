@@ -273,3 +273,44 @@ fn a_schedule_keeps_its_newest_backups_and_is_overdue_when_its_volume_is_gone() 
     hosts.run("new", "record open --as nora --out opened.txt");
     assert_eq!(hosts.read("opened.txt"), "a made-up finding");
 }
+
+#[test]
+fn a_rotated_key_is_backed_up_at_once_and_a_restore_without_it_says_so() {
+    let hosts = Hosts::founded(&["A"]);
+    hosts.run("A", "identity register nora --role patient");
+    let schedule = "backup schedule --to b --passphrase-file passphrase --every 12h";
+    hosts.refuses("A", schedule, &["passphrase"]);
+    assert!(!hosts.path("A/backup.toml").exists());
+    hosts.write("passphrase", "twelve or more letters");
+    let first = hosts.run("A", schedule)["first"].clone();
+    std::thread::sleep(std::time::Duration::from_secs(1)); // a backup is named after its second
+    hosts.run("A", "key rotate --as nora");
+    hosts.until(|| !hosts.path("A/backup-lacks-key").exists());
+    assert_eq!(hosts.run("A", "backup list --in b")["backups"].as_array().unwrap().len(), 2);
+
+    let first = first.as_str().unwrap();
+    hosts.run("", &format!("backup restore --from {first} --to old --passphrase-file passphrase"));
+    assert_eq!(hosts.read("old/backup.toml"), hosts.read("A/backup.toml"));
+    let warns = || hosts.says("A", "record add A.card --as nora").contains("lacks your current");
+    assert!(!warns());
+    for key in files(&hosts.path("old")).iter().filter(|it| it.ends_with("encryption.key")) {
+        fs::copy(hosts.path("old").join(key), hosts.path("A").join(key)).unwrap();
+    }
+    assert!(warns());
+}
+
+#[test]
+fn a_hospital_learns_that_both_other_holders_have_lost_their_key_shares() {
+    let hosts = Hosts::founded(&["A", "B", "C"]);
+    hosts.run("A", "identity register nora --role patient");
+    hosts.run("A", "record add A.card --as nora");
+    hosts.until(|| hosts.says("A", "network status").contains("key shares: 0"));
+    for host in ["B", "C"] {
+        hosts.run(host, "network down --node peer");
+        fs::remove_dir_all(hosts.path(host).join("nodes/peer/data/vault/wraps")).unwrap();
+    }
+    for host in ["B", "C"] {
+        hosts.run(host, "network up --detach");
+    }
+    hosts.until(|| hosts.says("A", "network status").contains("no vault can complete: 1"));
+}

@@ -107,7 +107,7 @@ fn a_damaged_vault_key_is_registered_anew_so_that_later_writes_stay_safe() {
     hosts.write("C/nodes/peer/data/vault/custodian.key", [7; 32]);
     hosts.run("C", "network up --detach");
     hosts.until(|| hosts.read("C/logs/peer.log").contains("and is registered now"));
-    hosts.refuses("C", "network status", &["no backup has the vault's new key"]);
+    hosts.refuses("C", "network status", &["a key has changed since the last backup"]);
     hosts.write("passphrase", "twelve or more letters");
     hosts.run("C", "backup create --to backups --passphrase-file passphrase");
     assert!(!hosts.says("C", "network status").contains("new key"));

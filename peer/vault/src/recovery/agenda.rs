@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound;
 
 use carecord_health::ids::Id;
+use carecord_proto::carecord::vault::Shortage;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -114,6 +115,18 @@ impl Agenda {
         let Entries { queues, fruitless, .. } = &mut *self.0.lock();
         fruitless.retain(|place, _| queues[Need::Repair as usize].contains_key(place));
         fruitless.values().filter(|it| **it >= FRUITLESS_MAX).count()
+    }
+
+    /// The counts of each channel that has short records.
+    pub(crate) fn shortages(&self) -> BTreeMap<String, Shortage> {
+        let (entries, mut counts) = (self.0.lock(), BTreeMap::<String, Shortage>::new());
+        for place in entries.queues[Need::Repair as usize].keys() {
+            let count = counts.entry(place.0.clone()).or_default();
+            count.short_records += 1;
+            count.unrepairable_records +=
+                u64::from(entries.fruitless.get(place) >= Some(&FRUITLESS_MAX));
+        }
+        counts
     }
 
     /// The channels that can be checked now, each with the time at which it was added.

@@ -132,8 +132,19 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
         }
     }
     Wallet::exchange(&me.user)?;
+    request_backup(me)?;
     me.show("key", &me.session.person(&me.user, &me.channel)?.kid());
     me.note("this is your new key. Who has let you read their records runs `carecord key rewrap` before you exchange it again");
+    Ok(())
+}
+
+/// Records are now wrapped for a key that no backup has.
+fn request_backup(me: &Acting) -> Outcome<()> {
+    let dir = me.session.dir();
+    if dir.backup_schedule().exists() {
+        return dir.note_new_key();
+    }
+    me.note("back up this directory now. Earlier backups lack the new key, and your records do not open without it");
     Ok(())
 }
 
@@ -267,6 +278,7 @@ async fn finish(me: &Acting, _: Nothing) -> Outcome<()> {
     me.change(async |person| person.finish_recovery().await).await?;
     // Finding the circles registers the new encryption key in them.
     me.everywhere().await?;
+    request_backup(me)?;
     me.show("key", &key_hash(&me.user)?);
     me.note("records from before open after their authors ran `carecord key rewrap`");
     Ok(())

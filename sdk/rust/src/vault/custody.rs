@@ -12,15 +12,11 @@ use crate::Error;
 impl Vault {
     /// The public key of the vault's organisation as custodian, for its administrator to register.
     pub async fn custodian_key(&self) -> Result<Vec<u8>, Error> {
-        Ok(self.custodian().await?.public_key.into())
+        Ok(self.status().await?.public_key.into())
     }
 
-    /// Why writes cannot rely on the vault now, such as a full disk. `None` if they can.
-    pub async fn write_obstacle(&self) -> Result<Option<String>, Error> {
-        Ok(Some(self.custodian().await?.write_obstacle).filter(|it| !it.is_empty()))
-    }
-
-    async fn custodian(&self) -> Result<CustodianResponse, Error> {
+    /// The vault's key and health: why writes cannot rely on it now, and how many of its records are short.
+    pub async fn status(&self) -> Result<CustodianResponse, Error> {
         let header = header!(self, "Custodian", CustodianHeader {});
         let signed = self.sign(&header)?;
         let sent = self.ask(signed, |mut at, it| async move { at.custodian(it).await });

@@ -51,6 +51,12 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
     if let Some(id) = &id {
         Box::pin(refuse_used_id(&person, &patient, id)).await?;
     }
+    if patient == *person.id() && Box::pin(lacks_current_key(&person)).await {
+        output.warning(
+            "this directory lacks your current encryption key, so it cannot open the new record. \
+             Restore a backup from after your last `key rotate`, or see `carecord key recover --help`",
+        );
+    }
     let mut content = files::content(&step.file)?;
     let about = json!([person.contract().network().name(), patient, card, id]).to_string();
     let name = digest(&about, &mut content).map_err(|error| Failure::file(&step.file, &error))?;
@@ -80,6 +86,12 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
         true => failure.hint(format!("the same command{option} finishes record {}", upload.id())),
         false => failure,
     })
+}
+
+/// This is no reason to refuse a record, because another device may have that key.
+async fn lacks_current_key(person: &Person) -> bool {
+    let current = person.subject(person.id()).await.ok().and_then(|it| it.encryption_key);
+    current.is_some_and(|it| it.registration.kid != person.kid())
 }
 
 async fn refuse_used_id(person: &Person, patient: &Id, id: &Id) -> Outcome<()> {
