@@ -87,7 +87,10 @@ impl Verdict {
             format!("records that no vault can complete: {count}. See `carecord explain CarecordDataDamaged`")
         });
         let overdue = self.backup.as_ref().and_then(|it| match it.lacks_key {
-            true => Some("a key has changed since the last backup. Take one now".to_owned()),
+            true => Some(
+                "a key has changed since the last backup. Without a schedule, take one now"
+                    .to_owned(),
+            ),
             false => (it.overdue && it.every.is_some())
                 .then(|| "the scheduled backup is overdue".to_owned()),
         });
@@ -95,7 +98,9 @@ impl Verdict {
     }
 
     pub(crate) fn text(&self) -> String {
-        let yes_no = |it| if it { "yes" } else { "NO" }.to_owned();
+        let is_short = self.short_records > Some(0);
+        let yes = if is_short { "yes*" } else { "yes" };
+        let yes_no = |it| if it { yes } else { "NO" }.to_owned();
         let row = |it: &Availability| {
             let down = if it.down.is_empty() { "-".to_owned() } else { it.down.join(", ") };
             [
@@ -114,8 +119,8 @@ impl Verdict {
             let short =
                 self.short_records.map_or_else(|| "not known".to_owned(), |it| it.to_string());
             lines.push(format!("records with too few copies or key shares: {short}"));
-            if self.short_records > Some(0) {
-                lines.push("the table does not apply to these records. They may not open while a holder is down".to_owned());
+            if is_short {
+                lines.push("* except for these records, which may not open".to_owned());
             }
         }
         lines.push(format!("damaged files: {}", self.damaged_files));

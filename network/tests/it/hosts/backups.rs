@@ -313,4 +313,5 @@ fn a_hospital_learns_that_both_other_holders_have_lost_their_key_shares() {
         hosts.run(host, "network up --detach");
     }
     hosts.until(|| hosts.says("A", "network status").contains("no vault can complete: 1"));
+    hosts.refuses("A", "network status", &["yes*", "may not open"]);
 }

@@ -101,7 +101,7 @@ fn described(error: &Error) -> Failure {
         Error::NoKey { record } => {
             let cause = format!("no vault has a key to record {record} for this reader");
             Failure::foreign("CR-VLT-031", Exit::Denied, cause).hint(
-                "if `carecord key rotate` was interrupted, run it again; else the key is delivered when the record's patient or author next lists their records, or runs `carecord key rewrap`. In an emergency, use `carecord emergency open`",
+                "if `carecord key rotate` was interrupted, run it again; else the key is delivered when the record's patient or author next lists their records, or runs `carecord key rewrap`. If it used to open, see `carecord network status`. In an emergency, use `carecord emergency open`",
             )
         }
         Error::Untrusted(reason) if error.is_ambiguous_id() => Failure::new(Code::Argument, reason)

@@ -297,12 +297,9 @@ impl<'a> Answers<'a> {
     fn add(&mut self, keeper: &'a MspId, answer: Result<Wrap, Error>) {
         match answer {
             Ok(share) => self.shares.push((keeper, share)),
-            Err(error) => {
-                if error.is_denied() {
-                    self.without.push(keeper);
-                }
-                self.failure = Some(error);
-            }
+            // A missing share must not hide the outage of the holder that has one.
+            Err(error) if error.is_denied() => self.without.push(keeper),
+            Err(error) => self.failure = Some(error),
         }
     }
 }
@@ -310,6 +307,17 @@ impl<'a> Answers<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_outage_is_reported_although_another_holder_lacks_the_share() {
+        let (org, mut answers) = (MspId::new("HospitalMSP").unwrap(), Answers::default());
+        for status in
+            [tonic::Status::unavailable("down"), tonic::Status::permission_denied("CR-VLT-031")]
+        {
+            answers.add(&org, Err(Error::gateway("vault", status)));
+        }
+        assert!(!answers.rule_out_a_key(3, 0) && !answers.failure.unwrap().is_denied());
+    }
 
     #[test]
     fn a_reader_has_no_key_if_too_few_keepers_are_left_who_may_have_a_share() {

@@ -54,7 +54,7 @@ pub(super) async fn add(step: &Add, output: Output) -> Outcome<()> {
     if patient == *person.id() && Box::pin(lacks_current_key(&person)).await {
         output.warning(
             "this directory lacks your current encryption key, so it cannot open the new record. \
-             Restore a backup from after your last `key rotate`, or see `carecord key recover --help`",
+             Restore a backup from after your last `key rotate`",
         );
     }
     let mut content = files::content(&step.file)?;
