@@ -35,6 +35,17 @@ pub(crate) fn protect(
     Ok(())
 }
 
+/// The organisation that [`protect`] was called with for a key.
+pub(crate) fn first_endorser(
+    context: &mut Context<'_>,
+    key: &str,
+) -> Result<Option<MspId>, ContractError> {
+    Ok(context.stub().get_state_validation_parameter(key)?.and_then(|policy| {
+        let first = SignaturePolicyEnvelope::decode(policy).ok()?.identities.into_iter().next()?;
+        MspId::new(MspRole::decode(first.principal).ok()?.msp_identifier)
+    }))
+}
+
 /// Puts keys under two organisations that must both endorse each change: the two sides of a claim or a study.
 pub(crate) fn protect_both(
     context: &mut Context<'_>,

@@ -76,8 +76,12 @@ impl Proposal<'_> {
         let hospital = context.peek::<Subject>(&subject)?.map(|it| it.msp);
         let stands = match context.peek::<MspId>(&self.key(patient))? {
             Some(proposer) => hospital == Some(proposer),
-            // Earlier releases did not store the proposer.
-            None => !may_have_changed_hospital(context, patient)?,
+            // Earlier releases named the proposer only in the proposal's endorsement policy, which a move rewrites.
+            None => {
+                let endorser = policy::first_endorser(context, &self.row(patient))?;
+                (endorser.is_none() || endorser == hospital)
+                    && !may_have_changed_hospital(context, patient)?
+            }
         };
         Ok(hospital.filter(|_| stands))
     }
@@ -94,6 +98,14 @@ impl Proposal<'_> {
         let proposer =
             self.proposer(context, patient)?.ok_or_else(|| error::STATE.because(lapsed))?;
         check(context, [&proposer, approver], None)
+    }
+
+    /// The state key of the proposal itself, which the caller has read.
+    fn row(self, patient: &Id) -> String {
+        match self {
+            Self::Guardian(guardian) => state_keys::identity::guardian(patient, guardian),
+            Self::Recovery => state_keys::identity::recovery(patient),
+        }
     }
 
     fn key(self, patient: &Id) -> String {

@@ -70,6 +70,27 @@ fn a_proposal_lapses_with_a_change_of_hospital_and_can_be_made_again() {
 }
 
 #[test]
+fn an_earlier_releases_proposal_lapses_although_no_transfer_is_stored_any_more() {
+    let mut world = with_contacts();
+    let approvals = propose(&mut world, MAIN, A);
+    for subject in [&approvals[0][2], "recovery"] {
+        assert!(
+            world
+                .town
+                .ledger
+                .forget("health", &format!("\0proposer\0{}\0{subject}\0", world.ann.id))
+        );
+    }
+    world.by_ann(MAIN, &["records:Transfer", B]);
+    world.town.ok::<()>(&admin(B), &["records:AcceptTransfer", &world.ann.id]);
+    // A later wish that the patient withdraws deletes this row.
+    assert!(world.town.ledger.forget("health", &format!("\0moving\0{}\0", world.ann.id)));
+    for [function, patient, object] in &approvals {
+        world.town.refused(&admin(A), &[function, patient, object], "CR-CC-050");
+    }
+}
+
+#[test]
 fn a_proposal_survives_the_move_to_its_own_hospitals_channel() {
     let mut world = with_contacts();
     let approvals = propose(&mut world, MAIN, A);
