@@ -36,8 +36,8 @@ mod vault;
 use std::process::ExitCode;
 
 use carecord_client::commands::{
-    audit, claim, consent, emergency, guardian, key, money, monitor, record, storage, study,
-    target, visit,
+    audit, claim, consent, emergency, guardian, key, money, monitor, office, record, storage,
+    study, target, visit,
 };
 use carecord_monitoring::{logging, otlp};
 use carecord_sdk::Effect;
@@ -110,6 +110,8 @@ enum Command {
     Emergency(emergency::Emergency),
     /// Manage guardians, who act on behalf of a patient.
     Guardian(guardian::Guardian),
+    /// Run a hospital's records office: disclosures, legal holds, corrections and lost keys.
+    Office(office::Office),
     /// Rotate encryption keys, and recover a patient's lost signing key.
     Key(key::Key),
     /// Read, export and prove the audit log, and authorise auditors.
@@ -286,6 +288,7 @@ fn is_tracked(command: &Command) -> bool {
             | Consent(_)
             | Emergency(_)
             | Guardian(_)
+            | Office(_)
             | Key(_)
             | Audit(_)
             | Visit(_)
@@ -318,6 +321,7 @@ fn dispatch(command: Command, output: Output) -> Outcome<()> {
         Command::Storage(command) => health(output, command.run(output)),
         Command::Consent(command) => health(output, command.run(output, crate::circles::found)),
         Command::Emergency(command) => health(output, command.run(output)),
+        Command::Office(command) => health(output, command.run(output)),
         Command::Guardian(command) => health(output, command.run(output)),
         Command::Key(command) => health(output, command.run(output, people::enrol_patient)),
         Command::Audit(command) => health(

@@ -37,7 +37,7 @@ enum Place {
 }
 
 /// The parts of a cast: name, role, place.
-const PARTS: [(&str, &str, Place); 18] = [
+const PARTS: [(&str, &str, Place); 19] = [
     ("hospital-admin", "hospital-admin", Place::Home),
     ("visited-admin", "hospital-admin", Place::Visited),
     ("insurer-admin", "hospital-admin", Place::Insurer),
@@ -48,6 +48,7 @@ const PARTS: [(&str, &str, Place); 18] = [
     ("insurer", "insurer", Place::Insurer),
     ("researcher", "researcher", Place::Research),
     ("auditor", "auditor", Place::Home),
+    ("officer", "auditor", Place::Home),
     ("device", "device", Place::Home),
     ("regulator", "regulator", Place::Home),
     ("guardian", "patient", Place::Home),

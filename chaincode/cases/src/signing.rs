@@ -28,7 +28,7 @@ pub(crate) fn custodian(admin: &Actor) -> Value {
     signed(admin, &keys::custodian_id(&org), 1, None).0
 }
 
-fn signed(who: &Actor, id: &Id, seq: u64, previous: Option<&str>) -> (Value, String) {
+pub(crate) fn signed(who: &Actor, id: &Id, seq: u64, previous: Option<&str>) -> (Value, String) {
     let (suite, key) = (keys::SUITE_X25519_AES256GCM, random::<32>());
     let kid = keys::kid(suite, &key);
     let before = previous.and_then(Kid::new);

@@ -18,17 +18,17 @@ mod custody;
 mod facts;
 mod held;
 mod list;
+mod office;
 mod passing;
 mod pending;
 mod records;
 mod stale;
 
 use crate::{
-    access::facts::subject,
+    access::facts::{is_guardian, subject},
     committed::read,
     common_events::RecordAccess,
     consent,
-    identity::Guardian,
     ids::{ContentId, Id, KeyHash, Kid, MspId},
     model::{DataKey, Record, RecordStatus, Subject, Tombstone, Version},
     moves::vaults::is_away,
@@ -38,16 +38,14 @@ use crate::{
 
 pub use crate::events::{ACCESS_SECONDS_MAX, EVIDENCE_FORM};
 pub use circle::{key_at_home, value_in_circle};
-pub use custody::{emergency_granted, forbids_emergencies, is_custodian};
+pub use custody::{emergency_granted, forbids_emergencies, is_custodian, reclaim_granted};
 pub use held::held_keys;
 pub use list::Browsing;
+pub use office::{custody_granted, custody_keys, may_restore, officers_keys};
 pub use passing::{Passing, may_pass_on};
 pub use pending::{is_committed_key, person_of};
 pub use records::{record, record_id, record_keys};
 pub use stale::is_stale;
-
-/// How far the clock of who signed may run ahead of the vault's, in seconds.
-pub const CLOCK_SKEW: i64 = 60;
 
 /// What the request for a wrap says; the vault has checked that its signer owns `reader`.
 #[derive(Debug, Clone)]
@@ -180,11 +178,6 @@ pub fn may_put_wraps_at(
         && (theirs || is_guardian(state, &owner, &subject.id, now))
 }
 
-fn is_guardian(state: &dyn Committed, patient: &Id, guardian: &Id, now: i64) -> bool {
-    read::<Guardian>(state, &state_keys::identity::guardian(patient, guardian))
-        .is_ok_and(|found| found.holds(now))
-}
-
 /// Whether this identity may delete wraps of this record: its owner, after erasing it too, for the receipts.
 pub fn may_delete_wraps(state: &dyn Committed, record: &Id, by: &KeyHash) -> bool {
     let owner = match read::<Record>(state, &state_keys::records::record(record)) {
@@ -259,7 +252,7 @@ pub fn share_kept(state: &dyn Committed, record: &Id, org: &MspId) -> Option<u32
 pub use crate::committed::{Committed, MainChannel, NotGranted, Ranged};
 /// The organisations whose vaults keep the copies of a version's content, if contract `storage` placed it.
 pub use crate::storage::keepers;
-pub use facts::is_erased;
+pub use facts::{CLOCK_SKEW, is_erased};
 
 /// A patient's consent epoch as the contract counts it for a reader of this role.
 fn epoch(state: &dyn Committed, owner: &Id, reader: Role) -> Result<u64, NotGranted> {

@@ -15,7 +15,9 @@ use serde_json::{Value, json};
 use crate::{
     error::{ABSENT, FOREIGN, ORG, PERSON, STATE, TAKEN},
     ids::{Id, MspId},
+    keys::is_office,
     model::Subject,
+    office::Ground,
     page::Page,
     person, store, two_parties,
     vocabulary::{Decision, Purpose},
@@ -143,7 +145,7 @@ json_object! {
         pub object: Id,
         /// Who did it.
         pub actor: Id,
-        /// In whose name, if the actor is a guardian who used a ward's rights.
+        /// In whose name, if the actor is a guardian who used a ward's rights, or an officer of a records office.
         pub on_behalf_of: Option<Id>,
         /// Their organisation.
         pub org: MspId,
@@ -183,6 +185,17 @@ impl Entry {
     /// Whether it tells that a hospital withdrew a misfiled record, which the patient cannot open any more.
     pub fn is_withdrawal(&self) -> bool {
         self.act == Act::Retract && self.purpose == Some(Purpose::Operations)
+    }
+
+    /// Whether a record's key was fetched to pass it on. Every reading has a purpose.
+    pub fn is_key_passing(&self) -> bool {
+        self.act == Act::Open && self.purpose.is_none()
+    }
+
+    /// The stated ground, if a records officer signed a request or opened a record under one.
+    pub fn ground(&self) -> Option<Ground> {
+        self.on_behalf_of.as_ref().filter(|it| is_office(it))?;
+        Ground::ALL.iter().copied().find(|it| it.purpose() == self.purpose)
     }
 
     /// Whether it says that a review found an emergency access unjustified. The decision of a review is its verdict.
@@ -352,7 +365,7 @@ pub(crate) fn record_review(
     write(context, &Entry { decision, ..review }, patient.map(|it| &it.msp))
 }
 
-fn permitted(
+pub(crate) fn permitted(
     context: &Context<'_>,
     actor: &Subject,
     act: Act,

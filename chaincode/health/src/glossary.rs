@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use crate::claims::opening::{AuthorisedService, MemberSecret, Salts};
 use crate::claims::outcome::{Accumulators, ClaimLines, EncounterFacts, Outcome};
 use crate::claims::{api, events::*, terms::Schedule};
+use crate::office::{CUSTODY_ACCESS, CustodyAccess};
 use crate::page::PAGE_MAX;
 use crate::questions::{QUESTION_CHANGED, QuestionChange};
 use crate::{consent::ReferralChange, events::*, records::ListAccess, research::events::*};
@@ -56,6 +57,7 @@ const ENDORSERS: [(&str, &str, &[&str]); 5] = [
             "passport",
             "links",
             "questions",
+            "office",
         ],
     ),
     (
@@ -66,7 +68,16 @@ const ENDORSERS: [(&str, &str, &[&str]); 5] = [
     (
         "majority",
         "more than half of the channel's organisations",
-        &["identity", "records", "audit", "token", "channels", "appointments", "questions"],
+        &[
+            "identity",
+            "records",
+            "audit",
+            "token",
+            "channels",
+            "appointments",
+            "questions",
+            "office",
+        ],
     ),
     (
         "only-both-sides",
@@ -79,6 +90,7 @@ fn events() -> Vec<(&'static str, Value)> {
     schemas! {
         RecordAccess: RECORD_ACCESS;
         Vec<RecordAccess>: CHART_ACCESS;
+        CustodyAccess: CUSTODY_ACCESS;
         ListAccess: LIST_ACCESS;
         RecordChange: RECORD_ADDED, RECORD_VERSION_ADDED, RECORD_HIDDEN, RECORD_UNHIDDEN, RECORD_RETRACTED, RECORD_ERASED, RECORD_KEPT,
             RECORD_RELEASED;
@@ -162,6 +174,7 @@ fn limits() -> Vec<(&'static str, i64)> {
         telemetry: SAMPLES_MAX, BATCH_MS_MAX, AHEAD_MS_MAX, LEVEL_MAX, LINK_SECONDS_MAX;
         storage: COPIES_MIN, COPIES_MAX, PROVIDERS_MAX;
         governance: REWARDS_MAX, ATTESTERS_MAX, CAMPAIGN_SECONDS_MAX, YEARS_MAX;
+        office: OFFICERS_MAX, KEYS_MAX, NAMED_RECORDS_MAX;
         passport: REVOKED_MAX;
         links: RECORDS_MAX, LINKS_MAX, OPENINGS_MAX, SECONDS_MAX;
         questions: HOSPITALS_MAX, BUDGET_MAX, CELLS_MAX, SEALED_BYTES_MAX;

@@ -11,7 +11,7 @@ const RAW: u64 = 0x55;
 /// Multicodec of DAG-PB: a ciphertext in UnixFS chunks.
 const DAG_PB: u64 = 0x70;
 
-fn is_lower_hex(text: &str, digits: usize) -> bool {
+pub(crate) fn is_lower_hex(text: &str, digits: usize) -> bool {
     text.len() == digits && text.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))
 }
 

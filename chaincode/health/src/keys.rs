@@ -50,6 +50,8 @@ const SMALL_ORDER: [[u8; X25519_BYTES]; 7] = [
 const STATEMENT_DOMAIN: &[u8] = b"carecord-encryption-key-v1";
 const KID_DOMAIN: &[u8] = b"carecord-kid-v1";
 const CUSTODIAN_DOMAIN: &[u8] = b"carecord-custodian-v1";
+/// No person can be registered under an id that begins like this.
+const OFFICE_PREFIX: &str = "0ff1ce0ff1ce";
 
 json_object! {
     /// An encryption key as its owner registers it.
@@ -122,6 +124,17 @@ pub fn kid(suite: u32, key: &[u8]) -> Kid {
 pub fn custodian_id(org: &MspId) -> Id {
     let digest = Sha256::new().chain_update(CUSTODIAN_DOMAIN).chain_update(org.as_str()).finalize();
     Id::new(hex::encode(&digest[..16])).expect("16 bytes are 32 hex digits")
+}
+
+/// The id under which a hospital's records office is a reader.
+pub fn office_id(org: &MspId) -> Id {
+    let hash = hex::encode(Sha256::digest(org.as_str()));
+    Id::new(&format!("{OFFICE_PREFIX}{hash}")[..32]).expect("32 hex digits")
+}
+
+/// Whether a reader is a records office.
+pub fn is_office(id: &Id) -> bool {
+    id.as_str().starts_with(OFFICE_PREFIX)
 }
 
 /// What the owner signs: domain, channel, subject, key id, suite, key, sequence and previous key id, each preceded by

@@ -6,7 +6,8 @@
 //! * The caller is who signed the transaction. No argument ever says who calls.
 //! * A block and a state key hold random ids, hashes, content ids, salted commitments, numbers and words of
 //!   [`vocabulary`], never a name, code, title, data key or wrap. The argument types let nothing else through, and
-//!   arguments matter: they are part of the transaction, and so of the block.
+//!   arguments matter: they are part of the transaction, and so of the block. The only secrets there are the records
+//!   keys of [`office`], encrypted for their officers.
 //! * A refusal is an error and changes nothing. The one exception is `records:Open`, whose denial is a valid
 //!   transaction, because a denied attempt belongs on the ledger too.
 
@@ -36,6 +37,7 @@ pub mod merkle;
 pub mod model;
 pub mod motion;
 pub mod moves;
+pub mod office;
 pub mod page;
 pub mod passport;
 mod person;
@@ -78,6 +80,7 @@ pub fn chaincode() -> Contracts {
         questions::contract(),
         homes::contract(),
         moves::contract(),
+        records::office::contract(),
     ];
     Contracts::new(NAME, env!("CARGO_PKG_VERSION"), contracts)
         .glossary(glossary::glossary)

@@ -6,7 +6,7 @@ use carecord_chaincode::{
 };
 use serde_json::{Value, json};
 
-use crate::error;
+use crate::{error, ids::Id};
 
 /// Most entries of one page.
 pub const PAGE_MAX: u32 = 100;
@@ -76,6 +76,26 @@ pub(crate) fn index(
         _ => String::new(),
     };
     Ok(Page { items, next })
+}
+
+/// A page of what `pick` makes of the ids in which index keys end. Only the last page is short, so no bookmark names a skipped id.
+pub(crate) fn picked<T>(
+    context: &mut Context<'_>,
+    (object_type, prefix): (&str, &[&str]),
+    (mut after, size): (String, u32),
+    pick: impl Fn(&mut Context<'_>, Id) -> Result<Option<T>, ContractError>,
+) -> Result<Page<T>, ContractError> {
+    let (size, mut items) = (limit(size)?, Vec::new());
+    loop {
+        let page = index(context, object_type, prefix, &after, size - items.len())?;
+        for id in page.items.iter().filter_map(|it| Id::new(it.last()?)) {
+            items.extend(pick(context, id)?);
+        }
+        if page.next.is_empty() || items.len() == size {
+            return Ok(Page { items, next: page.next });
+        }
+        after = page.next;
+    }
 }
 
 /// The remaining attributes of all index keys under a prefix; a part of them never passes for the whole.

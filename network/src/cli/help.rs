@@ -22,6 +22,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
             "consent",
             "emergency",
             "guardian",
+            "office",
             "key",
             "audit",
             "visit",

@@ -22,6 +22,7 @@ mod import;
 mod interruptions;
 mod leaving;
 mod mistakes;
+mod office;
 mod operations;
 mod operator_mistakes;
 mod orderers;

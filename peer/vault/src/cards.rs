@@ -114,6 +114,6 @@ fn check_size(sealed: &[u8]) -> Result<(), Error> {
     }
 }
 
-fn nobody() -> Result<Kid, Error> {
+pub(crate) fn nobody() -> Result<Kid, Error> {
     kid(MORE.to_owned())
 }

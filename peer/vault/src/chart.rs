@@ -6,6 +6,7 @@ use bytes::Bytes;
 use carecord_health::access;
 use carecord_health::events::CHART_ACCESS;
 use carecord_health::ids::{Id, KeyHash, Kid};
+use carecord_health::office::CUSTODY_ACCESS;
 use carecord_proto::carecord::vault::{
     ChartHeader, ChartResponse, ChartWrap, Protect, RecordIds, SignedRequest, Wrap,
     chart_header::Step, receipt::What,
@@ -106,7 +107,10 @@ impl Inner {
     }
 
     fn release(&self, asked: &Asked<'_>) -> Result<Vec<ChartWrap>, Reason> {
-        let (event, mut released) = (self.event(asked, CHART_ACCESS)?, Vec::new());
+        let (event, mut released) = match self.event(asked, CHART_ACCESS) {
+            Ok(event) => (event, Vec::new()),
+            Err(_) => return self.release_to_office(asked, &self.event(asked, CUSTODY_ACCESS)?),
+        };
         for evidence in access::chart_granted(&event, (asked.by, asked.recipient), asked.now)? {
             access::still_granted(&self.state(asked.channel), &evidence)?;
             if let wrap @ Some(_) = self.permitted_wrap(asked, &evidence)? {

@@ -1,7 +1,7 @@
 //! The custodian's side of emergencies: this organisation's share of a data key, opened here and sealed anew to the reader.
 //!
 //! A custodian hands out only its own share, against the same evidence as a wrap, if an emergency grant that holds is behind
-//! it, and only so many a day for one reader and for one organisation.
+//! it, and only so many a day for one reader and for one organisation. Guardians and recovered patients get their keys in the same way.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
@@ -140,7 +140,10 @@ impl Inner {
     fn share(&self, asked: &Asked<'_>, msp_id: &str) -> Result<Wrap, Reason> {
         let evidence = self.permitted(asked)?;
         let state = self.state(asked.channel);
-        let public = access::emergency_granted(&state, asked.tx_id, &evidence, asked.now)?;
+        let (public, is_emergency) = match access::reclaim_granted(&state, &evidence, asked.now) {
+            Some(public) => (public, false),
+            None => (access::emergency_granted(&state, asked.tx_id, &evidence, asked.now)?, true),
+        };
         let data_key = evidence.data_key.as_ref().ok_or(Reason::Nothing)?;
         let own = kid(self.custodian_kid())?;
         let kept = self.store.get(asked.channel, asked.record, data_key, &own)?;
@@ -151,6 +154,10 @@ impl Inner {
         let reader = Receiver { kid: asked.recipient.as_str(), public: &public };
         let released =
             release_share(&share, of, reader, asked.tx_id).map_err(|_| Reason::Nothing)?;
+        // A guardian who fetches a whole chart must not use up the hospital's quota for emergencies.
+        if !is_emergency {
+            return self.use_up(asked).map(|()| released);
+        }
         let quota = Quota::new(asked.by, msp_id, asked.now);
         self.store.release_once(asked.channel, asked.tx_id, &quota, &self.limits)?;
         Ok(released)

@@ -32,7 +32,8 @@ impl Inner {
         Ok(answer)
     }
 
-    /// Told to the patient, and to others who may store wraps while they have one themselves.
+    /// Told to the patient, and to others who may store wraps while they have one themselves. A records officer learns only of
+    /// their office's.
     fn holders_of(
         &self,
         channel: &str,
@@ -40,9 +41,13 @@ impl Inner {
         by: &KeyHash,
     ) -> Result<Vec<KeyHolder>, Error> {
         let state = self.state(channel);
-        let data_key = access::current_data_key(&state, record)
-            .filter(|data_key| access::may_put_wraps_at(&state, record, data_key, by, now()));
-        let Some(data_key) = data_key else { return Ok(Vec::new()) };
+        let Some(data_key) = access::current_data_key(&state, record) else {
+            return Ok(Vec::new());
+        };
+        let of_office = access::officers_keys(&state, &data_key, by);
+        if of_office.is_none() && !access::may_put_wraps_at(&state, record, &data_key, by, now()) {
+            return Ok(Vec::new());
+        }
         let mut holders = Vec::new();
         self.store.each(&format!("{}{data_key}/", range(channel, record)), |_, value| {
             let Wrap { recipient_id, recipient_kid, .. } =
@@ -53,6 +58,10 @@ impl Inner {
             }
             Ok(ControlFlow::Continue(()))
         })?;
+        if let Some(kids) = of_office {
+            holders.retain(|it| kids.iter().any(|kid| kid.as_str() == it.recipient_kid));
+            return Ok(holders);
+        }
         let has_wrap = |caller: Id| holders.iter().any(|it| it.recipient_id == caller.as_str());
         let may_know = access::may_delete_wraps(&state, record, by)
             || access::person_of(&state, by).is_some_and(has_wrap);

@@ -21,6 +21,7 @@ mod error;
 mod holders;
 pub mod limits;
 mod moves;
+mod office;
 mod once;
 mod outgoing;
 mod pacing;

@@ -1,5 +1,7 @@
 //! What a request for a wrap, or to delete some, must satisfy: checks first, disk second.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use carecord_channel::readers::{ReadPath, Reader};
 use carecord_health::access::{self, NotGranted};
@@ -133,6 +135,7 @@ impl Inner {
         which: Which<'_>,
         once: &Once,
     ) -> Result<Vec<Deletion>, Error> {
+        let mut deletable = Vec::new();
         for record in records {
             if !access::may_delete_wraps(&self.state(channel), record, &once.caller) {
                 return Err(Error::Denied);
@@ -141,15 +144,23 @@ impl Inner {
             if held.iter().any(|kid| which.recipient.is_none_or(|named| named == kid)) {
                 return Err(Error::OnHold);
             }
+            let custody = access::custody_keys(&self.state(channel), record);
+            match which.recipient {
+                None if !custody.is_empty() => return Err(Error::OnHold),
+                // A client that hides a record asks to delete every reader's share, and that must succeed.
+                Some(kid) if custody.contains(kid) => {}
+                _ => deletable.push(record.clone()),
+            }
         }
-        let deleted = self.store.delete((channel, records), which, (once, now()))?;
-        let deletion = |(record, deleted): (&Id, u32)| Deletion {
+        let deleted = self.store.delete((channel, &deletable), which, (once, now()))?;
+        let deleted = BTreeMap::from_iter(deletable.iter().zip(deleted));
+        let deletion = |record: &Id| Deletion {
             record_id: record.to_string(),
             recipient_kid: which.recipient.map(Kid::to_string).unwrap_or_default(),
             data_key_id: which.data_key.map(Id::to_string).unwrap_or_default(),
-            deleted,
+            deleted: deleted.get(record).copied().unwrap_or(0),
         };
-        Ok(records.iter().zip(deleted).map(deletion).collect())
+        Ok(records.iter().map(deletion).collect())
     }
 
     pub(crate) fn verify<H: caller::Header>(

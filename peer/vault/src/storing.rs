@@ -22,6 +22,7 @@ struct Offer<'a> {
     state: &'a dyn Committed,
     record: &'a Id,
     by: &'a KeyHash,
+    /// A referral, or a records office's request.
     referral: Option<&'a Id>,
 }
 
@@ -69,7 +70,10 @@ impl Inner {
         let may_replace = |record: &Id, data_key: &Id, recipient: &Kid| {
             let (_, Mark { by_owner, .. }) = checked[record];
             if by_owner {
-                return Ok(!self.is_last_held((channel, record), data_key, recipient)?);
+                let is_in_custody = access::custody_keys(&state, record).contains(recipient);
+                return Ok(
+                    !is_in_custody && !self.is_last_held((channel, record), data_key, recipient)?
+                );
             }
             // The author replaces what somebody else stored under the data key before it was committed.
             let note = self.store.note(channel, record, data_key)?.filter(|_| referral.is_none());
@@ -136,6 +140,7 @@ impl Offer<'_> {
             let now = now();
             return wraps.iter().all(|(to, (data_key, ..))| {
                 access::may_pass_on(*state, &Passing { referral, record, data_key, to, now }, by)
+                    || access::may_restore(*state, referral, (record, data_key), by, now)
             });
         }
         let data_keys: BTreeSet<&Id> = wraps.iter().map(|(_, (data_key, ..))| data_key).collect();

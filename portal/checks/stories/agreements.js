@@ -30,7 +30,7 @@ export async function family({ stage, alice, registrar, second }) {
   const [child, name] = [await stage.visitor(), stage.secret("Trial Child Zk4")];
   await child.click("Sign up");
   await signUp(child, "+447700900103", { name });
-  // A page delivers missing keys 3 s after sign-in. The guardian must come later, to need "Repair access".
+  // A page delivers missing keys 3 s after sign-in. The guardian must come later, to need the emergency shares.
   await child.page.waitForTimeout(6_000);
   const pair = { patient: await numberOf(child), guardian: await numberOf(alice) };
   const evidence = { name: "birth.txt", mimeType: "text/plain", buffer: Buffer.from("birth certificate") };
@@ -44,7 +44,7 @@ export async function family({ stage, alice, registrar, second }) {
   await child.go("#/card");
   await child.click("Show short code");
   await alice.submit("Accept a guardianship", { id: await child.page.locator(".short-code").textContent() }, "Accept");
-  await alice.sees("Family member (ref.", "Their name appears once");
+  await alice.sees(name);
   await child.click("Sharing");
   await child.sees("Guardian (ref.");
   await child.click("Repair access");
@@ -54,6 +54,8 @@ export async function family({ stage, alice, registrar, second }) {
   await alice.shot("family");
   await alice.click(name);
   await alice.sees(`You are acting for ${name}`);
+  await alice.click("Unlock older records");
+  await alice.sees("You can open their older records.");
   await alice.submit("Add a document", { title: "Fever diary", text: "38.2 at noon" }, "Add document");
   await alice.shot("ward");
   await alice.click("View health summary");

@@ -6,8 +6,7 @@ import { h } from "./dom.js";
 import { actions, empty, onDemand, rows, tag } from "./parts.js";
 import { all } from "./sdk.js";
 import { apart, day, isoDay, t } from "./texts.js";
-import { isUnjustified, trailRow } from "./trail.js";
-import { PURPOSES, said } from "./words.js";
+import { isKeyPassing, isUnjustified, purposeOf, trailRow } from "./trail.js";
 
 /** @import { Entry } from "./model.js" */
 /** @import { Listed } from "./sdk.js" */
@@ -56,7 +55,7 @@ function dayRow(me, entries, titles) {
   const [{ actor, org, at, grants }] = entries;
   const isLink = grants[0] === actor;
   const permitted = entries.filter((it) => it.decision === "permit");
-  const purposes = isLink ? [] : new Set(permitted.map((it) => said(PURPOSES, it.purpose)));
+  const purposes = isLink ? [] : new Set(permitted.map(purposeOf));
   const summary = [
     `${isLink ? t("Someone with a shared link") : apart(me.nameOf(actor, org))} · ${day(at)}`,
     h("small", {}, [!isLink && me.organisation(org), ...deeds(permitted), ...purposes].filter(Boolean).join(" · ")),
@@ -76,13 +75,14 @@ function dayRow(me, entries, titles) {
 
 /** @param {Entry[]} permitted */
 function deeds(permitted) {
-  const opens = permitted.filter((it) => it.act === "open");
+  const opens = permitted.filter((it) => it.act === "open" && !isKeyPassing(it));
   const count = new Set(opens.filter((it) => it.object !== it.patient).map((it) => it.object)).size;
   return [
     count > 1 && t("opened {count} records", { count }),
     count === 1 && t("opened one record"),
     !count && opens.length > 0 && t("viewed the list of records"),
     permitted.some((it) => it.act === "refer") && t("made a referral"),
+    permitted.some(isKeyPassing) && t("passed on keys to records"),
     permitted.some((it) => it.act === "retract") && t("withdrew a record that was filed here by mistake"),
   ];
 }

@@ -6,7 +6,7 @@ import { button } from "./forms.js";
 import { contentsOf } from "./health/contents.js";
 import { GENERAL, parseMessage, RECORD_SYSTEM } from "./messages/format.js";
 import { actions, callout, download, icon, link } from "./parts.js";
-import { base64, object, text, unbase64, utf8 } from "./sdk.js";
+import { base64, isOffice, object, text, unbase64, utf8 } from "./sdk.js";
 import { go } from "./shell.js";
 import { t } from "./texts.js";
 import { Mistake } from "./trouble.js";
@@ -23,7 +23,9 @@ let unfinished;
 /** Who can read a new message, apart from the patient. An insurer's key is released only for a claim. @param {Session} me @param {string} patient */
 export async function readersOf(me, patient) {
   const readers = (await me.contracts.consent.recipients(patient, [])).map((it) => it.subject);
-  return readers.filter((id) => id !== patient && !me.staff("insurer").some(([clerk]) => clerk === id));
+  return readers.filter(
+    (id) => id !== patient && !isOffice(id) && !me.staff("insurer").some(([clerk]) => clerk === id),
+  );
 }
 
 /** Why the caller may not write to this patient, if they may not. @param {Session} me @param {string} patient */

@@ -4,6 +4,7 @@ export { joined, random, same, unpem } from "../../../sdk/javascript/src/bytes.j
 export { aesKey, decrypt, encrypt, NONCE_BYTES } from "../../../sdk/javascript/src/crypto/aes.js";
 export { element, integer, SEQUENCE } from "../../../sdk/javascript/src/crypto/der.js";
 export { sha256 } from "../../../sdk/javascript/src/crypto/hash.js";
+export { isOffice } from "../../../sdk/javascript/src/custody.js";
 export { jsonIn, list, object, text } from "../../../sdk/javascript/src/formats/json.js";
 export { CONTENT_BYTES_MAX } from "../../../sdk/javascript/src/health/records.js";
 export * from "../../../sdk/javascript/src/index.js";

@@ -1,6 +1,7 @@
 // A line of the trail, as a sentence.
 
 import { link, row, tag } from "./parts.js";
+import { isOffice } from "./sdk.js";
 import { moment, t } from "./texts.js";
 import { PURPOSES, said } from "./words.js";
 
@@ -9,6 +10,20 @@ import { PURPOSES, said } from "./words.js";
 
 /** The decision of a review is its verdict on the emergency access. @param {Entry} entry */
 export const isUnjustified = ({ act, decision }) => act === "review" && decision === "deny";
+
+/** Every reading has a purpose. @param {Entry} entry */
+export const isKeyPassing = ({ act, purpose }) => act === "open" && !purpose;
+
+/** In a records officer's entry, the purpose stands for the ground of the request. @param {Entry} entry */
+export function purposeOf({ onBehalfOf, purpose }) {
+  if (!isOffice(onBehalfOf)) return said(PURPOSES, purpose);
+  const grounds = {
+    HOPERAT: t("Records office: court order"),
+    PATRQT: t("Records office: request for a copy"),
+    TREAT: t("Records office: correction"),
+  };
+  return purpose ? said(grounds, purpose) : t("Records office: lost keys");
+}
 
 /** @param {Session} me @param {Entry} entry @param {string} [title] of the record, if the reader knows it */
 export function trailRow(me, entry, title) {
@@ -22,15 +37,16 @@ export function trailRow(me, entry, title) {
   const isAlarming = decision === "deny" || purpose === "ETREAT" || entry.act === "breakGlass";
   return row(
     [sentence, title && [": ", link(`#/record/${object}`, title)]],
-    [moment(at), me.organisation(org), grants[0] !== actor && said(PURPOSES, purpose)],
+    [moment(at), me.organisation(org), grants[0] !== actor && purposeOf(entry)],
     isAlarming &&
       (decision === "deny" && !isUnjustified(entry) ? tag(t("Denied"), "warn") : tag(t("Emergency"), "danger")),
   );
 }
 
 /** @param {Entry} entry @param {string} name */
-function sentenceOf({ act, decision, object, patient, purpose }, name) {
-  const who = { name };
+function sentenceOf(entry, name) {
+  const [{ act, decision, object, patient, purpose }, who] = [entry, { name }];
+  if (isKeyPassing(entry)) return t("{name} passed on the key to a record", who);
   if (act === "open" && purpose === "HPAYMT" && decision === "permit") return t("{name} opened a bill", who);
   if (act === "retract" && purpose === "HOPERAT") return t("A record that was filed here by mistake was withdrawn");
   if (act === "open" && object === patient) {

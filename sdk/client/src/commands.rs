@@ -10,6 +10,7 @@ pub mod guardian;
 pub mod key;
 pub mod money;
 pub mod monitor;
+pub mod office;
 mod reading;
 pub mod record;
 pub mod status;

@@ -48,3 +48,6 @@ const seedFor = (dataKey, record, kid) => seedOf(dataKey, [STORED, associatedDat
 /** @param {Keyed} record @param {number} share @param {string} txId */
 const boundTo = (record, share, txId) =>
   joined([associatedData(record), framed([record.dataKey, Uint8Array.of(share), txId])]);
+
+/** Whether a reader is a hospital's records office. @param {string | null | undefined} id */
+export const isOffice = (id) => Boolean(id?.startsWith("0ff1ce0ff1ce"));

@@ -28,7 +28,16 @@ const CONFLICTS = [11, 12];
 /** A conflict with a transaction that set the key's endorsement policy is reported as a policy failure with this code. Peers up to 0.3.0 send only the words. See `proto/src/transaction.rs`. */
 const POLICY_CONFLICT = /^CR-GW-005|changed in this block/;
 /** Transactions that only add an entry to the audit log. */
-const ACCESSES = ["records:Open", "records:OpenAndGet", "records:OpenMine", "records:OpenMany", "records:Browse"];
+const ACCESSES = [
+  "records:Open",
+  "records:OpenAndGet",
+  "records:OpenMine",
+  "records:OpenToPass",
+  "records:OpenMineToPass",
+  "office:Open",
+  "records:OpenMany",
+  "records:Browse",
+];
 
 export class Gateway {
   /** Without a router, every call goes to the transport's channel. @type {Router | undefined} */

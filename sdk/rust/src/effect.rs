@@ -13,7 +13,10 @@ use serde::Serialize;
 use crate::Error;
 
 /// Transactions that only add an entry to the audit log.
-const ACCESSES: [&str; 5] = [
+const ACCESSES: [&str; 8] = [
+    "office:Open",
+    "records:OpenToPass",
+    "records:OpenMineToPass",
     "records:Open",
     "records:OpenAndGet",
     "records:OpenMine",

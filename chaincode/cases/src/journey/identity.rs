@@ -7,10 +7,11 @@ use crate::{
 };
 
 /// Who is registered by whom, beside patients and practitioners.
-const MEMBERS: [(&str, &str, &str); 10] = [
+const MEMBERS: [(&str, &str, &str); 11] = [
     ("insurer", "insurer-admin", "insurer"),
     ("researcher", "research-admin", "researcher"),
     ("auditor", "hospital-admin", "auditor"),
+    ("officer", "hospital-admin", "auditor"),
     ("device", "hospital-admin", "device"),
     ("regulator", "hospital-admin", "regulator"),
     ("storage-provider", "hospital-admin", "storage-provider"),

@@ -13,6 +13,7 @@ mod keeping;
 mod links;
 mod member_accounts;
 pub(crate) mod moves;
+mod office;
 mod passport;
 mod payments;
 mod people;
@@ -57,6 +58,7 @@ const PARTS: &[Part] = &[
     |play| without_homes(play, payments::pay),
     |play| without_homes(play, storage::keep),
     keeping::keep,
+    office::disclose,
     consent::take_back,
     people::return_home,
     |play| without_homes(play, keeping::move_home),

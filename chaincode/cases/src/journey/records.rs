@@ -44,11 +44,13 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     let record = |c: &mut Cast| args![c.id("record"), "TREAT"];
     play.by("specialist").denies().call("records:Open", record)?;
     play.by("specialist").denies().call("records:OpenAndGet", record)?;
+    play.by("specialist").denies().call("records:OpenToPass", record)?;
     let many = |c: &mut Cast| args![c.id("patient"), json!([c.id("record")]), "TREAT"];
     play.by("specialist").denies().call("records:OpenMany", many)?;
     let list = |c: &mut Cast| args![c.id("patient"), "TREAT"];
     play.by("specialist").denies().call("records:Browse", list)?;
     play.by("patient").call("records:OpenMine", |c| args![json!([c.id("record")])])?;
+    play.by("patient").call("records:OpenMineToPass", |c| args![json!([c.id("record")])])?;
     let specialist = |c: &mut Cast| args![c.id("specialist"), "", "10"];
     play.by("patient").own().free(&["specialist"]).call("records:ListClosedTo", specialist)?;
     play.by("specialist").denies().call("consent:Check", record)?;

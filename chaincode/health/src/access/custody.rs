@@ -5,7 +5,7 @@
 //! two organisations still name.
 
 use crate::{
-    access::facts::{holds, subject},
+    access::facts::{holds, is_guardian, subject},
     audit::{self, Entry},
     committed::{Committed, NotGranted, read},
     common_events::RecordAccess,
@@ -71,4 +71,24 @@ pub fn emergency_granted(
     }
     let key = reader.encryption_key.ok_or(NotGranted::Withdrawn)?;
     keys::decode(&key.registration.key).ok_or(NotGranted::Withdrawn)
+}
+
+/// The reader's public key, if a permitted access is that of a guardian or of a recovered patient, and the patient allows emergencies.
+///
+/// Only the encryption key that the recovery registered counts. Otherwise a thief of the signing key alone could rotate to their own.
+pub fn reclaim_granted(
+    state: &dyn Committed,
+    evidence: &RecordAccess,
+    now: i64,
+) -> Option<Vec<u8>> {
+    let record: Record = read(state, &state_keys::records::record(&evidence.record)).ok()?;
+    let reader = subject(state, &evidence.reader).ok()?;
+    let key = reader.encryption_key?;
+    let before =
+        state_keys::identity::encryption_key(&reader.id, key.registration.seq.saturating_sub(1));
+    let is_recovered = reader.id == record.owner
+        && read::<EncryptionKey>(state, &before).is_ok_and(|it| it.signer != key.signer);
+    let is_entitled = is_recovered || is_guardian(state, &record.owner, &reader.id, now);
+    keys::decode(&key.registration.key)
+        .filter(|_| is_entitled && !forbids_emergencies(state, &record.id))
 }

@@ -3,11 +3,15 @@
 use crate::{
     committed::{Committed, NotGranted, read},
     consent::{self, Grant, grant::GrantRef},
+    identity::Guardian,
     ids::{Id, KeyHash},
     model::Subject,
     state_keys,
     vocabulary::Role,
 };
+
+/// How far the clock of who signed may run ahead of the vault's, in seconds.
+pub const CLOCK_SKEW: i64 = 60;
 
 /// Whether the ledger knows this record as erased: vaults then delete its contents, wraps and shares for good.
 ///
@@ -23,6 +27,11 @@ pub(super) fn subject(state: &dyn Committed, key: &KeyHash) -> Result<Subject, N
     let subject: Subject = read(state, &state_keys::identity::subject(&id))?;
     // After a recovery the old key still leads to the person, and speaks for them no more.
     if subject.key_hash == *key { Ok(subject) } else { Err(NotGranted::Withdrawn) }
+}
+
+pub(super) fn is_guardian(state: &dyn Committed, patient: &Id, guardian: &Id, now: i64) -> bool {
+    read::<Guardian>(state, &state_keys::identity::guardian(patient, guardian))
+        .is_ok_and(|found| found.holds(now))
 }
 
 pub(super) fn is_of_stopped_study(state: &dyn Committed, reader: Role, tags: &[Id]) -> bool {

@@ -7,7 +7,10 @@ use carecord_chaincode::key::{composite_bounds, split};
 
 use super::{forbids_emergencies, held_keys};
 use crate::{
-    access::facts::{has_ended, is_erased},
+    access::{
+        facts::{has_ended, is_erased},
+        office::custody_keys,
+    },
     committed::{Ranged, read},
     consent::{
         self, Grant, Referral, ReferralStatus,
@@ -15,7 +18,7 @@ use crate::{
         lookup::grantees_of,
     },
     ids::{Id, Kid, MspId},
-    keys::custodian_id,
+    keys::{custodian_id, is_office},
     model::{Record, Subject},
     state_keys,
     vocabulary::Effect,
@@ -29,11 +32,25 @@ pub fn is_stale(
     own: &MspId,
     now: i64,
 ) -> bool {
+    // A client chooses `to`, so a records office's share is known by its key.
+    has_no_reader(state, record, (to, kid), own, now) && !custody_keys(state, record).contains(kid)
+}
+
+fn has_no_reader(
+    state: &dyn Ranged,
+    record: &Id,
+    (to, kid): (&Id, &Kid),
+    own: &MspId,
+    now: i64,
+) -> bool {
     let Ok(found) = read::<Record>(state, &state_keys::records::record(record)) else {
         return is_erased(state, record);
     };
     if *to == custodian_id(own) {
         return forbids_emergencies(state, record);
+    }
+    if is_office(to) {
+        return false;
     }
     let Ok(reader) = read::<Subject>(state, &state_keys::identity::subject(to)) else {
         return false;

@@ -26,7 +26,9 @@ use crate::{
     identity,
     ids::{Commitment, Id, MspId},
     model::Subject,
-    page, person, policy, store,
+    office,
+    page::{self, Page},
+    person, policy, store,
     vocabulary::{Decision, Effect, Purpose, Role, Verb, vocabulary},
 };
 
@@ -236,6 +238,22 @@ pub(super) fn overdue(context: &mut Context<'_>, id: Id) -> Result<Vec<Id>, Cont
         }
     }
     Ok(late)
+}
+
+/// `AwaitingReview(after, limit)`: those that the caller may review. A records officer also sees all of their hospital's patients'.
+pub(super) fn awaiting_review(
+    context: &mut Context<'_>,
+    after: String,
+    limit: u32,
+) -> Result<Page<Emergency>, ContractError> {
+    let caller = person::caller(context)?;
+    let is_officer = office::is_officer(context, &caller)?;
+    page::picked(context, ("emopen", &[]), (after, limit), |context, id| {
+        let emergency = found(context, &id)?;
+        let is_shown = (is_officer && emergency.home == caller.msp)
+            || may_review(context, &caller, &emergency)?;
+        Ok(is_shown.then_some(emergency))
+    })
 }
 
 /// `EmergencyUses(subjectId)`: each channel enforces [`PER_DAY_MAX`] alone, so reviewers add up the uses of all channels.

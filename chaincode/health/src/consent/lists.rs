@@ -18,6 +18,7 @@ use crate::{
     identity::{self, custodian::Custodian},
     ids::Id,
     model::{DataKey, Orgs, Record, Subject},
+    office,
     page::{self, Page},
     person,
     record_limits::TAGS_MAX,
@@ -57,7 +58,7 @@ pub(super) fn recipients(
         let orgs: Option<Orgs> = context.get(&state_keys::identity::orgs())?;
         billed.tags.extend(orgs.iter().flat_map(|orgs| &orgs.msps).map(record_tag));
     }
-    readers(context, owner, &draft, &billed)
+    readers(context, owner, &author, &draft, &billed)
 }
 
 /// `RecipientsOf(recordId)`: the same of a record that is there, for its owner and its author. Hidden or not makes no
@@ -67,9 +68,10 @@ pub(super) fn recipients_of(
     id: Id,
 ) -> Result<Vec<Recipient>, ContractError> {
     let (record, owner) = of_caller(context, &id)?;
+    let author = office::current_author(context, &record)?;
     let record = Facts { withdrawn: false, ..Facts::from(&record) };
     let billed = Claimed::of_record(context, &owner.id, &id)?.mark(record.clone());
-    readers(context, owner, &record, &billed)
+    readers(context, owner, &author, &record, &billed)
 }
 
 /// `Custodians(recordId)`.
@@ -99,17 +101,20 @@ fn of_caller(context: &mut Context<'_>, id: &Id) -> Result<(Record, Subject), Co
     let owner = person::patient(context, &record.owner)?.ok_or_else(absent)?;
     let draft = Facts { withdrawn: false, ..Facts::from(&record) };
     let writes = wrote && may_write(context, &caller, &owner, &draft)?.is_some();
-    match owner.id == caller.id || writes {
+    let requests = office::approved_requests(context, &caller, &record)?;
+    let is_requested = requests.iter().any(|it| !it.terms.ground.is_disclosure());
+    match owner.id == caller.id || writes || is_requested {
         true => Ok((record, owner)),
         false => Err(absent()),
     }
 }
 
-/// The patient and everyone who could read such a record now, with the keys that data keys are wrapped to; `billed` is the record
+/// The author's records office, the patient and everyone who could read such a record now, with their keys. `billed` is the record
 /// as those see it who read for payment.
 fn readers(
     context: &mut Context<'_>,
     owner: Subject,
+    author: &Subject,
     draft: &Facts,
     billed: &Facts,
 ) -> Result<Vec<Recipient>, ContractError> {
@@ -124,7 +129,8 @@ fn readers(
         }
     }
     let now = context.now();
-    let mut recipients = Vec::new();
+    // Clients store only the first readers' shares before the commit, so the office comes first.
+    let mut recipients = Vec::from_iter(office::of_author(context, author)?.and_then(recipient));
     for subject in people.into_values().filter(|subject| subject.active) {
         let reader = lookup::reader(context, &subject, &patient)?;
         let denials = lookup::denials_of_parent(context, &patient, &reader)?;
@@ -133,11 +139,15 @@ fn readers(
             grants.to_mut().extend(denials);
         }
         if reads(&reader, (&patient, &grants), (draft, billed), now) {
-            let key = subject.encryption_key.filter(|key| key.revoked.is_none());
-            recipients.extend(key.map(|key| Recipient { subject: subject.id, key }));
+            recipients.extend(recipient(subject));
         }
     }
     Ok(recipients)
+}
+
+fn recipient(reader: Subject) -> Option<Recipient> {
+    let key = reader.encryption_key.filter(|key| key.revoked.is_none())?;
+    Some(Recipient { subject: reader.id, key })
 }
 
 /// Whether a patient's grants let somebody read a record for any purpose of their role.

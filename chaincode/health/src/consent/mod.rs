@@ -160,12 +160,22 @@ fn emergencies(contract: Contract) -> Contract {
         )
         .function(
             Function::evaluate(
+                "AwaitingReview",
+                "lists the unreviewed emergencies that the caller may review, or that concern a records officer's patients",
+                &["after", "limit"],
+                emergency::awaiting_review,
+            )
+            .roles(&["auditor"])
+            .errors(&[PERSON, ABSENT, codes::VALUE]),
+        )
+        .function(
+            Function::evaluate(
                 "Custodians",
                 "lists the custodians of one of the caller's records, or none if its patient forbids break-glass access",
                 &["recordId"],
                 lists::custodians,
             )
-            .roles(WRITERS)
+            .roles(&["patient", "practitioner", "auditor"])
             .errors(&[PERSON, ABSENT]),
         )
         .function(
@@ -356,7 +366,7 @@ fn lists(contract: Contract) -> Contract {
                 &["recordId"],
                 lists::recipients_of,
             )
-            .roles(WRITERS)
+            .roles(&["patient", "practitioner", "auditor"])
             .errors(&[PERSON, ABSENT, LIMIT]),
         )
         .function(

@@ -22,7 +22,7 @@ pub(super) fn source(key: &str) -> Source {
     match table(key) {
         "org" | "subject" | "keyref" | "member" | "enckey" | "custodian" | "statuschange"
         | "seat" | "keepfor" | "apqual" | "approfile" | "study" | "studyparty" | "home"
-        | "homeof" | "studystopped" => Source::Main,
+        | "homeof" | "studystopped" | "office" => Source::Main,
         "emrole" | "mandate" => Source::Both,
         _ => Source::Home,
     }

@@ -71,7 +71,7 @@ fn install(
 }
 
 /// The key that follows on `current` in the owner's chain, if the caller has signed it properly.
-pub(super) fn successor(
+pub(crate) fn successor(
     context: &mut Context<'_>,
     owner: &Id,
     current: Option<&EncryptionKey>,

@@ -11,7 +11,7 @@ mod directory;
 mod emergency;
 pub(crate) mod events;
 pub(crate) mod guardian;
-mod key;
+pub(crate) mod key;
 mod locate;
 mod org;
 pub(crate) mod person;

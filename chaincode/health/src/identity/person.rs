@@ -8,7 +8,7 @@ use crate::{
     homes::placement,
     identity::recovery,
     ids::{Commitment, Id, KeyHash, MspId},
-    keys::EncryptionKey,
+    keys::{EncryptionKey, is_office},
     model::Subject,
     person, policy,
     state_keys::identity as keys,
@@ -93,7 +93,7 @@ pub(crate) fn register(
     role: Role,
     msp: MspId,
 ) -> Result<Subject, ContractError> {
-    if person::find(context, &id)?.is_some() {
+    if is_office(&id) || person::find(context, &id)?.is_some() {
         return Err(error::TAKEN.because("the subject id is taken").at("/subjectId"));
     }
     let taken = context.bytes(&keys::key_ref(&key_hash))?.is_some()

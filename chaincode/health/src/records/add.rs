@@ -15,7 +15,7 @@ use crate::{
     model::{DataKey, Record, RecordStatus, Subject, Version},
     person, policy,
     record_limits::{TAGS_MAX, VERSIONS_MAX},
-    records::{keepers, retention},
+    records::{keepers, office::requests::use_correction, retention},
     state_keys::records as keys,
     store,
     vocabulary::{Effect, Verb},
@@ -116,8 +116,8 @@ pub(super) fn add(context: &mut Context<'_>, new: NewRecord) -> Result<Record, C
 
 /// `AddVersion(version)`.
 ///
-/// A new version makes the earlier one unopenable, so the right to add records is not enough: the caller is the patient,
-/// the record's author, or has a `submit` grant that names the record. While an order keeps it, there is no new version.
+/// Readers can open only the newest version, so the right to add records is not enough. The caller is the patient, the record's
+/// author, a records officer who corrects it, or has a `submit` grant that names it. A legal hold prevents a new version.
 pub(super) fn add_version(
     context: &mut Context<'_>,
     new: NewVersion,
@@ -128,9 +128,9 @@ pub(super) fn add_version(
     let mut record: Record = context.get(&keys::record(&new.id))?.ok_or_else(absent)?;
     let patient = person::patient(context, &record.owner)?.ok_or_else(absent)?;
     let concerned = [&record.owner, &record.author].contains(&&author.id);
-    if may_write(context, &author, &patient, &Facts::from(&record))?.is_none()
-        || !(concerned || is_named_to(context, &author, &record)?)
-    {
+    let is_writer = may_write(context, &author, &patient, &Facts::from(&record))?.is_some()
+        && (concerned || is_named_to(context, &author, &record)?);
+    if !is_writer && !use_correction(context, &author, &record)? {
         return Err(absent());
     }
     if !retention::reasons(context, &record)?.holds.is_empty() {

@@ -11,12 +11,12 @@ const PATIENT: &[&str] = &["patient"];
 const READERS: &[&str] = &["patient", "practitioner", "insurer", "researcher"];
 const WRITERS: &[&str] = &["patient", "practitioner"];
 const ADMIN: &[&str] = &["hospital-admin"];
-const AUTHORITIES: &[&str] = &["hospital-admin", "regulator"];
+const AUTHORITIES: &[&str] = &["hospital-admin", "regulator", "auditor"];
 
 /// The contract's declaration.
 pub(crate) fn contract() -> Contract {
     let contract = Contract::new("records", "encrypted records and access to them");
-    moving(permitting(withdrawing(keeping(reading(opening(writing(contract)))))))
+    moving(permitting(withdrawing(keeping(reading(passing(opening(writing(contract))))))))
 }
 
 fn keeping(contract: Contract) -> Contract {
@@ -58,8 +58,8 @@ fn keeping(contract: Contract) -> Contract {
                 &["retention"],
                 retention::set,
             )
-            .roles(ADMIN)
-            .errors(&[ORG, ABSENT, STATE, codes::VALUE])
+            .roles(&["hospital-admin", "auditor"])
+            .errors(&[ORG, PERSON, FOREIGN, ABSENT, STATE, codes::VALUE])
             .events(&[RECORD_KEPT]),
         )
         .function(
@@ -91,7 +91,7 @@ fn keeping(contract: Contract) -> Contract {
                 holds::release,
             )
             .roles(AUTHORITIES)
-            .errors(&[ORG, PERSON, ABSENT, STATE])
+            .errors(&[ORG, PERSON, FOREIGN, ABSENT, STATE])
             .events(&[RECORD_RELEASED]),
         )
 }
@@ -105,7 +105,7 @@ fn withdrawing(contract: Contract) -> Contract {
                 &["recordId"],
                 withdraw::withdraw,
             )
-            .roles(&["practitioner", "hospital-admin"])
+            .roles(&["practitioner", "hospital-admin", "auditor"])
             .errors(&[ORG, PERSON, ABSENT, HELD, SECOND_PERSON])
             .events(&[RECORD_RETRACTED]),
         )
@@ -116,7 +116,7 @@ fn withdrawing(contract: Contract) -> Contract {
                 &["recordId"],
                 withdraw::request,
             )
-            .roles(&["practitioner", "hospital-admin"])
+            .roles(&["practitioner", "hospital-admin", "auditor"])
             .errors(&[ORG, PERSON, ABSENT]),
         )
 }
@@ -227,7 +227,7 @@ fn writing(contract: Contract) -> Contract {
                 &["version"],
                 add::add_version,
             )
-            .roles(WRITERS)
+            .roles(&["patient", "practitioner", "auditor"])
             .errors(&[HELD, PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE])
             .events(&[RECORD_VERSION_ADDED]),
         )
@@ -322,6 +322,32 @@ fn opening(contract: Contract) -> Contract {
             .roles(READERS)
             .errors(&[PERSON, ABSENT, LIMIT])
             .events(&[LIST_ACCESS]),
+        )
+}
+
+fn passing(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::submit(
+                "OpenToPass",
+                "works like OpenAndGet, and is logged as passing on a key for the patient, a guardian, the author or the sender of a new referral",
+                &["recordId", "purpose", "referralId"],
+                open::open_to_pass,
+            )
+            .roles(READERS)
+            .errors(&[PERSON, ABSENT])
+            .events(&[RECORD_ACCESS]),
+        )
+        .function(
+            Function::submit(
+                "OpenMineToPass",
+                "works like OpenMine, and is logged as passing on keys",
+                &["recordIds"],
+                open::open_mine_to_pass,
+            )
+            .roles(PATIENT)
+            .errors(&[PERSON, ABSENT, codes::VALUE])
+            .events(&[CHART_ACCESS]),
         )
 }
 

@@ -17,7 +17,7 @@ use crate::{
     home::is_at_home,
     ids::{Commitment, Id, MspId},
     model::Record,
-    person, policy,
+    office, person, policy,
     records::add::change,
     state_keys::records as keys,
     two_parties,
@@ -157,12 +157,12 @@ fn confirm(
     Ok(hold)
 }
 
-/// The organisation for which a regulator or an administrator speaks, and whether it is a regulator.
-fn authority(context: &mut Context<'_>) -> Result<(MspId, bool), ContractError> {
+/// The organisation for which a regulator, a registrar or a records officer speaks, and whether it is a regulator.
+pub(super) fn authority(context: &mut Context<'_>) -> Result<(MspId, bool), ContractError> {
     if context.caller()?.role() == Some(Role::Regulator.as_str()) {
         return Ok((person::caller(context)?.msp, true));
     }
-    Ok((person::admin_org(context)?.msp, false))
+    Ok((office::acting_org(context)?, false))
 }
 
 fn found(context: &mut Context<'_>, id: &Id) -> Result<Record, ContractError> {

@@ -11,7 +11,9 @@ use crate::{
     },
     error,
     ids::Id,
+    keys::is_office,
     model::{Record, Subject},
+    office,
     page::{self, PAGE_MAX, Page},
     person,
     state_keys::records as keys,
@@ -59,6 +61,10 @@ pub(super) fn closed_to(
     let owner = person::caller(context)?.id;
     let subject = person::find(context, &subject)?;
     let subject = subject.ok_or_else(|| error::ABSENT.because("no such person"))?;
+    if is_office(&subject.id) {
+        let page = mine(context, after, limit)?;
+        return not_written_by(context, page, &subject);
+    }
     let reader = lookup::reader(context, &subject, &owner)?;
     let grants = lookup::grants_for(context, &owner, &reader)?;
     let claimed = match grants.iter().any(|grant| grant.revoked.is_none()) {
@@ -71,6 +77,19 @@ pub(super) fn closed_to(
         let billed = claimed.mark(record.clone());
         !(subject.active && reads(&reader, (&owner, &grants), (&record, &billed), context.now()))
     });
+    Ok(page)
+}
+
+fn not_written_by(
+    context: &mut Context<'_>,
+    mut page: Page<Record>,
+    office: &Subject,
+) -> Result<Page<Record>, ContractError> {
+    for record in std::mem::take(&mut page.items) {
+        if office::custodian(&office::current_author(context, &record)?) != Some(&office.msp) {
+            page.items.push(record);
+        }
+    }
     Ok(page)
 }
 

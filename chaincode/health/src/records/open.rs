@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
+use super::passing::Intent;
 use crate::{
     audit::{self, Act, Entry},
     common_events::{ACCESS_SECONDS_MAX, CHART_ACCESS, EVIDENCE_FORM, RECORD_ACCESS, RecordAccess},
@@ -60,14 +61,49 @@ pub(super) fn open_and_get(
     id: Id,
     purpose: Purpose,
 ) -> Result<Attempt, ContractError> {
+    open_one(context, id, purpose, Intent::Read)
+}
+
+/// `OpenToPass(recordId, purpose, referralId)`.
+pub(super) fn open_to_pass(
+    context: &mut Context<'_>,
+    id: Id,
+    purpose: Purpose,
+    referral: Option<Id>,
+) -> Result<Attempt, ContractError> {
+    open_one(context, id, purpose, Intent::Pass { referral: referral.as_ref() })
+}
+
+fn open_one(
+    context: &mut Context<'_>,
+    id: Id,
+    purpose: Purpose,
+    intent: Intent<'_>,
+) -> Result<Attempt, ContractError> {
     let reader = person::caller(context)?;
-    let attempt = attempt(context, &reader, id, purpose)?;
+    let attempt = attempt(context, &reader, id, purpose, intent)?;
     context.event(RECORD_ACCESS, &attempt.access)?;
     Ok(attempt)
 }
 
 /// `OpenMine(recordIds)`: all or none, each with its entry in the trail.
 pub(super) fn open_mine(context: &mut Context<'_>, ids: Vec<Id>) -> Result<(), ContractError> {
+    open_own(context, ids, Intent::Read)
+}
+
+/// `OpenMineToPass(recordIds)`.
+pub(super) fn open_mine_to_pass(
+    context: &mut Context<'_>,
+    ids: Vec<Id>,
+) -> Result<(), ContractError> {
+    open_own(context, ids, Intent::Pass { referral: None })
+}
+
+fn open_own(
+    context: &mut Context<'_>,
+    ids: Vec<Id>,
+    intent: Intent<'_>,
+) -> Result<(), ContractError> {
     let patient = person::caller(context)?;
     if !(1..=OPENED_MAX).contains(&ids.len()) {
         let reason = format!("1 to {OPENED_MAX} records are opened at once");
@@ -75,7 +111,8 @@ pub(super) fn open_mine(context: &mut Context<'_>, ids: Vec<Id>) -> Result<(), C
     }
     let mut evidence = Vec::with_capacity(ids.len());
     for id in ids {
-        let Attempt { access, record } = attempt(context, &patient, id, Purpose::PatientRequest)?;
+        let Attempt { access, record } =
+            attempt(context, &patient, id, Purpose::PatientRequest, intent)?;
         record.filter(|record| record.owner == patient.id).ok_or_else(absent)?;
         evidence.push(access);
     }
@@ -107,7 +144,8 @@ pub(super) fn open_many(
             Ok((record, verdict, epoch))
         };
         let found = record.map(decide).transpose()?;
-        let Attempt { access, record } = logged(context, &reader, (id, found), purpose)?;
+        let Attempt { access, record } =
+            logged(context, &reader, (id, found), purpose, Intent::Read)?;
         let stored = record.as_ref().map_or(Ok(0), |record| stored_at(context, record))?;
         results.push(OpenResult { decision: access.decision, record, stored });
         evidence.push(access);
@@ -130,9 +168,10 @@ fn attempt(
     reader: &Subject,
     id: Id,
     purpose: Purpose,
+    intent: Intent<'_>,
 ) -> Result<Attempt, ContractError> {
     let found = find(context, reader, &id, purpose)?;
-    logged(context, reader, (id, found), purpose)
+    logged(context, reader, (id, found), purpose, intent)
 }
 
 /// Turns a verdict into evidence and an audit log entry. A reader without a usable encryption key is denied: nothing could be
@@ -142,6 +181,7 @@ fn logged(
     reader: &Subject,
     (id, found): (Id, Option<Found>),
     purpose: Purpose,
+    intent: Intent<'_>,
 ) -> Result<Attempt, ContractError> {
     let key = usable_key(reader);
     let at = context.now();
@@ -164,6 +204,7 @@ fn logged(
         from: at,
         expires: at,
     };
+    let mut is_passing = false;
     if let (Some((record, verdict, epoch)), Some(kid)) = (&found, key)
         && verdict.decision == Decision::Permit
     {
@@ -174,6 +215,7 @@ fn logged(
         evidence.epoch = *epoch;
         evidence.from = verdict.from;
         evidence.expires = at.saturating_add(ACCESS_SECONDS_MAX).min(verdict.until);
+        is_passing = intent.is_passing(context, reader, record)?;
     }
     let entry = Entry {
         act: Act::Open,
@@ -182,7 +224,7 @@ fn logged(
         on_behalf_of: None,
         org: reader.msp.clone(),
         patient,
-        purpose: Some(purpose),
+        purpose: (!is_passing).then_some(purpose),
         decision: evidence.decision,
         grants,
         at,

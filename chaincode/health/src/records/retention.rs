@@ -14,7 +14,7 @@ use crate::{
     governance::{self, RecordKind, RetentionPolicy},
     ids::Id,
     model::{Record, Version},
-    person, policy,
+    office, person, policy,
     record_limits::VERSIONS_MAX,
     records::add::change,
     research,
@@ -53,12 +53,12 @@ json_object! {
     }
 }
 
-/// `SetRetention(retention)`: by an administrator of the organisation that wrote the record; never shortens.
+/// `SetRetention(retention)`: by a registrar or records officer of the organisation that wrote the record; never shortens.
 pub(super) fn set(
     context: &mut Context<'_>,
     new: NewRetention,
 ) -> Result<Retention, ContractError> {
-    let org = person::admin_org(context)?.msp;
+    let org = office::acting_org(context)?;
     let absent = || error::ABSENT.because("no such record of the caller's organisation");
     let record: Option<Record> = context.get(&keys::record(&new.record))?;
     let record = record.filter(|record| record.org == org).ok_or_else(absent)?;

@@ -15,7 +15,7 @@ use crate::{
     ids::{Id, KeyHash},
     model::{Record, RecordStatus, Subject},
     motion::MOTION_SECONDS_MAX,
-    person, policy,
+    office, person, policy,
     state_keys::records as keys,
     store,
     vocabulary::Role,
@@ -109,14 +109,14 @@ fn close(
     Ok(record)
 }
 
-/// Whether a practitioner filed the record, and `actor` is that practitioner or an administrator of their hospital.
+/// Whether a practitioner filed the record, and `actor` is that practitioner, or a registrar or records officer of their hospital.
 pub(super) fn is_filed_by(
     context: &mut Context<'_>,
     record: &Record,
     actor: &Subject,
 ) -> Result<bool, ContractError> {
     let author = person::find(context, &record.author)?;
-    let is_theirs =
-        actor.id == record.author || (actor.role == Role::Admin && actor.msp == record.org);
+    let is_official = actor.role == Role::Admin || office::is_officer(context, actor)?;
+    let is_theirs = actor.id == record.author || (is_official && actor.msp == record.org);
     Ok(is_theirs && author.is_some_and(|author| author.role == Role::Practitioner))
 }

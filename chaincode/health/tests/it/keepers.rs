@@ -26,7 +26,7 @@ use crate::{
 
 const ORGS: [&str; 4] = ["HospitalAMSP", "HospitalBMSP", "InsurerMSP", "ResearchMSP"];
 
-struct State<'a>(&'a Town);
+pub(crate) struct State<'a>(pub(crate) &'a Town);
 
 impl Committed for State<'_> {
     fn value(&self, key: &str) -> Option<Vec<u8>> {

@@ -39,6 +39,7 @@ mod mirror;
 mod money;
 mod money_leak;
 mod moves;
+mod office;
 mod open_many;
 mod passport;
 mod payments;

@@ -38,7 +38,7 @@ const inCircles = async (me, list) => (await Promise.all(circlesOf(me).map((it) 
 /** @param {Session} me */
 async function accessLog(me) {
   const log = await inCircles(me, (there) => all(there.contracts.audit.listMine));
-  const views = log.filter((it) => it.actor !== me.id && it.act === "open").sort((a, b) => b.at - a.at);
+  const views = log.filter((it) => it.actor !== me.id && it.act === "open" && it.purpose).sort((a, b) => b.at - a.at);
   return rows(views, (it) => trailRow(me, it), t("Nobody has viewed your bills."));
 }
 

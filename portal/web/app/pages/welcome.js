@@ -16,7 +16,16 @@ export const page = () => ({
     actions(buttonLink("#/sign-up", t("Sign up"), { main: true }), buttonLink("#/sign-in", t("Sign in"))),
     h("p", { class: "promise" }, icon("lock"), t("Your records are stored encrypted. Your device decrypts them.")),
   ),
-  content: [benefits(), shortcuts(), folded(t("What you still have to trust"), limits())],
+  content: [
+    benefits(),
+    faint(
+      t(
+        "A hospital keeps what it wrote. Two of its records officers can open that without asking you, for example for a court. You see it afterwards.",
+      ),
+    ),
+    shortcuts(),
+    folded(t("What you still have to trust"), limits()),
+  ],
 });
 
 function benefits() {

@@ -10,6 +10,8 @@ use std::sync::Arc;
 use carecord_channel::Bundle;
 use carecord_health::audit::{Entry, Mandate};
 use carecord_health::ids::Id;
+use carecord_health::office::Ground;
+use carecord_health::vocabulary::Purpose;
 use carecord_sdk::fhir::audit::{audit_event, provenance};
 use carecord_sdk::health::Person;
 use clap::{Args, Subcommand};
@@ -233,7 +235,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
                     },
                     names.of(&entry.actor),
                     entry.org.to_string(),
-                    entry.purpose.map(|purpose| purpose.as_str().to_owned()).unwrap_or_default(),
+                    purpose(entry).to_owned(),
                     decision(entry).to_owned(),
                     short_name(entry, sharing[entry.tx.as_str()] > 1),
                 ]
@@ -259,10 +261,15 @@ fn short_name(entry: &Entry, is_shared: bool) -> String {
 fn act(entry: &Entry) -> String {
     match entry {
         _ if entry.is_of_list() => "list".to_owned(),
+        _ if entry.is_key_passing() => "passKey".to_owned(),
         _ if entry.is_ending() => "endAccess".to_owned(),
         _ if entry.is_withdrawal() => "withdraw".to_owned(),
         _ => word(&entry.act),
     }
+}
+
+fn purpose(entry: &Entry) -> &'static str {
+    entry.ground().map(Ground::as_str).or(entry.purpose.map(Purpose::as_str)).unwrap_or_default()
 }
 
 fn decision(entry: &Entry) -> &'static str {

@@ -17,6 +17,7 @@ use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::commands::acting::{Acting, By, Nothing, Thing, spelt};
 use crate::error::{Failure, Outcome};
+use crate::homes::across;
 use crate::output::Output;
 
 /// A command of the group `emergency`.
@@ -42,6 +43,8 @@ enum Command {
     /// The auditor belongs to the patient's organisation. If that is also the practitioner's, the auditor belongs to
     /// the organisation that approved the designation.
     Review(By<Reviewed>),
+    /// List the emergencies that await review (auditor or records officer).
+    Pending(By<Nothing>),
     /// List when a practitioner used break-glass access in the last seven days, on all channels (auditor).
     Uses(By<Named>),
     /// End a practitioner's designation for break-glass access (administrator of either organisation that gave it).
@@ -102,6 +105,7 @@ impl Emergency {
             Command::Declare(by) => by.act(output, declare).await,
             Command::Open(by) => by.act(output, open).await,
             Command::Review(by) => by.act(output, review).await,
+            Command::Pending(by) => by.act(output, pending).await,
             Command::Uses(by) => by.act(output, uses::list).await,
             Command::End(by) => by.administer(output, end).await,
             Command::Forbid(by) => by.act(output, forbid).await,
@@ -199,6 +203,18 @@ async fn review(me: &Acting, step: Reviewed) -> Outcome<()> {
     Ok(())
 }
 
+async fn pending(me: &Acting, _: Nothing) -> Outcome<()> {
+    let (mut all, complete) =
+        across(&me.person, async |it| it.all_pages(calls::consent::awaiting_review).await).await?;
+    all.sort_by_key(|it| it.at);
+    me.list(
+        "emergencies",
+        &all,
+        [("EMERGENCY", "/id"), ("WHEN", "/at"), ("CLINICIAN", "/by"), ("PATIENT", "/patient")],
+    );
+    complete
+}
+
 async fn end(me: &Acting, step: Named) -> Outcome<()> {
     let who = me.id_of(&step.practitioner)?;
     me.administer(async |admin| calls::identity::end_emergency(&who).send(admin).await).await?;
@@ -209,6 +225,7 @@ async fn end(me: &Acting, step: Named) -> Outcome<()> {
 async fn forbid(me: &Acting, _: Nothing) -> Outcome<()> {
     set_mode(me, EmergencyMode::Forbid).await?;
     me.note("without a grant, no doctor can now read your records, even if you are unconscious");
+    me.note("if you lose your keys, a recovery cannot bring back records that are not in a hospital's custody, such as those that you stored yourself");
     Ok(())
 }
 

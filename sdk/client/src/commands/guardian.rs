@@ -1,7 +1,7 @@
 //! `carecord guardian`: who acts for a patient who cannot, or does not want to, act alone.
 
 use carecord_health::consent::{Grantee, NewGrant};
-use carecord_health::error::ABSENT;
+use carecord_health::error::{ABSENT, STATE};
 use carecord_health::identity::{Basis, Guardian as Entry, NewGuardian, Power, PublicSubject};
 use carecord_health::ids::{Commitment, Id};
 use carecord_health::vocabulary::{Purpose, Role, Verb};
@@ -13,6 +13,7 @@ use crate::clock::now_unix_s;
 use crate::codes::Code;
 use crate::commands::acting::{Acting, By, Nothing, meant, spelt};
 use crate::commands::consent::{ending, left_out};
+use crate::commands::key::reclaim;
 use crate::commands::target::Purposeful;
 use crate::error::{Failure, Outcome};
 use crate::output::Output;
@@ -34,9 +35,9 @@ enum Command {
     Propose(By<Proposed>),
     /// Approve a proposed guardian (administrator of another organisation).
     Approve(By<Pair>),
-    /// Accept a guardianship (guardian).
+    /// Accept a guardianship, and fetch the keys of earlier records (guardian).
     Accept(By<Ward>),
-    /// Give a guardian the keys to records created before the guardianship (patient).
+    /// Give a guardian the keys to records created before the guardianship, if you forbid emergency access (patient).
     Admit(By<Admitted>),
     /// List the patients whose guardian you are.
     Wards(By<Nothing>),
@@ -161,8 +162,21 @@ async fn approve(me: &Acting, step: Pair) -> Outcome<()> {
 
 async fn accept(me: &Acting, step: Ward) -> Outcome<()> {
     let patient = me.id_of(&step.patient)?;
-    me.show("guardian", &me.change(async |it| it.accept_guardian(&patient).await).await?);
-    me.note("keys of records from before come from the patient: `carecord guardian admit`");
+    let accepted = match me.change(async |it| it.accept_guardian(&patient).await).await {
+        Err(failure) if failure.is(STATE) => {
+            let all = me.ask(async |it| it.guardians(&patient).await).await?;
+            let is_own = |it: &Entry| it.guardian == *me.own_id() && it.holds(now_unix_s());
+            all.into_iter().find(is_own).ok_or(failure)?
+        }
+        accepted => accepted?,
+    };
+    reclaim(
+        me,
+        &patient,
+        "the guardianship is accepted. Run the same command to fetch the keys of earlier records",
+    )
+    .await?;
+    me.show("guardian", &accepted);
     Ok(())
 }
 

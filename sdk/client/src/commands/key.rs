@@ -14,6 +14,7 @@ use clap::{Args, Subcommand};
 use crate::codes::Code;
 use crate::commands::acting::{Acting, By, Nothing};
 use crate::commands::consent::left_out;
+use crate::commands::office::staff::follow_rotation;
 use crate::commands::target::Purposeful;
 use crate::error::{Failure, Outcome};
 use crate::homes::across;
@@ -113,6 +114,10 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
     // With the key that holds now: another exchange may have come between.
     let me = &Acting { person: me.session.person(&me.user, &me.channel)?, ..me.clone() };
     let next = Wallet::next(&me.user)?;
+    // An interrupted rotation may have wrapped records for the new key already.
+    if me.session.dir().backup_schedule().exists() {
+        request_backup(me)?;
+    }
     if Wallet::open(&me.user)?.has(&next) {
         me.note("an exchange that was interrupted is brought to its end; for a further key, run this again");
     }
@@ -131,6 +136,7 @@ async fn rotate(me: &Acting, _: Nothing) -> Outcome<()> {
             me.note(&left_out(&record));
         }
     }
+    Box::pin(follow_rotation(me)).await?;
     Wallet::exchange(&me.user)?;
     request_backup(me)?;
     me.show("key", &me.session.person(&me.user, &me.channel)?.kid());
@@ -177,7 +183,10 @@ async fn rewrap(me: &Acting, purpose: Purposeful) -> Outcome<()> {
     let mut complete = Ok(());
     for there in me.everywhere().await? {
         let records = match role {
-            Role::Patient => there.ask(async |person| person.my_records().await).await?,
+            Role::Patient => {
+                reclaim(&there, me.own_id(), "run the same command again").await?;
+                there.ask(async |person| person.my_records().await).await?
+            }
             _ => {
                 let (readable, answered) =
                     across(&there.person, async |it| it.records_for_me(purpose).await).await?;
@@ -234,6 +243,7 @@ async fn recover(me: &Acting, step: Lost, enrol: Enrol) -> Outcome<()> {
         }
         started => me.show("recovery", &started?),
     }
+    me.note("if the patient has forbidden emergency access, only records in a hospital's custody can be restored. What the patient stored will stay closed");
     Ok(())
 }
 
@@ -276,11 +286,26 @@ async fn object(me: &Acting, _: Nothing) -> Outcome<()> {
 
 async fn finish(me: &Acting, _: Nothing) -> Outcome<()> {
     me.change(async |person| person.finish_recovery().await).await?;
-    // Finding the circles registers the new encryption key in them.
-    me.everywhere().await?;
     request_backup(me)?;
+    // Finding the circles registers the new encryption key in them.
+    for there in me.everywhere().await? {
+        reclaim(&there, me.own_id(), "the recovery is finished. Run `carecord key rewrap` to fetch the keys of earlier records").await?;
+    }
     me.show("key", &key_hash(&me.user)?);
-    me.note("records from before open after their authors ran `carecord key rewrap`");
+    Ok(())
+}
+
+/// Fetches the keys that a guardian or a recovered patient lacks. `hint` says how to go on after a failure.
+pub(super) async fn reclaim(me: &Acting, patient: &Id, hint: &str) -> Outcome<()> {
+    let closed = Box::pin(me.ask(async |it| it.reclaim_keys(patient).await)).await;
+    let closed = closed.map_err(|it| it.after(Effect::Partial).hint(hint))?;
+    if !closed.is_empty() {
+        me.output.warning(&format!(
+            "records that you cannot open: {}. The vaults release no emergency key shares for them. \
+             The records office of the hospital that wrote them can run `carecord office restore`",
+            closed.len()
+        ));
+    }
     Ok(())
 }
 

@@ -1,8 +1,8 @@
 //! `carecord record`.
 
 mod adding;
-mod cards;
-mod files;
+pub(super) mod cards;
+pub(super) mod files;
 mod opened;
 mod places;
 mod search;

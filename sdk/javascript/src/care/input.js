@@ -63,7 +63,13 @@ async function inputRecord(person, { record, content, error }, purpose) {
     author: {
       id,
       organisation: msp,
-      role: role === "practitioner" ? role : id === record.owner ? "patient" : "representative",
+      // Only a records officer writes with the role auditor, and does so for the hospital.
+      role:
+        role === "practitioner" || role === "auditor"
+          ? "practitioner"
+          : id === record.owner
+            ? "patient"
+            : "representative",
     },
     firstAuthor: { id: record.author, organisation: record.org },
   };

@@ -4,6 +4,7 @@ import { pieces } from "../bytes.js";
 import { inShares, unwrap, wrap } from "../wrap.js";
 import { all } from "./contracts.js";
 import { fromShares, needed, storeSafely } from "./keepers.js";
+import { unlessOlderPeer } from "./refusals.js";
 
 /** @import { Receiver } from "../wrap.js" */
 /** @import { Caller } from "./caller.js" */
@@ -78,7 +79,9 @@ export async function deleteWraps(me, records, kid) {
 /** @param {Caller} me @param {Record[]} records with the same keepers @param {Receiver} to */
 async function sealBatch(me, records, to) {
   const [{ keepers }, enough] = [records[0], needed(records[0])];
-  const committed = await me.noted("records:OpenMine", idsOf(records));
+  const committed =
+    (await me.noted("records:OpenMineToPass", idsOf(records)).catch(unlessOlderPeer)) ??
+    (await me.noted("records:OpenMine", idsOf(records)));
   const released = await me.atVaults(keepers, enough, committed, (vault) => vault.releaseMany(committed.txId, me.kid));
   const own = grouped(released.flat(), (it) => it.record);
   const sealing = records.map(async (record) => {

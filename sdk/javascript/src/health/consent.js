@@ -146,7 +146,7 @@ async function handOnReferred(me, { grant, to }) {
       : Promise.reject(error);
   const keyless = [];
   for (const record of records.filter((it) => it.owner === grant.patient && inScope(grant, it))) {
-    const opened = await accessToShare(me, record.id, purpose).catch(unlessKeyless);
+    const opened = await accessToShare(me, record.id, purpose, grant.id).catch(unlessKeyless);
     if (opened) await storeWraps(me, opened, [await wrap(opened.dataKey, opened.record, receiver)], grant.id);
     else keyless.push(record);
   }

@@ -95,7 +95,7 @@ async function missing(me, records) {
 }
 
 /** @param {Caller} me @param {Record[]} records @returns {Promise<Map<string, Held>>} */
-async function holdersOf(me, records) {
+export async function holdersOf(me, records) {
   const asking = byKeepers(records).map(async (alike) => {
     const answers = await me.atVaults(alike[0].keepers, needed(alike[0]), undefined, async (vault) => ({
       org: vault.org,
@@ -114,7 +114,13 @@ async function expectations(me, records) {
   const live = grants.filter((it) => !it.revoked);
   return {
     readers: onceFor(
-      (record) => [record.owner, record.tags, live.map((grant) => inScope(grant, record))],
+      (record) => [
+        record.owner,
+        record.author,
+        record.version > 1,
+        record.tags,
+        live.map((grant) => inScope(grant, record)),
+      ],
       (record) => readersOf(me, record),
     ),
     custodians: onceFor(

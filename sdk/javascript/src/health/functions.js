@@ -19,7 +19,7 @@ export const FUNCTIONS = {
   },
   consent: {
     submit: "Grant Revoke EndAccess EndAccessFor RevokeInCircles Keep RevokeWithoutHome Amend Refer AcceptReferral EndReferral Request Approve Reject Link Unlink SetEmergency BreakGlass ReviewBreakGlass",
-    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks GetEmergency Custodians EmergencyUses Overdue Recipients RecipientsOf ListMine ListForMe",
+    evaluate: "Check Explain MayMessage GetReferral ListReferrals ListRequests ListLinks GetEmergency AwaitingReview Custodians EmergencyUses Overdue Recipients RecipientsOf ListMine ListForMe",
   },
   governance: {
     submit: "SetRetentionPolicy SetSeat StartCampaign AttestGoal ClaimReward EndCampaign",
@@ -41,6 +41,10 @@ export const FUNCTIONS = {
     submit: "Approve Begin Cancel Interrupt Finish Freeze Prepare Import Accept",
     evaluate: "Get LastEnded Patients Export Imported",
   },
+  office: {
+    submit: "Appoint Dismiss AddKeys Sign Open",
+    evaluate: "Get Records Written",
+  },
   passport: {
     submit: "NameIssuer EndIssuer Revoke",
     evaluate: "Issuers Revoked Suspended Lapsed",
@@ -50,7 +54,7 @@ export const FUNCTIONS = {
     evaluate: "Pools Joined Members Get Mine",
   },
   records: {
-    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
+    submit: "Add AddVersion Hide Unhide Retract Open OpenAndGet OpenMine OpenMany Browse OpenToPass OpenMineToPass Erase Derive SetRetention Hold ReleaseHold Withdraw RequestWithdrawal GrantWrite RevokeWrite Transfer AcceptTransfer MoveOn",
     evaluate: "Get History ListMine ListClosedTo ListForMe Tombstone Kept ListWritable Written ListWritten Authored ProveCustody",
   },
   research: {
@@ -79,16 +83,16 @@ export const ROUTES = [
   { route: {"argument":0,"by":"object","kind":"batch"}, names: "appointments:RunMatching appointments:SubmitMatching appointments:VerifyMatching appointments:GetBatch appointments:GetBatchPart appointments:GetResult" },
   { route: {"argument":0,"by":"object","kind":"match"}, names: "appointments:Accept appointments:Decline appointments:Release appointments:Confirm appointments:CheckIn appointments:Start appointments:Stop appointments:NoShow appointments:GetMatch appointments:DepositTerms" },
   { route: {"bookmark":1,"by":"ownHospital"}, names: "appointments:ListOpen appointments:ListFreeSlots" },
-  { route: {"bookmark":0,"by":"ownHospital"}, names: "appointments:ListMine appointments:ListMatches appointments:ListBookable appointments:ListVisits" },
-  { route: {"by":"own"}, names: "audit:ListMine audit:Mandate audit:EndMandate consent:Grant consent:Revoke consent:Explain consent:EndAccess consent:Keep consent:RevokeWithoutHome consent:Amend consent:Approve consent:Reject consent:ListRequests consent:Link consent:Unlink consent:ListLinks consent:SetEmergency consent:ListMine governance:Permissions identity:SetRecovery identity:VetoRecovery links:Share links:Revoke links:Mine records:Hide records:Unhide records:OpenMine records:ListMine records:ListClosedTo records:Kept records:GrantWrite records:RevokeWrite research:Accept research:Decline research:Withdraw telemetry:LinkDevice telemetry:ListLinks" },
-  { route: {"bookmark":0,"by":"all"}, names: "audit:ListMyActs audit:ListMandates consent:ListReferrals consent:ListForMe records:ListWritable telemetry:ListOpenAlerts" },
+  { route: {"bookmark":0,"by":"ownHospital"}, names: "appointments:ListMine appointments:ListMatches appointments:ListBookable appointments:ListVisits office:Written" },
+  { route: {"by":"own"}, names: "audit:ListMine audit:Mandate audit:EndMandate consent:Grant consent:Revoke consent:Explain consent:EndAccess consent:Keep consent:RevokeWithoutHome consent:Amend consent:Approve consent:Reject consent:ListRequests consent:Link consent:Unlink consent:ListLinks consent:SetEmergency consent:ListMine governance:Permissions identity:SetRecovery identity:VetoRecovery links:Share links:Revoke links:Mine records:Hide records:Unhide records:OpenMine records:OpenMineToPass records:ListMine records:ListClosedTo records:Kept records:GrantWrite records:RevokeWrite research:Accept research:Decline research:Withdraw telemetry:LinkDevice telemetry:ListLinks" },
+  { route: {"bookmark":0,"by":"all"}, names: "audit:ListMyActs audit:ListMandates consent:ListReferrals consent:AwaitingReview consent:ListForMe records:ListWritable telemetry:ListOpenAlerts" },
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
-  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf records:Retract records:Open records:OpenAndGet records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody" },
-  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient records:OpenMany records:Browse records:Written records:ListWritten" },
+  { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody" },
+  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Records records:OpenMany records:Browse records:Written records:ListWritten" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },
-  { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:BreakGlass identity:AddGuardian identity:ProveGuardianship records:Add" },
+  { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:BreakGlass identity:AddGuardian identity:ProveGuardianship office:Sign records:Add" },
   { route: {"argument":0,"by":"object","kind":"emergency"}, names: "consent:ReviewBreakGlass consent:GetEmergency" },
   { route: {"by":"all"}, names: "consent:EmergencyUses consent:Overdue identity:Wards" },
   { route: {"by":"ward"}, names: "identity:ActFor" },

@@ -5,6 +5,7 @@ import { custodianId, sealShare } from "../custody.js";
 import { CarecordError, hasCode, untrusted } from "../error.js";
 import { attempt, patiently } from "../wire/patience.js";
 import { inShares, join, kidOf, unwrap, wrap } from "../wrap.js";
+import { unlessOlderPeer } from "./refusals.js";
 import { verified } from "./registration.js";
 
 /** @import { Bytes } from "../bytes.js" */
@@ -16,13 +17,16 @@ import { verified } from "./registration.js";
 /** @import { Purpose, Recipient, Record } from "./model.js" */
 /** @typedef {{ record: Record, dataKey: Bytes, committed: Committed }} Access a data key, and the transaction by which one has it */
 /** @typedef {Omit<Access, "committed"> & { committed?: Committed }} Keyed the same without a transaction to wait for */
+/** @typedef {{ referral?: string }} Passing says that a key is only passed on */
 
 /** How many of a record's keepers open it. @param {Record} record */
 export const needed = (record) => Math.min(record.keepers.length, NEEDED);
 
-/** Submits the attempt to open a record; a refusal is on the ledger, as a permit is. @param {Caller} me @param {string} id @param {Purpose} purpose */
-export async function permitted(me, id, purpose) {
-  const committed = await me.noted("records:OpenAndGet", id, purpose);
+/** Submits the attempt to open a record; a refusal is on the ledger, as a permit is. @param {Caller} me @param {string} id @param {Purpose} purpose @param {Passing} [passing] */
+export async function permitted(me, id, purpose, passing) {
+  const passed =
+    passing && (await me.noted("records:OpenToPass", id, purpose, passing.referral).catch(unlessOlderPeer));
+  const committed = passed ?? (await me.noted("records:OpenAndGet", id, purpose));
   /** @type {Record | null} */
   const record = committed.answer.record;
   if (record?.id === id) return { record, committed };
@@ -45,9 +49,9 @@ export function noKey() {
   });
 }
 
-/** `isLacking`: a keeper that is there has no share for the caller. @param {Caller} me @param {string} id @param {Purpose} purpose @returns {Promise<Access & { isLacking: boolean }>} */
-export async function access(me, id, purpose) {
-  const { record, committed } = await permitted(me, id, purpose);
+/** `isLacking`: a keeper that is there has no share for the caller. @param {Caller} me @param {string} id @param {Purpose} purpose @param {Passing} [passing] @returns {Promise<Access & { isLacking: boolean }>} */
+export async function access(me, id, purpose, passing) {
+  const { record, committed } = await permitted(me, id, purpose, passing);
   let isLacking = false;
   const lacking = () => {
     isLacking = true;
@@ -66,14 +70,19 @@ export async function access(me, id, purpose) {
   return { record, dataKey, committed, isLacking };
 }
 
-/** The same for who hands the key on: more than one peer must name the vaults that keep it. @param {Caller} me @param {string} id @param {Purpose} purpose */
-export async function accessToShare(me, id, purpose) {
-  const [opened, agreed] = [await access(me, id, purpose), await me.agreed.records.get(id, purpose)];
-  if (`${agreed.keepers}` !== `${opened.record.keepers}`)
-    throw untrusted("a peer names other keepers of the record than others do");
+/** The same for who hands the key on. @param {Caller} me @param {string} id @param {Purpose} purpose @param {string} [referral] */
+export async function accessToShare(me, id, purpose, referral) {
+  const opened = await access(me, id, purpose, { referral });
+  await checkKeepers(me, opened.record, purpose);
+  return opened;
+}
+
+/** More than one peer must name the vaults that get shares. @param {Caller} me @param {Record} record @param {Purpose} purpose */
+export async function checkKeepers(me, { id, keepers }, purpose) {
+  const agreed = await me.agreed.records.get(id, purpose);
+  if (`${agreed.keepers}` !== `${keepers}`) throw untrusted("a peer names other keepers of the record than others do");
   const { home, router } = me.gateway;
   if (home && agreed.owner !== me.id) await router?.locator.checkOnlyOn(me.gateway.on(), home, id);
-  return opened;
 }
 
 /**

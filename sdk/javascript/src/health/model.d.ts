@@ -4,7 +4,7 @@ export interface Contracts {
   records: {
     /** Adds a record for a patient. For patient, practitioner. */
     add(record: NewRecord): Promise<Record>;
-    /** Adds the next version of a record. For patient, practitioner. */
+    /** Adds the next version of a record. For patient, practitioner, auditor. */
     addVersion(version: NewVersion): Promise<Record>;
     /** Hides a record from everyone but the caller. For patient. */
     hide(recordId: string): Promise<void>;
@@ -22,6 +22,10 @@ export interface Contracts {
     openMany(patientId: string, recordIds: string[], purpose: Purpose): Promise<OpenResult[]>;
     /** Logs an attempt to read the titles and other metadata of a patient's records. For patient, practitioner, insurer, researcher. */
     browse(patientId: string, purpose: Purpose): Promise<ListAccess>;
+    /** Works like OpenAndGet, and is logged as passing on a key for the patient, a guardian, the author or the sender of a new referral. For patient, practitioner, insurer, researcher. */
+    openToPass(recordId: string, purpose: Purpose, referralId?: string): Promise<Attempt>;
+    /** Works like OpenMine, and is logged as passing on keys. For patient. */
+    openMineToPass(recordIds: string[]): Promise<void>;
     /** Returns a record's entry to a caller who could open it. For patient, practitioner, insurer, researcher. */
     get(recordId: string, purpose: Purpose): Promise<Record>;
     /** Returns a record's versions, oldest first, to a caller who could open it. For patient, practitioner, insurer, researcher. */
@@ -38,17 +42,17 @@ export interface Contracts {
     derive(recordId: string, sourceId: string): Promise<void>;
     /** Returns the tombstone of an erased record. For any member. */
     tombstone(recordId: string): Promise<Tombstone>;
-    /** Sets a record's retention category and the end of its retention. For hospital-admin. */
+    /** Sets a record's retention category and the end of its retention. For hospital-admin, auditor. */
     setRetention(retention: NewRetention): Promise<Retention>;
     /** Returns a record's retention period and legal holds to its patient. For patient. */
     kept(recordId: string): Promise<Kept>;
-    /** Places a legal hold on a record, which lasts once a second organisation has submitted the same values. For hospital-admin, regulator. */
+    /** Places a legal hold on a record, which lasts once a second organisation has submitted the same values. For hospital-admin, regulator, auditor. */
     hold(recordId: string, order: string): Promise<LegalHold>;
-    /** Releases a legal hold, once every holding organisation has called it. For hospital-admin, regulator. */
+    /** Releases a legal hold, once every holding organisation has called it. For hospital-admin, regulator, auditor. */
     releaseHold(recordId: string, order: string): Promise<LegalHold>;
-    /** Closes a record that was filed under the wrong patient to everybody, that patient included. For practitioner, hospital-admin. */
+    /** Closes a record that was filed under the wrong patient to everybody, that patient included. For practitioner, hospital-admin, auditor. */
     withdraw(recordId: string): Promise<void>;
-    /** Lets a second person withdraw a retained record within 7 days. For practitioner, hospital-admin. */
+    /** Lets a second person withdraw a retained record within 7 days. For practitioner, hospital-admin, auditor. */
     requestWithdrawal(recordId: string): Promise<void>;
     /** Lists the patients who allow the caller to add records. For practitioner. */
     listWritable(after: string, limit: number): Promise<Page<string>>;
@@ -126,7 +130,9 @@ export interface Contracts {
     reviewBreakGlass(emergencyId: string, outcome: ("justified" | "unjustified")): Promise<Emergency>;
     /** Returns a break-glass access to the people concerned. For patient, practitioner, auditor. */
     getEmergency(emergencyId: string): Promise<Emergency>;
-    /** Lists the custodians of one of the caller's records, or none if its patient forbids break-glass access. For patient, practitioner. */
+    /** Lists the unreviewed emergencies that the caller may review, or that concern a records officer's patients. For auditor. */
+    awaitingReview(after: string, limit: number): Promise<Page<Emergency>>;
+    /** Lists the custodians of one of the caller's records, or none if its patient forbids break-glass access. For patient, practitioner, auditor. */
     custodians(recordId: string): Promise<Custodian[]>;
     /** Lists when a practitioner used break-glass access in the last seven days, without the patients. For auditor. */
     emergencyUses(subjectId: string): Promise<number[]>;
@@ -134,7 +140,7 @@ export interface Contracts {
     overdue(subjectId: string): Promise<string[]>;
     /** Lists the readers for whom the data key of a patient's new record must be wrapped. For patient, practitioner. */
     recipients(patientId: string, tags: string[]): Promise<Recipient[]>;
-    /** Lists the readers for whom the data key of one of the caller's records must be wrapped. For patient, practitioner. */
+    /** Lists the readers for whom the data key of one of the caller's records must be wrapped. For patient, practitioner, auditor. */
     recipientsOf(recordId: string): Promise<Recipient[]>;
     /** Lists the caller's grants. For patient. */
     listMine(after: string, limit: number): Promise<Page<Grant>>;
@@ -602,6 +608,24 @@ export interface Contracts {
     import(patientId: string, rows: StateRow[]): Promise<void>;
     /** On the destination: closes the import for a round, if the state has this digest. For hospital-admin. */
     accept(patientId: string, round: number, digest: string): Promise<void>;
+  };
+  office: {
+    /** Names one of the caller's auditors as a records officer, or approves one that another hospital has named. For hospital-admin. */
+    appoint(subjectId: string): Promise<Officer>;
+    /** Ends the appointment of one of the caller's records officers. For hospital-admin. */
+    dismiss(subjectId: string): Promise<void>;
+    /** Registers a records key, or gives officers their encrypted copies. For auditor. */
+    addKeys(keys: OfficeKeys): Promise<Office>;
+    /** Returns the caller's records office. For auditor, hospital-admin. */
+    get(): Promise<Office>;
+    /** Signs a request to open a patient's records, which takes two officers and lasts 7 days. For auditor. */
+    sign(request: NewOfficeRequest): Promise<OfficeRequest>;
+    /** Opens the versions of a record that the caller's hospital wrote, under a request that two officers have signed. For auditor. */
+    open(recordId: string, requestId: string): Promise<CustodyAccess>;
+    /** Lists a patient's records: all for their hospital, and for others those that they wrote or that the given order holds. For auditor, hospital-admin, regulator. */
+    records(patientId: string, after: string, limit: number, order?: string): Promise<Page<FiledRecord>>;
+    /** Lists the records whose current version the caller's hospital wrote. For auditor. */
+    written(after: string, limit: number): Promise<Page<Record>>;
   };
   passport: {
     /** Authorises a practitioner of the caller's hospital to issue health credentials. For hospital-admin. */
@@ -1203,6 +1227,13 @@ export type Custody = {
   size: number;
   version: number;
 };
+export type CustodyAccess = {
+  at: number;
+  reader: string;
+  record: Record;
+  request: string;
+  versions: Version[];
+};
 export type DecidedYear = {
   decisions: PastDecision[];
   sums: Sums;
@@ -1329,6 +1360,12 @@ export type Fairness = {
   matched: number;
   requests: number;
 };
+export type FiledRecord = {
+  hold?: LegalHold | null;
+  kept: Kept;
+  record: Record;
+  written: number[];
+};
 export type FilingCheck = {
   claim?: Claim | null;
   effect: Effect;
@@ -1385,6 +1422,7 @@ export type Grant = {
   verbs: Verb[];
 };
 export type Grantee = { subject: string } | { org: string } | { org: string; role: Role } | { group: string };
+export type Ground = "court-order" | "subject-access" | "correction" | "lost-keys";
 export type Guardian = {
   accepted?: number | null;
   approvedBy?: string | null;
@@ -1463,6 +1501,12 @@ export type Keep = "DUO:0000015" | "DUO:0000018" | "DUO:0000019" | "DUO:0000020"
 export type Kept = {
   holds: LegalHold[];
   until?: number | null;
+};
+export type KeyCopy = {
+  kid: string;
+  officer: string;
+  officerKid: string;
+  sealed: string;
 };
 export type KeyRegistration = {
   key: string;
@@ -1758,6 +1802,12 @@ export type NewObject = {
   root: string;
   size: number;
 };
+export type NewOfficeRequest = {
+  ground: Ground;
+  patient: string;
+  reason: string;
+  records: string[];
+};
 export type NewPaymentPlan = {
   claims: string[];
   count: number;
@@ -1928,6 +1978,26 @@ export type Object = {
   owner: string;
   placed: NewObject;
   replicas: Replica[];
+};
+export type Office = {
+  copies: KeyCopy[];
+  keys: string[];
+  officers: Officer[];
+};
+export type OfficeKeys = {
+  copies: KeyCopy[];
+  registration?: KeyRegistration | null;
+};
+export type OfficeRequest = {
+  at: number;
+  id: string;
+  signers: string[];
+  terms: NewOfficeRequest;
+  used: boolean;
+};
+export type Officer = {
+  approvedBy?: string | null;
+  subject: string;
 };
 export type OpenAlert = {
   alert: Alert;

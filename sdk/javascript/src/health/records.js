@@ -1,8 +1,8 @@
 // Records: sealed and stored, listed, opened and verified, hidden, erased.
 
 import { checkCard } from "../card.js";
-import { joinReleased } from "../custody.js";
-import { hasCode, invalid, untrusted } from "../error.js";
+import { isOffice } from "../custody.js";
+import { hasCode, invalid } from "../error.js";
 import { attempt } from "../wire/patience.js";
 import { openMany } from "./batches.js";
 import { mendCard, storeCard, withCards } from "./cards.js";
@@ -10,7 +10,8 @@ import { deleteWraps, sealChart } from "./chart.js";
 import { decrypted, sealedOf } from "./contents.js";
 import { all } from "./contracts.js";
 import { deliver, deliverAside } from "./delivery.js";
-import { access, accessToShare, handOut, needed, pairs, permitted } from "./keepers.js";
+import { reclaimKeys, withEmergencyShares } from "./emergency.js";
+import { access, accessToShare, handOut, permitted } from "./keepers.js";
 import { ABSENT, STATE, unlessAbsent } from "./refusals.js";
 import { storeRecord } from "./storing.js";
 
@@ -72,6 +73,9 @@ export class Records {
       return deliver(me, await (purpose === "PATRQT" ? all(listMine) : all(listForMe, purpose)), purpose);
     });
   }
+
+  /** Fetches the keys of a ward's earlier records for their guardian. Returns the ids of those that stay closed. @param {string} ward */
+  reclaimKeys = (ward) => this.#me.operation((caller) => caller.forPatient(ward, (me) => reclaimKeys(me, ward)));
 
   /** @param {Record[]} records @param {Purpose} purpose */
   withCards = (records, purpose) => withCards(this.#me, records, purpose);
@@ -152,26 +156,16 @@ export class Records {
     return opened;
   }
 
-  /** Opens a record with the first two custodians' shares whose key decrypts it. @param {string} id */
+  /** @param {string} id */
   async #inEmergency(id) {
-    const me = this.#me;
-    const { record, committed } = await permitted(me, id, "ETREAT");
-    const shares = await me.atVaults(record.keepers, needed(record), committed, (vault) =>
-      vault.release("ReleaseShare", id, me.kid, committed.txId),
-    );
-    const sealed = await sealedOf(me, record);
-    for (const two of pairs(shares)) {
-      const open = async () => decrypted(await joinReleased(two, record, me.keys[0], committed.txId), record, sealed);
-      const content = await attempt(open);
-      if (content) return { record, content, txId: committed.txId };
-    }
-    throw untrusted("the custodians' shares do not belong together");
+    const { record, content, committed } = await withEmergencyShares(this.#me, await permitted(this.#me, id, "ETREAT"));
+    return { record, content, txId: committed.txId };
   }
 }
 
 /** @param {Caller} me @param {Record} record */
 const readersOf = async (me, { id, owner }) =>
-  (await me.agreed.consent.recipientsOf(id)).filter(({ subject }) => subject !== owner);
+  (await me.agreed.consent.recipientsOf(id)).filter(({ subject }) => subject !== owner && !isOffice(subject));
 
 /** Changes the ledger, unless it says so already. @param {Caller} me @param {Record} record @param {boolean} hidden */
 async function setHidden(me, { id }, hidden) {

@@ -28,6 +28,7 @@ impl Deed {
     fn of(entry: &Entry) -> Self {
         let (interaction, resource, operation) = match entry.act {
             Act::Open if entry.is_of_list() => ("read", "List", None),
+            Act::Open if entry.is_key_passing() => ("operation", "DocumentReference", None),
             Act::Open => ("read", "DocumentReference", None),
             Act::Add => ("create", "DocumentReference", Some("CREATE")),
             Act::AddVersion => ("update", "DocumentReference", Some("UPDATE")),
@@ -77,6 +78,11 @@ pub fn audit_event(entry: &Entry, channel: &str) -> Value {
     });
     if entry.is_unjustified() {
         event["outcomeDesc"] = json!("a review found the emergency access unjustified");
+    } else if let Some(ground) = entry.ground() {
+        event["outcomeDesc"] =
+            json!(format!("by a records office, on the ground {}", ground.as_str()));
+    } else if entry.is_key_passing() {
+        event["outcomeDesc"] = json!("the record's key was passed on");
     } else if !permitted {
         event["outcomeDesc"] = json!("no consent, or no such record");
     }

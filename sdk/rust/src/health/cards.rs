@@ -34,7 +34,7 @@ impl Person {
 
     /// Gives a record its first card, as its patient or as its author who may open it; another one only as its patient.
     pub async fn set_card(&self, record: &Id, card: &Card, purpose: Purpose) -> Result<(), Error> {
-        let access = self.open_to_share(record, purpose).await?;
+        let access = self.open_to_share(record, purpose, "").await?;
         self.check_message(&access.record.owner, Some(card)).await?;
         let sealed = Bytes::from(card.seal(&access.key, binding(&access.record))?);
         persist(|| self.store_sealed_card(&access.record, sealed.clone(), &access.tx_id)).await
@@ -153,7 +153,7 @@ impl Person {
 }
 
 /// What each two shares give, and what is whole already.
-fn wholes(shares: &[&Wrap]) -> impl Iterator<Item = Wrap> {
+pub(super) fn wholes(shares: &[&Wrap]) -> impl Iterator<Item = Wrap> {
     shares.iter().enumerate().flat_map(|(at, one)| {
         let joined = shares[at + 1..].iter().filter_map(|other| wrap::join(one, other).ok());
         joined.chain((one.share == 0).then(|| (*one).clone()))

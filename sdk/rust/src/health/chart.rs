@@ -1,7 +1,7 @@
 //! A patient's data keys, many at a time: sealed to a reader's key, or deleted (decision 27).
 //!
 //! ```text
-//! what the vaults lack ──► records:OpenMine ──► shares released ──► wrapped anew ──► shares stored
+//! what the vaults lack ──► records:OpenMineToPass ──► shares released ──► wrapped anew ──► shares stored
 //! ```
 //!
 //! A record with which anything is amiss is left to the way of single records, which mends it or names the cause.
@@ -124,7 +124,12 @@ impl Person {
     /// Opens records by one transaction; for each its key, if all keepers that answer have a good share.
     async fn data_keys(&self, records: &[Record]) -> Result<Vec<Option<DataKey>>, Error> {
         let ids = Vec::from_iter(records.iter().map(|record| &record.id));
-        let ((), tx_id) = &self.submit_noted("records:OpenMine", [json(&ids)]).await?;
+        let ((), tx_id) = &match self.submit_noted("records:OpenMineToPass", [json(&ids)]).await {
+            Err(error) if error.is_of_older_peer() => {
+                Box::pin(self.submit_noted("records:OpenMine", [json(&ids)])).await?
+            }
+            opened => opened?,
+        };
         let released = at_keepers(records, |keeper| async move {
             self.known_at(keeper, tx_id).await?;
             let wraps = self.vault(keeper)?.release_many(tx_id, self.kid().as_str()).await?;

@@ -50,16 +50,26 @@ impl Person {
         &self,
         record: &Id,
         purpose: Purpose,
-        mut sink: impl io::Write,
+        sink: impl io::Write,
     ) -> Result<(Record, String), Error> {
         let Access { record, key, tx_id } = self.access(record, purpose).await?;
-        let mut seen = committing(&key);
+        self.verified_content(&record, &key, sink).await.map(|()| (record, tx_id))
+    }
+
+    /// Decrypts a record into `sink`, and then compares it with the ledger's commitment.
+    pub(super) async fn verified_content(
+        &self,
+        record: &Record,
+        key: &DataKey,
+        mut sink: impl io::Write,
+    ) -> Result<(), Error> {
+        let mut seen = committing(key);
         let take = |piece: &[u8]| {
             seen.update(piece);
             sink.write_all(piece)
         };
-        Box::pin(self.stream_content(&record, &key, take)).await?;
-        if committed(seen) == record.commitment { Ok((record, tx_id)) } else { Err(OTHER_CONTENT) }
+        Box::pin(self.stream_content(record, key, take)).await?;
+        if committed(seen) == record.commitment { Ok(()) } else { Err(OTHER_CONTENT) }
     }
 
     /// Decrypts a record into `sink`. If a vault fails midway, another organisation's continues where it stopped.

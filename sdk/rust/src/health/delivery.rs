@@ -30,6 +30,8 @@ const REPAIRS_MAX: usize = 100;
 /// For each vault that answered, and each record, who has a share there.
 type Holders<'a> = BTreeMap<&'a MspId, BTreeMap<String, Vec<KeyHolder>>>;
 
+type ReadersKey = ([Id; 2], Vec<Id>, Vec<bool>);
+
 /// What the comparison found.
 #[derive(Default)]
 struct Missing {
@@ -46,8 +48,8 @@ struct Missing {
 struct Expected {
     /// The caller's grants, as patient.
     grants: Vec<Grant>,
-    /// By patient, tags, and which of these grants cover the record.
-    readers: BTreeMap<(Id, Vec<Id>, Vec<bool>), Vec<Recipient>>,
+    /// By patient, author, tags, and which of these grants cover the record.
+    readers: BTreeMap<ReadersKey, Vec<Recipient>>,
     /// By patient and keepers.
     custodians: BTreeMap<(Id, Vec<MspId>), Vec<Custodian>>,
 }
@@ -119,10 +121,37 @@ impl Person {
         own
     }
 
-    async fn missing(&self, records: &[Record]) -> Result<Missing, Error> {
+    /// Those records whose current version has too few shares for each of these keys. Nothing is opened.
+    ///
+    /// Vaults tell this only to the patient, a guardian, the author, or an officer about the records keys.
+    pub async fn without_shares(
+        &self,
+        records: &[Record],
+        kids: &[Kid],
+    ) -> Result<Vec<Record>, Error> {
+        let mut lacking = Vec::new();
+        for (me, records) in self.by_channel(records).await? {
+            let holders = me.key_holders(&records).await?;
+            let opens = |record: &Record, kid: &Kid| {
+                let shares =
+                    Held::of(record, &holders).0.iter().filter(|it| has(it.1, kid)).count();
+                shares >= record.keepers.len().min(NEEDED.into())
+            };
+            lacking.extend(
+                records.iter().filter(|it| !kids.iter().any(|kid| opens(it, kid))).cloned(),
+            );
+        }
+        Ok(lacking)
+    }
+
+    async fn key_holders<'a>(&self, records: &'a [Record]) -> Result<Holders<'a>, Error> {
         let ask =
             |keeper| async move { self.vault(keeper)?.holders(kept_by(keeper, records)).await };
-        let holders = at_keepers(records, ask).await?;
+        at_keepers(records, ask).await
+    }
+
+    async fn missing(&self, records: &[Record]) -> Result<Missing, Error> {
+        let holders = self.key_holders(records).await?;
         let (mut expected, mut missing) = (Expected::default(), Missing::default());
         if records.iter().any(|record| record.owner == self.id) {
             expected.grants = self.my_grants().await?;
@@ -211,8 +240,11 @@ impl Person {
 impl Expected {
     async fn readers_of(&mut self, me: &Person, record: &Record) -> Result<&[Recipient], Error> {
         let facts = Facts::from(record);
-        let covering = Vec::from_iter(self.grants.iter().map(|it| in_scope(&it.scope, &facts)));
-        Ok(match self.readers.entry((record.owner.clone(), record.tags.clone(), covering)) {
+        let mut covering = Vec::from_iter(self.grants.iter().map(|it| in_scope(&it.scope, &facts)));
+        // The author decides the records office, and a later version may have another author.
+        covering.push(record.version > 1);
+        let people = [record.owner.clone(), record.author.clone()];
+        Ok(match self.readers.entry((people, record.tags.clone(), covering)) {
             Entry::Occupied(known) => known.into_mut().as_slice(),
             Entry::Vacant(new) => {
                 new.insert(me.about("consent:RecipientsOf", record).await?).as_slice()

@@ -69,11 +69,23 @@ impl Person {
     /// Opens a record of a patient for whom the caller broke the glass.
     pub async fn open_in_emergency(&self, record: &Id) -> Result<Opened, Error> {
         let (record, tx_id) = self.permitted(record, Purpose::EmergencyTreatment).await?;
-        self.at(&record.owner).await?.open_by_custodians(&record, &tx_id).await
+        let (me, record, tx_id) = (&*self.at(&record.owner).await?, &record, &tx_id);
+        let open = |key| async move {
+            opened(
+                Access { record: record.clone(), key, tx_id: tx_id.clone() },
+                &me.sealed(record).await?,
+            )
+        };
+        me.with_emergency_shares(record, tx_id, open).await
     }
 
-    /// Opens a record with the first two custodians' shares whose key decrypts it.
-    async fn open_by_custodians(&self, record: &Record, tx_id: &str) -> Result<Opened, Error> {
+    /// Calls `decrypt` with the key of each two custodians' shares, until one is authentic.
+    pub(super) async fn with_emergency_shares<T, F: Future<Output = Result<T, Error>>>(
+        &self,
+        record: &Record,
+        tx_id: &str,
+        decrypt: impl Fn(DataKey) -> F,
+    ) -> Result<T, Error> {
         let kid = self.kid();
         let ask = |custodian| {
             let kid = kid.as_str();
@@ -83,23 +95,16 @@ impl Person {
             }
         };
         let mut asked: FuturesUnordered<_> = record.keepers.iter().map(ask).collect();
-        let (mut shares, mut failure, mut sealed) = (Vec::<Wrap>::new(), None, None);
+        let (mut shares, mut failures) = (Vec::<Wrap>::new(), Vec::new());
         while let Some(answer) = asked.next().await {
-            let Ok(share) = answer.map_err(|error| failure = Some(error)) else { continue };
+            let Ok(share) = answer.map_err(|error| failures.push(error)) else { continue };
             for other in &shares {
                 let two = [other.clone(), share.clone()];
                 let joined = join_unverified(&two, of(record), &self.encryption, tx_id);
                 let Some(key) = joined.ok().and_then(|it| DataKey::from_bytes(&it)) else {
                     continue;
                 };
-                let sealed = match &sealed {
-                    Some(sealed) => sealed,
-                    None => sealed.insert(self.sealed(record).await?),
-                };
-                match opened(
-                    Access { record: record.clone(), key, tx_id: tx_id.to_owned() },
-                    sealed,
-                ) {
+                match decrypt(key).await {
                     Err(Error::Seal(seal::Error::NotAuthentic)) => {}
                     opened => return opened,
                 }
@@ -107,7 +112,10 @@ impl Person {
             shares.push(share);
         }
         let apart = Error::Untrusted("the custodians' shares do not belong together");
-        Err(failure.unwrap_or(apart))
+        // One vault's refusal must not hide the outage of another, unless too few are left to make a key.
+        let refusals = failures.iter().filter(|it| it.is_denied()).count();
+        let is_refused = record.keepers.len() - refusals < NEEDED.into();
+        Err(failures.into_iter().max_by_key(|it| it.is_denied() == is_refused).unwrap_or(apart))
     }
 
     /// Sets what an emergency opens of the caller. If nothing, the custodians' shares of all records are deleted; if something

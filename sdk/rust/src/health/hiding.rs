@@ -56,7 +56,7 @@ impl Person {
         if readers.is_empty() {
             return Ok(());
         }
-        let opened = match self.open_to_share(&record.id, Purpose::PatientRequest).await {
+        let opened = match self.open_to_share(&record.id, Purpose::PatientRequest, "").await {
             // The patient has lost her own key to it. The record is visible again, and its author's client delivers the keys.
             Err(Error::NoKey { .. }) => return Ok(()),
             opened => opened?,

@@ -245,7 +245,7 @@ impl Person {
     ///
     /// For an owner whose vaults were restored from old backups, or an author who may read the record. What is there stays.
     pub async fn repair_wraps(&self, record: &Id, purpose: Purpose) -> Result<(), Error> {
-        let access = self.access(record, purpose).await?;
+        let access = self.open_to_share(record, purpose, "").await?;
         let me = &*self.at(&access.record.owner).await?;
         let at = access.record.keepers.iter().collect();
         let version = (&access.record, &access.key);

@@ -122,12 +122,26 @@ impl Person {
     ) -> Result<(Record, String), Error> {
         let args = [record.to_string(), purpose.as_str().to_owned()];
         match self.submit_noted("records:OpenAndGet", args.clone()).await {
-            Ok((Attempt { record: Some(record), .. }, tx_id)) => Ok((record, tx_id)),
-            Ok((_, tx_id)) => Err(Error::Denied { tx_id }),
             Err(error) if error.is_of_older_peer() => {
                 Box::pin(self.permitted_in_two_calls(args)).await
             }
-            Err(error) => Err(error),
+            attempt => unless_denied(attempt?),
+        }
+    }
+
+    /// The same for a key that is only passed on. `referral` may be empty.
+    pub(super) async fn permitted_to_pass(
+        &self,
+        record: &Id,
+        purpose: Purpose,
+        referral: &str,
+    ) -> Result<(Record, String), Error> {
+        let args = [record.as_str(), purpose.as_str(), referral].map(str::to_owned);
+        match self.submit_noted("records:OpenToPass", args).await {
+            Err(error) if error.is_of_older_peer() => {
+                Box::pin(self.permitted(record, purpose)).await
+            }
+            attempt => unless_denied(attempt?),
         }
     }
 
@@ -158,6 +172,13 @@ impl Person {
             Ok(Wrap { recipient_id: recipient.subject.to_string(), ..wrapped })
         };
         wraps_for(&record.owner, &recipients, wrap_one)
+    }
+}
+
+fn unless_denied((attempt, tx_id): (Attempt, String)) -> Result<(Record, String), Error> {
+    match attempt.record {
+        Some(record) => Ok((record, tx_id)),
+        None => Err(Error::Denied { tx_id }),
     }
 }
 

@@ -57,7 +57,7 @@ impl Person {
             return Ok(closed);
         }
         for record in self.seal_chart(&self.agreed_chart().await?, &self.own_key()).await? {
-            match self.access(&record.id, Purpose::PatientRequest).await {
+            match self.open_to_share(&record.id, Purpose::PatientRequest, "").await {
                 Err(Error::NoKey { record: id }) => {
                     closed.extend((record.status == RecordStatus::Active).then_some(id));
                 }

@@ -18,7 +18,7 @@ use crate::Error;
 use crate::effect::persist;
 
 /// Records whose keys are handed on at the same time.
-const RECORDS_AT_ONCE: usize = 8;
+pub(super) const RECORDS_AT_ONCE: usize = 8;
 
 impl Person {
     /// Wraps to the person whom a grant permits to read the data keys of the records that it covers now.
@@ -68,7 +68,7 @@ impl Person {
             return None;
         }
         let opened = stream::iter(named)
-            .map(|record| self.open_to_share(record, Purpose::PatientRequest))
+            .map(|record| self.open_to_share(record, Purpose::PatientRequest, ""))
             .buffer_unordered(RECORDS_AT_ONCE)
             .try_collect();
         futures::try_join!(self.agreed_subject(subject), opened).ok()
@@ -100,7 +100,7 @@ impl Person {
         if newest.version == *version {
             return handed_on;
         }
-        self.hand_on(&self.open_to_share(id, own).await?, to, "").await
+        self.hand_on(&self.open_to_share(id, own, "").await?, to, "").await
     }
 
     /// Opens each of `records` for the caller's `own` purpose, and hands its key on to `reader`.
@@ -114,7 +114,8 @@ impl Person {
         (reader, referral): (&PublicSubject, &str),
     ) -> Result<Vec<Id>, Error> {
         let hand_on = async |record: &Record| {
-            self.hand_on(&self.open_to_share(&record.id, own).await?, reader, referral).await
+            self.hand_on(&self.open_to_share(&record.id, own, referral).await?, reader, referral)
+                .await
         };
         let mut handed_on = stream::iter(records).map(hand_on).buffered(RECORDS_AT_ONCE);
         let mut keyless = Vec::new();
@@ -132,8 +133,9 @@ impl Person {
         &self,
         record: &Id,
         purpose: Purpose,
+        referral: &str,
     ) -> Result<Access, Error> {
-        let (record, tx_id) = self.permitted(record, purpose).await?;
+        let (record, tx_id) = self.permitted_to_pass(record, purpose, referral).await?;
         let key = self.released(&record, &tx_id);
         let (key, ()) = futures::try_join!(key, self.check_keepers(&record, purpose))?;
         Ok(Access { record, key, tx_id })

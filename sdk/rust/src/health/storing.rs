@@ -14,6 +14,7 @@ use bytes::Bytes;
 use carecord_health::consent::Recipient;
 use carecord_health::error::{ABSENT, STATE, TAKEN};
 use carecord_health::ids::{ContentId, Id, MspId};
+use carecord_health::keys::{is_office, office_id};
 use carecord_health::model::{Record, RecordStatus};
 use carecord_health::records::{NewRecord, NewVersion};
 use carecord_health::vocabulary::Purpose;
@@ -162,7 +163,7 @@ impl Person {
         Box::pin(me.commit_version(("records:Add", json(&new)), &upload.key, readers, card)).await
     }
 
-    /// Stores the next version of a record, sealed under a key of its own; the earlier one cannot be opened any more.
+    /// Stores the next version of a record, sealed under a key of its own; only a records office can still open the earlier one.
     ///
     /// Idempotent for a caller who may read the record: if the next version has this content already, that one is finished.
     pub async fn add_version(&self, record: &Record, content: &[u8]) -> Result<Record, Error> {
@@ -192,7 +193,8 @@ impl Person {
         card: Option<&Card>,
     ) -> Result<Record, Error> {
         // Owner and author also learn who was granted this very record.
-        let readers = match [&record.owner, &record.author].contains(&&self.id) {
+        let mut readers: Vec<Recipient> = match [&record.owner, &record.author].contains(&&self.id)
+        {
             true => {
                 self.at(&record.owner)
                     .await?
@@ -201,6 +203,21 @@ impl Person {
             }
             false => self.recipients(&record.owner, &record.tags).await?,
         };
+        // Only the writer's own hospital has custody of the new version.
+        let own = MspId::new(self.gateway().signer().msp_id()).filter(|_| record.owner != self.id);
+        readers.retain(|it| {
+            !is_office(&it.subject) || own.as_ref().is_some_and(|own| office_id(own) == it.subject)
+        });
+        self.next_version_for(readers, record, content, card).await
+    }
+
+    pub(super) async fn next_version_for(
+        &self,
+        readers: Vec<Recipient>,
+        record: &Record,
+        content: &[u8],
+        card: Option<&Card>,
+    ) -> Result<Record, Error> {
         let me = &*self.at(&record.owner).await?;
         let key = DataKey::random()?;
         let binding = Binding { record_id: record.id.as_str(), version: record.version + 1 };
@@ -287,7 +304,7 @@ impl Person {
     }
 
     /// Before the commit only the gateway vouches for the keepers. It must not get enough shares into one vault to open a wrap.
-    async fn check_endorsed_keepers(&self, record: &Record) -> Result<(), Error> {
+    pub(super) async fn check_endorsed_keepers(&self, record: &Record) -> Result<(), Error> {
         let is_sound = match record.keepers.len() {
             1 => self.agreed::<Vec<IgnoredAny>>("identity:Orgs", &[]).await?.len() == 1,
             count => BTreeSet::from_iter(&record.keepers).len() == count,

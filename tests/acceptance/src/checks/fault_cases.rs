@@ -35,10 +35,6 @@ const DURABILITY: [&str; 7] = [
     "stopped-backup-stays-for-ever",
 ];
 
-/// The cases of `faults/custody` that fail. `docs/gaps.md` lists their causes.
-const KNOWN_GAPS: [&str; 2] =
-    ["guardian-of-unconscious-patient-reads-nothing", "who-looked-lists-records-nobody-read"];
-
 macro_rules! cases {
     ($name:literal, $group:literal, $directory:literal, $count:literal) => {
         Check {
@@ -54,7 +50,7 @@ pub(super) const CHECKS: &[Check] = &[
     cases!("faults-access", "access", "faults/access", 19),
     cases!("faults-chart", "chart", "faults/chart", 41),
     cases!("faults-claims", "claims", "faults/claims", 28),
-    cases!("faults-custody", "access", "faults/custody", 7),
+    cases!("faults-custody", "access", "faults/custody", 9),
     cases!("faults-fabric", "fabric", "faults/fabric", 4),
     cases!("faults-manual", "manual", "faults/manual", 2),
     cases!("faults-operations", "operations", "faults/operations", 9),
@@ -76,8 +72,6 @@ async fn run(context: &Context, directory: &str, cases_min: usize) -> Outcome<Fi
         Err(missing) => return Ok(left_out(&missing)),
     };
     let cases = cases_in(&directory).map_err(|error| Failure::file(&directory, &error))?;
-    let (gaps, cases): (Vec<_>, Vec<_>) =
-        cases.into_iter().partition(|case| KNOWN_GAPS.iter().any(|it| case.ends_with(it)));
     let dir = context.work.join("network");
     let network = |args: &[&str]| {
         Program::new(&context.binary).args(["network"]).args(args).env("CARECORD_DIR", &dir)
@@ -98,10 +92,7 @@ async fn run(context: &Context, directory: &str, cases_min: usize) -> Outcome<Fi
     }
     let stopped = network(&["down"]).succeed(TIMEOUT).await;
     started.and(stopped)?;
-    let mut figure = format!("{} of {} cases are right", cases.len() - wrong.len(), cases.len());
-    if !gaps.is_empty() {
-        figure += &format!("; {} more are known gaps, and did not run", gaps.len());
-    }
+    let figure = format!("{} of {} cases are right", cases.len() - wrong.len(), cases.len());
     let finding = Finding::new(figure, wrong.is_empty() && cases.len() >= cases_min);
     Ok(wrong.into_iter().chain(replaced).fold(finding, Finding::remark))
 }

@@ -8,7 +8,8 @@ use crate::trial::{DEMO, Trial};
 use crate::{Check, Context, Finding};
 
 /// Pages of `docs/guides`; each starts from a new demo network.
-const GUIDES: [&str; 6] = ["patient", "clinician", "visits", "insurer", "researcher", "auditor"];
+const GUIDES: [&str; 7] =
+    ["patient", "clinician", "visits", "insurer", "researcher", "auditor", "records-office"];
 /// How a block begins that must be refused.
 const REFUSED: &str = "# refused: ";
 /// How a command of ours begins in the document.
@@ -17,7 +18,7 @@ const COMMAND: &str = "carecord ";
 pub(super) const CHECKS: &[Check] = &[Check {
     name: "journeys",
     group: "health",
-    goal: "patient, doctor, insurer, researcher and auditor do their work by the document's commands, as written",
+    goal: "patient, doctor, insurer, researcher, auditor and records officer do their work by the document's commands, as written",
     work: |context| Box::pin(journeys(context)),
 }];
 

@@ -9,7 +9,7 @@ const STAYING: &[&str] = &[
     "org orgs subject keyref promised member enckey custodian attested statuschange attestation",
     "provider verification contact reached emrole moving issuer revoked",
     // These describe a channel or its staff.
-    "audit emuse home homes homeof homenotice consenthashes withdrawalrequest",
+    "audit emuse home homes homeof homenotice consenthashes withdrawalrequest office officerequest",
     "move moved moveended moveapproval movefrom moveproof movemark movemarks imported aftermove",
     // Circles.
     "accessendseen homeend guardiancopy mainepoch",

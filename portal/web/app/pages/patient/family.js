@@ -29,8 +29,9 @@ export async function page(me, chosen) {
     ],
     t("Accept"),
     async (typed) => {
-      await identity.acceptGuardian(await patientFrom(me, typed.text("id")));
-      go(t("Guardianship accepted."));
+      const { patient } = await identity.acceptGuardian(await patientFrom(me, typed.text("id")));
+      const again = () => t("Guardianship accepted. Choose “Unlock older records” on their page.");
+      go(await unlock(me, patient, t("Guardianship accepted.")).catch(again));
     },
   );
   const list = wards.length
@@ -49,6 +50,12 @@ export async function page(me, chosen) {
       folded(t("Accept a guardianship"), accepting),
     ],
   };
+}
+
+/** Fetches the keys of earlier records, and returns what to tell the guardian. @param {Session} me @param {string} ward @param {string} done */
+async function unlock(me, ward, done) {
+  const count = (await me.person.records.reclaimKeys(ward)).length;
+  return count ? t("Older records that stay locked: {count}. Ask the hospital's records office.", { count }) : done;
 }
 
 /** @param {Session} me @param {string} ward */
@@ -111,14 +118,15 @@ async function wardPage(me, { patient: ward, powers }) {
     content: [
       callout(
         undefined,
-        t(
-          "You are acting for {name}. What you do here appears in their access log. If older records do not open, choose “Repair access” under Sharing in their account.",
-          {
-            name: wardName(me, ward),
-          },
-        ),
+        t("You are acting for {name}. What you do here appears in their access log.", {
+          name: wardName(me, ward),
+        }),
       ),
-      powers.includes("records") && actions(buttonLink(`#/ward/${ward}`, t("View health summary"), { main: true })),
+      powers.includes("records") &&
+        actions(
+          buttonLink(`#/ward/${ward}`, t("View health summary"), { main: true }),
+          button(t("Unlock older records"), () => unlock(me, ward, t("You can open their older records.")).then(go)),
+        ),
       h("h2", {}, icon("file"), t("Documents")),
       folded(t("Add a document"), addForm(me, ward)),
       ...timeline(me, chart, t("No records are available to you yet. You can add a document above.")),

@@ -96,7 +96,7 @@ fn listed(records: &[Record], cards: &BTreeMap<Id, Card>, names: &Names) -> Stri
 }
 
 /// Why only its patient can open a record; nothing if others may.
-fn state(record: &Record) -> &'static str {
+pub(in crate::commands) fn state(record: &Record) -> &'static str {
     match (record.status, record.hidden) {
         (RecordStatus::Active, false) => "",
         (RecordStatus::Active, true) => "hidden",

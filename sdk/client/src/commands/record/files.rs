@@ -22,12 +22,12 @@ const WHOLE_BYTES_MAX: u64 = 512 << 10;
 pub(super) const STANDARD_STREAM: &str = "-";
 
 /// A content that can be read more than once.
-pub(super) trait Content: Read + Seek + Send {}
+pub(in crate::commands) trait Content: Read + Seek + Send {}
 
 impl<T: Read + Seek + Send> Content for T {}
 
 /// Opens the file of a new record. What cannot be read twice, as a pipe, is held in memory: no plaintext goes to a disk.
-pub(super) fn content(path: &Path) -> Outcome<Box<dyn Content>> {
+pub(in crate::commands) fn content(path: &Path) -> Outcome<Box<dyn Content>> {
     let unread = |error: std::io::Error| Failure::file(path, &error);
     let source: Box<dyn Read> = if path == Path::new(STANDARD_STREAM) {
         Box::new(std::io::stdin())

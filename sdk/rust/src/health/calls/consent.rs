@@ -221,9 +221,17 @@ pub fn get_emergency(emergency_id: &model::ids::Id) -> Call<model::consent::Emer
     Call::evaluate("consent:GetEmergency", vec![encode(emergency_id)])
 }
 
+/// Lists the unreviewed emergencies that the caller may review, or that concern a records officer's patients.
+///
+/// Roles: `auditor`.
+/// The call evaluates `consent:AwaitingReview`.
+pub fn awaiting_review(after: &str, limit: u32) -> Call<model::page::Page<model::consent::Emergency>> {
+    Call::evaluate("consent:AwaitingReview", vec![encode(after), encode(limit)])
+}
+
 /// Lists the custodians of one of the caller's records, or none if its patient forbids break-glass access.
 ///
-/// Roles: `patient`, `practitioner`.
+/// Roles: `patient`, `practitioner`, `auditor`.
 /// The call evaluates `consent:Custodians`.
 pub fn custodians(record_id: &model::ids::Id) -> Call<Vec<model::identity::Custodian>> {
     Call::evaluate("consent:Custodians", vec![encode(record_id)])
@@ -254,7 +262,7 @@ pub fn recipients(patient_id: &model::ids::Id, tags: &[model::ids::Id]) -> Call<
 
 /// Lists the readers for whom the data key of one of the caller's records must be wrapped.
 ///
-/// Roles: `patient`, `practitioner`.
+/// Roles: `patient`, `practitioner`, `auditor`.
 /// The call evaluates `consent:RecipientsOf`.
 pub fn recipients_of(record_id: &model::ids::Id) -> Call<Vec<model::consent::Recipient>> {
     Call::evaluate("consent:RecipientsOf", vec![encode(record_id)])

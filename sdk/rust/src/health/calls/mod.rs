@@ -12,6 +12,7 @@ pub mod homes;
 pub mod identity;
 pub mod links;
 pub mod moves;
+pub mod office;
 pub mod passport;
 pub mod questions;
 pub mod records;

@@ -15,7 +15,7 @@ pub fn add(record: &model::records::NewRecord) -> Call<model::model::Record> {
 
 /// Adds the next version of a record.
 ///
-/// Roles: `patient`, `practitioner`.
+/// Roles: `patient`, `practitioner`, `auditor`.
 /// The call submits `records:AddVersion`.
 pub fn add_version(version: &model::records::NewVersion) -> Call<model::model::Record> {
     Call::submit("records:AddVersion", vec![encode(version)])
@@ -85,6 +85,22 @@ pub fn browse(patient_id: &model::ids::Id, purpose: &model::vocabulary::Purpose)
     Call::submit("records:Browse", vec![encode(patient_id), encode(purpose)])
 }
 
+/// Works like OpenAndGet, and is logged as passing on a key for the patient, a guardian, the author or the sender of a new referral.
+///
+/// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
+/// The call submits `records:OpenToPass`.
+pub fn open_to_pass(record_id: &model::ids::Id, purpose: &model::vocabulary::Purpose, referral_id: Option<&model::ids::Id>) -> Call<model::records::Attempt> {
+    Call::submit("records:OpenToPass", vec![encode(record_id), encode(purpose), encode(referral_id)])
+}
+
+/// Works like OpenMine, and is logged as passing on keys.
+///
+/// Roles: `patient`.
+/// The call submits `records:OpenMineToPass`.
+pub fn open_mine_to_pass(record_ids: &[model::ids::Id]) -> Call<()> {
+    Call::submit("records:OpenMineToPass", vec![encode(record_ids)])
+}
+
 /// Returns a record's entry to a caller who could open it.
 ///
 /// Roles: `patient`, `practitioner`, `insurer`, `researcher`.
@@ -150,7 +166,7 @@ pub fn tombstone(record_id: &model::ids::Id) -> Call<model::model::Tombstone> {
 
 /// Sets a record's retention category and the end of its retention.
 ///
-/// Roles: `hospital-admin`.
+/// Roles: `hospital-admin`, `auditor`.
 /// The call submits `records:SetRetention`.
 pub fn set_retention(retention: &model::records::NewRetention) -> Call<model::records::Retention> {
     Call::submit("records:SetRetention", vec![encode(retention)])
@@ -166,7 +182,7 @@ pub fn kept(record_id: &model::ids::Id) -> Call<model::records::Kept> {
 
 /// Places a legal hold on a record, which lasts once a second organisation has submitted the same values.
 ///
-/// Roles: `hospital-admin`, `regulator`.
+/// Roles: `hospital-admin`, `regulator`, `auditor`.
 /// The call submits `records:Hold`.
 pub fn hold(record_id: &model::ids::Id, order: &model::ids::Commitment) -> Call<model::records::LegalHold> {
     Call::submit("records:Hold", vec![encode(record_id), encode(order)])
@@ -174,7 +190,7 @@ pub fn hold(record_id: &model::ids::Id, order: &model::ids::Commitment) -> Call<
 
 /// Releases a legal hold, once every holding organisation has called it.
 ///
-/// Roles: `hospital-admin`, `regulator`.
+/// Roles: `hospital-admin`, `regulator`, `auditor`.
 /// The call submits `records:ReleaseHold`.
 pub fn release_hold(record_id: &model::ids::Id, order: &model::ids::Commitment) -> Call<model::records::LegalHold> {
     Call::submit("records:ReleaseHold", vec![encode(record_id), encode(order)])
@@ -182,7 +198,7 @@ pub fn release_hold(record_id: &model::ids::Id, order: &model::ids::Commitment) 
 
 /// Closes a record that was filed under the wrong patient to everybody, that patient included.
 ///
-/// Roles: `practitioner`, `hospital-admin`.
+/// Roles: `practitioner`, `hospital-admin`, `auditor`.
 /// The call submits `records:Withdraw`.
 pub fn withdraw(record_id: &model::ids::Id) -> Call<()> {
     Call::submit("records:Withdraw", vec![encode(record_id)])
@@ -190,7 +206,7 @@ pub fn withdraw(record_id: &model::ids::Id) -> Call<()> {
 
 /// Lets a second person withdraw a retained record within 7 days.
 ///
-/// Roles: `practitioner`, `hospital-admin`.
+/// Roles: `practitioner`, `hospital-admin`, `auditor`.
 /// The call submits `records:RequestWithdrawal`.
 pub fn request_withdrawal(record_id: &model::ids::Id) -> Call<()> {
     Call::submit("records:RequestWithdrawal", vec![encode(record_id)])

@@ -5,7 +5,7 @@ use crate::health::{calls, model};
 
 /// Places a legal hold on a record, which lasts once a second organisation has submitted the same values.
 ///
-/// Roles: `hospital-admin`, `regulator`.
+/// Roles: `hospital-admin`, `regulator`, `auditor`.
 /// Calls `records:Hold`.
 pub async fn hold(who: &crate::Contract, record: &model::ids::Id, order: &model::ids::Commitment) -> Result<model::records::LegalHold, Error> {
     calls::records::hold(record, order).send(who).await
@@ -13,7 +13,7 @@ pub async fn hold(who: &crate::Contract, record: &model::ids::Id, order: &model:
 
 /// Releases a legal hold, once every holding organisation has called it.
 ///
-/// Roles: `hospital-admin`, `regulator`.
+/// Roles: `hospital-admin`, `regulator`, `auditor`.
 /// Calls `records:ReleaseHold`.
 pub async fn release_hold(who: &crate::Contract, record: &model::ids::Id, order: &model::ids::Commitment) -> Result<model::records::LegalHold, Error> {
     calls::records::release_hold(record, order).send(who).await
@@ -21,7 +21,7 @@ pub async fn release_hold(who: &crate::Contract, record: &model::ids::Id, order:
 
 /// Sets a record's retention category and the end of its retention.
 ///
-/// Roles: `hospital-admin`.
+/// Roles: `hospital-admin`, `auditor`.
 /// Calls `records:SetRetention`.
 pub async fn set_retention(admin: &crate::Contract, new: &model::records::NewRetention) -> Result<model::records::Retention, Error> {
     calls::records::set_retention(new).send(admin).await
@@ -86,7 +86,7 @@ impl crate::health::Person {
 
     /// Closes a record that was filed under the wrong patient to everybody, that patient included.
     ///
-    /// Roles: `practitioner`, `hospital-admin`.
+    /// Roles: `practitioner`, `hospital-admin`, `auditor`.
     /// Calls `records:Withdraw`.
     pub async fn withdraw(&self, record: &model::ids::Id) -> Result<(), Error> {
         self.call(calls::records::withdraw(record)).await

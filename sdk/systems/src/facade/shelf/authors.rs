@@ -36,7 +36,8 @@ impl Authors {
             }
         };
         let role = match role {
-            vocabulary::Role::Practitioner => Role::Practitioner,
+            // Only a records officer writes with the role auditor, and does so for the hospital.
+            vocabulary::Role::Practitioner | vocabulary::Role::Auditor => Role::Practitioner,
             _ if id == patient => Role::Patient,
             _ => Role::Representative,
         };

@@ -1,0 +1,154 @@
+//! Two officers sign a request, and then open or correct records under it. Each step is in the patient's audit log.
+
+use carecord_chaincode::{Context, ContractError, codes};
+use sha2::{Digest, Sha256};
+
+use crate::{
+    audit::{self, Act, Entry},
+    error,
+    ids::{Id, MspId},
+    keys::office_id,
+    model::{Record, Subject, Version},
+    office::{
+        self, CUSTODY_ACCESS, CustodyAccess, Ground, NAMED_RECORDS_MAX, NewOfficeRequest,
+        OfficeRequest,
+    },
+    person, policy,
+    state_keys::records as keys,
+    vocabulary::Role,
+};
+
+/// `Sign(request)`: idempotent. A request that has expired or was used begins again with one signature.
+pub(super) fn sign(
+    context: &mut Context<'_>,
+    mut terms: NewOfficeRequest,
+) -> Result<OfficeRequest, ContractError> {
+    let officer = office::officer(context)?;
+    let allowed = if terms.ground == Ground::Correction { 1..=1 } else { 0..=NAMED_RECORDS_MAX };
+    if !allowed.contains(&terms.records.len()) {
+        let reason = format!(
+            "a correction names one record, and another request at most {NAMED_RECORDS_MAX}"
+        );
+        return Err(codes::VALUE.because(reason).at("/request/records"));
+    }
+    terms.records.sort();
+    terms.records.dedup();
+    let (id, at) = (id_of(&terms), context.now());
+    let key = OfficeRequest::key(&terms.patient, &officer.msp, &id);
+    let open = office::request(context, &key)?.filter(|it| !it.used && !it.has_expired(at));
+    let mut request =
+        open.unwrap_or(OfficeRequest { id, terms, signers: Vec::new(), at, used: false });
+    if !request.signers.contains(&officer.id) {
+        request.signers.push(officer.id.clone());
+        log(context, &officer, Act::Request, &request.id, &request.terms)?;
+        context.put(&key, &request)?;
+        policy::protect_jointly(context, &[key])?;
+    }
+    Ok(request)
+}
+
+/// `Open(recordId, requestId)`. Consent, hiding, retraction and the patient's suspension make no difference.
+pub(super) fn open(
+    context: &mut Context<'_>,
+    id: Id,
+    request: Id,
+) -> Result<CustodyAccess, ContractError> {
+    let (officer, at) = (office::officer(context)?, context.now());
+    let absent = || {
+        error::ABSENT.because(
+            "no such record, or no request for it that the caller and a second officer have signed",
+        )
+    };
+    let record: Record = context.get(&keys::record(&id))?.ok_or_else(absent)?;
+    let found =
+        office::request(context, &OfficeRequest::key(&record.owner, &officer.msp, &request))?;
+    let terms = found.filter(|it| it.permits(&officer.id, &id, at)).ok_or_else(absent)?.terms;
+    let mut versions = written_by(context, &record, &officer.msp)?;
+    versions.retain(|it| terms.ground.is_disclosure() || it.version == record.version);
+    if versions.is_empty() {
+        return Err(
+            error::ABSENT.because("the caller's hospital did not write this version of the record")
+        );
+    }
+    // A withdrawn record is about somebody else, so it must not reach this patient.
+    let is_ordered = terms.ground == Ground::CourtOrder && terms.records.contains(&id);
+    if !is_ordered && context.bytes(&keys::withdrawn(&id))?.is_some() {
+        return Err(
+            error::STATE.because("a withdrawn record opens only for a court order that names it")
+        );
+    }
+    if terms.ground == Ground::Correction {
+        check_author_has_left(context, &record)?;
+    }
+    log(context, &officer, Act::Open, &id, &terms)?;
+    let access = CustodyAccess { request, reader: officer.key_hash, record, versions, at };
+    context.event(CUSTODY_ACCESS, &access).map(|()| access)
+}
+
+/// Uses up the caller's request to correct this record. Returns whether there was one.
+pub(in crate::records) fn use_correction(
+    context: &mut Context<'_>,
+    caller: &Subject,
+    record: &Record,
+) -> Result<bool, ContractError> {
+    let mut approved = office::approved_requests(context, caller, record)?.into_iter();
+    let Some(request) = approved.find(|it| it.terms.ground == Ground::Correction && !it.used)
+    else {
+        return Ok(false);
+    };
+    check_author_has_left(context, record)?;
+    let key = OfficeRequest::key(&record.owner, &caller.msp, &request.id);
+    context.put(&key, &OfficeRequest { used: true, ..request }).map(|()| true)
+}
+
+fn check_author_has_left(context: &mut Context<'_>, record: &Record) -> Result<(), ContractError> {
+    let author = office::current_author(context, record)?;
+    if author.active && author.role == Role::Practitioner {
+        return Err(error::STATE
+            .because("the record's author is not suspended, and must correct it in person"));
+    }
+    Ok(())
+}
+
+/// The versions of a record that are in an organisation's custody.
+pub(super) fn written_by(
+    context: &mut Context<'_>,
+    record: &Record,
+    org: &MspId,
+) -> Result<Vec<Version>, ContractError> {
+    let mut written = Vec::new();
+    for number in 1..=record.version {
+        if let Some(version) = context.get::<Version>(&keys::version(&record.id, number))?
+            && person::find(context, &version.author)?
+                .is_some_and(|it| office::custodian(&it) == Some(org))
+        {
+            written.push(version);
+        }
+    }
+    Ok(written)
+}
+
+fn id_of(terms: &NewOfficeRequest) -> Id {
+    let mut hash =
+        Sha256::new_with_prefix(terms.reason.as_str()).chain_update(terms.patient.as_str());
+    hash.update(terms.ground.as_str());
+    terms.records.iter().for_each(|it| hash.update(it.as_str()));
+    Id::new(hex::encode(&hash.finalize()[..16])).expect("16 bytes are 32 hex digits")
+}
+
+fn log(
+    context: &mut Context<'_>,
+    officer: &Subject,
+    act: Act,
+    object: &Id,
+    terms: &NewOfficeRequest,
+) -> Result<(), ContractError> {
+    let patient = person::find(context, &terms.patient)?.filter(|it| it.role == Role::Patient);
+    let patient = patient.ok_or_else(|| error::ABSENT.because("no such patient"))?;
+    let entry = Entry {
+        on_behalf_of: Some(office_id(&officer.msp)),
+        purpose: terms.ground.purpose(),
+        ..audit::permitted(context, officer, act, object, Some(&patient))
+    };
+    audit::write(context, &entry, Some(&patient.msp))
+}

@@ -1,0 +1,105 @@
+//! `carecord office status` and `records`.
+
+use std::collections::BTreeSet;
+
+use carecord_health::ids::{Commitment, Id};
+use carecord_health::model::Record;
+use carecord_health::office::{Office, Officer};
+use carecord_health::records::FiledRecord;
+use carecord_sdk::health::calls;
+use clap::Args;
+use serde_json::{Value, json};
+
+use crate::commands::acting::{Acting, Nothing};
+use crate::commands::record::cards::state;
+use crate::error::Outcome;
+
+pub(super) const GAINING_CUSTODY: &str = "a record gains custody when its patient next lists their records or runs `carecord key rewrap`";
+
+#[derive(Debug, Args)]
+pub(super) struct OfPatient {
+    /// The patient: a user name or an id.
+    patient: String,
+}
+
+/// A patient's records that the caller may list, oldest first.
+pub(super) async fn filed(
+    me: &Acting,
+    patient: &Id,
+    order: Option<&Commitment>,
+) -> Outcome<Vec<FiledRecord>> {
+    let page = |after: &str, limit| calls::office::records(patient, after, limit, order);
+    let mut all = me.ask(async |it| it.all_pages(page).await).await?;
+    all.sort_by_key(|it| it.record.created);
+    Ok(all)
+}
+
+pub(super) async fn records(me: &Acting, step: OfPatient) -> Outcome<()> {
+    let all = filed(me, &me.id_of(&step.patient)?, None).await?;
+    let office = me.ask(async |it| it.call(calls::office::get()).await).await?;
+    let written = all.iter().filter(|it| it.written.contains(&it.record.version));
+    let lacking =
+        lacking(me, &office, &Vec::from_iter(written.map(|it| it.record.clone()))).await?;
+    let lacking = BTreeSet::from_iter(lacking.into_iter().map(|it| it.id));
+    let row = |FiledRecord { record, written, kept, .. }: &FiledRecord| {
+        let custody = match written.last() {
+            None => "not ours",
+            Some(last) if *last < record.version => "earlier versions",
+            Some(_) if lacking.contains(&record.id) => "no key",
+            Some(_) => "yes",
+        };
+        json!({"record": record, "state": state(record), "custody": custody, "kept": kept, "holds": kept.holds.len()})
+    };
+    let columns = [
+        ("RECORD", "/record/id"),
+        ("BY", "/record/author"),
+        ("WHEN", "/record/created"),
+        ("VERSIONS", "/record/version"),
+        ("CUSTODY", "/custody"),
+        ("RETAINED UNTIL", "/kept/until"),
+        ("HOLDS", "/holds"),
+        ("", "/state"),
+    ];
+    me.list("filed", &Vec::from_iter(all.iter().map(row)), columns);
+    Ok(())
+}
+
+pub(super) async fn status(me: &Acting, _: Nothing) -> Outcome<()> {
+    let office = me.ask(async |it| it.call(calls::office::get()).await).await?;
+    let written = me.ask(async |it| it.all_pages(calls::office::written).await).await?;
+    let lacking = lacking(me, &office, &written).await?;
+    let mut officers = Vec::new();
+    for officer in &office.officers {
+        officers.push(officer_row(me, &office, officer).await?);
+    }
+    let patients = BTreeSet::from_iter(lacking.iter().map(|it| &it.owner));
+    let counts = json!({"written": written.len(), "lackingCustody": lacking.len(), "patientsLackingCustody": patients});
+    me.list_beside("officers", &officers, [("OFFICER", "/subject"), ("STATE", "/state")], counts);
+    me.note(&format!(
+        "{} of {} records lack custody. This counts current versions, on the main channel and the hospital's home channel",
+        lacking.len(),
+        written.len()
+    ));
+    if office.keys.is_empty() {
+        me.output.warning("the hospital has no records key. Run `carecord office key`");
+    } else if !lacking.is_empty() {
+        me.note(GAINING_CUSTODY);
+    }
+    Ok(())
+}
+
+async fn officer_row(me: &Acting, office: &Office, officer: &Officer) -> Outcome<Value> {
+    let person = me.ask(async |it| it.subject(&officer.subject).await).await?;
+    let copies = office.copies.iter().filter(|it| it.officer == person.id).count();
+    let state = match officer.approved_by {
+        None => "awaits a second organisation",
+        Some(_) if !person.active => "suspended",
+        Some(_) if copies < office.keys.len().max(1) => "lacks a records key",
+        Some(_) => "active",
+    };
+    Ok(json!({"subject": person.id, "state": state}))
+}
+
+async fn lacking(me: &Acting, office: &Office, records: &[Record]) -> Outcome<Vec<Record>> {
+    me.ask(async |it| it.without_shares(records, &office.keys).await).await
+}

@@ -1,0 +1,196 @@
+//! A disclosure package: the records, an index, a manifest, and a signed list of their checksums.
+//!
+//! Its recipient is not a member of the network, so `sha256sum` and `openssl` are enough to verify it.
+
+use std::fs::{DirBuilder, File};
+use std::io::Read;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+use carecord_health::ids::Commitment;
+use carecord_health::office::OfficeRequest;
+use carecord_sdk::Error;
+use carecord_sdk::card::Card;
+use carecord_sdk::health::CustodyVersion;
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use crate::clock::{moment, now_unix_s};
+use crate::codes::Code;
+use crate::commands::acting::Acting;
+use crate::commands::record::cards::state;
+use crate::error::{Failure, Outcome};
+use crate::session::from_sdk;
+use crate::state::read_text;
+use crate::wallet::Names;
+
+const SCOPE: &str = "This package has only what this hospital wrote. It omits what the patient or other hospitals wrote, erased records, \
+    claims in circles, and withdrawn records that the request does not name.";
+/// The bytes by which a file's type is recognised, their offset, and the extension.
+const SIGNATURES: [(&[u8], usize, &str); 6] = [
+    (b"%PDF", 0, "pdf"),
+    (b"\x89PNG", 0, "png"),
+    (b"\xff\xd8\xff", 0, "jpg"),
+    (b"DICM", 128, "dcm"),
+    (b"PK\x03\x04", 0, "zip"),
+    (b"{\\rtf", 0, "rtf"),
+];
+const HEAD_BYTES: u64 = 512;
+
+/// A package that is being written. It gets its name only when it is finished.
+pub(super) struct Package {
+    draft: PathBuf,
+    target: PathBuf,
+    names: Names,
+    entries: Vec<Value>,
+    index: String,
+    checksums: String,
+}
+
+impl Package {
+    pub(super) fn begin(target: &Path, names: Names) -> Outcome<Self> {
+        let draft = target.with_added_extension("partial");
+        if let Some(taken) = [target, &draft].into_iter().find(|it| it.symlink_metadata().is_ok()) {
+            let failure = Failure::new(Code::Argument, "it exists already").at(taken.display());
+            return Err(failure.hint("remove it, or name another directory with --out"));
+        }
+        DirBuilder::new().mode(0o700).create(&draft).map_err(|it| Failure::file(target, &it))?;
+        Ok(Self {
+            draft,
+            target: target.to_owned(),
+            names,
+            entries: Vec::new(),
+            index: String::new(),
+            checksums: String::new(),
+        })
+    }
+
+    /// A version that does not open is listed as missing, so that it does not keep the others from the recipient.
+    pub(super) async fn add(&mut self, me: &Acting, opened: &CustodyVersion) -> Outcome<()> {
+        let CustodyVersion { version, record, card, tx_id, .. } = opened;
+        let stem = format!("{}-v{}", record.id, version.version);
+        let path = self.draft.join(&stem);
+        let failed = |error| Failure::file(&path, &error);
+        let file =
+            match me.person.read_in_custody(opened, File::create(&path).map_err(failed)?).await {
+                Ok(()) => Ok(self.name_by_type(&stem)?),
+                Err(Error::File(error)) => return Err(failed(error)),
+                Err(Error::NoKey { .. }) => {
+                    Err("the vaults that answered have no key to it for this officer".to_owned())
+                }
+                Err(error) => Err(from_sdk(&error).cause().to_owned()),
+            };
+        if file.is_err() {
+            std::fs::remove_file(&path).map_err(failed)?;
+        }
+        let (stored, author) = (moment(version.at), self.names.of(&version.author));
+        let marks = [state(record), if opened.is_current { "" } else { "superseded" }];
+        let marks = Vec::from_iter(marks.into_iter().filter(|it| !it.is_empty()));
+        self.index += &format!(
+            "\n{}{}\n  version {}, stored {stored} by {author}\n  {}\n",
+            card.as_ref().map_or("(no title)", Card::title),
+            String::from_iter(marks.iter().map(|it| format!(" [{it}]"))),
+            version.version,
+            file.clone().unwrap_or_else(|why| format!("MISSING {stem}: {why}")),
+        );
+        let (file, missing) = (file.as_ref().ok(), file.as_ref().err());
+        self.entries.push(json!({"file": file, "missing": missing, "card": card, "marks": marks, "version": version, "transaction": tx_id}));
+        Ok(())
+    }
+
+    /// Returns how many versions it has, and how many are missing.
+    pub(super) fn finish(
+        mut self,
+        me: &Acting,
+        request: &OfficeRequest,
+        salt: &[u8],
+    ) -> Outcome<(usize, usize)> {
+        let missing = self.entries.iter().filter(|it| it["file"].is_null()).count();
+        let (files, made) = (self.entries.len() - missing, moment(now_unix_s()));
+        let officers =
+            Vec::from_iter(request.signers.iter().map(|it| self.names.of(it))).join(", ");
+        let index = format!(
+            "Records of {}, disclosed by {} on {made}\nGround: {}\nSigned by: {officers}\nRequested: {}\nVersions: {files} included, {missing} missing\n\n{SCOPE}\n{}",
+            self.names.of(&request.terms.patient),
+            me.user.organisation,
+            request.terms.ground.as_str(),
+            if request.terms.records.is_empty() { "all records" } else { "selected records only" },
+            self.index,
+        );
+        let manifest = json!({"schema": "carecord.disclosure/v1", "organisation": me.user.msp_id, "made": made, "request": request,
+            "reasonSalt": hex::encode(salt), "scope": SCOPE, "incomplete": missing > 0, "entries": self.entries});
+        for (name, text) in [("index.txt", index), ("manifest.json", format!("{manifest:#}\n"))] {
+            self.write(name, text.as_bytes())?;
+            self.add_checksum(name)?;
+        }
+        self.sign(me)?;
+        std::fs::rename(&self.draft, &self.target)
+            .map_err(|it| Failure::file(&self.target, &it))?;
+        Ok((files, missing))
+    }
+
+    fn sign(&self, me: &Acting) -> Outcome<()> {
+        let signature = me.session.signer(&me.user)?.sign(self.checksums.as_bytes());
+        self.write(
+            "SHA256SUMS.sig",
+            &signature.map_err(|it| Failure::new(Code::Certificate, it))?,
+        )?;
+        self.write("SHA256SUMS", self.checksums.as_bytes())?;
+        self.write("officer.pem", read_text(&me.user.certificate_file)?.as_bytes())
+    }
+
+    fn name_by_type(&mut self, stem: &str) -> Outcome<String> {
+        let (path, mut head) = (self.draft.join(stem), Vec::new());
+        let failed = |error| Failure::file(&path, &error);
+        File::open(&path)
+            .and_then(|it| it.take(HEAD_BYTES).read_to_end(&mut head))
+            .map_err(failed)?;
+        let name = format!("{stem}.{}", extension(&head));
+        std::fs::rename(&path, self.draft.join(&name)).map_err(failed)?;
+        self.add_checksum(&name).map(|()| name)
+    }
+
+    fn add_checksum(&mut self, name: &str) -> Outcome<()> {
+        self.checksums += &format!("{}  {name}\n", hex::encode(hash_of(&self.draft.join(name))?));
+        Ok(())
+    }
+
+    fn write(&self, name: &str, bytes: &[u8]) -> Outcome<()> {
+        let path = self.draft.join(name);
+        std::fs::write(&path, bytes).map_err(|it| Failure::file(&path, &it))
+    }
+}
+
+impl Drop for Package {
+    /// An unfinished package leaves no plaintext behind.
+    fn drop(&mut self) {
+        let _ = std::fs::remove_dir_all(&self.draft);
+    }
+}
+
+/// Markup is named as text, so that opening it runs no script of its author's.
+fn extension(head: &[u8]) -> &'static str {
+    let known = SIGNATURES
+        .iter()
+        .find(|(bytes, at, _)| head.get(*at..).is_some_and(|it| it.starts_with(bytes)));
+    match known {
+        Some((.., extension)) => extension,
+        None if head.contains(&0) => "bin",
+        None if head.trim_ascii_start().starts_with(b"{") => "json",
+        None => "txt",
+    }
+}
+
+pub(super) fn hash_of(path: &Path) -> Outcome<[u8; 32]> {
+    let mut hash = Sha256::new();
+    File::open(path)
+        .and_then(|mut it| std::io::copy(&mut it, &mut hash))
+        .map_err(|it| Failure::file(path, &it))?;
+    Ok(hash.finalize().into())
+}
+
+/// What the ledger stores of a document.
+pub(super) fn commitment(salt: &[u8], document_hash: &[u8]) -> Commitment {
+    let hash = Sha256::new_with_prefix(salt).chain_update(document_hash).finalize();
+    Commitment::new(hex::encode(hash)).expect("32 bytes are 64 hexadecimal digits")
+}

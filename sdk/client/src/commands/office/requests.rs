@@ -1,0 +1,200 @@
+//! `carecord office disclose`, `restore` and `correct`. Two officers run the same command, and the second one's does the work.
+
+use std::collections::BTreeSet;
+use std::io::Read;
+use std::path::PathBuf;
+
+use carecord_health::error::SECOND_PERSON;
+use carecord_health::ids::Id;
+use carecord_health::office::{Ground, NewOfficeRequest, OfficeRequest};
+use carecord_health::records::FiledRecord;
+use carecord_sdk::health::{CustodyVersion, RecordsKeys, calls};
+use carecord_sdk::{Effect, Error};
+use clap::Args;
+use serde_json::json;
+
+use super::lists::{GAINING_CUSTODY, filed};
+use super::package::{Package, commitment, hash_of};
+use crate::codes::Code;
+use crate::commands::acting::{Acting, spelt};
+use crate::commands::record::files;
+use crate::error::{Exit, Failure, Missing, Outcome};
+use crate::session::{from_sdk, retry};
+
+#[derive(Debug, Args)]
+pub(super) struct Stated {
+    /// The patient: a user name or an id.
+    patient: String,
+    /// The document that states the reason. The ledger stores only a salted hash of it.
+    #[arg(long, value_name = "FILE")]
+    evidence: PathBuf,
+    /// Only this record; may be repeated. Default: all that your hospital wrote.
+    #[arg(long = "record", value_name = "ID", value_parser = spelt::<Id>)]
+    records: Vec<Id>,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Disclosed {
+    #[command(flatten)]
+    stated: Stated,
+    /// court-order or subject-access. The patient's audit log shows it.
+    #[arg(long, value_parser = disclosing)]
+    ground: Ground,
+    /// The new directory for the package, which is not encrypted.
+    #[arg(long, value_name = "DIR")]
+    out: PathBuf,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Corrected {
+    /// The patient: a user name or an id.
+    patient: String,
+    /// Id of the record.
+    #[arg(long, value_name = "ID", value_parser = spelt::<Id>)]
+    record: Id,
+    /// The corrected content. Both officers must use the same file.
+    #[arg(long)]
+    file: PathBuf,
+}
+
+/// A request that two officers have signed, and the records that it covers.
+struct Approved {
+    keys: RecordsKeys,
+    request: OfficeRequest,
+    salt: Vec<u8>,
+    records: Vec<Id>,
+}
+
+impl Stated {
+    /// The first officer gets a failure, so that no script takes the work for done.
+    async fn sign(&self, me: &Acting, ground: Ground) -> Outcome<Approved> {
+        let (patient, hash) = (me.id_of(&self.patient)?, hash_of(&self.evidence)?);
+        let keys = me.ask(async |it| it.records_keys().await).await?;
+        let salt = keys.salt(&hash).ok_or_else(|| {
+            Failure::new(Code::Seal, "you do not have the hospital's records key")
+                .hint("an officer who has it must run `carecord office key`, which also creates the first one")
+        })?;
+        let records = self.covered(me, &patient, ground).await?;
+        let terms = NewOfficeRequest {
+            patient,
+            ground,
+            reason: commitment(&salt, &hash),
+            records: self.records.clone(),
+        };
+        let request = me.change(async |it| it.call(calls::office::sign(&terms)).await).await?;
+        if !request.is_approved() {
+            let failure = Failure::foreign(
+                SECOND_PERSON.id,
+                Exit::Denied,
+                "only you have signed this request",
+            );
+            let hint = "a second records officer must run the same command with the same file within 7 days";
+            return Err(failure.after(Effect::Partial).hint(hint));
+        }
+        Ok(Approved { keys, request, salt, records })
+    }
+
+    async fn covered(&self, me: &Acting, patient: &Id, ground: Ground) -> Outcome<Vec<Id>> {
+        if !self.records.is_empty() {
+            return Ok(Vec::from_iter(BTreeSet::from_iter(self.records.clone())));
+        }
+        let is_ours = |it: &FiledRecord| {
+            it.written.iter().any(|number| ground.is_disclosure() || *number == it.record.version)
+        };
+        let all = Vec::from_iter(
+            filed(me, patient, None).await?.into_iter().filter(is_ours).map(|it| it.record.id),
+        );
+        if all.is_empty() {
+            let failure = Failure::missing(
+                Missing::Candidate,
+                "your hospital wrote none of this patient's records",
+            );
+            return Err(failure.hint("ask the records office of the hospital that wrote them"));
+        }
+        Ok(all)
+    }
+}
+
+impl Approved {
+    async fn open(&self, me: &Acting, record: &Id) -> Outcome<Vec<CustodyVersion>> {
+        let opened = me.ask(async |it| it.open_in_custody(&self.keys, &self.request, record).await);
+        opened.await.map_err(|it| it.at(format!("record {record}")))
+    }
+}
+
+pub(super) async fn disclose(me: &Acting, step: Disclosed) -> Outcome<()> {
+    let mut package = Package::begin(&step.out, me.session.names())?;
+    let approved = step.stated.sign(me, step.ground).await?;
+    for record in &approved.records {
+        for version in approved.open(me, record).await? {
+            package.add(me, &version).await?;
+        }
+    }
+    let (files, missing) = package.finish(me, &approved.request, &approved.salt)?;
+    let value = json!({"schema": "carecord.disclosed/v1", "directory": step.out.display().to_string(), "files": files, "missing": missing});
+    me.output.result(&value, || {
+        format!("record versions disclosed: {files}. See {}", step.out.join("index.txt").display())
+    });
+    complete(missing, "versions are missing from the package, whose index says why")
+}
+
+pub(super) async fn restore(me: &Acting, step: Stated) -> Outcome<()> {
+    let approved = step.sign(me, Ground::LostKeys).await?;
+    let (mut rows, mut missing) = (Vec::new(), 0);
+    for record in &approved.records {
+        for version in approved.open(me, record).await? {
+            let is_restored =
+                match retry(|| me.person.restore_keys(&approved.request, &version)).await {
+                    Err(Error::NoKey { .. }) => false,
+                    stored => stored.map(|()| true).map_err(|it| from_sdk(&it))?,
+                };
+            missing += usize::from(!is_restored);
+            rows.push(json!({"record": record, "restored": is_restored}));
+        }
+    }
+    me.list("restored", &rows, [("RECORD", "/record"), ("RESTORED", "/restored")]);
+    complete(missing, "records are not in the hospital's custody")
+}
+
+pub(super) async fn correct(
+    me: &Acting,
+    Corrected { patient, record, file }: Corrected,
+) -> Outcome<()> {
+    let mut content = Vec::new();
+    files::content(&file)?.read_to_end(&mut content).map_err(|it| Failure::file(&file, &it))?;
+    let stated = Stated { patient, evidence: file, records: vec![record.clone()] };
+    let approved = stated.sign(me, Ground::Correction).await?;
+    for current in approved.open(me, &record).await? {
+        // Once it is replaced, nobody but the office can open this version.
+        if !current.is_in_custody() {
+            return complete(
+                1,
+                "record is not in custody, so a correction would make its present text unreadable",
+            );
+        }
+        let corrected = me
+            .change(async |it| {
+                it.correct_record(&current.record, &content, current.card.as_ref()).await
+            })
+            .await?;
+        let value = json!({"schema": "carecord.record/v1", "record": corrected});
+        me.output
+            .result(&value, || format!("record {record} now has version {}", corrected.version));
+    }
+    Ok(())
+}
+
+fn complete(missing: usize, what: &str) -> Outcome<()> {
+    match missing {
+        0 => Ok(()),
+        _ => Err(Failure::new(Code::Seal, format!("{missing} {what}"))
+            .after(Effect::Partial)
+            .hint(GAINING_CUSTODY)),
+    }
+}
+
+fn disclosing(text: &str) -> Result<Ground, &'static str> {
+    Ground::parse_word(text)
+        .filter(|it| it.is_disclosure())
+        .ok_or("expected court-order or subject-access")
+}

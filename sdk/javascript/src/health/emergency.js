@@ -1,0 +1,47 @@
+// Opening a record with its emergency key shares: after a break-glass declaration, or as a new guardian (decision 88).
+
+import { joinReleased } from "../custody.js";
+import { hasCode, untrusted } from "../error.js";
+import { attempt } from "../wire/patience.js";
+import { wrap } from "../wrap.js";
+import { decrypted, sealedOf } from "./contents.js";
+import { all } from "./contracts.js";
+import { holdersOf } from "./delivery.js";
+import { checkKeepers, needed, pairs, permitted, storeWraps } from "./keepers.js";
+
+/** @import { Caller } from "./caller.js" */
+
+/** Uses the first two custodians' shares whose key decrypts the record. @param {Caller} me @param {Awaited<ReturnType<typeof permitted>>} access */
+export async function withEmergencyShares(me, { record, committed }) {
+  const shares = await me.atVaults(record.keepers, needed(record), committed, (vault) =>
+    vault.release("ReleaseShare", record.id, me.kid, committed.txId),
+  );
+  const sealed = await sealedOf(me, record);
+  for (const two of pairs(shares)) {
+    const dataKey = await attempt(() => joinReleased(two, record, me.keys[0], committed.txId));
+    const content = dataKey && (await attempt(() => decrypted(dataKey, record, sealed)));
+    if (dataKey && content) return { record, committed, dataKey, content };
+  }
+  throw untrusted("the custodians' shares do not belong together");
+}
+
+/** Returns the ids of the ward's records that stay closed. @param {Caller} me @param {string} ward */
+export async function reclaimKeys(me, ward) {
+  const records = (await all(me.contracts.records.listForMe, "PATRQT")).filter((it) => it.owner === ward);
+  const [held, closed] = [await holdersOf(me, records), /** @type {string[]} */ ([])];
+  for (const record of records) {
+    const own = (held.get(record.id) ?? []).filter(({ holders }) => holders.some((it) => it.kid === me.kid));
+    if (own.length >= needed(record)) continue;
+    await reclaim(me, record.id).catch((error) =>
+      hasCode(error, "CR-VLT-031") ? closed.push(record.id) : Promise.reject(error),
+    );
+  }
+  return closed;
+}
+
+/** @param {Caller} me @param {string} id */
+async function reclaim(me, id) {
+  const opened = await withEmergencyShares(me, await permitted(me, id, "PATRQT", {}));
+  await checkKeepers(me, opened.record, "PATRQT");
+  await storeWraps(me, opened, [await wrap(opened.dataKey, opened.record, await me.receiver(me.id))]);
+}
