@@ -67,6 +67,10 @@ fn read(network: &Running, record: &str, reader: &str) -> Option<String> {
     std::fs::read_to_string(network.path("seen")).ok()
 }
 
+fn index(network: &Running) -> String {
+    std::fs::read_to_string(network.path("out/index.txt")).unwrap()
+}
+
 /// The sorted contents of a package. It is removed afterwards.
 fn disclosed(network: &Running) -> Vec<String> {
     let text = |name: &str| std::fs::read_to_string(network.path("out").join(name)).unwrap();
@@ -107,6 +111,10 @@ fn custody_outlasts_a_correction_a_withdrawal_new_keys_new_officers_and_a_move()
     assert_eq!(read(network, &wrong, "alice").unwrap(), "right");
     assert_eq!(network.run("record list --as alice")["cards"][&wrong]["title"], "left");
 
+    network.write("both.txt", &"both");
+    by_two(network, &correct.replace("right.txt", "both.txt"), ["a1", "a2"]).unwrap();
+    refused(network, &format!("office {correct} --as a1"), "CR-CC-056");
+
     network.run(&format!("record hide {stored} --as alice"));
     appoint(network, "a3", "A");
     network.run("office dismiss a1 --as registrar-a");
@@ -124,13 +132,60 @@ fn custody_outlasts_a_correction_a_withdrawal_new_keys_new_officers_and_a_move()
     network.run("home approve-move alice --to HospitalB --as registrar-a");
     network.run("home move alice --to HospitalB");
     by_two(network, disclose, ["a2", "a3"]).unwrap();
-    assert_eq!(disclosed(network), ["left", "right", "stored"]);
+    assert_eq!(disclosed(network), ["both", "left", "right", "stored"]);
 
     let named = &format!("{disclose} --record {misfiled}");
-    assert!(by_two(network, named, ["a2", "a3"]).unwrap_err().contains("only for a court order"));
+    refused(network, &format!("office {named} --as a2"), "only for a court order");
     assert!(!network.path("out").exists() && !network.path("out.partial").exists());
     by_two(network, &named.replace("subject-access", "court-order"), ["a2", "a3"]).unwrap();
+    assert!(index(network).contains("misfiled [withdrawn: filed under the wrong patient]"));
     assert_eq!(disclosed(network), ["misfiled"]);
+}
+
+#[test]
+fn custody_under_a_hold_covers_withdrawn_records_and_titles() {
+    let network = &network();
+    open_office(network, "A");
+    network.run("identity register bob --organisation HospitalA --role patient");
+    let [note, retitled, misfiled] =
+        ["note", "retitled", "misfiled"].map(|it| file(network, it, "doctor-a"));
+    network.run(&format!("record withdraw {misfiled} --as a1"));
+    network.run(&format!("record title {retitled} hers --as alice"));
+    network.write("empty", &"");
+    refused(network, "office hold alice --evidence empty --as a1", "is empty");
+    refused(
+        network,
+        &format!("office hold bob {ORDER} --record {note} --as a1"),
+        "not among the records",
+    );
+    let by_both = |step: &str| {
+        for user in ["a1", "a1", "registrar-b"] {
+            assert_eq!(
+                network.run(&format!("office {step} alice {ORDER} --as {user}"))["holds"]
+                    .as_array()
+                    .unwrap()
+                    .len(),
+                3
+            );
+        }
+    };
+    by_both("hold");
+    let erase = &format!("record withdraw {misfiled} --erase --as registrar-a");
+    refused(network, erase, "CR-CC-053");
+    refused(network, &format!("record title {note} hers --as alice"), "CR-VLT-052");
+
+    let disclose = format!("office disclose alice --ground court-order {ORDER} --out out --as");
+    refused(network, &format!("{disclose} a1"), "CR-CC-056");
+    network.run("office key --rotate --as a1");
+    network.run(&format!("{disclose} a2"));
+    assert!(
+        ["\nnote\n", "\nhers [title, date and source set by the patient]\n"]
+            .iter()
+            .all(|it| index(network).contains(it))
+    );
+    assert_eq!(network.run("audit list --own --as a2")["entries"].as_array().unwrap().len(), 3);
+    by_both("release");
+    network.run(erase);
 }
 
 #[test]
@@ -230,7 +285,6 @@ async fn nobody_but_two_of_its_officers_uses_or_destroys_a_hospitals_shares() {
         wrap::join(&shares[0], &shares[1]).unwrap(),
         Binding { record_id: record.id.as_str(), version: 1 },
     );
-    assert_eq!(whole.recipient_id, office_id(&record.org).as_str());
     for peer in session.file().peers() {
         let key = std::fs::read(format!(
             "{}/nodes/{}/data/vault/custodian.key",
@@ -245,8 +299,11 @@ async fn nobody_but_two_of_its_officers_uses_or_destroys_a_hospitals_shares() {
 
     for name in ["alice", "doctor-a"] {
         for (vault, share) in vaults(name).iter().zip(&shares) {
-            let spoilt =
-                Wrap { ciphertext: vec![0; share.ciphertext.len()].into(), ..share.clone() };
+            let spoilt = Wrap {
+                ciphertext: vec![0; share.ciphertext.len()].into(),
+                recipient_id: office_id(&record.org).to_string(),
+                ..share.clone()
+            };
             let deleted =
                 vault.delete_many(vec![record.id.to_string()], Some(&share.recipient_kid)).await;
             assert_eq!(deleted.is_ok(), name == "alice");

@@ -88,8 +88,12 @@ impl Inner {
         }
         let by_owner = access::may_delete_wraps(&state, record, &once.caller);
         let before = self.store.get(channel, record, &data_key, &nobody()?)?;
-        if !by_owner && before.is_some_and(|before| before.ciphertext != card.sealed) {
+        let is_changed = before.is_some_and(|before| before.ciphertext != card.sealed);
+        if is_changed && !by_owner {
             return Err(Error::Denied);
+        }
+        if is_changed && !access::held_keys(&self.ranged(channel), record, now()).is_empty() {
+            return Err(Error::OnHold);
         }
         self.check_disk(0)?;
         let owner = access::owner(&state, record).ok_or(Error::Denied)?;

@@ -81,7 +81,7 @@ pub enum Error {
     TooManyShares,
     /// An order of a court or an authority.
     #[error(
-        "CR-VLT-052 a legal hold or the hospital's custody keeps keys to this record; name another reader's key"
+        "CR-VLT-052 a legal hold or the hospital's custody keeps this record's title and keys, except other readers' keys"
     )]
     OnHold,
     /// The request is meant for somebody else.

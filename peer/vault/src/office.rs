@@ -10,6 +10,7 @@ use crate::service::Inner;
 
 impl Inner {
     /// For each version: its share for every records key, and its card as a row without a recipient key.
+    /// A row names a recipient only if the patient stored it.
     pub(crate) fn release_to_office(
         &self,
         asked: &Asked<'_>,
@@ -24,7 +25,9 @@ impl Inner {
                 let Some(row) = self.store.get(asked.channel, record, data_key, &kid)? else {
                     continue;
                 };
-                let wrap = Some(Wrap { data_key_id: data_key.to_string(), ..row });
+                let by_patient = self.store.has_owners(asked.channel, record, data_key, &kid)?;
+                let recipient_id = if by_patient { row.recipient_id } else { String::new() };
+                let wrap = Some(Wrap { data_key_id: data_key.to_string(), recipient_id, ..row });
                 released.push(ChartWrap { record_id: record.to_string(), wrap });
             }
         }

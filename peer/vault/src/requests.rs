@@ -14,6 +14,7 @@ use carecord_proto::carecord::vault::{
 
 use crate::Error;
 use crate::caller::{self, Verified, key_hash};
+use crate::cards::nobody;
 use crate::once::Once;
 use crate::receipts::hash;
 use crate::refusals::Reason;
@@ -135,13 +136,16 @@ impl Inner {
         which: Which<'_>,
         once: &Once,
     ) -> Result<Vec<Deletion>, Error> {
-        let mut deletable = Vec::new();
+        let (mut deletable, card) = (Vec::new(), nobody()?);
         for record in records {
             if !access::may_delete_wraps(&self.state(channel), record, &once.caller) {
                 return Err(Error::Denied);
             }
             let held = access::held_keys(&self.ranged(channel), record, now());
-            if held.iter().any(|kid| which.recipient.is_none_or(|named| named == kid)) {
+            if held
+                .iter()
+                .any(|kid| which.recipient.is_none_or(|named| named == kid || *named == card))
+            {
                 return Err(Error::OnHold);
             }
             let custody = access::custody_keys(&self.state(channel), record);

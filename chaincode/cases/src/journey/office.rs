@@ -26,7 +26,7 @@ pub(super) fn disclose(play: &mut Play<'_>) -> Result<(), String> {
         .own()
         .colleagues(&["hospital-admin"])
         .free(&["patient"])
-        .call("office:Records", |c| args![c.id("patient"), "", "10"])?;
+        .call("office:Records", |c| args![c.id("patient"), "", "10", "a".repeat(64)])?;
     for part in OFFICERS {
         let signed = play.by(part).own().free(&["patient"]).call("office:Sign", |c| {
             args![json!({"patient": c.id("patient"), "ground": "court-order", "reason": "a".repeat(64), "records": []})]

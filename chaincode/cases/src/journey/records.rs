@@ -44,7 +44,9 @@ pub(super) fn open(play: &mut Play<'_>) -> Result<(), String> {
     let record = |c: &mut Cast| args![c.id("record"), "TREAT"];
     play.by("specialist").denies().call("records:Open", record)?;
     play.by("specialist").denies().call("records:OpenAndGet", record)?;
-    play.by("specialist").denies().call("records:OpenToPass", record)?;
+    play.by("specialist")
+        .denies()
+        .call("records:OpenToPass", |c| args![c.id("record"), "TREAT", "a".repeat(32)])?;
     let many = |c: &mut Cast| args![c.id("patient"), json!([c.id("record")]), "TREAT"];
     play.by("specialist").denies().call("records:OpenMany", many)?;
     let list = |c: &mut Cast| args![c.id("patient"), "TREAT"];

@@ -70,6 +70,14 @@ fn a_request_covers_only_its_own_terms_and_only_for_a_week() {
     town.ok::<()>(&town.admin_a.clone(), &["identity:Suspend", &patient.id]);
     let _: Value = town.ok(&one.identity, &["office:Open", &named, &id]);
     town.refused(&one.identity, &["office:Open", &other, &id], "CR-CC-030");
+    let for_patient = json!({"patient": patient.id, "ground": "subject-access", "reason": "a".repeat(64), "records": [named]});
+    let [_, copy] = [&one, &two].map(|by| sign(&mut town, by, &for_patient));
+    town.ok::<()>(&one.identity, &["records:Withdraw", &named]);
+    town.refused(
+        &one.identity,
+        &["office:Open", &named, copy["id"].as_str().unwrap()],
+        "CR-CC-050",
+    );
     town.ledger.now += 7 * 86_400 + 1;
     town.refused(&one.identity, &["office:Open", &named, &id], "CR-CC-030");
     assert_eq!(sign(&mut town, &two, &terms)["signers"], json!([two.id]));

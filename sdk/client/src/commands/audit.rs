@@ -30,7 +30,7 @@ use crate::state::{ChannelEntry, UserEntry};
 
 const PATIENT: &str = "patient";
 const AUDITOR: &str = "auditor";
-const NO_MANDATE: &str = "ask the patient to run `carecord audit allow --to YOU`, or a registrar to approve a regulator's request. `carecord audit mandates` lists your audit authorisations";
+const NO_MANDATE: &str = "ask the patient to run `carecord audit allow --to YOU`, or a registrar to approve a regulator's request. `carecord audit mandates` lists your audit authorisations, and --own reads your own actions";
 /// Digits of an entry that a table shows; `prove` takes any beginning that means one.
 const ENTRY_SHOWN: usize = 12;
 
@@ -88,6 +88,9 @@ pub(super) struct Trail {
     /// Audit authorisation to read under, if you hold several (auditor). `carecord audit mandates` lists them.
     #[arg(long, value_name = "ID")]
     mandate: Option<String>,
+    /// Read your own actions instead (auditor or records officer).
+    #[arg(long, conflicts_with = "mandate")]
+    own: bool,
 }
 
 // === impl Audit ===
@@ -130,7 +133,7 @@ impl Trail {
     async fn read(&self, session: &Session, warn: Option<Output>) -> Outcome<Log> {
         let role = self.caller.user(session)?.role.as_deref();
         let (places, mandate, lacks_circle) = match role {
-            Some(AUDITOR) => {
+            Some(AUDITOR) if !self.own => {
                 self.under_mandate(session).await.map(|(places, id)| (places, Some(id), false))?
             }
             _ => self
@@ -200,7 +203,7 @@ impl Trail {
     /// Tells an auditor what the answer cannot include.
     fn notice(&self, session: &Session) -> Outcome<Option<String>> {
         let user = self.caller.user(session)?;
-        Ok((user.role.as_deref() == Some(AUDITOR)).then(|| {
+        Ok((user.role.as_deref() == Some(AUDITOR) && !self.own).then(|| {
             format!(
                 "this includes the claims circles of {0}. Entries in circles without {0} are not included: an auditor of one of their members can read them. \
                  A patient's authorisation on another hospital's home channel covers no circle",

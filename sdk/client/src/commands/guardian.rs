@@ -74,7 +74,7 @@ pub(super) struct Pair {
 pub(super) struct Proposed {
     #[command(flatten)]
     pair: Pair,
-    /// Legal basis of the guardianship.
+    /// Legal basis of the guardianship: parent, court or poa (power of attorney).
     #[arg(long, value_parser = spelt::<Basis>)]
     basis: Basis,
     /// Document that proves the legal basis. The ledger stores only a salted hash of it.

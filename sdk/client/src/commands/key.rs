@@ -24,7 +24,7 @@ use crate::state::{NetworkDir, UserEntry};
 use crate::wallet::{Wallet, key_hash, known_id};
 
 /// What it is called that no vault has a key for the caller.
-const NO_KEY: &str = "CR-VLT-031";
+pub(super) const NO_KEY: &str = "CR-VLT-031";
 /// How often, and how long each time, a record is waited for that has no keys yet.
 const WAITS: u32 = 5;
 const WAIT: Duration = Duration::from_secs(1);

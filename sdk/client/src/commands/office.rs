@@ -1,5 +1,6 @@
 //! `carecord office`: a hospital's records office.
 
+mod evidence;
 mod holds;
 mod lists;
 mod package;

@@ -1364,6 +1364,7 @@ export type FiledRecord = {
   hold?: LegalHold | null;
   kept: Kept;
   record: Record;
+  withdrawn: boolean;
   written: number[];
 };
 export type FilingCheck = {

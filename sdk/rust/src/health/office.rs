@@ -36,6 +36,8 @@ pub struct CustodyVersion {
     pub is_current: bool,
     /// Its title and other metadata.
     pub card: Option<Card>,
+    /// Whether the patient stored that metadata, in place of the author's.
+    pub is_card_by_patient: bool,
     /// The transaction that has the audit log entry.
     pub tx_id: String,
     key: Option<DataKey>,
@@ -57,12 +59,16 @@ impl CustodyVersion {
         let own = rows.iter().filter(|it| it.data_key_id == record.data_key.as_str());
         let (cards, shares): (Vec<_>, Vec<_>) = own.partition(|it| it.recipient_kid.is_empty());
         let key = wholes(&shares).find_map(|it| keys.data_key(&it, &record));
-        let open = |card: &&Wrap| {
-            Card::open(key.as_ref()?.as_bytes(), binding(&record), &card.ciphertext).ok()
+        let open = |row: &Wrap| {
+            let card =
+                Card::open(key.as_ref()?.as_bytes(), binding(&record), &row.ciphertext).ok()?;
+            Some((!row.recipient_id.is_empty(), card))
         };
+        let (by_patient, card) = cards.into_iter().filter_map(open).min_by_key(|it| it.0).unzip();
         Self {
             is_current: number == current.version,
-            card: cards.iter().find_map(open),
+            card,
+            is_card_by_patient: by_patient == Some(true),
             version,
             record,
             tx_id: tx_id.to_owned(),

@@ -17,6 +17,9 @@ use crate::{
     state_keys::records as keys,
 };
 
+/// How a bookmark among the withdrawn records begins.
+const WITHDRAWN: &str = "withdrawn~";
+
 json_object! {
     /// A record as a records office lists it.
     pub struct FiledRecord {
@@ -24,6 +27,8 @@ json_object! {
         pub record: Record,
         /// The numbers of the versions that the caller's hospital wrote.
         pub written: Vec<u64>,
+        /// Whether it was withdrawn, because it was filed under the wrong patient.
+        pub withdrawn: bool,
         /// Its retention period, and the legal holds in force.
         pub kept: Kept,
         /// The hold for the order that the caller named, even if it is not in force.
@@ -31,7 +36,7 @@ json_object! {
     }
 }
 
-/// `Records(patientId, after, limit, order)`.
+/// `Records(patientId, after, limit, order)`. Withdrawn records are not in their patient's index, and come last.
 pub(super) fn of_patient(
     context: &mut Context<'_>,
     patient: Id,
@@ -40,17 +45,28 @@ pub(super) fn of_patient(
     order: Option<Commitment>,
 ) -> Result<Page<FiledRecord>, ContractError> {
     let (org, is_regulator) = holds::authority(context)?;
-    page::picked(context, ("owned", &[patient.as_str()]), (after, limit), |context, id| {
-        let Some(record) = context.get::<Record>(&keys::record(&id))? else { return Ok(None) };
-        let hold = order.as_ref().map_or(Ok(None), |it| context.get(&keys::legal_hold(&id, it)))?;
-        let written =
-            Vec::from_iter(written_by(context, &record, &org)?.iter().map(|it| it.version));
-        let is_own = !is_regulator && (record.home == org || !written.is_empty());
-        if !is_own && hold.is_none() {
-            return Ok(None);
-        }
-        let kept = retention::against_erasure(context, &record)?;
-        Ok(Some(FiledRecord { record, written, kept, hold }))
+    let rest = after.strip_prefix(WITHDRAWN);
+    let withdrawn = rest.is_some();
+    let index: (_, &[&str]) =
+        if withdrawn { ("withdrawn", &[]) } else { ("owned", &[patient.as_str()]) };
+    let page =
+        page::picked(context, index, (rest.unwrap_or(&after).to_owned(), limit), |context, id| {
+            let record = context.get::<Record>(&keys::record(&id))?;
+            let Some(record) = record.filter(|it| it.owner == patient) else { return Ok(None) };
+            let hold =
+                order.as_ref().map_or(Ok(None), |it| context.get(&keys::legal_hold(&id, it)))?;
+            let written =
+                Vec::from_iter(written_by(context, &record, &org)?.iter().map(|it| it.version));
+            let is_own = !is_regulator && (record.home == org || !written.is_empty());
+            if !is_own && hold.is_none() {
+                return Ok(None);
+            }
+            let kept = retention::against_erasure(context, &record)?;
+            Ok(Some(FiledRecord { record, written, withdrawn, kept, hold }))
+        })?;
+    Ok(match (withdrawn, page.next.is_empty()) {
+        (false, true) | (true, false) => Page { next: format!("{WITHDRAWN}{}", page.next), ..page },
+        _ => page,
     })
 }
 

@@ -6,12 +6,13 @@ use carecord_health::error::STATE;
 use carecord_health::governance::RecordKind;
 use carecord_health::ids::{Commitment, Id};
 use carecord_health::records::{ALONE_SECONDS, LegalHold, NewRetention};
+use carecord_health::vocabulary::Role;
 use carecord_sdk::health::calls;
 use clap::Args;
 use serde_json::json;
 
-use super::lists::filed;
-use super::package::{commitment, hash_of};
+use super::evidence;
+use super::lists::{chosen, filed};
 use crate::clock::{moment, now_unix_s};
 use crate::commands::acting::{Acting, spelt};
 use crate::error::{Failure, Missing, Outcome};
@@ -45,12 +46,18 @@ impl Order {
     /// The order's hash, and each chosen record with the hold that it has for this order.
     async fn select(&self, me: &Acting) -> Outcome<(Commitment, Vec<(Id, Option<LegalHold>)>)> {
         let patient = me.id_of(&self.patient)?;
-        let order = commitment(patient.as_str().as_bytes(), &hash_of(&self.evidence)?);
+        let order =
+            evidence::commitment(patient.as_str().as_bytes(), &evidence::read(&self.evidence)?);
         let listed = filed(me, &patient, Some(&order)).await?;
         let hold_of = |id: &Id| listed.iter().find(|it| it.record.id == *id)?.hold.clone();
-        let chosen = match self.records.is_empty() {
-            true => listed.into_iter().map(|it| (it.record.id, it.hold)).collect(),
-            false => self.records.iter().map(|id| (id.clone(), hold_of(id))).collect(),
+        // A regulator cannot list records before they are held.
+        let is_regulator = me.user.role.as_deref() == Some(Role::Regulator.as_str());
+        let chosen = match is_regulator && !self.records.is_empty() {
+            true => self.records.iter().map(|id| (id.clone(), hold_of(id))).collect(),
+            false => chosen(listed, &self.records)?
+                .into_iter()
+                .map(|it| (it.record.id, it.hold))
+                .collect(),
         };
         Ok((order, chosen))
     }

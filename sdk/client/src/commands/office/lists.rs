@@ -11,8 +11,8 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use crate::commands::acting::{Acting, Nothing};
-use crate::commands::record::cards::state;
-use crate::error::Outcome;
+use crate::commands::record::cards;
+use crate::error::{Failure, Missing, Outcome};
 
 pub(super) const GAINING_CUSTODY: &str = "a record gains custody when its patient next lists their records or runs `carecord key rewrap`";
 
@@ -34,6 +34,27 @@ pub(super) async fn filed(
     Ok(all)
 }
 
+/// Those of a patient's records that were named, or all if none was.
+pub(super) fn chosen(mut all: Vec<FiledRecord>, named: &[Id]) -> Outcome<Vec<FiledRecord>> {
+    if let Some(id) = named.iter().find(|id| all.iter().all(|it| it.record.id != **id)) {
+        let cause = format!(
+            "record {id} is not among the records of this patient that this step can reach"
+        );
+        return Err(Failure::missing(Missing::Candidate, cause)
+            .hint("see `carecord office records PATIENT`"));
+    }
+    all.retain(|it| named.is_empty() || named.contains(&it.record.id));
+    Ok(all)
+}
+
+pub(super) fn state(filed: &FiledRecord) -> &'static str {
+    if filed.withdrawn {
+        "withdrawn: filed under the wrong patient"
+    } else {
+        cards::state(&filed.record)
+    }
+}
+
 pub(super) async fn records(me: &Acting, step: OfPatient) -> Outcome<()> {
     let all = filed(me, &me.id_of(&step.patient)?, None).await?;
     let office = me.ask(async |it| it.call(calls::office::get()).await).await?;
@@ -41,14 +62,18 @@ pub(super) async fn records(me: &Acting, step: OfPatient) -> Outcome<()> {
     let lacking =
         lacking(me, &office, &Vec::from_iter(written.map(|it| it.record.clone()))).await?;
     let lacking = BTreeSet::from_iter(lacking.into_iter().map(|it| it.id));
-    let row = |FiledRecord { record, written, kept, .. }: &FiledRecord| {
+    let row = |filed: &FiledRecord| {
+        let FiledRecord { record, written, kept, .. } = filed;
+        let holds = Vec::from_iter(
+            kept.holds.iter().map(|it| if it.by.len() > 1 { "confirmed" } else { "unconfirmed" }),
+        );
         let custody = match written.last() {
             None => "not ours",
             Some(last) if *last < record.version => "earlier versions",
             Some(_) if lacking.contains(&record.id) => "no key",
             Some(_) => "yes",
         };
-        json!({"record": record, "state": state(record), "custody": custody, "kept": kept, "holds": kept.holds.len()})
+        json!({"record": record, "state": state(filed), "custody": custody, "kept": kept, "holds": holds})
     };
     let columns = [
         ("RECORD", "/record/id"),

@@ -7,18 +7,16 @@ use std::io::Read;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-use carecord_health::ids::Commitment;
 use carecord_health::office::OfficeRequest;
 use carecord_sdk::Error;
 use carecord_sdk::card::Card;
 use carecord_sdk::health::CustodyVersion;
 use serde_json::{Value, json};
-use sha2::{Digest, Sha256};
 
+use super::evidence::hash_of;
 use crate::clock::{moment, now_unix_s};
 use crate::codes::Code;
 use crate::commands::acting::Acting;
-use crate::commands::record::cards::state;
 use crate::error::{Failure, Outcome};
 use crate::session::from_sdk;
 use crate::state::read_text;
@@ -50,9 +48,12 @@ pub(super) struct Package {
 impl Package {
     pub(super) fn begin(target: &Path, names: Names) -> Outcome<Self> {
         let draft = target.with_added_extension("partial");
-        if let Some(taken) = [target, &draft].into_iter().find(|it| it.symlink_metadata().is_ok()) {
-            let failure = Failure::new(Code::Argument, "it exists already").at(taken.display());
-            return Err(failure.hint("remove it, or name another directory with --out"));
+        let unfinished = "an unfinished disclosure has left unencrypted records here";
+        for (path, cause) in [(target, "it exists already"), (&draft, unfinished)] {
+            if path.symlink_metadata().is_ok() {
+                let failure = Failure::new(Code::Argument, cause).at(path.display());
+                return Err(failure.hint("remove it, or name another directory with --out"));
+            }
         }
         DirBuilder::new().mode(0o700).create(&draft).map_err(|it| Failure::file(target, &it))?;
         Ok(Self {
@@ -66,7 +67,12 @@ impl Package {
     }
 
     /// A version that does not open is listed as missing, so that it does not keep the others from the recipient.
-    pub(super) async fn add(&mut self, me: &Acting, opened: &CustodyVersion) -> Outcome<()> {
+    pub(super) async fn add(
+        &mut self,
+        me: &Acting,
+        opened: &CustodyVersion,
+        state: &str,
+    ) -> Outcome<()> {
         let CustodyVersion { version, record, card, tx_id, .. } = opened;
         let stem = format!("{}-v{}", record.id, version.version);
         let path = self.draft.join(&stem);
@@ -76,7 +82,7 @@ impl Package {
                 Ok(()) => Ok(self.name_by_type(&stem)?),
                 Err(Error::File(error)) => return Err(failed(error)),
                 Err(Error::NoKey { .. }) => {
-                    Err("the vaults that answered have no key to it for this officer".to_owned())
+                    Err("the records office has no key to this version".to_owned())
                 }
                 Err(error) => Err(from_sdk(&error).cause().to_owned()),
             };
@@ -84,7 +90,15 @@ impl Package {
             std::fs::remove_file(&path).map_err(failed)?;
         }
         let (stored, author) = (moment(version.at), self.names.of(&version.author));
-        let marks = [state(record), if opened.is_current { "" } else { "superseded" }];
+        let marks = [
+            state,
+            if opened.is_current { "" } else { "superseded" },
+            if opened.is_card_by_patient {
+                "title, date and source set by the patient"
+            } else {
+                ""
+            },
+        ];
         let marks = Vec::from_iter(marks.into_iter().filter(|it| !it.is_empty()));
         self.index += &format!(
             "\n{}{}\n  version {}, stored {stored} by {author}\n  {}\n",
@@ -151,7 +165,7 @@ impl Package {
     }
 
     fn add_checksum(&mut self, name: &str) -> Outcome<()> {
-        self.checksums += &format!("{}  {name}\n", hex::encode(hash_of(&self.draft.join(name))?));
+        self.checksums += &format!("{}  {name}\n", hex::encode(hash_of(&self.draft.join(name))?.1));
         Ok(())
     }
 
@@ -179,18 +193,4 @@ fn extension(head: &[u8]) -> &'static str {
         None if head.trim_ascii_start().starts_with(b"{") => "json",
         None => "txt",
     }
-}
-
-pub(super) fn hash_of(path: &Path) -> Outcome<[u8; 32]> {
-    let mut hash = Sha256::new();
-    File::open(path)
-        .and_then(|mut it| std::io::copy(&mut it, &mut hash))
-        .map_err(|it| Failure::file(path, &it))?;
-    Ok(hash.finalize().into())
-}
-
-/// What the ledger stores of a document.
-pub(super) fn commitment(salt: &[u8], document_hash: &[u8]) -> Commitment {
-    let hash = Sha256::new_with_prefix(salt).chain_update(document_hash).finalize();
-    Commitment::new(hex::encode(hash)).expect("32 bytes are 64 hexadecimal digits")
 }

@@ -1,6 +1,5 @@
 //! `carecord office disclose`, `restore` and `correct`. Two officers run the same command, and the second one's does the work.
 
-use std::collections::BTreeSet;
 use std::io::Read;
 use std::path::PathBuf;
 
@@ -13,10 +12,12 @@ use carecord_sdk::{Effect, Error};
 use clap::Args;
 use serde_json::json;
 
-use super::lists::{GAINING_CUSTODY, filed};
-use super::package::{Package, commitment, hash_of};
+use super::evidence;
+use super::lists::{GAINING_CUSTODY, chosen, filed, state};
+use super::package::Package;
 use crate::codes::Code;
 use crate::commands::acting::{Acting, spelt};
+use crate::commands::key::NO_KEY;
 use crate::commands::record::files;
 use crate::error::{Exit, Failure, Missing, Outcome};
 use crate::session::{from_sdk, retry};
@@ -62,23 +63,28 @@ struct Approved {
     keys: RecordsKeys,
     request: OfficeRequest,
     salt: Vec<u8>,
-    records: Vec<Id>,
+    records: Vec<FiledRecord>,
 }
 
 impl Stated {
     /// The first officer gets a failure, so that no script takes the work for done.
     async fn sign(&self, me: &Acting, ground: Ground) -> Outcome<Approved> {
-        let (patient, hash) = (me.id_of(&self.patient)?, hash_of(&self.evidence)?);
+        let (patient, hash) = (me.id_of(&self.patient)?, evidence::read(&self.evidence)?);
         let keys = me.ask(async |it| it.records_keys().await).await?;
-        let salt = keys.salt(&hash).ok_or_else(|| {
-            Failure::new(Code::Seal, "you do not have the hospital's records key")
+        let records = self.covered(me, &patient, ground).await?;
+        // A signature under a correction must not count against a later version.
+        let version = records
+            .first()
+            .filter(|_| ground == Ground::Correction)
+            .map_or(0, |it| it.record.version);
+        let salt = keys.salt(&[hash.as_slice(), &version.to_be_bytes()].concat()).ok_or_else(|| {
+            Failure::foreign(NO_KEY, Exit::Denied, "you do not have the hospital's records key")
                 .hint("an officer who has it must run `carecord office key`, which also creates the first one")
         })?;
-        let records = self.covered(me, &patient, ground).await?;
         let terms = NewOfficeRequest {
             patient,
             ground,
-            reason: commitment(&salt, &hash),
+            reason: evidence::commitment(&salt, &hash),
             records: self.records.clone(),
         };
         let request = me.change(async |it| it.call(calls::office::sign(&terms)).await).await?;
@@ -94,16 +100,25 @@ impl Stated {
         Ok(Approved { keys, request, salt, records })
     }
 
-    async fn covered(&self, me: &Acting, patient: &Id, ground: Ground) -> Outcome<Vec<Id>> {
-        if !self.records.is_empty() {
-            return Ok(Vec::from_iter(BTreeSet::from_iter(self.records.clone())));
-        }
-        let is_ours = |it: &FiledRecord| {
+    async fn covered(
+        &self,
+        me: &Acting,
+        patient: &Id,
+        ground: Ground,
+    ) -> Outcome<Vec<FiledRecord>> {
+        let mut all = filed(me, patient, None).await?;
+        all.retain(|it| {
             it.written.iter().any(|number| ground.is_disclosure() || *number == it.record.version)
-        };
-        let all = Vec::from_iter(
-            filed(me, patient, None).await?.into_iter().filter(is_ours).map(|it| it.record.id),
-        );
+        });
+        all.retain(|it| !it.withdrawn || self.records.contains(&it.record.id));
+        let all = chosen(all, &self.records)?;
+        if let Some(misfiled) = all.iter().find(|it| it.withdrawn && ground != Ground::CourtOrder) {
+            let cause = format!(
+                "record {} is withdrawn, and opens only for a court order",
+                misfiled.record.id
+            );
+            return Err(Failure::new(Code::Argument, cause).hint("leave it out"));
+        }
         if all.is_empty() {
             let failure = Failure::missing(
                 Missing::Candidate,
@@ -125,9 +140,9 @@ impl Approved {
 pub(super) async fn disclose(me: &Acting, step: Disclosed) -> Outcome<()> {
     let mut package = Package::begin(&step.out, me.session.names())?;
     let approved = step.stated.sign(me, step.ground).await?;
-    for record in &approved.records {
-        for version in approved.open(me, record).await? {
-            package.add(me, &version).await?;
+    for filed in &approved.records {
+        for version in approved.open(me, &filed.record.id).await? {
+            package.add(me, &version, state(filed)).await?;
         }
     }
     let (files, missing) = package.finish(me, &approved.request, &approved.salt)?;
@@ -135,13 +150,13 @@ pub(super) async fn disclose(me: &Acting, step: Disclosed) -> Outcome<()> {
     me.output.result(&value, || {
         format!("record versions disclosed: {files}. See {}", step.out.join("index.txt").display())
     });
-    complete(missing, "versions are missing from the package, whose index says why")
+    complete(missing, "versions that are missing from the package (its index says why)")
 }
 
 pub(super) async fn restore(me: &Acting, step: Stated) -> Outcome<()> {
     let approved = step.sign(me, Ground::LostKeys).await?;
     let (mut rows, mut missing) = (Vec::new(), 0);
-    for record in &approved.records {
+    for record in approved.records.iter().map(|it| &it.record.id) {
         for version in approved.open(me, record).await? {
             let is_restored =
                 match retry(|| me.person.restore_keys(&approved.request, &version)).await {
@@ -153,7 +168,7 @@ pub(super) async fn restore(me: &Acting, step: Stated) -> Outcome<()> {
         }
     }
     me.list("restored", &rows, [("RECORD", "/record"), ("RESTORED", "/restored")]);
-    complete(missing, "records are not in the hospital's custody")
+    complete(missing, "records that are not in the hospital's custody")
 }
 
 pub(super) async fn correct(
@@ -167,10 +182,8 @@ pub(super) async fn correct(
     for current in approved.open(me, &record).await? {
         // Once it is replaced, nobody but the office can open this version.
         if !current.is_in_custody() {
-            return complete(
-                1,
-                "record is not in custody, so a correction would make its present text unreadable",
-            );
+            let cause = "the record is not in custody, so a correction would make its present text unreadable";
+            return Err(Failure::foreign(NO_KEY, Exit::Denied, cause).hint(GAINING_CUSTODY));
         }
         let corrected = me
             .change(async |it| {
@@ -187,7 +200,7 @@ pub(super) async fn correct(
 fn complete(missing: usize, what: &str) -> Outcome<()> {
     match missing {
         0 => Ok(()),
-        _ => Err(Failure::new(Code::Seal, format!("{missing} {what}"))
+        _ => Err(Failure::foreign(NO_KEY, Exit::Denied, format!("{what}: {missing}"))
             .after(Effect::Partial)
             .hint(GAINING_CUSTODY)),
     }

@@ -1,8 +1,10 @@
 //! `carecord office appoint`, `dismiss` and `key`.
 
+use carecord_health::error::ABSENT;
 use carecord_health::vocabulary::Role;
 use carecord_sdk::health::calls;
 use clap::Args;
+use serde_json::json;
 
 use crate::commands::acting::Acting;
 use crate::error::Outcome;
@@ -22,7 +24,10 @@ pub(super) struct Key {
 
 pub(super) async fn appoint(me: &Acting, step: Named) -> Outcome<()> {
     let id = me.id_of(&step.officer)?;
-    let officer = me.change(async |it| it.call(calls::office::appoint(&id)).await).await?;
+    let officer = me.change(async |it| it.call(calls::office::appoint(&id)).await).await;
+    let officer = officer.map_err(|it| {
+        if it.is(ABSENT) { it.hint("register the officer with `--role auditor`") } else { it }
+    })?;
     me.show("officer", &officer);
     me.note(&match officer.approved_by {
         Some(_) => {
@@ -47,7 +52,12 @@ pub(super) async fn key(me: &Acting, step: Key) -> Outcome<()> {
     let keys = me.ask(async |it| it.records_keys().await).await?;
     let add = step.rotate || keys.office.keys.is_empty();
     let office = me.change(async |it| it.share_records_keys(add).await).await?;
-    me.show("key", &office.keys.last());
+    let holders =
+        office.copies.iter().filter(|it| Some(&it.kid) == office.keys.last()).map(|it| &it.officer);
+    me.show(
+        "records-key",
+        &json!({"key": office.keys.last(), "officers": Vec::from_iter(holders)}),
+    );
     if keys.lacking() > 0 {
         me.output.warning(
             "you lack a records key. An officer who has it must run `carecord office key`",

@@ -87,7 +87,10 @@ fn listed(records: &[Record], cards: &BTreeMap<Id, Card>, names: &Names) -> Stri
             names.of(&record.author),
             moment(record.created),
             record.size.to_string(),
-            state(record).to_owned(),
+            match (state(record), record.version) {
+                ("", 2..) => format!("version {}", record.version),
+                (state, _) => state.to_owned(),
+            },
             cards.get(&record.id).map(Card::title).unwrap_or_default().to_owned(),
         ]
     };

@@ -32,9 +32,10 @@ impl RecordsKeys {
         self.office.keys.iter().filter(|it| !self.private.contains_key(it)).count()
     }
 
-    /// A secret salt for a document, which all officers compute alike. `None` without the current key.
+    /// A secret salt for a document, which all officers compute alike. It uses the oldest key, so a rotation does not change it.
     pub fn salt(&self, document_hash: &[u8]) -> Option<Vec<u8>> {
-        let secret = self.private.get(self.office.keys.last()?)?.own_secret().ok()?;
+        let secret =
+            self.office.keys.iter().find_map(|it| self.private.get(it))?.own_secret().ok()?;
         let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_slice());
         Some(hmac::sign(&key, &[DOMAIN, document_hash].concat()).as_ref().to_vec())
     }
