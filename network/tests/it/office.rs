@@ -76,8 +76,9 @@ fn disclosed(network: &Running) -> Vec<String> {
     let text = |name: &str| std::fs::read_to_string(network.path("out").join(name)).unwrap();
     let manifest: Value = serde_json::from_str(&text("manifest.json")).unwrap();
     let entries = manifest["entries"].as_array().unwrap().iter();
-    let mut all =
-        Vec::from_iter(entries.map(|it| it["file"].as_str().map_or("MISSING".into(), text)));
+    let mut all = Vec::from_iter(
+        entries.map(|it| it["file"].as_str().map_or_else(|| "MISSING".into(), text)),
+    );
     all.sort();
     std::fs::remove_dir_all(network.path("out")).unwrap();
     all
@@ -172,6 +173,11 @@ fn custody_under_a_hold_covers_withdrawn_records_and_titles() {
     by_both("hold");
     let erase = &format!("record withdraw {misfiled} --erase --as registrar-a");
     refused(network, erase, "CR-CC-053");
+    refused(
+        network,
+        &format!("office correct alice --record {note} --file order.txt --as a1"),
+        "CR-CC-053",
+    );
     refused(network, &format!("record title {note} hers --as alice"), "CR-VLT-052");
 
     let disclose = format!("office disclose alice --ground court-order {ORDER} --out out --as");

@@ -85,7 +85,7 @@ fn custody(contract: Contract) -> Contract {
             .errors(&[ORG, PERSON, FOREIGN, codes::VALUE]),
         )
         .function(
-            Function::evaluate("Written", "lists the records whose current version the caller's hospital wrote", &["after", "limit"], lists::written)
+            Function::evaluate("Written", "lists the records whose current version the caller's hospital wrote, on a channel that it holds", &["after", "limit"], lists::written)
                 .roles(OFFICER)
                 .errors(&[PERSON, FOREIGN, ABSENT, codes::VALUE]),
         )

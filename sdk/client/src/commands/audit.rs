@@ -272,7 +272,11 @@ fn act(entry: &Entry) -> String {
 }
 
 fn purpose(entry: &Entry) -> &'static str {
-    entry.ground().map(Ground::as_str).or(entry.purpose.map(Purpose::as_str)).unwrap_or_default()
+    entry
+        .ground()
+        .map(Ground::as_str)
+        .or_else(|| entry.purpose.map(Purpose::as_str))
+        .unwrap_or_default()
 }
 
 fn decision(entry: &Entry) -> &'static str {

@@ -4,7 +4,6 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use super::requests::written_by;
 use crate::{
-    error,
     homes::placement,
     ids::{Commitment, Id},
     model::Record,
@@ -77,11 +76,12 @@ pub(super) fn written(
     limit: u32,
 ) -> Result<Page<Record>, ContractError> {
     let org = office::officer(context)?.msp;
+    let limit = page::limit(limit)?;
+    // A bookmark is the id of any record, which a visitor must not learn.
     if !placement::is_holder(context, &org)? {
-        return Err(error::FOREIGN.because("the caller's hospital does not hold this channel"));
+        return Ok(Page { items: Vec::new(), next: String::new() });
     }
-    let (page, mut items) =
-        (page::index(context, "record", &[], &after, page::limit(limit)?)?, Vec::new());
+    let (page, mut items) = (page::index(context, "record", &[], &after, limit)?, Vec::new());
     for id in page.items.into_iter().flatten().filter_map(Id::new) {
         if let Some(record) = context.get::<Record>(&keys::record(&id))?
             && office::custodian(&office::current_author(context, &record)?) == Some(&org)

@@ -3,7 +3,7 @@
 use std::io::Read;
 use std::path::PathBuf;
 
-use carecord_health::error::SECOND_PERSON;
+use carecord_health::error::{HELD, SECOND_PERSON};
 use carecord_health::ids::Id;
 use carecord_health::office::{Ground, NewOfficeRequest, OfficeRequest};
 use carecord_health::records::FiledRecord;
@@ -118,6 +118,11 @@ impl Stated {
                 misfiled.record.id
             );
             return Err(Failure::new(Code::Argument, cause).hint("leave it out"));
+        }
+        if ground == Ground::Correction && all.iter().any(|it| !it.kept.holds.is_empty()) {
+            let failure =
+                Failure::foreign(HELD.id, Exit::Denied, "a legal hold keeps the record as it is");
+            return Err(failure.hint("sign the correction after the hold is released"));
         }
         if all.is_empty() {
             let failure = Failure::missing(

@@ -36,7 +36,7 @@ pub(super) async fn withdraw(me: &Acting, step: Misfiled) -> Outcome<()> {
     let value = json!({"schema": "carecord.withdrawal/v1", "record": id, "erased": step.erase});
     me.output.result(&value, || match step.erase {
         true => format!("record {id} is withdrawn and erased"),
-        false => format!("record {id} is withdrawn: nobody can open it any more"),
+        false => format!("record {id} is withdrawn: nobody can open it any more, except a records office for a court order"),
     });
     me.note("the patient's audit log shows whether somebody opened it before");
     Ok(())
