@@ -624,7 +624,7 @@ export interface Contracts {
     open(recordId: string, requestId: string): Promise<CustodyAccess>;
     /** Lists a patient's records: all for their hospital, and for others those that they wrote or that the given order holds. For auditor, hospital-admin, regulator. */
     records(patientId: string, after: string, limit: number, order?: string): Promise<Page<FiledRecord>>;
-    /** Lists the records whose current version the caller's hospital wrote. For auditor. */
+    /** Lists the records whose current version the caller's hospital wrote, on a channel that it holds. For auditor. */
     written(after: string, limit: number): Promise<Page<Record>>;
   };
   passport: {

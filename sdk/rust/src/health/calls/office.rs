@@ -61,7 +61,7 @@ pub fn records(patient_id: &model::ids::Id, after: &str, limit: u32, order: Opti
     Call::evaluate("office:Records", vec![encode(patient_id), encode(after), encode(limit), encode(order)])
 }
 
-/// Lists the records whose current version the caller's hospital wrote.
+/// Lists the records whose current version the caller's hospital wrote, on a channel that it holds.
 ///
 /// Roles: `auditor`.
 /// The call evaluates `office:Written`.
