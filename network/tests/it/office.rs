@@ -192,6 +192,13 @@ fn custody_under_a_hold_covers_withdrawn_records_and_titles() {
     assert_eq!(network.run("audit list --own --as a2")["entries"].as_array().unwrap().len(), 3);
     by_both("release");
     network.run(erase);
+
+    network.run("identity suspend doctor-a --as registrar-a");
+    by_two(network, &format!("correct alice --record {retitled} --file order.txt"), ["a1", "a2"])
+        .unwrap();
+    std::fs::remove_dir_all(network.path("out")).unwrap();
+    network.run(&format!("{disclose} a2"));
+    assert!(index(network).contains("\n(no title)\n  version 2,"));
 }
 
 #[test]

@@ -190,11 +190,10 @@ pub(super) async fn correct(
             let cause = "the record is not in custody, so a correction would make its present text unreadable";
             return Err(Failure::foreign(NO_KEY, Exit::Denied, cause).hint(GAINING_CUSTODY));
         }
-        let corrected = me
-            .change(async |it| {
-                it.correct_record(&current.record, &content, current.card.as_ref()).await
-            })
-            .await?;
+        // On the office's version, a title that the patient set would pass for the hospital's.
+        let card = current.card.as_ref().filter(|_| !current.is_card_by_patient);
+        let corrected =
+            me.change(async |it| it.correct_record(&current.record, &content, card).await).await?;
         let value = json!({"schema": "carecord.record/v1", "record": corrected});
         me.output
             .result(&value, || format!("record {record} now has version {}", corrected.version));
