@@ -155,9 +155,9 @@ impl Places {
         for (place, person) in self.persons.iter().enumerate().skip(1) {
             found.extend(person.claims().await?.into_iter().map(|claim| (claim.record, place)));
             if self.role == Some(Role::Patient) {
-                found.extend(
-                    person.my_records().await?.into_iter().map(|record| (record.id, place)),
-                );
+                // `my_records` would also deliver keys, and so make every command wait for an insurer's vault that hangs.
+                let own = person.all_pages(calls::records::list_mine).await?;
+                found.extend(own.into_iter().map(|record| (record.id, place)));
             }
         }
         Ok(found)
