@@ -97,14 +97,15 @@ pub(crate) fn try_lock(dir: &NetworkDir) -> Option<File> {
 /// Stores a schedule and takes its first backup, so that a mistake shows at once. If that fails, the earlier schedule stays.
 pub(crate) async fn start(session: &Session, settings: &Settings) -> Outcome<PathBuf> {
     let dir = session.dir();
-    let earlier = Settings::load(dir).ok().flatten();
+    let path = dir.backup_schedule();
+    let earlier = path.exists().then(|| read_text(&path)).transpose()?;
     settings.prepare_target()?;
     // The first backup must contain the schedule, or a host that is restored from it would take no more.
     settings.save(dir)?;
     let _alone = try_lock(dir);
     let first = take(session, settings).await;
     if first.is_err() {
-        earlier.map_or_else(|| Settings::remove(dir), |it| it.save(dir))?;
+        earlier.map_or_else(|| Settings::remove(dir), |it| replace_file(&path, it.as_bytes()))?;
     }
     first
 }
