@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on should stop")]
 
+mod logged;
+
 use std::{collections::BTreeMap, mem, sync::Arc};
 
 use bytes::Bytes;
@@ -20,6 +22,7 @@ struct Memory {
     ledger: MemoryLedger,
     homes: BTreeMap<String, MemoryLedger>,
     people: Vec<Arc<Member>>,
+    logged: logged::Logged,
 }
 
 struct Member(TestIdentity);
@@ -94,7 +97,12 @@ fn ledger() -> MemoryLedger {
 
 impl Memory {
     fn new() -> Self {
-        Self { ledger: ledger(), homes: BTreeMap::new(), people: Vec::new() }
+        Self {
+            ledger: ledger(),
+            homes: BTreeMap::new(),
+            people: Vec::new(),
+            logged: logged::Logged::default(),
+        }
     }
 
     /// A home channel reads the main channel. The main channel reads the home channel of the caller's hospital.
@@ -131,7 +139,9 @@ impl Memory {
             return Err(response.message);
         }
         if call.commit {
+            let tx_id = simulation.tx_id.clone();
             assert_eq!(self.ledger.commit(simulation).verdict, Verdict::Valid);
+            self.logged.note(&args[0], &tx_id, &self.ledger);
         }
         Ok(response.payload)
     }
@@ -139,23 +149,25 @@ impl Memory {
 
 #[test]
 fn nobody_does_what_is_not_theirs_and_everybody_what_is() {
-    assert_holds(carecord_cases::play(&mut Memory::new()));
+    assert_holds(carecord_cases::play);
 }
 
 #[test]
 fn the_same_holds_on_home_channels() {
-    assert_holds(carecord_cases::play_with_homes(&mut Memory::new(), Homes::All));
+    assert_holds(|world| carecord_cases::play_with_homes(world, Homes::All));
 }
 
 #[test]
 fn the_same_holds_with_patients_of_both_kinds() {
-    assert_holds(carecord_cases::play_with_homes(&mut Memory::new(), Homes::Mixed));
+    assert_holds(|world| carecord_cases::play_with_homes(world, Homes::Mixed));
 }
 
-fn assert_holds(played: Result<Report, String>) {
-    let report = played.unwrap_or_else(|error| panic!("{error}"));
+fn assert_holds(play: fn(&mut dyn World) -> Result<Report, String>) {
+    let mut world = Memory::new();
+    let report = play(&mut world).unwrap_or_else(|error| panic!("{error}"));
     println!("{}", report.figure());
     assert!(report.breaches.is_empty(), "{}", report.breaches.join("\n"));
     assert!(report.missing.is_empty(), "without a step: {:?}", report.missing);
+    world.logged.assert_complete();
     assert!(report.cells.len() > 1_000, "{}", report.cells.len());
 }

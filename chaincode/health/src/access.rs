@@ -186,7 +186,9 @@ pub fn may_delete_wraps(state: &dyn Committed, record: &Id, by: &KeyHash) -> boo
             .ok()
             .map(|left| left.owner),
     };
-    subject(state, by).is_ok_and(|subject| subject.active && Some(subject.id) == owner)
+    subject(state, by).is_ok_and(|subject| {
+        subject.active && !facts::has_died(state, &subject.id) && Some(subject.id) == owner
+    })
 }
 
 /// Whether this identity may store and fetch ciphertexts: any registered, active person.
@@ -252,7 +254,7 @@ pub fn share_kept(state: &dyn Committed, record: &Id, org: &MspId) -> Option<u32
 pub use crate::committed::{Committed, MainChannel, NotGranted, Ranged};
 /// The organisations whose vaults keep the copies of a version's content, if contract `storage` placed it.
 pub use crate::storage::keepers;
-pub use facts::{CLOCK_SKEW, is_erased};
+pub use facts::{CLOCK_SKEW, former_owner, is_erased};
 
 /// A patient's consent epoch as the contract counts it for a reader of this role.
 fn epoch(state: &dyn Committed, owner: &Id, reader: Role) -> Result<u64, NotGranted> {

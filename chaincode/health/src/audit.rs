@@ -8,6 +8,8 @@
 pub(crate) mod keys;
 mod log;
 mod mandate;
+mod steps;
+mod writing;
 
 use carecord_chaincode::{Context, Contract, ContractError, Function, Schema, codes, json_object};
 use serde_json::{Value, json};
@@ -16,15 +18,19 @@ use crate::{
     error::{ABSENT, FOREIGN, ORG, PERSON, STATE, TAKEN},
     ids::{Id, MspId},
     keys::is_office,
-    model::Subject,
     office::Ground,
     page::Page,
-    person, store, two_parties,
+    person, two_parties,
     vocabulary::{Decision, Purpose},
 };
 
 pub(crate) use mandate::end_all as end_mandates;
 pub use mandate::{Mandate, NewMandate, SECONDS_MAX as MANDATE_SECONDS_MAX};
+pub use steps::Step;
+pub(crate) use writing::{
+    of_step, permitted, record, record_ending, record_move, record_review, record_withdrawal, step,
+    write,
+};
 
 /// Who acts on what is not their own.
 const ACTORS: &[&str] = &["practitioner", "insurer", "researcher", "auditor", "regulator"];
@@ -53,7 +59,7 @@ pub enum Act {
     Grant,
     /// `consent:Revoke`.
     Revoke,
-    /// `consent:Amend`.
+    /// `consent:Amend`, or one of the steps that [`Entry::step`] names.
     Amend,
     /// `consent:Refer`.
     Refer,
@@ -83,7 +89,7 @@ pub enum Act {
     Anchor,
     /// `identity:AcceptGuardian`.
     AcceptGuardian,
-    /// `identity:EndGuardian` by a person.
+    /// `identity:EndGuardian`.
     EndGuardian,
     /// `identity:SetRecovery`.
     SetRecovery,
@@ -170,6 +176,11 @@ impl Entry {
     /// The state key that it is written under, by which a proof finds it in its block.
     pub fn key(&self) -> String {
         keys::audit(&self.tx, &self.object)
+    }
+
+    /// What was done, if [`Act`] has no word for it. The entry's only grant is then no real one.
+    pub fn step(&self) -> Option<Step> {
+        self.grants.first().filter(|_| self.act == Act::Amend).and_then(Step::from_marker)
     }
 
     /// Whether it tells of a look through the cards of a patient's records, and of no one record.
@@ -318,118 +329,9 @@ fn mandates(contract: Contract) -> Contract {
         )
 }
 
-/// Writes the entry of an act that was permitted without asking a grant.
-pub(crate) fn record(
-    context: &mut Context<'_>,
-    actor: &Subject,
-    act: Act,
-    object: &Id,
-    patient: Option<&Subject>,
-) -> Result<(), ContractError> {
-    let entry = permitted(context, actor, act, object, patient);
-    write(context, &entry, patient.map(|p| &p.msp))
-}
-
-/// Writes the entry of a withdrawal. It is a retraction with a purpose, because released clients refuse an act that they do not know.
-pub(crate) fn record_withdrawal(
-    context: &mut Context<'_>,
-    actor: &Subject,
-    record: &Id,
-    patient: &Subject,
-) -> Result<(), ContractError> {
-    let retraction = permitted(context, actor, Act::Retract, record, Some(patient));
-    write(context, &Entry { purpose: Some(Purpose::Operations), ..retraction }, Some(&patient.msp))
-}
-
-/// Writes the entry of the ending of a person's access: a revocation whose object is that person, with the denial as its grant.
-pub(crate) fn record_ending(
-    context: &mut Context<'_>,
-    actor: &Subject,
-    patient: &Subject,
-    person: &Id,
-    denial: &Id,
-) -> Result<(), ContractError> {
-    let revocation = permitted(context, actor, Act::Revoke, person, Some(patient));
-    write(context, &Entry { grants: vec![denial.clone()], ..revocation }, Some(&patient.msp))
-}
-
-/// Writes the entry of a review, with the decision on the emergency access.
-pub(crate) fn record_review(
-    context: &mut Context<'_>,
-    reviewer: &Subject,
-    emergency: &Id,
-    patient: Option<&Subject>,
-    decision: Decision,
-) -> Result<(), ContractError> {
-    let review = permitted(context, reviewer, Act::Review, emergency, patient);
-    write(context, &Entry { decision, ..review }, patient.map(|it| &it.msp))
-}
-
-pub(crate) fn permitted(
-    context: &Context<'_>,
-    actor: &Subject,
-    act: Act,
-    object: &Id,
-    patient: Option<&Subject>,
-) -> Entry {
-    Entry {
-        act,
-        object: object.clone(),
-        actor: actor.id.clone(),
-        on_behalf_of: None,
-        org: actor.msp.clone(),
-        patient: patient.map(|p| p.id.clone()),
-        purpose: None,
-        decision: Decision::Permit,
-        grants: vec![],
-        at: context.now(),
-        tx: context.tx_id().to_owned(),
-    }
-}
-
 /// Whether an [`Entry`] lies under this state key: for those who count what a block tells.
 pub fn is_entry(key: &str) -> bool {
     keys::is_audit(key)
-}
-
-/// Writes an entry and its places in the trails of patient, actor and the organisations concerned.
-pub(crate) fn write(
-    context: &mut Context<'_>,
-    entry: &Entry,
-    home: Option<&MspId>,
-) -> Result<(), ContractError> {
-    let entry = &signed(context, entry)?;
-    context.put(&entry.key(), entry)?;
-    if entry.act == Act::Anchor {
-        // One a minute from each device would bury what people did; `telemetry:ListBatches` lists them.
-        return Ok(());
-    }
-    let at = context.stub().timestamp();
-    let mut mark = |kind: &str, whose: &str| {
-        let key = keys::trail(kind, whose, at, &entry.tx, &entry.object);
-        context.put_bytes(&key, store::MARK)
-    };
-    if let Some(patient) = &entry.patient {
-        mark("p", patient.as_str())?;
-    }
-    if entry.patient.as_ref() != Some(&entry.actor) {
-        mark("a", entry.actor.as_str())?;
-    }
-    mark("o", entry.org.as_str())?;
-    match home {
-        Some(home) if *home != entry.org => mark("o", home.as_str()),
-        _ => Ok(()),
-    }
-}
-
-/// The entry with the person who signed as its actor, also where they acted for a ward.
-fn signed(context: &mut Context<'_>, entry: &Entry) -> Result<Entry, ContractError> {
-    if context.proxy().is_none() {
-        return Ok(entry.clone());
-    }
-    let signer = person::visitor(context)?;
-    let on_behalf_of = Some(entry.actor.clone());
-    Ok(Entry { actor: signer.id, org: signer.msp, on_behalf_of, ..entry.clone() })
 }
 
 fn list_mine(

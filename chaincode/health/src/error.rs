@@ -92,6 +92,12 @@ pub const SECOND_PERSON: &ErrorCode = &ErrorCode::new(
     Class::FailedPrecondition,
     "call records:RequestWithdrawal, and have a second person call records:Withdraw within 7 days",
 );
+/// A records office has linked the account to another one.
+pub const DUPLICATE: &ErrorCode = &ErrorCode::new(
+    "CR-CC-057",
+    Class::FailedPrecondition,
+    "use the patient's other account, which their hospital can name",
+);
 /// An order keeps the record.
 pub const HELD: &ErrorCode = &ErrorCode::new(
     "CR-CC-053",
@@ -153,6 +159,7 @@ pub const ALL: &[&ErrorCode] = &[
     PICK,
     RETAINED,
     SECOND_PERSON,
+    DUPLICATE,
     HELD,
     UNATTESTED,
     LIMIT,

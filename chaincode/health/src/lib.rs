@@ -19,6 +19,7 @@ pub mod calendar;
 pub mod channels;
 pub mod circle;
 pub mod claims;
+pub mod closure;
 mod committed;
 mod common_events;
 pub mod consent;

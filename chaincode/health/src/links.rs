@@ -12,6 +12,7 @@ use carecord_chaincode::{Context, Contract, ContractError, Function, codes, json
 
 use crate::{
     audit::{self, Act, Entry},
+    closure,
     error::{ABSENT, LIMIT, ORG, PERSON, STATE, TAKEN},
     ids::{Id, MspId},
     model::{Org, Record, RecordStatus},
@@ -279,13 +280,15 @@ fn make_room(context: &mut Context<'_>) -> Result<(), ContractError> {
 fn as_it_stands(context: &mut Context<'_>, link: Link) -> Result<Link, ContractError> {
     let mut is_ended = link.status == LinkStatus::Ended
         || link.until <= context.now()
+        || closure::in_force(context, &link.patient)?.is_some()
         || link.openings.min(link.tries) == 0;
     let mut is_paused = person::patient(context, &link.patient)?.is_none();
     for (id, version) in link.records.iter().zip(&link.versions) {
         let record = context.get::<Record>(&state_keys::records::record(id))?;
         is_paused |= record.as_ref().is_some_and(|it| it.hidden);
-        is_ended |=
-            record.is_none_or(|it| it.version != *version || it.status != RecordStatus::Active);
+        is_ended |= record.is_none_or(|it| {
+            it.owner != link.patient || it.version != *version || it.status != RecordStatus::Active
+        });
     }
     let status = match (is_ended, is_paused) {
         (true, _) => LinkStatus::Ended,

@@ -3,8 +3,8 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    error,
-    home::on_main,
+    closure, error,
+    home::{is_at_home, on_main},
     ids::{Id, KeyHash, MspId},
     keys::custodian_id,
     model::{Org, Subject},
@@ -80,6 +80,13 @@ fn admitted(context: &mut Context<'_>, subject: Option<Subject>) -> Result<Subje
         // Each read of the main channel sees its latest state, so the organisation may have been removed during this call.
         check_parent(context)?;
         return refuse("the person is suspended");
+    }
+    // A move reads unfiltered state, in which this channel can have an outdated copy of the closure.
+    if subject.role == Role::Patient
+        && let Some(closed) = closure::in_force(context, &subject.id)?
+        && finished_move(context, &subject.id)?.is_none_or(|_| is_at_home(context))
+    {
+        closure::check_alive(Some(&closed))?;
     }
     Ok(subject)
 }

@@ -4,15 +4,21 @@ use bytes::Bytes;
 use carecord_chaincode::{Context, ContractError, Dispatch, codes::CHANNEL};
 
 use crate::{
+    circle,
+    closure::{self, Closure},
+    consent::from_home,
     error, home,
     homes::{
+        confirmed,
         model::{Home, any_open_key},
         objects, placement,
         route::{List, MAIN_ONLY, Target},
         view::HomeView,
     },
+    ids::Id,
     moves::guard,
     person::{self, REFUSED_BY_PARENT},
+    state_keys, status,
     vocabulary::Role,
 };
 
@@ -41,6 +47,7 @@ pub(crate) fn route(
             view.finish(function, answer)
         });
     }
+    check_alive_in_circle(context)?;
     let own_part = function.strip_prefix(MAIN_ONLY);
     let function = own_part.unwrap_or(function);
     if context.peek::<bool>(&any_open_key())?.is_none() {
@@ -72,6 +79,24 @@ fn admit(context: &mut Context<'_>, main: &str) -> Result<Home, ContractError> {
         let home = main.get(&key)?.filter(Home::is_open);
         home.ok_or_else(|| CHANNEL.because("this home channel is not open yet"))
     })
+}
+
+/// A death is recorded on the patient's own channel. Of a circle's peers, only the hospital's can read a home channel.
+fn check_alive_in_circle(context: &mut Context<'_>) -> Result<(), ContractError> {
+    if circle::parent(context.channel_id()).is_none() || role(context)? != Some(Role::Patient) {
+        return Ok(());
+    }
+    let signer = state_keys::identity::key_ref(&person::key_hash(context)?);
+    let Some(patient) = status::parent_value::<Id>(context, &signer)? else { return Ok(()) };
+    let key = Closure::key(&patient);
+    let closure = match from_home::home(context, &patient)? {
+        // An outage of the home channel must not keep living patients from revoking a permit.
+        Some(home) => from_home::read(context, &home.channel, |it| confirmed::get(it, &key))
+            .unwrap_or_default()
+            .flatten(),
+        None => status::parent_value(context, &key)?,
+    };
+    closure::check_alive(closure.as_ref())
 }
 
 fn check_move(context: &mut Context<'_>, function: &str) -> Result<(), ContractError> {

@@ -3,6 +3,7 @@
 use carecord_client::wallet::known_id;
 use carecord_health::identity::PublicSubject;
 use carecord_health::ids::Id;
+use carecord_health::office::Office;
 use carecord_health::vocabulary::Role;
 use tokio::runtime::Handle;
 
@@ -51,6 +52,16 @@ impl Caller {
         (self.is_local && matches!(self.role, Role::Practitioner | Role::Admin))
             .then_some(&self.id)
             .ok_or(Refusal::Forbidden("this is for the hospital's clinicians and registrars"))
+    }
+
+    /// A records officer looks up record numbers too, but confirms no account.
+    pub(super) fn is_officer(&self, portal: &Portal) -> Answer<bool> {
+        if !self.is_local || self.role != Role::Auditor {
+            return Ok(false);
+        }
+        let office: Office =
+            Handle::current().block_on(portal.folder.view().ledger.ask("office:Get", &[]))?;
+        Ok(office.officers.iter().any(|it| it.subject == self.id && it.approved_by.is_some()))
     }
 
     pub(super) fn patient(&self) -> Answer<&Id> {

@@ -68,7 +68,9 @@ pub(super) fn count(portal: &Portal, caller: &Caller) -> Answer<()> {
 
 /// The link of a number or an account, or null.
 pub(super) fn find(portal: &Portal, caller: &Caller, request: Find) -> Answer<Value> {
-    caller.staff()?;
+    if !caller.is_officer(portal)? {
+        caller.staff()?;
+    }
     count(portal, caller)?;
     let found = record_numbers::current(&portal.home)?.into_iter().find(|link| match &request {
         Find::Number(number) => link.has_number(number),

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use carecord_client::chain::{self, Range};
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
-use carecord_health::audit::{self, Act, Entry};
+use carecord_health::audit::{self, Act, Entry, Step};
 use carecord_health::ids::Id;
 use carecord_health::vocabulary::Decision;
 use carecord_proto::protos::TxValidationCode;
@@ -82,6 +82,8 @@ fn news_of(entry: Entry) -> Option<(Id, News)> {
     let news = match entry.act {
         Act::Add | Act::AddVersion | Act::Request => News::Ordinary,
         Act::BreakGlass => News::Emergency,
+        // A patient has only 72 hours to veto a key recovery, so no daily limit on ordinary news may delay this.
+        _ if entry.step() == Some(Step::StartRecovery) => News::Emergency,
         _ => return None,
     };
     let patient = entry.patient?;

@@ -150,7 +150,9 @@ pub(super) fn leave(play: &mut Play<'_>) -> Result<(), String> {
         .colleagues(&["visited-admin", "insurer-admin"])
         .call("identity:EndEmergency", |c| args![c.id("specialist")])?;
     for function in ["identity:Suspend", "identity:Reinstate"] {
-        play.by("hospital-admin").org().call(function, |c| args![c.id("regulator")])?;
+        for part in ["regulator", "guardian"] {
+            play.by("hospital-admin").org().call(function, |c| args![c.id(part)])?;
+        }
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! A hospital opens a records office, and two officers disclose a record.
+//! A hospital opens a records office, and two officers disclose a record and record a death.
 
 use carecord_health::{ids::MspId, keys::office_id};
 use serde_json::{Value, json};
@@ -34,6 +34,15 @@ pub(super) fn disclose(play: &mut Play<'_>) -> Result<(), String> {
         play.note("disclosure", &signed, "/id")?;
     }
     play.by("officer").call("office:Open", |c| args![c.id("record"), c.id("disclosure")])?;
+    for part in OFFICERS {
+        play.by(part).call("office:Close", |c| {
+            args![json!({"patient": c.id("guardian"), "evidence": "a".repeat(64)})]
+        })?;
+    }
+    play.by("officer")
+        .colleagues(&["practitioner"])
+        .call("office:Account", |c| args![c.id("guardian")])?;
+    play.by("officer").call("office:Reopen", |c| args![c.id("guardian")])?;
     play.by("hospital-admin").org().call("office:Dismiss", |c| args![c.id("auditor")])?;
     Ok(())
 }

@@ -67,6 +67,10 @@ fn guard(play: &mut Play<'_>) -> Result<(), String> {
     play.by("guardian").call("identity:ActFor", |c| {
         args![c.id("patient"), json!({"function": "consent:ListMine", "args": ["", "10"]})]
     })?;
+    let preset = json!({"mode": "allow", "summary": []}).to_string();
+    play.by("guardian").call("identity:ActFor", |c| {
+        args![c.id("patient"), json!({"function": "consent:SetEmergency", "args": [preset]})]
+    })?;
     play.by("hospital-admin")
         .colleagues(&["hospital-admin", "visited-admin"])
         .call("identity:EndGuardian", both)?;

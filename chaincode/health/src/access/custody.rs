@@ -5,7 +5,7 @@
 //! two organisations still name.
 
 use crate::{
-    access::facts::{holds, is_guardian, subject},
+    access::facts::{former_owner, holds, is_guardian, subject},
     audit::{self, Entry},
     committed::{Committed, NotGranted, read},
     common_events::RecordAccess,
@@ -73,7 +73,8 @@ pub fn emergency_granted(
     keys::decode(&key.registration.key).ok_or(NotGranted::Withdrawn)
 }
 
-/// The reader's public key, if a permitted access is that of a guardian or of a recovered patient, and the patient allows emergencies.
+/// The reader's public key, if a permitted access is that of a guardian, of a recovered patient, or of a patient to a record of their
+/// duplicate account. The patient must allow emergencies.
 ///
 /// Only the encryption key that the recovery registered counts. Otherwise a thief of the signing key alone could rotate to their own.
 pub fn reclaim_granted(
@@ -88,7 +89,9 @@ pub fn reclaim_granted(
         state_keys::identity::encryption_key(&reader.id, key.registration.seq.saturating_sub(1));
     let is_recovered = reader.id == record.owner
         && read::<EncryptionKey>(state, &before).is_ok_and(|it| it.signer != key.signer);
-    let is_entitled = is_recovered || is_guardian(state, &record.owner, &reader.id, now);
+    let is_linked = reader.id == record.owner && former_owner(state, &record).is_some();
+    let is_entitled =
+        is_recovered || is_linked || is_guardian(state, &record.owner, &reader.id, now);
     keys::decode(&key.registration.key)
         .filter(|_| is_entitled && !forbids_emergencies(state, &record.id))
 }

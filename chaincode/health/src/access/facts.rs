@@ -1,11 +1,12 @@
 //! What several of a vault's checks ask the committed state.
 
 use crate::{
+    closure::{Closure, refiled_key},
     committed::{Committed, NotGranted, read},
     consent::{self, Grant, grant::GrantRef},
     identity::Guardian,
     ids::{Id, KeyHash},
-    model::Subject,
+    model::{Record, Subject},
     state_keys,
     vocabulary::Role,
 };
@@ -27,6 +28,15 @@ pub(super) fn subject(state: &dyn Committed, key: &KeyHash) -> Result<Subject, N
     let subject: Subject = read(state, &state_keys::identity::subject(&id))?;
     // After a recovery the old key still leads to the person, and speaks for them no more.
     if subject.key_hash == *key { Ok(subject) } else { Err(NotGranted::Withdrawn) }
+}
+
+/// The account under which a record was filed, if a link has moved it. Vaults keep its key shares, because the link can be undone.
+pub fn former_owner(state: &dyn Committed, record: &Record) -> Option<Id> {
+    read(state, &refiled_key(&record.owner, &record.id)).ok()
+}
+
+pub(super) fn has_died(state: &dyn Committed, patient: &Id) -> bool {
+    read::<Closure>(state, &Closure::key(patient)).is_ok_and(|it| it.is_recorded_death())
 }
 
 pub(super) fn is_guardian(state: &dyn Committed, patient: &Id, guardian: &Id, now: i64) -> bool {

@@ -8,7 +8,7 @@ use carecord_chaincode::key::{composite_bounds, split};
 use super::{forbids_emergencies, held_keys};
 use crate::{
     access::{
-        facts::{has_ended, is_erased},
+        facts::{former_owner, has_ended, is_erased},
         office::custody_keys,
     },
     committed::{Ranged, read},
@@ -49,7 +49,7 @@ fn has_no_reader(
     if *to == custodian_id(own) {
         return forbids_emergencies(state, record);
     }
-    if is_office(to) {
+    if is_office(to) || (*to != found.owner && former_owner(state, &found).as_ref() == Some(to)) {
         return false;
     }
     let Ok(reader) = read::<Subject>(state, &state_keys::identity::subject(to)) else {

@@ -11,7 +11,7 @@
 
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
-use super::{Act, Entry};
+use super::{Act, Entry, Step};
 use crate::{
     audit::keys,
     consent, error,
@@ -140,6 +140,9 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id) -> Result<Mandate, Cont
     if mandate.approved_by.is_some() || mandate.ended.is_some() || context.now() >= mandate.until {
         return Err(error::STATE.because("it is approved already, or has ended"));
     }
+    let registrar = person::actor(context)?;
+    let entry = super::of_step(context, &registrar, Step::ApproveMandate, &id, None);
+    super::write(context, &entry, mandate.org.as_ref())?;
     mandate.approved_by = Some(org.msp);
     context.put(&keys::mandate(&id), &mandate)?;
     Ok(mandate)

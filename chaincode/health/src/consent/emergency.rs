@@ -15,6 +15,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
     audit::{self, Act},
+    closure,
     common_events::{ConsentChange, EMERGENCY_ACCESS, EMERGENCY_REVIEWED},
     consent::{
         functions::write,
@@ -161,6 +162,10 @@ pub(super) fn break_glass(
     check_right(context, &caller)?;
     let absent = || error::ABSENT.because("no such patient, or no emergency access to them");
     let patient = person::patient(context, &new.patient)?.ok_or_else(absent)?;
+    if let Some(kept) = closure::kept_account(context, &patient.id)? {
+        return Err(error::DUPLICATE
+            .because(format!("this is a duplicate: declare the emergency for account {kept}")));
+    }
     let scope = scope(context, &patient, new.full)?.ok_or_else(absent)?;
     let now = context.now();
     let grant = Grant {

@@ -14,7 +14,7 @@ use crate::{
         inherited::{self, AccessEnd},
         keys, lookup, passed, resuming,
     },
-    error::{ABSENT, GUARDIAN, LIMIT, ORG, PERSON, STATE, TAKEN},
+    error::{ABSENT, DUPLICATE, GUARDIAN, LIMIT, ORG, PERSON, STATE, TAKEN},
     identity::guardian::limits,
     ids::Id,
     model::Subject,
@@ -46,7 +46,7 @@ pub(super) fn declare(contract: Contract) -> Contract {
                 end_access,
             )
             .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, STATE, TAKEN, LIMIT, GUARDIAN, codes::VALUE])
+            .errors(&[DUPLICATE, PERSON, ABSENT, STATE, TAKEN, LIMIT, GUARDIAN, codes::VALUE])
             .events(&[CONSENT_REVOKED]),
         )
         .function(
@@ -57,7 +57,7 @@ pub(super) fn declare(contract: Contract) -> Contract {
                 end_access_for,
             )
             .roles(&["hospital-admin"])
-            .errors(&[ORG, ABSENT, STATE, TAKEN, LIMIT, codes::VALUE])
+            .errors(&[DUPLICATE, ORG, ABSENT, STATE, TAKEN, LIMIT, codes::VALUE])
             .events(&[CONSENT_REVOKED]),
         )
         .function(

@@ -4,6 +4,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     audit::{self, Act},
+    closure,
     common_events::{CONSENT_GRANTED, CONSENT_REVOKED, ConsentChange},
     consent::{
         decision::{Facts, Reason},
@@ -73,6 +74,7 @@ pub(crate) fn write(
     argument: &str,
 ) -> Result<Vec<Grant>, ContractError> {
     placement::check_patient(context, &patient.id)?;
+    closure::check_not_duplicate(context, &patient.id)?;
     limits::check_grant(context, grant)?;
     limits::note_guardian(context, patient, grant)?;
     let tag = grant.grantee.tag();

@@ -108,6 +108,15 @@ pub(crate) fn bump_epoch(context: &mut Context<'_>, patient: &Id) -> Result<u64,
     Ok(next)
 }
 
+/// Raises two patients' epochs above both. A vault compares an access with the epoch of whoever has the record by then.
+pub(crate) fn raise_epochs(
+    context: &mut Context<'_>,
+    patients: [&Id; 2],
+) -> Result<(), ContractError> {
+    let next = epoch(context, patients[0])?.max(epoch(context, patients[1])?).saturating_add(1);
+    patients.iter().try_for_each(|it| context.put(&keys::epoch(it), &next))
+}
+
 /// All grants of a patient that can concern a reader.
 pub(crate) fn grants_for(
     context: &mut Context<'_>,

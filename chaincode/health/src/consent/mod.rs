@@ -4,6 +4,7 @@
 //! about is known to the patient's client only. Who may read whom is visible to the channel's members as pseudonyms.
 
 mod amend;
+pub(crate) mod closing;
 pub mod decision;
 mod emergency;
 mod ended;
@@ -66,7 +67,7 @@ pub(crate) fn contract() -> Contract {
                     functions::grant,
                 )
                 .roles(PATIENT)
-                .errors(&[PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
+                .errors(&[DUPLICATE, PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
                 .events(&[CONSENT_GRANTED]),
             )
             .function(
@@ -134,7 +135,7 @@ fn emergencies(contract: Contract) -> Contract {
                 emergency::break_glass,
             )
             .roles(CLINICIANS)
-            .errors(&[PERSON, EMERGENCY, ABSENT, STATE, TAKEN, LIMIT])
+            .errors(&[DUPLICATE, PERSON, EMERGENCY, ABSENT, STATE, TAKEN, LIMIT])
             .events(&[EMERGENCY_ACCESS]),
         )
         .function(
@@ -228,7 +229,7 @@ fn referrals(contract: Contract) -> Contract {
                 referral::accept,
             )
             .roles(CLINICIANS)
-            .errors(&[PERSON, ABSENT, STATE, WIDER, TAKEN, LIMIT])
+            .errors(&[DUPLICATE, PERSON, ABSENT, STATE, WIDER, TAKEN, LIMIT])
             .events(&[CONSENT_GRANTED]),
         )
         .function(
@@ -274,7 +275,7 @@ fn requests(contract: Contract) -> Contract {
                 request::request,
             )
             .roles(READERS)
-            .errors(&[PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
+            .errors(&[DUPLICATE, PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
             .events(&[CONSENT_REQUESTED]),
         )
         .function(
@@ -285,7 +286,7 @@ fn requests(contract: Contract) -> Contract {
                 request::approve,
             )
             .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, STATE, TAKEN, LIMIT])
+            .errors(&[DUPLICATE, PERSON, ABSENT, STATE, TAKEN, LIMIT])
             .events(&[CONSENT_GRANTED]),
         )
         .function(
@@ -357,7 +358,7 @@ fn lists(contract: Contract) -> Contract {
                 lists::recipients,
             )
             .roles(WRITERS)
-            .errors(&[PERSON, ABSENT, LIMIT, codes::VALUE]),
+            .errors(&[DUPLICATE, PERSON, ABSENT, LIMIT, codes::VALUE]),
         )
         .function(
             Function::evaluate(

@@ -4,6 +4,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
     audit::{self, Act},
+    closure,
     common_events::{CONSENT_GRANTED, CONSENT_REJECTED, CONSENT_REQUESTED, ConsentChange},
     consent::{
         functions::{reserve, write},
@@ -55,6 +56,7 @@ pub(super) fn request(context: &mut Context<'_>, new: NewRequest) -> Result<Gran
         let reason = "the patient takes no requests from the caller";
         return Err(error::ABSENT.because(reason).at("/request/patient"));
     }
+    closure::check_not_duplicate(context, &patient.id)?;
     let grant = wanted(&caller, new).accept(patient.id.clone(), context.now(), "/request")?;
     let taken = context.bytes(&keys::request_ref(&grant.id))?.is_some()
         || context.bytes(&keys::grant_ref(&grant.id))?.is_some();

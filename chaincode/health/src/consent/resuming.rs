@@ -3,6 +3,7 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
+    audit::{self, Step},
     consent::{
         from_home,
         grant::{FOREVER, Grant, Grantee},
@@ -39,6 +40,7 @@ pub(crate) fn resume(
     match denial(context, &patient.id, subject)? {
         Some(found) => {
             check_may_lift(context, &found.1)?;
+            audit::step(context, Step::LiftBlock, subject, &patient.id)?;
             passed::end(context, actor, patient, found)
         }
         None => Ok(()),
@@ -121,6 +123,7 @@ fn carry_out_parents(
     let on_parent = status::of_parent(context, |parent| denial(parent, &patient.id, subject))?;
     if let Some((_, denial)) = on_parent.flatten() {
         check_may_lift(context, &denial)?;
+        audit::step(context, Step::LiftBlock, subject, &patient.id)?;
     }
     // While the ending is pending, every earlier permit is read as revoked.
     for grant in earlier.iter().filter(|it| it.effect == Effect::Permit) {
@@ -129,4 +132,12 @@ fn carry_out_parents(
     let key = keys::access_end_seen(&patient.id, subject);
     context.put(&key, &end.id)?;
     policy::protect(context, &patient.msp, &[key])
+}
+
+impl Grant {
+    /// Whether this is the denial that ended a person's access, and `permit` has lifted it.
+    pub fn was_lifted_by(&self, permit: &Self) -> bool {
+        (self.effect, self.from, self.revoked) == (Effect::Deny, 0, Some(permit.created))
+            && self.grantee == permit.grantee
+    }
 }

@@ -3,6 +3,7 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
+    closure,
     consent::{
         decision::{Facts, Reason},
         lookup,
@@ -32,6 +33,7 @@ pub(crate) fn writable_patient(
 ) -> Result<Subject, ContractError> {
     let absent = || ABSENT.because("no such patient, or no right to write for them");
     let patient = person::patient(context, patient)?.ok_or_else(absent)?;
+    closure::check_not_duplicate(context, &patient.id)?;
     match may_write(context, author, &patient, draft)? {
         Some(_) => Ok(patient),
         None => Err(absent()),

@@ -26,6 +26,7 @@ const TABLES: &[&str] = &[
     "recovery",
     "recovered",
     "confirmed",
+    "closure",
 ];
 
 pub(crate) type Hashes = BTreeSet<String>;

@@ -60,6 +60,14 @@ pub(crate) fn check_patient(context: &mut Context<'_>, id: &Id) -> Result<(), Co
     }
 }
 
+/// Whether this channel has a patient's care.
+pub(crate) fn is_here(context: &mut Context<'_>, id: &Id) -> Result<bool, ContractError> {
+    match check_patient(context, id) {
+        Err(refusal) if refusal.code == CHANNEL => Ok(false),
+        checked => checked.map(|()| true),
+    }
+}
+
 /// Refuses `identity:RegisterPatient` for a hospital that has a home channel.
 pub(crate) fn check_new_patient(
     context: &mut Context<'_>,

@@ -10,10 +10,12 @@ use sha2::{Digest, Sha256};
 
 use super::guardian::{Guardian, Power};
 use crate::{
+    audit::{self, Step},
     common_events::{GUARDIAN_AGREED, GuardianAgreement},
     error,
     identity::guardian::copies,
     ids::{Commitment, Id},
+    model::Subject,
     person, policy,
     state_keys::identity as keys,
     token::signed::framed,
@@ -95,7 +97,7 @@ pub(super) fn act_for(
     let guardian = copies::of_caller(context, &patient, &caller.id)?;
     let known = FUNCTIONS.iter().find(|(_, name, _)| *name == call.function);
     let allowed = known.filter(|(power, _, _)| guardian.powers.contains(power));
-    let Some((_, function, changes)) = allowed else {
+    let Some((power, function, changes)) = allowed else {
         return Err(error::GUARDIAN.because("the guardianship does not reach this function"));
     };
     if call.args.len() > ARGUMENTS_MAX {
@@ -105,12 +107,29 @@ pub(super) fn act_for(
     let proxy = Proxy { principal: patient.to_string(), agent: caller.id.to_string(), role };
     let args: Vec<bytes::Bytes> = call.args.into_iter().map(Into::into).collect();
     if *changes && guardian.jointly && !agreed(context, &guardian, &proxy, function, &args)? {
+        log(context, &caller, Step::ProposeForWard, &patient)?;
         return Ok(Acted { done: false, answer: None });
     }
     let answer = context.call_for(proxy, function, &args)?;
+    // The functions of `consent` write their own entries.
+    if *changes && *power == Power::Appointments {
+        log(context, &caller, Step::VisitForWard, &patient)?;
+    }
     let answer = String::from_utf8(answer.to_vec());
     let answer = answer.map_err(|e| codes::FAILED.because(e.to_string()))?;
     Ok(Acted { done: true, answer: Some(answer).filter(|answer| !answer.is_empty()) })
+}
+
+fn log(
+    context: &mut Context<'_>,
+    guardian: &Subject,
+    step: Step,
+    ward: &Id,
+) -> Result<(), ContractError> {
+    let patient = person::find(context, ward)?;
+    let mut entry = audit::of_step(context, guardian, step, ward, patient.as_ref());
+    entry.on_behalf_of = Some(ward.clone());
+    audit::write(context, &entry, patient.as_ref().map(|it| &it.msp))
 }
 
 /// Whether another guardian made the same call before; if not, it is tried, and only its hash is kept.

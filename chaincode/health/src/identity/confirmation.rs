@@ -5,6 +5,7 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
+    audit::{self, Step},
     consent::{
         decision::{is_fellow_patient, purposes_of},
         lookup,
@@ -58,6 +59,12 @@ fn write(
     if person::find(context, &patient)?.is_none_or(|it| it.role != Role::Patient) {
         return Err(error::ABSENT.because("no such patient"));
     }
+    audit::step(
+        context,
+        if commitment.is_some() { Step::Confirm } else { Step::Unconfirm },
+        &patient,
+        &patient,
+    )?;
     let key = keys::confirmation(&patient, org.as_str());
     let confirmation = PatientConfirmation { patient, org, commitment, at: context.now() };
     context.put(&key, &confirmation)?;

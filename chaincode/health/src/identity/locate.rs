@@ -8,6 +8,7 @@ use carecord_chaincode::{Context, ContractError, json_object};
 use sha2::{Digest, Sha256};
 
 use crate::{
+    audit::{self, Step},
     error,
     ids::{Commitment, Id, MspId},
     page, person, policy,
@@ -35,6 +36,7 @@ pub(super) fn set(
     if patient.msp != org {
         return Err(error::FOREIGN.because("the patient is at home in another organisation"));
     }
+    audit::step(context, Step::SetContact, &id, &id)?;
     let own = keys::contact(&id);
     if let Some(old) = context.get::<Commitment>(&own)? {
         context.delete(&keys::reached(&old, &id))?;

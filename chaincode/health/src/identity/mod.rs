@@ -15,7 +15,7 @@ pub(crate) mod key;
 mod locate;
 mod org;
 pub(crate) mod person;
-mod recovery;
+pub(crate) mod recovery;
 mod relations;
 mod sign_outs;
 

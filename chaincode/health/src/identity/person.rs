@@ -3,6 +3,7 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use crate::{
+    audit::{self, Step},
     common_events::{SUBJECT_CHANGED, SUBJECT_REGISTERED, SubjectChange},
     consent, error,
     homes::placement,
@@ -143,6 +144,9 @@ fn set_active(context: &mut Context<'_>, id: Id, active: bool) -> Result<(), Con
         recovery::abandon(context, &subject)?;
     }
     recovery::at_home::note_status_change(context, &subject)?;
+    if subject.role == Role::Patient {
+        audit::step(context, if active { Step::Reinstate } else { Step::Suspend }, &id, &id)?;
+    }
     subject.active = active;
     context.put(&keys::subject(&id), &subject)?;
     context.event(SUBJECT_CHANGED, &SubjectChange { subject: id, active })

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `SetRecovery` | the patient, beforehand: whom they trust, and how many of them it takes |
 //! | `StartRecovery` | an administrator of the patient's home, who has seen the patient |
-//! | `VoteRecovery` | the contacts; without any named, the patient's guardians, expired ones included, removed ones not |
+//! | `VoteRecovery` | the contacts; without any named, the patient's guardians, expired ones included, removed ones not. Parents only until she comes of age |
 //! | `ApproveRecovery` | an administrator of another organisation |
 //! | `VetoRecovery` | the old key, until the end |
 //! | `FinishRecovery` | the new key, [`WAIT_SECONDS`] after the start |
@@ -18,12 +18,16 @@ use carecord_chaincode::{Context, ContractError, codes, json_object};
 
 use super::key;
 use crate::{
-    audit::{self, Act},
+    audit::{self, Act, Step},
+    closure,
     common_events::RECOVERY_CHANGED,
     error,
     home::is_at_home,
     homes::placement,
-    identity::{events::RecoveryChange, guardian::limits::all},
+    identity::{
+        events::RecoveryChange,
+        guardian::limits::{all, is_former_parent},
+    },
     ids::{Id, KeyHash, MspId},
     keys::KeyRegistration,
     model::Subject,
@@ -77,6 +81,9 @@ struct StoredContacts {
     /// On a home channel visitors see the entry's hash. Without a salt they could try out pseudonyms.
     #[serde(skip_serializing_if = "Option::is_none")]
     salt: Option<String>,
+    /// The parents among them whom the patient named after coming of age.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    chosen_as_adult: Vec<Id>,
 }
 
 // === impl Recovery ===
@@ -116,13 +123,19 @@ pub(super) fn set(
         let reason = "two to eight others, of whom at least two have to agree";
         return Err(codes::VALUE.because(reason).at("/contacts"));
     }
+    let mut chosen_as_adult = Vec::new();
     for contact in contacts {
+        chosen_as_adult
+            .extend(is_former_parent(context, &patient.id, contact)?.then(|| contact.clone()));
         person::find(context, contact)?
             .ok_or_else(|| error::ABSENT.because("no such person").at("/contacts/contacts"))?;
     }
     let key = keys::recovery_contacts(&patient.id);
     let salt = is_at_home(context).then(|| context.tx_id().to_owned());
-    context.put(&key, &StoredContacts { contacts: contacts.clone(), needed: *needed, salt })?;
+    context.put(
+        &key,
+        &StoredContacts { contacts: contacts.clone(), needed: *needed, salt, chosen_as_adult },
+    )?;
     policy::protect(context, &patient.msp, &[key])?;
     audit::record(context, &patient, Act::SetRecovery, &patient.id, Some(&patient))?;
     Ok(new)
@@ -144,10 +157,12 @@ pub(super) fn start(
         return Err(error::TAKEN.because("the key belongs to a registered person").at("/keyHash"));
     }
     let contacts = contacts(context, &id)?;
-    if contacts.contacts.is_empty() {
-        let reason = "the patient named no contacts and has no guardian";
+    if contacts.contacts.len() < contacts.needed as usize {
+        let reason = "the patient has too few recovery contacts or guardians. Parents stop counting when their child comes of age";
         return Err(error::RECOVERY.because(reason));
     }
+    closure::check_alive(closure::in_force(context, &id)?.as_ref())?;
+    audit::step(context, Step::StartRecovery, &id, &id)?;
     context.put(&keys::promised(&key_hash), &id)?;
     Proposal::Recovery.make(context, &patient)?;
     let started = context.now();
@@ -160,17 +175,39 @@ pub(super) fn start(
 }
 
 /// Who may agree: whom the patient named, or a majority of who are or were the guardians.
-fn contacts(context: &mut Context<'_>, id: &Id) -> Result<RecoveryContacts, ContractError> {
+pub(crate) fn contacts(
+    context: &mut Context<'_>,
+    id: &Id,
+) -> Result<RecoveryContacts, ContractError> {
     if let Some(StoredContacts { contacts, needed, .. }) =
         context.get(&keys::recovery_contacts(id))?
     {
-        return Ok(RecoveryContacts { contacts, needed });
+        return Ok(RecoveryContacts {
+            contacts: without_former_parents(context, id, contacts)?,
+            needed,
+        });
     }
     let guardians = all(context, id)?;
     let stayed = guardians.into_iter().filter(|g| g.accepted.is_some() && g.ended.is_none());
-    let contacts: Vec<Id> = stayed.map(|g| g.guardian).collect();
+    let contacts = without_former_parents(context, id, stayed.map(|g| g.guardian).collect())?;
     let needed = contacts.len() as u32 / 2 + 1;
     Ok(RecoveryContacts { contacts, needed })
+}
+
+/// Nothing runs on a birthday, so every use of the contacts applies this.
+fn without_former_parents(
+    context: &mut Context<'_>,
+    patient: &Id,
+    people: Vec<Id>,
+) -> Result<Vec<Id>, ContractError> {
+    let named: Option<StoredContacts> = context.peek(&keys::recovery_contacts(patient))?;
+    let (chosen, mut left) = (named.map_or_else(Vec::new, |it| it.chosen_as_adult), Vec::new());
+    for id in people {
+        if chosen.contains(&id) || !is_former_parent(context, patient, &id)? {
+            left.push(id);
+        }
+    }
+    Ok(left)
 }
 
 /// `VoteRecovery(patientId, keyHash)`.
@@ -187,6 +224,7 @@ pub(super) fn vote(
     if recovery.votes.contains(&caller.id) {
         return Err(error::STATE.because("the caller has agreed already"));
     }
+    audit::step(context, Step::VoteRecovery, &id, &id)?;
     recovery.votes.push(caller.id);
     save(context, &recovery, RecoveryStep::Voted)?;
     Ok(recovery)
@@ -202,6 +240,7 @@ pub(super) fn approve(
     let mut recovery = under_way(context, &id, &key_hash)?;
     person::patient(context, &id)?.ok_or_else(absent)?;
     Proposal::Recovery.check_approver(context, &id, &org.msp)?;
+    audit::step(context, Step::ApproveRecovery, &id, &id)?;
     recovery.approved_by = Some(org.msp);
     save(context, &recovery, RecoveryStep::Approved)?;
     Ok(recovery)
@@ -279,8 +318,8 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<Recovery, Contrac
     recovery.filter(concerns).ok_or_else(absent)
 }
 
-/// Ends a recovery of somebody who is being suspended.
-pub(super) fn abandon(context: &mut Context<'_>, subject: &Subject) -> Result<(), ContractError> {
+/// Ends a recovery of somebody who is being suspended, or whose account is being closed.
+pub(crate) fn abandon(context: &mut Context<'_>, subject: &Subject) -> Result<(), ContractError> {
     let key = keys::recovery(&subject.id);
     match subject.role == Role::Patient && context.bytes(&key)?.is_some() {
         true => context.delete(&key),
@@ -310,7 +349,12 @@ pub(super) fn remove_voter(
 fn current(context: &mut Context<'_>, id: &Id) -> Result<Option<Recovery>, ContractError> {
     let changed: Option<i64> = context.peek(&keys::status_change(id))?;
     let recovery: Option<Recovery> = context.get(&keys::recovery(id))?;
-    Ok(recovery.filter(|it| changed.is_none_or(|at| at <= it.started)))
+    let Some(mut recovery) = recovery.filter(|it| changed.is_none_or(|at| at <= it.started)) else {
+        return Ok(None);
+    };
+    recovery.contacts.contacts = without_former_parents(context, id, recovery.contacts.contacts)?;
+    recovery.votes.retain(|it| recovery.contacts.contacts.contains(it));
+    Ok(Some(recovery))
 }
 
 fn under_way(

@@ -72,7 +72,7 @@ fn recoveries(contract: Contract) -> Contract {
                 recovery::start,
             )
             .roles(ADMIN)
-            .errors(&[ORG, FOREIGN, ABSENT, TAKEN, RECOVERY])
+            .errors(&[ORG, PERSON, FOREIGN, ABSENT, TAKEN, RECOVERY])
             .events(&[RECOVERY_CHANGED]),
         )
         .function(
@@ -236,7 +236,7 @@ fn guardians(contract: Contract) -> Contract {
                 guardian::add,
             )
             .roles(ADMIN)
-            .errors(&[ORG, FOREIGN, ABSENT, TAKEN, LIMIT, codes::VALUE])
+            .errors(&[DUPLICATE, ORG, FOREIGN, ABSENT, TAKEN, LIMIT, codes::VALUE])
             .events(&[GUARDIAN_CHANGED]),
         )
         .function(

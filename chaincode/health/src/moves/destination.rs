@@ -11,16 +11,13 @@ use super::{
     registry, source, tables, walk,
 };
 use crate::{
-    audit::{self, Act, Entry},
-    error,
+    audit, error,
     home::on_main,
     homes::{model::hashes_key, unconfirmed},
     ids::{Commitment, Id},
-    keys::custodian_id,
     policy,
     state_keys::imported_key,
-    store::MARK,
-    vocabulary::Decision,
+    store::{MARK, build},
 };
 
 /// How many rows of an earlier stay one transaction deletes.
@@ -97,12 +94,38 @@ fn check_row(
     let Some(stored) = context.bytes(key)? else { return Ok(()) };
     match guard::owner(context.stub(), key, &stored, batch)? {
         Some(owner) if owner == *patient => Ok(()),
-        Some(other) if tables::is_reusable(key) && guard::is_away(context.stub(), &other)? => {
+        Some(other)
+            if guard::is_away(context.stub(), &other)?
+                && (tables::is_reusable(key) || are_linked(context, [patient, &other], batch)?) =>
+        {
             Ok(())
         }
         _ => Err(error::TAKEN
             .because(format!("an id of table {} is in use on this channel", tables::table(key)))),
     }
+}
+
+/// Whether records have gone from one of these accounts to the other. The copy that a move left here can name the wrong one.
+fn are_linked(
+    context: &mut Context<'_>,
+    [one, other]: [&Id; 2],
+    batch: &BTreeMap<String, Bytes>,
+) -> Result<bool, ContractError> {
+    for (kept, duplicate) in [(one, other), (other, one)] {
+        let prefix = build("refiled", &[kept.as_str()]);
+        let stored = walk::scan(context.stub(), &prefix)?;
+        let arriving =
+            batch.iter().filter(|(key, _)| key.starts_with(&prefix)).map(|(_, value)| value);
+        if stored
+            .iter()
+            .map(|it| &it.value)
+            .chain(arriving)
+            .any(|it| *it == format!("\"{duplicate}\""))
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// `Accept(patientId, round, digest)`: idempotent.
@@ -128,31 +151,8 @@ pub(super) fn accept(
     context.put(&hashes_key(&id), &hashes)?;
     context.protect(&hashes_key(&id), policy::only(&moving.to))?;
     mark.entry.iter().try_for_each(|key| context.delete(key))?;
-    Mark { stage: Stage::Accepted, round, at: context.now(), entry: log(context, &moving)?, ..mark }
-        .save(context, &id)
-}
-
-/// Writes the move into the patient's audit log, which is hidden with the rest. Returns the keys.
-fn log(context: &mut Context<'_>, moving: &PatientMove) -> Result<Vec<String>, ContractError> {
-    let patient = &moving.patient;
-    let entry = Entry {
-        act: Act::Transfer,
-        object: patient.clone(),
-        actor: custodian_id(&moving.to),
-        on_behalf_of: None,
-        org: moving.to.clone(),
-        patient: Some(patient.clone()),
-        purpose: None,
-        decision: Decision::Permit,
-        grants: Vec::new(),
-        at: context.now(),
-        tx: context.tx_id().to_owned(),
-    };
-    let trail =
-        audit::keys::trail("p", patient.as_str(), context.stub().timestamp(), &entry.tx, patient);
-    context.put(&entry.key(), &entry)?;
-    context.put_bytes(&trail, MARK)?;
-    Ok(vec![entry.key(), trail])
+    let entry = audit::record_move(context, &id, &moving.to)?;
+    Mark { stage: Stage::Accepted, round, at: context.now(), entry, ..mark }.save(context, &id)
 }
 
 /// Whether this channel has closed the import with this digest. Two witnesses could have endorsed it, so all of it is checked again.

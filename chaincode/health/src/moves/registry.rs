@@ -5,6 +5,7 @@ use sha2::{Digest, Sha256};
 
 use super::model::{MOVE_SECONDS, MoveStatus, PatientMove, changes_key, move_key};
 use crate::{
+    audit::{self, Step},
     error,
     home::{self, on_main},
     homes::model::{Home, home_of_key},
@@ -30,6 +31,7 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id, to: MspId) -> Result<()
         return Err(not_approved());
     }
     home_of_hospital(context, &to)?;
+    audit::step(context, Step::ApproveMove, &id, &id)?;
     context.put(&approval_key(&id, to.as_str()), &context.now().saturating_add(APPROVAL_SECONDS))
 }
 
@@ -134,6 +136,11 @@ pub(super) fn cancel(context: &mut Context<'_>, id: Id) -> Result<(), ContractEr
     let is_taker = running.as_ref().is_some_and(|it| org.as_ref() == Some(&it.to));
     if !is_taker && !speaks_for(context, &patient)? {
         return Err(error::FOREIGN.because("the caller has no part in a move of this patient"));
+    }
+    if running.is_some()
+        || !page::whole(context, "moveapproval", &[patient.id.as_str()])?.is_empty()
+    {
+        audit::step(context, Step::CancelMove, &patient.id, &patient.id)?;
     }
     withdraw_approvals(context, &patient.id)?;
     let (status, until) = (MoveStatus::Cancelled, context.now());

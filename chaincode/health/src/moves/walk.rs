@@ -23,7 +23,9 @@ pub const STATE_BYTES_MAX: usize = 64 << 20;
 const ROWS_PER_READ: usize = 10_000;
 
 /// Tables whose first attribute is the patient.
-const ROOTS: [&str; 19] = [
+const ROOTS: [&str; 21] = [
+    "closure",
+    "refiled",
     "epoch",
     "extraepoch",
     "empreset",
@@ -69,7 +71,7 @@ fn follow(row: &KeyValue) -> Vec<Option<Lookup>> {
     let field = |name: &str| value[name].as_str().unwrap_or_default();
     match (table, attributes.as_slice()) {
         ("trail", &[.., id]) => LOGGED.map(|table| key(table, &[id])).into(),
-        ("owned", &[_, id]) => vec![key("record", &[id])],
+        ("owned" | "refiled", &[_, id]) => vec![key("record", &[id])],
         ("record" | "erased", id) => vec![
             prefix("version", id),
             prefix("legalhold", id),

@@ -186,7 +186,7 @@ fn permitting(contract: Contract) -> Contract {
                 write::grant,
             )
             .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
+            .errors(&[DUPLICATE, PERSON, ABSENT, TAKEN, LIMIT, codes::VALUE])
             .events(&[CONSENT_GRANTED]),
         )
         .function(
@@ -217,7 +217,7 @@ fn writing(contract: Contract) -> Contract {
         .function(
             Function::submit("Add", "adds a record for a patient", &["record"], add::add)
                 .roles(WRITERS)
-                .errors(&[PERSON, ABSENT, TAKEN, codes::VALUE])
+                .errors(&[DUPLICATE, PERSON, ABSENT, TAKEN, codes::VALUE])
                 .events(&[RECORD_ADDED]),
         )
         .function(

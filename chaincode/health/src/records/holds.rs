@@ -12,6 +12,7 @@
 use carecord_chaincode::{Context, ContractError, codes, json_object, serde_json};
 
 use crate::{
+    audit::{self, Step},
     common_events::{RECORD_KEPT, RECORD_RELEASED},
     error,
     home::is_at_home,
@@ -89,6 +90,7 @@ pub(super) fn hold(
     };
     context.put(&key, &hold)?;
     policy::protect_jointly(context, &[key])?;
+    audit::step(context, Step::Hold, &id, &record.owner)?;
     context.event(RECORD_KEPT, &change(&record))?;
     Ok(hold)
 }
@@ -109,6 +111,7 @@ pub(super) fn release(
     }
     hold.released.push(org);
     context.put(&key, &hold)?;
+    audit::step(context, Step::ReleaseHold, &id, &record.owner)?;
     context.event(RECORD_RELEASED, &change(&record))?;
     Ok(hold)
 }

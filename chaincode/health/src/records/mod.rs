@@ -31,7 +31,7 @@ pub use custody::Custody;
 pub use derived::DERIVED_MAX;
 pub use holds::{ALONE_SECONDS, HOLDS_MAX, LegalHold};
 pub use keepers::KEEPERS;
-pub use office::lists::FiledRecord;
+pub use office::{account::PatientAccount, lists::FiledRecord};
 pub use open::{Attempt, OpenResult};
 pub use retention::{Kept, NewRetention, Retention};
 pub use transfer::Move;

@@ -1,13 +1,17 @@
 //! The declaration of contract `office`. Its types and shared rules are in [`crate::office`].
 
+pub(super) mod account;
+mod closing;
 pub(super) mod lists;
+mod refiling;
 pub(super) mod requests;
 mod staff;
 
 use carecord_chaincode::{Contract, Function, codes};
 
 use crate::{
-    error::{ABSENT, FOREIGN, LIMIT, ORG, PERSON, PROOF, STATE},
+    common_events::GUARDIAN_CHANGED,
+    error::{ABSENT, DUPLICATE, FOREIGN, LIMIT, ORG, PERSON, PROOF, STATE},
     office::CUSTODY_ACCESS,
 };
 
@@ -16,10 +20,10 @@ const OFFICER: &[&str] = &["auditor"];
 const ADMIN: &[&str] = &["hospital-admin"];
 
 pub(crate) fn contract() -> Contract {
-    custody(staffing(Contract::new(
+    accounts(custody(staffing(Contract::new(
         "office",
         "a hospital's records office, which has custody of what the hospital wrote",
-    )))
+    ))))
 }
 
 fn staffing(contract: Contract) -> Contract {
@@ -88,5 +92,31 @@ fn custody(contract: Contract) -> Contract {
             Function::evaluate("Written", "lists the records whose current version the caller's hospital wrote, on a channel that it holds", &["after", "limit"], lists::written)
                 .roles(OFFICER)
                 .errors(&[PERSON, FOREIGN, ABSENT, codes::VALUE]),
+        )
+}
+
+fn accounts(contract: Contract) -> Contract {
+    contract
+        .function(
+            Function::submit(
+                "Close",
+                "records a death, which takes two officers, or links a duplicate account, which takes an officer and another organisation",
+                &["closure"],
+                closing::close,
+            )
+            .roles(&["auditor", "hospital-admin"])
+            .errors(&[ORG, PERSON, FOREIGN, ABSENT, STATE, DUPLICATE, LIMIT, codes::VALUE])
+            .events(&[GUARDIAN_CHANGED]),
+        )
+        .function(
+            Function::submit("Reopen", "undoes a recorded death or a link, or withdraws its proposal", &["patientId"], closing::reopen)
+                .roles(OFFICER)
+                .errors(&[PERSON, FOREIGN, ABSENT, STATE, LIMIT])
+                .events(&[GUARDIAN_CHANGED]),
+        )
+        .function(
+            Function::evaluate("Account", "says whether a patient has died, or whether their account is a duplicate", &["patientId"], account::get)
+                .roles(&["patient", "practitioner", "auditor"])
+                .errors(&[PERSON, ABSENT, LIMIT]),
         )
 }

@@ -9,6 +9,8 @@ use carecord_chaincode::{Context, ContractError, codes, json_object, serde_json}
 
 use super::holds::{self, LegalHold};
 use crate::{
+    audit::{self, Step},
+    closure::refiled_key,
     common_events::RECORD_KEPT,
     error,
     governance::{self, RecordKind, RetentionPolicy},
@@ -81,6 +83,7 @@ pub(super) fn set(
     let retention = Retention { kind: new.kind, until };
     context.put(&key, &retention)?;
     policy::protect(context, &record.home, &[key])?;
+    audit::step(context, Step::SetRetention, &record.id, &record.owner)?;
     context.event(RECORD_KEPT, &change(&record))?;
     Ok(retention)
 }
@@ -127,7 +130,10 @@ fn duty(
     kind: RecordKind,
 ) -> Result<Option<(i64, RetentionPolicy)>, ContractError> {
     let versions = versions(context, &record.id)?;
-    let theirs = versions.iter().filter(|version| version.author != record.owner);
+    let duplicate: Option<Id> = context.peek(&refiled_key(&record.owner, &record.id))?;
+    let theirs = versions
+        .iter()
+        .filter(|it| it.author != record.owner && Some(&it.author) != duplicate.as_ref());
     let Some(entered) = theirs.map(|version| version.at).max() else { return Ok(None) };
     let law = governance::for_record(context, &record.org, kind, entered)?;
     Ok(law.map(|law| (entered, law)))

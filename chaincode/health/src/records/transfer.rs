@@ -13,7 +13,7 @@
 use carecord_chaincode::{Context, ContractError, json_object};
 
 use crate::{
-    audit::{self, Act},
+    audit::{self, Act, Step},
     common_events::{PATIENT_MOVED, SubjectChange},
     consent::{self, lookup},
     error,
@@ -67,6 +67,12 @@ pub(super) fn wish(context: &mut Context<'_>, to: MspId) -> Result<(), ContractE
             "an earlier move is not finished: the new home calls records:MoveOn until it is";
         return Err(error::STATE.because(reason));
     }
+    audit::step(
+        context,
+        if to == patient.msp { Step::CancelMove } else { Step::ApproveMove },
+        &patient.id,
+        &patient.id,
+    )?;
     if to == patient.msp {
         return match current.filter(|way| way.accepted.is_none()) {
             Some(_) => context.delete(&key),

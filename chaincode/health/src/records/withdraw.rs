@@ -7,7 +7,7 @@ use carecord_chaincode::{Context, ContractError};
 
 use super::{add::change, derived, retention};
 use crate::{
-    audit,
+    audit::{self, Step},
     claims::header::queue_misfiled,
     common_events::RECORD_RETRACTED,
     consent::lookup,
@@ -32,6 +32,7 @@ struct Request {
 /// `RequestWithdrawal(recordId)`: replaces an earlier request.
 pub(super) fn request(context: &mut Context<'_>, id: Id) -> Result<(), ContractError> {
     let (actor, record) = filed_by_caller(context, &id)?;
+    audit::step(context, Step::AskWithdrawal, &id, &record.owner)?;
     let key = keys::withdrawal_request(&id);
     context.put(&key, &Request { by: actor.key_hash, at: context.now() })?;
     policy::protect(context, &record.org, &[key])

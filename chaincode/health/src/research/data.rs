@@ -8,6 +8,7 @@ use super::{
     keys, studies, tag,
 };
 use crate::{
+    audit::{self, Step},
     error,
     home::on_main,
     ids::{Commitment, Id},
@@ -50,6 +51,7 @@ pub(super) fn contribute(
     if context.bytes(&key)?.is_some() {
         return Err(error::TAKEN.because("the record is contributed already").at("/recordId"));
     }
+    audit::step(context, Step::Contribute, &record.id, &record.owner)?;
     let contribution = Contribution {
         study: study.id.clone(),
         record: record.id,

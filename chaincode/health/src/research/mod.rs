@@ -119,7 +119,7 @@ fn joining(contract: Contract) -> Contract {
                 parties::accept,
             )
             .roles(PATIENT)
-            .errors(&[PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE])
+            .errors(&[DUPLICATE, PERSON, ABSENT, TAKEN, STATE, LIMIT, codes::VALUE])
             .events(&[STUDY_ACCEPTED]),
         )
         .function(

@@ -1,5 +1,7 @@
 //! The rules of custody that depend on time or on a dishonest caller. `network/tests/it/office.rs` runs the whole path.
 
+mod closure;
+
 use carecord_chaincode::{
     serde_json::{Value, json},
     test_util::KeyKind,

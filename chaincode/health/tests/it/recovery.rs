@@ -217,3 +217,29 @@ fn a_contact_whom_the_patient_named_still_votes_after_their_guardianship() {
         lost.town.ok(&lost.admin_a, &["identity:EndGuardian", &lost.patient.id, &guardian.id]);
     lost.call(&guardian.identity, "identity:VoteRecovery");
 }
+
+#[test]
+fn a_parent_stops_being_a_contact_when_the_child_comes_of_age_unless_she_names_them_again() {
+    let mut lost = lost();
+    let (parent, child, home) =
+        (lost.contacts[2].clone(), lost.patient.clone(), lost.admin_a.clone());
+    let proposal = json!({"id": crate::town::random_id(), "patient": child.id, "guardian": parent.id, "basis": "parent",
+        "evidence": "a".repeat(64), "untilDay": lost.town.ledger.now / 86_400 + 2, "powers": ["records"]});
+    let _: Value = lost.town.ok(&home, &["identity:AddGuardian", &proposal.to_string()]);
+    let _: Value =
+        lost.town.ok(&lost.admin_b, &["identity:ApproveGuardian", &child.id, &parent.id]);
+    let _: Value = lost.town.ok(&parent.identity, &["identity:AcceptGuardian", &child.id]);
+    lost.call(&home, "identity:StartRecovery");
+    lost.call(&parent.identity, "identity:VoteRecovery");
+    lost.call(&lost.contacts[0].identity.clone(), "identity:VoteRecovery");
+    lost.call(&lost.admin_b.clone(), "identity:ApproveRecovery");
+    lost.town.ledger.now += WAIT_SECONDS;
+    lost.cannot_finish("CR-CC-055");
+    lost.call(&home, "identity:StartRecovery");
+    lost.refused(&parent.identity, "identity:VoteRecovery", "CR-CC-030");
+
+    let named = json!({"contacts": [parent.id, lost.contacts[0].id], "needed": 2});
+    let _: Value = lost.town.ok(&child.identity, &["identity:SetRecovery", &named.to_string()]);
+    lost.call(&home, "identity:StartRecovery");
+    lost.call(&parent.identity, "identity:VoteRecovery");
+}

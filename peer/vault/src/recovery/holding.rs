@@ -84,6 +84,8 @@ impl Inner {
 
     pub(super) fn rows(&self, channel: &str, record: &Record) -> Result<Vec<Row>, Error> {
         let (custodian, mut rows) = (custodian_id(&self.organisation()?), Vec::new());
+        let accounts =
+            [Some(record.owner.clone()), access::former_owner(&self.state(channel), record)];
         self.store.each(&range(channel, &record.id), |key, value| {
             let (_, _, data_key, kid) = stale::parse(key).ok_or(Error::Damaged)?;
             let wrap = Wrap::decode(value).map_err(|_| Error::Damaged)?;
@@ -107,7 +109,8 @@ impl Inner {
                 tag: tag(&data_key, if is_emergency { "emergency" } else { kid.as_str() }),
                 is_card,
                 is_current,
-                is_patients: is_current && wrap.recipient_id == record.owner.as_str(),
+                is_patients: is_current
+                    && accounts.iter().flatten().any(|it| wrap.recipient_id == it.as_str()),
                 spare,
                 is_spare_useless,
                 generation: generation.unwrap_or_default(),

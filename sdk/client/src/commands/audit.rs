@@ -21,12 +21,14 @@ use serde_json::{Value, json};
 
 use crate::clock::{moment, now_unix_s};
 use crate::commands::acting::{By, meant};
+use crate::commands::emergency::warn_of_pending;
 use crate::commands::target::Caller;
 use crate::error::{Exit, Failure, Missing, Outcome};
 use crate::homes::across;
 use crate::output::{Output, table};
 use crate::session::{Session, from_sdk};
 use crate::state::{ChannelEntry, UserEntry};
+use crate::wallet::Wallet;
 
 const PATIENT: &str = "patient";
 const AUDITOR: &str = "auditor";
@@ -91,6 +93,9 @@ pub(super) struct Trail {
     /// Read your own actions instead (auditor or records officer).
     #[arg(long, conflicts_with = "mandate")]
     own: bool,
+    /// Read this patient's log, as their guardian or representative. It does not include claims in circles.
+    #[arg(long, value_name = "PATIENT", conflicts_with_all = ["mandate", "own"])]
+    ward: Option<String>,
 }
 
 // === impl Audit ===
@@ -131,6 +136,9 @@ impl Trail {
 
     /// With `warn`, a circle with a damaged ledger is skipped. An auditor gets everything or a failure.
     async fn read(&self, session: &Session, warn: Option<Output>) -> Outcome<Log> {
+        if let Some(ward) = &self.ward {
+            return self.of_ward(session, &Wallet::id_of(session, ward)?).await;
+        }
         let role = self.caller.user(session)?.role.as_deref();
         let (places, mandate, lacks_circle) = match role {
             Some(AUDITOR) if !self.own => {
@@ -159,6 +167,16 @@ impl Trail {
         }
         entries.sort_by_key(|(entry, _)| entry.at);
         Ok(Log { entries, lacks_circle, complete })
+    }
+
+    async fn of_ward(&self, session: &Session, ward: &Id) -> Outcome<Log> {
+        let (person, channel) = (
+            self.caller.person(session).await?,
+            Rc::<str>::from(self.caller.chain.channel(session)?),
+        );
+        let entries = person.audit_of_ward(ward).await.map_err(|error| from_sdk(&error))?;
+        let entries = entries.into_iter().map(|it| (it, Rc::clone(&channel))).collect();
+        Ok(Log { entries, lacks_circle: false, complete: Ok(()) })
     }
 
     /// An auditor on the channel and in every circle of their organisation, and the mandate that counts in all of them.
@@ -215,12 +233,15 @@ impl Trail {
 
 async fn list(trail: &Trail, output: Output) -> Outcome<()> {
     let session = trail.caller.open()?;
+    if trail.caller.user(&session)?.role.as_deref() == Some(AUDITOR) {
+        warn_of_pending(&trail.caller.person(&session).await?, output).await;
+    }
     let Log { entries, lacks_circle, complete } = trail.read(&session, Some(output)).await?;
     let is_incomplete = lacks_circle || complete.is_err();
     let entries = Vec::from_iter(entries.into_iter().map(|(entry, _)| entry));
     let notice = trail.notice(&session)?;
     output.result(
-        &json!({"schema": "carecord.audit/v1", "entries": entries, "notice": notice, "incomplete": is_incomplete}),
+        &json!({"schema": "carecord.audit/v1", "entries": entries, "actions": Vec::from_iter(entries.iter().map(act)), "notice": notice, "incomplete": is_incomplete}),
         || {
             let names = session.names();
             let mut sharing = BTreeMap::<&str, usize>::new();
@@ -231,7 +252,7 @@ async fn list(trail: &Trail, output: Output) -> Outcome<()> {
                 [
                     moment(entry.at),
                     act(entry),
-                    if entry.is_ending() {
+                    if entry.is_ending() || entry.step().is_some() {
                         names.of(&entry.object)
                     } else {
                         entry.object.to_string()
@@ -267,7 +288,7 @@ fn act(entry: &Entry) -> String {
         _ if entry.is_key_passing() => "passKey".to_owned(),
         _ if entry.is_ending() => "endAccess".to_owned(),
         _ if entry.is_withdrawal() => "withdraw".to_owned(),
-        _ => word(&entry.act),
+        _ => entry.step().map_or_else(|| word(&entry.act), |it| it.as_str().to_owned()),
     }
 }
 

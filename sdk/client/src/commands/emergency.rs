@@ -215,6 +215,17 @@ async fn pending(me: &Acting, _: Nothing) -> Outcome<()> {
     complete
 }
 
+/// Reminds an auditor beside another command, which does not fail because of it.
+pub(super) async fn warn_of_pending(auditor: &carecord_sdk::health::Person, output: Output) {
+    let found =
+        across(auditor, async |it| it.all_pages(calls::consent::awaiting_review).await).await;
+    if let Ok(count @ 1..) = found.map(|(all, _)| all.len()) {
+        output.warning(&format!(
+            "emergency accesses that await review: {count}. See `carecord emergency pending`"
+        ));
+    }
+}
+
 async fn end(me: &Acting, step: Named) -> Outcome<()> {
     let who = me.id_of(&step.practitioner)?;
     me.administer(async |admin| calls::identity::end_emergency(&who).send(admin).await).await?;

@@ -1,16 +1,20 @@
 //! `carecord office`: a hospital's records office.
 
+mod accounts;
 mod evidence;
 mod holds;
 mod lists;
 mod package;
+mod policy;
 mod requests;
 pub(super) mod staff;
 
+use carecord_health::error::SECOND_PERSON;
+use carecord_sdk::Effect;
 use clap::{Args, Subcommand};
 
 use crate::commands::acting::{By, Nothing};
-use crate::error::Outcome;
+use crate::error::{Exit, Failure, Outcome};
 use crate::output::Output;
 
 /// A command of the group `office`.
@@ -37,6 +41,8 @@ enum Command {
     Hold(By<holds::Order>),
     /// Release your organisation's part of a legal hold (also registrar or regulator).
     Release(By<holds::Order>),
+    /// Set how long a hospital retains a kind of record (registrars of two organisations).
+    Policy(By<policy::Policy>),
     /// Set a record's retention category, or extend its retention period (also registrar).
     Retain(By<holds::Retained>),
     /// Write a signed package of a patient's records for a court or for the patient (two officers).
@@ -45,6 +51,14 @@ enum Command {
     Restore(By<requests::Stated>),
     /// Store a corrected version of a record whose author has left (two officers).
     Correct(By<requests::Corrected>),
+    /// Show whether a patient's account is closed (also clinician), with its guardians and recovery contacts.
+    Account(By<lists::OfPatient>),
+    /// Record a patient's death (two officers).
+    Death(By<accounts::Closed>),
+    /// Move a duplicate account's records to the right account (an officer, and then a registrar of another organisation).
+    Link(By<accounts::Linked>),
+    /// Undo a recorded death or a duplicate's link, or withdraw its proposal.
+    Reopen(By<lists::OfPatient>),
 }
 
 impl Office {
@@ -58,10 +72,27 @@ impl Office {
             Command::Records(by) => by.act(output, lists::records).await,
             Command::Hold(by) => by.administer(output, holds::hold).await,
             Command::Release(by) => by.administer(output, holds::release).await,
+            Command::Policy(by) => by.administer(output, policy::set).await,
             Command::Retain(by) => by.administer(output, holds::retain).await,
+            Command::Account(by) => by.act(output, accounts::account).await,
+            Command::Death(by) => by.act(output, accounts::death).await,
+            Command::Link(by) => by.administer(output, accounts::link).await,
+            Command::Reopen(by) => by.act(output, accounts::reopen).await,
             Command::Disclose(by) => Box::pin(by.act(output, requests::disclose)).await,
             Command::Restore(by) => Box::pin(by.act(output, requests::restore)).await,
             Command::Correct(by) => Box::pin(by.act(output, requests::correct)).await,
         }
     }
+}
+
+/// The first of two parties gets a failure, so that no script takes the work for done.
+fn awaiting(second: &str) -> Failure {
+    let failure = Failure::foreign(
+        SECOND_PERSON.id,
+        Exit::Denied,
+        "your signature is stored, and the second one is missing",
+    );
+    failure
+        .after(Effect::Partial)
+        .hint(format!("{second} must run the same command with the same file within 7 days"))
 }

@@ -42,8 +42,8 @@ export const FUNCTIONS = {
     evaluate: "Get LastEnded Patients Export Imported",
   },
   office: {
-    submit: "Appoint Dismiss AddKeys Sign Open",
-    evaluate: "Get Records Written",
+    submit: "Appoint Dismiss AddKeys Sign Open Close Reopen",
+    evaluate: "Get Records Written Account",
   },
   passport: {
     submit: "NameIssuer EndIssuer Revoke",
@@ -89,10 +89,10 @@ export const ROUTES = [
   { route: {"argument":0,"bookmark":1,"by":"objectOrAll","kind":"mandate"}, names: "audit:ListForAuditor" },
   { route: {"argument":0,"by":"object","kind":"transaction"}, names: "audit:Get" },
   { route: {"argument":0,"by":"object","kind":"record"}, names: "consent:Check consent:Custodians consent:RecipientsOf office:Open records:Retract records:Open records:OpenAndGet records:OpenToPass records:Get records:History records:Erase records:Derive records:Tombstone records:Hold records:ReleaseHold records:Withdraw records:RequestWithdrawal records:Authored records:ProveCustody" },
-  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Records records:OpenMany records:Browse records:Written records:ListWritten" },
+  { route: {"argument":0,"by":"patient"}, names: "consent:MayMessage consent:EndAccessFor consent:Recipients identity:ApproveGuardian identity:AcceptGuardian identity:EndGuardian identity:Guardians identity:StartRecovery identity:VoteRecovery identity:ApproveRecovery identity:GetRecovery identity:ConfirmPatient identity:UnconfirmPatient office:Records office:Reopen office:Account records:OpenMany records:Browse records:Written records:ListWritten" },
   { route: {"argument":0,"by":"object","field":"grant","kind":"grant"}, names: "consent:Refer" },
   { route: {"argument":0,"by":"object","kind":"referral"}, names: "consent:AcceptReferral consent:EndReferral consent:GetReferral" },
-  { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:BreakGlass identity:AddGuardian identity:ProveGuardianship office:Sign records:Add" },
+  { route: {"argument":0,"by":"patient","field":"patient"}, names: "consent:Request consent:BreakGlass identity:AddGuardian identity:ProveGuardianship office:Sign office:Close records:Add" },
   { route: {"argument":0,"by":"object","kind":"emergency"}, names: "consent:ReviewBreakGlass consent:GetEmergency" },
   { route: {"by":"all"}, names: "consent:EmergencyUses consent:Overdue identity:Wards" },
   { route: {"by":"ward"}, names: "identity:ActFor" },

@@ -626,6 +626,12 @@ export interface Contracts {
     records(patientId: string, after: string, limit: number, order?: string): Promise<Page<FiledRecord>>;
     /** Lists the records whose current version the caller's hospital wrote, on a channel that it holds. For auditor. */
     written(after: string, limit: number): Promise<Page<Record>>;
+    /** Records a death, which takes two officers, or links a duplicate account, which takes an officer and another organisation. For auditor, hospital-admin. */
+    close(closure: NewClosure): Promise<("proposed" | "unfinished" | "done")>;
+    /** Undoes a recorded death or a link, or withdraws its proposal. For auditor. */
+    reopen(patientId: string): Promise<("proposed" | "unfinished" | "done")>;
+    /** Says whether a patient has died, or whether their account is a duplicate. For patient, practitioner, auditor. */
+    account(patientId: string): Promise<PatientAccount>;
   };
   passport: {
     /** Authorises a practitioner of the caller's hospital to issue health credentials. For hospital-admin. */
@@ -1178,6 +1184,13 @@ export type Closing = {
   shown?: ("announced" | "newer") | null;
   state: State;
 };
+export type Closure = {
+  approvedBy?: string | null;
+  at: number;
+  denials: string[];
+  proposedBy: string;
+  terms: NewClosure;
+};
 export type Condition = {
   cid: string;
   commitment: string;
@@ -1720,6 +1733,11 @@ export type NewClaim = {
   lines: string;
   record: string;
 };
+export type NewClosure = {
+  duplicateOf?: string | null;
+  evidence: string;
+  patient: string;
+};
 export type NewEmergency = {
   full: boolean;
   id: string;
@@ -2056,6 +2074,15 @@ export type PartyStatus = "offered" | "accepted" | "declined" | "expired" | "wit
 export type PastDecision = {
   claim: Claim;
   paid: string;
+};
+export type PatientAccount = {
+  closure?: Closure | null;
+  deceased: boolean;
+  duplicateOf?: string | null;
+  duplicates: string[];
+  guardians: Guardian[];
+  recoveryContacts: string[];
+  wasLinked: boolean;
 };
 export type PatientConfirmation = {
   at: number;

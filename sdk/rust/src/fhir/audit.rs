@@ -36,6 +36,7 @@ impl Deed {
             Act::Erase => ("delete", "DocumentReference", Some("DELETE")),
             Act::Hide | Act::Unhide => ("update", "DocumentReference", None),
             Act::Grant => ("create", "Consent", Some("CREATE")),
+            Act::Amend if entry.step().is_some() => ("operation", "Basic", None),
             Act::Amend => ("update", "Consent", Some("UPDATE")),
             Act::Revoke => ("update", "Consent", Some("ABORT")),
             Act::Claim => ("create", "Claim", Some("CREATE")),
@@ -78,6 +79,8 @@ pub fn audit_event(entry: &Entry, channel: &str) -> Value {
     });
     if entry.is_unjustified() {
         event["outcomeDesc"] = json!("a review found the emergency access unjustified");
+    } else if let Some(step) = entry.step() {
+        event["outcomeDesc"] = json!(step.as_str());
     } else if let Some(ground) = entry.ground() {
         event["outcomeDesc"] =
             json!(format!("by a records office, on the ground {}", ground.as_str()));
@@ -150,7 +153,7 @@ fn entities(entry: &Entry, deed: &Deed) -> Value {
             "role": coding("object-role", "1"),
         })
     }));
-    entities.extend(entry.grants.iter().map(|grant| {
+    entities.extend(entry.grants.iter().filter(|_| entry.step().is_none()).map(|grant| {
         json!({
             "what": {"reference": format!("Consent/{grant}")},
             "type": {"system": "http://hl7.org/fhir/resource-types", "code": "Consent"},

@@ -1,6 +1,7 @@
 //! The trail: who did what to whose records, and proofs of it.
 
 use carecord_health::audit::Entry;
+use carecord_health::ids::Id;
 use carecord_proto::carecord::attestation::EntryProof;
 use prost::Message;
 use tonic::Status;
@@ -10,6 +11,11 @@ use crate::proof::{ENTRY_VERSION, ORGANISATIONS_MIN};
 use crate::{Error, attestation};
 
 impl Person {
+    /// The audit log of a ward of the caller's.
+    pub async fn audit_of_ward(&self, ward: &Id) -> Result<Vec<Entry>, Error> {
+        self.list_for(ward, "audit:ListMine").await
+    }
+
     /// Collects the proof of an entry: signed statements about it from the peers of all organisations that answer, of two
     /// at least. It holds no transaction.
     ///

@@ -50,7 +50,7 @@ impl Person {
     /// Writes a grant of any form; if it permits one person to read, the data keys that it covers are wrapped to them.
     ///
     /// Records that it names are opened while the ledger takes the grant: a doctor may be waiting. Idempotent: the grant's id
-    /// is the idempotency key.
+    /// is the idempotency key. A permit by name lifts a block on that person: see [`Person::block_lifted_by`].
     pub async fn give(&self, new: &NewGrant) -> Result<Grant, Error> {
         operation(self.followed(new, Box::pin(self.permit(new)))).await
     }
@@ -78,6 +78,11 @@ impl Person {
             }
             grant => grant,
         }
+    }
+
+    /// The block that a permit of the caller's has lifted. A program must tell the patient, because it stays lifted.
+    pub async fn block_lifted_by(&self, permit: &Grant) -> Result<Option<Grant>, Error> {
+        Ok(self.my_grants().await?.into_iter().find(|it| it.was_lifted_by(permit)))
     }
 
     /// Changes a grant; data keys that it covers from now on are wrapped to its grantee.

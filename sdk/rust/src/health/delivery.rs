@@ -13,6 +13,7 @@ use carecord_health::ids::{Id, Kid, MspId};
 use carecord_health::model::{Record, RecordStatus};
 use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::KeyHolder;
+use futures::FutureExt;
 use serde::de::DeserializeOwned;
 
 use super::Person;
@@ -78,6 +79,7 @@ impl Person {
         purpose: Purpose,
         repairs_max: usize,
     ) -> Result<Vec<Id>, Error> {
+        self.reclaim_linked(records).boxed().await?;
         let mut results = Vec::new();
         for (me, records) in self.by_channel(&self.looked_after(records)).await? {
             results.push(Box::pin(me.deliver_here(&records, purpose, repairs_max)).await);

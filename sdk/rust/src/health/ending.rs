@@ -61,8 +61,17 @@ impl Person {
 
     /// The grants of a ward of the caller's, ended ones included.
     pub async fn ward_grants(&self, ward: &Id) -> Result<Vec<Grant>, Error> {
+        self.list_for(ward, "consent:ListMine").await
+    }
+
+    /// All pages of a list that the caller asks for in a ward's name.
+    pub(super) async fn list_for<T: serde::de::DeserializeOwned>(
+        &self,
+        ward: &Id,
+        function: &str,
+    ) -> Result<Vec<T>, Error> {
         pages(&[], |args| async move {
-            let call = WardCall { function: "consent:ListMine".to_owned(), args };
+            let call = WardCall { function: function.to_owned(), args };
             let act = || self.evaluate("identity:ActFor", [ward.to_string(), json(&call)]);
             let acted: Acted = self.as_guardian(ward, act).await?;
             parse(&acted.answer.unwrap_or_default().into())

@@ -4,6 +4,7 @@
 //! two officers sign ──► office:Open ──► two vaults' shares ──► records key ──► data key of each version
 //! ```
 
+mod closing;
 mod keys;
 
 use std::io::Write;

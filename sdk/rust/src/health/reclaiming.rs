@@ -1,12 +1,12 @@
-//! A new guardian or a recovered patient gets the keys of earlier records from their emergency shares (decision 88).
+//! A new guardian, a recovered patient or a linked account gets the keys of earlier records from their emergency shares (decision 88).
 
 use carecord_health::ids::Id;
 use carecord_health::model::Record;
 use carecord_health::vocabulary::Purpose;
-use futures::{StreamExt, TryStreamExt, stream};
+use futures::{FutureExt, StreamExt, TryStreamExt, stream};
 
-use super::Person;
 use super::sharing::RECORDS_AT_ONCE;
+use super::{Person, calls};
 use crate::effect::persist;
 use crate::{Error, operation, wrap};
 
@@ -23,10 +23,24 @@ impl Person {
         let kids =
             Vec::from_iter(own.map(|it| carecord_health::keys::kid(wrap::SUITE, it.public())));
         let lacking = me.without_shares(&records, &kids).await?;
-        let all = Vec::from_iter(lacking.iter().map(|it| persist(|| Box::pin(me.reclaim(it)))));
+        let all = Vec::from_iter(lacking.iter().map(|it| persist(|| me.reclaim(it).boxed())));
         let closed: Vec<_> =
             operation(stream::iter(all).buffered(RECORDS_AT_ONCE).try_collect()).await?;
         Ok(closed.into_iter().flatten().collect())
+    }
+
+    /// Fetches the keys of the caller's records that have changed accounts.
+    pub(super) async fn reclaim_linked(&self, listed: &[Record]) -> Result<(), Error> {
+        let Some(own) = listed.iter().find(|it| it.owner == self.id) else { return Ok(()) };
+        let is_linked = match self.call(calls::office::account(&self.id)).await {
+            Err(error) if error.is_of_older_peer() => false,
+            account => account?.was_linked,
+        };
+        // Without emergency shares, every attempt would only add to the audit log.
+        if is_linked && !self.call(calls::consent::custodians(&own.id)).await?.is_empty() {
+            self.reclaim_keys(&self.id).await?;
+        }
+        Ok(())
     }
 
     /// Returns the record's id if the vaults do not release its emergency shares.

@@ -13,7 +13,7 @@ use crate::{
         within::is_scope_within,
     },
     error,
-    identity::guardian::model::Guardian,
+    identity::guardian::model::{Basis, Guardian},
     ids::Id,
     model::Subject,
     page, person, policy,
@@ -64,6 +64,18 @@ pub(crate) fn all(context: &mut Context<'_>, patient: &Id) -> Result<Vec<Guardia
         guardians.extend(find(context, patient, id)?);
     }
     Ok(guardians)
+}
+
+/// Whether somebody was a patient's guardian as a parent, and the patient has come of age. It adds nothing to the read set.
+pub(crate) fn is_former_parent(
+    context: &mut Context<'_>,
+    patient: &Id,
+    person: &Id,
+) -> Result<bool, ContractError> {
+    let found: Option<Guardian> = context.peek(&keys::guardian(patient, person))?;
+    Ok(found.is_some_and(|it| {
+        it.basis == Basis::Parent && it.accepted.is_some() && it.until <= context.now()
+    }))
 }
 
 pub(crate) fn absent() -> ContractError {

@@ -19,7 +19,8 @@ mod model;
 use carecord_chaincode::{Context, ContractError, codes};
 
 use crate::{
-    audit::{self, Act},
+    audit::{self, Act, Step},
+    closure,
     common_events::{GUARDIAN_CHANGED, GuardianChange},
     consent::{functions, passed, resuming},
     error,
@@ -68,6 +69,8 @@ pub(super) fn add(context: &mut Context<'_>, new: NewGuardian) -> Result<Guardia
     if all(context, &new.patient)?.len() >= GUARDIANS_MAX {
         return Err(error::LIMIT.because("the patient had 16 guardians"));
     }
+    closure::check_not_duplicate(context, &patient.id)?;
+    audit::step(context, Step::ProposeGuardian, &new.guardian, &patient.id)?;
     Proposal::Guardian(&new.guardian).make(context, &patient)?;
     let guardian = Guardian {
         id: new.id,
@@ -144,6 +147,7 @@ pub(super) fn approve(
         Proposal::Guardian(&guardian).check_approver(context, &patient, &org.msp)?;
         found.approved_by = Some(org.msp);
     }
+    audit::step(context, Step::ApproveGuardian, &guardian, &patient)?;
     save(context, found)
 }
 
@@ -180,7 +184,7 @@ pub(super) fn end(
     patient: Id,
     guardian: Id,
 ) -> Result<Guardian, ContractError> {
-    let mut found = open(context, &patient, &guardian)?;
+    let found = open(context, &patient, &guardian)?;
     let in_person = context.caller()?.role() == Some(Role::Patient.as_str());
     let person = if in_person { Some(person::caller(context)?) } else { None };
     let may = match &person {
@@ -195,6 +199,19 @@ pub(super) fn end(
     if !may {
         return Err(absent());
     }
+    finish(context, found)
+}
+
+/// Ends all of a patient's guardianships, including proposed ones.
+pub(crate) fn end_all(context: &mut Context<'_>, patient: &Id) -> Result<(), ContractError> {
+    let now = context.now();
+    all(context, patient)?
+        .into_iter()
+        .filter(|it| it.is_open(now))
+        .try_for_each(|it| finish(context, it).map(drop))
+}
+
+fn finish(context: &mut Context<'_>, mut found: Guardian) -> Result<Guardian, ContractError> {
     found.ended = Some(context.now());
     // Only what an acceptance has written: a proposal could name any grant of the patient's.
     if found.accepted.is_some() && found.reads() {
@@ -202,12 +219,10 @@ pub(super) fn end(
     }
     if found.accepted.is_some() {
         grants::end_all(context, &found)?;
-        recovery::remove_voter(context, &patient, &guardian)?;
+        recovery::remove_voter(context, &found.patient, &found.guardian)?;
     }
-    if let Some(caller) = person {
-        let ward = person::find(context, &patient)?;
-        audit::record(context, &caller, Act::EndGuardian, &found.id, ward.as_ref())?;
-    }
+    let (actor, ward) = (person::actor(context)?, person::find(context, &found.patient)?);
+    audit::record(context, &actor, Act::EndGuardian, &found.id, ward.as_ref())?;
     save(context, found)
 }
 

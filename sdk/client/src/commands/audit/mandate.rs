@@ -135,6 +135,7 @@ pub(super) async fn vote(me: &Acting, vote: Vote) -> Outcome<()> {
 pub(super) async fn list(caller: &Caller, output: Output) -> Outcome<()> {
     let session = caller.open()?;
     let person = caller.person(&session).await?;
+    super::warn_of_pending(&person, output).await;
     let (mandates, complete) = across(&person, async |it| it.my_mandates().await).await?;
     output.result(&json!({"schema": "carecord.mandates/v1", "mandates": mandates}), || {
         let (now, names) = (now_unix_s(), session.names());

@@ -118,14 +118,8 @@ pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
 /// Says what comes back, if a new permit has lifted the ending of its grantee's access.
 pub(in crate::commands) async fn note_if_lifted(me: &Acting, ward: Option<&Id>, permit: &Grant) {
     let grants = grants_on(me, ward).await;
-    let is_lifted = |it: &Grant| {
-        it.effect == Effect::Deny
-            && it.from == 0
-            && it.grantee == permit.grantee
-            && it.revoked == Some(permit.created)
-    };
     // The permit is in force, so a list that cannot be read does not fail the command.
-    if grants.is_ok_and(|grants| grants.iter().any(is_lifted)) {
+    if grants.is_ok_and(|grants| grants.iter().any(|it| it.was_lifted_by(permit))) {
         me.output.warning(LIFTED);
     }
 }

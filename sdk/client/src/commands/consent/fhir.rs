@@ -73,7 +73,11 @@ pub(super) async fn import(me: &Acting, step: Import) -> Outcome<()> {
         let grant = match given.iter().find(|old| says_as_much(old, &grant)) {
             Some(old) => old.clone(),
             None if step.dry_run => grant,
-            None => me.change(async |person| person.permit(&new).await).await?,
+            None => {
+                let grant = me.change(async |person| person.permit(&new).await).await?;
+                super::ending::note_if_lifted(me, None, &grant).await;
+                grant
+            }
         };
         given.push(grant.clone());
         grants.push(grant);

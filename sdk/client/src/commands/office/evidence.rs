@@ -30,3 +30,8 @@ pub(super) fn commitment(salt: &[u8], document_hash: &[u8]) -> Commitment {
     let hash = Sha256::new_with_prefix(salt).chain_update(document_hash).finalize();
     Commitment::new(hex::encode(hash)).expect("32 bytes are 64 hexadecimal digits")
 }
+
+/// The commitment that two organisations compute alike. It does not depend on the account, because a link changes that.
+pub(super) fn shared(path: &Path) -> Outcome<Commitment> {
+    Ok(commitment(b"carecord-evidence-v1", &read(path)?))
+}

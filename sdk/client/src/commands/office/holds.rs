@@ -46,8 +46,7 @@ impl Order {
     /// The order's hash, and each chosen record with the hold that it has for this order.
     async fn select(&self, me: &Acting) -> Outcome<(Commitment, Vec<(Id, Option<LegalHold>)>)> {
         let patient = me.id_of(&self.patient)?;
-        let order =
-            evidence::commitment(patient.as_str().as_bytes(), &evidence::read(&self.evidence)?);
+        let order = evidence::shared(&self.evidence)?;
         let listed = filed(me, &patient, Some(&order)).await?;
         let hold_of = |id: &Id| listed.iter().find(|it| it.record.id == *id)?.hold.clone();
         // A regulator cannot list records before they are held.

@@ -11,6 +11,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use crate::commands::acting::{Acting, Nothing};
+use crate::commands::emergency::warn_of_pending;
 use crate::commands::record::cards;
 use crate::error::{Failure, Missing, Outcome};
 
@@ -19,7 +20,7 @@ pub(super) const GAINING_CUSTODY: &str = "a record gains custody when its patien
 #[derive(Debug, Args)]
 pub(super) struct OfPatient {
     /// The patient: a user name or an id.
-    patient: String,
+    pub(super) patient: String,
 }
 
 /// A patient's records that the caller may list, oldest first.
@@ -105,6 +106,7 @@ pub(super) async fn status(me: &Acting, _: Nothing) -> Outcome<()> {
         lacking.len(),
         written.len()
     ));
+    warn_of_pending(&me.person, me.output).await;
     if office.keys.is_empty() {
         me.output.warning("the hospital has no records key. Run `carecord office key`");
     } else if !lacking.is_empty() {

@@ -3,7 +3,7 @@
 use std::io::Read;
 use std::path::PathBuf;
 
-use carecord_health::error::{HELD, SECOND_PERSON};
+use carecord_health::error::HELD;
 use carecord_health::ids::Id;
 use carecord_health::office::{Ground, NewOfficeRequest, OfficeRequest};
 use carecord_health::records::FiledRecord;
@@ -67,7 +67,6 @@ struct Approved {
 }
 
 impl Stated {
-    /// The first officer gets a failure, so that no script takes the work for done.
     async fn sign(&self, me: &Acting, ground: Ground) -> Outcome<Approved> {
         let (patient, hash) = (me.id_of(&self.patient)?, evidence::read(&self.evidence)?);
         let keys = me.ask(async |it| it.records_keys().await).await?;
@@ -89,13 +88,7 @@ impl Stated {
         };
         let request = me.change(async |it| it.call(calls::office::sign(&terms)).await).await?;
         if !request.is_approved() {
-            let failure = Failure::foreign(
-                SECOND_PERSON.id,
-                Exit::Denied,
-                "only you have signed this request",
-            );
-            let hint = "a second records officer must run the same command with the same file within 7 days";
-            return Err(failure.after(Effect::Partial).hint(hint));
+            return Err(super::awaiting("a second records officer"));
         }
         Ok(Approved { keys, request, salt, records })
     }

@@ -68,3 +68,27 @@ pub fn records(patient_id: &model::ids::Id, after: &str, limit: u32, order: Opti
 pub fn written(after: &str, limit: u32) -> Call<model::page::Page<model::model::Record>> {
     Call::evaluate("office:Written", vec![encode(after), encode(limit)])
 }
+
+/// Records a death, which takes two officers, or links a duplicate account, which takes an officer and another organisation.
+///
+/// Roles: `auditor`, `hospital-admin`.
+/// The call submits `office:Close`.
+pub fn close(closure: &model::closure::NewClosure) -> Call<model::closure::ClosureProgress> {
+    Call::submit("office:Close", vec![encode(closure)])
+}
+
+/// Undoes a recorded death or a link, or withdraws its proposal.
+///
+/// Roles: `auditor`.
+/// The call submits `office:Reopen`.
+pub fn reopen(patient_id: &model::ids::Id) -> Call<model::closure::ClosureProgress> {
+    Call::submit("office:Reopen", vec![encode(patient_id)])
+}
+
+/// Says whether a patient has died, or whether their account is a duplicate.
+///
+/// Roles: `patient`, `practitioner`, `auditor`.
+/// The call evaluates `office:Account`.
+pub fn account(patient_id: &model::ids::Id) -> Call<model::records::PatientAccount> {
+    Call::evaluate("office:Account", vec![encode(patient_id)])
+}

@@ -1,0 +1,92 @@
+//! The actions that [`super::Act`] has no word for (decision 89).
+//!
+//! Released clients refuse an unknown action or field. A step is therefore stored as an `amend` whose only grant is the step's
+//! name in ASCII, padded with spaces to the 16 bytes of an id. A real amendment has no grants.
+
+use crate::{ids::Id, vocabulary::vocabulary};
+
+vocabulary! {
+    /// An action in the audit log. Later releases add more.
+    #[non_exhaustive]
+    Step {
+        /// A hospital proposed a guardian, who is the object.
+        ProposeGuardian = "proposeGuardian",
+        /// A second organisation, or the patient, approved that guardian.
+        ApproveGuardian = "approveGuardian",
+        /// A guardian made a call that a second guardian must also make.
+        ProposeForWard = "proposeForWard",
+        /// A guardian booked, changed or attended an appointment.
+        VisitForWard = "visitForWard",
+        /// A hospital started a key recovery.
+        StartRecovery = "startRecovery",
+        /// A recovery contact agreed to it.
+        VoteRecovery = "voteRecovery",
+        /// A second organisation approved it.
+        ApproveRecovery = "approveRecovery",
+        /// A hospital suspended the patient.
+        Suspend = "suspend",
+        /// It ended the suspension.
+        Reinstate = "reinstate",
+        /// A hospital confirmed whose account this is.
+        Confirm = "confirm",
+        /// It withdrew that confirmation.
+        Unconfirm = "unconfirm",
+        /// A hospital stored the contact by which others can locate the patient.
+        SetContact = "setContact",
+        /// A permit lifted the block on a person, who is the object.
+        LiftBlock = "liftBlock",
+        /// An organisation placed or confirmed a legal hold on a record.
+        Hold = "hold",
+        /// It released its part of the hold.
+        ReleaseHold = "releaseHold",
+        /// A hospital set a record's retention period.
+        SetRetention = "setRetention",
+        /// The first of two people asked to withdraw a retained record.
+        AskWithdrawal = "askWithdrawal",
+        /// A record was contributed to a study.
+        Contribute = "contribute",
+        /// The patient or their hospital approved a move.
+        ApproveMove = "approveMove",
+        /// A move or its approval was cancelled.
+        CancelMove = "cancelMove",
+        /// A second organisation approved a regulator's audit authorisation.
+        ApproveMandate = "approveMandate",
+        /// The first of two records officers reported the patient's death.
+        ReportDeath = "reportDeath",
+        /// The second one confirmed it.
+        RecordDeath = "recordDeath",
+        /// A records officer took that back.
+        UndoDeath = "undoDeath",
+        /// A records officer proposed a link to another account, which is the object.
+        ProposeLink = "proposeLink",
+        /// A second organisation approved it.
+        LinkAccount = "linkAccount",
+        /// A records officer undid the link, or withdrew the proposal.
+        UnlinkAccount = "unlinkAccount",
+    }
+}
+
+impl Step {
+    pub(super) fn marker(self) -> Id {
+        Id::new(hex::encode(format!("{:<16}", self.as_str())))
+            .expect("a name has at most 16 letters")
+    }
+
+    pub(super) fn from_marker(marker: &Id) -> Option<Self> {
+        Self::parse_word(std::str::from_utf8(&hex::decode(marker.as_str()).ok()?).ok()?.trim_end())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Step;
+
+    #[test]
+    fn every_step_fits_its_marker_and_has_a_sentence_in_the_portal() {
+        let sentences = include_str!("../../../../portal/web/app/trail-steps.js");
+        for step in Step::ALL {
+            assert_eq!(Step::from_marker(&step.marker()), Some(*step));
+            assert!(sentences.contains(&format!(" {}: t(", step.as_str())), "{step:?}");
+        }
+    }
+}

@@ -1,0 +1,86 @@
+//! Whether an account is closed, and for its records office who can act for the patient.
+
+use std::collections::BTreeSet;
+
+use carecord_chaincode::{Context, ContractError, json_object};
+
+use super::{closing, refiling};
+use crate::{
+    closure::Closure,
+    consent::{decision::is_fellow_patient, lookup},
+    error,
+    identity::{Guardian, guardian::limits, recovery},
+    ids::Id,
+    model::Subject,
+    person,
+    vocabulary::{Effect, Role},
+};
+
+json_object! {
+    /// The state of a patient's account. Only the hospital's records officers get the last four fields.
+    pub struct PatientAccount {
+        /// Whether the patient's death is recorded.
+        pub deceased: bool,
+        /// The account that has its records, if it is a duplicate.
+        pub duplicate_of: Option<Id>,
+        /// Whether some of its records have changed accounts, so that the patient's client must fetch their keys.
+        pub was_linked: bool,
+        /// The duplicates whose records it has.
+        pub duplicates: Vec<Id>,
+        /// Its closure, proposed or in force.
+        pub closure: Option<Closure>,
+        /// Who is the patient's guardian or representative now.
+        pub guardians: Vec<Guardian>,
+        /// Who can agree to a key recovery now.
+        pub recovery_contacts: Vec<Id>,
+    }
+}
+
+/// `Account(patientId)`: for the patient, their hospital's clinicians and officers, and who has a permit or lost it with the closure.
+pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PatientAccount, ContractError> {
+    let (caller, patient, now) =
+        (person::caller(context)?, closing::patient(context, &id)?, context.now());
+    let closure = closing::current(context, &patient)?;
+    let in_force = closure.as_ref().filter(|it| it.is_in_force());
+    let origins = BTreeSet::from_iter(refiling::origins(context, &id)?.into_iter().map(|it| it.1));
+    let mut account = PatientAccount {
+        deceased: in_force.is_some_and(Closure::is_recorded_death),
+        duplicate_of: in_force.and_then(|it| it.terms.duplicate_of.clone()),
+        was_linked: !origins.is_empty(),
+        duplicates: Vec::new(),
+        closure: None,
+        guardians: Vec::new(),
+        recovery_contacts: Vec::new(),
+    };
+    if closing::is_officer_of(context, &caller, &patient)? {
+        account.duplicates = origins.into_iter().filter(|it| *it != id).collect();
+        account.closure = closure;
+        account.guardians =
+            limits::all(context, &id)?.into_iter().filter(|it| it.holds(now)).collect();
+        account.recovery_contacts = recovery::contacts(context, &id)?.contacts;
+        return Ok(account);
+    }
+    let is_at_home = caller.role == Role::Practitioner && caller.msp == patient.msp;
+    if caller.id == id
+        || is_at_home
+        || had_permit(context, &caller, &id, in_force.map_or(now, |it| it.at))?
+    {
+        return Ok(account);
+    }
+    Err(error::ABSENT.because("no such patient, or none whose account the caller may see"))
+}
+
+fn had_permit(
+    context: &mut Context<'_>,
+    caller: &Subject,
+    patient: &Id,
+    at: i64,
+) -> Result<bool, ContractError> {
+    let reader = lookup::reader(context, caller, patient)?;
+    let grants = lookup::grants_for(context, patient, &reader)?;
+    Ok(grants.iter().any(|it| {
+        it.effect == Effect::Permit
+            && !is_fellow_patient(&it.grantee, &reader)
+            && at <= it.revoked.unwrap_or(it.until)
+    }))
+}

@@ -1,0 +1,164 @@
+//! Deaths and links between accounts.
+
+use carecord_chaincode::serde_json::{Value, json};
+use carecord_health::{
+    access::{may_delete_wraps, still_granted},
+    audit::{Entry, Step},
+    closure::{FINAL_REPORT_SECONDS, REFILED_AT_ONCE},
+    ids::Id,
+    page::Page,
+    vocabulary::Decision,
+};
+
+use super::*;
+
+fn terms(patient: &Person, kept: Option<&Person>) -> String {
+    json!({"patient": patient.id, "duplicateOf": kept.map(|it| &it.id), "evidence": "a".repeat(64)})
+        .to_string()
+}
+
+fn twin(town: &mut Town) -> Person {
+    register(&mut town.ledger, &town.admin_a, "patient", KeyKind::P256)
+}
+
+fn link(town: &mut Town, officer: &Person, duplicate: &Person, kept: &Person) -> String {
+    let close = ["office:Close", &terms(duplicate, Some(kept))];
+    assert_eq!(town.ok::<String>(&officer.identity, &close), "proposed");
+    town.ok(&town.admin_b.clone(), &close)
+}
+
+fn reads(town: &mut Town, who: &Person, record: &str, purpose: &str) -> bool {
+    open(town, who, record, purpose).decision == Decision::Permit
+}
+
+fn log(town: &mut Town, patient: &Person) -> Vec<Entry> {
+    town.ok::<Page<Entry>>(&patient.identity, &["audit:ListMine", "", "100"]).items
+}
+
+#[test]
+fn a_death_ends_reading_and_the_patients_key_but_not_final_reports() {
+    let mut town = Town::new();
+    people!(town: patient, other_patient, author, doctor, other_doctor);
+    let [one, two] = officers(&mut town);
+    let record = add_record(&mut town, &author, &patient.id);
+    let grant = json!({"id": random_id(), "grantee": {"subject": doctor.id}, "verbs": ["read", "submit"], "purposes": ["TREAT"], "until": town.ledger.now + YEAR});
+    let _: Value = town.ok(&patient.identity, &["consent:Grant", &grant.to_string()]);
+    appoint(&mut town, &other_patient, &patient);
+    let close = ["office:Close", &terms(&patient, None)];
+    for _ in 0..2 {
+        assert_eq!(town.ok::<String>(&one.identity, &close), "proposed");
+    }
+    town.refused(&town.admin_b.clone(), &close, "CR-CC-023");
+    let own = open(&mut town, &patient, &record, "PATRQT");
+    assert_eq!(town.ok::<String>(&two.identity, &close), "done");
+
+    assert!(still_granted(&State(&town), &own).is_err());
+    assert!(!may_delete_wraps(&State(&town), &Id::new(&record).unwrap(), &own.reader));
+    town.refused(&patient.identity, &["records:Erase", &record], "CR-CC-022");
+    assert!(
+        !reads(&mut town, &doctor, &record, "TREAT")
+            && !reads(&mut town, &other_patient, &record, "PATRQT")
+    );
+    assert_eq!(
+        town.ok::<Value>(&doctor.identity, &["office:Account", &patient.id])["deceased"],
+        true
+    );
+    town.refused(&other_doctor.identity, &["office:Account", &patient.id], "CR-CC-030");
+    add_record(&mut town, &doctor, &patient.id);
+    town.ledger.now += FINAL_REPORT_SECONDS;
+    town.refused(&doctor.identity, &["consent:Recipients", &patient.id, "[]"], "CR-CC-030");
+    let report = add_record(&mut town, &author, &patient.id);
+    appoint(&mut town, &other_patient, &patient);
+    assert!(reads(&mut town, &other_patient, &report, "PATRQT"));
+
+    let _: Value = town.ok(&one.identity, &["office:Reopen", &patient.id]);
+    assert!(
+        reads(&mut town, &patient, &report, "PATRQT")
+            && !reads(&mut town, &other_patient, &report, "PATRQT")
+    );
+    let steps = Vec::from_iter(log(&mut town, &patient).iter().filter_map(Entry::step));
+    assert!(
+        [Step::ReportDeath, Step::RecordDeath, Step::UndoDeath].iter().all(|it| steps.contains(it))
+    );
+}
+
+#[test]
+fn a_hospital_cannot_link_accounts_alone_or_on_a_lapsed_proposal() {
+    let mut town = Town::new();
+    people!(town: patient);
+    let ([one, two], kept, [own, other]) =
+        (officers(&mut town), twin(&mut town), [town.admin_a.clone(), town.admin_b.clone()]);
+    let close = ["office:Close", &terms(&patient, Some(&kept))];
+    town.refused(&other, &close, "CR-CC-023");
+    for officer in [&one, &two] {
+        assert_eq!(town.ok::<String>(&officer.identity, &close), "proposed");
+    }
+    town.refused(&own, &close, "CR-CC-023");
+    town.refused(&other, &["office:Close", &terms(&kept, Some(&patient))], "CR-CC-023");
+    town.ledger.now += 7 * 86_400 + 1;
+    town.refused(&other, &close, "CR-CC-023");
+    let _: Value = town.ok(&one.identity, &close);
+    town.ok::<()>(&own, &["office:Dismiss", &one.id]);
+    town.refused(&other, &close, "CR-CC-023");
+    let _: Value =
+        town.ok(&patient.identity, &["consent:SetEmergency", r#"{"mode":"forbid","summary":[]}"#]);
+    town.refused(&two.identity, &close, "CR-CC-050");
+}
+
+#[test]
+fn a_link_keeps_blocks_and_its_undoing_shows_who_read_in_between() {
+    let mut town = Town::new();
+    people!(town: patient, author, doctor, other_doctor);
+    let ([officer, _], kept) = (officers(&mut town), twin(&mut town));
+    let [moved, stayed] = [&patient, &kept].map(|it| add_record(&mut town, &author, &it.id));
+    let _: Value = town.ok(&patient.identity, &["consent:EndAccess", &other_doctor.id]);
+    for reader in [&doctor, &other_doctor] {
+        grant_to(&mut town, &kept, &reader.id, "TREAT");
+    }
+    assert_eq!(link(&mut town, &officer, &patient, &kept), "done");
+    let access = open(&mut town, &doctor, &moved, "TREAT");
+    assert!(still_granted(&State(&town), &access).is_ok());
+    assert!(
+        !reads(&mut town, &other_doctor, &moved, "TREAT")
+            && !reads(&mut town, &patient, &moved, "PATRQT")
+    );
+    town.refused(&author.identity, &["consent:Recipients", &patient.id, "[]"], "CR-CC-057");
+    town.refused(&officer.identity, &["office:Close", &terms(&kept, Some(&patient))], "CR-CC-057");
+
+    let _: Value = town.ok(&officer.identity, &["office:Reopen", &patient.id]);
+    assert!(still_granted(&State(&town), &access).is_err());
+    assert!(log(&mut town, &patient).iter().any(|it| it.actor.as_str() == doctor.id));
+    assert!(
+        reads(&mut town, &patient, &moved, "PATRQT")
+            && reads(&mut town, &other_doctor, &stayed, "TREAT")
+    );
+    assert!(
+        !reads(&mut town, &kept, &moved, "PATRQT") && !reads(&mut town, &doctor, &moved, "TREAT")
+    );
+}
+
+#[test]
+fn a_large_chart_changes_accounts_in_several_transactions() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let ([officer, _], kept) = (officers(&mut town), twin(&mut town));
+    for _ in 0..=REFILED_AT_ONCE {
+        add_record(&mut town, &author, &patient.id);
+    }
+    let left = |town: &mut Town, who: &Person| {
+        town.ok::<Page<Value>>(&who.identity, &["records:ListMine", "", "100"]).items.len()
+    };
+    assert_eq!(
+        (link(&mut town, &officer, &patient, &kept).as_str(), left(&mut town, &patient)),
+        ("unfinished", 1)
+    );
+    assert_eq!(
+        town.ok::<String>(&officer.identity, &["office:Close", &terms(&patient, Some(&kept))]),
+        "done"
+    );
+    assert_eq!(left(&mut town, &patient), 0);
+    for (progress, count) in [("unfinished", 1), ("done", 0), ("done", 0)] {
+        assert_eq!(town.ok::<String>(&officer.identity, &["office:Reopen", &patient.id]), progress);
+        assert_eq!(left(&mut town, &kept), count);
+    }
+}
