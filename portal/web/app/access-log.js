@@ -6,11 +6,13 @@ import { h } from "./dom.js";
 import { actions, empty, onDemand, rows, tag } from "./parts.js";
 import { all } from "./sdk.js";
 import { apart, day, isoDay, t } from "./texts.js";
-import { isKeyPassing, isUnjustified, purposeOf, trailRow } from "./trail.js";
+import { isKeyPassing, isUnjustified, purposeOf, stepOf, trailRow } from "./trail.js";
 
 /** @import { Entry } from "./model.js" */
 /** @import { Listed } from "./sdk.js" */
 /** @import { Session } from "./session.js" */
+
+const ACCOUNT_ACTS = ["acceptGuardian", "endGuardian", "setRecovery", "vetoRecovery", "recover", "transfer"];
 
 /** The oldest entry first. A long log has many pages, so reading stops when the person leaves this page. @param {Session} me */
 export function accessLog(me) {
@@ -37,6 +39,12 @@ export async function whoLooked(me, records, atOnce = 50) {
   const titles = new Map(records.map((it) => [it.id, titleOf(it)]));
   const [pinned, others] = [true, false].map((is) => [...groups.values()].filter((it) => it.some(isPinned) === is));
   return rows([...pinned, ...others], (it) => dayRow(me, it, titles), "", pinned.length + atOnce);
+}
+
+/** Guardians, recoveries, holds and the like, the newest first. @param {Session} me */
+export async function accountChanges(me) {
+  const changes = (await accessLog(me)).filter((it) => stepOf(it) || ACCOUNT_ACTS.includes(it.act));
+  return rows(changes.reverse(), (it) => trailRow(me, it), t("No activity in this period."));
 }
 
 /** @param {Entry} entry */

@@ -7,22 +7,26 @@ import { t } from "./texts.js";
 
 export { watch } from "./notifications/browser.js";
 
-/** The card for the Account page. Only patients and clinicians have one. @param {import("./session.js").Session} me */
+/** @type {Record<string, string>} */
+const OFFERS = {
+  patient: t(
+    "Find out when someone adds a record or message, asks for access, or uses emergency access. Notifications never include names or health information.",
+  ),
+  practitioner: t(
+    "Find out when a message, record or referral arrives. Notifications never include names or health information.",
+  ),
+  auditor: t(
+    "Find out when an emergency access awaits your review. Notifications never include names or health information.",
+  ),
+};
+
+/** The card for the Account page, for the roles that have one. @param {import("./session.js").Session} me */
 export async function notificationSettings(me) {
-  const isPatient = me.role === "patient";
-  if (!isPatient && me.role !== "practitioner") return undefined;
+  if (!OFFERS[me.role]) return undefined;
   return panel(
     { icon: "bell", title: t("Notifications") },
-    faint(
-      isPatient
-        ? t(
-            "Find out when someone adds a record or message, asks for access, or uses emergency access. Notifications never include names or health information.",
-          )
-        : t(
-            "Find out when a message, record or referral arrives. Notifications never include names or health information.",
-          ),
-    ),
-    isPatient && deferred(textSettings(me)),
+    faint(OFFERS[me.role]),
+    me.role === "patient" && deferred(textSettings(me)),
     deferred(browserSettings(me)),
   );
 }

@@ -93,6 +93,8 @@ const BY_ROLE = {
   regulator: { "": studies },
   auditor: {
     "": { label: t("Audits"), icon: "eye", load: () => import("./pages/mandates.js") },
+    office: { label: t("Records office"), icon: "file", load: () => import("./pages/office/start.js") },
+    file: { under: "office", load: () => import("./pages/office/patient.js") },
   },
   "hospital-admin": {
     "": { label: t("People"), icon: "people", load: () => import("./pages/operator/people.js") },

@@ -1,8 +1,9 @@
 // A line of the trail, as a sentence.
 
 import { link, row, tag } from "./parts.js";
-import { isOffice } from "./sdk.js";
+import { isOffice, textOf, unhex } from "./sdk.js";
 import { moment, t } from "./texts.js";
+import { stepSentences } from "./trail-steps.js";
 import { PURPOSES, said } from "./words.js";
 
 /** @import { Entry } from "./model.js" */
@@ -13,6 +14,10 @@ export const isUnjustified = ({ act, decision }) => act === "review" && decision
 
 /** Every reading has a purpose. @param {Entry} entry */
 export const isKeyPassing = ({ act, purpose }) => act === "open" && !purpose;
+
+/** What was done, if `act` has no word for it (decision 89). @param {Entry} entry */
+export const stepOf = ({ act, grants }) =>
+  act === "amend" && grants.length ? textOf(unhex(grants[0])).trim() : undefined;
 
 /** In a records officer's entry, the purpose stands for the ground of the request. @param {Entry} entry */
 export function purposeOf({ onBehalfOf, purpose }) {
@@ -46,6 +51,8 @@ export function trailRow(me, entry, title) {
 /** @param {Entry} entry @param {string} name */
 function sentenceOf(entry, name) {
   const [{ act, decision, object, patient, purpose }, who] = [entry, { name }];
+  const step = stepOf(entry);
+  if (step) return stepSentences(who)[step] ?? `${name}: ${step}`;
   if (isKeyPassing(entry)) return t("{name} passed on the key to a record", who);
   if (act === "open" && purpose === "HPAYMT" && decision === "permit") return t("{name} opened a bill", who);
   if (act === "retract" && purpose === "HOPERAT") return t("A record that was filed here by mistake was withdrawn");

@@ -69,6 +69,7 @@ const sentences = () => ({
   ),
   "CR-CC-011": t("This involves records that the portal cannot reach. Contact your hospital."),
   "CR-CC-022": t("Your account is not active. Contact the organisation where you signed up."),
+  "CR-CC-023": t("This step is for another person or organisation."),
   "CR-CC-025": t(
     "You are not authorised for emergency access. Ask an authorised colleague, or contact your registrar.",
   ),
@@ -81,5 +82,6 @@ const sentences = () => ({
   "CR-CC-051": t("Other requests are more urgent or have waited longer. Choose one of them, or give a reason."),
   "CR-CC-052": t("This record cannot be erased during its legal retention period. You can hide it instead."),
   "CR-CC-053": t("This record is under a legal hold and cannot be erased. You can hide it instead."),
+  "CR-CC-057": t("This account was closed as a duplicate. Use the patient's other account."),
   "CR-CC-062": t("Your balance is too low. Ask your organisation to add funds."),
 });

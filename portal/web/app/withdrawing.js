@@ -11,21 +11,21 @@ import { Mistake } from "./trouble.js";
 
 const consequence = () =>
   faint(t("Nobody will be able to open it, not even this patient. Their access log will show that it was withdrawn."));
-const question = () => t("Withdraw this record? This cannot be undone.");
+export const question = () => t("Withdraw this record? This cannot be undone.");
 
 /** @param {Session} me @param {string} id */
-async function withdraw(me, id) {
+export async function withdraw(me, id, next = "#/") {
   await me.contracts.records.withdraw(id).catch(async (error) => {
     if (error.code !== "CR-CC-056") throw error;
     await me.contracts.records.requestWithdrawal(id);
     throw new Mistake(
       t(
-        "This record is not withdrawn yet, because it must be retained. Ask a second person, its author or a registrar, to withdraw it within 7 days. Record ID: {id}",
+        "This record is not withdrawn yet, because it must be retained. Ask a second person, its author, a registrar or a records officer, to withdraw it within 7 days. Record ID: {id}",
         { id },
       ),
     );
   });
-  go(t("The record was withdrawn."), "#/");
+  go(t("The record was withdrawn."), next);
 }
 
 /** On the record's own page. @param {Session} me @param {string} id */

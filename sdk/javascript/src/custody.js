@@ -11,6 +11,7 @@ import { associatedData } from "./seal.js";
 /** @import { EncryptionKey } from "./crypto/x25519.js" */
 /** @import { Keyed, Receiver, Wrap } from "./wrap.js" */
 
+const OFFICE_PREFIX = "0ff1ce0ff1ce";
 const STORED = "carecord-share-v1";
 const RELEASED = "carecord-share-released-v1";
 
@@ -49,5 +50,8 @@ const seedFor = (dataKey, record, kid) => seedOf(dataKey, [STORED, associatedDat
 const boundTo = (record, share, txId) =>
   joined([associatedData(record), framed([record.dataKey, Uint8Array.of(share), txId])]);
 
+/** The reader that stands for a hospital's records office. @param {string} org */
+export const officeId = async (org) => `${OFFICE_PREFIX}${hex(await sha256([org]))}`.slice(0, 32);
+
 /** Whether a reader is a hospital's records office. @param {string | null | undefined} id */
-export const isOffice = (id) => Boolean(id?.startsWith("0ff1ce0ff1ce"));
+export const isOffice = (id) => Boolean(id?.startsWith(OFFICE_PREFIX));

@@ -7,7 +7,7 @@ import { ended, inForce } from "../permissions.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, t } from "../texts.js";
-import { trailRow } from "../trail.js";
+import { isKeyPassing, trailRow } from "../trail.js";
 
 /** @import { Grant } from "../model.js" */
 /** @import { Person } from "../sdk.js" */
@@ -38,7 +38,9 @@ const inCircles = async (me, list) => (await Promise.all(circlesOf(me).map((it) 
 /** @param {Session} me */
 async function accessLog(me) {
   const log = await inCircles(me, (there) => all(there.contracts.audit.listMine));
-  const views = log.filter((it) => it.actor !== me.id && it.act === "open" && it.purpose).sort((a, b) => b.at - a.at);
+  const views = log
+    .filter((it) => it.actor !== me.id && it.act === "open" && !isKeyPassing(it))
+    .sort((a, b) => b.at - a.at);
   return rows(views, (it) => trailRow(me, it), t("Nobody has viewed your bills."));
 }
 

@@ -15,7 +15,7 @@ import { scanButton } from "./scanner.js";
 
 /** @param {Session} me */
 const knowsNumbers = (me) =>
-  ["practitioner", "hospital-admin"].includes(me.role) && me.person.org === me.portal.network.organisation;
+  ["practitioner", "hospital-admin", "auditor"].includes(me.role) && me.person.org === me.portal.network.organisation;
 
 /** @param {Session} me */
 const helpFor = (me) =>

@@ -27,7 +27,7 @@ const isOn = async (me) => isPermitted() && (await readPrivate(me, SETTING)) ===
 /** Starts polling, unless that runs already. Polling is not input, so an idle session still ends. @param {Session} me */
 export function watch(me) {
   if (watched?.me === me) return;
-  watched = isPermitted() && ["patient", "practitioner"].includes(me.role) ? { me } : undefined;
+  watched = isPermitted() && ["patient", "practitioner", "auditor"].includes(me.role) ? { me } : undefined;
   if (watched) poll(watched);
 }
 

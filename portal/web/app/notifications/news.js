@@ -1,15 +1,17 @@
 // Whether something new has arrived. It only lists: no record is opened, and nothing is written to the audit log.
 
 import { all } from "../sdk.js";
+import { stepOf } from "../trail.js";
 
 /** @import { Session } from "../session.js" */
 
-const ACTS = ["add", "addVersion", "request", "breakGlass"];
+const ACTS = ["add", "addVersion", "request", "breakGlass", "startRecovery"];
 const PAGE_ENTRIES = 100;
 
 /** Returns a function that tells whether there is news since its last call. Its first call finds none. @param {Session} me */
 export function newsOf(me) {
-  const list = me.role === "patient" ? patientEvents(me) : () => clinicianEvents(me);
+  const list =
+    me.role === "patient" ? patientEvents(me) : () => (me.role === "auditor" ? auditorEvents : clinicianEvents)(me);
   /** @type {Set<string> | undefined} */
   let seen;
   return async () => {
@@ -33,7 +35,9 @@ function patientEvents(me) {
       const { items, next } = await me.person.forPatient(me.id, (it) =>
         it.contracts.audit.listMine(after, PAGE_ENTRIES),
       );
-      const news = items.filter((it) => ACTS.includes(it.act) && it.actor !== me.id && it.decision === "permit");
+      const news = items.filter(
+        (it) => ACTS.includes(stepOf(it) ?? it.act) && it.actor !== me.id && it.decision === "permit",
+      );
       events.push(...news.map((it) => it.tx));
       after = next;
     } while (after);
@@ -51,3 +55,6 @@ async function clinicianEvents(me) {
     ...referrals.filter((it) => it.to === me.id && it.status === "offered").map((it) => it.grant.id),
   ];
 }
+
+/** @param {Session} me */
+const auditorEvents = async (me) => (await all(me.contracts.consent.awaitingReview)).map((it) => it.id);

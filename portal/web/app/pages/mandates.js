@@ -1,10 +1,11 @@
 // An auditor's authorisations, and the audit log that each one covers.
 
 import { h } from "../dom.js";
-import { empty, faint, link, panel, rows, table, tag } from "../parts.js";
+import { deferred, empty, faint, link, panel, rows, table, tag } from "../parts.js";
 import { all } from "../sdk.js";
 import { day, t } from "../texts.js";
 import { trailRow } from "../trail.js";
+import { pendingReviews } from "./office/reviews.js";
 
 /** @import { Mandate } from "../model.js" */
 /** @import { Session } from "../session.js" */
@@ -29,6 +30,7 @@ export async function page(me, chosen) {
   return {
     title: t("Audits"),
     content: [
+      deferred(pendingReviews(me)),
       faint(
         t("An audit authorisation lets you see who did what, and when. It gives no access to the records themselves."),
       ),

@@ -209,7 +209,7 @@ export class Caller {
     );
   }
 
-  /** 32 bytes that only the owner of this key can make, the same each time. @param {string} purpose */
+  /** 32 bytes that only the owner of this key can make, the same each time. @param {string | Bytes} purpose */
   secret = async (purpose, key = this.keys[0]) => hmac(await key.agree(await sha256([NOBODYS_KEY])), [purpose]);
 
   /** Somebody's encryption key, once their signature of it is checked. @param {string} id */

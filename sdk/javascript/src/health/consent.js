@@ -32,6 +32,7 @@ export class Consent {
   /**
    * Writes a grant; if it is to one person, what it covers is wrapped to them, apart from the records in `keyless`.
    * The same consent given twice is one grant, which ends at the later of the two ends.
+   * A permit by name lifts a block on that person. `liftedBlock` is then true, and a program must tell the patient.
    * @param {Omit<NewGrant, "id"> & { id?: string }} grant
    */
   give = (grant) => this.#own(async (me) => followed(me, await grantOnce(me, grant)));
@@ -109,11 +110,15 @@ export class Consent {
 /** @param {Caller} me @param {Grant} grant */
 async function followed(me, grant) {
   const { grantee, effect } = grant;
-  return {
-    ...grant,
-    keyless: "subject" in grantee && effect === "permit" ? await sealReadable(me, grantee.subject) : [],
-  };
+  if (!("subject" in grantee) || effect !== "permit") return { ...grant, keyless: [], liftedBlock: false };
+  const [keyless, grants] = [await sealReadable(me, grantee.subject), await all(me.contracts.consent.listMine)];
+  const isLifted = (/** @type {Grant} */ it) => isBlockOn(it, grantee.subject) && it.revoked === grant.created;
+  return { ...grant, keyless, liftedBlock: grants.some(isLifted) };
 }
+
+/** Whether a grant is the denial by which a patient has ended a person's access. @param {Grant} grant @param {string} person */
+export const isBlockOn = ({ effect, from, grantee }, person) =>
+  effect === "deny" && from === 0 && "subject" in grantee && grantee.subject === person;
 
 /** @param {Caller} me @param {string} reader */
 async function takeKeysBack(me, reader) {

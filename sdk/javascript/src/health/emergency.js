@@ -8,6 +8,7 @@ import { decrypted, sealedOf } from "./contents.js";
 import { all } from "./contracts.js";
 import { holdersOf } from "./delivery.js";
 import { checkKeepers, needed, pairs, permitted, storeWraps } from "./keepers.js";
+import { unlessOlderPeer } from "./refusals.js";
 
 /** @import { Caller } from "./caller.js" */
 
@@ -27,7 +28,8 @@ export async function withEmergencyShares(me, { record, committed }) {
 
 /** Returns the ids of the ward's records that stay closed. @param {Caller} me @param {string} ward */
 export async function reclaimKeys(me, ward) {
-  const records = (await all(me.contracts.records.listForMe, "PATRQT")).filter((it) => it.owner === ward);
+  const { listMine, listForMe } = me.contracts.records;
+  const records = (await (ward === me.id ? all(listMine) : all(listForMe, "PATRQT"))).filter((it) => it.owner === ward);
   const [held, closed] = [await holdersOf(me, records), /** @type {string[]} */ ([])];
   for (const record of records) {
     const own = (held.get(record.id) ?? []).filter(({ holders }) => holders.some((it) => it.kid === me.kid));
@@ -37,6 +39,14 @@ export async function reclaimKeys(me, ward) {
     );
   }
   return closed;
+}
+
+/** Fetches the keys of the caller's records that have changed accounts. @param {Caller} me @param {{ id: string }[]} own */
+export async function reclaimLinked(me, [first]) {
+  const account = first && (await me.contracts.office.account(me.id).catch(unlessOlderPeer));
+  // Without emergency shares, every attempt would only add to the audit log.
+  if (account?.wasLinked && (await me.contracts.consent.custodians(first.id)).length)
+    await me.forPatient(me.id, (there) => reclaimKeys(there, me.id));
 }
 
 /** @param {Caller} me @param {string} id */

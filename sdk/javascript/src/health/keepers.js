@@ -88,7 +88,7 @@ export async function checkKeepers(me, { id, keepers }, purpose) {
 /**
  * What the first two shares that belong together open, with one of the caller's keys.
  * @template T
- * @param {Caller} me @param {Wrap[]} shares @param {(whole: Wrap, key: EncryptionKey) => Promise<T>} open
+ * @param {Pick<Caller, "keys">} me @param {Wrap[]} shares @param {(whole: Wrap, key: EncryptionKey) => Promise<T>} open
  */
 export async function fromShares(me, shares, open) {
   for (const [one, other] of [...pairs(shares), ...shares.filter((it) => !it.share).map((whole) => [whole])]) {

@@ -10,7 +10,7 @@ import { deleteWraps, sealChart } from "./chart.js";
 import { decrypted, sealedOf } from "./contents.js";
 import { all } from "./contracts.js";
 import { deliver, deliverAside } from "./delivery.js";
-import { reclaimKeys, withEmergencyShares } from "./emergency.js";
+import { reclaimKeys, reclaimLinked, withEmergencyShares } from "./emergency.js";
 import { access, accessToShare, handOut, permitted } from "./keepers.js";
 import { ABSENT, STATE, unlessAbsent } from "./refusals.js";
 import { storeRecord } from "./storing.js";
@@ -47,6 +47,7 @@ export class Records {
   /** The caller's own, as patient, with their cards. Keys that their readers lack are delivered. */
   mine = async () => {
     const records = await all(this.#me.contracts.records.listMine);
+    await attempt(() => reclaimLinked(this.#me.aside(), records));
     await deliverAside(this.#me, records, "PATRQT");
     return this.withCards(records, "PATRQT");
   };
@@ -70,7 +71,9 @@ export class Records {
   deliverKeys(purpose = "PATRQT") {
     return this.#me.operation(async (me) => {
       const { listMine, listForMe } = me.contracts.records;
-      return deliver(me, await (purpose === "PATRQT" ? all(listMine) : all(listForMe, purpose)), purpose);
+      const records = await (purpose === "PATRQT" ? all(listMine) : all(listForMe, purpose));
+      if (purpose === "PATRQT") await reclaimLinked(me, records);
+      return deliver(me, records, purpose);
     });
   }
 

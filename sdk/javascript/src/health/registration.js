@@ -12,9 +12,15 @@ import { kidOf, SUITE } from "../wrap.js";
 /** @import { Receiver } from "../wrap.js" */
 /** @import { EncryptionKey, KeyRegistration } from "./model.js" */
 
-/** Of somebody's first key. @param {string} channel @param {string} owner @param {Bytes} key @param {SigningKey} signing @returns {Promise<KeyRegistration>} */
-export async function registration(channel, owner, key, signing) {
-  const said = { kid: await kidOf(key), suite: SUITE, key: base64(key), seq: 1 };
+/** Of somebody's next key. @param {string} channel @param {string} owner @param {Bytes} key @param {SigningKey} signing @param {string[]} earlier the ids of their keys so far @returns {Promise<KeyRegistration>} */
+export async function registration(channel, owner, key, signing, earlier = []) {
+  const said = {
+    kid: await kidOf(key),
+    suite: SUITE,
+    key: base64(key),
+    seq: earlier.length + 1,
+    previous: earlier.at(-1),
+  };
   return { ...said, signature: base64(await signing.sign(statement(channel, owner, said))) };
 }
 

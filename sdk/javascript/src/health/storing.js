@@ -45,7 +45,16 @@ export function storeRecord(caller, content, about) {
 async function addNew(me, { id, dataKey, content, patient, tags, card }) {
   await checkMessage(me, patient, card);
   const readers = await me.agreed.consent.recipients(patient, tags);
-  const binding = { id, version: 1 };
+  return storeVersion(me, { id, version: 1 }, { dataKey, content, card, readers }, ["records:Add", { patient, tags }]);
+}
+
+/**
+ * @param {Caller} me @param {{ id: string, version: number }} binding
+ * @param {Pick<Draft, "dataKey" | "content" | "card"> & { readers: Recipient[] }} draft
+ * @param {[string, object]} commit the function, and the fields that only it takes @returns {Promise<Record>}
+ */
+export async function storeVersion(me, binding, { dataKey, content, card, readers }, [name, fields]) {
+  const { id } = binding;
   const [sealed, sealedCard] = [
     await seal(dataKey, binding, content),
     card && (await sealCard(dataKey, binding, card)),
@@ -55,7 +64,7 @@ async function addNew(me, { id, dataKey, content, patient, tags, card }) {
   );
   const stored = { cid, size: sealed.length, suite: FORMAT, commitment: await commitment(dataKey, content) };
   let pendingAt = 0;
-  const add = call("records:Add", [{ ...stored, id, patient, dataKey: randomId(), tags }]);
+  const add = call(name, [{ ...stored, id, dataKey: randomId(), ...fields }]);
   const committed = await me.gateway.submit(add, async (endorsed) => {
     pendingAt = await storePending(me, { record: parsed(endorsed), dataKey }, readers, sealedCard);
   });
@@ -66,7 +75,7 @@ async function addNew(me, { id, dataKey, content, patient, tags, card }) {
     if (sealedCard && pendingAt < record.keepers.length) await storeSealedCard(me, record, sealedCard, committed);
   } catch (error) {
     // Vaults of an older release take no key before the commit, so nobody could ever open it.
-    if (pendingAt < needed(record)) await attempt(() => me.contracts.records.retract(id));
+    if (pendingAt < needed(record) && binding.version === 1) await attempt(() => me.contracts.records.retract(id));
     throw error;
   }
   return record;
@@ -78,9 +87,7 @@ async function addNew(me, { id, dataKey, content, patient, tags, card }) {
  */
 async function storePending(me, { record, dataKey }, readers, card) {
   const { keepers } = record;
-  // Before the commit only the gateway vouches for the keepers. It must not get enough shares into one vault to open a wrap.
-  const distinct = keepers.length === 1 ? (await me.agreed.identity.orgs()).length : new Set(keepers).size;
-  if (distinct !== keepers.length) throw untrusted("a peer names too few keepers of the record");
+  await checkEndorsedKeepers(me, record);
   const rank = (/** @type {Recipient} */ { subject }) => [me.id, record.owner].lastIndexOf(subject);
   const first = [...readers].sort((one, other) => rank(other) - rank(one)).slice(0, PENDING_WRAPS_MAX);
   const wraps = await wrapsFor(me, { record, dataKey }, first);
@@ -102,6 +109,12 @@ async function storePending(me, { record, dataKey }, readers, card) {
     return store();
   };
   return (await me.atVaults(keepers, needed(record), undefined, offer)).filter(Boolean).length;
+}
+
+/** Only the gateway vouches for these keepers. It must not get enough shares into one vault to open a wrap. @param {Caller} me @param {Record} record */
+export async function checkEndorsedKeepers(me, { keepers }) {
+  const distinct = keepers.length === 1 ? (await me.agreed.identity.orgs()).length : new Set(keepers).size;
+  if (distinct !== keepers.length) throw untrusted("a peer names too few keepers of the record");
 }
 
 /** To everyone who may read the committed record now, and to `more`. @param {Caller} me @param {Parameters<typeof handOut>[1]} written @param {Recipient[]} more */

@@ -1,6 +1,7 @@
 // A clinician's workspace for one patient: the chart on one side, and the editor on the other.
 
 import { addForm, isDocument, timeline } from "../../chart.js";
+import { accountOf, closureNotice } from "../../closure.js";
 import { h } from "../../dom.js";
 import { editor, entryActions } from "../../entries/editor.js";
 import { button } from "../../forms.js";
@@ -23,13 +24,15 @@ const MONTH_SECONDS = 30 * 86_400;
 /** @param {Session} me @param {string} patient */
 export async function page(me, patient, topic = "") {
   const { identity, research } = me.contracts;
-  const [health, grants, studies] = await Promise.all([
+  const [health, grants, studies, account] = await Promise.all([
     healthOf(me, patient),
     me.person.forPatient(patient, (it) => all(it.contracts.consent.listForMe)),
     all(research.list),
+    accountOf(me, patient),
     identity.get(patient),
     me.learnNames(),
   ]);
+  if (account?.duplicateOf) return { title: t("Duplicate account"), content: [closureNotice(account, "#/patient")] };
   const own = grants.filter((it) => it.patient === patient && it.effect === "permit");
   const reading = own.filter((it) => it.purposes.includes("TREAT") && it.verbs.includes("read") && it.from <= me.now());
   const mayRead = health.records.some(isDocument) || reading.some((it) => !isSelection(it));
@@ -40,6 +43,7 @@ export async function page(me, patient, topic = "") {
   ]);
   const open = studies.filter((it) => it.status === "approved" && me.now() < it.until);
   const chart = [
+    closureNotice(account, "#/patient"),
     warnings,
     own.some((it) => it.purposes.includes("ETREAT")) &&
       callout("warn", link(`#/emergency/${patient}`, t("Your emergency access is still open"))),

@@ -79,9 +79,13 @@ function declaration(me, patient, hasConsent) {
     if (typed.text("situation") === OTHER && !typed.text("reason"))
       throw new Mistake(t("Describe the reason under Details."));
     const reason = [typed.text("situation"), typed.text("reason")].filter(Boolean).join(": ");
-    const { grant, salt } = await me.person.consent.breakGlass(patient, reason);
+    const { grant, salt } = await me.person.consent.breakGlass(patient, reason).catch((error) => {
+      // The refusal of a duplicate account names the one that has its records.
+      const kept = error.code === "CR-CC-057" && /account ([0-9a-f]{32})/.exec(error.message)?.[1];
+      return kept ? me.person.consent.breakGlass(kept, reason) : Promise.reject(error);
+    });
     download(`emergency-${grant.id}.txt`, salt + reason);
-    go();
+    go(undefined, `#/emergency/${grant.patient}`);
   });
   const regular = card(
     hasConsent ? t("{name} already shares their chart with you", { name: me.nameOf(patient) }) : t("Not an emergency?"),

@@ -1,4 +1,4 @@
-// Changes that need the registrars of two organisations: emergency access, guardianships and funds.
+// Changes that need the registrars of two organisations: emergency access, guardianships, a records office and funds.
 
 import { bytesOf } from "../../chart.js";
 import { h } from "../../dom.js";
@@ -8,6 +8,7 @@ import { faint, folded, icon } from "../../parts.js";
 import { hex, randomId, sha256 } from "../../sdk.js";
 import { go } from "../../shell.js";
 import { t } from "../../texts.js";
+import { officeApprovals } from "../office/approvals.js";
 import { fundingForms } from "./funding.js";
 
 /** @import { Typed } from "../../forms.js" */
@@ -30,6 +31,8 @@ export async function page(me) {
       h("h2", {}, icon("people"), t("Guardians")),
       folded(t("Propose a guardian"), proposing(me)),
       folded(t("Approve or end a guardianship"), approving(me)),
+      h("h2", {}, icon("file"), t("Records office")),
+      officeApprovals(me),
       h("h2", {}, icon("wallet"), t("Payments")),
       await fundingForms(me),
     ],

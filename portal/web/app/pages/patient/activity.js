@@ -1,9 +1,9 @@
 // The whole list of who looked.
 
-import { whoLooked } from "../../access-log.js";
+import { accountChanges, whoLooked } from "../../access-log.js";
 import { chartOf } from "../../chart.js";
 import { h } from "../../dom.js";
-import { faint } from "../../parts.js";
+import { deferred, faint, onDemand } from "../../parts.js";
 import { t } from "../../texts.js";
 
 /** @param {import("../../session.js").Session} me */
@@ -12,5 +12,6 @@ export const page = async (me) => ({
   content: [
     faint(t("No single hospital can change this access log. Select a line to see which records were opened.")),
     h("div", { class: "card" }, await whoLooked(me, await chartOf(me, me.id))),
+    onDemand(t("Changes to your account"), () => deferred(accountChanges(me)), "card"),
   ],
 });

@@ -1,5 +1,6 @@
 // What needs a patient's attention. Each part loads by itself, and says so if it could not.
 
+import { isBlockOn } from "../../../../../sdk/javascript/src/health/consent.js";
 import { amountsOwed } from "../../bills.js";
 import { h } from "../../dom.js";
 import { button } from "../../forms.js";
@@ -127,6 +128,12 @@ async function hiddenSubjects(health) {
 async function request(me, asked) {
   const { id, grantee, until, verbs } = asked;
   const { role, msp, id: asker } = await me.contracts.identity.get("subject" in grantee ? grantee.subject : "");
+  const isBlocked = (await all(me.contracts.consent.listMine)).some(
+    (it) => isBlockOn(it, asker) && !it.revoked && me.now() < it.until,
+  );
+  const sure = isBlocked
+    ? t("You blocked this person earlier. Giving access lifts that block, even after the access has ended.")
+    : undefined;
   const who = { name: me.nameOf(asker), day: day(until) };
   return item(
     "shield",
@@ -138,7 +145,10 @@ async function request(me, asked) {
         : t("{name} asks to add records until {day}", who),
     ),
     [said(ROLES, role), me.organisation(msp), ...termsOf(me, asked)],
-    button(t("Allow"), () => me.person.consent.approve(id).then(({ keyless }) => go(given(keyless))), { main: true }),
+    button(t("Allow"), () => me.person.consent.approve(id).then(({ keyless }) => go(given(keyless))), {
+      main: true,
+      sure,
+    }),
     button(t("Decline"), () => me.contracts.consent.reject(id).then(() => go(t("You declined the request.")))),
   );
 }

@@ -1,5 +1,6 @@
 // The chart of somebody for whom the caller acts as a parent or guardian.
 
+import { accountOf, closureNotice } from "../../closure.js";
 import { healthOf } from "../../health/load.js";
 import { section, topicLinks } from "../../health/sections.js";
 import { callout, link } from "../../parts.js";
@@ -20,6 +21,7 @@ export async function page(me, ward, topic = "") {
         " ",
         link(`#/family/${ward}`, t("Documents and sharing")),
       ),
+      closureNotice(await accountOf(me, ward), "#/ward"),
       topicLinks(base, topic),
       ...section({ health }, base, topic),
     ],

@@ -1,0 +1,73 @@
+// A patient's account as its records office sees it, with the forms that close and reopen it.
+
+import { closureNotice } from "../../closure.js";
+import { h } from "../../dom.js";
+import { button, form } from "../../forms.js";
+import { actions, callout, facts, faint, folded, link, panel } from "../../parts.js";
+import { closeAccount, reopenAccount } from "../../sdk/office.js";
+import { go } from "../../shell.js";
+import { day, t } from "../../texts.js";
+import { awaitingOfficer, evidenceField, evidenceIn, linkForm } from "./shared.js";
+
+/** @import { PatientAccount } from "../../model.js" */
+/** @import { Session } from "../../session.js" */
+
+/** @param {Session} me @param {string} patient @param {PatientAccount} account @param {string} [number] the hospital's record number */
+export function accountPanel(me, patient, account, number) {
+  const { closure, duplicates, guardians, recoveryContacts } = account;
+  const terms = guardians.map((it) => t("{name} until {day}", { name: me.nameOf(it.guardian), day: day(it.until) }));
+  return panel(
+    { icon: "user", title: t("Account") },
+    closureNotice(account, "#/file"),
+    closure &&
+      !closure.approvedBy &&
+      callout(
+        "warn",
+        closure.terms.duplicateOf
+          ? t("A link to another account awaits a second organisation.")
+          : t("A reported death awaits a second officer."),
+      ),
+    facts([
+      [t("Record number"), number],
+      [t("Account ID"), patient],
+      [t("Linked duplicates"), duplicates.length > 0 && duplicates.map((it) => h("div", {}, link(`#/file/${it}`, it)))],
+      [t("Guardians"), terms.join(", ") || t("None")],
+      [t("Recovery contacts"), recoveryContacts.map((it) => me.nameOf(it)).join(", ") || t("None")],
+    ]),
+    closure && actions(reopening(me, patient, Boolean(closure.approvedBy))),
+  );
+}
+
+/** An interrupted link is finished by repeating it. @param {Session} me @param {string} patient @param {PatientAccount} account @param {boolean} hasRecords */
+export const closingForms = (me, patient, { deceased, duplicateOf }, hasRecords) => [
+  !deceased &&
+    (!duplicateOf || hasRecords) &&
+    folded(t("Link this duplicate to another account"), linkForm(me, patient)),
+  !deceased && !duplicateOf && folded(t("Record a death"), deathForm(me, patient)),
+];
+
+/** @param {Session} me @param {string} patient @param {boolean} isClosed */
+function reopening(me, patient, isClosed) {
+  const reopen = () => reopenAccount(me.person, patient).then(() => go(t("The account is open.")));
+  if (!isClosed) return button(t("Withdraw the proposal"), reopen);
+  return button(t("Reopen the account"), reopen, {
+    sure: t("Undo the link or the recorded death? Earlier permissions and guardianships do not come back."),
+  });
+}
+
+/** @param {Session} me @param {string} patient */
+function deathForm(me, patient) {
+  const fields = [
+    faint(
+      t(
+        "The patient's key stops working. Permissions and guardianships end, except for payment and final reports. A registrar can then appoint a representative as guardian.",
+      ),
+    ),
+    evidenceField(t("Death certificate")),
+  ];
+  return form(fields, t("Sign the report"), async (typed) =>
+    (await closeAccount(me.person, { patient }, await evidenceIn(typed)))
+      ? go(t("The death is recorded."))
+      : awaitingOfficer(),
+  );
+}

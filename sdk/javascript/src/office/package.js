@@ -1,0 +1,122 @@
+// A disclosure package. The check `life-events` holds it to the one that `carecord office disclose` writes.
+
+import { hex, utf8 } from "../bytes.js";
+import { sha256 } from "../crypto/hash.js";
+import { decrypted, sealedOf } from "../health/contents.js";
+import { openVersions } from "./requests.js";
+
+/** @import { Bytes } from "../bytes.js" */
+/** @import { Caller } from "../health/caller.js" */
+/** @import { FiledRecord } from "../health/model.js" */
+/** @import { Approved } from "./requests.js" */
+/** @typedef {{ name: string, content: Bytes }} PackageFile */
+/** @typedef {Awaited<ReturnType<typeof entryOf>>} Entry */
+
+const SCOPE =
+  "This package has only what this hospital wrote. It omits what the patient or other hospitals wrote, erased records, claims in circles, and withdrawn records that the request does not name.";
+/** The bytes by which a file's type is recognised, their offset, and the extension. @type {[string, number, string][]} */
+const SIGNATURES = [
+  ["%PDF", 0, "pdf"],
+  ["\x89PNG", 0, "png"],
+  ["\xff\xd8\xff", 0, "jpg"],
+  ["DICM", 128, "dcm"],
+  ["PK\x03\x04", 0, "zip"],
+  ["{\\rtf", 0, "rtf"],
+];
+const HEAD_BYTES = 512;
+
+/**
+ * All of it is held in memory. A version that does not open is listed as missing.
+ * @param {Caller} me on the patient's channel @param {Approved} approved @param {FiledRecord[]} records
+ * @param {(id: string) => string} nameOf a person or an organisation
+ */
+export async function disclosure(me, approved, records, nameOf) {
+  /** @type {[Entry[], PackageFile[]]} */
+  const [entries, files] = [[], []];
+  for (const filed of records)
+    for (const opened of await openVersions(me, approved, filed.record.id))
+      entries.push(await entryOf(me, filed, opened, files));
+  const [{ request, salt }, missing, made] = [
+    approved,
+    entries.length - files.length,
+    moment(me.gateway.transport.now() / 1000),
+  ];
+  const index = [
+    `Records of ${nameOf(request.terms.patient)}, disclosed by ${nameOf(me.org)} on ${made}`,
+    `Ground: ${request.terms.ground}`,
+    `Signed by: ${request.signers.map(nameOf).join(", ")}`,
+    `Requested: ${request.terms.records.length ? "selected records only" : "all records"}`,
+    `Versions: ${files.length} included, ${missing} missing\n`,
+    `${SCOPE}\n`,
+    ...entries.map((it) => indexLines(it, nameOf)),
+  ];
+  const manifest = {
+    schema: "carecord.disclosure/v1",
+    organisation: me.org,
+    made,
+    request,
+    reasonSalt: hex(salt),
+    scope: SCOPE,
+    incomplete: missing > 0,
+    entries,
+  };
+  files.push(
+    { name: "index.txt", content: utf8(index.join("\n")) },
+    { name: "manifest.json", content: utf8(`${JSON.stringify(manifest, null, 2)}\n`) },
+  );
+  return { files: [...files, ...(await signature(me, files))], missing };
+}
+
+/** Adds the version's content to `files`. @param {Caller} me @param {FiledRecord} filed @param {Awaited<ReturnType<typeof openVersions>>[number]} opened @param {PackageFile[]} files */
+async function entryOf(me, filed, { version, record, dataKey, committed, isCurrent, card, byPatient }, files) {
+  const marks = [
+    stateOf(filed),
+    !isCurrent && "superseded",
+    byPatient && "title, date and source set by the patient",
+  ].filter(Boolean);
+  const entry = { card: card ?? null, marks, version, transaction: committed.txId };
+  if (!dataKey) return { ...entry, file: null, missing: "the records office has no key to this version" };
+  try {
+    const content = await decrypted(dataKey, record, await sealedOf(me, record));
+    const name = `${record.id}-v${record.version}.${extension(content)}`;
+    files.push({ name, content });
+    return { ...entry, file: name, missing: null };
+  } catch (error) {
+    return { ...entry, file: null, missing: `${Object(error).message}` };
+  }
+}
+
+/** @param {FiledRecord} filed */
+function stateOf({ withdrawn, record }) {
+  if (withdrawn) return "withdrawn: filed under the wrong patient";
+  return record.status === "retracted" ? "retracted" : record.hidden && "hidden";
+}
+
+/** @param {Entry} entry @param {(id: string) => string} nameOf */
+const indexLines = ({ card, marks, version, file, missing }, nameOf) =>
+  [
+    `${card?.title ?? "(no title)"}${marks.map((it) => ` [${it}]`).join("")}`,
+    `version ${version.version}, stored ${moment(version.at)} by ${nameOf(version.author)}`,
+    `${file ?? `MISSING ${version.record}-v${version.version}: ${missing}`}\n`,
+  ].join("\n  ");
+
+/** @param {Caller} me @param {PackageFile[]} files @returns {Promise<PackageFile[]>} */
+async function signature({ gateway: { identity } }, files) {
+  const lines = await Promise.all(files.map(async (it) => `${hex(await sha256([it.content]))}  ${it.name}\n`));
+  const checksums = utf8(lines.join(""));
+  return [
+    { name: "SHA256SUMS", content: checksums },
+    { name: "SHA256SUMS.sig", content: await identity.key.sign(checksums) },
+    { name: "officer.pem", content: utf8(identity.certificate) },
+  ];
+}
+
+/** Markup is named as text, so that opening it runs no script of its author's. @param {Bytes} content */
+function extension(content) {
+  const head = String.fromCharCode(...content.subarray(0, HEAD_BYTES));
+  const known = SIGNATURES.find(([bytes, at]) => head.startsWith(bytes, at));
+  return known?.[2] ?? (head.includes("\0") ? "bin" : head.trimStart().startsWith("{") ? "json" : "txt");
+}
+
+/** @param {number} seconds */
+const moment = (seconds) => `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`;
