@@ -34,7 +34,7 @@ fn appoint(network: &Running, name: &str, hospital: &str) {
 }
 
 /// The officers are `a1` and `a2`, or `b1` and `b2`.
-fn open_office(network: &Running, hospital: &str) {
+pub(crate) fn open_office(network: &Running, hospital: &str) {
     let names = [1, 2].map(|it| format!("{}{it}", hospital.to_lowercase()));
     appoint(network, &names[0], hospital);
     refused(network, &format!("office key --as {}", names[0]), "needs two officers");
@@ -47,7 +47,11 @@ fn refused(network: &Running, line: &str, words: &str) {
     assert!(said.contains(words), "{line}: {said}");
 }
 
-fn by_two(network: &Running, line: &str, [first, second]: [&str; 2]) -> Result<Value, String> {
+pub(crate) fn by_two(
+    network: &Running,
+    line: &str,
+    [first, second]: [&str; 2],
+) -> Result<Value, String> {
     for _ in 0..2 {
         refused(network, &format!("office {line} --as {first}"), "CR-CC-056");
     }

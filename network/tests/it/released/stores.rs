@@ -9,6 +9,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use super::{RELEASES, data};
+use crate::office::{by_two, open_office};
 use crate::support::{Running, text};
 
 /// What stands for the network directory in the stored text files.
@@ -29,6 +30,7 @@ fn the_network_of_543fc2c_starts_and_each_patient_opens_every_record() {
         }
     }
     assert_eq!(claim_count(&network), 2);
+    assert_gains_custody(&network, &["alice", "child"]);
 }
 
 #[test]
@@ -49,6 +51,7 @@ fn the_network_of_145e6ad_keeps_records_claims_money_proofs_and_its_portal() {
 
     assert_stored(&network, &expected);
     assert_portal(&network, &portal, &expected_file);
+    assert_gains_custody(&network, &patients(&expected));
 }
 
 #[test]
@@ -66,6 +69,42 @@ fn the_network_of_6a5fa75_keeps_its_home_channel_records_claims_money_and_demo()
     std::fs::remove_file(network.path(id)).unwrap();
     assert_eq!(*digest, hex::encode(Sha256::digest(open(&network, id, "doctor-b"))));
     assert!(!network.run("portal demo")["links"].as_array().unwrap().is_empty());
+    assert_gains_custody(&network, &patients(&expected));
+}
+
+fn patients(expected: &Value) -> Vec<&str> {
+    expected["records"].as_object().unwrap().keys().map(String::as_str).collect()
+}
+
+/// After each patient has listed their records, two officers open all that HospitalA wrote and that is in force.
+fn assert_gains_custody(network: &Running, patients: &[&str]) {
+    open_office(network, "A");
+    network.write("order.txt", &"an order");
+    let status = network.run("office status --as a1");
+    assert_eq!(status["lackingCustody"], status["written"]);
+    let mut disclosed = 0;
+    for patient in patients {
+        network.run(&format!("record list --as {patient}"));
+        let filed = network.run(&format!("office records {patient} --as a1"));
+        let own = filed["filed"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter(|it| it["custody"] != "not ours" && it["state"] == "");
+        let own = Vec::from_iter(own.inspect(|it| assert_eq!(it["custody"], "yes", "{it}")));
+        let first_versions = own.iter().map(|it| &it["record"]).filter(|it| it["version"] == 1);
+        let named = String::from_iter(
+            first_versions.map(|it| format!(" --record {}", it["id"].as_str().unwrap())),
+        );
+        if !named.is_empty() {
+            let line = format!(
+                "disclose {patient} --ground court-order --evidence order.txt --out {patient}{named}"
+            );
+            disclosed += by_two(network, &line, ["a1", "a2"]).unwrap()["files"].as_u64().unwrap();
+        }
+    }
+    println!("{disclosed} of {} stored records disclosed", status["written"]);
+    assert!(disclosed > 0);
 }
 
 fn assert_stored(network: &Running, expected: &Value) {

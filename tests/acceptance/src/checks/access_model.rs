@@ -9,6 +9,7 @@
 
 mod cast;
 mod clients;
+mod custody;
 mod faults;
 mod generator;
 mod history;
@@ -42,14 +43,23 @@ const HISTORIES: usize = 24;
 const HISTORIES_MIN: usize = 4;
 const TIMEOUT: Duration = Duration::from_secs(3 * 3_600);
 
-pub(super) const CHECKS: &[Check] = &[Check {
-    name: NAME,
-    group: "access",
-    goal: "5,000 random steps with clients and peers killed: 0 differences from the model, no untrue error; 5 of 5 planted faults caught",
-    work: |context| {
-        Box::pin(with_clock(context, NAME, TIMEOUT, |context| Box::pin(compare(context))))
+pub(super) const CHECKS: &[Check] = &[
+    Check {
+        name: NAME,
+        group: "access",
+        goal: "5,000 random steps with clients and peers killed: 0 differences from the model, no untrue error; 5 of 5 planted faults caught",
+        work: |context| {
+            Box::pin(with_clock(context, NAME, TIMEOUT, |context| Box::pin(compare(context))))
+        },
     },
-}];
+    Check {
+        name: custody::NAME,
+        group: "access",
+        goal: "5,000 random steps of custody, holds, retention, versions, deaths, links and moves on both kinds of channel: 0 differences \
+           from the model and its audit logs; 5 of 5 planted faults caught",
+        work: |context| Box::pin(custody::compare(context)),
+    },
+];
 
 async fn compare(context: &Context) -> Outcome<Finding> {
     let (seed, mut clock) = (seed()?, Clock::open()?);

@@ -97,6 +97,12 @@ pub(super) const CHECKS: &[Check] = &[
         work: |it| Box::pin(script(it, "load")),
     },
     Check {
+        name: "life-events",
+        group: "access",
+        goal: "For a patient on a home channel, every task of a records office works with the manual's commands and in the portal",
+        work: |it| Box::pin(life_events(it)),
+    },
+    Check {
         name: "portal-homes",
         group: "privacy",
         goal: "A running portal follows a new home channel and a moved patient. With any one holder down, a patient revokes and a \
@@ -123,4 +129,19 @@ async fn script(context: &Context, name: &str) -> Outcome<Finding> {
 
 async fn with_homes(context: &Context, name: &str, homes: &str) -> Outcome<Finding> {
     script::verdict(script::check(context, "portal", name).env("HOMES", homes)).await
+}
+
+/// The script preloads the library only into the network, because Chromium must keep its own clock.
+async fn life_events(context: &Context) -> Outcome<Finding> {
+    let directory = context.work.join("life-events-clock");
+    let installed = std::fs::create_dir_all(&directory)
+        .and_then(|()| carecord_harness::clock::install(&directory, 0));
+    let [(_, library), (variable, offset)] =
+        installed.map_err(|it| carecord::error::Failure::file(&directory, &it))?;
+    script::verdict(
+        script::check(context, "portal", "life-events")
+            .env("CARECORD_CLOCK_LIBRARY", library)
+            .env(variable, offset),
+    )
+    .await
 }

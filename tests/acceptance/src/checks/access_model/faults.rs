@@ -1,7 +1,7 @@
-//! Five faults that are planted in the product, one at a time, to show that the histories find such faults.
+//! Faults that are planted in the product, one at a time, to show that the histories find such faults.
 //!
-//! Four are in the health contracts. For these, this program runs as the network's peers, with the real contracts behind a
-//! faulty wrapper (`contracts`). The fifth is in the JavaScript SDK, where the driver plants it. None is part of `carecord`.
+//! All but one are in the health contracts. For these, this program runs as the network's peers, with the real contracts behind a
+//! faulty wrapper (`contracts`). The other is in the JavaScript SDK, where the driver plants it. None is part of `carecord`.
 
 mod contracts;
 
@@ -35,6 +35,14 @@ pub(super) const ALL: [Fault; 5] = [
     Fault::ErrorsClaimNoEffect,
 ];
 
+pub(super) const OF_CUSTODY: [Fault; 5] = [
+    Fault::OfficeLeftOut,
+    Fault::CustodyUnlogged,
+    Fault::HoldIgnored,
+    Fault::DeathKeepsGrants,
+    Fault::UnlinkKeepsRecords,
+];
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fault {
     /// `consent:Revoke` succeeds and stores nothing.
@@ -47,6 +55,16 @@ pub(super) enum Fault {
     CirclesMissEndings,
     /// Every error of the JavaScript SDK says that the call had no effect.
     ErrorsClaimNoEffect,
+    /// The records office is missing among a record's recipients.
+    OfficeLeftOut,
+    /// `office:Open` writes no audit log entry.
+    CustodyUnlogged,
+    /// Erasures, withdrawals and new versions overlook legal holds.
+    HoldIgnored,
+    /// `office:Close` overlooks the patient's grants.
+    DeathKeepsGrants,
+    /// `office:Reopen` does not give a duplicate's records back.
+    UnlinkKeepsRecords,
 }
 
 /// A planted fault, and the difference by which it was caught.
@@ -64,13 +82,27 @@ impl Fault {
             Self::WithdrawalRetracts => "withdrawal-retracts",
             Self::CirclesMissEndings => "circles-miss-endings",
             Self::ErrorsClaimNoEffect => "errors-claim-no-effect",
+            Self::OfficeLeftOut => "office-left-out",
+            Self::CustodyUnlogged => "custody-unlogged",
+            Self::HoldIgnored => "hold-ignored",
+            Self::DeathKeepsGrants => "death-keeps-grants",
+            Self::UnlinkKeepsRecords => "unlink-keeps-records",
         }
+    }
+
+    pub(super) fn switch_on(self, network: &Network) -> Outcome<()> {
+        carecord::state::replace_file(
+            &network.dir().with_extension(SWITCH_EXTENSION),
+            self.name().as_bytes(),
+        )
     }
 
     /// The kind of difference that the fault causes. Any other does not count as catching it.
     pub(super) fn symptom(self) -> Kind {
         match self {
             Self::ErrorsClaimNoEffect => Kind::UntrueError,
+            Self::OfficeLeftOut => Kind::Lockout,
+            Self::CustodyUnlogged => Kind::UntrueLog,
             _ => Kind::Breach,
         }
     }
@@ -89,10 +121,9 @@ pub(super) async fn plant_each(
 ) -> Outcome<Vec<Planted>> {
     let mut network = Network::up(context, "access-model-faults").await?;
     replace_peers(context, &network).await?;
-    let switch = network.dir().with_extension(SWITCH_EXTENSION);
     let mut planted = Vec::new();
     for (number, fault) in ALL.into_iter().take(count(context)).enumerate() {
-        carecord::state::replace_file(&switch, fault.name().as_bytes())?;
+        fault.switch_on(&network)?;
         let histories = number * HISTORIES..(number + 1) * HISTORIES;
         let plan =
             Plan { output: context.output, seed, histories, steps: STEPS_MAX, fault: Some(fault) };
@@ -105,7 +136,7 @@ pub(super) async fn plant_each(
 }
 
 /// Starts each peer again as a process of this program.
-async fn replace_peers(context: &Context, network: &Network) -> Outcome<()> {
+pub(super) async fn replace_peers(context: &Context, network: &Network) -> Outcome<()> {
     let binary = std::env::current_exe().map_err(broken)?;
     let mut own = Trial::adopt(&Context { binary, ..context.clone() }, network.dir())?;
     own.leave();

@@ -36,6 +36,8 @@ pub(super) enum Kind {
     Lockout,
     /// An error's claim about its effect is false or missing.
     UntrueError,
+    /// A patient's audit log is not the model's.
+    UntrueLog,
 }
 
 /// Why a history cannot go on.

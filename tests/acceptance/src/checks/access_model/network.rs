@@ -42,10 +42,14 @@ pub(super) fn user_name(history: usize, who: Who, key: usize) -> String {
 }
 
 impl Network {
-    pub(super) async fn up(context: &Context, name: &str) -> Outcome<Self> {
-        let mut trial = Trial::without_homes(context, name, &topology()).await?;
+    pub(super) async fn without_circles(context: &Context, name: &str) -> Outcome<Self> {
+        let trial = Trial::without_homes(context, name, &topology()).await?;
         people::register_organisations(trial.session(), CHANNEL, &Org::HospitalA.name()).await?;
-        let mut channels = vec![CHANNEL.to_owned()];
+        Ok(Self { trial, channels: vec![CHANNEL.to_owned()], homes: context.homes })
+    }
+
+    pub(super) async fn up(context: &Context, name: &str) -> Outcome<Self> {
+        let Self { mut trial, mut channels, .. } = Self::without_circles(context, name).await?;
         for clerk in Channel::CIRCLES.into_iter().filter_map(Channel::clerk) {
             let (insurer, hospital) = (clerk.org().name(), Org::HospitalA.name());
             let sides = [insurer.as_str(), hospital.as_str()];

@@ -9,7 +9,7 @@ use carecord_chaincode::{
 };
 use carecord_health::circle;
 
-use super::{ALL, Fault};
+use super::{ALL, Fault, OF_CUSTODY};
 
 /// The kinds of state key by which the main channel ends access in its circles.
 const ENDINGS: [&str; 2] = ["accessend", "revokedincircles"];
@@ -41,7 +41,8 @@ impl Chaincode for Faulty {
 
     fn invoke(&self, stub: &mut dyn Stub) -> Response {
         let name = std::fs::read_to_string(&self.switch).unwrap_or_default();
-        let Some(fault) = ALL.into_iter().find(|fault| fault.name() == name) else {
+        let Some(fault) = ALL.into_iter().chain(OF_CUSTODY).find(|fault| fault.name() == name)
+        else {
             return self.contracts.invoke(stub);
         };
         let mut stub =
@@ -58,7 +59,8 @@ impl Chaincode for Faulty {
 impl FaultyStub<'_> {
     /// Whether this fault is in force, and this function runs.
     fn is(&self, fault: Fault, function: &str) -> bool {
-        self.fault == fault && self.args.first().is_some_and(|name| name == function)
+        self.fault == fault
+            && self.args.first().is_some_and(|name| name.ends_with(function.as_bytes()))
     }
 
     fn misses_endings(&self) -> bool {
@@ -67,6 +69,20 @@ impl FaultyStub<'_> {
 
     fn loses_writes(&self) -> bool {
         self.is(Fault::RevocationLost, "consent:Revoke")
+            || self.is(Fault::CustodyUnlogged, "office:Open")
+    }
+
+    /// Whether the fault hides this key.
+    fn overlooks(&self, key: &str) -> bool {
+        match key.split('\0').nth(1) {
+            Some("subject") => self.fault == Fault::OfficeLeftOut && key.contains("0ff1ce0ff1ce"),
+            Some("legalhold") => ["records:Erase", "records:Withdraw", "records:AddVersion"]
+                .iter()
+                .any(|it| self.is(Fault::HoldIgnored, it)),
+            Some("grant") => self.is(Fault::DeathKeepsGrants, "office:Close"),
+            Some("refiled") => self.is(Fault::UnlinkKeepsRecords, "office:Reopen"),
+            _ => false,
+        }
     }
 
     /// Registrars cannot retract, so their withdrawals are left as they are.
@@ -83,11 +99,15 @@ impl Stub for FaultyStub<'_> {
 
     fn get_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
         let is_ending = ENDINGS.iter().any(|kind| key.contains(kind));
-        if self.misses_endings() && is_ending { Ok(None) } else { self.real.get_state(key) }
+        if (self.misses_endings() && is_ending) || self.overlooks(key) {
+            Ok(None)
+        } else {
+            self.real.get_state(key)
+        }
     }
 
     fn peek_state(&mut self, key: &str) -> Result<Option<Bytes>, StubError> {
-        self.real.peek_state(key)
+        if self.overlooks(key) { Ok(None) } else { self.real.peek_state(key) }
     }
 
     fn put_state(&mut self, key: &str, value: Bytes) -> Result<(), StubError> {
@@ -112,6 +132,7 @@ impl Stub for FaultyStub<'_> {
 
     fn range(&mut self, start: &str, end: &str, limit: usize) -> Result<Vec<KeyValue>, StubError> {
         let mut found = self.real.range(start, end, limit)?;
+        found.retain(|it| !self.overlooks(&it.key));
         if self.is(Fault::DenialIgnored, "records:OpenAndGet") || self.misses_endings() {
             found.retain(|it| !String::from_utf8_lossy(&it.value).contains(r#""effect":"deny""#));
         }

@@ -1,0 +1,46 @@
+// life-events: a records office's tasks for patients on a home channel, first with the manual's commands and then in the portal.
+
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { promisify } from "node:util";
+import { commands } from "../../sdk/javascript/test/network.js";
+import { check } from "./stage.js";
+import { officeDay } from "./stories/office.js";
+
+const GUIDE = readFileSync(new URL("../../docs/guides/records-office.md", import.meta.url), "utf8");
+const BLOCKS = Array.from(GUIDE.matchAll(/```sh\n(.*?)```/gs), (found) => found[1]);
+
+await check(async (stage) => {
+  const { net } = stage;
+  const env = {
+    ...process.env,
+    CARECORD_DIR: net.dir,
+    PATH: `${dirname(process.env.CARECORD_BIN)}:${process.env.PATH}`,
+  };
+  const shell = async (script) =>
+    (await promisify(execFile)("bash", ["-eo", "pipefail", "-c", script], { cwd: net.root, env })).stdout;
+  await net.run("home", "create", "HospitalA", "--witness", "Insurer,Research");
+  for (const block of BLOCKS) {
+    const refusal = /^# refused: (\S+)/.exec(block)?.[1];
+    await (refusal ? assert.rejects(shell(block), ({ stderr }) => stderr.includes(refusal)) : shell(block));
+  }
+  const { actions } = await net.run("audit", "list", "--ward", "alice", "--as", "executor");
+  for (const it of "hold releaseHold setRetention request addVersion withdraw linkAccount unlinkAccount review recordDeath acceptGuardian".split(
+    " ",
+  ))
+    assert.ok(actions.includes(it), `the log lacks ${it}`);
+  const verify = BLOCKS.find((it) => it.includes("sha256sum"));
+  const stories = await officeDay({ stage, shell, verify, passDays: (days) => passDays(net, days) });
+  return `${BLOCKS.length} recipes of the manual and ${stories} stories in the browser, on a home channel`;
+});
+
+/** Restarts the network with its clock ahead. The runner has compiled the library that does this. */
+async function passDays(net, days) {
+  await net.run("network", "down");
+  writeFileSync(process.env.CARECORD_CLOCK, new BigInt64Array([BigInt(days * 86_400)]));
+  process.env.LD_PRELOAD = process.env.CARECORD_CLOCK_LIBRARY;
+  Object.assign(net, commands(net.dir, net.root));
+  await net.run("network", "up", "--detach");
+}
