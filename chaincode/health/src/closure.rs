@@ -3,9 +3,10 @@
 //! | key | value |
 //! |---|---|
 //! | `closure` patient | [`Closure`], on the patient's channel |
-//! | `refiled` patient, record | the account under which the record was filed. After an undone link, that is the patient |
+//! | `refiled` patient, record | the duplicate account from which the record came |
+//! | `accountlinks` patient | `AccountLinks` |
 //!
-//! Other contracts read both outside the read set, so their transactions are the same as on an older peer.
+//! Other contracts read these outside the read set, so their transactions are the same as on an older peer.
 //! A closure raises the consent epoch, which invalidates the accesses, records and grants that race with it.
 
 use carecord_chaincode::{Context, ContractError, json_object};
@@ -59,6 +60,25 @@ vocabulary! {
         Unfinished = "unfinished",
         /// Nothing is left to do.
         Done = "done",
+    }
+}
+
+/// What links and their undoing have left on an account that received records.
+#[derive(Default, serde::Serialize, serde::Deserialize)]
+pub(crate) struct AccountLinks {
+    pub(crate) duplicates: Vec<Id>,
+    /// The number of the patient's encryption key when the account last received records. Only that key gets their emergency
+    /// shares. Otherwise a thief of the signing key alone could rotate to their own.
+    pub(crate) key_number: u64,
+}
+
+impl AccountLinks {
+    pub(crate) fn key(patient: &Id) -> String {
+        build("accountlinks", &[patient.as_str()])
+    }
+
+    pub(crate) fn of(context: &mut Context<'_>, patient: &Id) -> Result<Self, ContractError> {
+        Ok(context.get(&Self::key(patient))?.unwrap_or_default())
     }
 }
 

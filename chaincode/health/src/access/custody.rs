@@ -5,8 +5,9 @@
 //! two organisations still name.
 
 use crate::{
-    access::facts::{former_owner, holds, is_guardian, subject},
+    access::facts::{holds, is_guardian, subject},
     audit::{self, Entry},
+    closure::AccountLinks,
     committed::{Committed, NotGranted, read},
     common_events::RecordAccess,
     consent::{self, Emergency, EmergencyMode, EmergencyPreset, Outcome, SECONDS},
@@ -73,8 +74,8 @@ pub fn emergency_granted(
     keys::decode(&key.registration.key).ok_or(NotGranted::Withdrawn)
 }
 
-/// The reader's public key, if a permitted access is that of a guardian, of a recovered patient, or of a patient to a record of their
-/// duplicate account. The patient must allow emergencies.
+/// The reader's public key, if a permitted access is that of a guardian, of a recovered patient, or of a patient whose
+/// account has received records. The patient must allow emergencies.
 ///
 /// Only the encryption key that the recovery registered counts. Otherwise a thief of the signing key alone could rotate to their own.
 pub fn reclaim_granted(
@@ -89,7 +90,9 @@ pub fn reclaim_granted(
         state_keys::identity::encryption_key(&reader.id, key.registration.seq.saturating_sub(1));
     let is_recovered = reader.id == record.owner
         && read::<EncryptionKey>(state, &before).is_ok_and(|it| it.signer != key.signer);
-    let is_linked = reader.id == record.owner && former_owner(state, &record).is_some();
+    let is_linked = reader.id == record.owner
+        && read::<AccountLinks>(state, &AccountLinks::key(&reader.id))
+            .is_ok_and(|it| it.key_number == key.registration.seq);
     let is_entitled =
         is_recovered || is_linked || is_guardian(state, &record.owner, &reader.id, now);
     keys::decode(&key.registration.key)

@@ -49,7 +49,7 @@ fn has_no_reader(
     if *to == custodian_id(own) {
         return forbids_emergencies(state, record);
     }
-    if is_office(to) || (*to != found.owner && former_owner(state, &found).as_ref() == Some(to)) {
+    if is_office(to) || former_owner(state, &found).as_ref() == Some(to) {
         return false;
     }
     let Ok(reader) = read::<Subject>(state, &state_keys::identity::subject(to)) else {

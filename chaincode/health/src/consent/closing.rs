@@ -72,6 +72,8 @@ pub(crate) fn copy_denials(
                 grantee,
                 patient: kept.id.clone(),
                 created: context.now(),
+                // A denial from 0 is one that a permit lifts. This one must be revoked.
+                from: denial.from.max(1),
                 ..denial.clone()
             };
             functions::write(context, kept, &copy, "")?;
@@ -89,8 +91,11 @@ pub(crate) fn check_emergency_settings(
 ) -> Result<(), ContractError> {
     let (before, after) =
         (emergency::preset(context, duplicate)?, emergency::preset(context, kept)?);
+    let is_within_summary =
+        before.mode == after.mode && after.summary.iter().all(|it| before.summary.contains(it));
     if before.mode == EmergencyMode::Allow
-        || [before.mode, EmergencyMode::Forbid].contains(&after.mode)
+        || after.mode == EmergencyMode::Forbid
+        || is_within_summary
     {
         return Ok(());
     }

@@ -27,6 +27,7 @@ const TABLES: &[&str] = &[
     "recovered",
     "confirmed",
     "closure",
+    "accountlinks",
 ];
 
 pub(crate) type Hashes = BTreeSet<String>;

@@ -11,13 +11,15 @@ use super::{
     registry, source, tables, walk,
 };
 use crate::{
-    audit, error,
+    audit,
+    closure::AccountLinks,
+    error,
     home::on_main,
     homes::{model::hashes_key, unconfirmed},
     ids::{Commitment, Id},
     policy,
     state_keys::imported_key,
-    store::{MARK, build},
+    store::MARK,
 };
 
 /// How many rows of an earlier stay one transaction deletes.
@@ -112,15 +114,10 @@ fn are_linked(
     batch: &BTreeMap<String, Bytes>,
 ) -> Result<bool, ContractError> {
     for (kept, duplicate) in [(one, other), (other, one)] {
-        let prefix = build("refiled", &[kept.as_str()]);
-        let stored = walk::scan(context.stub(), &prefix)?;
-        let arriving =
-            batch.iter().filter(|(key, _)| key.starts_with(&prefix)).map(|(_, value)| value);
-        if stored
-            .iter()
-            .map(|it| &it.value)
-            .chain(arriving)
-            .any(|it| *it == format!("\"{duplicate}\""))
+        let key = AccountLinks::key(kept);
+        let row = batch.get(&key).cloned().or(context.bytes(&key)?).unwrap_or_default();
+        if serde_json::from_slice::<AccountLinks>(&row)
+            .is_ok_and(|it| it.duplicates.contains(duplicate))
         {
             return Ok(true);
         }

@@ -31,6 +31,10 @@ pub(super) fn approve(context: &mut Context<'_>, id: Id, to: MspId) -> Result<()
         return Err(not_approved());
     }
     home_of_hospital(context, &to)?;
+    // The entry changes the state that a running move has frozen.
+    if get(context, id.clone())?.is_some_and(|it| it.is_running(context.now())) {
+        next_round(context, &id)?;
+    }
     audit::step(context, Step::ApproveMove, &id, &id)?;
     context.put(&approval_key(&id, to.as_str()), &context.now().saturating_add(APPROVAL_SECONDS))
 }

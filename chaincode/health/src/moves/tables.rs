@@ -37,9 +37,8 @@ fn moved(table: &str) -> Option<(Place, Parents, Endorsed)> {
     Some(match table {
         "epoch" | "extraepoch" | "empreset" | "grant" | "ended" | "request" | "linked"
         | "accessend" | "guardian" | "agreement" | "sharing" | "revokedincircles" | "contacts"
-        | "recovery" | "recovered" | "confirmed" | "proposer" | "closure" | "refiled" => {
-            (Key(0), PATIENT, Hospital)
-        }
+        | "recovery" | "recovered" | "confirmed" | "proposer" | "closure" | "accountlinks"
+        | "refiled" => (Key(0), PATIENT, Hospital),
         "owned" | "tlof" => (Key(0), PATIENT, AnyTwo),
         "links" | "ward" => (Key(1), PATIENT, Hospital),
         "granted" | "trail" => (Key(1), PATIENT, AnyTwo),

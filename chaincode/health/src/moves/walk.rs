@@ -23,7 +23,8 @@ pub const STATE_BYTES_MAX: usize = 64 << 20;
 const ROWS_PER_READ: usize = 10_000;
 
 /// Tables whose first attribute is the patient.
-const ROOTS: [&str; 21] = [
+const ROOTS: [&str; 22] = [
+    "accountlinks",
     "closure",
     "refiled",
     "epoch",

@@ -78,7 +78,10 @@ pub(super) fn of(context: &mut Context<'_>, source: &Record) -> Result<Vec<Recor
     }
     let (ids, mut records) = (context.get::<Vec<Id>>(&keys::derived(&source.id))?, Vec::new());
     for id in ids.unwrap_or_default() {
-        records.extend(context.get::<Record>(&keys::record(&id))?);
+        // After an undone link, a copy can be another patient's.
+        records.extend(
+            context.get::<Record>(&keys::record(&id))?.filter(|it| it.owner == source.owner),
+        );
     }
     Ok(records)
 }

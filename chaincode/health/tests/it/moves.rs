@@ -148,7 +148,10 @@ fn care_follows_the_patient_there_and_back() {
         }
         let before = log(&mut world, from);
         world.move_to(to);
-        assert_eq!(log(&mut world, to).split_last().unwrap().1, before);
+        let (added, kept): (Vec<_>, Vec<_>) =
+            log(&mut world, to).into_iter().partition(|it| !before.contains(it));
+        assert_eq!(kept, before);
+        assert_eq!(Vec::from_iter(added.iter().map(|it| &it["act"])), ["amend", "transfer"]);
         assert_eq!(world.by_ann(to, &["records:Tombstone", &erased]), tombstone);
         world.town.refused(&ann.identity, &["records:Tombstone", &random_id()], "CR-CC-030");
         assert!(world.opens(to));
@@ -368,4 +371,13 @@ fn a_list_is_refused_for_a_minute_while_it_could_lack_an_arriving_patient() {
     assert_eq!(world.town.ok::<Value>(&other.identity, &list)["items"], json!([]));
     world.town.ledger.now += 60;
     assert_eq!(world.town.ok::<Value>(&doctor.identity, &list)["items"], json!([]));
+}
+
+#[test]
+fn an_interrupted_move_can_be_approved_and_run_again() {
+    let mut world = World::new();
+    let moving = world.begin(A);
+    world.copy(&moving, |_| ());
+    world.move_to(A);
+    assert!(world.opens(A));
 }

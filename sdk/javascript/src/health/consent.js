@@ -111,7 +111,7 @@ export class Consent {
 async function followed(me, grant) {
   const { grantee, effect } = grant;
   if (!("subject" in grantee) || effect !== "permit") return { ...grant, keyless: [], liftedBlock: false };
-  const [keyless, grants] = [await sealReadable(me, grantee.subject), await all(me.contracts.consent.listMine)];
+  const [grants, keyless] = [await all(me.contracts.consent.listMine), await sealReadable(me, grantee.subject)];
   const isLifted = (/** @type {Grant} */ it) => isBlockOn(it, grantee.subject) && it.revoked === grant.created;
   return { ...grant, keyless, liftedBlock: grants.some(isLifted) };
 }

@@ -1,6 +1,6 @@
 // Opening a record with its emergency key shares: after a break-glass declaration, or as a new guardian (decision 88).
 
-import { joinReleased } from "../custody.js";
+import { custodianId, joinReleased } from "../custody.js";
 import { hasCode, untrusted } from "../error.js";
 import { attempt } from "../wire/patience.js";
 import { wrap } from "../wrap.js";
@@ -8,7 +8,6 @@ import { decrypted, sealedOf } from "./contents.js";
 import { all } from "./contracts.js";
 import { holdersOf } from "./delivery.js";
 import { checkKeepers, needed, pairs, permitted, storeWraps } from "./keepers.js";
-import { unlessOlderPeer } from "./refusals.js";
 
 /** @import { Caller } from "./caller.js" */
 
@@ -34,20 +33,26 @@ export async function reclaimKeys(me, ward) {
   for (const record of records) {
     const own = (held.get(record.id) ?? []).filter(({ holders }) => holders.some((it) => it.kid === me.kid));
     if (own.length >= needed(record)) continue;
-    await reclaim(me, record.id).catch((error) =>
-      hasCode(error, "CR-VLT-031") ? closed.push(record.id) : Promise.reject(error),
+    const custodians = await Promise.all(record.keepers.map(custodianId));
+    const shares = (held.get(record.id) ?? []).filter(({ holders }) =>
+      holders.some((it) => custodians.includes(it.id)),
     );
+    // An attempt without emergency shares would only add to the audit log. Vaults tell only the patient about those.
+    if (ward === me.id && shares.length < needed(record)) closed.push(record.id);
+    else
+      await reclaim(me, record.id).catch((error) =>
+        hasCode(error, "CR-VLT-031") ? closed.push(record.id) : Promise.reject(error),
+      );
   }
   return closed;
 }
 
-/** Fetches the keys of the caller's records that have changed accounts. @param {Caller} me @param {{ id: string }[]} own */
-export async function reclaimLinked(me, [first]) {
-  const account = first && (await me.contracts.office.account(me.id).catch(unlessOlderPeer));
-  // Without emergency shares, every attempt would only add to the audit log.
-  if (account?.wasLinked && (await me.contracts.consent.custodians(first.id)).length)
-    await me.forPatient(me.id, (there) => reclaimKeys(there, me.id));
-}
+/** Fetches the keys of the caller's records that have changed accounts. A failure leaves it to the next list. @param {Caller} me */
+export const reclaimLinked = (me) =>
+  attempt(async () => {
+    const { wasLinked } = await me.contracts.office.account(me.id);
+    if (wasLinked) await me.aside().forPatient(me.id, (there) => reclaimKeys(there, me.id));
+  });
 
 /** @param {Caller} me @param {string} id */
 async function reclaim(me, id) {

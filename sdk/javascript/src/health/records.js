@@ -47,7 +47,7 @@ export class Records {
   /** The caller's own, as patient, with their cards. Keys that their readers lack are delivered. */
   mine = async () => {
     const records = await all(this.#me.contracts.records.listMine);
-    await attempt(() => reclaimLinked(this.#me.aside(), records));
+    await reclaimLinked(this.#me);
     await deliverAside(this.#me, records, "PATRQT");
     return this.withCards(records, "PATRQT");
   };
@@ -72,7 +72,7 @@ export class Records {
     return this.#me.operation(async (me) => {
       const { listMine, listForMe } = me.contracts.records;
       const records = await (purpose === "PATRQT" ? all(listMine) : all(listForMe, purpose));
-      if (purpose === "PATRQT") await reclaimLinked(me, records);
+      if (purpose === "PATRQT") await reclaimLinked(me);
       return deliver(me, records, purpose);
     });
   }

@@ -10,6 +10,7 @@ use carecord_health::consent::{Grant, Recipient};
 use carecord_health::error::ABSENT;
 use carecord_health::identity::Custodian;
 use carecord_health::ids::{Id, Kid, MspId};
+use carecord_health::keys::custodian_id;
 use carecord_health::model::{Record, RecordStatus};
 use carecord_health::vocabulary::Purpose;
 use carecord_proto::carecord::vault::KeyHolder;
@@ -79,8 +80,7 @@ impl Person {
         purpose: Purpose,
         repairs_max: usize,
     ) -> Result<Vec<Id>, Error> {
-        self.reclaim_linked(records).boxed().await?;
-        let mut results = Vec::new();
+        let mut results = vec![self.reclaim_linked(records).boxed().await.map(|()| Vec::new())];
         for (me, records) in self.by_channel(&self.looked_after(records)).await? {
             results.push(Box::pin(me.deliver_here(&records, purpose, repairs_max)).await);
         }
@@ -144,6 +144,19 @@ impl Person {
             );
         }
         Ok(lacking)
+    }
+
+    /// Splits one channel's records into those that have enough emergency shares to be opened, and the others.
+    pub(super) async fn by_emergency_shares(
+        &self,
+        records: &[Record],
+    ) -> Result<(Vec<Record>, Vec<Record>), Error> {
+        let holders = self.key_holders(records).await?;
+        Ok(records.iter().cloned().partition(|record| {
+            let held = Held::of(record, &holders);
+            record.keepers.iter().map(|it| held.shares_of(&custodian_id(it))).sum::<usize>()
+                >= NEEDED.into()
+        }))
     }
 
     async fn key_holders<'a>(&self, records: &'a [Record]) -> Result<Holders<'a>, Error> {

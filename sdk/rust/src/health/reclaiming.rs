@@ -23,21 +23,28 @@ impl Person {
         let kids =
             Vec::from_iter(own.map(|it| carecord_health::keys::kid(wrap::SUITE, it.public())));
         let lacking = me.without_shares(&records, &kids).await?;
+        // An attempt without emergency shares would only add to the audit log. Vaults tell only the patient about those.
+        let (lacking, hopeless) = if *patient == self.id {
+            me.by_emergency_shares(&lacking).await?
+        } else {
+            (lacking, Vec::new())
+        };
         let all = Vec::from_iter(lacking.iter().map(|it| persist(|| me.reclaim(it).boxed())));
         let closed: Vec<_> =
             operation(stream::iter(all).buffered(RECORDS_AT_ONCE).try_collect()).await?;
-        Ok(closed.into_iter().flatten().collect())
+        Ok(closed.into_iter().flatten().chain(hopeless.into_iter().map(|it| it.id)).collect())
     }
 
     /// Fetches the keys of the caller's records that have changed accounts.
     pub(super) async fn reclaim_linked(&self, listed: &[Record]) -> Result<(), Error> {
-        let Some(own) = listed.iter().find(|it| it.owner == self.id) else { return Ok(()) };
+        if listed.iter().all(|it| it.owner != self.id) {
+            return Ok(());
+        }
         let is_linked = match self.call(calls::office::account(&self.id)).await {
             Err(error) if error.is_of_older_peer() => false,
             account => account?.was_linked,
         };
-        // Without emergency shares, every attempt would only add to the audit log.
-        if is_linked && !self.call(calls::consent::custodians(&own.id)).await?.is_empty() {
+        if is_linked {
             self.reclaim_keys(&self.id).await?;
         }
         Ok(())

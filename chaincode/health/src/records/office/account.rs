@@ -1,12 +1,10 @@
 //! Whether an account is closed, and for its records office who can act for the patient.
 
-use std::collections::BTreeSet;
-
 use carecord_chaincode::{Context, ContractError, json_object};
 
-use super::{closing, refiling};
+use super::closing;
 use crate::{
-    closure::Closure,
+    closure::{AccountLinks, Closure},
     consent::{decision::is_fellow_patient, lookup},
     error,
     identity::{Guardian, guardian::limits, recovery},
@@ -23,7 +21,7 @@ json_object! {
         pub deceased: bool,
         /// The account that has its records, if it is a duplicate.
         pub duplicate_of: Option<Id>,
-        /// Whether some of its records have changed accounts, so that the patient's client must fetch their keys.
+        /// Whether it has received records from another account, whose keys the patient's client can fetch.
         pub was_linked: bool,
         /// The duplicates whose records it has.
         pub duplicates: Vec<Id>,
@@ -42,18 +40,21 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PatientAccount, C
         (person::caller(context)?, closing::patient(context, &id)?, context.now());
     let closure = closing::current(context, &patient)?;
     let in_force = closure.as_ref().filter(|it| it.is_in_force());
-    let origins = BTreeSet::from_iter(refiling::origins(context, &id)?.into_iter().map(|it| it.1));
+    let links = AccountLinks::of(context, &id)?;
     let mut account = PatientAccount {
         deceased: in_force.is_some_and(Closure::is_recorded_death),
         duplicate_of: in_force.and_then(|it| it.terms.duplicate_of.clone()),
-        was_linked: !origins.is_empty(),
+        was_linked: patient
+            .encryption_key
+            .as_ref()
+            .is_some_and(|it| it.registration.seq == links.key_number),
         duplicates: Vec::new(),
         closure: None,
         guardians: Vec::new(),
         recovery_contacts: Vec::new(),
     };
     if closing::is_officer_of(context, &caller, &patient)? {
-        account.duplicates = origins.into_iter().filter(|it| *it != id).collect();
+        account.duplicates = links.duplicates;
         account.closure = closure;
         account.guardians =
             limits::all(context, &id)?.into_iter().filter(|it| it.holds(now)).collect();
@@ -78,9 +79,9 @@ fn had_permit(
 ) -> Result<bool, ContractError> {
     let reader = lookup::reader(context, caller, patient)?;
     let grants = lookup::grants_for(context, patient, &reader)?;
-    Ok(grants.iter().any(|it| {
-        it.effect == Effect::Permit
-            && !is_fellow_patient(&it.grantee, &reader)
-            && at <= it.revoked.unwrap_or(it.until)
-    }))
+    let held = || grants.iter().filter(|it| at <= it.revoked.unwrap_or(it.until));
+    let is_blocked = held()
+        .any(|it| it.effect == Effect::Deny && it.revoked.is_none() && !it.scope.names_records());
+    Ok(!is_blocked
+        && held().any(|it| it.effect == Effect::Permit && !is_fellow_patient(&it.grantee, &reader)))
 }

@@ -6,7 +6,7 @@ use carecord_chaincode::{Context, ContractError, codes};
 use super::refiling;
 use crate::{
     audit::{self, Step},
-    closure::{self, Closure, ClosureProgress, NewClosure},
+    closure::{self, AccountLinks, Closure, ClosureProgress, NewClosure},
     consent::{closing, passed},
     error,
     homes::placement,
@@ -38,6 +38,7 @@ pub(super) fn close(
         check_second_organisation(context, (&actor, &patient), same.as_ref())?;
     }
     let parties = Parties::new(context, actor, patient, &terms)?;
+    parties.check_together(context)?;
     match same {
         Some(closed) if closed.is_in_force() => parties.refile(context),
         Some(it)
@@ -64,10 +65,15 @@ pub(super) fn reopen(context: &mut Context<'_>, id: Id) -> Result<ClosureProgres
     if closure.is_recorded_death() {
         // These are the representatives who were appointed after the death.
         guardian::end_all(context, &id)?;
-    } else if let Some(kept) = &parties.kept {
+    } else if let Some(kept) = parties.kept.as_ref().filter(|_| closure.is_in_force()) {
+        parties.check_together(context)?;
         if refiling::give_back(context, &id, &kept.id)? == ClosureProgress::Unfinished {
             return Ok(ClosureProgress::Unfinished);
         }
+        refiling::note_receiver(context, &parties.patient, None)?;
+        let mut links = AccountLinks::of(context, &kept.id)?;
+        links.duplicates.retain(|it| *it != id);
+        context.put(&AccountLinks::key(&kept.id), &links)?;
         closure.denials.iter().try_for_each(|it| passed::withdraw(context, &kept.id, it))?;
     }
     context.delete(&Closure::key(&id))?;
@@ -130,19 +136,22 @@ impl Parties {
         terms: &NewClosure,
     ) -> Result<Self, ContractError> {
         let kept = terms.duplicate_of.as_ref().map(|id| patient(context, id)).transpose()?;
-        if let Some(kept) = &kept {
-            if kept.id == own.id {
-                return Err(codes::VALUE
-                    .because("an account is not its own duplicate")
-                    .at("/closure/duplicateOf"));
-            }
-            if kept.msp != own.msp || !placement::is_here(context, &kept.id)? {
-                return Err(error::STATE.because(
-                    "the two accounts have different hospitals or channels: move one of them first",
-                ));
-            }
+        if terms.duplicate_of.as_ref() == Some(&own.id) {
+            return Err(codes::VALUE
+                .because("an account is not its own duplicate")
+                .at("/closure/duplicateOf"));
         }
         Ok(Self { actor, patient: own, kept })
+    }
+
+    fn check_together(&self, context: &mut Context<'_>) -> Result<(), ContractError> {
+        let Some(kept) = &self.kept else { return Ok(()) };
+        if kept.msp == self.patient.msp && placement::is_here(context, &kept.id)? {
+            return Ok(());
+        }
+        Err(error::STATE.because(
+            "the two accounts have different hospitals or channels: move one of them first",
+        ))
     }
 
     fn propose(
@@ -178,6 +187,7 @@ impl Parties {
         guardian::end_all(context, &patient.id)?;
         recovery::abandon(context, patient)?;
         if let Some(kept) = kept {
+            refiling::note_receiver(context, kept, Some(&patient.id))?;
             closure.denials = closing::copy_denials(context, &patient.id, kept)?;
         }
         (closure.approved_by, closure.at) = (Some(actor.id.clone()), context.now());
@@ -190,10 +200,7 @@ impl Parties {
     fn check_link(&self, context: &mut Context<'_>) -> Result<(), ContractError> {
         let Some(kept) = &self.kept else { return Ok(()) };
         closure::check_not_duplicate(context, &kept.id)?;
-        if refiling::origins(context, &self.patient.id)?
-            .iter()
-            .any(|(_, it)| *it != self.patient.id)
-        {
+        if !AccountLinks::of(context, &self.patient.id)?.duplicates.is_empty() {
             return Err(error::STATE
                 .because("another account is linked to this duplicate: undo that link first"));
         }
@@ -216,7 +223,9 @@ impl Parties {
         let Some(kept) = &self.kept else {
             return audit::step(context, of_death, &patient.id, &patient.id);
         };
-        audit::step(context, of_link, &kept.id, &patient.id)?;
-        audit::step(context, of_link, &patient.id, &kept.id)
+        if placement::is_here(context, &kept.id)? {
+            audit::step(context, of_link, &patient.id, &kept.id)?;
+        }
+        audit::step(context, of_link, &kept.id, &patient.id)
     }
 }

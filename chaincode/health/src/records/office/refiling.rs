@@ -3,11 +3,12 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    closure::{ClosureProgress, REFILED_AT_ONCE, refiled_key},
+    closure::{AccountLinks, ClosureProgress, REFILED_AT_ONCE, refiled_key},
     consent::lookup,
     ids::Id,
     model::{Record, Subject},
-    page, policy,
+    page, person, policy,
+    records::derived,
     state_keys::records as keys,
     store::MARK,
 };
@@ -22,7 +23,6 @@ pub(super) fn take_over(
     let ids = Vec::from_iter(listed.items.into_iter().flatten().filter_map(Id::new));
     let origins = Vec::from_iter(ids.iter().map(|id| refiled_key(&kept.id, id)));
     origins.iter().try_for_each(|key| context.put(key, duplicate))?;
-    ids.iter().try_for_each(|id| context.delete(&refiled_key(duplicate, id)))?;
     policy::protect(context, &kept.msp, &origins)?;
     refile(context, &ids, duplicate, &kept.id)
 }
@@ -33,30 +33,48 @@ pub(super) fn give_back(
     duplicate: &Id,
     kept: &Id,
 ) -> Result<ClosureProgress, ContractError> {
-    let theirs = origins(context, kept)?.into_iter().filter(|(_, origin)| origin == duplicate);
-    let ids = Vec::from_iter(theirs.map(|(id, _)| id).take(REFILED_AT_ONCE));
-    for id in &ids {
-        context.delete(&refiled_key(kept, id))?;
-        // This lets the duplicate fetch the key of a version that was written during the link.
-        context.put(&refiled_key(duplicate, id), duplicate)?;
+    let mut ids = Vec::new();
+    for id in
+        page::whole(context, "refiled", &[kept.as_str()])?.into_iter().flatten().filter_map(Id::new)
+    {
+        let origin = refiled_key(kept, &id);
+        if ids.len() < REFILED_AT_ONCE && context.get::<Id>(&origin)?.as_ref() == Some(duplicate) {
+            context.delete(&origin)?;
+            retract_copies_that_stay(context, &id, duplicate)?;
+            ids.push(id);
+        }
     }
     refile(context, &ids, kept, duplicate)
 }
 
-/// Each of a patient's records that has changed accounts, with the account under which it was filed.
-pub(super) fn origins(
+/// A health credential that was issued during a wrong link states another person's facts.
+fn retract_copies_that_stay(
     context: &mut Context<'_>,
-    patient: &Id,
-) -> Result<Vec<(Id, Id)>, ContractError> {
-    let mut all = Vec::new();
-    for id in page::whole(context, "refiled", &[patient.as_str()])?
-        .into_iter()
-        .flatten()
-        .filter_map(Id::new)
-    {
-        all.extend(context.get(&refiled_key(patient, &id))?.map(|origin| (id, origin)));
+    source: &Id,
+    duplicate: &Id,
+) -> Result<(), ContractError> {
+    let Some(source) = context.get::<Record>(&keys::record(source))? else { return Ok(()) };
+    for copy in derived::of(context, &source)? {
+        if context.get::<Id>(&refiled_key(&copy.owner, &copy.id))?.as_ref() != Some(duplicate) {
+            let officer = person::caller(context)?;
+            derived::restrict(context, &officer, copy, false, true)?;
+        }
     }
-    Ok(all)
+    Ok(())
+}
+
+/// Notes that an account receives records: those of a new `duplicate`, or else its own again.
+pub(super) fn note_receiver(
+    context: &mut Context<'_>,
+    receiver: &Subject,
+    duplicate: Option<&Id>,
+) -> Result<(), ContractError> {
+    let (key, mut links) =
+        (AccountLinks::key(&receiver.id), AccountLinks::of(context, &receiver.id)?);
+    links.duplicates.extend(duplicate.cloned());
+    links.key_number = receiver.encryption_key.as_ref().map_or(1, |it| it.registration.seq);
+    context.put(&key, &links)?;
+    policy::protect(context, &receiver.msp, &[key])
 }
 
 fn refile(

@@ -162,3 +162,49 @@ fn a_large_chart_changes_accounts_in_several_transactions() {
         assert_eq!(left(&mut town, &kept), count);
     }
 }
+
+#[test]
+fn only_the_encryption_key_at_the_time_of_a_link_gets_emergency_shares() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let ([officer, _], kept) = (officers(&mut town), twin(&mut town));
+    let record = add_record(&mut town, &author, &patient.id);
+    link(&mut town, &officer, &patient, &kept);
+    let gets = |town: &mut Town| {
+        let evidence = open(town, &kept, &record, "PATRQT");
+        reclaim_granted(&State(town), &evidence, town.ledger.now).is_some()
+    };
+    assert!(gets(&mut town));
+    let next =
+        key_registration(&kept.identity, &kept.id, "care", 2, kid_of(&mut town, &kept).as_str());
+    town.ok::<()>(&kept.identity, &["identity:RotateKey", &next.to_string()]);
+    assert!(!gets(&mut town));
+}
+
+#[test]
+fn an_empty_duplicate_forms_no_chain_and_a_link_widens_no_emergency_summary() {
+    let mut town = Town::new();
+    let ([officer, _], [first, second, third]) =
+        (officers(&mut town), [(); 3].map(|()| twin(&mut town)));
+    link(&mut town, &officer, &first, &second);
+    town.refused(&officer.identity, &["office:Close", &terms(&second, Some(&third))], "CR-CC-050");
+    for who in [&second, &third] {
+        let preset = json!({"mode": "summary", "summary": [random_id()]}).to_string();
+        let _: Value = town.ok(&who.identity, &["consent:SetEmergency", &preset]);
+    }
+    town.refused(&officer.identity, &["office:Close", &terms(&third, Some(&second))], "CR-CC-050");
+}
+
+#[test]
+fn a_copy_that_was_made_during_a_wrong_link_is_retracted_and_stays_with_its_patient() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let ([officer, _], kept) = (officers(&mut town), twin(&mut town));
+    let [source, copy] = [&patient, &kept].map(|it| add_record(&mut town, &author, &it.id));
+    link(&mut town, &officer, &patient, &kept);
+    town.ok::<()>(&author.identity, &["records:Derive", &copy, &source]);
+    let _: Value = town.ok(&officer.identity, &["office:Reopen", &patient.id]);
+    let _: Value = town.ok(&patient.identity, &["records:Erase", &source]);
+    let left: Value = town.ok(&kept.identity, &["records:Get", &copy, "PATRQT"]);
+    assert_eq!(left["status"], "retracted");
+}

@@ -1,5 +1,6 @@
 // Who may read: each permission as one sentence, and a new one with what it would open.
 
+import { isBlockOn } from "../../../../../sdk/javascript/src/health/consent.js";
 import { accessLog } from "../../access-log.js";
 import { chartOf, isDocument } from "../../chart.js";
 import { circlesOf } from "../../circles.js";
@@ -152,10 +153,7 @@ function granting(me, documents, lasting) {
           "Until {day}, {name} can read your name, your messages, {open} of your records and all new ones. Records that stay hidden: {hidden}.",
           values,
         ),
-      lasting.some(
-        ({ effect, grantee }) =>
-          effect === "deny" && "subject" in grantee && grantee.subject === typedIn(whole).text("who"),
-      ) &&
+      lasting.some((it) => isBlockOn(it, typedIn(whole).text("who"))) &&
         h(
           "strong",
           {},

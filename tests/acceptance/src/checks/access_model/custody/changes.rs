@@ -126,7 +126,8 @@ impl Model {
     }
 
     fn log_closure(&mut self, number: usize, actions: [&str; 2], by: Who) {
-        for account in KEPT..=number {
+        let first = if self.are_together() { KEPT } else { number };
+        for account in first..=number {
             self.log(account, actions[number], by);
         }
     }

@@ -196,7 +196,8 @@ impl Model {
 
     fn allows_on_account(&self, by: Who, what: OnAccount, number: usize) -> bool {
         let account = &self.accounts[number];
-        let is_reachable = number == KEPT || self.are_together();
+        let withdraws_proposal = what == OnAccount::Reopen && !account.is_closed;
+        let is_reachable = number == KEPT || withdraws_proposal || self.are_together();
         match what {
             OnAccount::Add | OnAccount::Grant(_) => self.may_write(by, number),
             OnAccount::ProposeClosure | OnAccount::Reopen => {
