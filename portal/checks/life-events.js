@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { commands } from "../../sdk/javascript/test/network.js";
@@ -41,6 +41,10 @@ async function passDays(net, days) {
   await net.run("network", "down");
   writeFileSync(process.env.CARECORD_CLOCK, new BigInt64Array([BigInt(days * 86_400)]));
   process.env.LD_PRELOAD = process.env.CARECORD_CLOCK_LIBRARY;
-  Object.assign(net, commands(net.dir, net.root));
+  const [{ run }, links] = [commands(net.dir, net.root), `${net.dir}/portals/HospitalA/handover`];
+  // A sign-in link expires by the time of its file, which the library does not shift.
+  const later = Date.now() / 1000 + days * 86_400;
+  net.run = (...args) =>
+    run(...args).finally(() => readdirSync(links).map((it) => utimesSync(`${links}/${it}`, later, later)));
   await net.run("network", "up", "--detach");
 }

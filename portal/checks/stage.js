@@ -63,7 +63,7 @@ export async function check(work, launch = browser) {
     }
   } catch (error) {
     stage.wrong.push(`${error.stack}`.slice(0, 900));
-    await stage.last?.page.screenshot({ path: `${SHOTS}/broken-off.png`, fullPage: true });
+    await stage.last?.page.screenshot({ path: `${SHOTS}/broken-off.png`, fullPage: true }).catch(() => {});
   } finally {
     await launched.close();
     await stage.net.down();

@@ -3,7 +3,7 @@
 //! | key | value |
 //! |---|---|
 //! | `closure` patient | [`Closure`], on the patient's channel |
-//! | `refiled` patient, record | the duplicate account from which the record came |
+//! | `refiled` patient, record | `Origin` |
 //! | `accountlinks` patient | `AccountLinks` |
 //!
 //! Other contracts read these outside the read set, so their transactions are the same as on an older peer.
@@ -63,6 +63,13 @@ vocabulary! {
     }
 }
 
+/// Where a record was before a link, and what undoing the link restores.
+#[derive(serde::Serialize, serde::Deserialize)]
+pub(crate) struct Origin {
+    pub(crate) account: Id,
+    pub(crate) hidden: bool,
+}
+
 /// What links and their undoing have left on an account that received records.
 #[derive(Default, serde::Serialize, serde::Deserialize)]
 pub(crate) struct AccountLinks {
@@ -100,6 +107,15 @@ pub(crate) fn refiled_key(owner: &Id, record: &Id) -> String {
     build("refiled", &[owner.as_str(), record.as_str()])
 }
 
+/// The duplicate account from which a patient's record came.
+pub(crate) fn former_owner(
+    context: &mut Context<'_>,
+    owner: &Id,
+    record: &Id,
+) -> Result<Option<Id>, ContractError> {
+    Ok(context.peek::<Origin>(&refiled_key(owner, record))?.map(|it| it.account))
+}
+
 pub(crate) fn in_force(
     context: &mut Context<'_>,
     patient: &Id,
@@ -111,7 +127,7 @@ pub(crate) fn in_force(
 pub(crate) fn check_alive(closure: Option<&Closure>) -> Result<(), ContractError> {
     match closure.is_some_and(Closure::is_recorded_death) {
         true => Err(error::PERSON
-            .because("the hospital's records office has recorded this patient's death")),
+            .because("this patient's death is recorded. If that is wrong, the hospital's records office reopens the account: do not register again")),
         false => Ok(()),
     }
 }

@@ -71,8 +71,8 @@ export function table(caption, headings, cells) {
 }
 
 /** A part of a page that loads by itself, so that it neither delays nor breaks the rest. @param {Promise<Child>} loading */
-export function deferred(loading, meanwhile = t("Loading…")) {
-  const place = h("div", { class: "stack", "aria-busy": "true" }, meanwhile ? faint(meanwhile) : undefined);
+export function deferred(loading) {
+  const place = h("div", { class: "stack", "aria-busy": "true" }, faint(t("Loading…")));
   loading
     .catch((error) => callout("warn", told(error)))
     .then((content) => filled(place, content).removeAttribute("aria-busy"));

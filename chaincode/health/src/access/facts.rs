@@ -1,7 +1,7 @@
 //! What several of a vault's checks ask the committed state.
 
 use crate::{
-    closure::{Closure, refiled_key},
+    closure::{Closure, Origin, refiled_key},
     committed::{Committed, NotGranted, read},
     consent::{self, Grant, grant::GrantRef},
     identity::Guardian,
@@ -32,7 +32,7 @@ pub(super) fn subject(state: &dyn Committed, key: &KeyHash) -> Result<Subject, N
 
 /// The account under which a record was filed, if a link has moved it. Vaults keep its key shares, because the link can be undone.
 pub fn former_owner(state: &dyn Committed, record: &Record) -> Option<Id> {
-    read(state, &refiled_key(&record.owner, &record.id)).ok()
+    read::<Origin>(state, &refiled_key(&record.owner, &record.id)).ok().map(|it| it.account)
 }
 
 pub(super) fn has_died(state: &dyn Committed, patient: &Id) -> bool {

@@ -4,7 +4,7 @@ use carecord_chaincode::{Context, ContractError};
 
 use super::{Act, Entry, Step, keys};
 use crate::{
-    closure::refiled_key,
+    closure::{self, AccountLinks},
     homes::placement,
     ids::{Id, MspId},
     keys::custodian_id,
@@ -141,7 +141,7 @@ pub(crate) fn write(
         // One a minute from each device would bury what people did; `telemetry:ListBatches` lists them.
         return Ok(());
     }
-    let (at, former) = (context.stub().timestamp(), former_owner(context, entry)?);
+    let (at, former) = (context.stub().timestamp(), former_owners(context, entry)?);
     let mut mark = |kind: &str, whose: &str| {
         let key = keys::trail(kind, whose, at, &entry.tx, &entry.object);
         context.put_bytes(&key, store::MARK)
@@ -169,9 +169,17 @@ fn signed(context: &mut Context<'_>, entry: &Entry) -> Result<Entry, ContractErr
     Ok(Entry { actor: signer.id, org: signer.msp, on_behalf_of, ..entry.clone() })
 }
 
-/// The duplicate account from which the entry's record came. If the link was wrong, that patient must see who opened the record.
-fn former_owner(context: &mut Context<'_>, entry: &Entry) -> Result<Option<Id>, ContractError> {
-    let Some(owner) = &entry.patient else { return Ok(None) };
-    let Some(former) = context.peek(&refiled_key(owner, &entry.object))? else { return Ok(None) };
-    Ok(placement::is_here(context, &former)?.then_some(former))
+/// The duplicate accounts whose records the entry is about. If a link was wrong, that patient must see who looked.
+fn former_owners(context: &mut Context<'_>, entry: &Entry) -> Result<Vec<Id>, ContractError> {
+    let (Some(owner), mut here) = (&entry.patient, Vec::new()) else { return Ok(Vec::new()) };
+    let all = match entry.is_of_list() {
+        true => {
+            context.peek::<AccountLinks>(&AccountLinks::key(owner))?.unwrap_or_default().duplicates
+        }
+        false => Vec::from_iter(closure::former_owner(context, owner, &entry.object)?),
+    };
+    for former in all {
+        here.extend(placement::is_here(context, &former)?.then_some(former));
+    }
+    Ok(here)
 }

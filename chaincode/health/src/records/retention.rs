@@ -10,7 +10,7 @@ use carecord_chaincode::{Context, ContractError, codes, json_object, serde_json}
 use super::holds::{self, LegalHold};
 use crate::{
     audit::{self, Step},
-    closure::refiled_key,
+    closure,
     common_events::RECORD_KEPT,
     error,
     governance::{self, RecordKind, RetentionPolicy},
@@ -130,7 +130,7 @@ fn duty(
     kind: RecordKind,
 ) -> Result<Option<(i64, RetentionPolicy)>, ContractError> {
     let versions = versions(context, &record.id)?;
-    let duplicate: Option<Id> = context.peek(&refiled_key(&record.owner, &record.id))?;
+    let duplicate = closure::former_owner(context, &record.owner, &record.id)?;
     let theirs = versions
         .iter()
         .filter(|it| it.author != record.owner && Some(&it.author) != duplicate.as_ref());

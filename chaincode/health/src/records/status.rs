@@ -4,6 +4,7 @@ use carecord_chaincode::{Context, ContractError};
 
 use crate::{
     audit::{self, Act},
+    closure,
     common_events::{RECORD_HIDDEN, RECORD_RETRACTED, RECORD_UNHIDDEN},
     consent::{decision::Facts, lookup, writing::may_write},
     error,
@@ -63,6 +64,9 @@ pub(super) fn retract(context: &mut Context<'_>, id: Id) -> Result<(), ContractE
     context.put(&keys::record(&id), &record)?;
     derived::follow(context, &caller, &record)?;
     lookup::bump_epoch(context, &record.owner)?;
+    if caller.id == owner.id && closure::former_owner(context, &owner.id, &id)?.is_some() {
+        return Err(error::STATE.because("the record came from a linked account, and a retraction could not be undone with the link: hide it instead"));
+    }
     audit::record(context, &caller, Act::Retract, &id, Some(&owner))?;
     context.event(RECORD_RETRACTED, &change(&record))
 }

@@ -47,9 +47,9 @@ export async function changeHolds(me, step, patient, document, only = []) {
 
 /** Signs a hospital's jurisdiction and a period for it. Returns false while that waits for a second organisation. @param {Caller} me @param {string} org @param {Omit<NewRetentionPolicy, "id">} policy @param {Bytes} document */
 export async function signPolicy(me, org, policy, document) {
-  const { jurisdiction, kind, years, minorsUntilAge } = policy;
-  // Both registrars must name the same two motions, so the ids follow from the terms and the file.
-  const ids = hex(await sha256([[org, jurisdiction, kind, years, minorsUntilAge].join(" "), await sha256([document])]));
+  const { jurisdiction, kind } = policy;
+  // Both registrars must name the same two motions, so the ids follow from the file. The ledger refuses other terms under them.
+  const ids = hex(await sha256([`${org} ${kind}`, await sha256([document])]));
   const { setSeat, setRetentionPolicy } = me.contracts.governance;
   await setSeat({ id: ids.slice(0, 32), org, jurisdiction }).catch((it) => hasCode(it, STATE) || Promise.reject(it));
   return (await setRetentionPolicy({ ...policy, id: ids.slice(32) })).done;

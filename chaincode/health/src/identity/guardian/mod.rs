@@ -70,6 +70,11 @@ pub(super) fn add(context: &mut Context<'_>, new: NewGuardian) -> Result<Guardia
         return Err(error::LIMIT.because("the patient had 16 guardians"));
     }
     closure::check_not_duplicate(context, &patient.id)?;
+    if closure::in_force(context, &new.guardian)?.is_some() {
+        return Err(error::ABSENT
+            .because("the guardian's account is closed")
+            .at("/guardian/guardian"));
+    }
     audit::step(context, Step::ProposeGuardian, &new.guardian, &patient.id)?;
     Proposal::Guardian(&new.guardian).make(context, &patient)?;
     let guardian = Guardian {
@@ -209,6 +214,24 @@ pub(crate) fn end_all(context: &mut Context<'_>, patient: &Id) -> Result<(), Con
         .into_iter()
         .filter(|it| it.is_open(now))
         .try_for_each(|it| finish(context, it).map(drop))
+}
+
+/// Ends the guardianships in which a person acts for this channel's patients.
+pub(crate) fn end_as_guardian(
+    context: &mut Context<'_>,
+    guardian: &Id,
+) -> Result<(), ContractError> {
+    for ward in page::whole(context, "ward", &[guardian.as_str()])?
+        .into_iter()
+        .flatten()
+        .filter_map(Id::new)
+    {
+        let found: Option<Guardian> = context.get(&keys::guardian(&ward, guardian))?;
+        if let Some(found) = found.filter(|it| it.is_open(context.now())) {
+            finish(context, found)?;
+        }
+    }
+    Ok(())
 }
 
 fn finish(context: &mut Context<'_>, mut found: Guardian) -> Result<Guardian, ContractError> {

@@ -25,7 +25,7 @@ struct Parties {
     kept: Option<Subject>,
 }
 
-/// `Close(closure)`: idempotent. Other terms replace a proposal.
+/// `Close(closure)`: idempotent.
 pub(super) fn close(
     context: &mut Context<'_>,
     terms: NewClosure,
@@ -47,10 +47,14 @@ pub(super) fn close(
             Ok(ClosureProgress::Proposed)
         }
         Some(proposal) => parties.approve(context, proposal),
-        None if stored.is_some_and(|it| it.is_in_force()) => Err(error::STATE
-            .because("the account is closed already, with another document or for another reason")),
-        None => parties.propose(context, terms),
+        None => stored.map_or_else(|| parties.propose(context, terms), |it| Err(conflict(&it))),
     }
+}
+
+fn conflict(other: &Closure) -> ContractError {
+    let what = if other.terms.duplicate_of.is_some() { "link" } else { "death" };
+    let state = if other.is_in_force() { "recorded" } else { "proposed" };
+    error::STATE.because(format!("a {what} is {state} for this account, with other terms or another document: use the same ones, or reopen the account first"))
 }
 
 /// `Reopen(patientId)`: idempotent. One officer is enough, because a mistake must not wait. Revoked grants stay revoked.
@@ -185,6 +189,7 @@ impl Parties {
         // A transaction does not read its own writes, and the last write of a key counts. So a guardian's permit ends entirely.
         closing::end_permits(context, actor, patient, kept.is_none())?;
         guardian::end_all(context, &patient.id)?;
+        guardian::end_as_guardian(context, &patient.id)?;
         recovery::abandon(context, patient)?;
         if let Some(kept) = kept {
             refiling::note_receiver(context, kept, Some(&patient.id))?;

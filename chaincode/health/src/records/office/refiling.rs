@@ -3,7 +3,7 @@
 use carecord_chaincode::{Context, ContractError};
 
 use crate::{
-    closure::{AccountLinks, ClosureProgress, REFILED_AT_ONCE, refiled_key},
+    closure::{self, AccountLinks, ClosureProgress, Origin, REFILED_AT_ONCE, refiled_key},
     consent::lookup,
     ids::Id,
     model::{Record, Subject},
@@ -20,11 +20,14 @@ pub(super) fn take_over(
     kept: &Subject,
 ) -> Result<ClosureProgress, ContractError> {
     let listed = page::index(context, "owned", &[duplicate.as_str()], "", REFILED_AT_ONCE)?;
-    let ids = Vec::from_iter(listed.items.into_iter().flatten().filter_map(Id::new));
-    let origins = Vec::from_iter(ids.iter().map(|id| refiled_key(&kept.id, id)));
-    origins.iter().try_for_each(|key| context.put(key, duplicate))?;
-    policy::protect(context, &kept.msp, &origins)?;
-    refile(context, &ids, duplicate, &kept.id)
+    for id in listed.items.iter().flatten().filter_map(Id::new) {
+        let Some(record) = context.get::<Record>(&keys::record(&id))? else { continue };
+        let key = refiled_key(&kept.id, &id);
+        context.put(&key, &Origin { account: duplicate.clone(), hidden: record.hidden })?;
+        policy::protect(context, &kept.msp, &[key])?;
+        refile(context, record, &kept.id)?;
+    }
+    finish_batch(context, listed.items.len(), [duplicate, &kept.id])
 }
 
 /// Moves the next records back. Those that were added to the other account in the meantime stay there.
@@ -33,29 +36,36 @@ pub(super) fn give_back(
     duplicate: &Id,
     kept: &Id,
 ) -> Result<ClosureProgress, ContractError> {
-    let mut ids = Vec::new();
-    for id in
-        page::whole(context, "refiled", &[kept.as_str()])?.into_iter().flatten().filter_map(Id::new)
-    {
-        let origin = refiled_key(kept, &id);
-        if ids.len() < REFILED_AT_ONCE && context.get::<Id>(&origin)?.as_ref() == Some(duplicate) {
-            context.delete(&origin)?;
-            retract_copies_that_stay(context, &id, duplicate)?;
-            ids.push(id);
+    let (listed, mut count) = (page::whole(context, "refiled", &[kept.as_str()])?, 0);
+    for id in listed.into_iter().flatten().filter_map(Id::new) {
+        let key = refiled_key(kept, &id);
+        let Some(origin) = context.get::<Origin>(&key)?.filter(|it| it.account == *duplicate)
+        else {
+            continue;
+        };
+        context.delete(&key)?;
+        if let Some(record) =
+            context.get::<Record>(&keys::record(&id))?.filter(|it| it.owner == *kept)
+        {
+            retract_copies_that_stay(context, &record, duplicate)?;
+            refile(context, Record { hidden: origin.hidden, ..record }, duplicate)?;
+        }
+        count += 1;
+        if count == REFILED_AT_ONCE {
+            break;
         }
     }
-    refile(context, &ids, kept, duplicate)
+    finish_batch(context, count, [duplicate, kept])
 }
 
 /// A health credential that was issued during a wrong link states another person's facts.
 fn retract_copies_that_stay(
     context: &mut Context<'_>,
-    source: &Id,
+    source: &Record,
     duplicate: &Id,
 ) -> Result<(), ContractError> {
-    let Some(source) = context.get::<Record>(&keys::record(source))? else { return Ok(()) };
-    for copy in derived::of(context, &source)? {
-        if context.get::<Id>(&refiled_key(&copy.owner, &copy.id))?.as_ref() != Some(duplicate) {
+    for copy in derived::of(context, source)? {
+        if closure::former_owner(context, &copy.owner, &copy.id)?.as_ref() != Some(duplicate) {
             let officer = person::caller(context)?;
             derived::restrict(context, &officer, copy, false, true)?;
         }
@@ -77,28 +87,21 @@ pub(super) fn note_receiver(
     policy::protect(context, &receiver.msp, &[key])
 }
 
-fn refile(
-    context: &mut Context<'_>,
-    ids: &[Id],
-    from: &Id,
-    to: &Id,
-) -> Result<ClosureProgress, ContractError> {
-    for id in ids {
-        let Some(record) = context.get::<Record>(&keys::record(id))?.filter(|it| it.owner == *from)
-        else {
-            continue;
-        };
-        context.put(&keys::record(id), &Record { owner: to.clone(), ..record })?;
-        // A withdrawn record is in nobody's list.
-        if context.bytes(&keys::owned(from, id))?.is_some() {
-            context.delete(&keys::owned(from, id))?;
-            context.put_bytes(&keys::owned(to, id), MARK)?;
-        }
+fn refile(context: &mut Context<'_>, record: Record, to: &Id) -> Result<(), ContractError> {
+    let listed = keys::owned(&record.owner, &record.id);
+    // A withdrawn record is in nobody's list.
+    if context.bytes(&listed)?.is_some() {
+        context.delete(&listed)?;
+        context.put_bytes(&keys::owned(to, &record.id), MARK)?;
     }
-    lookup::raise_epochs(context, [from, to])?;
-    Ok(if ids.len() < REFILED_AT_ONCE {
-        ClosureProgress::Done
-    } else {
-        ClosureProgress::Unfinished
-    })
+    context.put(&keys::record(&record.id), &Record { owner: to.clone(), ..record })
+}
+
+fn finish_batch(
+    context: &mut Context<'_>,
+    count: usize,
+    accounts: [&Id; 2],
+) -> Result<ClosureProgress, ContractError> {
+    lookup::raise_epochs(context, accounts)?;
+    Ok(if count < REFILED_AT_ONCE { ClosureProgress::Done } else { ClosureProgress::Unfinished })
 }

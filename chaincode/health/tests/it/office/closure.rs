@@ -208,3 +208,27 @@ fn a_copy_that_was_made_during_a_wrong_link_is_retracted_and_stays_with_its_pati
     let left: Value = town.ok(&kept.identity, &["records:Get", &copy, "PATRQT"]);
     assert_eq!(left["status"], "retracted");
 }
+
+#[test]
+fn the_wrong_person_neither_unhides_nor_retracts_for_good_and_a_duplicate_is_no_guardian() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let ([officer, _], [kept, ward]) = (officers(&mut town), [(); 2].map(|()| twin(&mut town)));
+    let [record, wards] = [&patient, &ward].map(|it| add_record(&mut town, &author, &it.id));
+    appoint(&mut town, &patient, &ward);
+    let _: Value = town.ok(&patient.identity, &["records:Hide", &record]);
+    link(&mut town, &officer, &patient, &kept);
+    assert!(!reads(&mut town, &patient, &wards, "PATRQT"));
+    let _: Value = town.ok(&kept.identity, &["records:Unhide", &record]);
+    let _: Value = town.ok(&kept.identity, &["records:Browse", &kept.id, "PATRQT"]);
+    town.refused(&kept.identity, &["records:Retract", &record], "CR-CC-050");
+    let _: Value = town.ok(&officer.identity, &["office:Reopen", &patient.id]);
+    assert_eq!(
+        town.ok::<Value>(&patient.identity, &["records:Get", &record, "PATRQT"])["hidden"],
+        true
+    );
+    assert!(log(&mut town, &patient).iter().any(Entry::is_of_list));
+
+    let _: Value = town.ok(&officer.identity, &["office:Close", &terms(&patient, None)]);
+    town.refused(&officer.identity, &["office:Close", &terms(&patient, Some(&kept))], "CR-CC-050");
+}

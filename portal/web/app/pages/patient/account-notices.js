@@ -18,14 +18,18 @@ export async function accountNotices(me) {
       callout(
         "danger",
         h(
-          "p",
-          {},
-          t(
-            "Your hospital started an account recovery on {moment}. From 72 hours after that, a new key can replace yours. If you did not ask for this, stop it now.",
-            { moment: moment(recovery.started) },
+          "div",
+          { class: "stack" },
+          h(
+            "p",
+            {},
+            t(
+              "Your hospital started an account recovery on {moment}. From 72 hours after that, a new key can replace yours. If you did not ask for this, stop it now.",
+              { moment: moment(recovery.started) },
+            ),
           ),
+          actions(button(t("Stop the recovery"), stop, { main: true })),
         ),
-        actions(button(t("Stop the recovery"), stop, { main: true })),
       ),
     account?.duplicateOf &&
       callout(

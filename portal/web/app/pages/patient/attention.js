@@ -18,6 +18,7 @@ import { go } from "../../shell.js";
 import { apart, day, moment, t } from "../../texts.js";
 import { nextVisit } from "../../visit.js";
 import { ROLES, said } from "../../words.js";
+import { accountNotices } from "./account-notices.js";
 
 /** @import { Child } from "../../dom.js" */
 /** @import { Health } from "../../health/load.js" */
@@ -31,6 +32,7 @@ const CRITICAL_SECONDS = 30 * 86_400;
 
 /** @type {[string, (health: Health) => Promise<HTMLElement[] | HTMLElement | false | undefined>][]} */
 const PARTS = [
+  [t("Account"), async ({ me }) => (await accountNotices(me)).flatMap((it) => (it ? h("li", {}, it) : []))],
   [t("Results"), results],
   [
     t("Access requests"),

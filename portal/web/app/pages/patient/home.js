@@ -17,10 +17,6 @@ export async function page(me) {
   return {
     title: name ? t("Hello, {name}", { name }) : t("Home"),
     content: [
-      deferred(
-        import("./account-notices.js").then(({ accountNotices }) => accountNotices(me)),
-        "",
-      ),
       h(
         "nav",
         { "aria-label": t("Topics") },

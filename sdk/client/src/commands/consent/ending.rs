@@ -115,12 +115,22 @@ pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
     Ok(())
 }
 
-/// Says what comes back, if a new permit has lifted the ending of its grantee's access.
+/// Says what comes back, if a new permit has lifted the ending of its grantee's access, and which denials stay.
 pub(in crate::commands) async fn note_if_lifted(me: &Acting, ward: Option<&Id>, permit: &Grant) {
-    let grants = grants_on(me, ward).await;
     // The permit is in force, so a list that cannot be read does not fail the command.
-    if grants.is_ok_and(|grants| grants.iter().any(|it| it.was_lifted_by(permit))) {
-        me.output.warning(LIFTED);
+    for other in grants_on(me, ward).await.unwrap_or_default() {
+        let holds = other.revoked.is_none() && permit.created < other.until;
+        if other.was_lifted_by(permit) {
+            me.output.warning(LIFTED);
+        } else if holds
+            && (other.effect, permit.effect) == (Effect::Deny, Effect::Permit)
+            && other.grantee == permit.grantee
+        {
+            me.output.warning(&format!(
+                "denial {} overrides this grant where both apply, until it is revoked",
+                other.id
+            ));
+        }
     }
 }
 

@@ -76,13 +76,21 @@ pub(super) async fn reopen(me: &Acting, step: OfPatient) -> Outcome<()> {
     let patient = me.id_of(&step.patient)?;
     let before = me.ask(async |it| it.call(calls::office::account(&patient)).await).await?;
     me.change(async |it| it.reopen_account(&patient).await).await?;
-    account(me, step).await?;
-    me.note(match before.closure {
-        None if !before.duplicates.is_empty() => "nothing was changed. To undo a link, name the duplicate account",
+    let done = match &before.closure {
+        None if !before.duplicates.is_empty() => {
+            "nothing was changed. To undo a link, name the duplicate account"
+        }
         None => "nothing was changed, because the account was not closed",
         Some(it) if it.approved_by.is_none() => "the proposal is withdrawn",
-        Some(_) if before.deceased => "the representatives' access has ended. Earlier grants and guardianships must be set up again",
-        Some(_) => "records that were added during the link stay in the other account. Earlier grants and guardianships must be set up again",
+        Some(_) if before.deceased => {
+            "the recorded death is undone, and the representatives' access has ended. Earlier grants and guardianships must be set up again"
+        }
+        Some(_) => {
+            "the link is undone. Check what was added, changed, retitled or erased during it. Earlier grants and guardianships must be set up again"
+        }
+    };
+    me.output.result(&json!({"schema": "carecord.reopened/v1", "closure": before.closure}), || {
+        done.to_owned()
     });
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use carecord_health::error::DUPLICATE;
 use carecord_health::ids::{Commitment, Id};
 use carecord_health::model::Record;
 use carecord_health::office::{Office, Officer};
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 use crate::commands::acting::{Acting, Nothing};
 use crate::commands::emergency::warn_of_pending;
 use crate::commands::record::cards;
-use crate::error::{Failure, Missing, Outcome};
+use crate::error::{Exit, Failure, Missing, Outcome};
 
 pub(super) const GAINING_CUSTODY: &str = "a record gains custody when its patient next lists their records or runs `carecord key rewrap`";
 
@@ -31,6 +32,21 @@ pub(super) async fn filed(
 ) -> Outcome<Vec<FiledRecord>> {
     let page = |after: &str, limit| calls::office::records(patient, after, limit, order);
     let mut all = me.ask(async |it| it.all_pages(page).await).await?;
+    // Only the patient's own hospital may ask this.
+    if all.iter().all(|it| it.withdrawn)
+        && let Ok(account) = me.person.call(calls::office::account(patient)).await
+        && let Some(kept) = account.duplicate_of
+    {
+        let cause = format!(
+            "this account is a duplicate, and its records belong to {}",
+            me.session.names().of(&kept)
+        );
+        if all.is_empty() {
+            return Err(Failure::foreign(DUPLICATE.id, Exit::Denied, cause)
+                .hint("name that account instead"));
+        }
+        me.output.warning(&cause);
+    }
     all.sort_by_key(|it| it.record.created);
     Ok(all)
 }

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use carecord_health::error::STATE;
+use carecord_health::error::{STATE, TAKEN};
 use carecord_health::governance::{Jurisdiction, NewRetentionPolicy, RecordKind, Seat};
 use carecord_health::ids::{Id, MspId};
 use carecord_sdk::health::calls::governance;
@@ -40,8 +40,8 @@ pub(super) async fn set(me: &Acting, step: Policy) -> Outcome<()> {
     let org = org.ok_or_else(|| {
         Failure::new(Code::Argument, "the hospital's MSP id cannot be used on the ledger")
     })?;
-    // Both registrars must name the same two motions, so the ids follow from the terms and the file.
-    let terms = format!("{org} {jurisdiction} {} {years} {minors_until}", kind.as_str());
+    // Both registrars must name the same two motions, so the ids follow from the file. The ledger refuses other terms under them.
+    let terms = format!("{org} {}", kind.as_str());
     let hash = evidence::commitment(terms.as_bytes(), &evidence::read(&evidence)?);
     let [first, id] =
         [0, 32].map(|at| Id::new(&hash.as_str()[at..at + 32]).expect("32 hex digits"));
@@ -49,16 +49,24 @@ pub(super) async fn set(me: &Acting, step: Policy) -> Outcome<()> {
     let policy =
         NewRetentionPolicy { id, jurisdiction, kind, years, minors_until_age: minors_until };
     match me.change(async |it| it.call(governance::set_seat(&seat)).await).await {
-        Err(failure) if !failure.is(STATE) => return Err(failure),
+        Err(failure) if !failure.is(STATE) => return Err(explained(failure)),
         _ => {}
     }
     let motion =
         me.change(async |it| it.call(governance::set_retention_policy(&policy)).await).await;
-    let repeated =
-        "if the first signature is older than 7 days, both registrars begin again with a new file";
-    if !motion.map_err(|it| if it.is(STATE) { it.hint(repeated) } else { it })?.done {
+    if !motion.map_err(explained)?.done {
         return Err(super::awaiting("a registrar of another organisation"));
     }
     me.show("policy", &policy);
     Ok(())
+}
+
+fn explained(failure: Failure) -> Failure {
+    if failure.is(TAKEN) {
+        failure.hint("other terms were signed with this file. Use the same ones, or both begin again with a new file")
+    } else if failure.is(STATE) {
+        failure.hint("if the first signature is older than 7 days, both registrars begin again with a new file")
+    } else {
+        failure
+    }
 }

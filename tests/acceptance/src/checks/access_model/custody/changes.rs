@@ -35,6 +35,7 @@ impl Model {
             authors: vec![by],
             status: Status::Active,
             is_hidden: false,
+            was_hidden_before_link: false,
             holders: Vec::new(),
             is_hold_confirmed: false,
             asked: BTreeSet::new(),
@@ -103,6 +104,7 @@ impl Model {
             .filter(|it| it.owner == DUPLICATE && it.status < Status::Withdrawn)
         {
             (record.owner, record.is_from_duplicate) = (KEPT, true);
+            record.was_hidden_before_link = record.is_hidden;
         }
     }
 
@@ -116,6 +118,7 @@ impl Model {
             self.records.iter_mut().filter(|it| number == DUPLICATE && it.is_from_duplicate)
         {
             (record.owner, record.is_from_duplicate) = (DUPLICATE, false);
+            record.is_hidden = record.was_hidden_before_link;
         }
     }
 

@@ -86,6 +86,7 @@ pub(super) struct Record {
     pub(super) authors: Vec<Who>,
     pub(super) status: Status,
     pub(super) is_hidden: bool,
+    pub(super) was_hidden_before_link: bool,
     pub(super) holders: Vec<Who>,
     pub(super) is_hold_confirmed: bool,
     /// The channels on which the first officer has asked for its withdrawal.
@@ -182,7 +183,8 @@ impl Model {
                     && self.may_write(by, record.owner)
                     && (is_owner || !record.is_hidden)
             }
-            OnRecord::Hide | OnRecord::Unhide | OnRecord::Retract => is_owner,
+            OnRecord::Hide | OnRecord::Unhide => is_owner,
+            OnRecord::Retract => is_owner && !record.is_from_duplicate,
             OnRecord::Erase => is_owner && is_free && !record.is_retained(),
             OnRecord::Withdraw => {
                 let is_second = matches!(by, Who::Officer(_, 1))
