@@ -89,7 +89,12 @@ fn check_row(
     (key, value): (&str, &Bytes),
     batch: &BTreeMap<String, Bytes>,
 ) -> Result<(), ContractError> {
-    let owner = guard::owner(context.stub(), key, value, batch)?;
+    // The batch comes first: a record that an earlier move left here may name a linked account.
+    // Each row of the batch is checked against the row that it replaces.
+    let owner = tables::owner(key, value, &mut |parent| match batch.get(parent) {
+        Some(imported) if !imported.is_empty() => Ok(Some(imported.clone())),
+        _ => context.stub().peek_state(parent),
+    })?;
     if split(key).is_err() || key.contains(char::MAX) || owner.as_ref() != Some(patient) {
         return Err(codes::VALUE.because("a row does not belong to the patient").at("/rows"));
     }
