@@ -221,7 +221,9 @@ impl Person {
         let me = &*self.at(&record.owner).await?;
         let key = DataKey::random()?;
         let binding = Binding { record_id: record.id.as_str(), version: record.version + 1 };
-        let vault = me.vault(me.first_vault(record))?;
+        // The caller may have read `record` before the patient moved, so the channel decides.
+        let org = if me.is_on_home_channel() { me.primary()? } else { record.org.as_str() };
+        let vault = me.vault(&MspId::new(org).ok_or(Error::Answer("own MSP id"))?)?;
         let (sent, commitment) = Source::Bytes(content).store(&vault, &key, binding).await?;
         let new = NewVersion {
             id: record.id.clone(),
