@@ -258,7 +258,7 @@ fn permits(grant: &Entry) -> bool {
 /// Says that a reader cannot open a record although they may.
 pub(super) fn left_out(record: &Id) -> String {
     format!(
-        "record {record} was left out: you have no key to it; its author runs `carecord key rewrap`, or retracts it"
+        "record {record} was left out: you have no key to it; its author runs `carecord key rewrap`, or the records office runs `carecord office restore`"
     )
 }
 
