@@ -3,10 +3,11 @@
 import { grouped } from "../../../sdk/javascript/src/health/chart.js";
 import { titleOf } from "./chart.js";
 import { h } from "./dom.js";
+import { isKeyPassing, isUnjustified, stepOf } from "./entry-kinds.js";
 import { actions, empty, onDemand, rows, tag } from "./parts.js";
 import { all } from "./sdk.js";
 import { apart, day, isoDay, t } from "./texts.js";
-import { isKeyPassing, isUnjustified, purposeOf, stepOf, trailRow } from "./trail.js";
+import { purposeOf, trailRow } from "./trail.js";
 
 /** @import { Entry } from "./model.js" */
 /** @import { Listed } from "./sdk.js" */

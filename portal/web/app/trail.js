@@ -1,23 +1,14 @@
 // A line of the trail, as a sentence.
 
+import { isKeyPassing, isUnjustified, stepOf } from "./entry-kinds.js";
 import { link, row, tag } from "./parts.js";
-import { isOffice, textOf, unhex } from "./sdk.js";
+import { isOffice } from "./sdk.js";
 import { moment, t } from "./texts.js";
 import { stepSentences } from "./trail-steps.js";
 import { PURPOSES, said } from "./words.js";
 
 /** @import { Entry } from "./model.js" */
 /** @import { Session } from "./session.js" */
-
-/** The decision of a review is its verdict on the emergency access. @param {Entry} entry */
-export const isUnjustified = ({ act, decision }) => act === "review" && decision === "deny";
-
-/** Every reading has a purpose. @param {Entry} entry */
-export const isKeyPassing = ({ act, purpose }) => act === "open" && !purpose;
-
-/** What was done, if `act` has no word for it (decision 89). @param {Entry} entry */
-export const stepOf = ({ act, grants }) =>
-  act === "amend" && grants.length ? textOf(unhex(grants[0])).trim() : undefined;
 
 /** In a records officer's entry, the purpose stands for the ground of the request. @param {Entry} entry */
 export function purposeOf({ onBehalfOf, purpose }) {

@@ -1,13 +1,14 @@
 // Which insurers may read a patient's bills. This access does not include the chart.
 
 import { circlesOf, enterWith, ifEntered } from "../circles.js";
+import { isKeyPassing } from "../entry-kinds.js";
 import { button, choice, form } from "../forms.js";
 import { card, deferred, faint, folded, onDemand, row, rows } from "../parts.js";
 import { ended, inForce } from "../permissions.js";
 import { all } from "../sdk.js";
 import { go } from "../shell.js";
 import { day, t } from "../texts.js";
-import { isKeyPassing, trailRow } from "../trail.js";
+import { trailRow } from "../trail.js";
 
 /** @import { Grant } from "../model.js" */
 /** @import { Person } from "../sdk.js" */

@@ -1,7 +1,7 @@
 // Whether something new has arrived. It only lists: no record is opened, and nothing is written to the audit log.
 
+import { stepOf } from "../entry-kinds.js";
 import { all } from "../sdk.js";
-import { stepOf } from "../trail.js";
 
 /** @import { Session } from "../session.js" */
 
