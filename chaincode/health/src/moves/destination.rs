@@ -1,19 +1,17 @@
 //! The channel that a patient moves to. Imported rows stay hidden until `Finish` has compared them with the source.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use carecord_chaincode::{Context, ContractError, KeyValue, codes, key::split};
 
 use super::{
-    guard,
+    guard, leftovers,
     model::{Mark, PatientMove, PatientState, Stage, StateRow},
     registry, source, tables, walk,
 };
 use crate::{
-    audit,
-    closure::AccountLinks,
-    error,
+    audit, error,
     home::on_main,
     homes::{model::hashes_key, unconfirmed},
     ids::{Commitment, Id},
@@ -65,13 +63,17 @@ pub(super) fn import(
         return Err(not_open());
     }
     let rows = BTreeMap::from_iter(rows.into_iter().map(|it| (it.key, Bytes::from(it.value))));
+    let freed = leftovers::remove(context, &id, &rows)?;
     for (key, value) in &rows {
         let index = imported_key(&id, key);
         if value.is_empty() && context.bytes(&index)?.is_some() {
-            context.delete(key)?;
+            // Since an abandoned move imported the row, it may have become another patient's.
+            if stored_owner(context, key, &rows)?.is_none_or(|it| it == id) {
+                context.delete(key)?;
+            }
             context.delete(&index)?;
         } else if !value.is_empty() {
-            check_row(context, &id, (key, value), &rows)?;
+            check_row(context, &id, (key, value), &rows, &freed)?;
             context.put_bytes(key, value.clone())?;
             context.put_bytes(&index, MARK)?;
             if tables::needs_hospital(key) {
@@ -82,52 +84,42 @@ pub(super) fn import(
     Ok(())
 }
 
-/// A row must be the patient's, and must not replace anybody else's.
+fn stored_owner(
+    context: &mut Context<'_>,
+    key: &str,
+    batch: &BTreeMap<String, Bytes>,
+) -> Result<Option<Id>, ContractError> {
+    let Some(stored) = context.bytes(key)? else { return Ok(None) };
+    Ok(guard::owner(context.stub(), key, &stored, batch)?)
+}
+
+/// A row must be the patient's, and must not replace anybody else's. This transaction has deleted the rows in `freed`.
 fn check_row(
     context: &mut Context<'_>,
     patient: &Id,
     (key, value): (&str, &Bytes),
     batch: &BTreeMap<String, Bytes>,
+    freed: &BTreeSet<String>,
 ) -> Result<(), ContractError> {
-    // The batch comes first: a record that an earlier move left here may name a linked account.
-    // Each row of the batch is checked against the row that it replaces.
     let owner = tables::owner(key, value, &mut |parent| match batch.get(parent) {
         Some(imported) if !imported.is_empty() => Ok(Some(imported.clone())),
+        _ if freed.contains(parent) => Ok(None),
         _ => context.stub().peek_state(parent),
     })?;
     if split(key).is_err() || key.contains(char::MAX) || owner.as_ref() != Some(patient) {
         return Err(codes::VALUE.because("a row does not belong to the patient").at("/rows"));
     }
-    let Some(stored) = context.bytes(key)? else { return Ok(()) };
-    match guard::owner(context.stub(), key, &stored, batch)? {
+    if context.bytes(key)?.is_none() || freed.contains(key) {
+        return Ok(());
+    }
+    match stored_owner(context, key, batch)? {
         Some(owner) if owner == *patient => Ok(()),
-        Some(other)
-            if guard::is_away(context.stub(), &other)?
-                && (tables::is_reusable(key) || are_linked(context, [patient, &other], batch)?) =>
-        {
+        Some(other) if tables::is_reusable(key) && guard::is_away(context.stub(), &other)? => {
             Ok(())
         }
         _ => Err(error::TAKEN
             .because(format!("an id of table {} is in use on this channel", tables::table(key)))),
     }
-}
-
-/// Whether records have gone from one of these accounts to the other. The copy that a move left here can name the wrong one.
-fn are_linked(
-    context: &mut Context<'_>,
-    [one, other]: [&Id; 2],
-    batch: &BTreeMap<String, Bytes>,
-) -> Result<bool, ContractError> {
-    for (kept, duplicate) in [(one, other), (other, one)] {
-        let key = AccountLinks::key(kept);
-        let row = batch.get(&key).cloned().or(context.bytes(&key)?).unwrap_or_default();
-        if serde_json::from_slice::<AccountLinks>(&row)
-            .is_ok_and(|it| it.duplicates.contains(duplicate))
-        {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }
 
 /// `Accept(patientId, round, digest)`: idempotent.

@@ -13,6 +13,7 @@
 mod destination;
 mod finish;
 pub(crate) mod guard;
+mod leftovers;
 pub(crate) mod model;
 mod registry;
 mod source;

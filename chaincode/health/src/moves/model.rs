@@ -168,9 +168,11 @@ impl Mark {
 
     /// Whether other peers may already have committed the move's last step.
     pub(super) fn is_arriving(&self, latest: Option<&PatientMove>, now: i64) -> bool {
-        self.stage == Stage::Accepted
-            && now < self.at.saturating_add(ARRIVAL_SECONDS)
-            && self.is_current(latest)
+        self.awaits_finish(latest) && now < self.at.saturating_add(ARRIVAL_SECONDS)
+    }
+
+    pub(super) fn awaits_finish(&self, latest: Option<&PatientMove>) -> bool {
+        self.stage == Stage::Accepted && self.is_current(latest)
     }
 
     /// A peer that is behind on the main channel assumes that the mark's round goes on.

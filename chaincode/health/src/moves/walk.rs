@@ -118,6 +118,23 @@ pub(super) fn rows(
     let mut queue = VecDeque::from(ROOTS.map(|table| prefix(table, &[patient.as_str()])));
     queue.push_back(prefix("trail", &["p", patient.as_str()]));
     queue.extend(studies.iter().map(|study| prefix("studydata", &[study])));
+    reachable(stub, patient, queue)
+}
+
+/// A record's row, and those that depend on it.
+pub(super) fn of_record(
+    stub: &mut dyn Stub,
+    owner: &Id,
+    record: &Id,
+) -> Result<Vec<KeyValue>, ContractError> {
+    reachable(stub, owner, [key("record", &[record.as_str()])].into())
+}
+
+fn reachable(
+    stub: &mut dyn Stub,
+    patient: &Id,
+    mut queue: VecDeque<Option<Lookup>>,
+) -> Result<Vec<KeyValue>, ContractError> {
     let (mut seen, mut rows) = (BTreeSet::new(), Vec::new());
     while let Some(lookup) = queue.pop_front() {
         let found = match lookup.filter(|it| seen.insert(it.clone())) {

@@ -1,5 +1,6 @@
 //! A patient moves between the main channel and the homes of hospitals A and B.
 
+mod linked;
 mod two_parties;
 
 use std::collections::BTreeMap;
@@ -101,7 +102,11 @@ impl World {
         alter(&mut state.rows);
         let town = self.on(&it.destination);
         assert!(town.ok::<bool>(by, &["moves:Prepare", id]));
-        town.ok::<()>(by, &["moves:Import", id, &json!(state.rows).to_string()]);
+        let mut earlier = town.ok::<PatientState>(by, &["moves:Imported", id]).rows;
+        earlier.iter_mut().for_each(|it| it.value.clear());
+        for rows in [&earlier, &state.rows] {
+            town.ok::<()>(by, &["moves:Import", id, &json!(rows).to_string()]);
+        }
         let imported: PatientState = town.ok(by, &["moves:Imported", id]);
         town.ok::<()>(by, &["moves:Accept", id, &round.to_string(), imported.digest.as_str()]);
         [state, imported].map(|it| it.digest.to_string())

@@ -1,6 +1,6 @@
 //! The rules of custody that depend on time or on a dishonest caller. `network/tests/it/office.rs` runs the whole path.
 
-mod closure;
+pub(crate) mod closure;
 
 use carecord_chaincode::{
     serde_json::{Value, json},
@@ -27,7 +27,7 @@ fn hospital() -> MspId {
     MspId::new("HospitalAMSP").unwrap()
 }
 
-fn officers(town: &mut Town) -> [Person; 2] {
+pub(crate) fn officers(town: &mut Town) -> [Person; 2] {
     [(); 2].map(|()| {
         let officer = register(&mut town.ledger, &town.admin_a, "auditor", KeyKind::P256);
         for admin in [town.admin_a.clone(), town.admin_a.clone(), town.admin_b.clone()] {

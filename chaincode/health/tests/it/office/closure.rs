@@ -12,12 +12,12 @@ use carecord_health::{
 
 use super::*;
 
-fn terms(patient: &Person, kept: Option<&Person>) -> String {
+pub(crate) fn terms(patient: &Person, kept: Option<&Person>) -> String {
     json!({"patient": patient.id, "duplicateOf": kept.map(|it| &it.id), "evidence": "a".repeat(64)})
         .to_string()
 }
 
-fn twin(town: &mut Town) -> Person {
+pub(crate) fn twin(town: &mut Town) -> Person {
     register(&mut town.ledger, &town.admin_a, "patient", KeyKind::P256)
 }
 
