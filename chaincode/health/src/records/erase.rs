@@ -5,6 +5,7 @@
 //! see the tombstone ([`crate::access::is_erased`]) and delete contents, wraps and shares.
 
 use carecord_chaincode::{Context, ContractError};
+use x509_parser::time::ASN1Time;
 
 use super::{add::change, derived, retention, withdraw};
 use crate::{
@@ -76,8 +77,11 @@ fn refuse_while_kept(context: &mut Context<'_>, record: &Record) -> Result<(), C
     }
     match kept.until {
         Some(until) => {
-            let reason = format!("the law keeps the record until {until} (seconds since 1970)");
-            Err(error::RETAINED.because(reason))
+            let end = ASN1Time::from_timestamp(until).map_or_else(
+                |_| "further notice".to_owned(),
+                |it| it.to_datetime().date().to_string(),
+            );
+            Err(error::RETAINED.because(format!("the law keeps the record until {end}")))
         }
         None => Ok(()),
     }

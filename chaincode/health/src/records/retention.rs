@@ -10,17 +10,16 @@ use carecord_chaincode::{Context, ContractError, codes, json_object, serde_json}
 use super::holds::{self, LegalHold};
 use crate::{
     audit::{self, Step},
-    closure,
     common_events::RECORD_KEPT,
     error,
     governance::{self, RecordKind, RetentionPolicy},
     ids::Id,
-    model::{Record, Version},
+    model::{Record, Subject, Version},
     office, person, policy,
     record_limits::VERSIONS_MAX,
     records::add::change,
     research,
-    state_keys::records as keys,
+    state_keys::{identity, records as keys},
 };
 
 json_object! {
@@ -129,12 +128,15 @@ fn duty(
     record: &Record,
     kind: RecordKind,
 ) -> Result<Option<(i64, RetentionPolicy)>, ContractError> {
-    let versions = versions(context, &record.id)?;
-    let duplicate = closure::former_owner(context, &record.owner, &record.id)?;
-    let theirs = versions
-        .iter()
-        .filter(|it| it.author != record.owner && Some(&it.author) != duplicate.as_ref());
-    let Some(entered) = theirs.map(|version| version.at).max() else { return Ok(None) };
+    let mut entered = None;
+    for version in versions(context, &record.id)?.iter().filter(|it| it.author != record.owner) {
+        // A role never changes, so it need not be in the read set.
+        let author: Option<Subject> = context.peek(&identity::subject(&version.author))?;
+        if author.is_none_or(|it| office::custodian(&it).is_some()) {
+            entered = entered.max(Some(version.at));
+        }
+    }
+    let Some(entered) = entered else { return Ok(None) };
     let law = governance::for_record(context, &record.org, kind, entered)?;
     Ok(law.map(|law| (entered, law)))
 }

@@ -195,6 +195,16 @@ fn only_the_patient_erases_and_the_others_cannot_tell_that_there_is_a_record() {
 }
 
 #[test]
+fn the_law_does_not_keep_what_another_patient_wrote() {
+    let mut house = House::new();
+    house.law("clinical", 10, 0);
+    let guardian = house.town.other_patient.clone();
+    crate::town::appoint(&mut house.town, &guardian, &house.patient);
+    let record = crate::town::add_record(&mut house.town, &guardian, &house.patient.id);
+    assert_eq!(house.erase(&record).status, RecordStatus::Erased);
+}
+
+#[test]
 fn the_law_keeps_what_others_wrote_from_the_latest_entry_on() {
     let mut house = House::new();
     house.law("clinical", 10, 0);
