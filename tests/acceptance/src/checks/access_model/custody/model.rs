@@ -142,6 +142,11 @@ impl Model {
         who != Who::Patient(KEPT) || !self.accounts[KEPT].is_closed
     }
 
+    /// Only the patient's own channel learns of a death. Another one refuses and logs them like any stranger.
+    pub(super) fn is_known_dead(&self, who: Who, at_account: usize) -> bool {
+        !self.is_alive(who) && self.accounts[at_account].place == self.accounts[KEPT].place
+    }
+
     pub(super) fn has_guardian(&self) -> bool {
         self.guardianship == Some(OnAccount::AcceptGuardian)
     }

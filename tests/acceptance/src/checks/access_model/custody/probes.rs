@@ -53,7 +53,7 @@ impl History<'_> {
             {
                 return Err(Stop::Differs(Kind::Lockout, format!("{what} gives another content")));
             }
-            if self.model.is_alive(who) && record.status != Status::Erased {
+            if !self.model.is_known_dead(who, record.owner) && record.status != Status::Erased {
                 self.model.log_record(number, "open", who, is_allowed);
             }
             self.done.push("readings".to_owned());
