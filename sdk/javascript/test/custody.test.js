@@ -51,3 +51,15 @@ test("earlier and later records gain custody, and keep it when the patient hides
   for (const [text, { id }] of Object.entries({ earlier, later }))
     assert.equal(readFileSync(`${net.dir}/out/${id}-v1.txt`, "utf8"), text);
 });
+
+test("a permit says whether it has lifted a block", async () => {
+  const terms = {
+    grantee: { subject: doctor.id },
+    verbs: ["read"],
+    purposes: ["TREAT"],
+    until: Math.floor(Date.now() / 1000) + 3600,
+  };
+  assert.equal((await alice.consent.give(terms)).liftedBlock, false);
+  await alice.consent.endAccess(doctor.id);
+  assert.equal((await alice.consent.give(terms)).liftedBlock, true);
+});

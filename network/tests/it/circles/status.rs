@@ -136,3 +136,17 @@ fn a_peer_that_reaches_no_orderer_after_its_start_refuses_calls_in_its_circles()
     network.run("network up --detach");
     soon(&network, &who_am_i);
 }
+
+#[test]
+fn a_grant_in_a_circle_says_that_it_lifts_a_block() {
+    let network = insured("", "");
+    let warns = || {
+        let grant = "consent grant --to insurer-clerk --purpose HPAYMT --as alice".split(' ');
+        let output = network.program(crate::support::binary()).args(grant).output().unwrap();
+        assert!(output.status.success());
+        String::from_utf8_lossy(&output.stderr).contains("this grant lifts")
+    };
+    assert!(!warns());
+    network.run("consent revoke --from insurer-clerk --as alice");
+    assert!(warns());
+}

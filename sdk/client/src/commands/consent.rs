@@ -193,7 +193,7 @@ async fn grant(me: &Acting, what: &What, found: Found) -> Outcome<()> {
         format!("grant {id} lets {to} read for {days} days, for {}", purposes.join(", "))
     });
     keyless.iter().for_each(|record| output.note(&left_out(record)));
-    ending::note_if_lifted(&there, None, &grant).await;
+    ending::note_if_lifted(me, &there, None, &grant).await;
     Ok(())
 }
 

@@ -213,7 +213,7 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
     };
     let reader = me.at_home(&me.id_of(&step.to)?).await?;
     let purpose = step.purpose.granted_to(reader.role)?;
-    let me = &place_of_grant(me, &ward, &reader).await?;
+    let (outside, me) = (me, &place_of_grant(me, &ward, &reader).await?);
     let new = NewGrant {
         id,
         effect: None,
@@ -233,7 +233,7 @@ async fn grant(me: &Acting, step: Granted) -> Outcome<()> {
     match me.change(async |person| person.grant_for(&ward, &new).await).await? {
         Some(grant) => {
             me.show("grant", &grant);
-            ending::note_if_lifted(me, Some(&ward), &grant).await;
+            ending::note_if_lifted(outside, me, Some(&ward), &grant).await;
         }
         None => {
             me.show("agreement", &new);

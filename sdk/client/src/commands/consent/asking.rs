@@ -87,11 +87,11 @@ pub(super) async fn requests(me: &Acting, _: Nothing) -> Outcome<()> {
 }
 
 pub(super) async fn approve(me: &Acting, thing: Thing) -> Outcome<()> {
-    let (me, asked) = asked(me, &thing).await?;
-    me.enter(me.own_id()).await?;
-    let grant = me.change(async |person| person.approve_request(&asked.id).await).await?;
+    let (there, asked) = asked(me, &thing).await?;
+    there.enter(me.own_id()).await?;
+    let grant = there.change(async |person| person.approve_request(&asked.id).await).await?;
     me.show("grant", &grant);
-    super::ending::note_if_lifted(&me, None, &grant).await;
+    super::ending::note_if_lifted(me, &there, None, &grant).await;
     Ok(())
 }
 

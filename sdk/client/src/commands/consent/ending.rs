@@ -24,6 +24,8 @@ use crate::error::{Failure, Missing, Outcome};
 const LIFTED: &str = "this person's access had been ended, and this grant lifts that. Grants to their organisation or group \
     apply to them again. A practitioner of the patient's hospital can add and retract records again. \
     This outlasts the grant: to undo it, revoke with `--from PERSON`";
+const LIFTED_FOR_CLAIMS: &str = "this person is blocked, and this grant lifts the block for claims. \
+    This outlasts the grant: to undo it, revoke with `--from PERSON`";
 const SECOND_GUARDIAN: &str =
     "nothing has ended yet: a second guardian has to run the same command within a week";
 
@@ -116,9 +118,24 @@ pub(super) async fn revoke_for(me: &Acting, step: RevokedFor) -> Outcome<()> {
 }
 
 /// Says what comes back, if a new permit has lifted the ending of its grantee's access, and which denials stay.
-pub(in crate::commands) async fn note_if_lifted(me: &Acting, ward: Option<&Id>, permit: &Grant) {
+///
+/// `there` is the caller on the permit's channel.
+pub(in crate::commands) async fn note_if_lifted(
+    me: &Acting,
+    there: &Acting,
+    ward: Option<&Id>,
+    permit: &Grant,
+) {
     // The permit is in force, so a list that cannot be read does not fail the command.
-    for other in grants_on(me, ward).await.unwrap_or_default() {
+    if there.is_in_circle() {
+        let outside = grants_on(me, ward).await.unwrap_or_default();
+        let mut lasting =
+            outside.iter().filter(|it| it.revoked.is_none() && permit.created < it.until);
+        if lasting.any(|it| super::is_lifted_in_a_circle(it, std::slice::from_ref(permit))) {
+            me.output.warning(LIFTED_FOR_CLAIMS);
+        }
+    }
+    for other in grants_on(there, ward).await.unwrap_or_default() {
         let holds = other.revoked.is_none() && permit.created < other.until;
         if other.was_lifted_by(permit) {
             me.output.warning(LIFTED);

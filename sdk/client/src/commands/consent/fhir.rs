@@ -75,7 +75,7 @@ pub(super) async fn import(me: &Acting, step: Import) -> Outcome<()> {
             None if step.dry_run => grant,
             None => {
                 let grant = me.change(async |person| person.permit(&new).await).await?;
-                super::ending::note_if_lifted(me, None, &grant).await;
+                super::ending::note_if_lifted(me, me, None, &grant).await;
                 grant
             }
         };
