@@ -15,7 +15,7 @@ use crate::{
 };
 
 json_object! {
-    /// The state of a patient's account. Only the hospital's records officers get the last four fields.
+    /// The state of a patient's account. Only the hospital's records officers get the last four fields, but the patient gets `closure`.
     pub struct PatientAccount {
         /// Whether the patient's death is recorded.
         pub deceased: bool,
@@ -49,7 +49,7 @@ pub(super) fn get(context: &mut Context<'_>, id: Id) -> Result<PatientAccount, C
             .as_ref()
             .is_some_and(|it| it.registration.seq == links.key_number),
         duplicates: Vec::new(),
-        closure: None,
+        closure: closure.clone().filter(|_| caller.id == id),
         guardians: Vec::new(),
         recovery_contacts: Vec::new(),
     };

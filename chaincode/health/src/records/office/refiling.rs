@@ -79,6 +79,7 @@ pub(super) fn note_receiver(
     receiver: &Subject,
     duplicate: Option<&Id>,
 ) -> Result<(), ContractError> {
+    super::requests::end_all(context, &receiver.id)?;
     let (key, mut links) =
         (AccountLinks::key(&receiver.id), AccountLinks::of(context, &receiver.id)?);
     links.duplicates.extend(duplicate.cloned());

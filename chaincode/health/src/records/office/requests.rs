@@ -13,8 +13,9 @@ use crate::{
         self, CUSTODY_ACCESS, CustodyAccess, Ground, NAMED_RECORDS_MAX, NewOfficeRequest,
         OfficeRequest,
     },
-    person, policy,
+    page, person, policy,
     state_keys::records as keys,
+    store::build,
     vocabulary::Role,
 };
 
@@ -83,6 +84,16 @@ pub(super) fn open(
     log(context, &officer, Act::Open, &id, &terms)?;
     let access = CustodyAccess { request, reader: officer.key_hash, record, versions, at };
     context.event(CUSTODY_ACCESS, &access).map(|()| access)
+}
+
+/// Ends every hospital's requests for a patient who receives another account's records. Nobody has signed for those.
+pub(super) fn end_all(context: &mut Context<'_>, patient: &Id) -> Result<(), ContractError> {
+    for attributes in page::whole(context, "officerequest", &[patient.as_str()])? {
+        if let [org, id] = attributes.as_slice() {
+            context.delete(&build("officerequest", &[patient.as_str(), org, id]))?;
+        }
+    }
+    Ok(())
 }
 
 /// Uses up the caller's request to correct this record. Returns whether there was one.

@@ -232,3 +232,21 @@ fn the_wrong_person_neither_unhides_nor_retracts_for_good_and_a_duplicate_is_no_
     let _: Value = town.ok(&officer.identity, &["office:Close", &terms(&patient, None)]);
     town.refused(&officer.identity, &["office:Close", &terms(&patient, Some(&kept))], "CR-CC-050");
 }
+
+#[test]
+fn a_request_does_not_cover_an_account_that_is_linked_later() {
+    let mut town = Town::new();
+    people!(town: patient, author);
+    let (both, kept) = (officers(&mut town), twin(&mut town));
+    let record = add_record(&mut town, &author, &patient.id);
+    let terms = json!({"patient": kept.id, "ground": "subject-access", "reason": "a".repeat(64), "records": []}).to_string();
+    let sign = |town: &mut Town| {
+        both.each_ref().map(|it| town.ok::<Value>(&it.identity, &["office:Sign", &terms]))
+    };
+    let [_, request] = sign(&mut town);
+    let open = ["office:Open", &record, request["id"].as_str().unwrap()];
+    link(&mut town, &both[0], &patient, &kept);
+    town.refused(&both[0].identity, &open, "CR-CC-030");
+    sign(&mut town);
+    let _: Value = town.ok(&both[0].identity, &open);
+}

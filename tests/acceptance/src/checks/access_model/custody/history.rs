@@ -140,6 +140,13 @@ impl<'a> History<'a> {
         } else {
             self.done.push("forbidden operations refused".to_owned());
         }
+        let is_linked = self.model.accounts[DUPLICATE].is_closed;
+        if is_linked != self.before.accounts[DUPLICATE].is_closed {
+            // The requests for the account that has received records end.
+            let receiver = if is_linked { KEPT } else { DUPLICATE };
+            let ended = (receiver, self.model.accounts[receiver].place);
+            self.requests.retain(|(_, account, place), _| (*account, *place) != ended);
+        }
         self.are_keys_due = matches!(
             operation,
             Operation::Account(
