@@ -3,7 +3,9 @@
 import { bigEndian, hex, joined, random } from "../bytes.js";
 import { openCard } from "../card.js";
 import { sha256 } from "../crypto/hash.js";
-import { CarecordError } from "../error.js";
+import { CarecordError, invalid } from "../error.js";
+import { jsonIn, object } from "../formats/json.js";
+import { decrypted, sealedOf } from "../health/contents.js";
 import { fromShares, needed, storeWraps, wrapsFor } from "../health/keepers.js";
 import { checkEndorsedKeepers, storeVersion } from "../health/storing.js";
 import { DATA_KEY_BYTES } from "../seal.js";
@@ -80,12 +82,20 @@ export async function restoreKeys(me, approved, id) {
 export async function correct(me, approved, id, content) {
   const [{ record, dataKey, card, byPatient }] = await openVersions(me, approved, id);
   if (!dataKey) return false;
+  if (!isFhir(content) && isFhir(await decrypted(dataKey, record, await sealedOf(me, record))))
+    throw invalid(
+      "the record is FHIR JSON and the correction is not, so its entries would disappear from the chart",
+      "sign a corrected FHIR file, or withdraw the record",
+    );
   const [readers, version] = [await me.agreed.consent.recipientsOf(id), record.version + 1];
   // On the office's version, a title that the patient set would pass for the hospital's.
   const draft = { dataKey: random(DATA_KEY_BYTES), content, card: byPatient ? undefined : card, readers };
   await storeVersion(me, { id, version }, draft, ["records:AddVersion", { version }]);
   return true;
 }
+
+/** @param {Bytes} content */
+const isFhir = (content) => typeof object(jsonIn(new TextDecoder().decode(content))).resourceType === "string";
 
 /** The author's metadata counts before the patient's. @param {Wrap[]} rows @param {Bytes} dataKey @param {Record} record */
 async function cardIn(rows, dataKey, record) {

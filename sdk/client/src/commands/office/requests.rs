@@ -183,6 +183,7 @@ pub(super) async fn correct(
             let cause = "the record is not in custody, so a correction would make its present text unreadable";
             return Err(Failure::foreign(NO_KEY, Exit::Denied, cause).hint(GAINING_CUSTODY));
         }
+        check_stays_structured(me, &current, &content).await?;
         // On the office's version, a title that the patient set would pass for the hospital's.
         let card = current.card.as_ref().filter(|_| !current.is_card_by_patient);
         let corrected =
@@ -192,6 +193,30 @@ pub(super) async fn correct(
             .result(&value, || format!("record {record} now has version {}", corrected.version));
     }
     Ok(())
+}
+
+/// A chart takes its allergies and medications from FHIR records. Another format would silently remove them.
+async fn check_stays_structured(
+    me: &Acting,
+    current: &CustodyVersion,
+    content: &[u8],
+) -> Outcome<()> {
+    if is_fhir(content) {
+        return Ok(());
+    }
+    let mut present = Vec::new();
+    me.person.read_in_custody(current, &mut present).await.map_err(|it| from_sdk(&it))?;
+    if !is_fhir(&present) {
+        return Ok(());
+    }
+    let cause = "the record is FHIR JSON and the correction is not, so its entries would disappear from the chart";
+    Err(Failure::new(Code::Argument, cause)
+        .hint("sign a corrected FHIR file, or withdraw the record"))
+}
+
+fn is_fhir(content: &[u8]) -> bool {
+    let json = content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(content);
+    serde_json::from_slice::<serde_json::Value>(json).is_ok_and(|it| it["resourceType"].is_string())
 }
 
 fn complete(missing: usize, what: &str) -> Outcome<()> {
