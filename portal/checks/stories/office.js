@@ -53,7 +53,7 @@ async function byTwo({ one, two }, patient, ...form) {
   return inFile(two, patient, ...form);
 }
 
-async function appointing({ one, two, registrar, witness, third, erin }) {
+async function appointing({ one, two, registrar, witness, third, erin, mother }) {
   await two.click("Records office");
   await two.sees("You are not a records officer");
   for (const it of [registrar, witness])
@@ -68,6 +68,13 @@ async function appointing({ one, two, registrar, witness, third, erin }) {
   await one.fill({ patient: "4711" });
   await one.click("Open");
   await one.sees("No account is linked to this record number");
+  await (await registrar.go("#/desk")).fill({ patient: mother.id });
+  await registrar.click("Find account");
+  await registrar.fill({ name: "Test Mother", birthDate: "1970-02-03", number: "4711", again: "4711", checked: true });
+  await registrar.click("Confirm account");
+  await one.click("Open");
+  await one.sees(mother.id, /^4711$/);
+  await one.click("Records office");
   await one.fill({ patient: erin.id });
   await one.click("Open");
   await one.sees("In custody");
@@ -79,6 +86,7 @@ async function holding({ one, witness, erin, note, run }) {
   await approving(witness, "legal hold", { patient: erin.id, evidence }, "Save the hold");
   await witness.sees("Records under a confirmed hold: 2.");
   await inFile(one, erin, "legal hold", { evidence, step: { label: "Release the hold" } }, "Save the hold");
+  await one.sees("until the other organisation releases them: 2.", "has released its part of the hold");
   await one.shot("office-file");
   await assert.rejects(erin.records.erase(note.id), { code: "CR-CC-053" });
   await run("office release erin --evidence second.txt --as registrar-insurer");
@@ -90,7 +98,7 @@ async function retaining({ one, registrar, erin, note, run }) {
   await approving(
     registrar,
     "retention policy",
-    { jurisdiction: "DE", kind, years: "30", evidence },
+    { org: { label: "HospitalA" }, jurisdiction: "DE", kind, years: "30", evidence },
     "Sign the policy",
   );
   await run(
@@ -113,7 +121,11 @@ async function linking(cast) {
   ];
   await share(twin, reader);
   await inFile(one, twin, "Link this duplicate", { kept: erin.id, evidence }, "Link the accounts");
+  const holder = await cast.stage.visitor("twin");
+  await holder.sees("has proposed to close this account");
   await approving(witness, "duplicate account", { patient: twin.id, kept: erin.id, evidence }, "Link the accounts");
+  await one.click("Withdraw the proposal");
+  await one.sees("has changed in the meantime", "This account is a duplicate");
   await byTwo(cast, erin, "Restore lost keys", { evidence }, "Sign the restoration");
   await two.sees("The keys were restored.");
   await clinician.go(`#/patient/${twin.id}`);
@@ -126,10 +138,14 @@ async function linking(cast) {
   await one.click("Reopen the account");
   await assert.rejects(read(reader, known), { code: "CR-VLT-031" });
   assert.equal(await read(twin, diary, "PATRQT"), "diary");
+  await holder.go("#/activity");
+  await holder.sees("The holder of a linked patient account");
+  await holder.page.close();
+  cast.allergy = known;
 }
 
 async function correcting(cast) {
-  const { erin, note, misfiled, reader, run } = cast;
+  const { two, erin, twin, allergy, note, misfiled, reader, run } = cast;
   await run("identity suspend surgeon --as registrar-a");
   await byTwo(
     cast,
@@ -139,6 +155,12 @@ async function correcting(cast) {
     "Sign the correction",
   );
   assert.equal(await read(reader, note), "right hip");
+  await byTwo(cast, twin, "Correct a record", { [allergy.id]: true, evidence }, "Sign the correction");
+  await two.sees("would disappear from the chart");
+  await assert.rejects(
+    run(`office correct twin --record ${allergy.id} --file second.txt --as third`),
+    /would disappear/,
+  );
   await byTwo(cast, erin, "Withdraw a misfiled record", { [misfiled.id]: true }, "Withdraw the record");
   await assert.rejects(read(erin, misfiled, "PATRQT"), { code: "CR-VLT-031" });
 }
@@ -182,7 +204,12 @@ async function recovering({ stage, erin, run }) {
   await assert.rejects(erin.contracts.identity.getRecovery(erin.id), { code: "CR-CC-030" });
   await patient.go("#/activity");
   await patient.unfold("Changes to your account");
-  await patient.sees("started an account recovery", "which lifted the block", "placed a legal hold");
+  await patient.sees(
+    "started an account recovery",
+    "which lifted the block",
+    "placed a legal hold",
+    "changed a record",
+  );
   await patient.page.close();
 }
 

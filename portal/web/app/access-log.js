@@ -5,9 +5,9 @@ import { titleOf } from "./chart.js";
 import { h } from "./dom.js";
 import { isKeyPassing, isUnjustified, stepOf } from "./entry-kinds.js";
 import { actions, empty, onDemand, rows, tag } from "./parts.js";
-import { all } from "./sdk.js";
+import { all, isOffice } from "./sdk.js";
 import { apart, day, isoDay, t } from "./texts.js";
-import { purposeOf, trailRow } from "./trail.js";
+import { actorName, purposeOf, trailRow } from "./trail.js";
 
 /** @import { Entry } from "./model.js" */
 /** @import { Listed } from "./sdk.js" */
@@ -37,16 +37,23 @@ export async function whoLooked(me, records, atOnce = 50) {
       t("No one else has looked at your records"),
       t("Every access appears here, including denied attempts."),
     );
-  const titles = new Map(records.map((it) => [it.id, titleOf(it)]));
+  const titles = titlesOf(records);
   const [pinned, others] = [true, false].map((is) => [...groups.values()].filter((it) => it.some(isPinned) === is));
   return rows([...pinned, ...others], (it) => dayRow(me, it, titles), "", pinned.length + atOnce);
 }
 
-/** Guardians, recoveries, holds and the like, the newest first. @param {Session} me */
-export async function accountChanges(me) {
-  const changes = (await accessLog(me)).filter((it) => stepOf(it) || ACCOUNT_ACTS.includes(it.act));
-  return rows(changes.reverse(), (it) => trailRow(me, it), t("No activity in this period."));
+/** Guardians, recoveries, holds, and a records office's requests and corrections, the newest first. @param {Session} me @param {Listed[]} records */
+export async function accountChanges(me, records) {
+  const [log, titles] = [await accessLog(me), titlesOf(records)];
+  const officers = new Set(log.filter((it) => isOffice(it.onBehalfOf)).map((it) => it.actor));
+  const changes = log.filter(
+    (it) => stepOf(it) || ACCOUNT_ACTS.includes(it.act) || (officers.has(it.actor) && !isAccess(it)),
+  );
+  return rows(changes.reverse(), (it) => trailRow(me, it, titles.get(it.object)), t("No activity in this period."));
 }
+
+/** @param {Listed[]} records */
+const titlesOf = (records) => new Map(records.map((it) => [it.id, titleOf(it)]));
 
 /** @param {Entry} entry */
 const isAccess = ({ act, purpose }) =>
@@ -66,7 +73,7 @@ function dayRow(me, entries, titles) {
   const permitted = entries.filter((it) => it.decision === "permit");
   const purposes = isLink ? [] : new Set(permitted.map(purposeOf));
   const summary = [
-    `${isLink ? t("Someone with a shared link") : apart(me.nameOf(actor, org))} · ${day(at)}`,
+    `${isLink ? t("Someone with a shared link") : apart(actorName(me, entries[0]))} · ${day(at)}`,
     h("small", {}, [!isLink && me.organisation(org), ...deeds(permitted), ...purposes].filter(Boolean).join(" · ")),
   ];
   const denied = entries.filter((it) => it.decision === "deny" && !isUnjustified(it)).length;

@@ -119,6 +119,8 @@ async function run(button, trouble, work) {
   try {
     await work();
   } catch (error) {
+    // An earlier success must not stand beside this failure.
+    document.querySelector(".notice[role=status]:not(.bad)")?.replaceChildren();
     filled(trouble, told(error));
     if (!trouble.isConnected) document.querySelector("h1")?.after(trouble);
   } finally {

@@ -21,15 +21,14 @@ export function purposeOf({ onBehalfOf, purpose }) {
   return purpose ? said(grounds, purpose) : t("Records office: lost keys");
 }
 
-/** @param {Session} me @param {Entry} entry @param {string} [title] of the record, if the reader knows it */
-export function trailRow(me, entry, title) {
+/** @param {Session} me @param {Entry} entry @param {string} [title] of the record, if the reader knows it @param {string} [owner] as for `actorName` */
+export function trailRow(me, entry, title, owner) {
   const { actor, org, at, purpose, decision, object, grants } = entry;
   const withLink =
     decision === "deny"
       ? t("Someone entered a wrong passcode for a shared link")
       : t("Someone opened a record through a shared link");
-  const name = actor === entry.patient && actor !== me.id ? t("The patient") : me.nameOf(actor, org);
-  const sentence = grants[0] === actor ? withLink : sentenceOf(entry, name);
+  const sentence = grants[0] === actor ? withLink : sentenceOf(entry, actorName(me, entry, owner));
   const isAlarming = decision === "deny" || purpose === "ETREAT" || entry.act === "breakGlass";
   return row(
     [sentence, title && [": ", link(`#/record/${object}`, title)]],
@@ -37,6 +36,12 @@ export function trailRow(me, entry, title) {
     isAlarming &&
       (decision === "deny" && !isUnjustified(entry) ? tag(t("Denied"), "warn") : tag(t("Emergency"), "danger")),
   );
+}
+
+/** A duplicate's log also has entries of the account that it was linked to. @param {Session} me @param {Entry} entry @param {string} [owner] of the log */
+export function actorName(me, { actor, org, patient }, owner = me.role === "patient" ? me.id : actor) {
+  if (actor !== patient || actor === me.id) return me.nameOf(actor, org);
+  return actor === owner ? t("The patient") : t("The holder of a linked patient account");
 }
 
 /** @param {Entry} entry @param {string} name */

@@ -67,6 +67,8 @@ const sentences = () => ({
   "CR-VLT-031": t(
     "You do not have access to this record. Ask the patient to share it. This attempt appears in their access log.",
   ),
+  "CR-CLI-001": t("The portal could not accept this. Check what you entered and try again."),
+  "CR-CC-010": t("The portal could not accept this. Check what you entered and try again."),
   "CR-CC-011": t("This involves records that the portal cannot reach. Contact your hospital."),
   "CR-CC-022": t("Your account is not active. Contact the organisation where you signed up."),
   "CR-CC-023": t("This step is for another person or organisation."),
@@ -81,7 +83,9 @@ const sentences = () => ({
   ),
   "CR-CC-051": t("Other requests are more urgent or have waited longer. Choose one of them, or give a reason."),
   "CR-CC-052": t("This record cannot be erased during its legal retention period. You can hide it instead."),
-  "CR-CC-053": t("This record is under a legal hold and cannot be erased. You can hide it instead."),
+  "CR-CC-053": t(
+    "This record is under a legal hold and cannot be erased, changed or withdrawn. The patient can hide it.",
+  ),
   "CR-CC-057": t("This account was closed as a duplicate. Use the patient's other account."),
   "CR-CC-062": t("Your balance is too low. Ask your organisation to add funds."),
 });

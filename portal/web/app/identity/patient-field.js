@@ -20,8 +20,10 @@ const knowsNumbers = (me) =>
 /** @param {Session} me */
 const helpFor = (me) =>
   knowsNumbers(me)
-    ? t("Scan the patient's QR card, or enter their short code or record number.")
-    : t("Scan their QR card, or enter the short code or card link from their page “Patient card”.");
+    ? t("Scan the patient's QR card, or enter their short code, their account ID or your hospital's record number.")
+    : t(
+        "Scan their QR card, or enter the short code or card link from their page “Patient card”. Their account ID works too.",
+      );
 
 /** @param {Session} me @param {string} label @param {string} name */
 export function patientField(me, label, name) {

@@ -63,7 +63,11 @@ function inactiveTag({ ended, until, patient, approvedBy }, now) {
 /** @param {Session} me @param {Mandate} mandate */
 async function logPage(me, mandate) {
   const entries = (await all(me.contracts.audit.listForAuditor, mandate.id)).sort((a, b) => a.at - b.at).reverse();
-  const log = rows(entries, (entry) => trailRow(me, entry), t("No activity in this period."));
+  const log = rows(
+    entries,
+    (entry) => trailRow(me, entry, undefined, mandate.patient ?? undefined),
+    t("No activity in this period."),
+  );
   const title = t("Audit log since {day}", { day: day(mandate.since) });
   return {
     title: subjectOf(me, mandate),

@@ -1,6 +1,6 @@
 // A patient's account as its records office sees it, with the forms that close and reopen it.
 
-import { closureNotice } from "../../closure.js";
+import { accountOf, closureNotice } from "../../closure.js";
 import { h } from "../../dom.js";
 import { button, form } from "../../forms.js";
 import { actions, callout, facts, faint, folded, link, panel } from "../../parts.js";
@@ -9,7 +9,7 @@ import { go } from "../../shell.js";
 import { day, t } from "../../texts.js";
 import { awaitingOfficer, evidenceField, evidenceIn, linkForm } from "./shared.js";
 
-/** @import { PatientAccount } from "../../model.js" */
+/** @import { Closure, PatientAccount } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
 /** @param {Session} me @param {string} patient @param {PatientAccount} account @param {string} [number] the hospital's record number */
@@ -24,7 +24,11 @@ export function accountPanel(me, patient, account, number) {
       callout(
         "warn",
         closure.terms.duplicateOf
-          ? t("A link to another account awaits a second organisation.")
+          ? [
+              t("A link to another account awaits a second organisation."),
+              " ",
+              link(`#/file/${closure.terms.duplicateOf}`, t("Open the other account")),
+            ]
           : t("A reported death awaits a second officer."),
       ),
     facts([
@@ -34,7 +38,7 @@ export function accountPanel(me, patient, account, number) {
       [t("Guardians"), terms.join(", ") || t("None")],
       [t("Recovery contacts"), recoveryContacts.map((it) => me.nameOf(it)).join(", ") || t("None")],
     ]),
-    closure && actions(reopening(me, patient, Boolean(closure.approvedBy))),
+    closure && actions(reopening(me, patient, closure)),
   );
 }
 
@@ -46,10 +50,16 @@ export const closingForms = (me, patient, { deceased, duplicateOf }, hasRecords)
   !deceased && !duplicateOf && folded(t("Record a death"), deathForm(me, patient)),
 ];
 
-/** @param {Session} me @param {string} patient @param {boolean} isClosed */
-function reopening(me, patient, isClosed) {
-  const reopen = () => reopenAccount(me.person, patient).then(() => go(t("The account is open.")));
-  if (!isClosed) return button(t("Withdraw the proposal"), reopen);
+/** @param {Session} me @param {string} patient @param {Closure} shown */
+function reopening(me, patient, shown) {
+  const reopen = async () => {
+    // One call withdraws a proposal or undoes a closure, and the second party may have signed since the page was loaded.
+    if (JSON.stringify((await accountOf(me, patient))?.closure) !== JSON.stringify(shown))
+      return go(t("Nothing was done, because the account has changed in the meantime. Check it below."));
+    await reopenAccount(me.person, patient);
+    go(t("The account is open."));
+  };
+  if (!shown.approvedBy) return button(t("Withdraw the proposal"), reopen);
   return button(t("Reopen the account"), reopen, {
     sure: t("Undo the link or the recorded death? Earlier permissions and guardianships do not come back."),
   });

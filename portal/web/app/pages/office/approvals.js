@@ -42,7 +42,7 @@ function appointing(me) {
 /** @param {Session} me */
 function policyForm(me) {
   const fields = [
-    choice(t("Hospital"), "org", Object.entries(me.portal.network.names), me.person.org),
+    choice(t("Hospital"), "org", [["", ""], ...Object.entries(me.portal.network.names)], ""),
     field(
       t("Jurisdiction"),
       "jurisdiction",

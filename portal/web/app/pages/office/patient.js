@@ -61,6 +61,9 @@ function recordRow(me, { record, written, withdrawn, kept }, lacksKey) {
     [
       record.id,
       record.version > 1 && t("Versions: {count}", { count: record.version }),
+      ...kept.holds
+        .flatMap((it) => it.released)
+        .map((org) => t("{name} has released its part of the hold", { name: me.organisation(org) })),
       kept.until ? t("Retained until {day}", { day: day(kept.until) }) : "",
     ],
     withdrawn ? tag(t("Misfiled"), "warn") : record.status !== "active" && tag(t("Withdrawn"), "plain"),

@@ -62,7 +62,7 @@ export function disclosing(file) {
     const nameOf = (/** @type {string} */ id) =>
       me.directory.staff.find((it) => it.id === id)?.name ?? me.organisation(id);
     const { files, missing } = await me.person.forPatient(patient, (it) => disclosure(it, approved, records, nameOf));
-    download("disclosure.zip", zipArchive(files));
+    download(`disclosure-${approved.request.id}.zip`, zipArchive(files));
     if (missing)
       throw new Mistake(
         t("The package is incomplete. Versions that are missing: {count}. Its index says why.", { count: missing }),
@@ -77,7 +77,7 @@ export function correcting(file) {
   const fields = [
     faint(
       t(
-        "Select one record whose author is suspended. Both officers must choose the same file. The earlier version stays in custody.",
+        "Select one record whose author is suspended. Both officers must choose the same file. A structured entry, such as an allergy, needs a FHIR file. The earlier version stays in custody.",
       ),
     ),
     field(t("Corrected content"), "evidence", { type: "file" }),

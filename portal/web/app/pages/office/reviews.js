@@ -41,7 +41,7 @@ function reviewRow(me, { id, by, org, at, patient }) {
       isColleague && t("An auditor of another organisation reviews this."),
     ],
     !isColleague && [
-      button(t("Justified"), decide("justified")),
+      button(t("Justified"), decide("justified"), { sure: t("A review cannot be changed. Continue?") }),
       button(t("Unjustified"), decide("unjustified"), {
         sure: t("This ends the clinician's authorisation for emergency access. Continue?"),
       }),

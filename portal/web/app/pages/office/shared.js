@@ -10,6 +10,7 @@ import { t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
 /** @import { Typed } from "../../forms.js" */
+/** @import { LegalHold } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
 
 /** @param {string} label */
@@ -38,12 +39,23 @@ export const kindChoice = () =>
   ]);
 
 export const awaitingOfficer = () =>
-  go(t("Nothing has happened yet. A second records officer must do the same, with the same file, within 7 days."));
+  go(
+    t(
+      "You are the first to sign this. A second records officer must do the same within 7 days. If one has signed already, your file or your selection differs from theirs.",
+    ),
+  );
 
 /** Without `patient`, the form asks for one. @param {Session} me @param {string} [patient] @param {() => string[]} [selected] */
 export function holdForm(me, patient, selected) {
   const fields = [
     !patient && patientField(me, t("Patient"), "patient"),
+    !selected &&
+      field(
+        t("Record IDs"),
+        "records",
+        { required: false },
+        t("Separate them with spaces. Leave this empty for all records of the order."),
+      ),
     evidenceField(t("Order")),
     choice(t("Action"), "step", [
       ["hold", t("Place or confirm the hold")],
@@ -55,22 +67,29 @@ export function holdForm(me, patient, selected) {
       /** @type {"hold" | "releaseHold"} */ (typed.text("step")),
       patient ?? (await patientFrom(me, typed.text("patient"))),
     ];
-    const holds = await changeHolds(me.person, step, id, await evidenceIn(typed), selected?.());
+    const only = selected?.() ?? [...new Set(typed.text("records").match(/[^\s,]+/g))];
+    const holds = await changeHolds(me.person, step, id, await evidenceIn(typed), only);
     if (!holds.length)
       throw new Mistake(t("No record matches. Check the patient, and choose the file with which the hold was placed."));
-    const count = holds.length;
-    if (step === "releaseHold")
-      return go(
-        t("Records released: {count}. A confirmed hold ends when both organisations have released it.", { count }),
-      );
-    go(
-      holds.every((it) => it.by.length > 1)
-        ? t("Records under a confirmed hold: {count}.", { count })
-        : t(
-            "Saved. Another organisation must confirm the hold. Until then it lasts at most 14 days, and a repeated hold may not be in force.",
-          ),
-    );
+    go(step === "hold" ? placed(holds) : released(holds));
   });
+}
+
+/** @param {LegalHold[]} holds */
+const placed = (holds) =>
+  holds.every((it) => it.by.length > 1)
+    ? t("Records under a confirmed hold: {count}.", { count: holds.length })
+    : t(
+        "Saved. Another organisation must confirm the hold. Until then it lasts at most 14 days, and a repeated hold may not be in force.",
+      );
+
+/** @param {LegalHold[]} holds */
+function released(holds) {
+  const waiting = holds.filter((it) => it.released.length < it.by.length).length;
+  return t(
+    "Records that this order no longer holds: {ended}. Records that stay held until the other organisation releases them: {waiting}.",
+    { ended: holds.length - waiting, waiting },
+  );
 }
 
 /** Without `duplicate`, the form asks for it. @param {Session} me @param {string} [duplicate] */

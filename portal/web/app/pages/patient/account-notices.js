@@ -1,4 +1,4 @@
-// What a patient must see before anything else: a key recovery that they can still stop, or that this account is a duplicate.
+// What a patient must see before anything else: a key recovery that they can still stop, or the closing of this account.
 
 import { unlessAbsent } from "../../../../../sdk/javascript/src/health/refusals.js";
 import { accountOf } from "../../closure.js";
@@ -29,6 +29,14 @@ export async function accountNotices(me) {
             ),
           ),
           actions(button(t("Stop the recovery"), stop, { main: true })),
+        ),
+      ),
+    account?.closure &&
+      !account.closure.approvedBy &&
+      callout(
+        "warn",
+        t(
+          "Your hospital's records office has proposed to close this account. If you did not expect this, contact the hospital now.",
         ),
       ),
     account?.duplicateOf &&
