@@ -82,7 +82,18 @@ async function appointing({ one, two, registrar, witness, third, erin, mother })
 
 async function holding({ one, witness, erin, note, run }) {
   await inFile(one, erin, "legal hold", { evidence }, "Save the hold");
-  await one.sees("Unconfirmed hold");
+  const { holds } = await run("office hold erin --evidence second.txt --as officer-1");
+  const [, date, time] = /(\d{4}-\d\d-\d\d).(\d\d:\d\d)/.exec(holds[0].state);
+  const lastDay = new Date(`${date}T${time}Z`).getDate();
+  await one.sees("Unconfirmed hold", new RegExp(`It ends on .*\\b${lastDay}\\b`));
+  await approving(
+    witness,
+    "legal hold",
+    { patient: erin.id, records: `${note.id} ${erin.id}`, evidence },
+    "Save the hold",
+  );
+  await witness.sees("record 2 of the 2");
+  await witness.go("#/");
   await approving(witness, "legal hold", { patient: erin.id, evidence }, "Save the hold");
   await witness.sees("Records under a confirmed hold: 2.");
   await inFile(one, erin, "legal hold", { evidence, step: { label: "Release the hold" } }, "Save the hold");
@@ -131,6 +142,9 @@ async function linking(cast) {
   await clinician.go(`#/patient/${twin.id}`);
   await clinician.click("Open the other account");
   await clinician.sees("Penicillin");
+  const keeper = await cast.stage.visitor("erin");
+  await (await keeper.go(`#/record/${diary.id}`)).sees(/^diary$/);
+  await keeper.page.close();
   await erin.records.mine();
   assert.equal(await read(reader, diary), "diary");
   await one.go(`#/file/${twin.id}`);
@@ -207,7 +221,7 @@ async function recovering({ stage, erin, run }) {
   await patient.sees(
     "started an account recovery",
     "which lifted the block",
-    "placed a legal hold",
+    "placed or confirmed a legal hold",
     "changed a record",
   );
   await patient.page.close();

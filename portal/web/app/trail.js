@@ -11,7 +11,9 @@ import { PURPOSES, said } from "./words.js";
 /** @import { Session } from "./session.js" */
 
 /** In a records officer's entry, the purpose stands for the ground of the request. @param {Entry} entry */
-export function purposeOf({ onBehalfOf, purpose }) {
+export function purposeOf({ actor, patient, onBehalfOf, purpose }) {
+  // In a duplicate's log, "at the patient's request" would name the wrong patient.
+  if (actor === patient) return "";
   if (!isOffice(onBehalfOf)) return said(PURPOSES, purpose);
   const grounds = {
     HOPERAT: t("Records office: court order"),

@@ -123,7 +123,7 @@ export class Session {
   /** The records with their cards; only new ones cost an entry in the trail. @param {Listed[]} records @returns {Promise<Listed[]>} */
   async withCards(records) {
     const unknown = records.filter((record) => !this.knownCard(record)?.card);
-    for (const record of await this.person.records.withCards(unknown, this.purpose))
+    for (const record of await this.#fetchCards(unknown))
       this.#cards.set(cardKey(record), {
         id: record.id,
         owner: record.owner,
@@ -131,6 +131,14 @@ export class Session {
         retitled: record.retitled,
       });
     return records.map((record) => ({ ...record, ...this.knownCard(record) }));
+  }
+
+  /** A record from a linked account has no title and does not open until its key is fetched. @param {Listed[]} records */
+  async #fetchCards(records) {
+    const { withCards, reclaimLinked } = this.person.records;
+    const found = await withCards(records, this.purpose);
+    const mayLackKey = found.some((it) => it.owner === this.id && !it.card && !this.knownCard(it));
+    return mayLackKey && (await reclaimLinked()) ? withCards(records, this.purpose) : found;
   }
 
   /** What this session has already fetched. @param {Listed} record */

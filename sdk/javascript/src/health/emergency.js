@@ -52,6 +52,7 @@ export const reclaimLinked = (me) =>
   attempt(async () => {
     const { wasLinked } = await me.contracts.office.account(me.id);
     if (wasLinked) await me.aside().forPatient(me.id, (there) => reclaimKeys(there, me.id));
+    return wasLinked;
   });
 
 /** @param {Caller} me @param {string} id */

@@ -77,6 +77,9 @@ export class Records {
     });
   }
 
+  /** Fetches the keys of records that came from a linked account. Returns true if there was such an account. */
+  reclaimLinked = () => reclaimLinked(this.#me);
+
   /** Fetches the keys of a ward's earlier records for their guardian. Returns the ids of those that stay closed. @param {string} ward */
   reclaimKeys = (ward) => this.#me.operation((caller) => caller.forPatient(ward, (me) => reclaimKeys(me, ward)));
 

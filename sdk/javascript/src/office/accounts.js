@@ -2,7 +2,7 @@
 
 import { hex } from "../bytes.js";
 import { sha256 } from "../crypto/hash.js";
-import { hasCode } from "../error.js";
+import { hasCode, invalid } from "../error.js";
 import { ownerOf } from "../health/chart.js";
 import { all } from "../health/contracts.js";
 import { holdersOf } from "../health/delivery.js";
@@ -36,9 +36,17 @@ export async function lackingCustody(me, records, kids) {
  */
 export async function changeHolds(me, step, patient, document, only = []) {
   const order = await evidenceOf(document);
+  const filed = (await filedRecords(me, patient, order)).filter(
+    (it) => step === "hold" || it.hold?.by.includes(me.org),
+  );
+  const unknown = only.map((id) => filed.some((it) => it.record.id === id)).indexOf(false);
+  if (unknown >= 0)
+    throw invalid(
+      `nothing was changed: record ${unknown + 1} of the ${only.length} that you named is not this patient's, or has no hold with this document`,
+      "check the record's id and the document",
+    );
   const holds = [];
-  for (const { record, hold } of await filedRecords(me, patient, order)) {
-    if ((only.length && !only.includes(record.id)) || (step === "releaseHold" && !hold?.by.includes(me.org))) continue;
+  for (const { record, hold } of filed.filter((it) => !only.length || only.includes(it.record.id))) {
     const unlessDone = (/** @type {unknown} */ error) => (hasCode(error, STATE) && hold) || Promise.reject(error);
     holds.push(await me.contracts.records[step](record.id, order).catch(unlessDone));
   }

@@ -57,7 +57,7 @@ function reopening(me, patient, shown) {
     if (JSON.stringify((await accountOf(me, patient))?.closure) !== JSON.stringify(shown))
       return go(t("Nothing was done, because the account has changed in the meantime. Check it below."));
     await reopenAccount(me.person, patient);
-    go(t("The account is open."));
+    go(shown.approvedBy ? t("The account is open.") : t("The proposal was withdrawn."));
   };
   if (!shown.approvedBy) return button(t("Withdraw the proposal"), reopen);
   return button(t("Reopen the account"), reopen, {

@@ -62,7 +62,7 @@ export function disclosing(file) {
     const nameOf = (/** @type {string} */ id) =>
       me.directory.staff.find((it) => it.id === id)?.name ?? me.organisation(id);
     const { files, missing } = await me.person.forPatient(patient, (it) => disclosure(it, approved, records, nameOf));
-    download(`disclosure-${approved.request.id}.zip`, zipArchive(files));
+    download(`disclosure-${patient}-${me.now()}.zip`, zipArchive(files));
     if (missing)
       throw new Mistake(
         t("The package is incomplete. Versions that are missing: {count}. Its index says why.", { count: missing }),

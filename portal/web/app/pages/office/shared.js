@@ -6,12 +6,15 @@ import { patientField, patientFrom } from "../../identity/patient-field.js";
 import { faint } from "../../parts.js";
 import { changeHolds, closeAccount } from "../../sdk/office.js";
 import { go } from "../../shell.js";
-import { t } from "../../texts.js";
+import { day, t } from "../../texts.js";
 import { Mistake } from "../../trouble.js";
 
 /** @import { Typed } from "../../forms.js" */
 /** @import { LegalHold } from "../../model.js" */
 /** @import { Session } from "../../session.js" */
+
+/** The contract's `ALONE_SECONDS`. `life-events` compares the resulting date with the command's. */
+const UNCONFIRMED_HOLD_SECONDS = 14 * 86_400;
 
 /** @param {string} label */
 export const evidenceField = (label) =>
@@ -71,17 +74,23 @@ export function holdForm(me, patient, selected) {
     const holds = await changeHolds(me.person, step, id, await evidenceIn(typed), only);
     if (!holds.length)
       throw new Mistake(t("No record matches. Check the patient, and choose the file with which the hold was placed."));
-    go(step === "hold" ? placed(holds) : released(holds));
+    go(step === "hold" ? placed(holds, me.now()) : released(holds));
   });
 }
 
-/** @param {LegalHold[]} holds */
-const placed = (holds) =>
-  holds.every((it) => it.by.length > 1)
-    ? t("Records under a confirmed hold: {count}.", { count: holds.length })
+/** When an unconfirmed hold ends. @param {LegalHold} hold */
+const lapseOf = ({ at }) => at + UNCONFIRMED_HOLD_SECONDS;
+
+/** @param {LegalHold[]} holds @param {number} now */
+function placed(holds, now) {
+  const end = Math.min(...holds.filter((it) => it.by.length < 2).map(lapseOf));
+  if (end === Number.POSITIVE_INFINITY) return t("Records under a confirmed hold: {count}.", { count: holds.length });
+  return end > now
+    ? t("The hold is in force. It ends on {day} unless another organisation confirms it.", { day: day(end) })
     : t(
-        "Saved. Another organisation must confirm the hold. Until then it lasts at most 14 days, and a repeated hold may not be in force.",
+        "Some records are not held until another organisation confirms the hold, because an earlier hold has used up the 14 days.",
       );
+}
 
 /** @param {LegalHold[]} holds */
 function released(holds) {
