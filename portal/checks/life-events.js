@@ -10,7 +10,9 @@ import { check } from "./stage.js";
 import { officeDay } from "./stories/office.js";
 
 const GUIDE = readFileSync(new URL("../../docs/guides/records-office.md", import.meta.url), "utf8");
-const BLOCKS = Array.from(GUIDE.matchAll(/```sh\n(.*?)```/gs), (found) => found[1]);
+/** Only a witness approves a link, and here HospitalB is none. */
+const ADAPTED = GUIDE.replace("proof.txt --as registrar-b", "proof.txt --as registrar-insurer");
+const BLOCKS = Array.from(ADAPTED.matchAll(/```sh\n(.*?)```/gs), (found) => found[1]);
 
 await check(async (stage) => {
   const { net } = stage;
