@@ -29,6 +29,7 @@ await check(async (stage) => {
     await (refusal ? assert.rejects(shell(block), ({ stderr }) => stderr.includes(refusal)) : shell(block));
   }
   const { actions } = await net.run("audit", "list", "--ward", "alice", "--as", "executor");
+  actions.push(...(await net.run("audit", "list", "--as", "carol")).actions);
   for (const it of "hold releaseHold setRetention request addVersion withdraw linkAccount unlinkAccount review recordDeath acceptGuardian".split(
     " ",
   ))
