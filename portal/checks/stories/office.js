@@ -127,7 +127,7 @@ async function linking(cast) {
     patient: { reference: `Patient/${twin.id}` },
   });
   const [known, diary] = [
-    await store(surgeon, twin, allergy, { title: "Allergy" }),
+    await store(surgeon, twin, new Uint8Array(Buffer.from(JSON.stringify(allergy), "utf16le")), { title: "Allergy" }),
     await twin.records.add(utf8("diary")),
   ];
   await share(twin, reader);

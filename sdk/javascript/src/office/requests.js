@@ -2,9 +2,9 @@
 
 import { bigEndian, hex, joined, random } from "../bytes.js";
 import { openCard } from "../card.js";
+import { readDocument } from "../care/document.js";
 import { sha256 } from "../crypto/hash.js";
 import { CarecordError, invalid } from "../error.js";
-import { jsonIn, object } from "../formats/json.js";
 import { decrypted, sealedOf } from "../health/contents.js";
 import { fromShares, needed, storeWraps, wrapsFor } from "../health/keepers.js";
 import { checkEndorsedKeepers, storeVersion } from "../health/storing.js";
@@ -82,7 +82,7 @@ export async function restoreKeys(me, approved, id) {
 export async function correct(me, approved, id, content) {
   const [{ record, dataKey, card, byPatient }] = await openVersions(me, approved, id);
   if (!dataKey) return false;
-  if (!isFhir(content) && isFhir(await decrypted(dataKey, record, await sealedOf(me, record))))
+  if (!readDocument(content) && readDocument(await decrypted(dataKey, record, await sealedOf(me, record))))
     throw invalid(
       "the record is FHIR JSON and the correction is not, so its entries would disappear from the chart",
       "sign a corrected FHIR file, or withdraw the record",
@@ -93,9 +93,6 @@ export async function correct(me, approved, id, content) {
   await storeVersion(me, { id, version }, draft, ["records:AddVersion", { version }]);
   return true;
 }
-
-/** @param {Bytes} content */
-const isFhir = (content) => typeof object(jsonIn(new TextDecoder().decode(content))).resourceType === "string";
 
 /** The author's metadata counts before the patient's. @param {Wrap[]} rows @param {Bytes} dataKey @param {Record} record */
 async function cardIn(rows, dataKey, record) {

@@ -7,6 +7,7 @@ use carecord_health::error::HELD;
 use carecord_health::ids::Id;
 use carecord_health::office::{Ground, NewOfficeRequest, OfficeRequest};
 use carecord_health::records::FiledRecord;
+use carecord_sdk::fhir::read::Document;
 use carecord_sdk::health::{CustodyVersion, RecordsKeys, calls};
 use carecord_sdk::{Effect, Error};
 use clap::Args;
@@ -201,22 +202,17 @@ async fn check_stays_structured(
     current: &CustodyVersion,
     content: &[u8],
 ) -> Outcome<()> {
-    if is_fhir(content) {
+    if Document::read(content).is_ok() {
         return Ok(());
     }
     let mut present = Vec::new();
     me.person.read_in_custody(current, &mut present).await.map_err(|it| from_sdk(&it))?;
-    if !is_fhir(&present) {
+    if Document::read(&present).is_err() {
         return Ok(());
     }
     let cause = "the record is FHIR JSON and the correction is not, so its entries would disappear from the chart";
     Err(Failure::new(Code::Argument, cause)
         .hint("sign a corrected FHIR file, or withdraw the record"))
-}
-
-fn is_fhir(content: &[u8]) -> bool {
-    let json = content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(content);
-    serde_json::from_slice::<serde_json::Value>(json).is_ok_and(|it| it["resourceType"].is_string())
 }
 
 fn complete(missing: usize, what: &str) -> Outcome<()> {
