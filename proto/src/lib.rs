@@ -78,6 +78,7 @@ pub mod envelope;
 mod error;
 pub mod fabric_file;
 pub mod hash;
+pub mod outside;
 pub mod proposal;
 pub mod rwset;
 #[doc(hidden)]

@@ -3,16 +3,20 @@
 //! A URI names a library that the process loads, so it must come from a trusted source.
 
 mod module;
+mod pin;
 mod session;
 mod uri;
+mod worker;
 
 use std::env::VarError;
 use std::fmt::Display;
+use std::time::Duration;
 
 use aws_lc_rs::digest::{SHA256, digest};
 
 use crate::signature::{Curve, Ecdsa};
 use crate::{Error, bare_key, verify_with_point};
+pub use pin::remember_rejections_in;
 use uri::Object;
 pub use uri::{Token, is_uri};
 
@@ -20,6 +24,10 @@ pub use uri::{Token, is_uri};
 pub const TOKEN_VARIABLE: &str = "CARECORD_PKCS11_TOKEN";
 /// The start of every error message of this module.
 pub const ERROR_PREFIX: &str = "PKCS#11: ";
+/// How long a signature may take. Nodes sign on threads that also send heartbeats and answer health checks.
+const SIGNING_DEADLINE: Duration = Duration::from_secs(1);
+/// How long a login, with finding or generating a key, may take.
+const OPENING_DEADLINE: Duration = Duration::from_secs(30);
 
 /// An ECDSA P-256 key pair in a token.
 pub struct Key {
@@ -44,7 +52,8 @@ impl Token {
 
     /// Generates a key that cannot be extracted, and returns the content of its key file.
     pub fn generate(&self, label: &str) -> Result<String, Error> {
-        let object = module::with_session(self, |session| session.generate(label))?;
+        let label = label.to_owned();
+        let object = module::with_session(self, OPENING_DEADLINE, move |it| it.generate(&label))?;
         Ok(format!("{}\n", uri::format(self, &object)))
     }
 }
@@ -56,7 +65,9 @@ impl Key {
         if object == Object::default() {
             return Err(failed("the URI names no key: it needs `id` or `object`"));
         }
-        let point = module::with_session(&token, |session| session.public_point(&object))?;
+        let wanted = object.clone();
+        let point =
+            module::with_session(&token, OPENING_DEADLINE, move |it| it.public_point(&wanted))?;
         bare_key::key(&point).map_err(|_| failed("the key is not an ECDSA P-256 key"))?;
         Ok(Self { token, object, point })
     }
@@ -69,12 +80,13 @@ impl Key {
     /// Signs the SHA-256 of `message`. The signature is DER with a low S.
     pub fn sign(&self, message: &[u8]) -> Result<Vec<u8>, Error> {
         let hash = digest(&SHA256, message);
-        module::with_session(&self.token, |session| {
-            let signed = session.sign(&self.object, hash.as_ref())?;
+        let (object, point, message) = (self.object.clone(), self.point.clone(), message.to_vec());
+        module::with_session(&self.token, SIGNING_DEADLINE, move |session| {
+            let signed = session.sign(&object, hash.as_ref())?;
             // After a token has restarted, an old handle may refer to another key.
             Ecdsa::side_by_side(&signed, Curve::P256)
                 .map(|it| it.into_low_s(Curve::P256).to_der())
-                .filter(|it| verify_with_point(&self.point, message, it).is_ok())
+                .filter(|it| verify_with_point(&point, &message, it).is_ok())
                 .ok_or_else(|| "its signature does not match the public key".to_owned())
         })
     }

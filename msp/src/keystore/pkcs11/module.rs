@@ -2,19 +2,19 @@
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::time::SystemTime;
-use std::{fs, io};
+use std::time::Duration;
 
+use carecord_proto::outside::Class::{Permanent, Temporary};
+use carecord_proto::outside::OutsideFailure;
 use cryptoki::context::{CInitializeArgs, CInitializeFlags, Pkcs11};
 use cryptoki::error::{Error::Pkcs11 as Returned, RvError};
 use cryptoki::session::UserType;
 use cryptoki::slot::{Slot, TokenInfo};
-use cryptoki::types::AuthPin;
 use parking_lot::Mutex;
-use zeroize::Zeroizing;
 
+use super::pin::Pin;
 use super::session::Session;
-use super::{Token, failed, reason};
+use super::{Token, failed, reason, worker};
 use crate::Error;
 
 /// PKCS#11 makes a library's initialisation and its logins global to the process.
@@ -25,36 +25,42 @@ struct Module {
     /// A library that other code in the process has initialised is never finalised here.
     is_initialised_here: bool,
     sessions: BTreeMap<Token, Session>,
-    /// Modification times of PIN files that a token has rejected. Further attempts would lock it.
-    rejected: BTreeMap<Token, SystemTime>,
 }
 
-/// Runs `work` in the token's session. After a failure it reconnects and tries once more.
-pub(super) fn with_session<T>(
+/// Runs `work` in the token's session. After a temporary failure it reconnects and tries once more.
+pub(super) fn with_session<T: Send + 'static>(
     token: &Token,
-    work: impl Fn(&mut Session) -> Result<T, String>,
+    deadline: Duration,
+    work: impl Fn(&mut Session) -> Result<T, String> + Send + 'static,
 ) -> Result<T, Error> {
-    let named = |reason: String| failed(format!("token {:?}: {reason}", token.label));
-    let mut modules = MODULES.lock();
-    let module = match modules.entry(token.module.clone()) {
-        Entry::Occupied(entry) => entry.into_mut(),
-        Entry::Vacant(entry) => entry.insert(Module::load(&token.module).map_err(named)?),
-    };
-    module.attempt(token, &work).or_else(|_| module.attempt(token, &work)).map_err(named)
+    let own = token.clone();
+    let outcome = worker::call(deadline, move || {
+        let mut modules = MODULES.lock();
+        let module = match modules.entry(own.module.clone()) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(Module::load(&own.module)?),
+        };
+        match module.attempt(&own, &work) {
+            Err(failure) if failure.class == Temporary => module.attempt(&own, &work),
+            outcome => outcome,
+        }
+    });
+    outcome.map_err(|failure| failed(format!("token {:?}: {failure}", token.label)))
 }
 
 impl Module {
-    fn load(path: &str) -> Result<Self, String> {
-        let library = Pkcs11::new(path).map_err(|it| format!("cannot load its library: {it}"))?;
-        let (sessions, rejected) = (BTreeMap::new(), BTreeMap::new());
-        Ok(Self { library, is_initialised_here: false, sessions, rejected })
+    fn load(path: &str) -> Result<Self, OutsideFailure> {
+        let library = Pkcs11::new(path)
+            .map_err(|it| Permanent.because(format!("cannot load its library: {it}")))?;
+        Ok(Self { library, is_initialised_here: false, sessions: BTreeMap::new() })
     }
 
     fn attempt<T>(
         &mut self,
         token: &Token,
         work: &impl Fn(&mut Session) -> Result<T, String>,
-    ) -> Result<T, String> {
+    ) -> Result<T, OutsideFailure> {
+        let work = |session: &mut Session| work(session).map_err(|it| Temporary.because(it));
         let outcome = match self.sessions.get_mut(token) {
             Some(session) => work(session),
             None => self
@@ -72,29 +78,35 @@ impl Module {
         }
     }
 
-    fn log_in(&mut self, token: &Token) -> Result<Session, String> {
+    fn log_in(&mut self, token: &Token) -> Result<Session, OutsideFailure> {
         let file = token.pin_file().display();
-        let (pin, modified) =
-            read_pin(token).map_err(|it| format!("cannot read its PIN from {file}: {it}"))?;
-        let wrong_pin = || format!("it rejected the PIN in {file}");
-        if self.rejected.get(token) == Some(&modified) {
+        let (slot, info) = self.find(token).map_err(|it| Temporary.because(it))?;
+        let session =
+            self.library.open_rw_session(slot).map_err(|it| Temporary.because(reason(it)))?;
+        let pin = Pin::read(token)
+            .map_err(|it| Permanent.because(format!("cannot read its PIN from {file}: {it}")))?;
+        let wrong_pin = || {
+            Permanent.because(format!(
+                "it rejected the PIN in {file}. It is tried again when the file changes"
+            ))
+        };
+        if pin.was_rejected() {
             return Err(wrong_pin());
         }
-        let (slot, info) = self.find(token)?;
         if info.user_pin_final_try() {
-            return Err("one more wrong PIN would lock it. Log in with its own tools first".into());
+            return Err(Permanent
+                .because("one more wrong PIN would lock it. Log in with its own tools first"));
         }
-        let session = self.library.open_rw_session(slot).map_err(reason)?;
-        match session.login(UserType::User, Some(&pin)) {
+        match session.login(UserType::User, Some(&pin.secret)) {
             Ok(()) | Err(Returned(RvError::UserAlreadyLoggedIn, _)) => Ok(Session::new(session)),
             Err(Returned(
                 RvError::PinIncorrect | RvError::PinInvalid | RvError::PinLenRange,
                 _,
             )) => {
-                self.rejected.insert(token.clone(), modified);
+                pin.note_rejection();
                 Err(wrong_pin())
             }
-            Err(error) => Err(reason(error)),
+            Err(error) => Err(Temporary.because(reason(error))),
         }
     }
 
@@ -117,17 +129,5 @@ impl Module {
             (None, _) => Err("it is not present".into()),
             _ => Err("several tokens have this label. Add `serial` to the URI".into()),
         }
-    }
-}
-
-fn read_pin(token: &Token) -> io::Result<(AuthPin, SystemTime)> {
-    let metadata = fs::metadata(token.pin_file())?;
-    if !metadata.is_file() {
-        return Err(io::Error::other("it is not a regular file"));
-    }
-    let text = Zeroizing::new(fs::read_to_string(token.pin_file())?);
-    match text.trim_end_matches(['\r', '\n']) {
-        "" => Err(io::Error::other("the file is empty")),
-        pin => Ok((AuthPin::from(pin.to_owned()), metadata.modified()?)),
     }
 }
