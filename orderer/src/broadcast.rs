@@ -15,7 +15,7 @@ use futures::{Future, StreamExt};
 use tokio::sync::mpsc;
 use tonic::{Status, Streaming};
 
-use crate::channel::Answer;
+use crate::channel::{Answer, organisation_of};
 use crate::registry::Registry;
 
 /// Envelopes of one stream that may wait for their answer.
@@ -25,6 +25,7 @@ type Pending = Pin<Box<dyn Future<Output = Answer> + Send>>;
 
 /// One Broadcast stream.
 pub(crate) struct Session {
+    pub(crate) connection: Option<carecord_comm::Connection>,
     pub(crate) registry: Arc<Registry>,
     pub(crate) metrics: OrdererMetrics,
     pub(crate) answers: mpsc::Sender<Result<BroadcastResponse, Status>>,
@@ -68,11 +69,16 @@ impl Session {
                 None => {
                     (Labels { channel: "unknown".into(), ..labels }, tx_id, Err(unknown_channel()))
                 }
-                Some(channel) => (labels, tx_id, channel.submit(envelope).await),
+                Some(channel) => (labels, tx_id, channel.submit(envelope.clone()).await),
             },
         };
         self.validated(&labels, &outcome, begun);
         let (metrics, accepted) = (self.metrics.clone(), outcome.is_ok());
+        if let Some(connection) =
+            self.connection.as_ref().filter(|it| accepted && !it.is_attributed())
+        {
+            connection.attribute(&organisation_of(&envelope));
+        }
         let answer = Box::pin(async move {
             let (status, info) = match outcome {
                 Ok(answer) => answer.await,

@@ -99,9 +99,10 @@ impl Stream {
         let identity = channel.bundle().msps().identity(&request.creator).ok();
         let share = self.budget.share(&reader(identity.as_deref()), &self.progress);
         let view = view(&channel, self.requires_leader);
-        let expires = identity.map(|identity| identity.expires_at());
+        let expires = identity.as_ref().map(|identity| identity.expires_at());
         let session =
             Session::start(request, view, expires, |request| authorise(&channel, request))?;
+        identity.iter().for_each(|it| self.progress.attribute(it.msp_id()));
         Ok((session, channel, share))
     }
 

@@ -39,7 +39,9 @@ impl AtomicBroadcast for ClientService {
     ) -> Result<Response<Self::BroadcastStream>, Status> {
         let (answers, stream) = mpsc::channel(ANSWERS);
         let registry = Arc::clone(&self.registry);
-        let session = broadcast::Session { registry, metrics: self.metrics.clone(), answers };
+        let connection = peer_connection(&request);
+        let session =
+            broadcast::Session { connection, registry, metrics: self.metrics.clone(), answers };
         tokio::spawn(session.run(request.into_inner()));
         Ok(Response::new(ReceiverStream::new(stream)))
     }

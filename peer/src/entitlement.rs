@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use carecord_channel::SignedData;
+use carecord_comm::Connection;
 use carecord_msp::Identity;
 use tonic::Status;
 
@@ -20,17 +21,19 @@ pub(crate) struct Entitlement {
 // === impl Entitlement ===
 
 impl Entitlement {
-    /// Checks the signature of a request and the right of its signer.
+    /// Checks the signature of a request and the right of its signer, for whose organisation `connection` then counts.
     pub(crate) fn of(
         channel: &Channel,
         resource: &'static str,
         signed: SignedData,
+        connection: Option<Connection>,
     ) -> Result<Self, Status> {
         let bundle = channel.bundle();
         let creator = signed.identity.clone();
         acl::check_signed(&bundle, resource, signed).map_err(Status::permission_denied)?;
         let identity = bundle.msps().identity(&creator);
         let identity = identity.map_err(|error| Status::permission_denied(error.to_string()))?;
+        connection.iter().for_each(|it| it.attribute(identity.msp_id()));
         Ok(Self { resource, identity, sequence: bundle.sequence() })
     }
 

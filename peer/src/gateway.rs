@@ -19,7 +19,7 @@ mod submit;
 use std::{future::Future, pin::Pin, sync::Arc, time::Instant};
 
 use carecord_comm::{
-    AWAIT_COMMIT, VALID_IN_BLOCK, deadline, gateway::gateway_server, with_details,
+    AWAIT_COMMIT, VALID_IN_BLOCK, deadline, gateway::gateway_server, peer_connection, with_details,
 };
 use carecord_proto::gateway::{
     ChaincodeEventsResponse, CommitStatusResponse, EndorseRequest, EndorseResponse,
@@ -53,6 +53,11 @@ impl gateway_server::Gateway for GatewayService {
         &self,
         request: Request<EvaluateRequest>,
     ) -> Result<Response<EvaluateResponse>, Status> {
+        reserved::attribute(
+            &self.peer,
+            peer_connection(&request),
+            request.get_ref().proposed_transaction.as_ref(),
+        );
         if let Some(answer) = forward::to_holder(&self.peer, &request).await {
             return answer;
         }
@@ -65,6 +70,11 @@ impl gateway_server::Gateway for GatewayService {
         &self,
         request: Request<EndorseRequest>,
     ) -> Result<Response<EndorseResponse>, Status> {
+        reserved::attribute(
+            &self.peer,
+            peer_connection(&request),
+            request.get_ref().proposed_transaction.as_ref(),
+        );
         if let Some(answer) = forward::to_holder(&self.peer, &request).await {
             return answer;
         }
@@ -102,7 +112,11 @@ impl gateway_server::Gateway for GatewayService {
             return answer;
         }
         let deadline = deadline(&request);
-        let waiting = commit_status::commit_status(&self.peer, request.into_inner());
+        let waiting = commit_status::commit_status(
+            &self.peer,
+            peer_connection(&request),
+            request.into_inner(),
+        );
         in_time(deadline, "context deadline exceeded", waiting).await
     }
 
@@ -110,7 +124,12 @@ impl gateway_server::Gateway for GatewayService {
         &self,
         request: Request<SignedChaincodeEventsRequest>,
     ) -> Result<Response<Events>, Status> {
-        Ok(chaincode_events::chaincode_events(&self.peer, request.into_inner())?.into())
+        Ok(chaincode_events::chaincode_events(
+            &self.peer,
+            peer_connection(&request),
+            request.into_inner(),
+        )?
+        .into())
     }
 }
 

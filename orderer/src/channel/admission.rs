@@ -3,9 +3,12 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use carecord_comm::QuotaPermit;
+use carecord_consensus::limits::{MAX_PENDING_BYTES, MAX_PENDING_ENVELOPES};
 use carecord_consensus::{Admitted, Rejection, Submission, is_config_update, propose};
 use carecord_msp::Signer;
 use carecord_proto::common::{Envelope, SignatureHeader, Status};
+use carecord_proto::msp::SerializedIdentity;
 use prost::Message;
 
 use super::{Input, Shared, now};
@@ -30,6 +33,27 @@ pub(super) fn admit(shared: &Shared, envelope: &Envelope) -> Result<Admitted, Re
         info: format!("the configuration could not be signed: {error}"),
     })?;
     proposed.signed(payload, signature.into())
+}
+
+/// Counts an admitted envelope for its creator's organisation. Small ones count as more, which also bounds their number.
+pub(super) fn take_share(
+    shared: &Shared,
+    envelope: &Envelope,
+    size: usize,
+) -> Result<QuotaPermit, Rejection> {
+    let amount = size.clamp(MAX_PENDING_BYTES / MAX_PENDING_ENVELOPES, MAX_PENDING_BYTES);
+    shared.quota.take(&organisation_of(envelope), amount).ok_or_else(|| Rejection {
+        status: Status::ServiceUnavailable,
+        info: "too many envelopes wait to be ordered: this organisation's share is used up"
+            .to_owned(),
+    })
+}
+
+/// The MSP id of an admitted envelope's creator.
+pub(crate) fn organisation_of(envelope: &Envelope) -> String {
+    let creator =
+        carecord_proto::envelope::Opened::open(envelope).map(|it| it.signature_header.creator);
+    SerializedIdentity::decode(creator.unwrap_or_default()).unwrap_or_default().mspid
 }
 
 /// Decides again over envelopes that wait since before a configuration block, off the owner's task.

@@ -19,6 +19,7 @@ use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use carecord_channel::Bundle;
+use carecord_comm::QuotaPermit;
 use carecord_consensus::{
     Admitted, ConsenterStatus, Event, NodeId, Rejection, Submission, TransferError,
 };
@@ -28,6 +29,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use crate::cluster::Members;
 use crate::storage::Log;
 
+pub(crate) use admission::organisation_of;
 pub(crate) use open::open;
 pub(crate) use owner::{Owner, Start};
 pub(crate) use shared::Shared;
@@ -43,7 +45,12 @@ pub(crate) enum Input {
     /// Something for the core.
     Core(Event),
     /// An envelope that passed admission.
-    Submit { admitted: Admitted, forwarded: bool, reply: oneshot::Sender<Answer> },
+    Submit {
+        admitted: Admitted,
+        forwarded: bool,
+        reply: oneshot::Sender<Answer>,
+        permit: QuotaPermit,
+    },
     /// An envelope that was admitted once more under a newer configuration, or refused.
     Readmitted { submission: Submission, verdict: Result<Admitted, Rejection> },
     /// Another consenter refuses this node's data, so it must not vote any more.
@@ -166,17 +173,18 @@ impl ChannelHandle {
         }
     }
 
-    fn admit(&self, envelope: &Envelope) -> Result<Admitted, Rejection> {
-        admission::admit(&self.0, envelope)
+    fn admit(&self, envelope: &Envelope) -> Result<(Admitted, QuotaPermit), Rejection> {
+        let admitted = admission::admit(&self.0, envelope)?;
+        admission::take_share(&self.0, envelope, admitted.size).map(|permit| (admitted, permit))
     }
 
     async fn queue(
         &self,
-        admitted: Admitted,
+        (admitted, permit): (Admitted, QuotaPermit),
         forwarded: bool,
     ) -> impl Future<Output = Answer> + use<> {
         let (reply, answer) = oneshot::channel();
-        self.0.inbox.send(Input::Submit { admitted, forwarded, reply }).await;
+        self.0.inbox.send(Input::Submit { admitted, forwarded, reply, permit }).await;
         async move {
             let gone = (Status::ServiceUnavailable, "the channel is shutting down".to_owned());
             answer.await.unwrap_or(gone)

@@ -49,6 +49,7 @@ pub(crate) fn open(
     let shared = Arc::new(Shared {
         name: bundle.channel_id().to_owned(),
         inbox,
+        quota: carecord_comm::Quota::new(carecord_consensus::limits::MAX_PENDING_BYTES),
         bundle: ArcSwap::from_pointee(bundle),
         members: ArcSwap::from_pointee(members),
         signer: Arc::clone(&host.signer),

@@ -156,14 +156,14 @@ impl<'a> Owner<'a> {
     fn take(&mut self, input: Input) -> bool {
         match input {
             Input::Core(event) => self.feed(event),
-            Input::Submit { admitted, forwarded, reply } => {
+            Input::Submit { admitted, forwarded, reply, permit } => {
                 if let Some(ahead) = self.start.shared.node_ahead() {
                     let info = onboarding::waiting(&self.start.shared.name, &ahead);
                     let _ = reply.send((Status::ServiceUnavailable, info));
                     return false;
                 }
                 self.count_proposal(&admitted);
-                let id = self.replies.enter(reply);
+                let id = self.replies.enter(reply, permit);
                 let submission = Submission { id, admitted, forwarded, answered: false };
                 self.feed(Event::Submit(submission));
             }

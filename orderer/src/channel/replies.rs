@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use carecord_comm::QuotaPermit;
 use carecord_consensus::RequestId;
 use tokio::sync::oneshot;
 
@@ -9,7 +10,7 @@ use super::Answer;
 
 /// The waiting submitters, by the name under which the core knows their envelope.
 pub(super) struct Replies {
-    waiting: HashMap<RequestId, oneshot::Sender<Answer>>,
+    waiting: HashMap<RequestId, (oneshot::Sender<Answer>, QuotaPermit)>,
     next: u64,
 }
 
@@ -24,16 +25,20 @@ impl Default for Replies {
 
 impl Replies {
     /// A fresh name for an envelope whose answer goes to `reply`.
-    pub(super) fn enter(&mut self, reply: oneshot::Sender<Answer>) -> RequestId {
+    pub(super) fn enter(
+        &mut self,
+        reply: oneshot::Sender<Answer>,
+        permit: QuotaPermit,
+    ) -> RequestId {
         self.next += 1;
         let id = RequestId(self.next);
-        self.waiting.insert(id, reply);
+        self.waiting.insert(id, (reply, permit));
         id
     }
 
     /// Answers an envelope; a submitter that left is not missed.
     pub(super) fn answer(&mut self, id: RequestId, answer: Answer) {
-        if let Some(reply) = self.waiting.remove(&id) {
+        if let Some((reply, _permit)) = self.waiting.remove(&id) {
             let _ = reply.send(answer);
         }
     }

@@ -27,6 +27,8 @@ const BARRED: &str = "barred";
 pub(crate) struct Shared {
     pub(crate) name: String,
     pub(crate) inbox: Inbox,
+    /// Bytes of envelopes that wait for their answer.
+    pub(super) quota: Arc<carecord_comm::Quota>,
     pub(crate) bundle: ArcSwap<Bundle>,
     pub(crate) members: ArcSwap<Members>,
     /// Signs configurations and blocks, as who this node is now.

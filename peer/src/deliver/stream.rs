@@ -123,6 +123,7 @@ impl Reader {
             (_, Err(end)) => return Err(end),
             (Err(refusal), Ok(_)) => return Ok(refusal),
         };
+        identity.iter().for_each(|it| self.progress.attribute(it.msp_id()));
         let mut height = channel.height();
         loop {
             height.borrow_and_update();

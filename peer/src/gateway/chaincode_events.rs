@@ -50,6 +50,7 @@ struct Follower {
 /// Checks the request and begins the stream.
 pub(super) fn chaincode_events(
     peer: &Arc<Peer>,
+    connection: Option<carecord_comm::Connection>,
     signed: SignedChaincodeEventsRequest,
 ) -> Result<Events, Status> {
     if signed.request.is_empty() {
@@ -68,7 +69,7 @@ pub(super) fn chaincode_events(
     })?;
     let identity = request.identity.clone();
     let signed = SignedData { identity, data: signed.request, signature: signed.signature };
-    let entitled = Entitlement::of(&channel, GATEWAY_CHAINCODE_EVENTS, signed)?;
+    let entitled = Entitlement::of(&channel, GATEWAY_CHAINCODE_EVENTS, signed, connection)?;
     entitled.check_expiry()?;
     let follower = Follower::new(peer, channel, request, entitled)?;
     let (messages, receiver) = mpsc::channel(MESSAGES_AHEAD);

@@ -17,6 +17,7 @@ use crate::{channel::StatusError, entitlement::Entitlement, peer::Peer, readers:
 /// The answer is Fabric's; why a transaction is not valid stands beside it in the metadata, which Fabric's SDKs pass over.
 pub(super) async fn commit_status(
     peer: &Arc<Peer>,
+    connection: Option<carecord_comm::Connection>,
     signed: SignedCommitStatusRequest,
 ) -> Result<Response<CommitStatusResponse>, Status> {
     if signed.request.is_empty() {
@@ -34,7 +35,7 @@ pub(super) async fn commit_status(
     })?;
     let identity = request.identity.clone();
     let signed = SignedData { identity, data: signed.request, signature: signed.signature };
-    let mut entitled = Entitlement::of(&channel, GATEWAY_COMMIT_STATUS, signed)?;
+    let mut entitled = Entitlement::of(&channel, GATEWAY_COMMIT_STATUS, signed, connection)?;
     let mut configurations = channel.configurations();
     let waiting = channel.wait_for_status(&request.transaction_id);
     tokio::pin!(waiting);

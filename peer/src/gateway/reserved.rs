@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use carecord_comm::Reservations;
+use carecord_comm::{Connection, Reservations};
+use carecord_msp::Identity;
 use carecord_proto::gateway::{EndorseRequest, EvaluateRequest};
 use carecord_proto::proposal::Opened;
 use carecord_proto::protos::SignedProposal;
@@ -46,14 +47,35 @@ fn proposal(path: &str, message: &Bytes) -> Option<SignedProposal> {
 
 /// The signature is verified last, so that most refusals cost no verification.
 fn admit(peer: &Peer, shares: &Mutex<Shares>, signed: &SignedProposal) -> Option<()> {
+    let identity = creator(peer, signed)?;
+    shares.lock().left(identity.msp_id(), Instant::now())?;
+    is_signed_by(signed, &identity).then_some(())?;
+    shares.lock().left(identity.msp_id(), Instant::now()).map(|used| *used += 1)
+}
+
+/// Counts a connection for the organisation that has signed its first valid proposal.
+pub(super) fn attribute(
+    peer: &Peer,
+    connection: Option<Connection>,
+    signed: Option<&SignedProposal>,
+) {
+    if let (Some(connection), Some(signed)) = (connection.filter(|it| !it.is_attributed()), signed)
+        && let Some(identity) = creator(peer, signed).filter(|it| is_signed_by(signed, it))
+    {
+        connection.attribute(identity.msp_id());
+    }
+}
+
+fn creator(peer: &Peer, signed: &SignedProposal) -> Option<Arc<Identity>> {
     let opened = Opened::open(signed).ok()?;
     let (name, creator) = (opened.channel_id(), &opened.signature_header.creator);
     let channel = peer.channel(homes::parent(peer, name).unwrap_or(name))?;
-    let identity = channel.bundle().msps().identity(creator).ok()?;
-    shares.lock().left(identity.msp_id(), Instant::now())?;
-    identity.validate().ok()?;
-    identity.verify_strict(&signed.proposal_bytes, &signed.signature).ok()?;
-    shares.lock().left(identity.msp_id(), Instant::now()).map(|used| *used += 1)
+    channel.bundle().msps().identity(creator).ok()
+}
+
+fn is_signed_by(signed: &SignedProposal, identity: &Identity) -> bool {
+    identity.validate().is_ok()
+        && identity.verify_strict(&signed.proposal_bytes, &signed.signature).is_ok()
 }
 
 impl Shares {

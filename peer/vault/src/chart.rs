@@ -56,7 +56,9 @@ impl Inner {
                 answer.released =
                     self.release_each(&asked).map_err(|why| self.refuse(&asked, why))?;
             }
-            Step::Fetch(contents) => answer.contents = self.fetch(&contents.ids, by)?,
+            Step::Fetch(contents) => {
+                answer.contents = self.fetch(&contents.ids, &caller.msp_id, by)?
+            }
             Step::Store(offered) => {
                 self.store_wraps(channel, by_record(offered.wraps)?, None, &once)?
             }
@@ -143,11 +145,11 @@ impl Inner {
     }
 
     /// A ciphertext that cannot be sent is empty in the answer. `Get` tells the reason.
-    fn fetch(&self, cids: &[String], by: &KeyHash) -> Result<Vec<Bytes>, Error> {
+    fn fetch(&self, cids: &[String], msp_id: &str, by: &KeyHash) -> Result<Vec<Bytes>, Error> {
         if cids.len() > CONTENTS_PER_REQUEST {
             return Err(Error::Malformed("too many content ids"));
         }
-        let _place = self.transfers.enter(by)?;
+        let _place = self.transfers.enter(msp_id, by)?;
         let mut room = CONTENT_BYTES_PER_ANSWER;
         let mut read = |cid: &String| {
             let stored = self.contents.stored(cid).ok()?;

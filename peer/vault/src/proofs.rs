@@ -17,7 +17,7 @@ impl Inner {
     pub(crate) fn prove(&self, signed: &SignedRequest) -> Result<ProveResponse, Error> {
         let caller: Verified<ProveHeader> = self.verify(signed)?;
         self.may_fetch(&caller.header.channel_id, &caller)?;
-        let _place = self.transfers.enter(&caller.key)?;
+        let _place = self.transfers.enter(&caller.msp_id, &caller.key)?;
         let ProveHeader { cid, block, .. } = caller.header;
         let stored = self.contents.stored(&cid)?;
         if block >= stored.tree().blocks() {

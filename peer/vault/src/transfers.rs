@@ -1,8 +1,9 @@
-//! Places for uploads and downloads: a bounded number, and a share of it for each caller.
+//! Places for uploads and downloads: a bounded number, and a share of it for each caller and each organisation.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use carecord_comm::{Quota, QuotaPermit};
 use carecord_health::ids::KeyHash;
 use parking_lot::Mutex;
 
@@ -10,8 +11,9 @@ use crate::Error;
 use crate::limits::{TRANSFERS_MAX, TRANSFERS_PER_CALLER};
 
 /// The transfers under way, by who made them.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct Transfers {
+    quota: Arc<Quota>,
     under_way: Mutex<HashMap<KeyHash, usize>>,
 }
 
@@ -20,21 +22,28 @@ pub(crate) struct Transfers {
 pub(crate) struct Place {
     transfers: Arc<Transfers>,
     caller: KeyHash,
+    _permit: QuotaPermit,
 }
 
 // === impl Transfers ===
 
+impl Default for Transfers {
+    fn default() -> Self {
+        Self { quota: Quota::new(TRANSFERS_MAX), under_way: Mutex::default() }
+    }
+}
+
 impl Transfers {
     /// A place for one more transfer of this caller.
-    pub(crate) fn enter(self: &Arc<Self>, caller: &KeyHash) -> Result<Place, Error> {
+    pub(crate) fn enter(self: &Arc<Self>, msp_id: &str, caller: &KeyHash) -> Result<Place, Error> {
         let mut under_way = self.under_way.lock();
-        let all: usize = under_way.values().sum();
+        let _permit = self.quota.take(msp_id, 1).ok_or(Error::Busy)?;
         let own = under_way.get(caller).copied().unwrap_or_default();
-        if all >= TRANSFERS_MAX || own >= TRANSFERS_PER_CALLER {
+        if own >= TRANSFERS_PER_CALLER {
             return Err(Error::Busy);
         }
         under_way.insert(caller.clone(), own + 1);
-        Ok(Place { transfers: Arc::clone(self), caller: caller.clone() })
+        Ok(Place { transfers: Arc::clone(self), caller: caller.clone(), _permit })
     }
 }
 
@@ -61,11 +70,12 @@ mod tests {
     #[test]
     fn one_caller_cannot_take_the_places_of_others() {
         let transfers = Arc::new(Transfers::default());
-        let mut places: Vec<_> =
-            (0..TRANSFERS_PER_CALLER).map(|_| transfers.enter(&caller('a')).unwrap()).collect();
-        assert!(matches!(transfers.enter(&caller('a')), Err(Error::Busy)));
-        assert!(transfers.enter(&caller('b')).is_ok());
+        let mut places: Vec<_> = (0..TRANSFERS_PER_CALLER)
+            .map(|_| transfers.enter("A", &caller('a')).unwrap())
+            .collect();
+        assert!(matches!(transfers.enter("A", &caller('a')), Err(Error::Busy)));
+        assert!(transfers.enter("A", &caller('b')).is_ok());
         places.pop();
-        assert!(transfers.enter(&caller('a')).is_ok(), "an ended transfer frees its place");
+        assert!(transfers.enter("A", &caller('a')).is_ok(), "an ended transfer frees its place");
     }
 }

@@ -51,7 +51,7 @@ impl Inner {
             self.may_store(&caller.header.channel_id, &caller)?;
         }
         let once = caller.once();
-        let place = self.transfers.enter(&caller.key)?;
+        let place = self.transfers.enter(&caller.msp_id, &caller.key)?;
         let claim = claim_of(caller, now())?;
         let is_copy = is_from_peer && self.is_named_copy(&claim)?;
         self.check_disk(claim.size)?;
@@ -128,7 +128,7 @@ impl Inner {
     pub(crate) fn open_content(&self, signed: &SignedRequest) -> Result<(Outgoing, Place), Error> {
         let caller: Verified<GetHeader> = self.verify(signed)?;
         self.may_fetch(&caller.header.channel_id, &caller)?;
-        let place = self.transfers.enter(&caller.key)?;
+        let place = self.transfers.enter(&caller.msp_id, &caller.key)?;
         let GetHeader { cid, offset, length, .. } = caller.header;
         let opened = self.contents.stored(&cid).and_then(|it| Outgoing::new(&it, offset, length));
         if !matches!(opened, Ok(_) | Err(Error::OutOfRange)) && !caller.is_peer {

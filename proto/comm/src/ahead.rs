@@ -76,6 +76,13 @@ impl Taken {
 // === impl Progress ===
 
 impl Progress {
+    /// See [`Connection::attribute`].
+    pub fn attribute(&self, msp_id: &str) {
+        if let Some(connection) = &self.connection {
+            connection.attribute(msp_id);
+        }
+    }
+
     /// Something counted begins to wait for the reader.
     fn hold(&self) {
         self.unread_since.lock().get_or_insert_with(Instant::now);

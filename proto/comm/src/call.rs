@@ -17,6 +17,7 @@ use tower::Service;
 
 use crate::{
     Limits,
+    callers::Callers,
     fairness::{ActiveCall, ConnectionShare},
     inbound::{Inbound, Question, Terms, drain},
     limits::{ENDING_CALLS, HELD_REFUSALS, MAX_COUNTED_METHODS},
@@ -53,6 +54,7 @@ const MESSAGE_PREFIX: usize = 5;
 
 /// What all connections of a server share to answer calls.
 pub(crate) struct Calls {
+    pub(crate) callers: Callers,
     routes: Routes,
     limits: HashMap<&'static str, Arc<Places>>,
     ending: Arc<Places>,
@@ -114,6 +116,7 @@ impl Calls {
         let inbound = Inbound::default();
         let ending = Places::new("gateway.Gateway", ENDING_CALLS);
         Self {
+            callers: Callers::new(),
             routes,
             limits,
             ending,
@@ -228,7 +231,10 @@ impl Calls {
         let (stage, now) = (Stage::of(path), Instant::now());
         let full = match own.take(stage, now).map(|own| (own, all.take(stage, now))) {
             Some((own, Some(all))) => return place([Some(own), Some(all)]),
-            Some(_) => all,
+            Some(_) => match self.callers.reserved_slot(all, share.address, &share.activity) {
+                Some(reserved) => return place(reserved),
+                None => all,
+            },
             None => own,
         };
         match (stage == Stage::Ending).then(|| self.ending.take(stage, now)).flatten() {

@@ -6,7 +6,7 @@
 use std::{
     collections::HashMap,
     net::{IpAddr, Ipv6Addr},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
     time::Duration,
 };
 
@@ -31,6 +31,7 @@ pub(crate) struct ConnectionShare {
     pub(crate) services: HashMap<&'static str, Arc<Places>>,
     /// Refusals that wait. They must leave streams for the calls that end transactions.
     pub(crate) held: Arc<Places>,
+    pub(crate) address: IpAddr,
     pub(crate) activity: Arc<Activity>,
     pub(crate) inbound: ConnectionInbound,
 }
@@ -39,6 +40,7 @@ pub(crate) struct ConnectionShare {
 pub(crate) struct Activity {
     state: Mutex<Use>,
     cut: Notify,
+    organisation: OnceLock<String>,
 }
 
 /// The connection of a request, for a service that has to cut it; a request extension.
@@ -87,7 +89,7 @@ impl Drop for AddressPlace {
 }
 
 /// One host owns a whole IPv6 /64, so that is what counts as one address.
-fn network_of(address: IpAddr) -> IpAddr {
+pub(crate) fn network_of(address: IpAddr) -> IpAddr {
     const NETWORK: u128 = !(u64::MAX as u128);
     match address.to_canonical() {
         IpAddr::V6(v6) => IpAddr::V6(Ipv6Addr::from_bits(v6.to_bits() & NETWORK)),
@@ -98,14 +100,14 @@ fn network_of(address: IpAddr) -> IpAddr {
 // === impl ConnectionShare ===
 
 impl ConnectionShare {
-    pub(crate) fn new(limits: &Limits) -> Self {
+    pub(crate) fn new(limits: &Limits, address: IpAddr, activity: Arc<Activity>) -> Self {
         let share = |(service, places): &(&'static str, usize)| {
             (*service, Places::new(service, places.div_ceil(CONNECTION_SHARE_DIVISOR)))
         };
         let services = limits.calls_per_service.iter().map(share).collect();
-        let (activity, inbound) = (Arc::new(Activity::new()), ConnectionInbound::default());
+        let inbound = ConnectionInbound::default();
         let held = Places::new("", limits.calls_per_connection as usize / CONNECTION_SHARE_DIVISOR);
-        Self { services, held, activity, inbound }
+        Self { services, held, address, activity, inbound }
     }
 }
 
@@ -114,7 +116,11 @@ impl ConnectionShare {
 impl Activity {
     pub(crate) fn new() -> Self {
         let state = Mutex::new(Use { open: 0, called: false, since: Instant::now() });
-        Self { state, cut: Notify::new() }
+        Self { state, cut: Notify::new(), organisation: OnceLock::new() }
+    }
+
+    pub(crate) fn organisation(&self) -> Option<&str> {
+        self.organisation.get().map(String::as_str)
     }
 
     pub(crate) fn begin(self: &Arc<Self>) -> ActiveCall {
@@ -153,6 +159,16 @@ impl Activity {
 }
 
 impl Connection {
+    /// Counts the connection for the organisation of a caller whose signature was verified. The first such caller decides.
+    pub fn attribute(&self, msp_id: &str) {
+        self.0.organisation.get_or_init(|| msp_id.to_owned());
+    }
+
+    /// Whether it counts for an organisation already.
+    pub fn is_attributed(&self) -> bool {
+        self.0.organisation().is_some()
+    }
+
     /// Ends the connection and with it all of its calls.
     pub fn cut(&self) {
         self.0.cut.notify_one();

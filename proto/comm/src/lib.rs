@@ -6,6 +6,7 @@
 pub mod ahead;
 mod any_certificate;
 mod call;
+mod callers;
 pub mod dial;
 mod fairness;
 mod gathered;
@@ -18,6 +19,7 @@ pub mod limits;
 mod messages;
 mod places;
 mod presence;
+mod quota;
 mod refusals;
 mod server;
 pub mod status;
@@ -64,6 +66,7 @@ pub use introduction::Introduction;
 pub use limits::{Limits, MAX_MESSAGE_BYTES};
 pub use places::come_again;
 pub use presence::Presence;
+pub use quota::{Quota, QuotaPermit};
 pub use refusals::Reservations;
 pub use server::{
     PeerCertificate, Server, ServerHandle, deadline, peer_address, peer_certificate,

@@ -63,6 +63,10 @@ pub(crate) const HOLD_MAX: Duration = Duration::from_secs(2);
 pub(crate) const HELD_REFUSALS: usize = 4096;
 /// Further places of a server, for calls that end a transaction and for each organisation's reserved share.
 pub(crate) const ENDING_CALLS: usize = 16_384;
+/// While a service is full, each caller has further slots of its own: one for this many of the service's.
+pub(crate) const RESERVE_DIVISOR: usize = 40;
+/// Such slots of all callers together whose organisation is not known yet.
+pub(crate) const RESERVED_CALLS: usize = 4096;
 /// How long the rest of a request that is turned away is waited for.
 pub(crate) const REFUSED_WAIT: Duration = Duration::from_secs(15);
 /// Calls that a client may give up before the server has looked at them; at more the connection ends.
@@ -79,7 +83,7 @@ pub(crate) const MAX_COUNTED_METHODS: usize = 64;
 /// What one server accepts.
 #[derive(Clone, Debug)]
 pub struct Limits {
-    /// Connections at once; further ones wait in the kernel's queue.
+    /// Connections at once. A further one replaces a connection of the organisation that has the most.
     pub connections: usize,
     /// Connections at once from one IP address (of IPv6: one /64 network); further ones are closed at once.
     pub connections_per_address: usize,

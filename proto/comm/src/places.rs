@@ -26,8 +26,8 @@ pub(crate) enum Stage {
 
 /// A number of calls that may be under way at once.
 pub(crate) struct Places {
-    service: &'static str,
-    limit: usize,
+    pub(crate) service: &'static str,
+    pub(crate) limit: usize,
     state: Mutex<State>,
 }
 

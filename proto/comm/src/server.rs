@@ -192,19 +192,29 @@ async fn accept(listener: TcpListener, shared: Arc<Shared>, mut stopped: watch::
         while connections.try_join_next().is_some() {}
         let accepted = tokio::select! {
             _ = stopped.changed() => break,
-            accepted = next(&listener, &permits) => accepted,
+            accepted = next(&listener) => accepted,
         };
         match accepted {
-            Ok((stream, address, permit)) => {
+            Ok((stream, address)) => {
                 let Some(place) = shared.addresses.place(address.ip()) else {
                     tracing::info!(%address, "too many connections from one address");
                     shared.calls.count_refusal();
                     continue;
                 };
-                let connection = connection(stream, address, Arc::clone(&shared), stopped.clone());
+                if permits.available_permits() == 0 {
+                    shared.calls.callers.make_room();
+                }
+                let Ok(permit) = Arc::clone(&permits).acquire_owned().await else { break };
+                let listed = shared.calls.callers.connect(address.ip());
+                let activity = Arc::clone(&listed.0);
+                let connection =
+                    connection(stream, (address, activity), Arc::clone(&shared), stopped.clone());
                 connections.spawn(async move {
-                    connection.await;
-                    drop((place, permit));
+                    tokio::select! {
+                        () = connection => {}
+                        () = listed.0.cut() => tracing::info!(%address, "connection is cut to make room for other callers"),
+                    }
+                    drop((listed, place, permit));
                 });
             }
             Err(error) => {
@@ -218,24 +228,20 @@ async fn accept(listener: TcpListener, shared: Arc<Shared>, mut stopped: watch::
     while connections.join_next().await.is_some() {}
 }
 
-async fn next(
-    listener: &TcpListener,
-    permits: &Arc<Semaphore>,
-) -> std::io::Result<(TcpStream, SocketAddr, tokio::sync::OwnedSemaphorePermit)> {
-    let permit = Arc::clone(permits).acquire_owned().await.map_err(std::io::Error::other)?;
+async fn next(listener: &TcpListener) -> std::io::Result<(TcpStream, SocketAddr)> {
     let (stream, address) = listener.accept().await?;
     stream.set_nodelay(true)?;
-    Ok((stream, address, permit))
+    Ok((stream, address))
 }
 
 async fn connection(
     stream: TcpStream,
-    address: SocketAddr,
+    (address, activity): (SocketAddr, Arc<Activity>),
     shared: Arc<Shared>,
     stopped: watch::Receiver<bool>,
 ) {
     let Some(tls) = &shared.tls else {
-        return converse(stream, address, None, &shared, stopped).await;
+        return converse(stream, (address, activity), None, &shared, stopped).await;
     };
     let handshake = TlsAcceptor::from(tls.config()).accept(stream);
     match tokio::time::timeout(shared.limits.handshake_timeout, handshake).await {
@@ -245,7 +251,7 @@ async fn connection(
                 .peer_certificates()
                 .and_then(|chain| chain.first())
                 .map(|leaf| PeerCertificate::new(Bytes::copy_from_slice(leaf)));
-            converse(stream, address, certificate, &shared, stopped).await;
+            converse(stream, (address, activity), certificate, &shared, stopped).await;
         }
         Ok(Err(error)) => tracing::info!(%address, %error, "TLS handshake failed"),
         Err(_) => tracing::info!(%address, "TLS handshake timed out"),
@@ -254,7 +260,7 @@ async fn connection(
 
 async fn converse<S>(
     stream: S,
-    address: SocketAddr,
+    (address, activity): (SocketAddr, Arc<Activity>),
     certificate: Option<PeerCertificate>,
     shared: &Shared,
     mut stopped: watch::Receiver<bool>,
@@ -262,7 +268,7 @@ async fn converse<S>(
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {
     let calls = &shared.calls;
-    let share = Arc::new(ConnectionShare::new(&shared.limits));
+    let share = Arc::new(ConnectionShare::new(&shared.limits, address.ip(), activity));
     let service = service_fn(|mut request: http::Request<Incoming>| {
         request.extensions_mut().insert(PeerAddress(address));
         request.extensions_mut().insert(Connection(Arc::clone(&share.activity)));
@@ -279,10 +285,6 @@ async fn converse<S>(
     let ended = tokio::select! {
         ended = &mut connection => Some(ended),
         () = stopping(&mut stopped) => None,
-        () = activity.cut() => {
-            tracing::info!(%address, "connection is cut: what was sent is not read");
-            return;
-        }
         () = activity.quiet(&shared.limits) => {
             tracing::debug!(%address, "connection without calls is closed");
             connection.as_mut().graceful_shutdown();

@@ -53,6 +53,10 @@ impl AtomicBroadcast for Answers {
         &self,
         request: Request<Streaming<Envelope>>,
     ) -> Result<Response<Self::BroadcastStream>, Status> {
+        if let Some(member) = request.metadata().get("member") {
+            let connection = carecord_comm::peer_connection(&request).expect("a connection");
+            connection.attribute(member.to_str().expect("text"));
+        }
         let (sender, answers) = mpsc::channel(1);
         tokio::spawn(async move {
             let mut envelopes = request.into_inner();
@@ -215,4 +219,53 @@ async fn one_address_gets_no_more_than_its_connections() {
     drop(first);
     tokio::time::sleep(SHORT).await;
     client(&handle).process_proposal(proposal(b"")).await.expect("a place is free again");
+}
+
+struct OpenStream(mpsc::Sender<Envelope>, Streaming<BroadcastResponse>);
+
+impl OpenStream {
+    async fn new(channel: &Channel, member: &str) -> Option<Self> {
+        let (sender, envelopes) = mpsc::channel(1);
+        let mut request = Request::new(ReceiverStream::new(envelopes));
+        request.metadata_mut().insert("member", member.parse().expect("text"));
+        let answer = BroadcastClient::new(channel.clone()).broadcast(request).await;
+        Some(Self(sender, answer.ok()?.into_inner()))
+    }
+
+    async fn works(&mut self) -> bool {
+        self.0.send(Envelope::default()).await.is_ok()
+            && matches!(self.1.message().await, Ok(Some(_)))
+    }
+}
+
+#[tokio::test]
+async fn a_full_server_takes_a_connection_from_the_organisation_that_has_the_most() {
+    let handle = plain(Limits { connections: 6, ..Limits::default() }).await;
+    let mut streams = Vec::new();
+    for member in ["B", "A", "A", "A", "A", "A", "C", "A", "A"] {
+        streams.push((member, OpenStream::new(&channel(&handle), member).await.expect("admitted")));
+    }
+    let mut working = String::new();
+    for (member, stream) in &mut streams {
+        working.extend(stream.works().await.then_some(*member));
+    }
+    assert_eq!(working, "BAAACA");
+}
+
+#[tokio::test]
+async fn an_organisation_that_fills_a_service_leaves_the_others_their_reserve() {
+    let handle = plain(Limits::default().with_service("orderer.AtomicBroadcast", 120)).await;
+    let members = ["A", "A", "A", "A", "B"].map(|it| (it, channel(&handle)));
+    let (mut held, mut admitted) = (Vec::new(), Vec::new());
+    for (member, channel) in &members {
+        held.extend(OpenStream::new(channel, member).await);
+    }
+    for (member, channel) in &members {
+        let before = held.len();
+        while let Some(stream) = OpenStream::new(channel, member).await {
+            held.push(stream);
+        }
+        admitted.push(held.len() - before);
+    }
+    assert_eq!(admitted, [59, 59, 0, 0, 3]);
 }
