@@ -170,6 +170,9 @@ impl Failure {
                     .at(place)
                     .hint("free some space, or choose another directory with --dir")
             }
+            std::io::ErrorKind::FileTooLarge => Self::new(Code::File, error)
+                .at(place)
+                .hint("check that it is the right file. docs/reference/limits.md lists the limits"),
             std::io::ErrorKind::PermissionDenied => Self::new(
                 Code::File,
                 error.to_string().to_lowercase(),

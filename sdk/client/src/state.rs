@@ -17,7 +17,8 @@ use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
 pub use files::{
-    alone, read_credential, read_text, remove_if_present, replace_file, replace_secret,
+    INPUT_BYTES_MAX, alone, private_dir, read_at_most, read_credential, read_file, read_stream,
+    read_text, read_utf8, remove_if_present, replace_file, replace_secret,
 };
 
 /// The form of a folder that holds a whole network.
@@ -248,6 +249,7 @@ impl NetworkDir {
                 .hint("name the network directory with --dir or CARECORD_DIR, or create a network here with `carecord network up --demo` or --topology FILE"),
             _ => Failure::file(&path, &error),
         })?;
+        carecord_msp::keystore::pkcs11::remember_rejections_in(&self.root);
         let damaged = |reason: String| Failure::new(Code::NetworkFile, reason).at(path.display());
         let schema: SchemaOnly =
             serde_json::from_slice(&text).map_err(|error| damaged(error.to_string()))?;

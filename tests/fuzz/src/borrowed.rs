@@ -12,6 +12,8 @@ pub(crate) mod client {
     pub mod codes;
     pub mod error;
     pub mod missing;
+    #[path = "state/files.rs"]
+    pub mod state;
 }
 
 #[path = "../../../network/src"]

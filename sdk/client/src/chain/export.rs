@@ -16,6 +16,9 @@ use crate::error::{Failure, Outcome};
 use crate::session::Session;
 use crate::state::NodeEntry;
 
+/// An export is read into memory.
+const EXPORT_BYTES_MAX: u64 = 4 << 30;
+
 /// What was exported, schema `carecord.export/v1`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Export {
@@ -70,7 +73,8 @@ fn draft_of(out: &Path) -> Option<PathBuf> {
 
 /// Reads a file that [`export`] wrote.
 pub fn read_export(path: &Path) -> Outcome<Vec<Block>> {
-    let bytes = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+    let bytes = crate::state::read_at_most(path, EXPORT_BYTES_MAX)
+        .map_err(|error| Failure::file(path, &error))?;
     let mut rest = bytes::Bytes::from(bytes);
     let mut blocks = Vec::new();
     while !rest.is_empty() {

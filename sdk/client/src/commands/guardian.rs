@@ -130,8 +130,7 @@ impl Guardian {
 }
 
 async fn propose(me: &Acting, step: Proposed) -> Outcome<()> {
-    let evidence =
-        std::fs::read(&step.evidence).map_err(|error| Failure::file(&step.evidence, &error))?;
+    let evidence = crate::state::read_file(&step.evidence)?;
     let salt = fresh()?;
     let hash = Sha256::new().chain_update(salt.as_str()).chain_update(evidence).finalize();
     let until_day = now_unix_s() / DAY_S + i64::from(step.days);

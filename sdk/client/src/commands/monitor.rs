@@ -2,15 +2,17 @@
 
 use std::path::PathBuf;
 
+use carecord_health::consent::{Grantee, NewGrant};
 use carecord_health::ids::Id;
 use carecord_health::telemetry::model::{NewRule, Rule};
 use carecord_health::telemetry::words::Severity;
+use carecord_health::vocabulary::{Purpose, Verb};
 use carecord_sdk::health::{Person, random_id};
 use clap::{Args, Subcommand};
 
 use crate::clock::now_unix_s;
 use crate::commands::acting::{Acting, By, Nothing, spelt};
-use crate::error::{Failure, Outcome};
+use crate::error::Outcome;
 use crate::output::Output;
 use crate::session::from_sdk;
 
@@ -36,6 +38,8 @@ enum Command {
     Unlink(By<Of>),
     /// List a device link's measurement batches. The samples are stored encrypted in the vault.
     Batches(By<Of>),
+    /// Let a clinician set alert rules, add records and acknowledge alerts (patient). `consent revoke` ends it.
+    Allow(By<Allow>),
     /// Set an alert rule, as an encrypted file that the patient's software evaluates (practitioner).
     Rule(By<Watch>),
     /// List the alerts raised by a patient's devices.
@@ -49,6 +53,15 @@ pub(super) struct Link {
     /// The device: a user name or an id.
     device: String,
     /// Number of days until the link expires.
+    #[arg(long, default_value_t = 30)]
+    days: u32,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct Allow {
+    /// The clinician: a user name or an id.
+    clinician: String,
+    /// Number of days until the grant expires.
     #[arg(long, default_value_t = 30)]
     days: u32,
 }
@@ -93,6 +106,7 @@ impl Monitor {
             Command::Accept(by) => by.act(output, accept).await,
             Command::Unlink(by) => by.act(output, unlink).await,
             Command::Batches(by) => by.act(output, batches).await,
+            Command::Allow(by) => by.act(output, allow).await,
             Command::Rule(by) => by.act(output, rule).await,
             Command::Alerts(by) => by.act(output, alerts).await,
             Command::Acknowledge(by) => by.act(output, acknowledge).await,
@@ -104,6 +118,22 @@ async fn link(me: &Acting, step: Link) -> Outcome<()> {
     let device = me.id_of(&step.device)?;
     let until = now_unix_s() + i64::from(step.days) * DAY_S;
     me.show("link", &me.change(async |person| person.link_device(&device, until).await).await?);
+    Ok(())
+}
+
+async fn allow(me: &Acting, step: Allow) -> Outcome<()> {
+    let grant = NewGrant {
+        id: random_id().map_err(|error| from_sdk(&error))?,
+        effect: None,
+        grantee: Grantee::Subject { subject: me.id_of(&step.clinician)? },
+        verbs: vec![Verb::Submit, Verb::Notify],
+        purposes: vec![Purpose::Treatment],
+        scope: None,
+        from: None,
+        until: now_unix_s() + i64::from(step.days) * DAY_S,
+        delegate: None,
+    };
+    me.show("grant", &me.change(async |person| person.give_once(&grant).await).await?);
     Ok(())
 }
 
@@ -141,7 +171,7 @@ async fn batches(me: &Acting, of: Of) -> Outcome<()> {
 }
 
 async fn rule(me: &Acting, step: Watch) -> Outcome<()> {
-    let content = std::fs::read(&step.file).map_err(|error| Failure::file(&step.file, &error))?;
+    let content = crate::state::read_file(&step.file)?;
     let patient = me.id_of(&step.patient)?;
     // The rule is a record of the patient's, so their side can open it and nobody else learns what is watched.
     let record = me.change(async |person| person.add_record(&patient, &content).await).await?;

@@ -316,5 +316,5 @@ async fn mine(me: &Acting, thing: &Thing, status: PartyStatus) -> Outcome<Party>
 }
 
 fn read(path: &Path) -> Outcome<Vec<u8>> {
-    std::fs::read(path).map_err(|error| Failure::file(path, &error))
+    crate::state::read_file(path)
 }

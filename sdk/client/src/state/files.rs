@@ -1,13 +1,15 @@
 //! Files that are whole or absent, and those that must be there.
 
 use std::fs::File;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+use std::io::{self, Read, Write};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
 use crate::codes::Code;
 use crate::error::{Failure, Outcome};
 
+/// The largest file that a command reads, unless its kind has a limit of its own.
+pub const INPUT_BYTES_MAX: u64 = 128 << 20;
 /// What a umask takes from is left to it.
 const PUBLIC_MODE: u32 = 0o666;
 const SECRET_MODE: u32 = 0o600;
@@ -65,9 +67,50 @@ fn folder_of(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."))
 }
 
+/// Creates a directory if it is missing, and closes it to other users. A volume that another user owns keeps its mode.
+pub fn private_dir(path: &Path) -> Outcome<()> {
+    std::fs::create_dir_all(path).map_err(|error| Failure::file(path, &error))?;
+    match std::fs::set_permissions(path, PermissionsExt::from_mode(0o700)) {
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+        changed => changed.map_err(|error| Failure::file(path, &error)),
+    }
+}
+
+/// Reads a file or a pipe of at most [`INPUT_BYTES_MAX`].
+pub fn read_file(path: &Path) -> Outcome<Vec<u8>> {
+    read_at_most(path, INPUT_BYTES_MAX).map_err(|error| Failure::file(path, &error))
+}
+
+/// Reads a file of at most `limit` bytes. A pipe or a device never gets more than [`INPUT_BYTES_MAX`].
+pub fn read_at_most(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
+    let file = File::open(path)?;
+    match file.metadata()? {
+        about if !about.is_file() => read_stream(file, limit.min(INPUT_BYTES_MAX)),
+        about if about.len() > limit => Err(too_large(limit)),
+        _ => read_stream(file, limit),
+    }
+}
+
+/// Reads `source` to its end, which must come within `limit` bytes.
+pub fn read_stream(source: impl Read, limit: u64) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    source.take(limit + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > limit { Err(too_large(limit)) } else { Ok(bytes) }
+}
+
+fn too_large(limit: u64) -> io::Error {
+    let cause = format!("the file is larger than the limit of {} MiB", limit >> 20);
+    io::Error::new(io::ErrorKind::FileTooLarge, cause)
+}
+
 /// Reads a text file that must be there.
 pub fn read_text(path: &Path) -> Outcome<String> {
-    std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))
+    read_utf8(path).map_err(|error| Failure::file(path, &error))
+}
+
+/// Like [`read_text`], for callers that tell the kinds of error apart.
+pub fn read_utf8(path: &Path) -> io::Result<String> {
+    io::read_to_string(read_at_most(path, INPUT_BYTES_MAX)?.as_slice())
 }
 
 /// Reads a certificate or key that must be there.
@@ -81,7 +124,7 @@ pub fn read_credential(path: &Path) -> Outcome<Vec<u8>> {
         .at(path.display())
         .hint("restore it from a backup"));
     }
-    std::fs::read(path).map_err(|error| match error.kind() {
+    read_at_most(path, INPUT_BYTES_MAX).map_err(|error| match error.kind() {
         std::io::ErrorKind::NotFound => {
             Failure::new(Code::Certificate, "this certificate or key is missing")
                 .at(path.display())
@@ -91,4 +134,17 @@ pub fn read_credential(path: &Path) -> Outcome<Vec<u8>> {
             .at(path.display())
             .hint("give the user who runs carecord read permission (ls -l shows the owner), or restore the file from a backup"),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_huge_file_and_an_endless_one_are_refused_with_the_limit() {
+        let program = std::env::current_exe().unwrap();
+        assert_eq!(read_at_most(&program, 9).unwrap_err().kind(), io::ErrorKind::FileTooLarge);
+        assert!(read_file("/dev/zero".as_ref()).unwrap_err().cause().ends_with("limit of 128 MiB"));
+        assert_eq!(read_stream(&b"abc"[..], 3).unwrap(), b"abc");
+    }
 }

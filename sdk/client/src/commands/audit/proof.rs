@@ -167,5 +167,5 @@ fn show(output: Output, proven: &Proven, file: &Path) {
 }
 
 fn read(path: &Path) -> Outcome<Vec<u8>> {
-    std::fs::read(path).map_err(|error| Failure::file(path, &error))
+    crate::state::read_file(path)
 }

@@ -158,7 +158,7 @@ pub(super) async fn appeal(me: &Acting, step: Appeal) -> Outcome<()> {
         Some(name) => client.find(name).await?,
         None => only_decided(&client).await?,
     };
-    let text = std::fs::read(&step.because).map_err(|it| Failure::file(&step.because, &it))?;
+    let text = crate::state::read_file(&step.because)?;
     let salt = random_id().map_err(|error| from_sdk(&error))?;
     let hash = hex::encode(sha256(&[salt.as_str().as_bytes(), &text]));
     let grounds = Commitment::new(hash).expect("32 bytes are 64 hexadecimal digits");
