@@ -5,11 +5,14 @@ use std::net::IpAddr;
 use std::path::Path;
 use std::time::Duration;
 
+use carecord_proto::outside::{Class, OutsideFailure};
 use reqwest::redirect::{Action, Attempt, Policy};
 use reqwest::{Certificate, Client, header};
 
 /// How long a connection, or the next bytes of a response, may take.
 const PATIENCE: Duration = Duration::from_secs(5);
+/// How long a provider may take to confirm a message. Providers' own clients wait as long.
+const POST_PATIENCE: Duration = Duration::from_secs(30);
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(60);
 /// The limit applies after decompression.
 const ANSWER_BYTES_MAX: usize = 4 << 20;
@@ -40,6 +43,7 @@ impl Url {
         let kind = (header::CONTENT_TYPE, header::HeaderValue::from_static("application/json"));
         let headers = header::HeaderMap::from_iter([kind]);
         self.send(ca, json.map(|json| Post { headers, body: json.to_owned() }))
+            .map_err(io::Error::other)
     }
 
     /// Whether it has a user or a password, which are sent as HTTP Basic authentication.
@@ -53,33 +57,47 @@ impl Url {
     }
 
     /// Like [`Self::ask`], with any headers and body.
-    pub(crate) fn send(&self, ca: Option<&Path>, post: Option<Post>) -> io::Result<Vec<u8>> {
+    pub(crate) fn send(
+        &self,
+        ca: Option<&Path>,
+        post: Option<Post>,
+    ) -> Result<Vec<u8>, OutsideFailure> {
         // The caller's thread may belong to a runtime, and such a thread cannot run a second one.
+        let not_sent = |error: io::Error| Class::Temporary.because(error);
         std::thread::scope(|scope| {
             let asking = std::thread::Builder::new().spawn_scoped(scope, || {
-                let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-                runtime.block_on(self.exchange(ca, post))
-            })?;
-            asking.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+                let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+                runtime.map_err(not_sent)?.block_on(self.exchange(ca, post))
+            });
+            asking
+                .map_err(not_sent)?
+                .join()
+                .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         })
     }
 
-    async fn exchange(&self, ca: Option<&Path>, post: Option<Post>) -> io::Result<Vec<u8>> {
-        let (client, url) = (self.client(ca, post.is_some())?, self.0.clone());
+    async fn exchange(
+        &self,
+        ca: Option<&Path>,
+        post: Option<Post>,
+    ) -> Result<Vec<u8>, OutsideFailure> {
+        let client = self.client(ca, post.is_some()).map_err(|it| Class::Permanent.because(it))?;
+        let url = self.0.clone();
         let request = match post {
             Some(Post { headers, body }) => client.post(url).headers(headers).body(body),
             None => client.get(url),
         };
-        let mut answer = request.send().await.map_err(first_cause)?;
+        let mut answer = request.send().await.map_err(unanswered)?;
         if !answer.status().is_success() {
-            let status = answer.status().as_u16();
-            return Err(io::Error::other(format!("it answers with status {status}")));
+            return Err(OutsideFailure::of_status(answer.status().as_u16()));
         }
         let mut body = Vec::new();
-        while let Some(chunk) = answer.chunk().await.map_err(first_cause)? {
+        while let Some(chunk) = answer.chunk().await.map_err(unanswered)? {
             if body.len() + chunk.len() > ANSWER_BYTES_MAX {
                 let limit = ANSWER_BYTES_MAX >> 20;
-                return Err(io::Error::other(format!("its response is larger than {limit} MiB")));
+                return Err(
+                    Class::Unknown.because(format!("its response is larger than {limit} MiB"))
+                );
             }
             body.extend_from_slice(&chunk);
         }
@@ -91,7 +109,7 @@ impl Url {
             let builder = Client::builder()
                 .redirect(Policy::custom(move |attempt| redirect(attempt, is_post)))
                 .connect_timeout(PATIENCE)
-                .read_timeout(PATIENCE)
+                .read_timeout(if is_post { POST_PATIENCE } else { PATIENCE })
                 .timeout(REQUEST_TIME_MAX);
             if self.is_loopback() { builder.no_proxy() } else { builder }
         };
@@ -121,9 +139,19 @@ fn redirect(attempt: Attempt<'_>, is_post: bool) -> Action {
 }
 
 pub(crate) fn certificates(file: &Path) -> io::Result<Vec<Certificate>> {
-    let found =
-        Certificate::from_pem_bundle(&std::fs::read(file)?).ok().filter(|it| !it.is_empty());
+    let found = Certificate::from_pem_bundle(&carecord_client::state::read_at_most(
+        file,
+        ANSWER_BYTES_MAX as u64,
+    )?)
+    .ok()
+    .filter(|it| !it.is_empty());
     found.ok_or_else(|| io::Error::other(format!("{} has no PEM certificate", file.display())))
+}
+
+/// Once there is a connection, the server may have received the request.
+fn unanswered(error: reqwest::Error) -> OutsideFailure {
+    let class = if error.is_connect() { Class::Temporary } else { Class::Unknown };
+    class.because(first_cause(error))
 }
 
 /// Without the URL, which may hold the hook's key.

@@ -124,10 +124,11 @@ fn store(portal: &Portal, user: &PublicSubject, asked: Subscribe) -> Answer<()> 
             return Err(Refusal::Spent);
         }
     }
-    let (next_block, next_home_block, schedule) = known.map_or_else(
+    let (next_block, next_home_block, mut schedule) = known.map_or_else(
         || (height, home_height, Schedule::default()),
         |it| (it.next_block, it.next_home_block, it.schedule),
     );
+    schedule.is_refused = false;
     let (id, key) = (user.id.clone(), user.key_hash.clone());
     let language = language.filter(|it| it.len() <= LANGUAGE_BYTES_MAX);
     Ok(subscribers.put(Subscriber {
@@ -146,6 +147,11 @@ fn is_available(portal: &Portal, user: &PublicSubject) -> Outcome<bool> {
 }
 
 fn status_of(portal: &Portal, user: &PublicSubject) -> Answer<Json<Value>> {
-    let phone = portal.subscribers().get(&user.id).map(|it| it.phone);
-    Ok(Json(json!({"available": is_available(portal, user)?, "phone": phone})))
+    let (phone, is_refused) =
+        portal.subscribers().get(&user.id).map(|it| (it.phone, it.schedule.is_refused)).unzip();
+    let mut status = json!({"available": is_available(portal, user)?, "phone": phone});
+    if is_refused == Some(true) {
+        status["refused"] = true.into();
+    }
+    Ok(Json(status))
 }

@@ -25,6 +25,11 @@ test("local and international formats give E.164, and anything else is refused",
     ["1-202-555-0123", "US", "+12025550123"],
     ["0171/3920012", "DE", "+491713920012"],
     ["49 171 3920012", "DE", "+491713920012"],
+    ["+49 0171 3920012", undefined, "+491713920012"],
+    ["0044 07700 900101", "DE", "+447700900101"],
+    ["+36 06 20 123 4567", undefined, "+36201234567"],
+    ["+39 02 1234 5678", undefined, "+390212345678"],
+    ["+225 01 23 45 67 89", undefined, "+2250123456789"],
     ["06.39.98.12.34", "FR", "+33639981234"],
     ["0491 570 156", "AU", "+61491570156"],
     ["393 123 4567", "IT", "+393931234567"],
@@ -77,6 +82,21 @@ test("the manual's example sends Twilio's request, in the user's language", asyn
   const log = readFileSync(`${net.dir}/logs/portal-HospitalA.log`, "utf8");
   assert.match(log, /status 401/);
   assert.doesNotMatch(log, /sesame|7700900300/);
+});
+
+test("a refused number is no outage, and a code that may have been sent works and is counted", async (t) => {
+  const sms = await provider(t);
+  await configure(`code_hook = "${sms.origin}"`);
+  sms.status = 400;
+  await assert.rejects(register("+447700900350"), { code: "CR-POR-001", message: /STOP/ });
+  sms.status = 503;
+  await assert.rejects(register("+447700900350"), { code: "CR-POR-007" });
+  sms.status = 504;
+  for (let count = 0; count < 5; count++) {
+    const sent = await register("+447700900350");
+    await portal.verify(sent.registration_reference_id, JSON.parse(sms.requests.at(-1).body).code);
+  }
+  await assert.rejects(register("+447700900350"), { code: "CR-POR-004" });
 });
 
 test("a nested JSON body and a header take secrets and texts with any characters", async (t) => {

@@ -85,6 +85,17 @@ test("only others' records notify, once an hour, and emergency access does not w
   assert.equal(notices(me)[1], notices(me)[0]);
 });
 
+test("a refused number is not tried again, also after a restart", async () => {
+  const me = await subscriber();
+  const schedule = () => JSON.parse(readFileSync(fileOf(me))).schedule;
+  sms.status = 400;
+  await addFor(me);
+  await until(() => schedule().is_refused);
+  sms.status = 201;
+  await configure(SETTINGS);
+  assert.deepEqual([schedule().pending, textsTo(me.phone, 400).length, notices(me).length], [null, 1, 0]);
+});
+
 test("news from an outage gives one message, also if the provider fails or blocks are read again", async () => {
   const me = await subscriber();
   kill();

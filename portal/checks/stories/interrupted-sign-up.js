@@ -13,7 +13,7 @@ async function reload(visitor, expected) {
 async function confirmNumber(visitor) {
   await visitor.fill({ country: { label: "United Kingdom" }, phone: "12" });
   await proceed(visitor);
-  await visitor.sees("This does not look like a mobile number.");
+  await visitor.sees("We cannot text this number.");
   await visitor.fill({ phone: "07700 900315" });
   await proceed(visitor);
   await reload(visitor, "Enter the code for +447700900315.");

@@ -37,7 +37,18 @@ fn is_separator(it: char) -> bool {
 
 /// Any number of a possible length is accepted, because new ranges are assigned all the time.
 fn international(digits: &str) -> Option<String> {
+    let digits = without_trunk_prefix(digits).unwrap_or_else(|| digits.to_owned());
     (DIGITS.contains(&digits.len()) && !digits.starts_with('0')).then(|| format!("+{digits}"))
+}
+
+/// People often keep the national 0 after the country code. Where it is no trunk prefix, as in Italy, it is part of the number.
+fn without_trunk_prefix(digits: &str) -> Option<String> {
+    (1..=3).find_map(|length| {
+        let (code, national) = digits.split_at_checked(length)?;
+        let plans = DATABASE.by_code(&code.parse::<u16>().ok()?)?;
+        let trunk = plans.first()?.national_prefix().filter(|it| it.starts_with('0'))?;
+        Some(format!("{code}{}", national.strip_prefix(trunk)?))
+    })
 }
 
 /// Prefers a valid mobile number, then any valid number, then one that is as long as the country's mobile numbers.

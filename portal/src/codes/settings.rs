@@ -70,7 +70,11 @@ impl Secret {
             Self::Text(text) => return Ok(text.clone()),
             Self::File { file, prefix } => {
                 let path = home.join(file);
-                (format!("the file {}", path.display()), prefix, std::fs::read_to_string(path).ok())
+                (
+                    format!("the file {}", path.display()),
+                    prefix,
+                    carecord_client::state::read_text(&path).ok(),
+                )
             }
             Self::Variable { env, prefix } => {
                 (format!("the environment variable {env}"), prefix, std::env::var(env).ok())

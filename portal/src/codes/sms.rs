@@ -7,6 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
+use carecord_proto::outside::Class;
 use reqwest::header::{self, HeaderMap, HeaderName, HeaderValue};
 use serde_json::{Value, json};
 
@@ -18,6 +19,9 @@ use crate::{Config, Portal};
 
 /// The latest messages of a portal that has no provider, the newest first.
 pub(crate) type Outbox = VecDeque<Value>;
+pub(crate) const NUMBER_REFUSED: Refusal = Refusal::Malformed(
+    "the text message provider refuses this number: it is wrong, or has opted out with STOP",
+);
 const OUTBOX_MAX: usize = 500;
 const NOTIFICATIONS_A_DAY: usize = 10_000;
 const DEFAULT_LANGUAGE: &str = "en";
@@ -99,7 +103,7 @@ impl Portal {
         takes_text && self.sms().notifications_a_day() > 0
     }
 
-    /// Blocks until the provider has accepted the message.
+    /// Blocks until the provider has accepted the message. A message that it may have sent counts as sent.
     pub(crate) fn send_text(
         &self,
         to: &str,
@@ -117,11 +121,18 @@ impl Portal {
         };
         let values = [to, to.trim_start_matches('+'), &text, code.unwrap_or_default(), &language];
         let ca = self.config.code_hook_ca.as_deref();
-        let sent = self.sms().request(values).and_then(|it| Url::parse(hook)?.send(ca, Some(it)));
-        sent.map(drop).map_err(|error| {
-            tracing::warn!(%error, "the provider at code_hook did not accept a text message");
-            Refusal::Broken
-        })
+        let sent = self.sms().request(values).and_then(|post| Ok((Url::parse(hook)?, post)));
+        let sent = sent.map_err(|error| Class::Permanent.because(error));
+        let Err(error) = sent.and_then(|(url, post)| url.send(ca, Some(post))) else {
+            return Ok(());
+        };
+        tracing::warn!(%error, class = ?error.class, "the provider at code_hook did not confirm a text message");
+        match (error.class, error.status) {
+            (Class::Unknown, _) => Ok(()),
+            // Other permanent failures, such as a wrong password, are not about this number.
+            (_, Some(400 | 410 | 422)) => Err(NUMBER_REFUSED),
+            _ => Err(Refusal::Broken),
+        }
     }
 }
 

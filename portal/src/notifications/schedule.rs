@@ -27,6 +27,9 @@ pub(super) struct Schedule {
     sent: Vec<(i64, News)>,
     attempts: u32,
     retry_at: i64,
+    /// Whether the provider refused the number at the last message.
+    #[serde(default)]
+    pub(super) is_refused: bool,
 }
 
 impl Schedule {
@@ -63,7 +66,14 @@ impl Schedule {
     pub(super) fn delivered(&mut self, news: News, now: i64) {
         self.sent.retain(|it| now - it.0 < DAY_SECONDS);
         self.sent.push((now, news));
+        self.is_refused = false;
         self.discard();
+    }
+
+    /// The message is not repeated. Later news is tried once, because the patient can opt in again at the provider.
+    pub(super) fn refused(&mut self, news: News, now: i64) {
+        self.delivered(news, now);
+        self.is_refused = true;
     }
 
     pub(super) fn discard(&mut self) {

@@ -14,7 +14,7 @@ use super::schedule::News;
 use super::subscribers::Subscriber;
 use super::{DIRECTORY, blocks};
 use crate::Portal;
-use crate::codes::sms::Message;
+use crate::codes::sms::{Message, NUMBER_REFUSED};
 use crate::members::State;
 use crate::refusal::Answer;
 
@@ -123,8 +123,18 @@ fn deliver(portal: &Portal, id: &Id, news: News) -> Answer<()> {
         return Ok(portal.subscribers().update(id, |it| it.schedule.discard())?);
     }
     let Some(subscriber) = portal.subscribers().get(id) else { return Ok(()) };
-    portal.send_text(&subscriber.phone, subscriber.language.as_deref(), Message::Notification)?;
-    Ok(portal.subscribers().update(id, |it| it.schedule.delivered(news, now_unix_s()))?)
+    let sent =
+        portal.send_text(&subscriber.phone, subscriber.language.as_deref(), Message::Notification);
+    match sent {
+        Ok(()) => {
+            portal.subscribers().update(id, |it| it.schedule.delivered(news, now_unix_s()))?
+        }
+        Err(NUMBER_REFUSED) => {
+            portal.subscribers().update(id, |it| it.schedule.refused(news, now_unix_s()))?
+        }
+        Err(_) => {}
+    }
+    sent
 }
 
 fn remove_if_closed(portal: &Portal, id: &Id) -> Outcome<()> {

@@ -37,9 +37,8 @@ export async function passkeyProblem() {
 /** @param {Session} me on an enrolled device @param {Passkey[]} existing */
 export async function addPasskey(me, existing) {
   const credential = await create(me, existing);
-  const { prf } = credential.getClientExtensionResults();
-  // Some authenticators evaluate the PRF only when they are used, and not when they create a passkey.
-  const { token, key } = await derive(prf?.enabled && !prf.results ? await choose(credential.rawId) : credential);
+  // Providers differ in whether they evaluate the PRF at creation. Only what a sign-in returns can open the account later.
+  const { token, key } = await derive(await choose(credential.rawId));
   const { signing, encryption, certificate } = me.kept;
   const keys = base64(await encryptJson(key, { signing, encryption, spki: base64(spkiOf(certificate)) }));
   await me

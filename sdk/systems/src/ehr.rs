@@ -123,6 +123,10 @@ pub(crate) struct LeftOut {
 }
 
 impl Ehr {
+    pub(crate) fn registration(&self) -> Outcome<serde_json::Value> {
+        self.access.credentials.registration()
+    }
+
     /// The same for each spelling of one source.
     pub(crate) fn address(&self) -> String {
         let folder =

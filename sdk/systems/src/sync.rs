@@ -65,6 +65,9 @@ pub struct Sync {
     /// Directory for the progress journal. Default: sync/NAME in the network directory.
     #[arg(long, value_name = "DIR")]
     journal: Option<PathBuf>,
+    /// Print the public key as a JWKS, and the scopes, for the EHR's administrator. Nothing is synchronised.
+    #[arg(long, requires = "kid")]
+    registration: bool,
     #[command(flatten)]
     ehr: Ehr,
 }
@@ -81,6 +84,9 @@ impl Sync {
     }
 
     async fn follow(&self, output: Output, observer: &impl SyncObserver) -> Outcome<()> {
+        if self.registration {
+            return output.document(&self.ehr.registration()?);
+        }
         if !is_id(&self.name) {
             return Err(Failure::new(
                 Code::Argument,

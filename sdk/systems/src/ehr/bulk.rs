@@ -7,6 +7,7 @@ use std::path::Path;
 
 use carecord_client::codes::Code;
 use carecord_client::error::Outcome;
+use carecord_proto::outside::Class;
 use serde_json::Value;
 
 use super::contents::{Contents, Format};
@@ -34,6 +35,8 @@ struct Download<'a> {
     present: BTreeSet<String>,
     /// What the charts had before, and what the files refer to.
     wanted: BTreeSet<String>,
+    /// Whether a file failed that a later round may get.
+    can_retry: bool,
 }
 
 /// Runs an export, or resumes the one that `job_file` names. The `known` resources are read by id if the export lacks them.
@@ -45,17 +48,20 @@ pub(super) async fn export(
 ) -> Outcome<Files> {
     let (job, manifests) = Job::run(&server.http, group, job_file).await?;
     let (files, present) = Default::default();
-    let download = Download { server, files, bytes: 0, present, wanted: known };
-    let files = Box::pin(download.fetch(&manifests)).await;
-    // After an outage, or with the right --file-host, the same export can still be fetched.
-    if !files.as_ref().is_err_and(|it| it.is_of_network() || it.code() == Code::EhrLogin.text()) {
-        job.end(&server.http, job_file).await?;
+    let mut download =
+        Download { server, files, bytes: 0, present, wanted: known, can_retry: false };
+    let fetched = Box::pin(download.fetch(&manifests)).await;
+    match &fetched {
+        // After an outage, or with the right --file-host, the same export can still be fetched.
+        Err(failure) if failure.is_of_network() || failure.code() == Code::EhrLogin.text() => {}
+        Ok(()) if download.can_retry => job.keep(&server.http, job_file).await?,
+        _ => job.end(&server.http, job_file).await?,
     }
-    files
+    fetched.map(|()| download.files)
 }
 
 impl Download<'_> {
-    async fn fetch(mut self, manifests: &[Value]) -> Outcome<Files> {
+    async fn fetch(&mut self, manifests: &[Value]) -> Outcome<()> {
         for (place, entry, needs_token) in listed(manifests, "output") {
             let contents = self.file(entry, needs_token).await?;
             self.add_output(&place, entry, &contents)?;
@@ -73,7 +79,7 @@ impl Download<'_> {
                 self.files.gaps.extend(contents.fault.map(gap));
             }
         }
-        self.add_missing().await.map(|()| self.files)
+        self.add_missing().await
     }
 
     /// A file that cannot be fetched has a fault in place of its contents.
@@ -83,11 +89,18 @@ impl Download<'_> {
         };
         let contents = match self.server.http.download(url, needs_token).await {
             Ok(answer) => match Trouble::of(&answer) {
-                Some(trouble) => Contents::unreadable(trouble.failure.cause()),
+                Some(trouble) => {
+                    self.can_retry |=
+                        Class::of_status(answer.status().as_u16()) != Class::Permanent;
+                    Contents::unreadable(trouble.failure.cause())
+                }
                 None => Contents::read(answer.body(), Format::Ndjson),
             },
             Err(failure) if failure.code() == Code::EhrLogin.text() => return Err(failure),
-            Err(failure) => Contents::unreadable(failure.placed_cause()),
+            Err(failure) => {
+                self.can_retry |= failure.is_of_network();
+                Contents::unreadable(failure.placed_cause())
+            }
         };
         self.bytes += contents.document.as_ref().map_or(0, |it| it.json().len());
         if self.bytes > EXPORT_BYTES_MAX {

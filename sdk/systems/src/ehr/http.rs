@@ -34,7 +34,7 @@ const FIRST_PAUSE: Duration = Duration::from_millis(100);
 #[command(next_help_heading = "Reaching a server")]
 pub(super) struct Access {
     #[command(flatten)]
-    credentials: Credentials,
+    pub(super) credentials: Credentials,
     /// CA certificate that verifies the server's TLS certificate, in addition to the system's trust store.
     #[arg(long, value_name = "FILE")]
     ca: Option<PathBuf>,
@@ -96,15 +96,15 @@ impl Http {
         self.with_token(built(request(), Bytes::new())?, &url, Purpose::Api).await
     }
 
-    /// Asks without a token; again while the server is busy or away.
+    /// Asks without a token; again while the server is busy or away. `request` builds each attempt anew, with its body.
     pub(super) async fn send(
         &self,
-        request: impl Fn() -> Builder,
+        request: impl Fn() -> Outcome<(Builder, Bytes)>,
         address: &str,
-        body: Bytes,
     ) -> Outcome<Response<Bytes>> {
         let url = self.transport.checked(address)?;
-        self.with_retries(&built(request(), body)?, &url, Purpose::Api).await
+        let request = || request().and_then(|(head, body)| built(head, body));
+        self.with_retries(request, &url, Purpose::Api).await
     }
 
     /// Asks once at the status URL of an export. The caller decides when to ask again.
@@ -124,7 +124,7 @@ impl Http {
         let request = Request::get("/").header(header::ACCEPT, "application/fhir+ndjson");
         let request = built(request, Bytes::new())?;
         if !needs_token {
-            let answer = self.with_retries(&request, &url, Purpose::File).await?;
+            let answer = self.with_retries(|| Ok(request.clone()), &url, Purpose::File).await?;
             // Some servers say that their files need no token, and then ask for it.
             if !is_denial(answer.status()) || self.check_token_host(&url).is_err() {
                 return Ok(answer);
@@ -146,7 +146,7 @@ impl Http {
             if let Some(token) = &token {
                 request.headers_mut().insert(header::AUTHORIZATION, bearer(token)?);
             }
-            let answer = self.with_retries(&request, url, purpose).await?;
+            let answer = self.with_retries(|| Ok(request.clone()), url, purpose).await?;
             if answer.status() != StatusCode::UNAUTHORIZED || token.is_none() {
                 return Ok(answer);
             }
@@ -160,17 +160,18 @@ impl Http {
 
     async fn with_retries(
         &self,
-        request: &Request<Bytes>,
+        request: impl Fn() -> Outcome<Request<Bytes>>,
         url: &Url,
         purpose: Purpose,
     ) -> Outcome<Response<Bytes>> {
-        let name = refusal::Name::new(request.method(), url, &self.base_url);
         let unreachable = |cause: String| {
             Failure::new(Code::EhrUnreachable, cause).at(url.host_str().unwrap_or_default())
         };
         let mut tries = 0;
         loop {
             tries += 1;
+            let request = &request()?;
+            let name = refusal::Name::new(request.method(), url, &self.base_url);
             let (cause, wait) = match Box::pin(self.transport.exchange(request, url, purpose)).await
             {
                 Ok(mut answer) => {

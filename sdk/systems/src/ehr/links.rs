@@ -38,7 +38,7 @@ pub(crate) struct Links {
 
 impl Links {
     pub(super) fn read(file: &Path, session: &Session) -> Outcome<Self> {
-        let bytes = std::fs::read(file).map_err(|error| Failure::file(file, &error))?;
+        let bytes = carecord_client::state::read_file(file)?;
         let text = table::decoded(&bytes).ok_or_else(|| {
             Failure::new(Code::Argument, "this file is not text: save it as CSV in UTF-8")
                 .at(file.display())

@@ -5,6 +5,7 @@ mod key;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -36,7 +37,7 @@ pub(super) struct Credentials {
     #[arg(long)]
     client_id: Option<String>,
     /// The client's private key (PEM, RSA or P-384), for SMART Backend Services.
-    #[arg(long, requires = "client_id", value_name = "FILE")]
+    #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     /// Key id (kid) under which the server knows the client's key.
     #[arg(long, requires = "key")]
@@ -89,10 +90,23 @@ struct Token {
     scopes: Option<String>,
 }
 
+impl Credentials {
+    /// What an EHR's administrator needs to register this client.
+    pub(super) fn registration(&self) -> Outcome<Value> {
+        let key = self.key.as_deref().map(Key::read).transpose()?;
+        Ok(serde_json::json!({
+            "jwks": {"keys": Vec::from_iter(key.map(|it| it.jwk(self.kid.as_deref())))},
+            "scope": self.scope.join(" "),
+            "resource_types": BTreeSet::from_iter(super::KINDS.into_iter().chain(["Patient"])),
+        }))
+    }
+}
+
 impl Login {
     pub(super) fn new(credentials: &Credentials) -> Outcome<Self> {
         let proof = match (&credentials.client_id, &credentials.key) {
-            (None, _) => None,
+            (None, None) => None,
+            (None, Some(_)) => return Err(Failure::new(Code::Argument, "--key needs --client-id")),
             (_, Some(file)) => Some(Proof::Key(Box::new(Key::read(file)?))),
             (_, None) => Some(match &credentials.client_secret_file {
                 Some(file) => Proof::SecretFile(file.clone()),
@@ -146,14 +160,17 @@ impl Login {
             Some(url) => Endpoint { url: url.clone(), method: SecretMethod::Basic },
             None => Endpoint::discover(http).await?,
         };
-        let (form, basic) = self.token_request(proof, &endpoint)?;
+        // A server accepts each assertion once, so a retry needs a new one.
         let post = || {
+            let (form, basic) = self.token_request(proof, &endpoint)?;
             let request = Request::post("/")
                 .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
                 .header(header::ACCEPT, "application/json");
-            basic.iter().fold(request, |it, basic| it.header(header::AUTHORIZATION, basic))
+            let request =
+                basic.iter().fold(request, |it, basic| it.header(header::AUTHORIZATION, basic));
+            Ok((request, form.into()))
         };
-        let answer = http.send(post, &endpoint.url, form.into()).await?;
+        let answer = http.send(post, &endpoint.url).await?;
         let body: Value = serde_json::from_slice(answer.body()).unwrap_or_default();
         let Some(text) = body["access_token"].as_str() else {
             let reason = Refusal::of(&answer).map(|it| it.to_string()).or_else(|| reason_of(&body));
@@ -231,7 +248,7 @@ fn secret_of_environment() -> Outcome<String> {
 
 /// A token or a client secret, however an editor saved it.
 fn read_secret(file: &Path) -> Outcome<String> {
-    let bytes = std::fs::read(file).map_err(|error| Failure::file(file, &error))?;
+    let bytes = carecord_client::state::read_file(file)?;
     let text = carecord_sdk::fhir::read::text(&bytes).map(|it| it.trim().to_owned());
     text.filter(|it| !it.is_empty()).ok_or_else(|| {
         Failure::new(Code::EhrLogin, "this file is empty, or is not text").at(file.display())

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use carecord_client::error::Failure;
+use carecord_proto::outside::Class;
 use hyper::{Response, StatusCode};
 use serde_json::Value;
 
@@ -118,9 +119,16 @@ impl Trouble {
         match self.status.map(|it| it.as_u16()) {
             _ if self.has_code(&FAILURE_CODES) && self.has_status(&[200]) => Cause::Failed,
             Some(200) => Cause::Withheld,
-            Some(408 | 409 | 423 | 425 | 429) => Cause::Failed,
-            Some(400..=499 | 501) if !self.has_code(&FAILURE_CODES[..3]) => Cause::Refused,
+            _ if self.class() == Class::Permanent => Cause::Refused,
             _ => Cause::Failed,
+        }
+    }
+
+    fn class(&self) -> Class {
+        match self.status.filter(|it| it.as_u16() >= 400) {
+            _ if self.has_code(&FAILURE_CODES[..3]) => Class::Temporary,
+            Some(status) => Class::of_status(status.as_u16()),
+            None => Class::Unknown,
         }
     }
 

@@ -21,6 +21,8 @@ use crate::ehr::unusable;
 use crate::resource::items;
 
 const EXPORT_DAYS_MAX: i64 = 14;
+/// How long the files of a finished export are tried again. After that, a server with a daily limit allows a new export.
+const RETRY_SECONDS_MAX: i64 = 86_400;
 const MANIFEST_PAGES_MAX: usize = 10_000;
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 /// The longest pause between two polls, unless the server asks for a longer one.
@@ -42,6 +44,8 @@ pub(super) struct Job {
     status: String,
     /// Seconds since 1970.
     started: i64,
+    /// When one of its files first failed.
+    failing_since: Option<i64>,
 }
 
 /// Why polling has ended without a manifest.
@@ -88,6 +92,19 @@ impl Job {
         Ok(())
     }
 
+    /// Leaves the export on the server, so that the next round fetches its files again.
+    pub(super) async fn keep(mut self, http: &Http, file: Option<&Path>) -> Outcome<()> {
+        let since = *self.failing_since.get_or_insert_with(now_unix_s);
+        match file.filter(|_| now_unix_s().saturating_sub(since) < RETRY_SECONDS_MAX) {
+            Some(file) => self.save(file),
+            None => self.end(http, file).await,
+        }
+    }
+
+    fn save(&self, file: &Path) -> Outcome<()> {
+        replace_secret(file, &serde_json::to_vec(self).map_err(unusable)?)
+    }
+
     fn load(file: &Path) -> Option<Self> {
         serde_json::from_slice(&std::fs::read(file).ok()?).ok()
     }
@@ -104,10 +121,14 @@ impl Job {
         let status = status.filter(|_| answer.status() == StatusCode::ACCEPTED);
         let status =
             status.ok_or_else(|| malformed(&answer, "the server did not start an export"))?;
-        let job =
-            Self { request: request.to_owned(), status: status.to_owned(), started: now_unix_s() };
+        let job = Self {
+            request: request.to_owned(),
+            status: status.to_owned(),
+            started: now_unix_s(),
+            failing_since: None,
+        };
         if let Some(file) = file {
-            replace_secret(file, &serde_json::to_vec(&job).map_err(unusable)?)?;
+            job.save(file)?;
         }
         Ok(job)
     }

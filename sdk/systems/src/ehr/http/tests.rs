@@ -44,7 +44,8 @@ async fn a_post_is_not_repeated_at_another_origin_and_a_loop_ends() {
     let other = TestServer::start(|_, _| reply(200, &[], "")).await;
     let server = redirecting_to(other.origin.clone()).await;
     let address = format!("{}/fhir/moved", server.origin);
-    let sent = server.client(&[]).send(|| Request::post("/"), &address, "secret".into()).await;
+    let sent =
+        server.client(&[]).send(|| Ok((Request::post("/"), "secret".into())), &address).await;
     assert!(sent.unwrap_err().cause().contains("only a GET"));
     assert!(other.seen().is_empty());
 

@@ -239,7 +239,7 @@ fn first_cause(error: reqwest::Error) -> String {
 }
 
 fn certificates(file: &Path) -> Outcome<Vec<Certificate>> {
-    let pem = std::fs::read(file).map_err(|error| Failure::file(file, &error))?;
+    let pem = carecord_client::state::read_file(file)?;
     Certificate::from_pem_bundle(&pem).ok().filter(|it| !it.is_empty()).ok_or_else(|| {
         Failure::new(Code::Certificate, "this file contains no PEM certificate").at(file.display())
     })

@@ -39,8 +39,8 @@ impl Endpoint {
 
 /// A document that needs no token, or null. Only the server itself may say where the credentials go.
 async fn public(http: &Http, path: &str, media_type: &str) -> Outcome<Value> {
-    let get = || Request::get("/").header(header::ACCEPT, media_type);
-    let answer = http.send(get, &format!("{}/{path}", http.base), "".into()).await?;
+    let get = || Ok((Request::get("/").header(header::ACCEPT, media_type), "".into()));
+    let answer = http.send(get, &format!("{}/{path}", http.base)).await?;
     let document = serde_json::from_slice(answer.body()).ok();
     Ok(document.filter(|_| !is_from_elsewhere(&answer)).unwrap_or_default())
 }

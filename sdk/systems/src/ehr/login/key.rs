@@ -4,14 +4,14 @@ use std::path::Path;
 
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{
-    ECDSA_P384_SHA384_FIXED_SIGNING, EcdsaKeyPair, RSA_PKCS1_SHA384, RsaKeyPair,
+    ECDSA_P384_SHA384_FIXED_SIGNING, EcdsaKeyPair, KeyPair, RSA_PKCS1_SHA384, RsaKeyPair,
 };
 use carecord_client::clock::now_unix_s;
 use carecord_client::codes::Code;
 use carecord_client::error::{Failure, Outcome};
 use carecord_client::state::read_text;
 use data_encoding::BASE64URL_NOPAD;
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// How long a request for a token holds; SMART allows five minutes.
 const ASSERTION_SECONDS: i64 = 240;
@@ -40,6 +40,23 @@ impl Key {
             )
             .at(file.display())
         })
+    }
+
+    /// The public key (RFC 7517).
+    pub(super) fn jwk(&self, kid: Option<&str>) -> Value {
+        let text = |bytes: &[u8]| BASE64URL_NOPAD.encode(bytes);
+        match self {
+            Self::Rsa(key) => {
+                let n = text(key.public_key().modulus().big_endian_without_leading_zero());
+                let e = text(key.public_key().exponent().big_endian_without_leading_zero());
+                json!({"kty": "RSA", "alg": "RS384", "use": "sig", "kid": kid, "n": n, "e": e})
+            }
+            Self::P384(key) => {
+                let point = &key.public_key().as_ref()[1..];
+                let (x, y) = point.split_at(point.len() / 2);
+                json!({"kty": "EC", "alg": "ES384", "use": "sig", "kid": kid, "crv": "P-384", "x": text(x), "y": text(y)})
+            }
+        }
     }
 
     /// A JWT with which `client` authenticates at the token endpoint.

@@ -96,3 +96,28 @@ async fn a_type_that_always_gets_401_costs_one_new_token() {
     }
     assert_eq!(issuer.seen().len(), 2);
 }
+
+#[tokio::test]
+async fn a_retried_token_request_has_a_new_assertion_that_the_printed_key_verifies() {
+    use aws_lc_rs::signature as ecdsa;
+    let server = TestServer::start(|_, before| {
+        reply(if before == 0 { 503 } else { 200 }, &[], r#"{"access_token": "t"}"#)
+    })
+    .await;
+    let pair = ecdsa::EcdsaKeyPair::generate(&ecdsa::ECDSA_P384_SHA384_FIXED_SIGNING).unwrap();
+    let key =
+        file(&pem::encode(&pem::Pem::new("PRIVATE KEY", pair.to_pkcs8v1().unwrap().as_ref())));
+    let key = key.path().to_str().unwrap();
+    let http = server.client(&["--client-id", "ward", "--key", key, "--token-url", &server.origin]);
+    http.login.token(&http, None).await.unwrap();
+    let [first, second] = &server.seen()[..] else { panic!("two requests") };
+    assert_ne!(first.body, second.body);
+
+    let bytes = |text: &str| data_encoding::BASE64URL_NOPAD.decode(text.as_bytes()).unwrap();
+    let jwk = &http.login.credentials.registration().unwrap()["jwks"]["keys"][0];
+    let [x, y] = ["x", "y"].map(|it| bytes(jwk[it].as_str().unwrap()));
+    let public =
+        ecdsa::UnparsedPublicKey::new(&ecdsa::ECDSA_P384_SHA384_FIXED, [vec![4], x, y].concat());
+    let (signed, signature) = second.body.rsplit_once('=').unwrap().1.rsplit_once('.').unwrap();
+    public.verify(signed.as_bytes(), &bytes(signature)).unwrap();
+}
