@@ -35,6 +35,9 @@ pub(super) fn keep(play: &mut Play<'_>) -> Result<(), String> {
     play.by("patient")
         .public("policies hold for everybody")
         .call("governance:GetPolicies", |_| args!["", "10"])?;
+    play.by("patient")
+        .public("policies hold for everybody")
+        .call("governance:GetJurisdiction", |_| args!["HospitalAMSP"])?;
     play.by("hospital-admin").org().call("records:SetRetention", |c| {
         args![json!({"record": c.id("record"), "kind": "imaging"})]
     })?;

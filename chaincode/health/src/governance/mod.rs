@@ -17,7 +17,8 @@ pub use campaigns::{
 pub use permissions::{Origin, Permission, Permissions};
 pub(crate) use policies::for_record;
 pub use policies::{
-    Jurisdiction, NewRetentionPolicy, OF_AGE, RecordKind, RetentionPolicy, Seat, YEARS_MAX,
+    Jurisdiction, NewRetentionPolicy, OF_AGE, OrgJurisdiction, RecordKind, RetentionPolicy, Seat,
+    YEARS_MAX,
 };
 
 const ADMIN: &[&str] = &["hospital-admin"];
@@ -119,6 +120,7 @@ fn retention(contract: Contract) -> Contract {
             .errors(&[ORG, ABSENT, TAKEN, STATE])
             .events(&[GOVERNANCE_CHANGED]),
         )
+        .function(Function::evaluate("GetJurisdiction", "returns the jurisdiction whose retention policies apply to an organisation", &["org"], policies::jurisdiction))
         .function(
             Function::evaluate(
                 "GetPolicies",

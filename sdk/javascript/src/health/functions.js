@@ -23,7 +23,7 @@ export const FUNCTIONS = {
   },
   governance: {
     submit: "SetRetentionPolicy SetSeat StartCampaign AttestGoal ClaimReward EndCampaign",
-    evaluate: "GetPolicies Campaign Permissions",
+    evaluate: "GetJurisdiction GetPolicies Campaign Permissions",
   },
   homes: {
     submit: "Agree RegisterPatient ReplaceWitness FinishReplacement Post",

@@ -428,6 +428,8 @@ export interface Contracts {
     setRetentionPolicy(policy: NewRetentionPolicy): Promise<Motion>;
     /** Sets an organisation's jurisdiction, once two organisations have submitted the same values. For hospital-admin. */
     setSeat(seat: Seat): Promise<Motion>;
+    /** Returns the jurisdiction whose retention policies apply to an organisation. For any member. */
+    getJurisdiction(org: string): Promise<OrgJurisdiction>;
     /** Lists the retention policies, by jurisdiction, kind and age. For any member. */
     getPolicies(after: string, limit: number): Promise<Page<RetentionPolicy>>;
     /** Starts a campaign and escrows its rewards for patients who reach a goal. For insurer, researcher. */
@@ -2031,6 +2033,9 @@ export type Org = {
   kind: ("hospital" | "insurer" | "research");
   msp: string;
   registered: number;
+};
+export type OrgJurisdiction = {
+  jurisdiction?: string | null;
 };
 export type Outcome = {
   claim: string;

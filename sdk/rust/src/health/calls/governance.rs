@@ -21,6 +21,13 @@ pub fn set_seat(seat: &model::governance::Seat) -> Call<model::motion::Motion> {
     Call::submit("governance:SetSeat", vec![encode(seat)])
 }
 
+/// Returns the jurisdiction whose retention policies apply to an organisation.
+///
+/// The call evaluates `governance:GetJurisdiction`.
+pub fn get_jurisdiction(org: &model::ids::MspId) -> Call<model::governance::OrgJurisdiction> {
+    Call::evaluate("governance:GetJurisdiction", vec![encode(org)])
+}
+
 /// Lists the retention policies, by jurisdiction, kind and age.
 ///
 /// The call evaluates `governance:GetPolicies`.
